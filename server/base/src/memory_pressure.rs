@@ -2,7 +2,7 @@
 //! monitor sets the stage, and the code that takes in new work reads it.
 
 use std::pin::pin;
-use std::sync::atomic::{AtomicU8, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU8, Ordering};
 use std::time::Duration;
 
 use tokio::sync::Notify;
@@ -62,6 +62,7 @@ impl OverloadStage {
 #[derive(Debug, Default)]
 pub struct MemoryPressure {
     stage: AtomicU8,
+    counts_socket_buffers: AtomicBool,
     changed: Notify,
 }
 
@@ -76,6 +77,16 @@ impl MemoryPressure {
         if self.stage.swap(stage as u8, Ordering::SeqCst) != stage as u8 {
             self.changed.notify_waiters();
         }
+    }
+
+    /// Returns whether the kernel's socket buffers count against the budget.
+    pub fn counts_socket_buffers(&self) -> bool {
+        self.counts_socket_buffers.load(Ordering::Relaxed)
+    }
+
+    /// Records whether the kernel's socket buffers count against the budget.
+    pub fn set_counts_socket_buffers(&self, counts: bool) {
+        self.counts_socket_buffers.store(counts, Ordering::Relaxed);
     }
 
     /// Returns whether the server is shedding any load.

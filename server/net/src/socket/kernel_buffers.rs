@@ -35,6 +35,14 @@ impl Socket {
         }
     }
 
+    /// Makes the kernel reset the connection and discard its buffers when the socket is dropped,
+    /// whatever the peer does.
+    pub fn discard_unsent_on_drop(&self) {
+        if let Some(stream) = self.tcp() {
+            let _ = SockRef::from(stream).set_linger(Some(Duration::ZERO));
+        }
+    }
+
     fn tcp(&self) -> Option<&TcpStream> {
         match self {
             Socket::Plain(stream) | Socket::Tls(stream, _) => Some(stream),

@@ -28,7 +28,7 @@ use websocket::WebSocket;
 const TLS_BUFFER_BYTES: usize = 64 * 1024;
 
 /// The time that a peer has to close its side after this side has closed.
-const LINGER: Duration = Duration::from_secs(3);
+pub const LINGER: Duration = Duration::from_secs(3);
 /// The maximum amount of data that is discarded during [`LINGER`].
 const LINGER_BYTES: usize = 16 * 1024 * 1024;
 
@@ -357,6 +357,19 @@ mod tests {
             assert!(sent < 3 * LINGER_BYTES, "{sent} bytes");
         }
         server.await.unwrap();
+    }
+
+    #[tokio::test]
+    async fn unsent_data_can_be_discarded_on_drop() {
+        let (mut client, server) = sockets().await;
+        server.writable().await.unwrap();
+        let data = vec![b'x'; 64 << 10];
+        while server.try_write(&data).is_ok() {}
+        server.discard_unsent_on_drop();
+        server.close();
+        drop(server);
+        let error = client.read_to_end(&mut Vec::new()).await.unwrap_err();
+        assert_eq!(error.kind(), io::ErrorKind::ConnectionReset);
     }
 
     async fn sockets() -> (TcpStream, Socket) {

@@ -15,6 +15,8 @@ const LIMIT_LIFETIME: Duration = Duration::from_secs(1);
 pub struct Usage {
     pub used: u64,
     pub budget: u64,
+    /// Whether `used` includes the kernel's socket buffers.
+    pub counts_socket_buffers: bool,
 }
 
 impl Usage {
@@ -47,11 +49,13 @@ impl BudgetSource {
     /// Returns the current usage, or `None` if there is no budget. If it cannot be measured, as
     /// when no file descriptor is left, the previous measurement stands.
     pub fn measure(&mut self, setting: MemoryBudget, sessions: usize) -> Option<Usage> {
+        let mut counts_socket_buffers = false;
         let (budget, used, source) = match setting {
             MemoryBudget::None => return None,
             MemoryBudget::Bytes(bytes) => (bytes, resident_bytes(), "limits.memory_bytes"),
             MemoryBudget::Auto => {
                 let limit = self.cgroup_limit()?;
+                counts_socket_buffers = limit.counts_socket_buffers();
                 // Sandboxes such as gVisor show a limit, but no statistics.
                 let used = limit.unreclaimable_bytes(sessions).or_else(resident_bytes);
                 (limit.bytes, used, "cgroup")
@@ -64,6 +68,7 @@ impl BudgetSource {
         Some(Usage {
             used: self.used,
             budget,
+            counts_socket_buffers,
         })
     }
 

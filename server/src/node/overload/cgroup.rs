@@ -111,6 +111,11 @@ impl Cgroup {
 }
 
 impl CgroupLimit {
+    /// Returns whether socket buffers are charged against the limit.
+    pub fn counts_socket_buffers(&self) -> bool {
+        self.version == Version::V2
+    }
+
     /// Returns the memory of all processes in the limited group that the kernel can free only by
     /// killing one of them.
     pub fn unreclaimable_bytes(&self, sessions: usize) -> Option<u64> {

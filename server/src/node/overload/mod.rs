@@ -153,6 +153,7 @@ fn report(node: &Node, usage: Usage, stage: OverloadStage) {
     metrics.budget_bytes.set(usage.budget as i64);
     metrics.stage.set(stage as i64);
     let pressure = node.router.memory_pressure();
+    pressure.set_counts_socket_buffers(usage.counts_socket_buffers);
     let before = pressure.stage();
     if stage == before {
         return;
@@ -165,7 +166,7 @@ fn report(node: &Node, usage: Usage, stage: OverloadStage) {
     } else if before >= OverloadStage::Logins {
         node.health.condition("memory").good();
     }
-    let Usage { used, budget } = usage;
+    let Usage { used, budget, .. } = usage;
     let name = stage.as_str();
     if stage > before {
         tracing::warn!(

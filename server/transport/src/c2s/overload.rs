@@ -49,6 +49,11 @@ impl Task {
         // trying to send them.
         if self.unacknowledged.is_some() {
             socket.discard_unsent_after(DISCARD_UNSENT_AFTER);
+            // The memory monitor expects these buffers to be freed once the reader has lingered.
+            // A client that reads slowly could put off the timeout indefinitely.
+            if self.router.memory_pressure().counts_socket_buffers() {
+                socket.discard_unsent_on_drop();
+            }
         }
     }
 

@@ -40,6 +40,11 @@ impl Cgroup {
         Some(group)
     }
 
+    /// Returns whether the group is of version 2, which charges socket buffers against the limit.
+    pub fn counts_socket_buffers(&self) -> bool {
+        self.directory.join("memory.max").exists()
+    }
+
     /// Returns a command that executes its further arguments in the group.
     pub fn wrapper(&self) -> Vec<&str> {
         let script = "echo $$ > \"$0/cgroup.procs\" && exec \"$@\"";

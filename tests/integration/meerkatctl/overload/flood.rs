@@ -158,8 +158,13 @@ impl Capped {
         }
         bystander.send("<iq type='get' id='ping'><ping xmlns='urn:xmpp:ping'/></iq>");
         bystander.read_until("id='ping'");
-        // The kernel has discarded the output of the sessions that were shed long ago.
-        assert!(connected.iter_mut().rev().any(ends_with_overload_error));
+        // The kernel has discarded the output of the sessions that were shed long ago, or of all
+        // of them if socket buffers count.
+        let is_reset = self
+            .cgroup
+            .as_ref()
+            .is_some_and(Cgroup::counts_socket_buffers);
+        assert!(is_reset || connected.iter_mut().rev().any(ends_with_overload_error));
         drop((connected, bystander));
         self.assert_nothing_is_lost(&acknowledged);
     }
