@@ -231,17 +231,9 @@ impl Scalar for Limit {
     fn from_node(node: &Node, key: &Key, path: &str, reader: &mut ConfigReader) -> Option<Self> {
         match &node.content {
             Content::String(text) | Content::Text(text) if text == "none" => Some(Limit::None),
-            Content::String(text) => {
-                let nearest = "none";
-                reader.report(
-                    node,
-                    path,
-                    ConfigErrorKind::UnknownWord {
-                        found: text.clone(),
-                        words: vec!["none"],
-                        nearest,
-                    },
-                );
+            Content::String(_) => {
+                let wanted = "an integer without quotes or a unit, or \"none\"";
+                reader.report(node, path, ConfigErrorKind::Malformed { wanted });
                 None
             }
             _ => number(node, key, i64::MAX as u64, path, reader).map(Limit::AtMost),

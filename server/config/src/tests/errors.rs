@@ -213,7 +213,7 @@ fn malformed_values_are_reported() {
             "m.toml:3: general.log_filters[0]: must be a log target and a level, such as \"meerkat_transport::c2s=debug\"",
             "m.toml:5: listen.c2s[0].ip: must be an IP address",
             "m.toml:6: listen.c2s[0].proxy_protocol_from[0]: must be an IP address, or a network such as \"10.0.0.0/8\"",
-            "m.toml:7: listen.c2s[0].max_connections: \"no\" is not one of \"none\"; the nearest is \"none\"",
+            "m.toml:7: listen.c2s[0].max_connections: must be an integer without quotes or a unit, or \"none\"",
             "m.toml:8: listen.c2s[0].tls: must be one of \"starttls\", \"starttls-optional\", \"direct\", \"none\", not \
              true or false",
             "m.toml:10: modules.contact.abuse[0]: must be a URI, such as \"mailto:abuse@example.com\"",
