@@ -117,7 +117,12 @@ async fn declare_down(inner: &Inner, watch: &mut FailureDetector, now: Instant) 
         .logged_down
         .retain(|node| silent.iter().any(|(silent, _)| silent == node));
     for (node, _) in &silent {
-        if watch.logged_down.insert(*node) {
+        if !watch.logged_down.insert(*node) {
+            continue;
+        }
+        if inner.log_observer.has_announced_stop(*node) {
+            tracing::info!(node = node.0, "node has stopped, declared down");
+        } else {
             tracing::warn!(node = node.0, "node is not responding, declared down");
         }
     }

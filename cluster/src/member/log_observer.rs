@@ -102,6 +102,10 @@ impl LogObserver {
         self.is_removed.load(Ordering::Acquire)
     }
 
+    pub fn has_announced_stop(&self, node: NodeId) -> bool {
+        self.events.has_announced_stop(node)
+    }
+
     /// Records that this node was removed, as reported by another node or by the local table.
     pub fn mark_removed(&self) {
         if !self.is_removed.swap(true, Ordering::AcqRel) {

@@ -60,6 +60,11 @@ pub trait Events: Send + Sync {
     /// Reports that a snapshot replaced the table. The `unavailable` and `moved` events of the
     /// skipped log entries are not emitted.
     fn snapshot_installed(&self);
+    /// Returns whether the node has announced that it stops. Its silence is then expected, and is
+    /// not logged as a warning.
+    fn has_announced_stop(&self, _node: NodeId) -> bool {
+        false
+    }
     /// Reports that this node rejoined as `boot` after being declared down. `kept` lists the
     /// sessions that were not replaced; their ids are unchanged.
     fn rejoined(&self, boot: Boot, kept: &[SessionId]);

@@ -7,7 +7,7 @@ use cluster::wire::READS;
 use serde_json::{Value, json};
 
 use crate::client::Client;
-use crate::process_cluster::{ProcessCluster, kill_and_lose_the_disk, status, until, up};
+use crate::process_cluster::{ProcessCluster, kill_and_lose_the_disk, leader, status, until, up};
 use crate::server::{CommandOutput, Server, binaries, run};
 
 fn state(server: &Server, of: u8) -> Value {
@@ -188,6 +188,7 @@ fn drains_and_stops(nodes: &ProcessCluster, servers: &mut [Server], orchard: Cli
     let output = servers[2].ctl(&["cluster", "drain", "--stop"]).done();
     assert!(output.ends_with("The server has stopped\n"), "{output}");
     assert_eq!(servers[2].wait(), Some(0), "{}", servers[2].log());
+    servers[leader(&servers[..2])].wait_for_log("node has stopped, declared down");
     nodes.run(&mut servers[2], 2, &[]);
     servers[2].started();
     until(&servers[0], |server| state(server, 2) == "up");

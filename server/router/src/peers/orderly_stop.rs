@@ -64,7 +64,7 @@ struct Notice {
 }
 
 impl StopNotices {
-    fn has_stopped(&self, node: NodeId) -> bool {
+    pub(super) fn has_stopped(&self, node: NodeId) -> bool {
         let notices = self.0.lock();
         notices.get(&node).is_some_and(|notice| notice.has_ended)
     }

@@ -43,6 +43,10 @@ impl Events for OnServerRuntime {
         self.dispatch(|events| events.moved(jid, to));
     }
 
+    fn has_announced_stop(&self, node: NodeId) -> bool {
+        self.events.has_announced_stop(node)
+    }
+
     fn snapshot_installed(&self) {
         self.dispatch(|events| events.snapshot_installed());
     }

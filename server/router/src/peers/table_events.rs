@@ -71,6 +71,11 @@ impl Events for PeerReceiver {
         }
     }
 
+    fn has_announced_stop(&self, node: NodeId) -> bool {
+        self.router()
+            .is_some_and(|router| router.peers.stop_notices.has_stopped(node))
+    }
+
     fn snapshot_installed(&self) {
         if let Some(router) = self.router() {
             router.peers.presence.check_all_later();

@@ -187,7 +187,7 @@ impl MessageReceiver for PeerReceiver {
         tracing::info!(
             node = to.0,
             peer_messages = peer_messages.len(),
-            "recovering undelivered peer messages for a failed node"
+            "recovering undelivered peer messages for a node that is down"
         );
         let work = async move {
             let mut changes = Vec::new();
