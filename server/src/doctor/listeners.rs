@@ -80,14 +80,17 @@ async fn of_server(config: &Config, listening: &Listening) -> Vec<Finding> {
     }
     for (index, address) in listening.metrics.iter().enumerate() {
         let key = format!("listen.metrics[{index}]");
-        findings.push(
-            timed_finding(
-                format!("metrics {address}"),
-                &key,
-                metrics(local_address(*address)),
-            )
-            .await,
-        );
+        let (check, address) = (format!("metrics {address}"), local_address(*address));
+        findings.push(match is_ready(address).await {
+            // The listener has answered, so the advice for a failed connection would mislead.
+            Ok(false) => Finding::failed(
+                check,
+                "the server is not ready",
+                "run `meerkatctl status` for the reason",
+            ),
+            Ok(true) => timed_finding(check, &key, metrics(address)).await,
+            Err(error) => timed_finding(check, &key, async { Err(error) }).await,
+        });
     }
     if listening.metrics.len() < config.listen.metrics.len() {
         findings.push(Finding::warning(
@@ -203,27 +206,20 @@ async fn http(address: SocketAddr, tls: HttpTls, host: &str) -> io::Result<Strin
 }
 
 async fn metrics(address: SocketAddr) -> io::Result<String> {
-    let request =
-        |path: &str| format!("GET {path} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n");
-    probe_client::send_and_expect(
-        &mut probe_client::connect(address).await?,
-        &request("/metrics"),
-        "meerkat_connections",
-    )
-    .await?;
-    let ready = probe_client::send_and_expect(
-        &mut probe_client::connect(address).await?,
-        &request("/readyz"),
-        "\r\n\r\n",
-    )
-    .await?;
-    if ready.starts_with("HTTP/1.1 200") {
-        Ok("metrics, ready".to_owned())
-    } else {
-        Err(io::Error::other(
-            "the server is not ready: run `meerkatctl status` for the reason",
-        ))
-    }
+    get(address, "/metrics", "meerkat_connections").await?;
+    Ok("metrics, ready".to_owned())
+}
+
+async fn is_ready(address: SocketAddr) -> io::Result<bool> {
+    let response = get(address, "/readyz", "\r\n\r\n").await?;
+    Ok(response.starts_with("HTTP/1.1 200"))
+}
+
+/// Sends a GET request, and reads the response up to `expected`.
+async fn get(address: SocketAddr, path: &str, expected: &str) -> io::Result<String> {
+    let request = format!("GET {path} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n");
+    let mut stream = probe_client::connect(address).await?;
+    probe_client::send_and_expect(&mut stream, &request, expected).await
 }
 
 /// Returns the address at which this machine can connect to its own listener.

@@ -79,7 +79,7 @@ fn free_space(data_dir: &Path, folder: &Path) -> Finding {
     let all_inodes = about.f_files;
     let percent = |part: u64, of: u64| (part * 100).checked_div(of).unwrap_or(100);
     let seen = format!(
-        "{}: {} MB free ({} %){}",
+        "{}: {} MiB free ({} %){}",
         data_dir.display(),
         free / MEGABYTE,
         percent(free, all),
@@ -119,7 +119,7 @@ fn memory() -> Option<Finding> {
     };
     let free = bytes("MemAvailable:")?;
     let all = bytes("MemTotal:")?;
-    let seen = format!("{} of {} MB are free", free / MEGABYTE, all / MEGABYTE);
+    let seen = format!("{} of {} MiB are free", free / MEGABYTE, all / MEGABYTE);
     Some(if free < MEMORY_WARNING {
         Finding::warning(
             "memory",
@@ -135,7 +135,7 @@ fn memory() -> Option<Finding> {
 pub fn memory_budget(report: MemoryReport) -> Finding {
     const CHECK: &str = "memory budget";
     let (used, budget) = (report.used_bytes / MEGABYTE, report.budget_bytes / MEGABYTE);
-    let seen = format!("{used} of {budget} MB are in use");
+    let seen = format!("{used} of {budget} MiB are in use");
     let advice =
         "raise the memory limit or limits.memory_bytes, or add a node (docs/operate/overload.md)";
     match report.stage {

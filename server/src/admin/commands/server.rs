@@ -154,7 +154,7 @@ impl fmt::Display for Status {
             row(
                 f,
                 "memory",
-                format!("{used} of {budget} MB, stage {}", memory.stage),
+                format!("{used} of {budget} MiB, stage {}", memory.stage),
             )?;
         }
         row(f, "ready", if self.ready { "yes" } else { "no" })?;

@@ -65,7 +65,12 @@ fn every_listener_refuses_logins_until_memory_is_available() {
     assert_eq!(monitored.metric("meerkat_overload_stage"), 4);
     assert_eq!(monitored.shed("login"), 7);
     assert!(server.ctl(&["status"]).out.contains("stage critical"));
-    assert!(server.ctl(&["doctor"]).out.contains("logins are refused"));
+    let doctor = server.ctl(&["doctor"]).out;
+    assert!(doctor.contains("logins are refused"), "{doctor}");
+    assert!(
+        doctor.contains("`meerkatctl status` for the reason"),
+        "{doctor}"
+    );
     server.wait_for_log("close to the memory budget: shedding load");
 
     // An existing session keeps working, except for its archive.
