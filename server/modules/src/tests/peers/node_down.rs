@@ -2,7 +2,7 @@
 
 use cluster::{Entry, Events, LostSession, NodeId, Presence, SessionId};
 use meerkat_router::peers::Departure;
-use meerkat_router::session::End;
+use meerkat_router::session::{End, Session};
 use meerkat_storage::{NewMessage, Owner, Store, Subscription};
 use xmpp_core::Jid;
 
@@ -480,21 +480,23 @@ async fn long_delayed_peer_message_is_not_delivered_twice() {
     );
 }
 
-/// Only a check of the backlogs can find the message.
+/// Saves a message for Juliet that only a check of the backlogs can find.
+async fn save_unannounced(cluster: &TestCluster, juliet: &Session) {
+    let unannounced = NewMessage {
+        time: 1,
+        owners: [Owner::queued(juliet.account)].into_iter().collect(),
+        stanza: message(JULIET, "unannounced").into(),
+    };
+    let saved = cluster.store.save(vec![unannounced]).await;
+    saved.expect("saves");
+}
+
 #[tokio::test(start_paused = true)]
 async fn notice_of_a_stop_covers_the_next_start_but_no_later_crash() {
     for is_absence_noticed in [true, false] {
         let mut cluster = TestCluster::new(3).await;
         let mut juliet = cluster.login(0, "juliet@example.com/balcony").await;
-        let unannounced = NewMessage {
-            time: 1,
-            owners: [Owner::queued(juliet.session.account)]
-                .into_iter()
-                .collect(),
-            stanza: message(JULIET, "unannounced").into(),
-        };
-        let saved = cluster.store.save(vec![unannounced]).await;
-        saved.expect("saves");
+        save_unannounced(&cluster, &juliet.session).await;
         cluster.nodes[2].router.peers().announce_stop().await;
         cluster.kill(2).await;
         if is_absence_noticed {
@@ -521,15 +523,7 @@ async fn notice_of_a_stop_covers_the_next_start_but_no_later_crash() {
 async fn notice_of_a_stop_does_not_outlast_a_raft_snapshot() {
     let cluster = TestCluster::new(3).await;
     let mut juliet = cluster.login(0, "juliet@example.com/balcony").await;
-    let unannounced = NewMessage {
-        time: 1,
-        owners: [Owner::queued(juliet.session.account)]
-            .into_iter()
-            .collect(),
-        stanza: message(JULIET, "unannounced").into(),
-    };
-    let saved = cluster.store.save(vec![unannounced]).await;
-    saved.expect("saves");
+    save_unannounced(&cluster, &juliet.session).await;
     cluster.nodes[2].router.peers().announce_stop().await;
     for receiver in &cluster.receivers[..2] {
         receiver.snapshot_installed();
