@@ -185,6 +185,12 @@ fn notifications_survive_partitions_node_failures_and_stalls() {
     }
 }
 
+/// With this seed, the first node is cut off within seconds of no longer being alone.
+#[tokio::test(start_paused = true)]
+async fn first_node_catches_up_after_an_early_partition() {
+    storm(18).await;
+}
+
 #[tokio::test(start_paused = true)]
 async fn slow_client_keeps_its_session_and_gets_the_newest_items() {
     let servers = Servers::with(2, |config| config.limits.bytes_per_second = Limit::None).await;

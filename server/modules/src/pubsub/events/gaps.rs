@@ -228,7 +228,8 @@ impl Pubsub {
             let has_failed = self.gaps.take_ended_boots(router) || !lost.is_empty();
             self.gaps.note_boots(router);
             if !has_failed {
-                return;
+                // A cluster node that was alone must resume watching its contact with the leader.
+                return self.gaps.opened.notify_one();
             }
             // A catch-up finds only new items, but these clients may have removed some.
             for session in lost {
