@@ -9,6 +9,7 @@ use meerkat_base::time::DAY;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::jobs::lease::JobLease;
 use meerkat_storage::{Archive, Job, Store};
+use sqlx::{Connection, PgConnection};
 
 use crate::fixture::*;
 
@@ -223,12 +224,18 @@ async fn move_ends_under_a_lease_of_one_second() {
     let second = std::time::Duration::from_secs(1);
     let mut job_lease = fixture.job_lease().with_duration(second);
     let first = job_lease.acquire().await.expect("asks");
-    let (_, moved) = tokio::join!(
-        execute(&fixture.url, "LOCK TABLE message; SELECT pg_sleep(3)"),
+    // The lock must precede the move. Otherwise it may block a transaction under the lease, which
+    // in turn blocks the renewal (docs/development/design/postgres.md).
+    let mut blocker = PgConnection::connect(&fixture.url).await.expect("connects");
+    let lock = sqlx::raw_sql("BEGIN; LOCK TABLE message").execute(&mut blocker);
+    lock.await.expect("locks");
+    let (unlocked, moved) = tokio::join!(
+        sqlx::raw_sql("SELECT pg_sleep(3); COMMIT").execute(&mut blocker),
         fixture
             .cold
             .move_before(&mut job_lease, before, fixture.now)
     );
+    unlocked.expect("unlocks");
     let moved = moved.expect("moves").expect("it holds the lease");
     assert_eq!(
         (moved.files, moved.entries),
