@@ -43,10 +43,11 @@ async fn killed_connections_cause_no_loss_or_duplicates() {
     let mut killed = 0;
     for round in 0..60 {
         tokio::time::sleep(Duration::from_millis(20 + round * 37 % 200)).await;
-        // A commit is attempted eight times. A slow one would be killed every time and correctly
-        // rejected.
+        // A commit, and a poll of the primary, are attempted eight times. On a slow machine every
+        // attempt would be killed, which correctly counts as an outage.
         if round % 4 == 3 {
             load.saves(1).await;
+            until_primary_is_polled(&mut killer).await;
         }
         let ended: i64 = sqlx::query_scalar(
             "SELECT count(*) FILTER (WHERE pg_terminate_backend(pid)) FROM pg_stat_activity
@@ -66,6 +67,25 @@ async fn killed_connections_cause_no_loss_or_duplicates() {
         report.refused.is_empty(),
         "the store should reconnect: {report}"
     );
+}
+
+/// Waits until the store's monitor has a connection on which it has completed a poll.
+async fn until_primary_is_polled(connection: &mut PgConnection) {
+    let sql = "SELECT EXISTS (SELECT FROM pg_stat_activity
+        WHERE datname = current_database() AND application_name = 'meerkat' AND state = 'idle'
+            AND query LIKE '%FROM lineage%')";
+    let started = Instant::now();
+    loop {
+        let is_polled = sqlx::query_scalar(sql).fetch_one(&mut *connection);
+        if is_polled.await.expect("reads") {
+            return;
+        }
+        assert!(
+            started.elapsed() < Duration::from_secs(30),
+            "the primary is not polled"
+        );
+        tokio::time::sleep(Duration::from_millis(10)).await;
+    }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
