@@ -5,6 +5,7 @@
 mod apply;
 mod catch_up;
 mod follower;
+mod light_members;
 mod transfer;
 mod view;
 
