@@ -151,6 +151,14 @@ impl Subscription {
         }
     }
 
+    /// Returns the state that was stored as [`Subscription::as_str`].
+    pub fn from_stored(text: &str) -> Subscription {
+        Subscription::new(
+            matches!(text, "to" | "both"),
+            matches!(text, "from" | "both"),
+        )
+    }
+
     /// Returns true if the owner receives the contact's presence.
     pub fn to(self) -> bool {
         matches!(self, Subscription::To | Subscription::Both)

@@ -15,6 +15,7 @@ use xmpp_core::BareJid;
 use super::Postgres;
 use super::archive::message_of;
 use super::rows::*;
+use crate::sql::credentials::{SecretRow, secrets_of};
 use crate::sql::routing::RoutingStatements;
 
 /// The maximum number of attempts to read an offline queue while its acknowledged messages are
@@ -78,19 +79,7 @@ impl Users for Postgres {
                 .pool
                 .all(|| sqlx::query_as(sql).bind(jid.as_str()))
                 .await?;
-            let (known, banned) = rows.first().map_or((false, false), |row| (row.0, row.1));
-            let secrets = rows.into_iter().filter(|row| row.2.is_some());
-            let by_hash: Result<_, _> = secrets
-                .map(|row| secret(row, self.pool.context()))
-                .collect();
-            if known {
-                Ok(Some(Secrets {
-                    by_hash: by_hash?,
-                    banned,
-                }))
-            } else {
-                Ok(None)
-            }
+            secrets_of(rows).map_err(|error| self.pool.context().damaged(error))
         })
     }
 

@@ -5,7 +5,6 @@ use meerkat_storage::*;
 use sqlx::postgres::PgRow;
 use sqlx::{FromRow, Row};
 use xmpp_core::BareJid;
-use xmpp_core::sasl::{ScramHash, ScramKeys, ScramSecret};
 
 use super::failure::ErrorContext;
 
@@ -22,30 +21,12 @@ pub type ItemRow = (
 );
 /// number, jid, created, banned.
 pub type AccountRow = (i64, String, i64, Option<String>);
-/// known, banned, hash, salt, iterations, stored_key, server_key, saslprep_stored_key,
-/// saslprep_server_key. An account may have no credentials.
-pub type SecretRow = (
-    bool,
-    bool,
-    Option<String>,
-    Option<Vec<u8>>,
-    Option<i32>,
-    Option<Vec<u8>>,
-    Option<Vec<u8>>,
-    Option<Vec<u8>>,
-    Option<Vec<u8>>,
-);
 /// id, time, archived, stanza.
 pub type SavedRow = (i64, i64, bool, Vec<u8>);
 
 pub fn item(row: ItemRow, named: &ErrorContext) -> Result<RosterItem, StoreError> {
     let (jid, name, groups, subscription, ask, approved, request, listed) = row;
-    let subscription = match subscription.as_str() {
-        "to" => Subscription::To,
-        "from" => Subscription::From,
-        "both" => Subscription::Both,
-        _ => Subscription::None,
-    };
+    let subscription = Subscription::from_stored(&subscription);
     let contact = contact(&jid, named)?;
     let request = request.map(Bytes::from);
     Ok(RosterItem {
@@ -73,29 +54,6 @@ pub fn account(row: AccountRow, named: &ErrorContext) -> Result<Account, StoreEr
         jid,
         created: created as u64,
         banned,
-    })
-}
-
-pub fn secret(row: SecretRow, named: &ErrorContext) -> Result<ScramSecret, StoreError> {
-    let garbled = || named.damaged("stored SCRAM credentials are corrupt");
-    let (_, _, Some(hash), Some(salt), Some(iterations), Some(stored_key), Some(server_key), ..) =
-        row
-    else {
-        return Err(garbled());
-    };
-    let saslprep = row.7.zip(row.8).map(|(stored_key, server_key)| ScramKeys {
-        stored_key,
-        server_key,
-    });
-    let hash = ScramHash::from_name(&hash).ok_or_else(garbled)?;
-    let iterations = u32::try_from(iterations).map_err(|_| garbled())?;
-    Ok(ScramSecret {
-        hash,
-        salt,
-        iterations,
-        stored_key,
-        server_key,
-        saslprep,
     })
 }
 

@@ -8,6 +8,7 @@
 pub mod accounts;
 mod apply;
 pub mod cold;
+pub mod credentials;
 pub mod executor;
 mod files;
 mod items;

@@ -140,6 +140,9 @@ pub enum InvalidRow {
     /// A stored time does not parse.
     #[error("invalid time {0:?}")]
     Time(String),
+    /// SCRAM credentials are incomplete, or name an unknown hash function.
+    #[error("stored SCRAM credentials are corrupt")]
+    Credentials,
     /// A statement that always returns a row returned none.
     #[error("a statement returned no row")]
     Missing,

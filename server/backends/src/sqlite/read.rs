@@ -10,7 +10,6 @@ use sqlx::FromRow;
 use sqlx::sqlite::SqliteRow;
 use xmpp_core::BareJid;
 use xmpp_core::date::parse_utc;
-use xmpp_core::sasl::{ScramHash, ScramKeys, ScramSecret};
 
 use super::Sqlite;
 use super::apply::Change;
@@ -19,6 +18,7 @@ use super::failure::ErrorContext;
 use super::packed::unpack_owners;
 use super::readers::Readers;
 use super::write_state::{Counted, WaitingCount};
+use crate::sql::credentials::{SecretRow, secrets_of};
 use crate::sql::routing::RoutingStatements;
 
 /// The maximum number of attempts to get an exact count of an offline queue while its entries are
@@ -64,17 +64,7 @@ impl Users for Sqlite {
                            saslprep_server_key
                        FROM asked LEFT JOIN secret ON secret.owner = number";
             let rows: Vec<SecretRow> = self.all(sqlx::query_as(sql).bind(jid.as_str())).await?;
-            let (known, banned) = rows.first().map_or((false, false), |row| (row.0, row.1));
-            let secrets = rows.into_iter().filter(|row| row.2.is_some());
-            let by_hash: Result<_, _> = secrets.map(|row| secret(row, &self.context)).collect();
-            if known {
-                Ok(Some(Secrets {
-                    by_hash: by_hash?,
-                    banned,
-                }))
-            } else {
-                Ok(None)
-            }
+            secrets_of(rows).map_err(|error| self.context.damaged(error))
         })
     }
 
@@ -306,17 +296,6 @@ impl Sqlite {
 }
 
 type AccountRow = (i64, String, String, Option<String>);
-type SecretRow = (
-    bool,
-    bool,
-    Option<String>,
-    Option<Vec<u8>>,
-    Option<i64>,
-    Option<Vec<u8>>,
-    Option<Vec<u8>>,
-    Option<Vec<u8>>,
-    Option<Vec<u8>>,
-);
 /// Id, time, stanza, owners.
 pub type SavedRow = (i64, String, Vec<u8>, Vec<u8>);
 /// A `SavedRow`, and whether the message is in the archive.
@@ -336,29 +315,6 @@ fn account(row: AccountRow, named: &ErrorContext) -> Result<Account, StoreError>
         jid,
         created,
         banned,
-    })
-}
-
-fn secret(row: SecretRow, named: &ErrorContext) -> Result<ScramSecret, StoreError> {
-    let garbled = || named.damaged("stored SCRAM credentials are corrupt");
-    let (_, _, Some(hash), Some(salt), Some(iterations), Some(stored_key), Some(server_key), ..) =
-        row
-    else {
-        return Err(garbled());
-    };
-    let saslprep = row.7.zip(row.8).map(|(stored_key, server_key)| ScramKeys {
-        stored_key,
-        server_key,
-    });
-    let hash = ScramHash::from_name(&hash).ok_or_else(garbled)?;
-    let iterations = u32::try_from(iterations).map_err(|_| garbled())?;
-    Ok(ScramSecret {
-        hash,
-        salt,
-        iterations,
-        stored_key,
-        server_key,
-        saslprep,
     })
 }
 

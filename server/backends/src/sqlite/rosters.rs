@@ -197,12 +197,7 @@ pub fn item_of(
     named: &ErrorContext,
 ) -> Result<RosterItem, StoreError> {
     let (name, groups, subscription, ask, approved, request, listed) = cells;
-    let subscription = match subscription.as_str() {
-        "to" => Subscription::To,
-        "from" => Subscription::From,
-        "both" => Subscription::Both,
-        _ => Subscription::None,
-    };
+    let subscription = Subscription::from_stored(&subscription);
     let groups = serde_json::from_str(&groups);
     let groups =
         groups.map_err(|_| named.damaged(format!("the roster groups of {contact} are corrupt")))?;
