@@ -46,9 +46,10 @@ LONGEST = {
     "meerkatctl": 1, "cold": 1, "count": 1, "redis": 1,
     "docker": 0.5, "uploads": 0.5, "timely": 0.5, "monitoring": 0.5, "links": 0.5, "diagnostics": 0.5,
 }
-# Rust tests that only the long form runs, by program. Each takes 20 seconds or more.
+# Rust tests that only the long form runs, by program. Each test or module takes 20 seconds or more.
 SLOW_TESTS = {
-    "tests/kafka": ["kill::two_servers_on_postgres", "secure::every_mechanism_over_tls",
+    "tests/stores": ["on_postgres_over_tls::"],
+    "tests/kafka": ["kill::one_server_on_sqlite", "kill::two_servers_on_postgres", "secure::every_mechanism_over_tls",
                     "full::drop_policy_discards_the_oldest_events_and_chat_continues", "logins::client_certificate_authenticates_to_the_broker",
                     "logins::tokens_are_refreshed_and_an_endpoint_outage_does_not_block_chat",
                     "logins::a_token_file_is_read_again", "full::wait_policy_rejects_messages_and_loses_no_events"],
@@ -79,6 +80,7 @@ SLOW_TESTS = {
                       "operator::bootstrap_recreates_the_cluster_after_most_disks_are_lost"],
     "tests/outages": ["standby::a_failover_to_a_streaming_replica",
                       "unavailable::service_resumes_after_a_database_hang",
+                      "disk::service_resumes_after_a_full_wal_disk",
                       "conflicts::deadlocks_and_serialisation_failures",
                       "conflicts::connections_killed_in_mid_transaction"],
 }
