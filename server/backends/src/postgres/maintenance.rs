@@ -62,9 +62,11 @@ impl Maintenance {
     }
 
     /// Writes the remaining acknowledgements, and closes the pool.
-    pub async fn close(self) {
+    pub async fn close(mut self) {
         self.closing.send_replace(true);
-        let _ = timeout(CLOSE_FLUSH_TIMEOUT, self.tasks.join_all()).await;
+        // `join_all` would panic for a task that the runtime cancels as it shuts down.
+        let ended = async { while self.tasks.join_next().await.is_some() {} };
+        let _ = timeout(CLOSE_FLUSH_TIMEOUT, ended).await;
         self.pool.close();
     }
 }
