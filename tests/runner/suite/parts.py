@@ -57,6 +57,7 @@ SLOW_TESTS = {
                       "node::tests::fan_out::all_nodes_get_messages_during_an_upgrade_among_50"],
     "tests/cold": ["archiving::move_ends_under_a_lease_of_one_second"],
     "tests/postgres": ["faults::hung_connections_cause_no_loss_or_duplicates",
+                       "faults::database_restart_causes_no_loss_or_duplicates",
                        "large_partitions::partition_job_ends_under_a_lease_of_one_second",
                        "relays::four_nodes_share_a_backlog_in_order_and_replace_each_other",
                        "statement_counts::message_costs_at_most_one_read_beside_10_000_sessions",
