@@ -43,8 +43,8 @@ const QUEUE_MAX: usize = 16 * 1024;
 /// Callbacks for unsolicited cluster events. They run while the log is applied and must not block.
 /// Those for a node failure or an installed snapshot run on a thread of the blocking pool.
 ///
-/// No method has a default implementation, so that a wrapper cannot silently fail to forward an
-/// event.
+/// No event has a default implementation, so that a wrapper cannot silently fail to forward it. A
+/// wrapper must also forward the query [`Events::has_announced_stop`], which has one.
 pub trait Events: Send + Sync {
     /// Reports that another session, already in the table, has taken the JID of a local session.
     /// Either the local session must be closed with `conflict`, or it was transferred and continues
