@@ -4,7 +4,9 @@
 //! version | kind | ...
 //! request: R + Raft RPC   P + batch   J + node, name, address   L + node (leave)   T + node (lead)
 //!          V + version (raise the cluster version; since version 2)
+//!          S + record   I (read index; both since version 4)
 //! reply:   R + Raft RPC   Y (done)    N + leader, if known   T (retry)   X (sender was removed)
+//!          I + index
 //! ```
 
 use bytes::Bytes;
@@ -24,6 +26,10 @@ pub(crate) enum LeaderRequest {
     Lead { node: NodeId },
     /// Raise the cluster version. Sent only to a leader that supports version 2.
     Upgrade { version: u8 },
+    /// Append this record to the log.
+    Append(Bytes),
+    /// Return the index up to which a node must apply the log before a linearizable read.
+    ReadIndex,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -36,6 +42,8 @@ pub(crate) enum LeaderReply {
     /// The sender was removed from the cluster. Any node that has applied the removal may send this
     /// reply.
     Removed,
+    /// The reply to `ReadIndex`.
+    Index(u64),
 }
 
 pub(crate) enum IncomingRequest {
@@ -87,6 +95,8 @@ pub(crate) fn read_request(bytes: Bytes) -> Result<IncomingRequest, Malformed> {
         b'V' => LeaderRequest::Upgrade {
             version: reader.byte()?,
         },
+        b'S' => LeaderRequest::Append(reader.bytes()?),
+        b'I' => LeaderRequest::ReadIndex,
         _ => return Err(Malformed),
     };
     reader.end()?;
@@ -97,10 +107,10 @@ impl LeaderRequest {
     /// Encodes the request in the cluster version, or in the version that introduced the request if
     /// that is newer.
     pub fn encode(&self, version: u8) -> Bytes {
-        let since = if matches!(self, LeaderRequest::Upgrade { .. }) {
-            2
-        } else {
-            1
+        let since = match self {
+            LeaderRequest::Upgrade { .. } => 2,
+            LeaderRequest::Append(_) | LeaderRequest::ReadIndex => 4,
+            _ => 1,
         };
         let mut out = vec![version.max(since)];
         match self {
@@ -123,6 +133,11 @@ impl LeaderRequest {
                 put_number(&mut out, u64::from(node.0));
             }
             LeaderRequest::Upgrade { version } => out.extend([b'V', *version]),
+            LeaderRequest::Append(record) => {
+                out.push(b'S');
+                put_bytes(&mut out, record);
+            }
+            LeaderRequest::ReadIndex => out.push(b'I'),
         }
         out.into()
     }
@@ -141,6 +156,10 @@ impl LeaderReply {
             }
             LeaderReply::RetryLater => out.push(b'T'),
             LeaderReply::Removed => out.push(b'X'),
+            LeaderReply::Index(index) => {
+                out.push(b'I');
+                put_number(&mut out, index);
+            }
         }
         out.into()
     }
@@ -152,6 +171,7 @@ impl LeaderReply {
             b'N' => LeaderReply::NotLeader(reader.option(Reader::small)?.map(NodeId)),
             b'T' => LeaderReply::RetryLater,
             b'X' => LeaderReply::Removed,
+            b'I' => LeaderReply::Index(reader.number()?),
             _ => return Err(Malformed),
         };
         reader.end()?;

@@ -29,12 +29,14 @@ use xmpp_core::{BareJid, Jid};
 
 pub use command::{BATCH_MAX_COMMANDS, Batch, Command, LostSession, Reply};
 pub use member::{
-    ClusterStatus, Events, Member, MemberParts, NoEvents, NodeStatus, Role, UpgradeError,
+    AppendError, ClusterStatus, Events, Member, MemberParts, NoEvents, NodeStatus,
+    RECORD_MAX_BYTES, RecordLog, Role, UpgradeError,
 };
 pub use messages::{MessageReceiver, MessageSender};
 pub use owner_node::{CANDIDATES, RESERVED_DOMAIN, is_claim, rendezvous};
 pub use raft::{
-    BootstrapError, LogError, MemoryDisk, NodeAddress, StartError, force_new_cluster, last_log,
+    BootstrapError, LogError, MemoryDisk, NodeAddress, ReadError, RecordPage, StartError,
+    force_new_cluster, last_log, read_stored_records,
 };
 pub use settings::{BadSetting, Settings};
 pub use single::SingleNode;

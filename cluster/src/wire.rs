@@ -15,7 +15,8 @@
 //! 3  claims in the session table (`owner_node.rs`); peer messages for routes to other servers and
 //!    components, for MUC rooms and for PubSub
 //! 4  peer messages that go only to the nodes concerned, and the notice of an orderly stop; the
-//!    confirmation of account invalidations
+//!    confirmation of account invalidations; records in the log, their requests S and I, and calls
+//!    (`member/records.rs`, `links/calls.rs`)
 //! ```
 //!
 //! Add any new or changed command, request or peer message to the newest version in this table.

@@ -14,11 +14,10 @@ use tokio::time::{sleep, timeout};
 
 use super::handshake::{self, EstablishedLink, HandshakeFailure, IncomingHandshake};
 use super::hello::ConnectionKind;
-use super::log_limiter::is_private;
 use super::peer::PeerLink;
 use super::reason::{ConnectError, Reason};
 use super::socket::move_to_current_runtime;
-use super::{Inner, receiving, request_server};
+use super::{Inner, calls, receiving, request_server};
 
 /// Connections that have not authenticated yet, oldest first. At the limit the oldest is dropped,
 /// because a real node needs only a few milliseconds to authenticate.
@@ -69,7 +68,7 @@ pub async fn accept(inner: Arc<Inner>, listener: TcpListener) {
 }
 
 async fn handle_connection(inner: Arc<Inner>, stream: TcpStream, from: SocketAddr) {
-    let is_allowed = !inner.only_private_peers || is_private(from.ip());
+    let is_allowed = inner.allows(from.ip());
     let limit = inner.bounds.handshake;
     let Ok(handshake_result) = timeout(limit, handshake::accept(&inner, stream, is_allowed)).await
     else {
@@ -90,7 +89,7 @@ async fn handle_connection(inner: Arc<Inner>, stream: TcpStream, from: SocketAdd
 
 /// Runs the admission checks on an authenticated peer, and replies with a welcome or a refusal.
 async fn admit(
-    inner: &Inner,
+    inner: &Arc<Inner>,
     incoming: IncomingHandshake,
     from: SocketAddr,
 ) -> Option<(Arc<PeerLink>, EstablishedLink, ConnectionKind, u64)> {
@@ -104,6 +103,11 @@ async fn admit(
             return None;
         }
     };
+    if kind == ConnectionKind::Call {
+        let link = incoming.welcome(inner, wire_version, None).await.ok()?;
+        inner.spawn(&inner.messages, calls::serve(inner.clone(), link));
+        return None;
+    }
     let (Some(node), true) = (incoming.hello.node_info.id, kind != ConnectionKind::Probe) else {
         incoming.welcome(inner, wire_version, None).await.ok()?;
         return None;

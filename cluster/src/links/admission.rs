@@ -16,6 +16,11 @@ impl Inner {
         hello: &Hello,
         certificate: Option<&CertificateDer<'_>>,
     ) -> Result<u8, Reason> {
+        if hello.kind == ConnectionKind::Call {
+            let version = self.check_credentials(&hello.node_info, certificate)?;
+            let is_served = self.calls.handler.read().is_some();
+            return is_served.then_some(version).ok_or(Reason::NotReady);
+        }
         let version = self.check(&hello.node_info, certificate)?;
         if hello.kind == ConnectionKind::Probe {
             return Ok(version);
@@ -39,6 +44,9 @@ impl Inner {
         hello: &Hello,
         certificate: Option<&CertificateDer<'_>>,
     ) -> Result<u8, Reason> {
+        if hello.kind == ConnectionKind::Call {
+            return self.check_credentials(node_info, certificate);
+        }
         let version = self.check(node_info, certificate)?;
         if hello.to.is_some() && hello.to != node_info.id {
             Err(Reason::OtherNode)
@@ -47,7 +55,7 @@ impl Inner {
         }
     }
 
-    fn check(
+    fn check_credentials(
         &self,
         node_info: &NodeInfo,
         certificate: Option<&CertificateDer<'_>>,
@@ -58,6 +66,15 @@ impl Inner {
         if matches!(self.prover, Prover::Certificates) && !is_named {
             return Err(Reason::OtherName);
         }
+        Ok(version)
+    }
+
+    fn check(
+        &self,
+        node_info: &NodeInfo,
+        certificate: Option<&CertificateDer<'_>>,
+    ) -> Result<u8, Reason> {
+        let version = self.check_credentials(node_info, certificate)?;
         let (own_id, cluster) = self.id_and_cluster.read().clone();
         if cluster.is_some() && node_info.cluster.is_some() && cluster != node_info.cluster {
             return Err(Reason::OtherCluster);

@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! message: length (4 bytes) | bytes body | bytes proof
-//! hello:   "MRKT" | writes | reads | kind R, P or K | name | incarnation | software
+//! hello:   "MRKT" | writes | reads | kind R, P, K or C | name | incarnation | software
 //!          | option id | option cluster | option id of the target node | ...
 //! answer:  W | writes | reads | name | incarnation | software | option id | option cluster
 //!          | option last seq | ...
@@ -32,6 +32,8 @@ pub enum ConnectionKind {
     Messages,
     /// Only identifies the node that listens at an address.
     Probe,
+    /// Carries calls, one at a time.
+    Call,
 }
 
 /// The wire versions of a node (`wire.rs`).
@@ -98,6 +100,7 @@ impl Hello {
             ConnectionKind::Raft => b'R',
             ConnectionKind::Messages => b'P',
             ConnectionKind::Probe => b'K',
+            ConnectionKind::Call => b'C',
         });
         put_node_info(&mut out, &self.node_info);
         put_option(&mut out, self.to, put_id);
@@ -116,6 +119,7 @@ impl Hello {
             b'R' => ConnectionKind::Raft,
             b'P' => ConnectionKind::Messages,
             b'K' => ConnectionKind::Probe,
+            b'C' => ConnectionKind::Call,
             _ => return Err(Malformed),
         };
         let node_info = read_node_info(&mut reader, versions)?;

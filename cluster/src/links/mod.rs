@@ -8,6 +8,7 @@
 
 mod accepting;
 mod admission;
+mod calls;
 pub mod certificate;
 mod connecting;
 mod frame;
@@ -44,10 +45,12 @@ use crate::transport::{Answers, Transport, TransportError};
 use crate::wire::READS;
 use crate::{EncodedMessage, Fut, MessageReceiver, MessageSender, NodeAddress, NodeId};
 use accepting::UnauthenticatedConnections;
+use calls::Calls;
+pub use calls::{CALL_MAX_BYTES, CallHandler};
 pub use connecting::lookup;
 use hello::{ConnectionKind, NodeInfo, is_valid_name};
 pub(crate) use hello::{Versions, common_version};
-use log_limiter::LogLimiter;
+use log_limiter::{LogLimiter, is_private};
 use peer::PeerLink;
 pub use proof::Proof;
 use proof::Prover;
@@ -164,6 +167,9 @@ struct Inner {
     prover: Prover,
     bounds: Bounds,
     only_private_peers: bool,
+    /// A further restriction of incoming connections.
+    is_admitted: fn(IpAddr) -> bool,
+    calls: Calls,
     known_addresses: fn(&str) -> Vec<IpAddr>,
     raft: Handle,
     messages: Handle,
@@ -180,6 +186,15 @@ impl Links {
     /// Opens the cluster port. Until [`Links::attach`] is called, connections other than probes are
     /// refused with [`Reason::NotReady`].
     pub fn start(parts: LinksParts) -> Result<Arc<Links>, LinksError> {
+        Links::start_admitting(parts, |_| true)
+    }
+
+    /// Like [`Links::start`], but refuses incoming connections with [`Reason::NotPrivate`] unless
+    /// `is_admitted` returns true for their address.
+    pub fn start_admitting(
+        parts: LinksParts,
+        is_admitted: fn(IpAddr) -> bool,
+    ) -> Result<Arc<Links>, LinksError> {
         if !is_valid_name(&parts.name) {
             return Err(LinksError::Name);
         }
@@ -199,6 +214,8 @@ impl Links {
             prover,
             bounds: parts.bounds,
             only_private_peers: parts.only_private_peers,
+            is_admitted,
+            calls: Calls::default(),
             known_addresses: parts.known_addresses,
             raft: parts.raft,
             messages: parts.messages,
@@ -308,6 +325,7 @@ impl Links {
     pub fn stop(&self) {
         self.inner.is_stopped.send_replace(true);
         self.inner.handlers.send_replace(None);
+        self.inner.calls.handler.write().take();
     }
 }
 
@@ -395,6 +413,10 @@ impl MessageSender for Links {
 impl Inner {
     fn id(&self) -> Option<NodeId> {
         self.id_and_cluster.read().0
+    }
+
+    fn allows(&self, address: IpAddr) -> bool {
+        (!self.only_private_peers || is_private(address)) && (self.is_admitted)(address)
     }
 
     fn node_info(&self) -> NodeInfo {

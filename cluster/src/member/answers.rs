@@ -63,6 +63,11 @@ impl Inner {
             LeaderRequest::Remove { node } => leader_duties::remove(self, node).await,
             LeaderRequest::Lead { node } => self.handle_leadership_transfer(node).await,
             LeaderRequest::Upgrade { version } => upgrade::raise(self, version).await,
+            LeaderRequest::Append(record) => self.append_record(&record).await,
+            LeaderRequest::ReadIndex => {
+                let index = self.raft.read_index().await;
+                index.map_or(LeaderReply::RetryLater, LeaderReply::Index)
+            }
         }
     }
 

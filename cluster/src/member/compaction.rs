@@ -5,6 +5,9 @@
 //! no more to write than the log. The last minute of the log is kept even if a snapshot covers it,
 //! so that a node that lags or restarts rarely needs the whole table. No more than the limit is
 //! kept, because the snapshot is then the cheaper one to send.
+//!
+//! A log with records is kept longer, because a node that misses one needs a copy of the
+//! application's whole state. It is never purged beyond what the local reader has released.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -20,6 +23,10 @@ const TICK: Duration = Duration::from_millis(200);
 const RETENTION: Duration = Duration::from_secs(60);
 /// Number of entries before the snapshot that are always kept.
 const RETAINED_ENTRIES: u64 = 256;
+/// The retention of a log with records. It bounds how long deleted data remains in the log.
+const RECORD_RETENTION: Duration = Duration::from_secs(24 * 3600);
+/// The approximate number of positions that are remembered for a log with records.
+const RECORD_POSITIONS: u32 = 1024;
 
 pub async fn run(inner: Arc<Inner>) {
     let mut history = History::default();
@@ -44,7 +51,18 @@ pub async fn run(inner: Arc<Inner>) {
             inner.raft.snapshot().await;
         }
         let requested = inner.compaction_requested_at.load(Ordering::Relaxed);
-        let expired = history.advance(now, limit_bytes).max(requested);
+        let expired = match &inner.record_reader {
+            None => history.advance(now, limit_bytes).max(requested),
+            Some(reader) => {
+                let expired = history.advance_records(now, reader.keep_bytes);
+                // A quiet log never grows enough for a snapshot.
+                if expired > status.snapshot {
+                    inner.raft.snapshot().await;
+                }
+                let released = reader.released.load(Ordering::Relaxed);
+                expired.max(requested).min(released)
+            }
+        };
         let purgeable = expired.min(status.snapshot.saturating_sub(RETAINED_ENTRIES));
         if purgeable > purged {
             purged = purgeable;
@@ -82,8 +100,24 @@ impl History {
     /// or that is followed by more than `limit_bytes`.
     fn advance(&mut self, now: Position, limit_bytes: u64) -> u64 {
         self.positions.push_back(now);
+        self.expire(now, RETENTION, limit_bytes)
+    }
+
+    /// Like `advance`, for a log with records.
+    fn advance_records(&mut self, now: Position, keep_bytes: u64) -> u64 {
+        let is_due = self.positions.back().is_none_or(|last| {
+            now.at - last.at >= RECORD_RETENTION / RECORD_POSITIONS
+                || now.bytes - last.bytes >= keep_bytes / u64::from(RECORD_POSITIONS)
+        });
+        if is_due {
+            self.positions.push_back(now);
+        }
+        self.expire(now, RECORD_RETENTION, keep_bytes)
+    }
+
+    fn expire(&mut self, now: Position, retention: Duration, limit_bytes: u64) -> u64 {
         while let Some(oldest) = self.positions.front()
-            && (now.at - oldest.at >= RETENTION || now.bytes - oldest.bytes > limit_bytes)
+            && (now.at - oldest.at >= retention || now.bytes - oldest.bytes > limit_bytes)
         {
             self.expired = oldest.index;
             self.positions.pop_front();

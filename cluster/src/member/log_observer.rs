@@ -30,6 +30,8 @@ pub struct LogObserver {
     boot: AtomicU64,
     /// Total size of the log entries that this process has applied.
     bytes: AtomicU64,
+    /// Index of the last applied entry.
+    applied_index: watch::Sender<u64>,
     /// The members that have been announced to the transport.
     members: Mutex<BTreeMap<NodeId, NodeAddress>>,
     /// Whether this node was permanently removed from the cluster.
@@ -85,6 +87,7 @@ impl LogObserver {
             up,
             boot,
             bytes,
+            applied_index: watch::Sender::new(0),
             members,
             is_removed,
         }
@@ -164,6 +167,18 @@ impl LogObserver {
 
     pub fn applied_bytes(&self) -> u64 {
         self.bytes.load(Ordering::Relaxed)
+    }
+
+    pub fn applied_index(&self) -> u64 {
+        *self.applied_index.borrow()
+    }
+
+    /// Waits until an entry after `index` is applied, and returns the index of the last.
+    pub async fn until_applied_after(&self, index: u64) -> u64 {
+        let mut applied = self.applied_index.subscribe();
+        // Cannot fail: `self` owns the sender.
+        let last = applied.wait_for(|last| *last > index).await;
+        last.map_or(index, |last| *last)
     }
 
     fn applied(&self, command: &Command, reply: &Reply) {
@@ -272,6 +287,14 @@ impl ApplyObserver for LogObserver {
         ) {
             let _ = pending.replies.try_send((batch.number, reply.clone()));
         }
+    }
+
+    fn record(&self, bytes: usize) {
+        self.bytes.fetch_add(bytes as u64, Ordering::Relaxed);
+    }
+
+    fn applied_up_to(&self, index: u64) {
+        self.applied_index.send_replace(index);
     }
 
     fn before_restore(&self) {

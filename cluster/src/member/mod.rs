@@ -9,6 +9,7 @@ mod compaction;
 mod leader_duties;
 mod log_observer;
 mod proposer;
+mod records;
 mod rejoin;
 mod status;
 mod upgrade;
@@ -33,6 +34,8 @@ use crate::{
 };
 use log_observer::LogObserver;
 use proposer::{Overflow, PendingCommand, Proposer};
+use records::RecordReader;
+pub use records::{AppendError, RECORD_MAX_BYTES, RecordLog};
 pub use status::{ClusterStatus, NodeStatus, Role};
 pub use upgrade::UpgradeError;
 
@@ -151,16 +154,38 @@ struct Inner {
     /// On the leader, read-locked while a node joins or comes up, and write-locked while the
     /// cluster version is raised.
     join_lock: tokio::sync::RwLock<()>,
+    /// `None` if the log carries no records.
+    record_reader: Option<RecordReader>,
 }
 
 impl Member {
     /// Starts the node from the state on its disk. A node that is not in a cluster stays idle until
     /// it bootstraps or joins one.
     pub fn start(parts: MemberParts) -> Fut<'static, Result<Member, StartError>> {
-        Box::pin(Member::start_unboxed(parts))
+        Box::pin(Member::start_unboxed(parts, None))
     }
 
-    async fn start_unboxed(parts: MemberParts) -> Result<Member, StartError> {
+    /// Like [`Member::start`], for a cluster whose log also carries the application's records.
+    ///
+    /// No entry is purged before [`RecordLog::release`], and up to `keep_bytes` more are kept for
+    /// nodes that are down. The node comes up only after [`RecordLog::mark_ready`].
+    pub fn start_with_records(
+        parts: MemberParts,
+        keep_bytes: u64,
+    ) -> Fut<'static, Result<Member, StartError>> {
+        let reader = RecordReader::new(keep_bytes);
+        Box::pin(Member::start_unboxed(parts, Some(reader)))
+    }
+
+    /// Returns the records of a member that was started with [`Member::start_with_records`].
+    pub fn records(&self) -> RecordLog {
+        RecordLog(self.inner.clone())
+    }
+
+    async fn start_unboxed(
+        parts: MemberParts,
+        record_reader: Option<RecordReader>,
+    ) -> Result<Member, StartError> {
         let MemberParts {
             id,
             peer,
@@ -207,6 +232,7 @@ impl Member {
             next_session_number: numbers,
             compaction_requested_at: AtomicU64::new(0),
             join_lock: Default::default(),
+            record_reader,
         });
         let proposer = stall::spawn(Proposer::new(inner.clone(), pending, start).run());
         let duties = stall::spawn(leader_duties::run(inner.clone()));

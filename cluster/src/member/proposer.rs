@@ -146,6 +146,7 @@ impl Proposer {
     }
 
     pub async fn run(mut self) {
+        self.inner.until_records_are_read().await;
         loop {
             match self.inner.log_observer.up() {
                 // A removed node never comes up again. Pending callers get no reply, and new

@@ -9,6 +9,7 @@ use openraft::storage::{RaftLogReader, RaftLogStorage};
 
 use super::machine::load;
 use super::node::{StartError, open_log, to_node_id};
+use super::records::is_record;
 use super::snapshots::{SnapshotStore, write_snapshot};
 use super::{Membership, NodeAddress, Proposal, Runtime, SnapshotMeta, StoredMembership, Types};
 use crate::{Batch, Command, Disk, NodeId, SessionTable};
@@ -78,6 +79,7 @@ where
         for entry in entries {
             match entry.payload {
                 EntryPayload::Blank => {}
+                EntryPayload::Normal(Proposal(bytes)) if is_record(&bytes) => {}
                 EntryPayload::Normal(Proposal(bytes)) => {
                     drop(table.apply_batch(&Batch::decode(bytes)?))
                 }

@@ -13,6 +13,7 @@ use openraft::storage::{EntryResponder, RaftSnapshotBuilder, RaftStateMachine};
 use openraft::{EntryPayload, OptionalSend};
 
 use super::node::to_node_id;
+use super::records::is_record;
 use super::snapshots::{SnapshotBody, SnapshotStore, write_snapshot};
 use super::{LogId, NodeAddress, Proposal, Snapshot, SnapshotMeta, StoredMembership, Types};
 use crate::wire::TooNew;
@@ -28,6 +29,10 @@ pub(crate) trait ApplyObserver: Send + Sync {
     /// reported.
     fn before_restore(&self);
     fn restored(&self);
+    /// Reports the size of a record, which the table skips.
+    fn record(&self, _bytes: usize) {}
+    /// Reports that all entries up to this index are applied, or covered by a snapshot.
+    fn applied_up_to(&self, _index: u64) {}
 }
 
 pub struct StateMachine {
@@ -75,6 +80,12 @@ impl StateMachine {
         self.last = meta.last_log_id;
         self.membership = meta.last_membership;
         self.report_members();
+        self.report_applied();
+    }
+
+    fn report_applied(&self) {
+        self.observer
+            .applied_up_to(self.last.map_or(0, |last| last.index));
     }
 
     fn report_members(&self) {
@@ -138,6 +149,9 @@ impl RaftStateMachine<Types> for StateMachine {
             let (entry, responder) = next?;
             match entry.payload {
                 EntryPayload::Blank => {}
+                EntryPayload::Normal(Proposal(bytes)) if is_record(&bytes) => {
+                    self.observer.record(bytes.len());
+                }
                 EntryPayload::Normal(Proposal(bytes)) => self.apply_batch(bytes).await?,
                 EntryPayload::Membership(membership) => {
                     self.membership = StoredMembership::new(Some(entry.log_id), membership);
@@ -149,6 +163,7 @@ impl RaftStateMachine<Types> for StateMachine {
                 responder.send(());
             }
         }
+        self.report_applied();
         Ok(())
     }
 

@@ -11,6 +11,7 @@ mod machine;
 mod message;
 mod network;
 mod node;
+pub(crate) mod records;
 mod runtime;
 mod serve;
 mod snapshots;
@@ -26,6 +27,7 @@ pub use log_redb::{LogError, RedbLog};
 pub(crate) use machine::ApplyObserver;
 pub use node::{BootstrapError, StartError, last_log};
 pub(crate) use node::{ProposeError, RaftNode, RaftParts, RaftStatus};
+pub use records::{ReadError, RecordPage, read_stored_records};
 pub use snapshots::MemoryDisk;
 
 /// A node's name and network address.
@@ -58,8 +60,8 @@ pub(crate) type StoredMembership = openraft::alias::StoredMembershipOf<Types>;
 pub(crate) type SnapshotMeta = openraft::alias::SnapshotMetaOf<Types>;
 pub(crate) type Snapshot = openraft::alias::SnapshotOf<Types, snapshots::SnapshotBody>;
 
-/// An encoded batch of commands. The proposing node encodes it once; the same bytes are replicated
-/// and stored.
+/// An encoded batch of commands, or a record. The proposing node encodes it once; the same bytes
+/// are replicated and stored.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Proposal(pub Bytes);
 

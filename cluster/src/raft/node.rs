@@ -9,7 +9,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use openraft::errors::{ClientWriteError, InitializeError, RaftError};
 use openraft::storage::RaftLogStorage;
-use openraft::{ChangeMembers, Config, SnapshotPolicy};
+use openraft::{ChangeMembers, Config, ReadPolicy, SnapshotPolicy};
 use parking_lot::Mutex;
 use tokio::time::Instant;
 
@@ -17,6 +17,7 @@ use super::log_redb::FlushProgress;
 use super::machine::{ApplyObserver, StateMachine};
 use super::message::Request;
 use super::network::RaftNetwork;
+use super::records::{LogReader, ReadError, RecordPage};
 use super::serve::{SnapshotReceiver, serve};
 use super::snapshots::SnapshotStore;
 use super::{LogError, NodeAddress, Proposal, RedbLog, Runtime, Types};
@@ -75,6 +76,8 @@ pub(crate) struct RaftNode {
     last_leader_contact: Mutex<Instant>,
     /// `None` in simulations, which use an in-memory log.
     on_disk: Option<FlushProgress>,
+    /// `None` once the node has stopped, because a reader keeps the log's file open.
+    reader: Mutex<Option<LogReader>>,
 }
 
 pub(crate) struct RaftParts {
@@ -138,8 +141,10 @@ impl RaftNode {
         };
         let stop = |error: &dyn std::fmt::Display| StartError::Raft(error.to_string());
         let mut on_disk = None;
+        let reader;
         let started = match disk {
             Disk::Memory(disk) => {
+                reader = LogReader::Memory(disk.log.clone());
                 let machine = StateMachine::open(table, store.clone(), applied)
                     .map_err(StartError::Snapshot)?;
                 let start = Raft::new(raft_id, config, links, disk.log.clone(), machine);
@@ -148,6 +153,7 @@ impl RaftNode {
             Disk::Folder(folder) => {
                 let log = open_log(folder).await?;
                 on_disk = Some(log.flush_progress());
+                reader = LogReader::Disk(log.clone());
                 let machine = StateMachine::open(table, store.clone(), applied)
                     .map_err(StartError::Snapshot)?;
                 let start = Raft::new(raft_id, config, links, log, machine);
@@ -164,6 +170,7 @@ impl RaftNode {
             table: own_table,
             last_leader_contact: led,
             on_disk,
+            reader: Mutex::new(Some(reader)),
         })
     }
 
@@ -190,6 +197,19 @@ impl RaftNode {
             Ok(_) => Ok(()),
             Err(error) => Err(propose_error(&error)),
         }
+    }
+
+    /// Confirms with a quorum that this node is the leader, and returns an index at or after every
+    /// entry committed so far (section 6.4 of Ongaro's dissertation).
+    pub async fn read_index(&self) -> Option<u64> {
+        let linearizer = self.raft.get_read_linearizer(ReadPolicy::ReadIndex).await;
+        Some(linearizer.ok()?.read_log_id().index())
+    }
+
+    /// Reads the next records after `after`, up to the committed entry `last`.
+    pub async fn read_records(&self, after: u64, last: u64) -> Result<RecordPage, ReadError> {
+        let reader = self.reader.lock().clone().ok_or(ReadError::Stopped)?;
+        reader.page(after, last).await
     }
 
     /// Adds a node as a learner, without waiting for it to catch up.
@@ -323,6 +343,7 @@ impl RaftNode {
 
     pub async fn stop(&self) {
         let _ = self.raft.shutdown().await;
+        self.reader.lock().take();
     }
 }
 
