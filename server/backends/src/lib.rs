@@ -3,7 +3,7 @@
 //!
 //! | Service | Opened by | Implemented in |
 //! |---|---|---|
-//! | Main store | [`backend()`], then [`Backend::open`] | `sqlite`, `postgres`, `sql` |
+//! | Main store | [`backend()`], then [`Backend::open`] | `sqlite`, `replicated`, `postgres`, `sql` |
 //! | Uploads and cold archive files | [`open_blobs`], [`open_cold`] | `s3`, `aws` |
 //! | Shared cache | [`open_cache`] | `redis` |
 //! | Event stream | [`open_events`] | `kafka` |
@@ -28,6 +28,8 @@ pub mod maintenance;
 pub mod postgres;
 #[cfg(feature = "redis")]
 pub mod redis;
+#[cfg(feature = "sqlite")]
+pub mod replicated;
 #[cfg(feature = "s3")]
 pub mod s3;
 mod sql;

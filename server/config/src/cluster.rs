@@ -12,10 +12,10 @@ use crate::values::Secret;
 pub const CLUSTER_PORT: u16 = 4369;
 
 settings! {
-    /// Clustering. All nodes need the same PostgreSQL database, and authenticate each other with a
-    /// cookie or with certificates. If neither is set, the server runs standalone. See
-    /// docs/operate/cluster.md for the setup, and for the environment variables that containers can
-    /// use instead.
+    /// Clustering. The nodes share a PostgreSQL database, or each has a copy of an SQLite database.
+    /// They authenticate each other with a cookie or with certificates. If neither is set, the
+    /// server runs standalone. See docs/operate/cluster.md for the setup, and for the environment
+    /// variables that containers can use instead.
     pub struct Cluster {
         /// The name of this node, as "NAME@HOST". Changing the name makes it a different node.
         /// Default: "meerkat@" followed by the short host name.
@@ -59,6 +59,9 @@ settings! {
         /// The growth of the Raft log that triggers a snapshot and log compaction. If the last
         /// snapshot is larger, its size applies instead.
         restart snapshot_bytes: u64 = 32 << 20, in 64 << 10..=1 << 30;
+        /// In a cluster on SQLite, the amount of the Raft log that is kept, for up to a day, for
+        /// nodes that are down. A node that has missed more fetches a copy of the database.
+        restart log_keep_bytes: u64 = 256 << 20, in 64 << 10..=1 << 36;
     }
 }
 

@@ -1,6 +1,6 @@
 //! Commits whose outcome is unknown (delivery: unanswered-commit).
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use tokio::sync::watch;
 
@@ -13,7 +13,7 @@ pub struct InDoubtCommit(Arc<Shared>);
 #[derive(Debug)]
 struct Shared {
     reason: String,
-    written: Option<WriteResult>,
+    written: OnceLock<WriteResult>,
     outcome: watch::Receiver<Option<Outcome>>,
 }
 
@@ -29,21 +29,26 @@ pub enum Outcome {
 }
 
 /// The store's end of a [`InDoubtCommit`]. Dropping it resolves the doubt as [`Outcome::Unknown`].
-pub struct Resolver(watch::Sender<Option<Outcome>>);
+pub struct Resolver {
+    outcome: watch::Sender<Option<Outcome>>,
+    shared: Arc<Shared>,
+}
 
 impl InDoubtCommit {
     /// Creates a doubt and its resolver. For a write other than a save, `written` is the result if
     /// it was committed.
     pub fn new(reason: String, written: Option<WriteResult>) -> (InDoubtCommit, Resolver) {
         let (resolver, outcome) = watch::channel(None);
-        (
-            InDoubtCommit(Arc::new(Shared {
-                reason,
-                written,
-                outcome,
-            })),
-            Resolver(resolver),
-        )
+        let shared = Arc::new(Shared {
+            reason,
+            written: written.map(OnceLock::from).unwrap_or_default(),
+            outcome,
+        });
+        let resolver = Resolver {
+            outcome: resolver,
+            shared: shared.clone(),
+        };
+        (InDoubtCommit(shared), resolver)
     }
 
     /// Returns the reason why the outcome is unknown.
@@ -53,7 +58,7 @@ impl InDoubtCommit {
 
     /// Waits for the outcome of a write. Returns its result if it was committed.
     pub async fn written(&self) -> Option<&WriteResult> {
-        matches!(self.outcome().await, Outcome::Committed(_)).then_some(self.0.written.as_ref()?)
+        matches!(self.outcome().await, Outcome::Committed(_)).then_some(self.0.written.get()?)
     }
 
     /// Waits until the database is reachable again, or the store gives up.
@@ -70,7 +75,13 @@ impl InDoubtCommit {
 impl Resolver {
     /// Publishes the outcome to all tasks that wait for it.
     pub fn resolve(self, outcome: Outcome) {
-        self.0.send_replace(Some(outcome));
+        self.outcome.send_replace(Some(outcome));
+    }
+
+    /// Publishes that a write was committed, for a store that learns the result only then.
+    pub fn resolve_written(self, written: WriteResult) {
+        self.shared.written.get_or_init(|| written);
+        self.resolve(Outcome::Committed(Vec::new()));
     }
 }
 

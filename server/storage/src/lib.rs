@@ -34,6 +34,7 @@ pub mod pubsub;
 pub mod push;
 pub mod records;
 pub mod refusal;
+pub mod replica;
 pub mod rooms;
 pub mod roster;
 pub mod routing;
@@ -417,6 +418,10 @@ pub trait Store:
     /// Returns the failover interface, or `None` if the database cannot be replaced under a running
     /// server.
     fn failover(&self) -> Option<&dyn Failover> {
+        None
+    }
+    /// Returns the life cycle of this node's copy, if every node of the cluster has its own.
+    fn replica(&self) -> Option<&dyn replica::Replica> {
         None
     }
     /// Returns those of `owners` whose oldest entry of this kind is older than `before`, in any

@@ -31,6 +31,11 @@ pub trait Backend: Send + Sync {
     /// same from `Nodes::is_shared`.
     fn is_shared(&self) -> bool;
 
+    /// Returns whether each node of a cluster can have its own copy ([`Backend::open_replica`]).
+    fn can_replicate(&self) -> bool {
+        false
+    }
+
     /// Returns whether the database is a local file. File permissions then apply to it, and a
     /// running server is the only process that may write to it.
     fn is_local_file(&self) -> bool;
@@ -40,6 +45,11 @@ pub trait Backend: Send + Sync {
 
     /// Opens the store, and creates or migrates its schema. `observer` receives its metrics.
     fn open(&self, observer: Arc<dyn StoreObserver>) -> StoreFut<'_, Arc<dyn Store>>;
+
+    /// Opens the store as one copy of a cluster's. The result has a `Store::replica`.
+    fn open_replica(&self, _observer: Arc<dyn StoreObserver>) -> StoreFut<'_, Arc<dyn Store>> {
+        unsupported("only SQLite can be replicated (storage.main)")
+    }
 
     /// Runs the store's checks for `meerkatctl doctor`.
     fn diagnose(&self) -> Fut<'_, Vec<Finding>>;

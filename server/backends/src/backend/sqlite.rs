@@ -1,4 +1,5 @@
-//! `storage.main = "sqlite"`: a database file that belongs to one server.
+//! `storage.main = "sqlite"`: a database file that belongs to one server, or to one node of a
+//! cluster.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -16,6 +17,7 @@ use crate::maintenance::backup::{
     Backup, BackupContents, BackupError, Destination, LocalData, Source,
 };
 use crate::maintenance::status::DatabaseStatus;
+use crate::replicated::ReplicatedStore;
 use crate::sqlite::{Options, Sqlite, disallowed_file_system, tools};
 
 pub(crate) struct SqliteBackend<'a> {
@@ -26,6 +28,10 @@ pub(crate) struct SqliteBackend<'a> {
 impl Backend for SqliteBackend<'_> {
     fn is_shared(&self) -> bool {
         false
+    }
+
+    fn can_replicate(&self) -> bool {
+        true
     }
 
     fn is_local_file(&self) -> bool {
@@ -43,6 +49,17 @@ impl Backend for SqliteBackend<'_> {
         };
         Box::pin(async move {
             let store: Arc<dyn Store> = Arc::new(Sqlite::open(options).await?);
+            Ok(store)
+        })
+    }
+
+    fn open_replica(&self, observer: Arc<dyn StoreObserver>) -> StoreFut<'_, Arc<dyn Store>> {
+        let options = Options {
+            watch: observer,
+            ..self.options()
+        };
+        Box::pin(async move {
+            let store: Arc<dyn Store> = ReplicatedStore::open(options).await?;
             Ok(store)
         })
     }

@@ -151,7 +151,7 @@ impl Batch {
                 let mut transaction = connection.begin_with("BEGIN IMMEDIATE").await?;
                 let first = self.first;
                 self.append(&mut transaction).await?;
-                append_events(&mut transaction, first, rows).await?;
+                append_events(&mut transaction, first, rows, super::writer::time()).await?;
                 transaction.commit().await
             }
         }
@@ -167,9 +167,10 @@ pub async fn append_events(
     connection: &mut SqliteConnection,
     first: MessageId,
     rows: Vec<PackedRow>,
+    now: Millis,
 ) -> Result<(), sqlx::Error> {
     for row in rows {
-        let now = format_utc(super::writer::time());
+        let now = format_utc(now);
         let append = sqlx::query(APPEND_EVENTS).bind(first.0 as i64).bind(now);
         append
             .bind(row.events)

@@ -177,6 +177,9 @@ pub async fn prepare_restored(copy: &Path) -> Result<(), StoreError> {
     let named = ErrorContext::new(copy, options.watch.clone());
     let error = |error: sqlx::Error| named.error(&error);
     let mut connection = open::open(&options, &named).await?;
+    // A restored database starts a new cluster.
+    let detached = super::replica::state::drop_tables(&mut connection).await;
+    detached.map_err(error)?;
     // Once every message is indexed, the next id is the one after `indexed`.
     let start = load(&mut connection, &named).await?;
     let write_state = Mutex::new(WriteState::new(start.tail));

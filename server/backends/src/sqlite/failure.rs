@@ -135,7 +135,21 @@ pub fn is_damage(error: &sqlx::Error) -> bool {
     )
 }
 
+/// Returns whether the same statement fails on every copy of the database, unlike an error of the
+/// machine.
+pub fn is_caused_by_data(error: &sqlx::Error) -> bool {
+    let code = error
+        .as_database_error()
+        .and_then(|error| error.code()?.parse::<u32>().ok());
+    matches!(error, sqlx::Error::Encode(_))
+        || matches!(
+            code.map(|code| code & 0xff),
+            Some(SQLITE_ERROR | SQLITE_TOOBIG | SQLITE_CONSTRAINT | SQLITE_MISMATCH)
+        )
+}
+
 // https://www.sqlite.org/rescode.html
+const SQLITE_ERROR: u32 = 1;
 const SQLITE_PERM: u32 = 3;
 const SQLITE_BUSY: u32 = 5;
 const SQLITE_LOCKED: u32 = 6;
@@ -145,4 +159,5 @@ const SQLITE_FULL: u32 = 13;
 const SQLITE_CANTOPEN: u32 = 14;
 const SQLITE_TOOBIG: u32 = 18;
 const SQLITE_CONSTRAINT: u32 = 19;
+const SQLITE_MISMATCH: u32 = 20;
 const SQLITE_NOTADB: u32 = 26;

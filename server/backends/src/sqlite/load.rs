@@ -5,9 +5,10 @@ use std::collections::HashSet;
 use meerkat_storage::{AccountNumber, MessageId, RemoteJidHash, StoreError};
 use sqlx::SqliteConnection;
 
+use super::delete::delete_acknowledged;
 use super::failure::ErrorContext;
 use super::packed::{Owners, Range, unpack_owners, unpack_pairs, unpack_ranges};
-use super::unindexed_tail::{Entry, Row, UnindexedTail};
+use super::unindexed_tail::{AckedIn, Entry, Row, UnindexedTail};
 
 /// The state from which the writer resumes.
 pub struct StartupState {
@@ -63,8 +64,11 @@ pub async fn load(
             owners,
         });
     }
-    for (owner, id) in taken {
-        tail.acknowledge(owner, id);
+    taken.retain(|(owner, id)| tail.acknowledge(*owner, *id) == AckedIn::Entries);
+    for pairs in taken.chunks(CHUNK) {
+        delete_acknowledged(connection, pairs)
+            .await
+            .map_err(error)?;
     }
     Ok(StartupState {
         tail,

@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 use meerkat_storage::{AccountNumber, MessageId};
 use sqlx::SqliteConnection;
 
-use super::delete::{delete_some_of, secure_delete_fast, secure_delete_on};
+use super::delete::{delete_acknowledged, delete_some_of, secure_delete_fast, secure_delete_on};
 use super::entries::{INTO_ARCHIVE, INTO_RUNS, INTO_WAITING, Run, runs_of};
 use super::packed::{Range, pack_ranges};
 use super::text;
@@ -40,6 +40,9 @@ pub struct Maintenance {
     bulk_rows: usize,
     /// The disk is full, so dead rows in the tail must be deleted however few they are.
     pub is_disk_full: bool,
+    /// Whether acknowledged entries are deleted before their notes leave the tail, so that no crash
+    /// loses an acknowledgement.
+    pub keeps_all_acks: bool,
     /// The tail must be indexed up to this id, however short it is.
     index_up_to: MessageId,
     /// The last id in the full-text index, or `None` if full-text search is disabled.
@@ -74,6 +77,7 @@ impl Maintenance {
             slice_rows: 256,
             bulk_rows: bulk_rows.max(1),
             is_disk_full: false,
+            keeps_all_acks: false,
             index_up_to: MessageId(0),
             text,
         }
@@ -268,6 +272,9 @@ impl Maintenance {
         if made {
             return Ok(());
         }
+        if self.keeps_all_acks {
+            delete_all_acknowledged(connection, write_state).await?;
+        }
         // The previous bulk's remaining ranges still have to be deleted.
         let dead: Vec<Range> = self.dead.iter().chain(&bulk.dead).copied().collect();
         sqlx::query("UPDATE progress SET indexed = ?, dead = ?")
@@ -279,6 +286,23 @@ impl Maintenance {
         self.dead = dead.into();
         self.filling = None;
         Ok(())
+    }
+}
+
+async fn delete_all_acknowledged(
+    connection: &mut SqliteConnection,
+    write_state: &parking_lot::Mutex<WriteState>,
+) -> Result<(), sqlx::Error> {
+    loop {
+        let pairs = write_state.lock().acks(*SLICE_ROWS.end());
+        if pairs.is_empty() {
+            return Ok(());
+        }
+        let deleted = delete_acknowledged(connection, &pairs).await;
+        let written = if deleted.is_ok() { &pairs[..] } else { &[] };
+        let existed = deleted.as_deref().unwrap_or_default();
+        write_state.lock().deleted(written, existed);
+        deleted?;
     }
 }
 

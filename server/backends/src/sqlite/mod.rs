@@ -1,4 +1,5 @@
-//! The SQLite store: one file, used by a single server.
+//! The SQLite store: one file, used by a single server. `replica` makes it one copy of a cluster's
+//! store.
 //!
 //! One task performs all writes. It batches the requests into one commit, and runs maintenance
 //! between commits. Saving a message only appends a row to a table keyed by id. Until its entries
@@ -31,6 +32,7 @@ mod packed;
 mod plan_once;
 mod read;
 mod readers;
+pub(crate) mod replica;
 mod rooms;
 mod rosters;
 mod schema;
@@ -92,6 +94,8 @@ pub struct Sqlite {
     pub(crate) sql: SqlReads<PooledReader>,
     /// Shared with the writer. A synchronous mutex, because nothing waits while holding it.
     write_state: Arc<Mutex<WriteState>>,
+    /// Shared with the writer. `None` if the file belongs to no cluster.
+    replica: Arc<Mutex<Option<replica::ReplicaState>>>,
     /// Notifies the writer of new acknowledgements.
     due: Arc<Notify>,
     context: ErrorContext,
@@ -111,6 +115,11 @@ impl Sqlite {
         let named = ErrorContext::new(&options.path, options.watch.clone());
         let lock = open::lock(&options.path)?;
         let mut connection = open::open(&options, &named).await?;
+        if !options.is_replica {
+            replica::state::leave_cluster(&mut connection, &options.path, &named).await?;
+        }
+        let replica = replica::state::read(&mut connection).await;
+        let replica = Arc::new(Mutex::new(replica.map_err(|error| named.error(&error))?));
         let start = load::load(&mut connection, &named).await?;
         outbox::init_gate(&mut connection, &options)
             .await
@@ -122,7 +131,8 @@ impl Sqlite {
         let (sender, jobs) = mpsc::channel(options.max_queued_writes.max(1));
         let waiting_bytes = options.max_queued_bytes.clamp(1, Semaphore::MAX_PERMITS);
         let gate = options.outbox.clone();
-        let maintenance = Maintenance::new(start.dead, start.removals, text, options.bulk_rows);
+        let mut maintenance = Maintenance::new(start.dead, start.removals, text, options.bulk_rows);
+        maintenance.keeps_all_acks = options.is_replica;
         let mut log = Wal::default();
         log.prepare_connection(&mut connection)
             .await
@@ -134,6 +144,7 @@ impl Sqlite {
             readers: readers.clone(),
             jobs,
             state: write_state.clone(),
+            replica: replica.clone(),
             due: due.clone(),
             next: start.next,
             maintenance,
@@ -158,6 +169,7 @@ impl Sqlite {
             }),
             readers,
             write_state,
+            replica,
             due,
             context: named,
             leases: LocalLeases::default(),

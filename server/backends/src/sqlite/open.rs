@@ -49,6 +49,9 @@ pub struct Options {
     /// larger bulk puts more of an owner's entries on each page written: an archived message cost
     /// 26 us with 2,048, and 15 us with 8,192.
     pub bulk_rows: usize,
+    /// Whether the file is one copy of a replicated store. Its commits then do not wait for the
+    /// disk, because the Raft log has.
+    pub is_replica: bool,
     /// Receives the store's metrics.
     pub watch: Arc<dyn StoreObserver>,
 }
@@ -67,6 +70,7 @@ impl Options {
             full_text: false,
             outbox: None,
             bulk_rows: 8192,
+            is_replica: false,
             watch: Arc::new(NoopObserver),
         }
     }
@@ -76,7 +80,11 @@ impl Options {
         let mut options = SqliteConnectOptions::new()
             .filename(&self.path)
             .journal_mode(SqliteJournalMode::Wal)
-            .synchronous(SqliteSynchronous::Full)
+            .synchronous(if self.is_replica {
+                SqliteSynchronous::Normal
+            } else {
+                SqliteSynchronous::Full
+            })
             .busy_timeout(self.busy_timeout)
             .pragma("cell_size_check", "ON")
             .pragma("secure_delete", "FAST")

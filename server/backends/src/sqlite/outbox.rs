@@ -42,6 +42,9 @@ const OLDEST: &str = "SELECT written FROM outbox ORDER BY place LIMIT 1";
 /// The events of one commit, if an event stream is configured.
 pub struct Events {
     gate: Option<Arc<OutboxGate>>,
+    is_enabled: bool,
+    /// The time of a replicated entry. Other commits read the clock.
+    time: Option<Millis>,
     packer: Packer,
     rows: u64,
     bytes: u64,
@@ -51,20 +54,35 @@ impl Events {
     pub fn of(options: &Options) -> Events {
         Events {
             gate: options.outbox.clone(),
+            is_enabled: options.outbox.is_some(),
+            time: None,
             packer: Packer::default(),
             rows: 0,
             bytes: 0,
         }
     }
 
+    /// Returns the events of a log entry, which depend on its proposer and not on this node.
+    pub fn replicated(options: &Options, is_enabled: bool, time: Millis) -> Events {
+        Events {
+            is_enabled,
+            time: Some(time),
+            ..Events::of(options)
+        }
+    }
+
+    pub fn time(&self) -> Millis {
+        self.time.unwrap_or_else(super::writer::time)
+    }
+
     pub fn message(&mut self, offset: u64, draft: &NewMessage) {
-        if self.gate.is_some() {
+        if self.is_enabled {
             self.packer.message(offset, draft);
         }
     }
 
     pub fn account(&mut self, event: Option<AccountEvent>) {
-        if let (Some(_), Some(event)) = (&self.gate, event) {
+        if let (true, Some(event)) = (self.is_enabled, event) {
             self.packer.account(&event);
         }
     }
@@ -80,13 +98,17 @@ impl Events {
     /// Updates the outbox gate after the commit: adds the new rows, and subtracts those that
     /// `outcomes` report as deleted.
     pub fn committed(self, outcomes: &[Result<WriteResult, StoreError>]) {
+        self.committed_with(outcomes.iter().filter_map(|outcome| match outcome {
+            Ok(WriteResult::Deleted(deleted)) => Some(deleted),
+            _ => None,
+        }));
+    }
+
+    /// Like `committed`, given only the deletions.
+    pub fn committed_with<'a>(self, deletions: impl Iterator<Item = &'a OutboxDeletion>) {
         let Some(gate) = self.gate else { return };
         gate.record_added(self.rows, self.bytes);
-        for outcome in outcomes {
-            if let Ok(WriteResult::Deleted(deleted)) = outcome {
-                gate.record_deleted(deleted.rows, deleted.bytes);
-            }
-        }
+        deletions.for_each(|deleted| gate.record_deleted(deleted.rows, deleted.bytes));
     }
 }
 
@@ -201,7 +223,7 @@ impl Outbox for Sqlite {
                     oldest,
                 });
             };
-            // This process is the only writer, so the gate's counts are exact and no table scan is
+            // This process applies every write, so the gate's counts are exact and no table scan is
             // needed.
             let oldest: Option<(String,)> = self.one(sqlx::query_as(OLDEST)).await?;
             let oldest = oldest

@@ -288,7 +288,7 @@ impl Sqlite {
         self.all(query).await
     }
 
-    async fn shared(&self, name: &str) -> Result<Option<Vec<u8>>, StoreError> {
+    pub(crate) async fn shared(&self, name: &str) -> Result<Option<Vec<u8>>, StoreError> {
         let sql = "SELECT value FROM shared_secret WHERE name = ?";
         let row: Option<(Vec<u8>,)> = self.one(sqlx::query_as(sql).bind(name)).await?;
         Ok(row.map(|row| row.0))

@@ -1,4 +1,4 @@
-//! MUC rooms in SQLite. Only one server uses the file, so a room's fence is never superseded.
+//! MUC rooms in SQLite. On a standalone server, a room's fence is never superseded.
 
 use meerkat_storage::*;
 use xmpp_core::BareJid;

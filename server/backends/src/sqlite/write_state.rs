@@ -98,6 +98,14 @@ impl WriteState {
         first
     }
 
+    /// Applies an acknowledgement of a replicated entry, which is already in a note. It is never
+    /// dropped, because the copies would then differ.
+    pub fn take_noted(&mut self, owner: AccountNumber, id: MessageId) {
+        if self.tail.acknowledge(owner, id) == AckedIn::Entries {
+            self.acknowledge_entry(owner, id);
+        }
+    }
+
     fn acknowledge_entry(&mut self, owner: AccountNumber, id: MessageId) {
         let new = self.acks.entry(owner).or_default().insert(id);
         self.acks_len += usize::from(new);

@@ -280,6 +280,10 @@ impl Store for TieredStore {
         self.store.failover()
     }
 
+    fn replica(&self) -> Option<&dyn replica::Replica> {
+        self.store.replica()
+    }
+
     fn commit_delay(&self) -> Duration {
         self.store.commit_delay()
     }

@@ -25,7 +25,6 @@ use super::failure::{ErrorContext, WriteFailure};
 use super::logouts::{self, Logout};
 use super::outbox::{self, Events};
 use super::schema;
-use super::writer::time;
 use crate::sql;
 use sides::RosterWorkingSet;
 
@@ -127,7 +126,7 @@ pub async fn apply(
             Some(_) => {}
             None => std::mem::take(&mut sides).write_back(connection).await?,
         }
-        let event = change.event(time());
+        let event = change.event(events.time());
         outcomes.push(
             match apply_one(connection, named, change, &mut sides, removed).await {
                 Ok(written) => {

@@ -4,6 +4,7 @@
 //! while the next jobs accumulate. After an error it replaces its connection, so it recovers as
 //! soon as the cause is removed.
 
+mod replica;
 mod work;
 
 use std::pin::{Pin, pin};
@@ -31,6 +32,7 @@ use super::open::{Lock, Options};
 use super::outbox::Events;
 use super::packed::{Owners, Pair};
 use super::readers::Readers;
+use super::replica::{ReplicaJob, ReplicaState};
 use super::unindexed_tail::Row;
 use super::wal::Wal;
 use super::write_state::WriteState;
@@ -67,6 +69,7 @@ pub enum Job {
     Flush {
         answer: Reply<()>,
     },
+    Replica(ReplicaJob),
     Close {
         answer: Reply<()>,
     },
@@ -93,6 +96,7 @@ pub struct Writer {
     pub readers: Arc<Readers>,
     pub jobs: mpsc::Receiver<Job>,
     pub state: Arc<Mutex<WriteState>>,
+    pub replica: Arc<Mutex<Option<ReplicaState>>>,
     pub due: Arc<Notify>,
     /// The id of the next message. It never decreases, even after an error or a deletion: rows
     /// after the indexed id are never deleted, and a restart continues after both.
@@ -116,6 +120,7 @@ struct CommitJobs {
     changes: Vec<Change>,
     answers: Vec<Reply<WriteResult>>,
     flushes: Vec<Reply<()>>,
+    replica: Option<ReplicaJob>,
     close: Option<Reply<()>>,
 }
 
@@ -139,7 +144,11 @@ impl Writer {
                     let mut gathered = self.gather(job);
                     close = gathered.close.take();
                     let flushes = std::mem::take(&mut gathered.flushes);
+                    let replica = gathered.replica.take();
                     self.commit(gathered).await;
+                    if let Some(job) = replica {
+                        self.run_replica_job(job).await;
+                    }
                     if !flushes.is_empty() {
                         let flushed = self.flush_pending().await;
                         flushes
@@ -214,6 +223,10 @@ impl Writer {
                 }
                 Job::Logout { logout, answer } => self.logouts.push(logout, answer),
                 Job::Flush { answer } => gathered.flushes.push(answer),
+                Job::Replica(job) => {
+                    gathered.replica = Some(job);
+                    break;
+                }
                 Job::Close { answer } => {
                     gathered.close = Some(answer);
                     break;
@@ -398,7 +411,7 @@ impl Writer {
         let outcomes = apply(&mut transaction, &named, changes, removed, events).await?;
         let first = batch.first();
         batch.append(&mut transaction).await?;
-        append_events(&mut transaction, first, events.finish()).await?;
+        append_events(&mut transaction, first, events.finish(), time()).await?;
         transaction.commit().await?;
         if purge.is_some() {
             secure_delete_fast(connection).await?;

@@ -76,6 +76,9 @@ impl Writer {
     }
 
     async fn set(&mut self, pragma: &'static str) -> Result<(), sqlx::Error> {
+        if self.options.is_replica {
+            return Ok(());
+        }
         sqlx::query(pragma)
             .execute(self.connection().await?)
             .await

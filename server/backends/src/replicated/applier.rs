@@ -1,0 +1,141 @@
+//! Reads committed entries from the local Raft log, and applies them to the file in order.
+//!
+//! An error of the machine, such as a full disk, is no result: the node stays at the entry and
+//! tries again. If the file or the log cannot continue, it fetches a copy.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use cluster::{ReadError, RecordPage};
+use meerkat_storage::StoreError;
+use meerkat_storage::replica::ReplicaParts;
+use tokio::time::{Instant, sleep};
+
+use super::ReplicatedStore;
+use super::codec::{DecodeError, decode};
+use crate::sqlite::Sqlite;
+use crate::sqlite::replica::Rewrite;
+use crate::sqlite::replica::entry::LogEntry;
+
+/// The interval between syncs of the file, each of which lets the log be purged further.
+const SYNC_INTERVAL: Duration = Duration::from_secs(2);
+const AFTER_ERROR: Duration = Duration::from_millis(500);
+/// The minimum interval between two checks of the whole file.
+const CHECK_INTERVAL: Duration = Duration::from_secs(60);
+
+/// The reason why applying cannot continue.
+#[derive(Debug, thiserror::Error)]
+pub enum ApplyError {
+    #[error("this node has no copy of the cluster's database")]
+    NoCopy,
+    #[error(transparent)]
+    Log(#[from] ReadError),
+    #[error("failed to decode entry {0} of the Raft log: {1}")]
+    Entry(u64, DecodeError),
+    #[error("{}", .0.reason())]
+    File(#[from] StoreError),
+}
+
+impl ApplyError {
+    fn needs_copy(&self) -> bool {
+        matches!(
+            self,
+            ApplyError::NoCopy
+                | ApplyError::Log(ReadError::Purged | ReadError::Disk(_))
+                | ApplyError::Entry(_, DecodeError::Checksum)
+                | ApplyError::File(StoreError::Corrupt(_))
+        )
+    }
+}
+
+pub async fn run(store: &ReplicatedStore, cluster: &ReplicaParts) {
+    let mut last_logged = String::new();
+    loop {
+        let Err(error) = store.follow_log(cluster).await;
+        if matches!(error, ApplyError::Log(ReadError::Stopped)) {
+            return;
+        }
+        let reason = error.to_string();
+        if error.needs_copy() {
+            tracing::info!(reason, "fetching a copy of the database from another node");
+            let is_damaged = matches!(error, ApplyError::File(_)) || store.file.load().is_none();
+            store.replace_file(cluster, is_damaged).await;
+            continue;
+        }
+        if reason != last_logged {
+            tracing::error!(%error, "failed to apply the cluster's writes, retrying");
+            last_logged.clone_from(&reason);
+        }
+        store.status.lock().error = Some(reason);
+        sleep(AFTER_ERROR).await;
+    }
+}
+
+impl ReplicatedStore {
+    async fn follow_log(
+        &self,
+        cluster: &ReplicaParts,
+    ) -> Result<std::convert::Infallible, ApplyError> {
+        let file = self.file.load_full().ok_or(ApplyError::NoCopy)?;
+        let state = file.replica_state();
+        let state = state.filter(|state| state.identity == cluster.identity);
+        let stored = state.ok_or(ApplyError::NoCopy)?.position;
+        let mut position = stored.max(*self.position.borrow());
+        self.position.send_replace(position);
+        let mut synced = None;
+        let mut sync = std::pin::pin!(sleep(SYNC_INTERVAL));
+        let mut next_check = Instant::now();
+        loop {
+            tokio::select! {
+                biased;
+                () = &mut sync, if synced != Some(position) => {
+                    file.rewrite(Rewrite::Advance(position)).await?;
+                    cluster.log.release(position);
+                    synced = Some(position);
+                    sync.as_mut().reset(Instant::now() + SYNC_INTERVAL);
+                }
+                () = self.damage_suspected.notified() => {
+                    // Without another node there is no copy, and the intact part remains usable.
+                    if Instant::now() >= next_check && !cluster.calls.peers().is_empty() {
+                        file.quick_check().await?;
+                        next_check = Instant::now() + CHECK_INTERVAL;
+                    }
+                }
+                page = cluster.log.read(position) => {
+                    let page = page?;
+                    self.apply_page(&file, &page).await?;
+                    position = page.end;
+                    self.position.send_replace(position);
+                }
+            }
+            self.status.lock().error = None;
+        }
+    }
+
+    pub(super) async fn apply_page(
+        &self,
+        file: &Sqlite,
+        page: &RecordPage,
+    ) -> Result<(), ApplyError> {
+        let mut transactions: Vec<Vec<LogEntry>> = Vec::new();
+        for (index, record) in &page.records {
+            let batch = decode(record).map_err(|error| ApplyError::Entry(*index, error))?;
+            let entry = LogEntry {
+                index: *index,
+                batch,
+            };
+            match transactions.last_mut() {
+                Some(entries) if !entry.reads_archives() => entries.push(entry),
+                _ => transactions.push(vec![entry]),
+            }
+        }
+        for entries in transactions {
+            let entries: Arc<[LogEntry]> = entries.into();
+            let outcomes = file.apply_entries(entries.clone()).await?;
+            for (entry, outcome) in entries.iter().zip(outcomes) {
+                self.proposals.applied(entry.batch.id, outcome);
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,172 @@
+//! Creating a cluster from the file, and starting and stopping replication.
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+
+use bytes::Bytes;
+use cluster::{NodeId, ReadError};
+use meerkat_base::future::Fut;
+use meerkat_storage::replica::{
+    PeerCalls, PeerService, Replica, ReplicaContent, ReplicaParts, ReplicaStatus,
+};
+use meerkat_storage::{Items, StoreError, StoreFut};
+
+use super::{ReplicatedStore, applier, proposer};
+use crate::sqlite::replica::{FirstNode, Rewrite};
+use crate::sqlite::tools;
+
+impl Replica for ReplicatedStore {
+    fn status(&self) -> ReplicaStatus {
+        let status = self.status.lock().clone();
+        ReplicaStatus {
+            position: *self.position.borrow(),
+            committed: self.cluster.get().map_or(0, |parts| parts.log.committed()),
+            ..status
+        }
+    }
+
+    fn calls(&self) -> Option<Arc<dyn PeerCalls>> {
+        self.cluster.get().map(|parts| parts.calls.clone())
+    }
+
+    fn content(&self) -> StoreFut<'_, ReplicaContent> {
+        Box::pin(async {
+            let Some(file) = self.file.load_full() else {
+                let reason = self.status.lock().error.clone();
+                return Ok(ReplicaContent::Damaged(reason.unwrap_or_default()));
+            };
+            if let Some(state) = file.replica_state() {
+                return Ok(ReplicaContent::Cluster(state.identity));
+            }
+            // An unreadable file counts as having data, so that it is never replaced.
+            Ok(match tools::has_data(&self.options).await {
+                Ok(false) => ReplicaContent::Empty,
+                Ok(true) | Err(_) => ReplicaContent::Standalone,
+            })
+        })
+    }
+
+    fn local_shared_item<'a>(
+        &'a self,
+        collection: &'a str,
+        key: &'a str,
+    ) -> StoreFut<'a, Option<Bytes>> {
+        Box::pin(async move { self.local()?.shared_item(collection, key).await })
+    }
+
+    fn create_cluster<'a>(
+        &'a self,
+        identity: &'a str,
+        name: &'a str,
+        address: &'a str,
+    ) -> StoreFut<'a, NodeId> {
+        Box::pin(async move {
+            let first = FirstNode {
+                identity: identity.to_owned(),
+                name: name.to_owned(),
+                address: address.to_owned(),
+            };
+            self.local()?.rewrite(Rewrite::CreateCluster(first)).await?;
+            Ok(NodeId(1))
+        })
+    }
+
+    fn set_aside(&self) -> StoreFut<'_, PathBuf> {
+        Box::pin(async {
+            let kept = self.move_file_aside("discarded").await?;
+            self.reopen_file().await?;
+            Ok(kept)
+        })
+    }
+
+    fn apply_stored_log<'a>(&'a self, folder: &'a Path) -> StoreFut<'a, ()> {
+        let failed = |error: &dyn std::error::Error| StoreError::Unavailable(error.to_string());
+        Box::pin(async move {
+            let file = self.local()?;
+            let Some(state) = file.replica_state() else {
+                return Ok(());
+            };
+            let mut position = state.position;
+            loop {
+                match cluster::read_stored_records(folder.to_owned(), position).await {
+                    Ok(page) if page.end == position => break,
+                    Ok(page) => {
+                        let applied = self.apply_page(&file, &page).await;
+                        applied.map_err(|error| failed(&error))?;
+                        position = page.end;
+                    }
+                    Err(ReadError::Purged) => {
+                        tracing::warn!(
+                            position,
+                            "the database is older than the Raft log, whose writes are lost"
+                        );
+                        break;
+                    }
+                    Err(error) => return Err(failed(&error)),
+                }
+            }
+            let last = cluster::last_log(folder.to_owned()).await;
+            let last = last.map_err(|error| failed(&error))?;
+            file.rewrite(Rewrite::Restart(last)).await.map(drop)
+        })
+    }
+
+    fn start(&self, parts: ReplicaParts) {
+        let Some(store) = self.this.upgrade() else {
+            return;
+        };
+        parts
+            .calls
+            .serve(PeerService::DatabaseCopy, self.this.clone());
+        if self.cluster.set(parts).is_err() {
+            return;
+        }
+        self.tasks.lock().push(tokio::spawn(async move {
+            if let Some(cluster) = store.cluster.get() {
+                tokio::join!(
+                    applier::run(&store, cluster),
+                    proposer::run(&store, cluster),
+                    store.barriers.run(&cluster.log),
+                );
+            }
+        }));
+    }
+
+    fn until_ready(&self) -> Fut<'_, ()> {
+        Box::pin(async {
+            // Cannot fail: `self` owns the sender.
+            let _ = self.is_ready.subscribe().wait_for(|ready| *ready).await;
+        })
+    }
+
+    fn end_startup(&self) {
+        self.is_starting.store(false, Ordering::Relaxed);
+    }
+}
+
+impl ReplicatedStore {
+    /// Durably records that the log may have writes that the file lacks.
+    pub(super) async fn mark_in_use(&self) -> Result<(), StoreError> {
+        self.local()?.rewrite(Rewrite::Advance(0)).await.map(drop)
+    }
+
+    /// Stops replication, and closes the file. Acknowledgements that were not flushed while Raft
+    /// was running are lost, so their messages are delivered again.
+    pub(super) async fn stop(&self) {
+        self.is_closed.send_replace(true);
+        let tasks = std::mem::take(&mut *self.tasks.lock());
+        for task in tasks {
+            task.abort();
+            let _ = task.await;
+        }
+        // A process that never caught up may lack the writes of an earlier one.
+        let was_ready = *self.is_ready.borrow();
+        if let (true, Ok(file)) = (was_ready, self.local())
+            && let Err(error) = file.rewrite(Rewrite::Close).await
+        {
+            tracing::warn!(%error, "failed to sync the database file");
+        }
+        self.close_file().await;
+    }
+}

@@ -1,0 +1,236 @@
+//! Applies the changes of a log entry. Leases and room epochs are rows here, and are checked while
+//! applying.
+
+use meerkat_base::time::Millis;
+use meerkat_storage::{
+    AccountNumber, Fence, Job, Lease, RoomWrite, StoreError, Write, WriteResult,
+};
+use sqlx::{Connection, SqliteConnection};
+use xmpp_core::BareJid;
+
+use super::entry::{ChangeOutcome, ReplicatedChange};
+use super::nodes;
+use crate::sqlite::apply::{Change, apply};
+use crate::sqlite::failure::{ErrorContext, is_caused_by_data};
+use crate::sqlite::outbox::Events;
+
+/// A lease that was renewed this far in the future has ended: its holder's clock was wrong.
+const MAX_CLOCK_SKEW: Millis = 10 * 60 * 1000;
+
+type Outcome = Result<ChangeOutcome, StoreError>;
+
+/// The context of one entry's changes.
+pub struct ChangeApplier<'a> {
+    pub named: &'a ErrorContext,
+    pub now: Millis,
+    pub events: &'a mut Events,
+    /// Receives the accounts that the changes remove.
+    pub removed: &'a mut Vec<AccountNumber>,
+}
+
+impl ChangeApplier<'_> {
+    /// Applies the changes in order. Any SQL error fails them all.
+    pub async fn apply_all(
+        &mut self,
+        connection: &mut SqliteConnection,
+        changes: &[ReplicatedChange],
+    ) -> Result<Vec<Outcome>, sqlx::Error> {
+        let mut outcomes = Vec::with_capacity(changes.len());
+        // Consecutive subscriptions share their reads and writes.
+        for run in changes.chunk_by(|one, other| is_subscription(one) && is_subscription(other)) {
+            if let [change] = run {
+                outcomes.push(self.apply_one(connection, change).await?);
+                continue;
+            }
+            let writes = run.iter().filter_map(ReplicatedChange::write);
+            let writes = writes.map(|write| Change::Write(Box::new(write.clone())));
+            outcomes.extend(self.apply_unchecked(connection, writes.collect()).await?);
+        }
+        Ok(outcomes)
+    }
+
+    /// Applies each change in a savepoint. An error that every node gets rejects only its change,
+    /// because failing the entry would stop the whole cluster at it.
+    pub async fn apply_isolated(
+        &mut self,
+        connection: &mut SqliteConnection,
+        changes: &[ReplicatedChange],
+    ) -> Result<Vec<Outcome>, sqlx::Error> {
+        let mut outcomes = Vec::with_capacity(changes.len());
+        for change in changes {
+            let mut savepoint = connection.begin().await?;
+            match self.apply_one(&mut savepoint, change).await {
+                Ok(outcome) => {
+                    savepoint.commit().await?;
+                    outcomes.push(outcome);
+                }
+                Err(error) if is_caused_by_data(&error) => {
+                    savepoint.rollback().await?;
+                    outcomes.push(Err(self.named.error(&error)));
+                }
+                Err(error) => return Err(error),
+            }
+        }
+        Ok(outcomes)
+    }
+
+    async fn apply_one(
+        &mut self,
+        connection: &mut SqliteConnection,
+        change: &ReplicatedChange,
+    ) -> Result<Outcome, sqlx::Error> {
+        let now = self.now;
+        let change = match change {
+            ReplicatedChange::Write(outer) => {
+                let mut write = &**outer;
+                while let Write::WithLease {
+                    lease,
+                    write: inner,
+                } = write
+                {
+                    if !holds(connection, lease, now).await? {
+                        return Ok(Err(StoreError::lease_lost(lease.job.name())));
+                    }
+                    write = inner;
+                }
+                if let Some(fence) = fence_of(write)
+                    && !is_current(connection, fence).await?
+                {
+                    return Ok(Err(StoreError::stale_fence()));
+                }
+                Change::Write(Box::new(write.clone()))
+            }
+            ReplicatedChange::ShareSecret { name, proposed } => Change::ShareSecret {
+                name: name.clone(),
+                proposed: proposed.clone(),
+            },
+            ReplicatedChange::ClearCold {
+                lease,
+                after,
+                up_to,
+            } => {
+                if !holds(connection, lease, now).await? {
+                    return Ok(Err(StoreError::lease_lost(lease.job.name())));
+                }
+                Change::ClearCold {
+                    after: *after,
+                    up_to: *up_to,
+                    limit: u32::MAX,
+                }
+            }
+            ReplicatedChange::Lease {
+                job,
+                holder,
+                millis,
+            } => {
+                let epoch = acquire(connection, *job, holder, *millis, now).await?;
+                return Ok(Ok(ChangeOutcome::Lease(epoch)));
+            }
+            ReplicatedChange::Release(lease) => {
+                let sql = "UPDATE replica_lease SET until = 0 WHERE job = ? AND epoch = ?";
+                let release = sqlx::query(sql).bind(lease.job.name());
+                release.bind(lease.epoch as i64).execute(connection).await?;
+                return Ok(Ok(ChangeOutcome::Written(WriteResult::Done)));
+            }
+            ReplicatedChange::ClaimRooms(rooms) => {
+                let mut fences = Vec::with_capacity(rooms.len());
+                for room in rooms {
+                    fences.push(claim(connection, room).await?);
+                }
+                return Ok(Ok(ChangeOutcome::Claimed(fences)));
+            }
+            ReplicatedChange::RegisterNode { name, address } => {
+                let id = nodes::register(connection, name, address, now).await?;
+                return Ok(Ok(ChangeOutcome::Node(Some(id))));
+            }
+            ReplicatedChange::UpdateNode { id, address, state } => {
+                let exists = nodes::update(connection, *id, address, *state, now).await?;
+                return Ok(Ok(ChangeOutcome::Node(exists.then_some(*id))));
+            }
+        };
+        let mut outcomes = self.apply_unchecked(connection, vec![change]).await?;
+        outcomes.pop().ok_or(sqlx::Error::RowNotFound)
+    }
+
+    async fn apply_unchecked(
+        &mut self,
+        connection: &mut SqliteConnection,
+        changes: Vec<Change>,
+    ) -> Result<Vec<Outcome>, sqlx::Error> {
+        let results = apply(connection, self.named, changes, self.removed, self.events).await?;
+        let outcome = |result: Result<_, _>| result.map(ChangeOutcome::Written);
+        Ok(results.into_iter().map(outcome).collect())
+    }
+}
+
+/// Returns whether the room exists, and has not been claimed since (delivery: room-order).
+pub async fn is_current(
+    connection: &mut SqliteConnection,
+    fence: Fence,
+) -> Result<bool, sqlx::Error> {
+    let sql = "SELECT coalesce(epoch, 0) FROM account LEFT JOIN replica_room ON room = number WHERE number = ?";
+    let epoch = sqlx::query_scalar::<_, i64>(sql).bind(fence.room.0 as i64);
+    Ok(epoch.fetch_optional(connection).await? == Some(fence.epoch as i64))
+}
+
+fn is_subscription(change: &ReplicatedChange) -> bool {
+    matches!(change, ReplicatedChange::Write(write) if matches!(**write, Write::Subscribe { .. }))
+}
+
+fn fence_of(write: &Write) -> Option<Fence> {
+    match write {
+        Write::Room(
+            RoomWrite::Change { fence, .. }
+            | RoomWrite::Retract { fence, .. }
+            | RoomWrite::Remove { fence, .. },
+        ) => Some(*fence),
+        _ => None,
+    }
+}
+
+async fn claim(
+    connection: &mut SqliteConnection,
+    room: &BareJid,
+) -> Result<Option<Fence>, sqlx::Error> {
+    let sql = "INSERT INTO replica_room (room, epoch) SELECT number, 1 FROM account WHERE jid = ?
+        ON CONFLICT (room) DO UPDATE SET epoch = epoch + 1 RETURNING room, epoch";
+    let claim = sqlx::query_as::<_, (i64, i64)>(sql).bind(room.as_str());
+    let claimed = claim.fetch_all(connection).await?;
+    Ok(claimed.first().map(|(room, epoch)| Fence {
+        room: AccountNumber(*room as u64),
+        epoch: *epoch as u64,
+    }))
+}
+
+async fn holds(
+    connection: &mut SqliteConnection,
+    lease: &Lease,
+    now: Millis,
+) -> Result<bool, sqlx::Error> {
+    let sql =
+        "SELECT EXISTS (SELECT 1 FROM replica_lease WHERE job = ? AND epoch = ? AND until > ?)";
+    let holds = sqlx::query_scalar(sql).bind(lease.job.name());
+    let holds = holds.bind(lease.epoch as i64).bind(now as i64);
+    holds.fetch_one(connection).await
+}
+
+/// Returns the epoch, or `None` if another process holds the lease.
+async fn acquire(
+    connection: &mut SqliteConnection,
+    job: Job,
+    holder: &str,
+    millis: u64,
+    now: Millis,
+) -> Result<Option<u64>, sqlx::Error> {
+    let sql =
+        "INSERT INTO replica_lease (job, holder, epoch, renewed, until) VALUES (?1, ?2, 1, ?3, ?4)
+        ON CONFLICT (job) DO UPDATE
+        SET epoch = epoch + (holder <> ?2 OR until <= ?3), holder = ?2, renewed = ?3, until = ?4
+        WHERE holder = ?2 OR until <= ?3 OR renewed > ?3 + ?5
+        RETURNING epoch";
+    let until = i64::try_from(now.saturating_add(millis)).unwrap_or(i64::MAX);
+    let acquire = sqlx::query_scalar::<_, i64>(sql).bind(job.name());
+    let acquire = acquire.bind(holder).bind(now as i64).bind(until);
+    let epochs = acquire.bind(MAX_CLOCK_SKEW as i64).fetch_all(connection);
+    Ok(epochs.await?.first().map(|epoch| *epoch as u64))
+}

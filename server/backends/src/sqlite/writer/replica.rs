@@ -1,0 +1,262 @@
+//! The writer's jobs for a replica: applying log entries, and syncing the file.
+
+use meerkat_base::time::Millis;
+use meerkat_storage::{AccountNumber, BackendKind, MessageId, Operation, StoreError, WriteResult};
+use sqlx::{Connection, SqliteConnection};
+use tokio::time::Instant;
+use xmpp_core::date::format_utc;
+
+use super::{Writer, send_reply, time};
+use crate::sqlite::append::{Batch, append_events};
+use crate::sqlite::delete::{secure_delete_fast, secure_delete_on};
+use crate::sqlite::failure::{ErrorContext, is_caused_by_data};
+use crate::sqlite::open::Options;
+use crate::sqlite::outbox::Events;
+use crate::sqlite::packed::Owners;
+use crate::sqlite::replica::changes::{ChangeApplier, is_current};
+use crate::sqlite::replica::entry::{ChangeOutcome, EntryOutcome, LogEntry, WriteBatch};
+use crate::sqlite::replica::{ReplicaJob, ReplicaState, Rewrite, state};
+use crate::sqlite::unindexed_tail::Row;
+
+const HAS_OLDER: &str =
+    "SELECT EXISTS (SELECT 1 FROM message WHERE id > ? AND length(owners) > 0 AND time < ?)";
+
+/// An applied entry, with its effects on memory. They take place once it is committed.
+struct AppliedEntry<'a> {
+    batch: &'a WriteBatch,
+    outcome: EntryOutcome,
+    removed: Vec<AccountNumber>,
+    rows: Vec<Row>,
+    events: Events,
+}
+
+/// One transaction of log entries.
+struct EntryTransaction<'a> {
+    options: &'a Options,
+    named: &'a ErrorContext,
+    /// Whether each change gets a savepoint.
+    is_isolated: bool,
+    /// The messages that have ids but are not appended yet.
+    messages: Batch,
+}
+
+impl Writer {
+    pub(super) async fn run_replica_job(&mut self, job: ReplicaJob) {
+        match job {
+            ReplicaJob::Apply(entries, reply) => {
+                let begun = Instant::now();
+                let applied = self.apply_entries(&entries).await;
+                let watch = &self.options.watch;
+                watch.operation_finished(Operation::SqliteCommit, begun.elapsed(), applied.is_ok());
+                send_reply(reply, self.recorded(applied));
+            }
+            ReplicaJob::Rewrite(rewrite, reply) => {
+                let rewritten = self.rewrite(&rewrite).await;
+                send_reply(reply, self.recorded(rewritten));
+            }
+        }
+    }
+
+    fn recorded<T>(&mut self, result: Result<T, sqlx::Error>) -> Result<T, StoreError> {
+        let value = result.map_err(|error| self.record_failure(&error))?;
+        self.record_success();
+        Ok(value)
+    }
+
+    async fn rewrite(&mut self, rewrite: &Rewrite) -> Result<bool, sqlx::Error> {
+        let next_message = self.next;
+        let connection = self.connection().await?;
+        // After an error, the connection is discarded along with this setting.
+        let durable = sqlx::query("PRAGMA synchronous = FULL");
+        durable.execute(&mut *connection).await?;
+        let mut transaction = connection.begin_with("BEGIN IMMEDIATE").await?;
+        let is_done = rewrite.apply(&mut transaction, time()).await?;
+        let mut rewritten = state::read(&mut transaction).await?;
+        if let (Rewrite::CreateCluster(_), Some(created)) = (rewrite, &mut rewritten) {
+            created.next_message = next_message;
+            created.save(&mut transaction).await?;
+        }
+        transaction.commit().await?;
+        let usual = sqlx::query("PRAGMA synchronous = NORMAL");
+        usual.execute(connection).await?;
+        *self.replica.lock() = rewritten;
+        Ok(is_done)
+    }
+
+    async fn apply_entries(
+        &mut self,
+        entries: &[LogEntry],
+    ) -> Result<Vec<EntryOutcome>, sqlx::Error> {
+        let begun = Instant::now();
+        if let Some(before) = entries.first().and_then(LogEntry::indexed_before) {
+            self.index_if_any_older(before).await?;
+        }
+        let (progress, applied) = match self.commit_entries(entries, false).await {
+            Err(error) if is_caused_by_data(&error) => self.commit_entries(entries, true).await,
+            committed => committed,
+        }?;
+        self.next = progress.next_message;
+        *self.replica.lock() = Some(progress);
+        let writes = |entry: &AppliedEntry| entry.rows.len() + entry.batch.changes.len();
+        let writes = applied.iter().map(writes).sum();
+        if writes > 0 {
+            self.options.watch.committed(writes, begun.elapsed());
+            self.options.watch.batched(BackendKind::Sqlite, writes);
+        }
+        let outcomes = applied.into_iter().map(|entry| self.record_applied(entry));
+        Ok(outcomes.collect())
+    }
+
+    /// Indexes the whole tail if any of its messages is older than `before`. A change then sees the
+    /// same old entries on every node, however long their tails are.
+    async fn index_if_any_older(&mut self, before: Millis) -> Result<(), sqlx::Error> {
+        let write_state = self.state.clone();
+        let indexed = write_state.lock().tail().indexed();
+        self.connection().await?;
+        let Some(connection) = &mut self.connection else {
+            return Ok(());
+        };
+        let has_older = before == Millis::MAX || {
+            let query = sqlx::query_scalar(HAS_OLDER).bind(indexed.0 as i64);
+            let query = query.bind(format_utc(before));
+            query.fetch_one(&mut *connection).await?
+        };
+        if has_older {
+            self.maintenance.index_all(connection, &write_state).await?;
+        }
+        Ok(())
+    }
+
+    async fn commit_entries<'a>(
+        &mut self,
+        entries: &'a [LogEntry],
+        is_isolated: bool,
+    ) -> Result<(ReplicaState, Vec<AppliedEntry<'a>>), sqlx::Error> {
+        let progress = self.replica.lock().clone();
+        let mut progress = progress.ok_or(sqlx::Error::RowNotFound)?;
+        self.connection().await?;
+        let Some(connection) = &mut self.connection else {
+            return Err(sqlx::Error::PoolClosed);
+        };
+        let erases = entries.iter().any(LogEntry::erases);
+        if erases {
+            secure_delete_on(connection).await?;
+        }
+        let mut applying = EntryTransaction {
+            options: &self.options,
+            named: &self.context,
+            is_isolated,
+            messages: Batch::with_capacity(progress.next_message.max(self.next), 0, 0),
+        };
+        let mut transaction = connection.begin_with("BEGIN IMMEDIATE").await?;
+        let mut applied = Vec::with_capacity(entries.len());
+        for LogEntry { index, batch } in entries {
+            let is_new = progress.admit(batch.id, !batch.changes.is_empty());
+            applied.push(applying.apply(&mut transaction, batch, is_new).await?);
+            progress.position = *index;
+        }
+        progress.next_message = applying.messages.end();
+        applying.messages.append(&mut transaction).await?;
+        progress.save(&mut transaction).await?;
+        transaction.commit().await?;
+        // The entries are committed, so this must not fail them.
+        if erases && secure_delete_fast(connection).await.is_err() {
+            self.connection = None;
+        }
+        Ok((progress, applied))
+    }
+
+    fn record_applied(&mut self, entry: AppliedEntry<'_>) -> EntryOutcome {
+        let EntryOutcome::Applied { changes, .. } = &entry.outcome else {
+            return entry.outcome;
+        };
+        let deletions = changes.iter().filter_map(|outcome| match outcome {
+            Ok(ChangeOutcome::Written(WriteResult::Deleted(deleted))) => Some(deleted),
+            _ => None,
+        });
+        entry.events.committed_with(deletions);
+        self.log.wrote(entry.rows.iter().map(|row| row.bytes).sum());
+        self.record_committed(entry.rows, &entry.removed);
+        let mut write_state = self.state.lock();
+        for (owner, id) in &entry.batch.acknowledged {
+            write_state.take_noted(*owner, *id);
+        }
+        entry.outcome
+    }
+}
+
+impl EntryTransaction<'_> {
+    async fn apply<'a>(
+        &mut self,
+        connection: &mut SqliteConnection,
+        batch: &'a WriteBatch,
+        is_new: bool,
+    ) -> Result<AppliedEntry<'a>, sqlx::Error> {
+        let mut entry = AppliedEntry {
+            batch,
+            outcome: EntryOutcome::Skipped,
+            removed: Vec::new(),
+            rows: Vec::new(),
+            events: Events::replicated(self.options, batch.has_events, batch.time),
+        };
+        if !is_new {
+            return Ok(entry);
+        }
+        let first = self.messages.end();
+        let changes = self.apply_changes(connection, &mut entry).await?;
+        let mut saves = Vec::with_capacity(batch.saves.len());
+        for save in &batch.saves {
+            if let Some(fence) = save.fence
+                && !is_current(connection, fence).await?
+            {
+                saves.push(Err(StoreError::stale_fence()));
+                continue;
+            }
+            let mut ids: Vec<MessageId> = Vec::with_capacity(save.drafts.len());
+            for draft in &save.drafts {
+                let id = self.messages.push(draft);
+                entry.events.message(id.0 - first.0, draft);
+                let (bytes, owners) = (draft.stanza.len(), draft.owners.clone());
+                entry.rows.push(Row { id, bytes, owners });
+                ids.push(id);
+            }
+            saves.push(Ok(ids));
+        }
+        if !batch.acknowledged.is_empty() {
+            entry.rows.push(Row {
+                id: self.messages.push_note(batch.time, &batch.acknowledged),
+                bytes: batch.acknowledged.len(),
+                owners: Owners::new(),
+            });
+        }
+        append_events(connection, first, entry.events.finish(), batch.time).await?;
+        entry.outcome = EntryOutcome::Applied { changes, saves };
+        Ok(entry)
+    }
+
+    async fn apply_changes(
+        &mut self,
+        connection: &mut SqliteConnection,
+        entry: &mut AppliedEntry<'_>,
+    ) -> Result<Vec<Result<ChangeOutcome, StoreError>>, sqlx::Error> {
+        let changes = &entry.batch.changes;
+        if changes.is_empty() {
+            return Ok(Vec::new());
+        }
+        // A change may refer to a message of an earlier entry.
+        let empty = Batch::with_capacity(self.messages.end(), 0, 0);
+        let earlier = std::mem::replace(&mut self.messages, empty);
+        earlier.append(connection).await?;
+        let mut applier = ChangeApplier {
+            named: self.named,
+            now: entry.batch.time,
+            events: &mut entry.events,
+            removed: &mut entry.removed,
+        };
+        if self.is_isolated {
+            applier.apply_isolated(connection, changes).await
+        } else {
+            applier.apply_all(connection, changes).await
+        }
+    }
+}

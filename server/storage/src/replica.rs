@@ -1,0 +1,124 @@
+//! A store of which every cluster node has a complete copy, kept equal through the Raft log.
+//!
+//! A shared database exists before its cluster does. A replica instead needs the cluster to work,
+//! so the server controls its life cycle through [`Replica`].
+
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Weak};
+use std::time::Duration;
+
+use bytes::Bytes;
+use cluster::{NodeId, RecordLog};
+use meerkat_base::future::Fut;
+
+use crate::StoreFut;
+
+/// The life cycle of this node's copy of a replicated store.
+pub trait Replica: Send + Sync {
+    /// Returns the current state. Reads local memory only.
+    fn status(&self) -> ReplicaStatus;
+    /// Returns the requests to other nodes, or `None` before [`Replica::start`].
+    fn calls(&self) -> Option<Arc<dyn PeerCalls>>;
+    /// Returns what the database file holds.
+    fn content(&self) -> StoreFut<'_, ReplicaContent>;
+    /// Returns a shared item without waiting for a quorum. The value may be outdated.
+    fn local_shared_item<'a>(
+        &'a self,
+        collection: &'a str,
+        key: &'a str,
+    ) -> StoreFut<'a, Option<Bytes>>;
+    /// Makes the file, with all its data, the first copy of a new cluster. Returns this node's id.
+    fn create_cluster<'a>(
+        &'a self,
+        identity: &'a str,
+        name: &'a str,
+        address: &'a str,
+    ) -> StoreFut<'a, NodeId>;
+    /// Renames the file, so that this node fetches a copy. Returns the new path.
+    fn set_aside(&self) -> StoreFut<'_, PathBuf>;
+    /// Applies the whole Raft log in `folder`, before the cluster is re-created from that log.
+    fn apply_stored_log<'a>(&'a self, folder: &'a Path) -> StoreFut<'a, ()>;
+    /// Starts applying the log and proposing writes.
+    fn start(&self, parts: ReplicaParts);
+    /// Waits until the file has caught up with the cluster, and writes are possible.
+    fn until_ready(&self) -> Fut<'_, ()>;
+    /// Makes reads linearizable. Until this call they need no quorum, so that a server without one
+    /// can start and answer its operator.
+    fn end_startup(&self);
+}
+
+/// The arguments of [`Replica::start`].
+pub struct ReplicaParts {
+    /// This node's id.
+    pub node: NodeId,
+    /// The identity of the cluster. A file of any other cluster is never used.
+    pub identity: String,
+    /// The log that carries the writes.
+    pub log: RecordLog,
+    /// The requests to other nodes.
+    pub calls: Arc<dyn PeerCalls>,
+}
+
+/// What a node's database file holds.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum ReplicaContent {
+    /// No user data.
+    Empty,
+    /// The data of a standalone server, or of a restored backup.
+    Standalone,
+    /// A copy of the database of the cluster with this identity.
+    Cluster(String),
+    /// The file is corrupt, with this description.
+    Damaged(String),
+}
+
+/// The state of this node's copy, for metrics and diagnostics.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct ReplicaStatus {
+    /// The index of the last log entry that the file reflects.
+    pub position: u64,
+    /// The index of the last log entry that this node knows to be committed.
+    pub committed: u64,
+    /// Whether the node is fetching a copy of the database, or waiting for one.
+    pub is_copying: bool,
+    /// The number of copies that this process has installed.
+    pub copies: u64,
+    /// The reason why entries cannot be applied at the moment.
+    pub error: Option<String>,
+}
+
+/// The receivers of requests between nodes. The discriminants are sent on the wire.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+#[repr(u8)]
+pub enum PeerService {
+    /// Admission of new nodes.
+    Membership = b'M',
+    /// Copies of the database file.
+    DatabaseCopy = b'C',
+    /// Copies of uploaded files.
+    Uploads = b'U',
+}
+
+/// Requests to the other members. They use their own connections, so that large transfers delay
+/// neither Raft nor stanzas. A request or a response may have up to 4 MiB.
+pub trait PeerCalls: Send + Sync {
+    /// Returns the other members that are up, with the leader last.
+    fn peers(&self) -> Vec<NodeId>;
+    /// Sends a request. Fails with `Unavailable` on a timeout, or with the handler's description if
+    /// it fails.
+    fn call(
+        &self,
+        node: NodeId,
+        service: PeerService,
+        request: Bytes,
+        limit: Duration,
+    ) -> StoreFut<'_, Bytes>;
+    /// Sets the handler of a service. Requests fail while it has none.
+    fn serve(&self, service: PeerService, handler: Weak<dyn PeerCallHandler>);
+}
+
+/// The receiving side of a [`PeerService`].
+pub trait PeerCallHandler: Send + Sync {
+    /// Returns the response to an authenticated node's request.
+    fn answer(self: Arc<Self>, request: Bytes) -> StoreFut<'static, Bytes>;
+}
