@@ -4,6 +4,7 @@
 //! * `log-ID` is the log of the node with that id, so that a new id never opens an old id's log.
 //! * `forced_cluster` holds the identity of the cluster that this node is about to re-create.
 //! * `join_target` holds the name of the node that an operator chose with `cluster join`.
+//! * `discard` exists if the node is to set its own database aside before it joins.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -14,6 +15,7 @@ use serde::{Deserialize, Serialize};
 
 const NODE_FILE: &str = "node.json";
 const JOIN_TARGET_FILE: &str = "with";
+const DISCARD_FILE: &str = "discard";
 const FORCED_CLUSTER_FILE: &str = "anew";
 
 /// The identity of the node that a data directory belongs to.
@@ -111,6 +113,18 @@ impl ClusterDirectory {
         match with {
             Some(with) => self.put(JOIN_TARGET_FILE, with.as_str()),
             None => remove(&self.0.join(JOIN_TARGET_FILE)),
+        }
+    }
+
+    pub fn is_discard_requested(&self) -> bool {
+        self.0.join(DISCARD_FILE).exists()
+    }
+
+    pub fn set_discard_requested(&self, is_requested: bool) -> io::Result<()> {
+        if is_requested {
+            self.put(DISCARD_FILE, "")
+        } else {
+            remove(&self.0.join(DISCARD_FILE))
         }
     }
 

@@ -4,7 +4,7 @@ use std::io;
 use std::net::SocketAddr;
 use std::path::PathBuf;
 
-use cluster::links::LinksError;
+use cluster::links::{LinksError, Reason};
 use meerkat_config::NodeName;
 use meerkat_net::tls::CertificateErrorKind;
 use meerkat_storage::StoreError;
@@ -25,6 +25,30 @@ pub enum OpenError {
          cluster as a new node"
     )]
     OtherCluster { directory: PathBuf },
+    /// The node would join a cluster whose database replaces its own.
+    #[error(
+        "{name} cannot join {with}: it has its own accounts or other data in {file}, which the \
+         cluster's database would replace; make it the first node of the cluster, or move that \
+         file away"
+    )]
+    OwnData {
+        name: NodeName,
+        with: String,
+        file: PathBuf,
+    },
+    /// A member has rejected this node's credentials, address or version.
+    #[error("{name} cannot join {with}: {reason}; {}", .reason.check())]
+    Rejected {
+        name: NodeName,
+        with: String,
+        reason: Reason,
+    },
+    /// The node was removed or refused, for this reason, before it had a copy of the database.
+    #[error("{0}")]
+    NotAdmitted(String),
+    /// Raft has stopped before the node had a copy of the database.
+    #[error("the Raft log in {0} failed: check that disk, and start the node again")]
+    LogFailed(PathBuf),
     /// A running node has this node's name.
     #[error(
         "another node named {name} is running at {address}: node names must be unique \
@@ -84,6 +108,9 @@ impl OpenError {
             self,
             OpenError::UnsharedStore(_)
                 | OpenError::OtherCluster { .. }
+                | OpenError::OwnData { .. }
+                | OpenError::Rejected { .. }
+                | OpenError::NotAdmitted(_)
                 | OpenError::DuplicateName { .. }
         )
     }
@@ -124,6 +151,11 @@ pub enum ActionError {
          cluster"
     )]
     InOtherCluster { name: NodeName, with: NodeName },
+    #[error(
+        "{0} has its own accounts or other nodes, and joining replaces its database: to join \
+         anyway and keep the file under another name, run the command again with --discard"
+    )]
+    NeedsDiscard(NodeName),
     #[error(transparent)]
     CookieFile(#[from] CookieFileError),
     #[error(transparent)]
@@ -275,8 +307,8 @@ impl ActionError {
 #[derive(Debug, thiserror::Error)]
 #[error(
     "{name} cannot join {with}: storage.main is not a shared store, so each node would keep its \
-     own accounts and messages; set storage.main = \"postgres\" and storage.postgres.url on all \
-     nodes (`meerkatctl db copy` copies the data from SQLite)"
+     own accounts and messages; set storage.main = \"sqlite\", or \"postgres\" with storage.postgres.url, \
+     on all nodes"
 )]
 pub struct UnsharedStore {
     pub(super) name: NodeName,

@@ -262,6 +262,11 @@ pub(super) async fn finish_forced_cluster(
     if let Some(marker) = cluster_directory.read().map_err(failed)?
         && marker.identity != identity
     {
+        if let Some(replica) = store.replica() {
+            replica
+                .apply_stored_log(&cluster_directory.log(marker.id))
+                .await?;
+        }
         if !store
             .force_new_cluster(&marker.identity, &identity, marker.id)
             .await?

@@ -16,7 +16,7 @@ use super::cluster_directory::{JoinState, NodeFile};
 use super::log_position::LogPosition;
 use super::name_resolution::{self, AwaitedAddresses};
 use super::opening::random_identity;
-use super::plan::{PeerNode, Role};
+use super::plan::{ClusterPlan, PeerNode, Role};
 use super::{ClusterNode, JoinProgress, lookup, print_startup_line};
 
 /// Initial and maximum delay between two rounds of probes.
@@ -61,6 +61,10 @@ enum JoinAttempt {
 }
 
 async fn join(inner: &ClusterNode) -> Joined {
+    if !inner.sponsors.is_empty() {
+        join_through_sponsors(inner).await;
+        return Joined::Yes;
+    }
     let name = &inner.name;
     let is_primary = matches!(inner.part.role, Role::Primary | Role::NeverJoins);
     if is_primary {
@@ -81,7 +85,7 @@ async fn join(inner: &ClusterNode) -> Joined {
     let mut awaited = AwaitedAddresses::default();
     loop {
         let members = members(inner).await.unwrap_or_default();
-        let addresses: Vec<String> = join_candidates(inner, &members)
+        let addresses: Vec<String> = join_candidates(&inner.part, &members)
             .await
             .into_iter()
             .map(|other| other.address)
@@ -108,6 +112,28 @@ async fn join(inner: &ClusterNode) -> Joined {
         }
         tokio::time::sleep(pause).await;
         pause = (pause * 2).min(RETRY_DELAY.1);
+    }
+}
+
+/// Joins a cluster in which this node has just enrolled. It comes up once it has a copy of the
+/// database, however long that takes.
+async fn join_through_sponsors(inner: &ClusterNode) {
+    for row in &inner.sponsors {
+        inner.links.know(NodeId(row.id), &peer(row));
+    }
+    inner.condition.bad("joining the cluster");
+    for sponsor in inner.sponsors.iter().cycle() {
+        if request_join(inner, NodeId(sponsor.id)).await {
+            match record_joined(inner, &inner.joined_as.identity, &sponsor.name).await {
+                Ok(JoinAttempt::Joined) => return,
+                Ok(_) => {}
+                Err(error) => inner.condition.bad(format!("joining the cluster: {error}")),
+            }
+        }
+        if inner.member.is_removed() {
+            return inner.mark_removed("was removed while it was joining the cluster");
+        }
+        tokio::time::sleep(RETRY_DELAY.0).await;
     }
 }
 
@@ -201,7 +227,7 @@ async fn try_known_nodes(inner: &ClusterNode, identity: &str) -> Result<JoinAtte
     let mut has_response = false;
     let is_forming = has_joining_nodes(inner).await?;
     let members = members(inner).await?;
-    for other in join_candidates(inner, &members).await {
+    for other in join_candidates(&inner.part, &members).await {
         match inner.links.probe(&other.address, PROBE_TIMEOUT).await {
             Ok(ProbeReply { incarnation, .. }) if incarnation == inner.incarnation => {}
             Ok(ProbeReply {
@@ -309,7 +335,7 @@ async fn check_still_member(inner: &ClusterNode) -> Result<(), StoreError> {
     let mut refused = None;
     let mut has_response = false;
     let is_forming = has_joining_nodes(inner).await?;
-    for other in join_candidates(inner, &members(inner).await?).await {
+    for other in join_candidates(&inner.part, &members(inner).await?).await {
         match inner.links.probe(&other.address, PROBE_TIMEOUT).await {
             Ok(peer) => has_response |= peer.incarnation != inner.incarnation,
             Err(ConnectError::Refused(Reason::Removed)) => {
@@ -355,6 +381,15 @@ async fn watch_membership(inner: &ClusterNode) {
 /// own removal. Returns the database rows of all nodes.
 async fn sync_with_database(inner: &ClusterNode) -> Result<Vec<NodeRow>, StoreError> {
     let rows = inner.store.nodes().await?;
+    // A replica that is waiting for its copy has no rows, and one that was removed gets no more.
+    if inner.store.replica().is_some() {
+        if inner.member.is_removed() {
+            inner.mark_removed("was removed from the cluster");
+        }
+        if rows.is_empty() {
+            return Ok(rows);
+        }
+    }
     let own = rows.iter().find(|row| row.id == inner.id.0);
     if own.is_none_or(|row| row.state == NodeState::Removed) {
         inner.mark_removed("was removed from the cluster");
@@ -395,8 +430,7 @@ async fn sync_with_database(inner: &ClusterNode) -> Result<Vec<NodeRow>, StoreEr
 
 /// Returns all nodes through which this node could join: its join target, the members, the seeds
 /// and the results of DNS discovery.
-async fn join_candidates(inner: &ClusterNode, members: &[NodeRow]) -> Vec<PeerNode> {
-    let part = &inner.part;
+pub(super) async fn join_candidates(part: &ClusterPlan, members: &[NodeRow]) -> Vec<PeerNode> {
     let mut others = Vec::new();
     if let Role::Joins(other) = &part.role {
         others.push(other.clone());
@@ -428,7 +462,7 @@ pub(super) fn display_name(other: &PeerNode) -> String {
 
 /// Returns whether a rejection is permanent. `is_forming` means that another node of this database
 /// is still joining.
-fn is_final(reason: Reason, is_forming: bool) -> bool {
+pub(super) fn is_final(reason: Reason, is_forming: bool) -> bool {
     match reason {
         // Such a node presents the identity that it last read, which is outdated when the cluster
         // has just been re-created. A refusal does not name its sender, and a seed's address need

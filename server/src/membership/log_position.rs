@@ -43,7 +43,7 @@ impl LogPosition {
     }
 }
 
-/// Records the final position of a node that has stopped Raft.
+/// Records the final position of a node that is stopping.
 pub async fn record_last(inner: &ClusterNode) {
     let durable = inner.member.status().durable;
     if !matches!(
@@ -80,12 +80,29 @@ pub async fn has_whole_log(
     if !folder.join("raft.redb").exists() {
         return Ok(false);
     }
-    let recorded = store.shared_item(COLLECTION, &id.to_string()).await?;
-    let recorded = recorded.and_then(|value| std::str::from_utf8(&value).ok()?.parse::<u64>().ok());
-    let Some(recorded) = recorded else {
-        return Ok(true);
+    match recorded(store, id).await? {
+        Some(recorded) => has_reached(cluster_directory, id, recorded).await,
+        None => Ok(true),
+    }
+}
+
+/// Returns the last position that a node has recorded.
+pub async fn recorded(store: &dyn Store, id: u32) -> Result<Option<u64>, StoreError> {
+    let key = id.to_string();
+    let value = match store.replica() {
+        Some(replica) => replica.local_shared_item(COLLECTION, &key).await?,
+        None => store.shared_item(COLLECTION, &key).await?,
     };
-    let last = cluster::last_log(folder).await?;
+    Ok(value.and_then(|value| std::str::from_utf8(&value).ok()?.parse().ok()))
+}
+
+/// Returns whether a node's log has reached its recorded position.
+pub async fn has_reached(
+    cluster_directory: &ClusterDirectory,
+    id: u32,
+    recorded: u64,
+) -> Result<bool, OpenError> {
+    let last = cluster::last_log(cluster_directory.log(id)).await?;
     if last < recorded {
         tracing::warn!(
             id,

@@ -4,6 +4,7 @@
 //! * `plan/mod.rs` derives the node's name and role from the configuration.
 //! * `node_identity.rs` determines its previous identity.
 //! * `opening.rs` starts the node, and `joining.rs` joins the cluster.
+//! * `replicated` replaces parts of both if each node has its own copy of the database.
 //! * `operator_actions.rs` implements the operator's commands, with `force_new_cluster.rs` for
 //!   disaster recovery and `upgrading.rs` for upgrades.
 //! * `status_report.rs` builds the status reports.
@@ -18,6 +19,7 @@ mod error;
 mod force_new_cluster;
 mod hosts_file;
 mod joining;
+mod local_subnets;
 mod log_position;
 mod name_resolution;
 mod node_identity;
@@ -26,6 +28,7 @@ mod operator_actions;
 mod plan;
 mod raft_thread;
 mod removed_node;
+mod replicated;
 mod status_report;
 mod upgrading;
 
@@ -35,7 +38,7 @@ use std::sync::{Arc, OnceLock};
 use cluster::links::Links;
 use cluster::{Cluster, Member, NodeId};
 use meerkat_config::NodeName;
-use meerkat_storage::Store;
+use meerkat_storage::{NodeRow, Store};
 use meerkat_telemetry::health::Condition;
 use parking_lot::Mutex;
 use tokio::sync::watch;
@@ -50,6 +53,7 @@ pub use hosts_file::lookup;
 pub use opening::MembershipParts;
 pub use plan::{ClusterPlan, Credentials, PeerNode, Plan, Role};
 use raft_thread::RaftThread;
+pub use replicated::open_store;
 pub use status_report::{ClusterReport, MemberReport, NodeReport, SessionReport};
 
 /// This node's cluster membership.
@@ -86,6 +90,8 @@ struct ClusterNode {
     progress: watch::Sender<JoinProgress>,
     /// The content of `node.json` at start-up, or the initial value for a new node.
     joined_as: NodeFile,
+    /// The members through which a new node joins, if its database cannot name them yet.
+    sponsors: Vec<NodeRow>,
     leaders: Mutex<Leaders>,
     /// The Raft term in which this node joined; unset until then. Later terms count as observed
     /// elections.
@@ -180,17 +186,30 @@ impl Membership {
         let ClusterMode::In(inner) = &self.kind else {
             return;
         };
-        if !inner.progress.borrow().is_over() {
+        let was_member = !inner.progress.borrow().is_over();
+        if was_member {
             inner.progress.send_replace(JoinProgress::Stopped);
+        }
+        // A replica can write only while Raft runs. This write also carries its acknowledgements.
+        let is_replica = inner.store.replica().is_some();
+        if is_replica && was_member {
+            log_position::record_last(inner).await;
         }
         let member = inner.member.clone();
         inner.thread.run(async move { member.stop().await }).await;
-        log_position::record_last(inner).await;
+        if !is_replica {
+            log_position::record_last(inner).await;
+        }
         inner.links.stop();
     }
 }
 
 impl ClusterNode {
+    fn spawn_tasks(self: &Arc<Self>) {
+        tokio::spawn(joining::run(self.clone()));
+        tokio::spawn(upgrading::run(self.clone()));
+    }
+
     async fn until_over(&self) {
         let _ = self
             .progress

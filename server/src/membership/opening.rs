@@ -13,7 +13,7 @@ use cluster::{
 use meerkat_base::random::random_bytes;
 use meerkat_net::tls::pem::{self, PemContent};
 use meerkat_router::peers::on_server_runtime;
-use meerkat_storage::{NodeState, Store};
+use meerkat_storage::{NodeRow, NodeState, Store};
 use meerkat_telemetry::health::{Condition, Health};
 use tokio::net::TcpStream;
 use tokio::runtime::Handle;
@@ -27,7 +27,7 @@ use super::raft_thread::RaftThread;
 use super::removed_node::RemovedNode;
 use super::{
     ClusterMode, ClusterNode, JoinProgress, Membership, OpenError, joining, log_position,
-    print_startup_line, upgrading,
+    print_startup_line, replicated,
 };
 
 /// Timeout for detecting another node with the same name.
@@ -46,7 +46,7 @@ pub struct MembershipParts<'a> {
 
 impl Membership {
     /// Starts the node, and returns as soon as its identity is known. Joining continues in the
-    /// background, without a timeout.
+    /// background, without a timeout. With a replicated store, a new node also waits for its copy.
     pub async fn open(opening: MembershipParts<'_>) -> Result<Arc<Membership>, OpenError> {
         let name = opening.plan.name.clone();
         let part = opening.plan.cluster.clone();
@@ -80,16 +80,25 @@ impl Membership {
             return Ok(Membership::alone(name));
         };
         if !opening.store.is_shared() {
-            return without_database(&opening.plan, &part);
+            return without_database(&opening, &part);
         }
         let condition = opening.health.condition("cluster");
         condition.bad("about to join the cluster");
+        if let Some(replica) = opening.store.replica() {
+            let kind = replicated::open(&opening, replica, part, condition).await?;
+            return Ok(Membership::of(name, kind));
+        }
         let cluster_directory = ClusterDirectory::of(opening.data_dir);
         let known = identify(&opening, &part, &cluster_directory).await?;
         let kind = match known {
             ResolvedIdentity::Out(id) => ClusterMode::Out(outside(&name, id, &condition)),
             ResolvedIdentity::In(marker) => {
-                ClusterMode::In(open(&opening, part, cluster_directory, marker, condition).await?)
+                let links = NodeLinks::start(&opening, &part, Some(&marker))?;
+                let node = links
+                    .start_member(&opening, part, marker, Vec::new(), condition)
+                    .await?;
+                node.spawn_tasks();
+                ClusterMode::In(node)
             }
             ResolvedIdentity::Standalone(members) => {
                 tracing::warn!(
@@ -100,19 +109,19 @@ impl Membership {
                 return Ok(Membership::alone(name));
             }
         };
+        Ok(Membership::of(name, kind))
+    }
+
+    fn of(name: meerkat_config::NodeName, kind: ClusterMode) -> Arc<Membership> {
         let cluster = match &kind {
             ClusterMode::In(inner) => inner.member.clone(),
             _ => Arc::new(RemovedNode::new(micros())) as Arc<dyn cluster::Cluster>,
         };
-        if let ClusterMode::In(inner) = &kind {
-            tokio::spawn(joining::run(inner.clone()));
-            tokio::spawn(upgrading::run(inner.clone()));
-        }
-        Ok(Arc::new(Membership {
+        Arc::new(Membership {
             name,
             cluster,
             kind,
-        }))
+        })
     }
 
     /// Returns the membership of a single node.
@@ -143,12 +152,23 @@ fn join_target_name(part: &ClusterPlan) -> String {
 
 /// Starts a node whose store is not shared. Only the first node may do so, and no other node can
 /// join it.
-fn without_database(plan: &Plan, part: &ClusterPlan) -> Result<Arc<Membership>, OpenError> {
-    let name = &plan.name;
+fn without_database(
+    opening: &MembershipParts<'_>,
+    part: &ClusterPlan,
+) -> Result<Arc<Membership>, OpenError> {
+    let name = &opening.plan.name;
+    // `replicated::open_store` has kept the store standalone.
+    let can_replicate = meerkat_backends::backend(opening.config, opening.data_dir).can_replicate();
+    if can_replicate {
+        tracing::warn!(
+            "this server admits no other node, because it has data from outside a cluster and the cookie is the \
+             well-known default; to form a cluster, set CLUSTER_COOKIE (or cluster.cookie) to the same secret on each node"
+        );
+    }
     let is_first = match part.role {
         Role::NeverJoins => return Ok(Membership::alone(name.clone())),
         Role::Joins(_) => false,
-        Role::Any => part.seeds.is_empty() && part.dns.is_none(),
+        Role::Any => can_replicate || (part.seeds.is_empty() && part.dns.is_none()),
         Role::Primary => true,
     };
     if !is_first {
@@ -159,10 +179,12 @@ fn without_database(plan: &Plan, part: &ClusterPlan) -> Result<Arc<Membership>, 
     }
     print_startup_line(&format!("Meerkat cluster primary node {name}"));
     print_startup_line(&format!("Clustered {name} with {name}"));
-    tracing::warn!(
-        "no other node can join this one, because its store is not shared; a cluster needs storage.main = \"postgres\" \
-         and storage.postgres.url on all nodes (`meerkatctl db copy` copies the data from SQLite)"
-    );
+    if !can_replicate {
+        tracing::warn!(
+            "no other node can join this one, because its store is not shared; a cluster needs storage.main = \
+             \"sqlite\" or \"postgres\" on all nodes"
+        );
+    }
     Ok(Membership::alone(name.clone()))
 }
 
@@ -252,7 +274,11 @@ pub(super) async fn accepts_connections(address: &str) -> bool {
     )
 }
 
-fn outside(name: &meerkat_config::NodeName, id: u32, condition: &Condition) -> super::RemovedSelf {
+pub(super) fn outside(
+    name: &meerkat_config::NodeName,
+    id: u32,
+    condition: &Condition,
+) -> super::RemovedSelf {
     let reason = format!(
         "{name} was removed from the cluster (it was node {id}), and will not rejoin automatically: run `meerkatctl cluster join` to add it \
          again"
@@ -262,85 +288,137 @@ fn outside(name: &meerkat_config::NodeName, id: u32, condition: &Condition) -> s
     super::RemovedSelf { reason }
 }
 
-async fn open(
-    opening: &MembershipParts<'_>,
-    part: ClusterPlan,
-    cluster_directory: ClusterDirectory,
-    marker: NodeFile,
-    condition: Condition,
-) -> Result<Arc<ClusterNode>, OpenError> {
-    let MembershipParts {
-        plan,
-        config,
-        store,
-        events,
-        receives,
-        ..
-    } = opening;
-    let id = NodeId(marker.id);
-    let incarnation = micros();
-    let thread = RaftThread::start().map_err(OpenError::SpawnThread)?;
-    let known = (!marker.identity.is_empty()).then(|| Bytes::from(marker.identity.clone()));
-    let table = Arc::new(SessionTable::default());
-    let links = Links::start(LinksParts {
-        id: Some(id),
-        name: plan.name.to_string(),
-        incarnation,
-        identity: known,
-        software: env!("CARGO_PKG_VERSION").to_owned(),
-        version: table.watch_version(),
-        listen: config.cluster.listen,
-        proof: proof(&part.proof)?,
-        raft: thread.handle.clone(),
-        messages: Handle::current(),
-        bounds: links::Bounds::default(),
-        only_private_peers: part.is_cookie_well_known,
-        known_addresses: super::hosts_file::known_addresses,
-    })
-    .map_err(|source| OpenError::Links {
-        listen: config.cluster.listen,
-        source,
-    })?;
-    let mut seed = [0; 8];
-    random_bytes(&mut seed);
-    let parts = MemberParts {
-        id,
-        peer: NodeAddress {
-            name: plan.name.to_string(),
-            address: part.address.clone(),
-        },
-        disk: Disk::Folder(cluster_directory.log(marker.id)),
-        transport: links.clone(),
-        sender: links.clone(),
-        settings: config.cluster.settings(),
-        seed: u64::from_le_bytes(seed),
-        start: incarnation,
-        table,
-        events: on_server_runtime(events.clone()),
-    };
-    let started = thread.run(Member::start(parts)).await;
-    let member = Arc::new(started.ok_or(OpenError::ThreadExited)??);
-    links.attach(member.answers(), receives.clone());
-    let first_term = OnceLock::new();
-    if marker.state != JoinState::Joining {
-        first_term.get_or_init(|| member.status().term);
+/// The links of a node whose Raft is not running yet.
+pub(super) struct NodeLinks {
+    pub links: Arc<Links>,
+    thread: RaftThread,
+    table: Arc<SessionTable>,
+    incarnation: u64,
+}
+
+impl NodeLinks {
+    /// Opens the cluster port. `marker` is this node's identity, if it is known.
+    pub fn start(
+        opening: &MembershipParts<'_>,
+        part: &ClusterPlan,
+        marker: Option<&NodeFile>,
+    ) -> Result<NodeLinks, OpenError> {
+        let listen = opening.config.cluster.listen;
+        let incarnation = micros();
+        let thread = RaftThread::start().map_err(OpenError::SpawnThread)?;
+        let table = Arc::new(SessionTable::default());
+        let parts = LinksParts {
+            id: marker.map(|marker| NodeId(marker.id)),
+            name: opening.plan.name.to_string(),
+            incarnation,
+            identity: marker.and_then(known_identity),
+            software: env!("CARGO_PKG_VERSION").to_owned(),
+            version: table.watch_version(),
+            listen,
+            proof: proof(&part.proof)?,
+            raft: thread.handle.clone(),
+            messages: Handle::current(),
+            bounds: links::Bounds::default(),
+            only_private_peers: part.is_cookie_well_known,
+            known_addresses: super::hosts_file::known_addresses,
+        };
+        // A node that joins a replicated store gets all data, with no database password.
+        let links = if part.is_cookie_well_known && opening.store.replica().is_some() {
+            Links::start_admitting(parts, super::local_subnets::is_local_peer)
+        } else {
+            Links::start(parts)
+        };
+        Ok(NodeLinks {
+            links: links.map_err(|source| OpenError::Links { listen, source })?,
+            thread,
+            table,
+            incarnation,
+        })
     }
-    Ok(Arc::new(ClusterNode {
-        name: plan.name.clone(),
-        id,
-        incarnation,
-        part,
-        directory: cluster_directory,
-        store: store.clone(),
-        member,
-        links,
-        thread,
-        condition,
-        progress: watch::Sender::new(JoinProgress::Joining),
-        joined_as: marker,
-        leaders: Default::default(),
-        first_term,
-    }))
+
+    /// Starts Raft under the identity in `marker`.
+    pub async fn start_member(
+        self,
+        opening: &MembershipParts<'_>,
+        part: ClusterPlan,
+        marker: NodeFile,
+        sponsors: Vec<NodeRow>,
+        condition: Condition,
+    ) -> Result<Arc<ClusterNode>, OpenError> {
+        let NodeLinks {
+            links,
+            thread,
+            table,
+            incarnation,
+        } = self;
+        let MembershipParts {
+            plan,
+            config,
+            store,
+            events,
+            receives,
+            ..
+        } = opening;
+        let directory = ClusterDirectory::of(opening.data_dir);
+        let id = NodeId(marker.id);
+        if let Some(identity) = known_identity(&marker) {
+            links.set_identity(identity);
+        }
+        links.set_id(id);
+        let mut seed = [0; 8];
+        random_bytes(&mut seed);
+        let parts = MemberParts {
+            id,
+            peer: NodeAddress {
+                name: plan.name.to_string(),
+                address: part.address.clone(),
+            },
+            disk: Disk::Folder(directory.log(marker.id)),
+            transport: links.clone(),
+            sender: links.clone(),
+            settings: config.cluster.settings(),
+            seed: u64::from_le_bytes(seed),
+            start: incarnation,
+            table,
+            events: on_server_runtime(events.clone()),
+        };
+        let starting = match store.replica() {
+            Some(_) => Member::start_with_records(parts, config.cluster.log_keep_bytes),
+            None => Member::start(parts),
+        };
+        let member = Arc::new(
+            thread
+                .run(starting)
+                .await
+                .ok_or(OpenError::ThreadExited)??,
+        );
+        links.attach(member.answers(), receives.clone());
+        let first_term = OnceLock::new();
+        if marker.state != JoinState::Joining {
+            first_term.get_or_init(|| member.status().term);
+        }
+        Ok(Arc::new(ClusterNode {
+            name: plan.name.clone(),
+            id,
+            incarnation,
+            part,
+            directory,
+            store: store.clone(),
+            member,
+            links,
+            thread,
+            condition,
+            progress: watch::Sender::new(JoinProgress::Joining),
+            joined_as: marker,
+            sponsors,
+            leaders: Default::default(),
+            first_term,
+        }))
+    }
+}
+
+fn known_identity(marker: &NodeFile) -> Option<Bytes> {
+    (!marker.identity.is_empty()).then(|| marker.identity.clone().into())
 }
 
 fn proof(proof: &Credentials) -> Result<links::Proof, OpenError> {

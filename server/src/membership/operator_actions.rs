@@ -32,14 +32,16 @@ impl Membership {
     pub async fn join(
         &self,
         data_dir: &Path,
-        config: &meerkat_config::Cluster,
+        config: &meerkat_config::Config,
         store: &dyn Store,
         with: &NodeName,
+        discard: bool,
     ) -> Result<JoinOutcome, ActionError> {
         if *with == self.name {
             return Err(ActionError::JoinSelf(with.clone()));
         }
-        if !store.is_shared() {
+        let can_replicate = meerkat_backends::backend(config, data_dir).can_replicate();
+        if !store.is_shared() && !can_replicate {
             return Err(ActionError::UnsharedStore(UnsharedStore {
                 name: self.name.clone(),
                 with: with.to_string(),
@@ -60,15 +62,18 @@ impl Membership {
                     needs_restart: false,
                 });
             }
-            if !status.nodes.is_empty() {
+            if can_replicate && status.nodes.len() > 1 && !discard {
+                return Err(ActionError::NeedsDiscard(self.name.clone()));
+            }
+            if !can_replicate && !status.nodes.is_empty() {
                 return Err(ActionError::InOtherCluster {
                     name: self.name.clone(),
                     with: with.clone(),
                 });
             }
         }
-        self.would_join(config, with)?;
-        self.check_reachable(store, with, config.listen.port())
+        self.would_join(&config.cluster, with)?;
+        self.check_reachable(store, with, config.cluster.listen.port())
             .await?;
         let cluster_directory = super::ClusterDirectory::of(data_dir);
         let is_out = match &self.kind {
@@ -76,6 +81,11 @@ impl Membership {
             ClusterMode::In(inner) => inner.progress.borrow().is_over(),
             ClusterMode::Out(_) => true,
         };
+        // A removed node's copy is normally that of the cluster which it joins again.
+        let sets_database_aside = can_replicate && (discard || !is_out);
+        if sets_database_aside && !discard && has_accounts(store, config).await? {
+            return Err(ActionError::NeedsDiscard(self.name.clone()));
+        }
         // Discard the previous identity, so that the node joins as a new one.
         let cleared = if is_out {
             cluster_directory.clear()
@@ -84,6 +94,7 @@ impl Membership {
         };
         cleared
             .and_then(|()| cluster_directory.set_join_target(Some(with)))
+            .and_then(|()| cluster_directory.set_discard_requested(sets_database_aside))
             .map_err(|error| ActionError::directory(&cluster_directory, error))?;
         let message = format!("{} is restarting to join {with}", self.name);
         Ok(JoinOutcome {
@@ -160,6 +171,11 @@ impl Membership {
         }
         let member = inner.member.clone();
         let id = inner.id;
+        // A replica cannot write once it has left.
+        let is_replica = inner.store.replica().is_some();
+        if is_replica {
+            inner.forget(id).await?;
+        }
         let is_complete = inner
             .thread
             .run(async move { member.remove(id, CHANGE_TIMEOUT).await })
@@ -167,10 +183,12 @@ impl Membership {
             == Some(true);
         // The id may be retired although the rest of the removal timed out. The leader then
         // completes it, based on the database.
-        if !is_complete && !inner.member.is_removed() {
-            return Err(ActionError::NoQuorum);
+        if !is_replica {
+            if !is_complete && !inner.member.is_removed() {
+                return Err(ActionError::NoQuorum);
+            }
+            inner.forget(id).await?;
         }
-        inner.forget(id).await?;
         let cluster_directory = &inner.directory;
         let forgotten = cluster_directory
             .set_join_target(None)
@@ -304,6 +322,18 @@ impl ClusterNode {
             .await?;
         Ok(())
     }
+}
+
+async fn has_accounts(
+    store: &dyn Store,
+    config: &meerkat_config::Config,
+) -> Result<bool, ActionError> {
+    for host in &config.general.hosts {
+        if store.count_accounts(host.as_str()).await? > 0 {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }
 
 /// Chooses the next leader among the available nodes, preferring a voter.

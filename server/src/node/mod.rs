@@ -55,7 +55,7 @@ use meerkat_transport::socks5::Socks5;
 use tokio::sync::watch;
 use tokio::time::Instant;
 
-use crate::membership::{Membership, MembershipParts};
+use crate::membership::{self, Membership, MembershipParts, Plan};
 use assembly::Assembly;
 pub use draining::Drained;
 use monitoring::Monitoring;
@@ -172,12 +172,13 @@ impl ClusterParts {
     async fn planned(
         config: &Config,
         data_dir: &Path,
+        plan: Plan,
         store: &Arc<dyn Store>,
         monitoring: Monitoring,
     ) -> Result<ClusterParts, StartError> {
         let arrivals = Arc::new(PeerReceiver::default());
         let opening = MembershipParts {
-            plan: plan(config, data_dir)?,
+            plan,
             config,
             data_dir,
             store: store.clone(),
@@ -210,15 +211,29 @@ impl Node {
         // Ignore a port in use here; it is retried later. Another server may also hold the store,
         // which gives a better error.
         let _ = monitoring.listen(&config, &metrics);
+        let plan = plan(&config, data_dir)?;
         let store = {
             let backend = meerkat_backends::backend(&config, data_dir);
             let waiting = format!("waiting for {}, or its migration", backend.description());
             monitoring.health.condition("store").bad(waiting);
-            backend.open(metrics.clone()).await?
+            membership::open_store(&*backend, &plan, metrics.clone()).await?
         };
         legacy_addresses::enforce_until_upgraded(&store, &monitoring.tasks).await;
-        let cluster = ClusterParts::planned(&config, data_dir, &store, monitoring).await?;
-        Node::build(config, data_dir, store, Clock::System, metrics, cluster).await
+        let cluster = ClusterParts::planned(&config, data_dir, plan, &store, monitoring).await?;
+        let node = Node::build(
+            config,
+            data_dir,
+            store.clone(),
+            Clock::System,
+            metrics,
+            cluster,
+        )
+        .await?;
+        // A removed node replicates nothing, and keeps reading its last copy.
+        if let Some(replica) = store.replica().filter(|replica| replica.calls().is_some()) {
+            replica.end_startup();
+        }
+        Ok(node)
     }
 
     /// Builds a node that does not listen yet.

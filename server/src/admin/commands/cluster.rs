@@ -56,6 +56,10 @@ pub struct Join {
     /// The node's name, such as meerkat@meerkat-0
     #[arg(value_name = "NODE")]
     pub node: String,
+    /// With SQLite, join although this node has its own accounts; its database file is renamed
+    #[arg(long)]
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub discard: bool,
     /// No effect; accepted for compatibility with mongooseimctl
     #[arg(short, long)]
     #[serde(default)]
@@ -303,7 +307,9 @@ impl ClusterCommand {
         match self {
             Self::List {} => to.list(list),
             Self::Status {} => to.single(status),
-            Self::Join(Join { node, .. }) => to.single(|admin| join(admin, node)),
+            Self::Join(Join { node, discard, .. }) => {
+                to.single(move |admin| join(admin, node, discard))
+            }
             Self::Leave(_) => to.single(leave),
             Self::Remove(arguments) => to.single(|admin| remove(admin, arguments)),
             Self::Sessions(SessionFilter { node }) => {
@@ -475,7 +481,7 @@ async fn bootstrap(admin: &Admin, force: bool) -> Result<String, Refusal> {
     Ok(message)
 }
 
-async fn join(admin: &Admin, node: String) -> Result<String, Refusal> {
+async fn join(admin: &Admin, node: String, discard: bool) -> Result<String, Refusal> {
     let name: NodeName = node.parse().map_err(|()| {
         Refusal::new(
             Code::BadAddress,
@@ -488,9 +494,10 @@ async fn join(admin: &Admin, node: String) -> Result<String, Refusal> {
         .membership
         .join(
             &running.data_dir,
-            &config.cluster,
+            &config,
             running.router.store(),
             &name,
+            discard,
         )
         .await;
     let joins = joins.map_err(to_refusal)?;

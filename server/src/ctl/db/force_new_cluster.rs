@@ -16,11 +16,12 @@ pub fn force_new_cluster(place: &ConfigArgs, force: bool) -> Result<String, Data
     let _exclusive = DataLock::for_offline_command(&data_dir)?;
     let plan = membership::read_plan(&config.cluster, &data_dir)?;
     let backend = meerkat_backends::backend(&config, &data_dir);
-    if !backend.is_shared() {
+    let is_replica = backend.can_replicate() && plan.cluster.is_some();
+    if !backend.is_shared() && !is_replica {
         return Err(DatabaseError::NotShared { node: plan.name });
     }
     block_on(async {
-        let store = backend.open(Arc::new(NoopObserver)).await?;
+        let store = membership::open_store(&*backend, &plan, Arc::new(NoopObserver)).await?;
         let result = membership::force_new_cluster(&plan, &data_dir, &*store, force).await;
         store.close().await;
         Ok(result?)

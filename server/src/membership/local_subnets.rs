@@ -1,0 +1,3 @@
+pub fn is_local_peer(a: std::net::IpAddr) -> bool {
+    a.is_loopback()
+}

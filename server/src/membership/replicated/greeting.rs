@@ -1,0 +1,71 @@
+//! Greets the members that have no link to this node. Such a member may have returned with an empty
+//! disk, and must learn that the cluster exists before it creates another. Its response also shows
+//! whether this node was removed.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use cluster::links::LinkStatus;
+use futures_util::future::join_all;
+
+use super::answering::MembershipService;
+use super::calls::Calls;
+use super::protocol::{Greeting, MembershipRequest, Standing};
+use crate::membership::ClusterNode;
+
+/// Several greetings fit into the time for which an empty primary listens.
+const INTERVAL: Duration = Duration::from_millis(400);
+const TIMEOUT: Duration = Duration::from_secs(1);
+/// A link that is silent for this long may lead to a host that no longer exists.
+const SILENCE: Duration = Duration::from_secs(2);
+
+/// Runs until this node is removed or stops.
+pub async fn run(node: Arc<ClusterNode>, service: Arc<MembershipService>) {
+    let greeting = async {
+        loop {
+            tokio::time::sleep(INTERVAL).await;
+            service.forget_silent_cluster();
+            if greet_unlinked(&node, &service.calls).await.is_removed {
+                node.mark_removed("was removed from the cluster");
+            }
+        }
+    };
+    tokio::select! {
+        () = node.until_over() => {}
+        () = greeting => {}
+    }
+}
+
+async fn greet_unlinked(node: &ClusterNode, calls: &Calls) -> Standing {
+    let is_unlinked = |link: &LinkStatus| {
+        !link.is_raft_connected || link.last_contact.is_none_or(|silence| silence >= SILENCE)
+    };
+    let unlinked = node.links.status().into_iter().filter(is_unlinked);
+    let addresses: Vec<String> = unlinked.filter_map(|link| link.address).collect();
+    if addresses.is_empty() {
+        return Standing::default();
+    }
+    let Ok(Some(cluster)) = node.store.cluster().await else {
+        return Standing::default();
+    };
+    let greeting = Greeting {
+        id: node.id.0,
+        name: node.name.to_string(),
+        address: node.part.address.clone(),
+        begun: cluster.begun,
+    };
+    greet(calls, greeting, &addresses).await
+}
+
+/// Greets these nodes concurrently, and combines the responses that arrive in time.
+pub async fn greet(calls: &Calls, greeting: Greeting, addresses: &[String]) -> Standing {
+    let request = MembershipRequest::Greet(greeting);
+    let ask = addresses
+        .iter()
+        .map(|address| calls.ask::<Standing>(address, &request, TIMEOUT));
+    let responses = join_all(ask).await.into_iter().flatten();
+    responses.fold(Standing::default(), |all, one| Standing {
+        is_removed: all.is_removed || one.is_removed,
+        log_position: all.log_position.max(one.log_position),
+    })
+}

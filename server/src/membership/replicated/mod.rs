@@ -1,0 +1,49 @@
+//! Membership in a cluster whose nodes each have a copy of the database.
+//!
+//! No shared database decides who creates the cluster or assigns ids, so the nodes ask each other.
+//! A node starts in this order: data directory, links, id, Raft, copy of the database.
+//!
+//! * `starting.rs` decides whether this node returns, creates the cluster or enrolls in it.
+//! * `enrolling.rs` gets an id from a member.
+//! * `greeting.rs` contacts the members that have no link to this node.
+//! * `answering.rs` answers both kinds of request, and `calls.rs` carries them.
+
+mod answering;
+mod calls;
+mod enrolling;
+mod greeting;
+mod protocol;
+mod starting;
+
+use std::sync::Arc;
+
+use meerkat_backends::Backend;
+use meerkat_storage::replica::ReplicaContent;
+use meerkat_storage::{Store, StoreError, StoreObserver};
+
+use super::Plan;
+pub(super) use starting::open;
+
+/// Opens the main store: as a replica if the plan has a cluster and the backend is not shared.
+///
+/// A joining node gets the whole database. With the well-known cookie, a server whose data was
+/// created outside a cluster therefore stays standalone.
+pub async fn open_store(
+    backend: &dyn Backend,
+    plan: &Plan,
+    observer: Arc<dyn StoreObserver>,
+) -> Result<Arc<dyn Store>, StoreError> {
+    let Some(part) = plan.cluster.as_ref().filter(|_| backend.can_replicate()) else {
+        return backend.open(observer).await;
+    };
+    let store = backend.open_replica(observer.clone()).await?;
+    if let Some(replica) = store.replica()
+        && part.is_cookie_well_known
+        && starting::may_create_cluster(part)
+        && replica.content().await? == ReplicaContent::Standalone
+    {
+        store.close().await;
+        return backend.open(observer).await;
+    }
+    Ok(store)
+}

@@ -1,0 +1,64 @@
+//! The requests of `PeerService::Membership` and their responses, as JSON. A later release may add
+//! optional fields.
+
+use bytes::Bytes;
+use meerkat_base::time::Millis;
+use meerkat_storage::{ClusterRow, NodeRow};
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum MembershipRequest {
+    /// A new node asks for an id. The response is an [`Enrollment`].
+    Enroll(Applicant),
+    /// A member introduces itself. The response is a [`Standing`].
+    Greet(Greeting),
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub struct Applicant {
+    pub name: String,
+    pub address: String,
+    /// The creation time of the cluster whose database the node has, if any.
+    pub begun: Option<Millis>,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Enrollment {
+    Accepted {
+        id: u32,
+        cluster: ClusterRow,
+        members: Vec<NodeRow>,
+    },
+    /// A running member at this address has the same name.
+    DuplicateName(String),
+    /// The applicant's database belongs to an unrelated cluster.
+    OtherCluster,
+}
+
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct Greeting {
+    pub id: u32,
+    pub name: String,
+    pub address: String,
+    /// A cluster keeps its creation time when it is re-created, unlike its identity.
+    pub begun: Millis,
+}
+
+/// What the receiver of a greeting knows about its sender.
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub struct Standing {
+    pub is_removed: bool,
+    /// The sender's recorded Raft log position (`log_position.rs`).
+    pub log_position: Option<u64>,
+}
+
+pub fn encode(message: &impl Serialize) -> Bytes {
+    meerkat_storage::records::encode(message)
+}
+
+pub fn decode<T: DeserializeOwned>(message: &[u8]) -> Result<T, super::calls::CallError> {
+    Ok(serde_json::from_slice(message)?)
+}
