@@ -22,6 +22,24 @@ pub fn open_blobs(
     Ok(preferred_first(disk, bucket, prefers_bucket))
 }
 
+/// Opens the directory for uploads of a node with a replicated store. Such a node deletes all blobs
+/// that are not uploads, so this fails if the cold archive uses the same directory.
+pub fn open_replicated_uploads(
+    config: &Config,
+    data_dir: &Path,
+    observer: Arc<dyn StoreObserver>,
+) -> Result<Disk, StoreError> {
+    let resolve = |path: PathBuf| path.canonicalize().unwrap_or(path);
+    if resolve(uploads_dir(config, data_dir)) == resolve(cold_dir(config, data_dir)) {
+        return Err(StoreError::Unavailable(
+            "storage.disk.path and modules.mam.cold.path must be different directories in a \
+             cluster without a database server"
+                .to_owned(),
+        ));
+    }
+    Ok(Disk::new(uploads_dir(config, data_dir)).with_observer(observer))
+}
+
 /// Opens the blob stores for the cold archive. New files go to the first.
 pub fn open_cold(
     config: &Config,

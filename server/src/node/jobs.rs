@@ -37,6 +37,10 @@ impl Node {
             .clone()
             .run_cleanup(self.job_lease(Job::Expiry));
         tasks.spawn("upload cleanup", cleanup);
+        if let Some(blobs) = self.uploads.backends.replicated() {
+            let replication = blobs.clone().run(self.router.shared_store());
+            tasks.spawn("upload replication", replication);
+        }
         if let Some(cold) = &self.cold {
             self.spawn_cold_archive_job(cold);
         }

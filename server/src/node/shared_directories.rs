@@ -56,9 +56,12 @@ impl Node {
         findings
     }
 
-    /// Checks one directory. Returns `None` outside a cluster, or if new files are not stored on
-    /// disk.
+    /// Checks one directory. Returns `None` outside a cluster, if new files are not stored on
+    /// disk, or if the nodes copy the files from each other.
     pub async fn examine_shared_directory(&self, kind: SharedDirectory) -> Option<Finding> {
+        if kind == SharedDirectory::Uploads && self.uploads.backends.replicated().is_some() {
+            return None;
+        }
         let id = self.membership.local_report().id?;
         let directory = kind.path(&self.config());
         let compared = timeout(

@@ -19,7 +19,8 @@ use meerkat_services::events::{self, Events};
 use meerkat_services::uploads::{BlobStores, Uploads};
 use meerkat_storage::cold_archive::{ColdFileLimits, TieredStore};
 use meerkat_storage::jobs::expiry_clock::ExpiryClock;
-use meerkat_storage::{Cache, Store, StoreError};
+use meerkat_storage::replicated_blobs::ReplicatedBlobs;
+use meerkat_storage::{BlobKind, Cache, Store, StoreError};
 use meerkat_telemetry::metrics::Metrics;
 use sha2::{Digest, Sha256};
 
@@ -163,8 +164,23 @@ pub(super) async fn uploads(
 ) -> Result<Arc<Uploads>, StartError> {
     let key = shared_key::<32>(&**store, "uploads.slots").await?;
     let mut blobs = meerkat_backends::open_blobs(&live.load(), data_dir, metrics.clone())?;
+    let replicated = match store.replica().and_then(|replica| replica.calls()) {
+        Some(calls) => {
+            let observer = metrics.clone();
+            let disk = meerkat_backends::open_replicated_uploads(&live.load(), data_dir, observer)?;
+            Some(ReplicatedBlobs::new(disk, calls))
+        }
+        None => None,
+    };
+    if let Some(replicated) = &replicated
+        && let Some(disk) = blobs
+            .iter_mut()
+            .find(|blobs| blobs.kind() == BlobKind::Disk)
+    {
+        *disk = replicated.clone();
+    }
     let main = blobs.remove(0);
-    let places = BlobStores::new(main, blobs, metrics);
+    let places = BlobStores::new(main, blobs, metrics).with_replicated(replicated);
     let removals = directory.removals.clone();
     Ok(Arc::new(Uploads::new(
         store.clone(),

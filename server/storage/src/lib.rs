@@ -35,6 +35,7 @@ pub mod push;
 pub mod records;
 pub mod refusal;
 pub mod replica;
+pub mod replicated_blobs;
 pub mod rooms;
 pub mod roster;
 pub mod routing;

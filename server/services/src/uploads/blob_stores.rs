@@ -7,6 +7,7 @@ use std::time::Duration;
 use futures_util::StreamExt;
 use meerkat_base::finding::Finding;
 use meerkat_base::future::Fut;
+use meerkat_storage::replicated_blobs::ReplicatedBlobs;
 use meerkat_storage::*;
 use meerkat_telemetry::blobs::{BlobDirection, BlobOperation, BlobResult};
 use meerkat_telemetry::metrics::Metrics;
@@ -15,6 +16,8 @@ use meerkat_telemetry::metrics::Metrics;
 pub struct BlobStores {
     main: Arc<dyn BlobStore>,
     others: Vec<Arc<dyn BlobStore>>,
+    /// The disk backend among the above, if each node of the cluster has its own directory.
+    replicated: Option<Arc<ReplicatedBlobs>>,
 }
 
 impl BlobStores {
@@ -33,7 +36,18 @@ impl BlobStores {
         BlobStores {
             main: counted(main),
             others: others.into_iter().map(counted).collect(),
+            replicated: None,
         }
+    }
+
+    /// Records that the disk backend is `replicated`, for the job that synchronizes it.
+    pub fn with_replicated(self, replicated: Option<Arc<ReplicatedBlobs>>) -> BlobStores {
+        BlobStores { replicated, ..self }
+    }
+
+    /// Returns the disk backend, if the nodes copy its files from each other.
+    pub fn replicated(&self) -> Option<&Arc<ReplicatedBlobs>> {
+        self.replicated.as_ref()
     }
 
     /// Returns the backend that receives new uploads.

@@ -351,10 +351,19 @@ impl Uploads {
         let (blobs, name) = self.backends.of(file)?;
         let content = blobs.read(&name, range).await?;
         content.ok_or_else(|| {
-            let cause = if blobs.kind() == BlobKind::Disk && self.store.is_shared() {
-                    "if another node stored it, the nodes do not share this directory (storage.disk.path)"
-                } else { "it was deleted there, or was not restored with the database" };
-            StoreError::Unavailable(format!("the upload {name} is missing from {}: {cause}", blobs.location()))
+            let is_on_disk = blobs.kind() == BlobKind::Disk;
+            let cause = if is_on_disk && self.backends.replicated().is_some() {
+                "no reachable node has a copy"
+            } else if is_on_disk && self.store.is_shared() {
+                "if another node stored it, the nodes do not share this directory \
+                 (storage.disk.path)"
+            } else {
+                "it was deleted there, or was not restored with the database"
+            };
+            let location = blobs.location();
+            StoreError::Unavailable(format!(
+                "the upload {name} is missing from {location}: {cause}"
+            ))
         })
     }
 

@@ -9,6 +9,7 @@
 
 pub mod marker;
 
+use std::collections::HashMap;
 use std::io::{self, SeekFrom};
 use std::ops::Range;
 use std::os::unix::fs::DirBuilderExt;
@@ -35,6 +36,14 @@ pub struct Disk {
     observer: Arc<dyn StoreObserver>,
 }
 
+/// A complete blob in the directory.
+pub(crate) struct ListedBlob {
+    /// The size in bytes.
+    pub(crate) size: u64,
+    /// The time since the blob was written.
+    pub(crate) age: Duration,
+}
+
 impl Disk {
     /// Creates a backend for `folder`. The directory is created when the first blob is written.
     pub fn new(folder: impl Into<PathBuf>) -> Disk {
@@ -50,6 +59,16 @@ impl Disk {
             observer: watch,
             ..self
         }
+    }
+
+    /// Lists the blobs of the files whose names follow `after`, up to and including `last`.
+    pub(crate) async fn list(
+        &self,
+        after: String,
+        last: Option<String>,
+    ) -> Result<HashMap<BlobName, ListedBlob>, StoreError> {
+        self.walk(move |folder| list_range(folder, &after, last.as_deref()))
+            .await
     }
 
     fn path(&self, name: &BlobName) -> PathBuf {
@@ -271,6 +290,40 @@ fn create_private_dir(folder: &Path) -> io::Result<()> {
         .recursive(true)
         .mode(0o700)
         .create(folder)
+}
+
+fn list_range(
+    folder: &Path,
+    after: &str,
+    last: Option<&str>,
+) -> io::Result<HashMap<BlobName, ListedBlob>> {
+    let is_past_end = |text: &str| last.is_some_and(|last| text > last);
+    let first_shelf = after.get(..2).unwrap_or_default();
+    let mut blobs = HashMap::new();
+    for number in 0..=u8::MAX {
+        let shelf = format!("{number:02x}");
+        if shelf.as_str() < first_shelf || is_past_end(shelf.as_str()) {
+            continue;
+        }
+        for entry in entries(&folder.join(&shelf))? {
+            let Some(name) = entry.file_name().to_str().and_then(BlobName::parse) else {
+                continue;
+            };
+            if name.file() <= after || is_past_end(name.file()) {
+                continue;
+            }
+            let metadata = match std::fs::metadata(entry.path()) {
+                Err(error) if error.kind() == io::ErrorKind::NotFound => continue,
+                metadata => metadata?,
+            };
+            let blob = ListedBlob {
+                size: metadata.len(),
+                age: metadata.modified()?.elapsed().unwrap_or_default(),
+            };
+            blobs.insert(name, blob);
+        }
+    }
+    Ok(blobs)
 }
 
 /// Lists a directory. A missing directory is treated as empty.
