@@ -84,11 +84,12 @@ refuses_to_start() {
   inside journalctl -u meerkat -o cat | grep 'limits.roster_itms: unknown key'
 }
 
-# A node of a cluster needs PostgreSQL: with SQLite this one ends with code 2.
+# The memory store cannot be clustered, so this node exits with code 2.
 stays_down() {
   configure '[limits]' 'roster_items = 7'
   mkdir -p "$root/etc/systemd/system/meerkat.service.d"
-  printf '[Service]\nEnvironment=CLUSTER_WITH=meerkat@other CLUSTER_COOKIE=c\n' >"$root/etc/systemd/system/meerkat.service.d/test.conf"
+  printf '[Service]\nEnvironment=CLUSTER_WITH=meerkat@other CLUSTER_COOKIE=c MEERKAT__STORAGE__MAIN=memory\n' \
+    >"$root/etc/systemd/system/meerkat.service.d/test.conf"
   inside systemctl daemon-reload
   ! inside systemctl restart meerkat || return
   inside systemctl show meerkat -p ActiveState,SubState,ExecMainStatus,NRestarts | tee "$work/state"

@@ -1,4 +1,4 @@
-//! Several real servers on one database: forming a cluster and leaving it
+//! Several real servers, on PostgreSQL or replicated SQLite: forming a cluster and leaving it
 //! (docs/operate/cluster.md).
 
 mod backup;
@@ -6,6 +6,7 @@ mod collector;
 mod cookie;
 mod departures;
 mod directories;
+mod embedded;
 mod failover;
 mod joining;
 mod leaving;

@@ -195,7 +195,7 @@ fn drains_and_stops(nodes: &ProcessCluster, servers: &mut [Server], orchard: Cli
 }
 
 /// Runs `cluster bootstrap` for a stopped node, with that node's environment.
-fn bootstrap_stopped(
+pub fn bootstrap_stopped(
     nodes: &ProcessCluster,
     server: &Server,
     number: u8,

@@ -20,6 +20,7 @@ pub struct ProcessCluster {
     net: u8,
     /// The cluster port of all nodes.
     port: u16,
+    /// The URL of the PostgreSQL database. Empty if the nodes replicate SQLite.
     pub url: String,
     /// Allows one cluster at a time, because elections are unreliable when nodes compete for the
     /// CPU.
@@ -29,17 +30,25 @@ pub struct ProcessCluster {
 static PERMITS: Mutex<()> = Mutex::new(());
 
 impl ProcessCluster {
+    /// Returns a cluster on a new PostgreSQL database.
     pub fn new(net: u8) -> ProcessCluster {
         let runtime = tokio::runtime::Builder::new_current_thread()
             .enable_all()
             .build()
             .expect("a runtime");
+        let mut nodes = ProcessCluster::embedded(net);
+        nodes.url = runtime.block_on(PostgresServer::shared().database());
+        nodes
+    }
+
+    /// Returns a cluster without a database server.
+    pub fn embedded(net: u8) -> ProcessCluster {
         let _permit = PERMITS.lock().unwrap_or_else(PoisonError::into_inner);
         ProcessCluster {
             net,
             port: free_port(),
             _permit,
-            url: runtime.block_on(PostgresServer::shared().database()),
+            url: String::new(),
         }
     }
 
@@ -57,9 +66,7 @@ impl ProcessCluster {
     pub fn variables(&self, number: u8) -> Vec<(&'static str, String)> {
         let address = self.address(number);
         let name = ProcessCluster::name(number);
-        vec![
-            ("MEERKAT__STORAGE__MAIN", "postgres".to_owned()),
-            ("MEERKAT__STORAGE__POSTGRES__URL", self.url.clone()),
+        let mut variables = vec![
             ("MEERKAT__CLUSTER__LISTEN", address.clone()),
             ("MEERKAT__CLUSTER__ADVERTISE", address),
             // A reserved port stays closed once the node has stopped listening.
@@ -74,7 +81,15 @@ impl ProcessCluster {
             ("NODE_TYPE", "name".to_owned()),
             ("NODE_HOST", name.trim_start_matches("meerkat@").to_owned()),
             ("CLUSTER_COOKIE", COOKIE.to_owned()),
-        ]
+        ];
+        if !self.url.is_empty() {
+            variables.push(("MEERKAT__STORAGE__MAIN", "postgres".to_owned()));
+            variables.push(("MEERKAT__STORAGE__POSTGRES__URL", self.url.clone()));
+        } else if number > 0 {
+            // No shared database supplies the primary's address.
+            variables.push(("CLUSTER_WITH", format!("meerkat@127.9.{}.1", self.net)));
+        }
+        variables
     }
 
     /// Starts a node in the directory of `server`, without waiting for it to be ready.

@@ -38,11 +38,11 @@ fn a_wrong_cookie_is_refused_in_both_logs() {
 }
 
 #[test]
-fn with_sqlite_the_primary_runs_alone_and_cannot_be_joined() {
+fn with_the_memory_store_the_primary_runs_alone_and_cannot_be_joined() {
     let nodes = ProcessCluster::new(22);
-    let sqlite = [("MEERKAT__STORAGE__MAIN", "sqlite")];
+    let memory = [("MEERKAT__STORAGE__MAIN", "memory")];
     let mut primary = Server::absent();
-    nodes.run(&mut primary, 0, &sqlite);
+    nodes.run(&mut primary, 0, &memory);
     primary.started();
     let name = ProcessCluster::name(1);
     let own = ProcessCluster::name(0);
@@ -57,25 +57,19 @@ fn with_sqlite_the_primary_runs_alone_and_cannot_be_joined() {
         .ctl(&["join_cluster", "-f", "meerkat@elsewhere"])
         .refused();
     assert!(
-        output.contains("each node would keep its own accounts"),
+        output.contains("storage.main is not a shared store"),
         "{output}"
     );
     primary.started();
     let mut other = Server::absent();
-    nodes.run(&mut other, 1, &sqlite);
+    nodes.run(&mut other, 1, &memory);
     assert_eq!(other.wait(), Some(2), "{}", other.log());
     assert_eq!(
         lines(&other),
         [format!("Failed clustering {name} with {own}")]
     );
     let log = other.log();
-    for output in [
-        "each node would keep its own accounts",
-        "storage.postgres.url",
-        "meerkatctl db copy",
-    ] {
-        assert!(log.contains(output), "{log}");
-    }
+    assert!(log.contains("storage.main is not a shared store"), "{log}");
 }
 
 #[test]

@@ -72,6 +72,7 @@ SLOW_TESTS = {
                       "backup::another_identity_is_final_only_when_no_other_node_is_joining",
                       "departures::statements::statements_do_not_grow_with_sessions",
                       "directories::separate_directories_are_reported",
+                      "embedded::faults::", "embedded::resizing::",
                       "joining::unresolvable_address_is_reported_on_both_nodes",
                       "lost_disks::survivor_of_two_nodes_accepts_logins_again",
                       "cookie::the_cookie_changes_with_a_stop_of_all_nodes",
@@ -187,7 +188,9 @@ def unit(_source, programs, _binaries, is_long):
         name = f"{program.package.name}/{program.name}"
         skipped = [] if is_long else [f"--skip={test}" for test in SLOW_TESTS.get(name, [])]
         command = [program.path, "-Zunstable-options", "--report-time", *skipped]
-        jobs.append(job(name, command, environment=environment, folder=program.package))
+        # The cluster tests run one at a time, so their slow ones add up.
+        longer = {"limit": 1800} if is_long and name == "tests/cluster" else {}
+        jobs.append(job(name, command, environment=environment, folder=program.package, **longer))
     return jobs
 
 

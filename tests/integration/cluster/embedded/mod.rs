@@ -1,0 +1,165 @@
+//! Clusters without a database server: every node has a copy of the SQLite database, and writes go
+//! through the Raft log.
+
+mod faults;
+mod forming;
+mod resizing;
+
+use std::io::{Read, Write};
+use std::net::{Ipv4Addr, SocketAddr, TcpStream};
+use std::path::PathBuf;
+use std::time::{Duration, Instant};
+
+use crate::client::Client;
+use crate::process_cluster::{ProcessCluster, until, up, voters};
+use crate::server::Server;
+
+const TIMEOUT: Duration = Duration::from_secs(30);
+/// The delay before a sender continues after an error.
+const RETRY_DELAY: Duration = Duration::from_millis(50);
+
+/// Romeo's session, which sends numbered messages to Juliet and records the accepted ones.
+struct Sender {
+    client: Client,
+    /// The number of stanzas sent since Stream Management was enabled.
+    sent: u32,
+    /// The numbers of the messages that the server acknowledged without returning an error.
+    accepted: Vec<u32>,
+}
+
+impl Sender {
+    fn login(server: &Server) -> Sender {
+        let mut client = Client::login(server.client_port(), "romeo", "orchard");
+        client.send("<enable xmlns='urn:xmpp:sm:3'/>");
+        client.read_until("<enabled");
+        Sender {
+            client,
+            sent: 0,
+            accepted: Vec::new(),
+        }
+    }
+
+    /// Sends the next message without waiting for its acknowledgement.
+    fn start_message(&mut self) {
+        self.sent += 1;
+        let body = body(self.sent);
+        self.client.send(&format!(
+            "<message to='juliet@localhost' type='chat'>{body}</message><r xmlns='urn:xmpp:sm:3'/>"
+        ));
+    }
+
+    /// Waits for the acknowledgement of the last message, and returns whether it was accepted.
+    fn finish_message(&mut self) -> bool {
+        let received = self.client.read_until(&format!(" h='{}'", self.sent));
+        let is_accepted = !received.contains("type='error'");
+        if is_accepted {
+            self.accepted.push(self.sent);
+        }
+        is_accepted
+    }
+
+    /// Sends messages until `count` more are accepted.
+    fn send(&mut self, count: usize) {
+        let wanted = self.accepted.len() + count;
+        let started = Instant::now();
+        while self.accepted.len() < wanted {
+            self.start_message();
+            if !self.finish_message() {
+                assert!(started.elapsed() < TIMEOUT, "messages are still rejected");
+                std::thread::sleep(RETRY_DELAY);
+            }
+        }
+    }
+
+    /// Asserts that `text` has each accepted message exactly once. A rejected message may have been
+    /// committed late, but not twice.
+    #[track_caller]
+    fn assert_delivered(&self, text: &str) {
+        for number in 1..=self.sent {
+            let least = usize::from(self.accepted.contains(&number));
+            let count = text.matches(&body(number)).count();
+            assert!(
+                (least..=1).contains(&count),
+                "message {number} occurs {count} times in {text}"
+            );
+        }
+    }
+
+    /// Reads Juliet's stream up to the last message, which must have been accepted, and checks it.
+    #[track_caller]
+    fn assert_received_by(&self, juliet: &mut Client) {
+        self.assert_delivered(&juliet.read_until(&body(self.sent)));
+    }
+
+    /// Checks Juliet's MAM archive, as `server` returns it.
+    #[track_caller]
+    fn assert_archived_on(&self, server: &Server) {
+        let mut juliet = Client::login(server.client_port(), "juliet", "archive");
+        juliet.send(
+            "<iq type='set' id='q'><query xmlns='urn:xmpp:mam:2'>\
+             <set xmlns='http://jabber.org/protocol/rsm'><max>250</max></set></query></iq>",
+        );
+        self.assert_delivered(&juliet.read_until("</iq>"));
+    }
+}
+
+fn body(number: u32) -> String {
+    format!("<body>message {number}</body>")
+}
+
+/// Starts three nodes with additional variables, and waits until all are voters.
+fn three_nodes(nodes: &ProcessCluster, more: &[(&'static str, &str)]) -> [Server; 3] {
+    let mut servers = [(); 3].map(|()| Server::absent());
+    for (number, server) in (0..).zip(&mut servers) {
+        nodes.run(server, number, more);
+    }
+    until_complete(&servers);
+    servers
+}
+
+/// Waits until all three nodes are ready, up and voters.
+fn until_complete(servers: &[Server; 3]) {
+    servers.iter().for_each(Server::started);
+    for server in servers {
+        until(server, |server| {
+            up(server).len() == 3 && voters(server) == 3
+        });
+    }
+}
+
+/// Creates the accounts of Romeo and Juliet, and saves ten messages while Juliet is offline.
+fn save_messages(server: &Server) -> Sender {
+    server.account("romeo");
+    server.account("juliet");
+    let mut romeo = Sender::login(server);
+    romeo.send(10);
+    romeo
+}
+
+/// Logs in and sends initial presence, which starts the delivery of offline messages.
+fn online(server: &Server, name: &str) -> Client {
+    let mut client = Client::login(server.client_port(), name, "home");
+    client.send("<presence/>");
+    client
+}
+
+fn database(server: &Server) -> PathBuf {
+    server.data().join("meerkat.db")
+}
+
+/// Sends a GET request to the server's first listener of this kind. Returns the whole response.
+fn get(server: &Server, listener: &str, path: &str) -> String {
+    let status = server.json(&["status"]);
+    // A metrics listener is reported as a plain address, and the others as objects.
+    let entry = &status["server"]["status"][listener][0];
+    let address = entry.get("address").unwrap_or(entry).as_str();
+    let address: SocketAddr = address.expect("a listener").parse().expect("an address");
+    let mut stream =
+        TcpStream::connect((Ipv4Addr::LOCALHOST, address.port())).expect("a connection");
+    stream.set_read_timeout(Some(TIMEOUT)).expect("a timeout");
+    let request = format!("GET {path} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n");
+    stream.write_all(request.as_bytes()).expect("sent");
+    let mut response = String::new();
+    stream.read_to_string(&mut response).expect("a response");
+    response
+}

@@ -1,0 +1,66 @@
+//! A single server grows into a cluster, and shrinks again.
+
+use std::time::Duration;
+
+use super::{online, save_messages, until_complete};
+use crate::process_cluster::{ProcessCluster, stop, until, up, voters};
+use crate::server::Server;
+
+/// The interval between messages, which keeps their number below the offline message limit.
+const MESSAGE_INTERVAL: Duration = Duration::from_millis(100);
+
+#[test]
+fn standalone_server_becomes_the_first_node_once_it_has_a_cookie() {
+    let nodes = ProcessCluster::embedded(103);
+    let mut first = Server::start();
+    let romeo = save_messages(&first);
+    stop(&mut first);
+
+    // An empty variable is treated as unset, which selects the well-known default cookie.
+    nodes.run(&mut first, 0, &[("CLUSTER_COOKIE", "")]);
+    first.started();
+    first.wait_for_log("admits no other node");
+    romeo.assert_archived_on(&first);
+    stop(&mut first);
+
+    nodes.run(&mut first, 0, &[]);
+    let servers = [first, nodes.start(1), nodes.start(2)];
+    until_complete(&servers);
+    for server in &servers {
+        romeo.assert_archived_on(server);
+    }
+    romeo.assert_received_by(&mut online(&servers[2], "juliet"));
+}
+
+#[test]
+fn one_node_grows_to_three_and_shrinks_to_one_under_load() {
+    let nodes = ProcessCluster::embedded(104);
+    let first = nodes.start(0);
+    first.started();
+    let mut romeo = save_messages(&first);
+    std::thread::scope(|scope| {
+        let resizing = scope.spawn(|| grow_and_shrink(&nodes, &first));
+        while !resizing.is_finished() {
+            romeo.send(1);
+            std::thread::sleep(MESSAGE_INTERVAL);
+        }
+    });
+    romeo.send(1);
+    romeo.assert_received_by(&mut online(&first, "juliet"));
+    // These accounts were created on the nodes that have left.
+    for name in ["guest1", "guest2"] {
+        drop(online(&first, name));
+    }
+}
+
+fn grow_and_shrink(nodes: &ProcessCluster, first: &Server) {
+    let mut others = [nodes.start(1), nodes.start(2)];
+    others.iter().for_each(Server::started);
+    until(first, |server| up(server).len() == 3 && voters(server) == 3);
+    for (number, other) in (1_usize..).zip(&mut others) {
+        other.account(&format!("guest{number}"));
+        other.ctl(&["cluster", "leave"]).done();
+        until(first, |server| up(server).len() == 3 - number);
+        stop(other);
+    }
+}
