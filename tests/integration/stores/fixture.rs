@@ -22,6 +22,8 @@ use tempfile::TempDir;
 use xmpp_core::BareJid;
 use xmpp_core::sasl::{ScramHash, ScramSecret};
 
+use crate::replicas::Replicas;
+
 /// Timeout that is long enough for a busy database.
 const TIMEOUT: Duration = Duration::from_secs(60);
 
@@ -35,6 +37,7 @@ pub struct Fixture {
 enum Location {
     Memory,
     Sqlite(TempDir),
+    Replicated(Replicas),
     Postgres { url: String },
 }
 
@@ -54,6 +57,11 @@ impl Fixture {
             None,
         )
         .await
+    }
+
+    /// Opens a replicated SQLite store on a cluster of `count` nodes.
+    pub async fn replicated(count: usize) -> Fixture {
+        Fixture::at(Location::Replicated(Replicas::new(count)), false, None).await
     }
 
     pub async fn postgres() -> Fixture {
@@ -87,6 +95,7 @@ impl Fixture {
         match &self.location {
             Location::Memory => {}
             Location::Sqlite(folder) => execute_sqlite(folder.path(), sqlite).await,
+            Location::Replicated(_) => panic!("direct SQL would bypass the Raft log"),
             Location::Postgres { url } => execute_postgres(url, postgres).await,
         }
     }
@@ -95,6 +104,7 @@ impl Fixture {
     pub async fn version_for_released(&self) -> i64 {
         match &self.location {
             Location::Memory => 0,
+            Location::Replicated(_) => panic!("the first release has no replicated store"),
             Location::Sqlite(folder) => {
                 let mut connection = connect_sqlite(folder.path()).await;
                 let version = sqlx::query_scalar("PRAGMA user_version")
@@ -123,26 +133,29 @@ impl Fixture {
         .await
     }
 
-    async fn at(location: Location, full_text: bool, outbox: Option<OutboxLimits>) -> Fixture {
-        let gate = outbox.map(|bounds| Arc::new(OutboxGate::new(bounds)));
-        let store: Arc<dyn Store> = match &location {
-            Location::Memory => Arc::new(MemoryStore::with_outbox(gate)),
+    async fn at(mut location: Location, full_text: bool, outbox: Option<OutboxLimits>) -> Fixture {
+        let gate = || outbox.map(|bounds| Arc::new(OutboxGate::new(bounds)));
+        let sqlite_options = |folder: &Path| sqlite::Options {
+            full_text,
+            outbox: gate(),
+            // Small batches, so that a test has messages both in the unindexed tail and before it.
+            bulk_rows: 2048,
+            ..sqlite::Options::new(folder.join("meerkat.db"))
+        };
+        let store: Arc<dyn Store> = match &mut location {
+            Location::Memory => Arc::new(MemoryStore::with_outbox(gate())),
             Location::Sqlite(folder) => {
-                // Small batches, so that a test has messages both in the unindexed tail and before
-                // it.
-                let options = sqlite::Options::new(folder.path().join("meerkat.db"));
-                let options = sqlite::Options {
-                    full_text,
-                    outbox: gate,
-                    bulk_rows: 2048,
-                    ..options
-                };
+                let options = sqlite_options(folder.path());
                 Arc::new(Sqlite::open(options).await.expect("the store opens"))
+            }
+            Location::Replicated(replicas) => {
+                Box::pin(replicas.start(sqlite_options)).await;
+                replicas.store()
             }
             Location::Postgres { url } => {
                 let mut options = postgres::Options::new(url).expect("a URL");
                 options.full_text = full_text;
-                options.outbox = gate;
+                options.outbox = gate();
                 // These tests check results, however busy the machine is. Timeout tests set their
                 // own limits.
                 options.acquire_timeout = TIMEOUT;
@@ -164,8 +177,20 @@ impl Fixture {
         Fixture::at(self.location, false, Some(bounds)).await
     }
 
-    /// Restarts the store. Does nothing for the memory store.
-    pub async fn restarted(self) -> Fixture {
+    /// Returns the store as a second node sees it: another replica, or else the same store.
+    pub fn other_node(&self) -> Arc<dyn Store> {
+        match &self.location {
+            Location::Replicated(replicas) => replicas.other_store(),
+            _ => self.store.clone(),
+        }
+    }
+
+    /// Restarts the store. Does nothing for the memory store. A replicated store restarts all its
+    /// nodes, and the test continues on the next one.
+    pub async fn restarted(mut self) -> Fixture {
+        if let Location::Replicated(replicas) = &mut self.location {
+            replicas.rotate();
+        }
         self.searchable(false).await
     }
 

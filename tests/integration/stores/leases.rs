@@ -17,9 +17,13 @@ const LONG: Duration = Duration::from_secs(3600);
 /// The shortest lease, which has expired by the time it is returned.
 const NO_TIME: Duration = Duration::ZERO;
 
+/// Requests the lease. Each of the two holders uses its own node.
 async fn lease(fixture: &Fixture, holder: &str, time: Duration) -> Option<Lease> {
-    fixture
-        .store
+    let store = match holder {
+        "one" => fixture.store.clone(),
+        _ => fixture.other_node(),
+    };
+    store
         .lease(Job::Retention, holder, time)
         .await
         .expect("the store answers")

@@ -12,6 +12,7 @@ mod messages;
 mod nodes;
 mod outbox;
 mod pubsub;
+mod replicas;
 mod rooms;
 mod rosters;
 mod routing;
@@ -29,6 +30,12 @@ macro_rules! on_every_store {
         }
         mod on_sqlite {
             $(#[tokio::test] async fn $test() { super::$test($crate::fixture::Fixture::sqlite().await).await; })*
+        }
+        mod on_one_replica {
+            $(#[tokio::test] async fn $test() { super::$test($crate::fixture::Fixture::replicated(1).await).await; })*
+        }
+        mod on_three_replicas {
+            $(#[tokio::test] async fn $test() { super::$test($crate::fixture::Fixture::replicated(3).await).await; })*
         }
         mod on_postgres {
             $(#[tokio::test] async fn $test() { super::$test($crate::fixture::Fixture::postgres().await).await; })*

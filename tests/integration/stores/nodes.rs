@@ -3,11 +3,15 @@
 use meerkat_storage::NodeState;
 
 use crate::fixture::Fixture;
+use crate::replicas::IDENTITY;
 
 crate::on_every_store![one_node_bootstraps_and_ids_are_never_reused];
 
 async fn one_node_bootstraps_and_ids_are_never_reused(fixture: Fixture) {
     let store = &fixture.store;
+    if store.replica().is_some() {
+        return ids_are_never_reused_in_an_existing_cluster(&fixture).await;
+    }
     assert_eq!(store.cluster().await, Ok(None));
     let first = store
         .register_node("meerkat@a", "a:4369")
@@ -111,5 +115,42 @@ async fn one_node_bootstraps_and_ids_are_never_reused(fixture: Fixture) {
         state(third),
         Some(NodeState::Joining),
         "a node that had not joined yet can retry"
+    );
+}
+
+/// A replicated store works only once its cluster exists. Forcing a new one needs a restart, which
+/// the tests with real servers cover.
+async fn ids_are_never_reused_in_an_existing_cluster(fixture: &Fixture) {
+    let (store, other) = (&fixture.store, fixture.other_node());
+    let cluster = other.cluster().await.expect("reads").expect("it exists");
+    assert_eq!((cluster.identity.as_str(), cluster.begun_by), (IDENTITY, 1));
+
+    let first = store.register_node("meerkat@a", "a:4369").await;
+    let first = first.expect("registers");
+    assert_eq!(
+        other.update_node(first, "a:99", NodeState::Member).await,
+        Ok(true)
+    );
+    assert_eq!(
+        other
+            .update_node(first + 100, "c:1", NodeState::Member)
+            .await,
+        Ok(false)
+    );
+    let again = other.register_node("meerkat@a", "a:4369").await;
+    let again = again.expect("registers");
+    assert!(again > first, "an ID is never reused");
+    let nodes = store.nodes().await.expect("reads");
+    let seen: Vec<_> = nodes
+        .iter()
+        .filter(|node| node.name == "meerkat@a")
+        .map(|node| (node.id, node.address.as_str(), node.state))
+        .collect();
+    assert_eq!(
+        seen,
+        [
+            (first, "a:99", NodeState::Removed),
+            (again, "a:4369", NodeState::Joining),
+        ]
     );
 }
