@@ -86,7 +86,7 @@ ingress:
 
 # The bundled PostgreSQL: a single server, for a first cluster and for small ones.
 postgresql:
-  # Deploy the bundled PostgreSQL, unless `rdbms` names an external database. With neither, a single node stores everything in SQLite.
+  # Deploy the bundled PostgreSQL, unless `rdbms` names an external database. With neither, the data is in SQLite.
   enabled: true
   # The PostgreSQL image. Meerkat is tested with version 15. A newer major version cannot read the data of an older one.
   image: postgres:15
@@ -108,6 +108,11 @@ postgresql:
     fsGroup: 999
     fsGroupChangePolicy: OnRootMismatch
     seccompProfile: { type: RuntimeDefault }
+
+# A cluster without a database server. It requires `postgresql.enabled=false` and `persistence.enabled`.
+sqlite:
+  # Keep a copy of the SQLite database and the uploads on each node's volume, for up to five nodes. It cannot be disabled later.
+  replicated: false
 
 # The database that all nodes use.
 rdbms:
@@ -187,7 +192,7 @@ s3:
 caSecret: ""
 
 persistence:
-  # Give each node a volume. Without one, a re-created pod is a new node, and SQLite loses all data.
+  # Give each node a volume. Without one, a re-created pod is a new node, and SQLite loses all data. Required by `sqlite.replicated`.
   enabled: true
   # The volume's size. SQLite and its uploads need more. `helm upgrade` cannot change it.
   size: 2Gi

@@ -10,11 +10,19 @@ meerkat postgres password passwd secret changeme change-me admin root test minio
 {{- if and .config .mimConfig -}}
 {{- $errors = append $errors "mimConfig: an alias of config: set only one of them" -}}
 {{- end -}}
+{{- if (.sqlite).replicated -}}
+{{- if include "meerkat.usesPostgres" $ -}}
+{{- $errors = append $errors "sqlite.replicated: cannot be combined with PostgreSQL: set postgresql.enabled=false, and name no database in rdbms, config or extraEnv" -}}
+{{- end -}}
+{{- if not .persistence.enabled -}}
+{{- $errors = append $errors "persistence.enabled: required with sqlite.replicated: without volumes, a restart of the pods loses all data" -}}
+{{- end -}}
+{{- end -}}
 {{- if not (include "meerkat.database" $) -}}
 {{- if .autoscaling.enabled -}}
-{{- $errors = append $errors "autoscaling.enabled: a cluster requires PostgreSQL: set rdbms.host, or postgresql.enabled=true" -}}
-{{- else if gt (int .replicaCount) 1 -}}
-{{- $errors = append $errors "replicaCount: a cluster requires PostgreSQL: set rdbms.host, or postgresql.enabled=true" -}}
+{{- $errors = append $errors "autoscaling.enabled: requires PostgreSQL: set rdbms.host, or postgresql.enabled=true" -}}
+{{- else if and (gt (int .replicaCount) 1) (not (.sqlite).replicated) -}}
+{{- $errors = append $errors "replicaCount: a cluster requires sqlite.replicated=true, or PostgreSQL (rdbms.host or postgresql.enabled=true)" -}}
 {{- end -}}
 {{- end -}}
 {{- if .rdbms.existingSecret -}}
@@ -77,6 +85,6 @@ meerkat postgres password passwd secret changeme change-me admin root test minio
 {{- end -}}
 {{- end -}}
 {{- end -}}
-{{- $errors = concat $errors (list (include "meerkat.cookieError" .) (include "meerkat.passwordError" .)) | compact -}}
+{{- $errors = concat $errors (list (include "meerkat.cookieError" .) (include "meerkat.passwordError" .) (include "meerkat.storeError" .)) | compact -}}
 {{- with $errors }}{{ fail (printf "invalid values:\n- %s" (join "\n- " .)) }}{{ end -}}
 {{- end }}

@@ -14,12 +14,17 @@
 {{/* The values as environment variables, which override the configuration file. */}}
 {{- define "meerkat.settings" -}}
 {{- $ca := ternary "/etc/meerkat/tls/ca.crt" "" (ne .Values.caSecret "") -}}
-- { name: MEERKAT_CLUSTER_BY_HOSTNAME, value: "true" }
+{{- $isStandalone := include "meerkat.isStandalone" . -}}
+- { name: MEERKAT_CLUSTER_BY_HOSTNAME, value: {{ empty $isStandalone | quote }} }
 - { name: MASTER_ORDINAL, value: "0" }
 # Only the fully qualified names of pods resolve in DNS.
 - { name: NODE_TYPE, value: name }
 - { name: NODE_NAME, value: {{ .Values.nodeName | quote }} }
 - { name: CLUSTER_COOKIE_FILE, value: /etc/meerkat/secrets/cookie }
+{{- if and $isStandalone (eq (include "meerkat.tokenKey" .) "cookie") }}
+# The key that a cluster node uses, so that login tokens stay valid when the server becomes one.
+- { name: MEERKAT__AUTH__FAST__KEY_FILE, value: /etc/meerkat/secrets/cookie }
+{{- end }}
 - { name: MEERKAT__GENERAL__DRAIN_SECONDS, value: {{ .Values.drainSeconds | quote }} }
 {{- $ping := include "meerkat.pingSeconds" . }}
 {{- if and (ne $ping "0") (not (regexMatch "(?m)^[^#\n]*ping_after_seconds" (or .Values.config .Values.mimConfig ""))) }}
@@ -35,6 +40,8 @@
 {{- if include "meerkat.database" . }}
 - { name: MEERKAT__STORAGE__MAIN, value: postgres }
 - { name: MEERKAT__STORAGE__POSTGRES__URL_FILE, value: /etc/meerkat/secrets/postgres-url }
+{{- else if (.Values.sqlite).replicated }}
+- { name: MEERKAT__STORAGE__MAIN, value: sqlite }
 {{- end }}
 {{- with include "meerkat.existingPasswordSecret" . }}
 # The URL has no password, because a template cannot read this Secret without a cluster.

@@ -25,6 +25,10 @@ spec:
       annotations:
         # A changed configuration or password restarts the nodes. The random cookie salts the checksum against password guessing.
         checksum/secret: {{ include "meerkat.secretData" . | sha256sum }}
+        {{- if (.Values.sqlite).replicated }}
+        # Records for the next upgrade where the data is.
+        meerkat/sqlite: replicated
+        {{- end }}
         {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
     spec:
       serviceAccountName: {{ include "meerkat.serviceAccount" . }}

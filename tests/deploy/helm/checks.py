@@ -165,6 +165,38 @@ def upgrades_keep_servers():
 
 
 @test
+def upgrades_keep_the_database():
+    """an upgrade neither leaves the data behind nor adds nodes to a standalone server"""
+    single = "postgresql.enabled=false"
+    first = f"{single},sqlite.replicated=true"
+    three = f"{first},replicaCount=3"
+    for before, after, error in (("replicaCount=3", three, "data in PostgreSQL"), ("replicaCount=1", single, "data in PostgreSQL"),
+                                 (three, "replicaCount=3", "data in replicated"), (three, single, "data in replicated"),
+                                 (single, three, "replicaCount=1 first"), (single, first, ""), (first, three, ""),
+                                 (three, "maintenance=true", "")):
+        with cluster.with_release(render("--set", before)) as there:
+            try:
+                render("--set", after, *there)
+                found = ""
+            except Refused as refused:
+                found = str(refused)
+        if error not in found or bool(error) != bool(found):
+            yield f"from {before} to {after}: {found or 'accepted'}"
+
+
+@test
+def single_server_keeps_its_token_key():
+    """a single SQLite server is standalone wherever its login tokens stay valid"""
+    for values, by_host_name, has_key in (([], "false", True), (["--set-file", "config=config/meerkat.toml"], "false", True),
+                                          (["--set", 'config=[auth.fast]\ndays = 3\n\nkey = "mine"'], "false", False),
+                                          (["--set", "extraEnvFrom[0].secretRef.name=mine"], "true", False)):
+        pod = pods(render("--set", "postgresql.enabled=false", *values))["StatefulSet/meerkat"]
+        variables = {entry["name"]: entry.get("value") for entry in pod["containers"][0]["env"]}
+        if (variables["MEERKAT_CLUSTER_BY_HOSTNAME"], "MEERKAT__AUTH__FAST__KEY_FILE" in variables) != (by_host_name, has_key):
+            yield f"{values}: {variables}"
+
+
+@test
 def reused_values():
     """`--reuse-values` on a release of the older chart, which lacks the newer values, renders what today's defaults do"""
     features = ["--set", "hosts={example.com},certManager.issuer=ca,monitoring.prometheusRule.enabled=true,redis.url=redis://cache",

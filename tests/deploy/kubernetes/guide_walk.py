@@ -25,7 +25,7 @@ from operations import HELMS, say
 ROOT = Path(__file__).parents[3]
 DOMAIN = "example.com"
 NOBODY = 65534
-VALUES = ["Amazon EKS", "Google GKE", "Azure AKS", "Ingress", "External services", "S3 with an IAM role",
+VALUES = ["Without PostgreSQL", "Amazon EKS", "Google GKE", "Azure AKS", "Ingress", "External services", "S3 with an IAM role",
           "Kafka and Redis authentication", "Other settings", "OpenShift", "Monitoring"]
 DOCKER = """#!/bin/sh -eu
 case $1 in
@@ -111,6 +111,9 @@ def single(reader):
 
     reader.expect_restore("SQLite")
     reader.expect_login()
+
+    reader.follow("From one node to three")
+    reader.expect_service(3)
 
     output = reader.follow("Node port").splitlines()
     port = next(int(line) for line in output if line.isdigit())
