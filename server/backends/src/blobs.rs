@@ -54,7 +54,7 @@ pub fn open_cold(
 }
 
 /// Returns the directory for uploads stored on disk.
-pub(crate) fn uploads_dir(config: &Config, data_dir: &Path) -> PathBuf {
+pub fn uploads_dir(config: &Config, data_dir: &Path) -> PathBuf {
     let configured = config.storage.disk.path.clone();
     configured.unwrap_or_else(|| data_dir.join("uploads"))
 }

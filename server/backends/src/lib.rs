@@ -38,7 +38,7 @@ pub mod sqlite;
 
 pub use auth::{AuthenticatorError, Authenticators, open_authenticators};
 pub use backend::{Backend, backend, choose_main_store, resolve_paths};
-pub use blobs::{open_blobs, open_cold, open_replicated_uploads};
+pub use blobs::{open_blobs, open_cold, open_replicated_uploads, uploads_dir};
 pub use cache::open_cache;
 pub use events::{EventStreamError, open_events, outbox_bounds};
 #[cfg(any(feature = "sqlite", feature = "postgres"))]

@@ -55,13 +55,13 @@ impl SharedCache {
     }
 
     /// Returns the shared account cache, if the store is shared. With a store that no other node
-    /// uses, the local cache is correct and faster.
+    /// uses, or of which each has a copy, the local cache is correct and faster.
     pub(super) fn accounts(
         &self,
         config: &Config,
         store: &Arc<dyn Store>,
     ) -> Option<Arc<SharedAccounts>> {
-        if !store.is_shared() {
+        if !store.is_shared() || store.replica().is_some() {
             return None;
         }
         let lifetime = Duration::from_secs(config.storage.redis.account_seconds.into());

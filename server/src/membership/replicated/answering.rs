@@ -133,7 +133,8 @@ impl MembershipService {
         let reason = format!(
             "{member} belongs to another cluster, which is older and counts this node as a member: back up this node \
              if it has data that you need (`meerkatctl db backup`), then run `meerkatctl cluster join {member} \
-             --discard` here; or stop the nodes of that cluster, and empty their data directories"
+             --discard` here (with JOIN_CLUSTER=false, stop this node and empty its data directory instead); or stop \
+             the nodes of that cluster, and empty their data directories"
         );
         if self
             .older_cluster_seen

@@ -145,8 +145,7 @@ impl Starting<'_> {
         let store = &*self.opening.store;
         let failed = |error| OpenError::directory(&self.directory, error);
         if self.directory.is_discard_requested() {
-            let kept = self.replica.set_aside().await?;
-            tracing::warn!(path = %kept.display(), "kept this node's previous database");
+            self.set_data_aside().await?;
             self.directory.clear().map_err(failed)?;
             self.directory
                 .set_discard_requested(false)
@@ -262,8 +261,7 @@ impl Starting<'_> {
         let identity = enrolled.cluster.identity;
         if former.is_some_and(|former| former.identity != identity) {
             // It may have writes that the re-created cluster lacks.
-            let kept = self.replica.set_aside().await?;
-            tracing::warn!(path = %kept.display(), "kept this node's previous database");
+            self.set_data_aside().await?;
         }
         let marker = self.begin_as(enrolled.id, identity, JoinState::Joining)?;
         Ok(ResolvedIdentity::In(marker, enrolled.members))
@@ -305,6 +303,28 @@ impl Starting<'_> {
         let id = creating.await?;
         let marker = self.begin_as(id.0, identity, JoinState::Bootstrapping)?;
         Ok(ResolvedIdentity::In(marker, Vec::new()))
+    }
+
+    /// Renames the database, and the upload directory too: a member deletes those that the
+    /// cluster's database does not list.
+    async fn set_data_aside(&self) -> Result<(), OpenError> {
+        let kept = self.replica.set_aside().await?;
+        tracing::warn!(path = %kept.display(), "kept this node's previous database");
+        let uploads = meerkat_backends::uploads_dir(self.opening.config, self.opening.data_dir);
+        let Some(suffix) = kept.extension().filter(|_| uploads.exists()) else {
+            return Ok(());
+        };
+        let mut name = uploads.components().as_path().as_os_str().to_owned();
+        name.push(".");
+        name.push(suffix);
+        // A mount point cannot be renamed.
+        if let Err(error) = std::fs::rename(&uploads, &name) {
+            tracing::warn!(
+                %error, path = %uploads.display(),
+                "failed to keep this node's previous uploads: copy them now, before they are deleted"
+            );
+        }
+        Ok(())
     }
 
     /// Replaces this node's identity, and deletes the logs of earlier ones.

@@ -154,6 +154,28 @@ pub async fn drop_tables(connection: &mut SqliteConnection) -> Result<(), sqlx::
     sqlx::raw_sql(DROP).execute(connection).await.map(drop)
 }
 
+/// Fails if the file is a replica that may lack writes which only its Raft log has.
+#[cfg(feature = "postgres")]
+pub async fn check_complete(
+    connection: &mut SqliteConnection,
+    path: &Path,
+    named: &ErrorContext,
+) -> Result<(), StoreError> {
+    let error = |error: sqlx::Error| named.error(&error);
+    if read(connection).await.map_err(error)?.is_none() {
+        return Ok(());
+    }
+    let is_final = sqlx::query_scalar::<_, bool>("SELECT is_final FROM replica");
+    if is_final.fetch_one(connection).await.map_err(error)? {
+        return Ok(());
+    }
+    Err(StoreError::Unavailable(format!(
+        "{} may lack writes of its cluster, because this node did not stop in order: start it, wait until it is \
+         ready, and stop it again",
+        path.display()
+    )))
+}
+
 /// Prepares a file for a standalone server. Fails if that would fork a cluster's database, or lose
 /// writes that only the Raft log has.
 pub async fn leave_cluster(
