@@ -10,11 +10,14 @@ use meerkat_config::Config;
 use tokio::net::TcpStream;
 
 use crate::membership::{self, ClusterPlan, PeerNode, Plan, Role};
+use crate::node::Node;
 
 const CHECK: &str = "cluster";
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
+const SET_COOKIE: &str =
+    "set CLUSTER_COOKIE (or cluster.cookie) to the same long random secret on all nodes";
 
-pub async fn diagnose(config: &Config, data_dir: &Path) -> Vec<Finding> {
+pub async fn diagnose(config: &Config, data_dir: &Path, node: Option<&Node>) -> Vec<Finding> {
     let Plan {
         name,
         cluster: part,
@@ -30,22 +33,49 @@ pub async fn diagnose(config: &Config, data_dir: &Path) -> Vec<Finding> {
         }
     };
     let Some(part) = part else { return Vec::new() };
+    let (is_shared, can_replicate) = {
+        let backend = meerkat_backends::backend(config, data_dir);
+        (backend.is_shared(), backend.can_replicate())
+    };
     let mut findings = Vec::new();
     if part.is_cookie_well_known {
-        findings.push(Finding::warning(
-            CHECK,
-            "the cluster cookie is a well-known default, so only private addresses are allowed as peers",
-            "set CLUSTER_COOKIE (or cluster.cookie) to the same long random secret on all nodes",
-        ));
+        let seen = if can_replicate {
+            "the cluster cookie is a well-known default, so any host on this node's subnet can join its cluster and \
+             copy the whole database"
+        } else {
+            "the cluster cookie is a well-known default, so only private addresses are allowed as peers"
+        };
+        findings.push(Finding::warning(CHECK, seen, SET_COOKIE));
     }
-    if !meerkat_backends::backend(config, data_dir).is_shared() {
+    if !is_shared && !can_replicate {
         findings.push(Finding::warning(
             CHECK,
             format!(
-                "{name} does not use a shared database (storage.main), so no other node can join it"
+                "{name} uses neither a shared nor a replicated database (storage.main), so no other node can join it"
             ),
-            "set storage.main = \"postgres\" and storage.postgres.url on all nodes",
+            "set storage.main to \"sqlite\" or \"postgres\" on all nodes",
         ));
+    }
+    if can_replicate && let Some(node) = node {
+        let report = node.membership.local_report();
+        if report.state == "alone" && part.is_cookie_well_known {
+            // This replaces the warning above, which does not apply to a server that admits no node.
+            findings = vec![Finding::warning(
+                CHECK,
+                format!(
+                    "the cluster cookie is a well-known default and the database was created outside a cluster, so \
+                     {name} runs alone and admits no node"
+                ),
+                SET_COOKIE,
+            )];
+        } else if report.nodes == 2 {
+            findings.push(Finding::warning(
+                CHECK,
+                "a cluster of two nodes has no failover: only one node votes, and the other cannot use the database \
+                 without it",
+                "add a third node",
+            ));
+        }
     }
     findings.extend(check_advertised_address(&part).await);
     for other in others(&part) {

@@ -133,7 +133,7 @@ async fn diagnose(subject: &Subject<'_>) -> Vec<Finding> {
         dns::diagnose(config),
         listeners::diagnose(config, *listening),
         join_all(services),
-        cluster::diagnose(config, data_dir),
+        cluster::diagnose(config, data_dir, *node),
         tracing::diagnose(&config.tracing),
         Box::pin(authentication::diagnose(config)),
         Box::pin(features::diagnose(subject)),

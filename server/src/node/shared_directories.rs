@@ -56,10 +56,10 @@ impl Node {
         findings
     }
 
-    /// Checks one directory. Returns `None` outside a cluster, if new files are not stored on
-    /// disk, or if the nodes copy the files from each other.
+    /// Checks one directory. Returns `None` outside a cluster, if new files are not stored on disk,
+    /// or if the nodes replicate the files.
     pub async fn examine_shared_directory(&self, kind: SharedDirectory) -> Option<Finding> {
-        if kind == SharedDirectory::Uploads && self.uploads.backends.replicated().is_some() {
+        if kind == SharedDirectory::Uploads && self.router.store().replica().is_some() {
             return None;
         }
         let id = self.membership.local_report().id?;
