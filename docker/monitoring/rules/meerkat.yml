@@ -115,6 +115,28 @@ groups:
         for: 2m
         labels: { severity: critical }
         annotations: *failed
+      # Only the nodes of a cluster on SQLite have the replica metrics.
+      - alert: ReplicaStalled
+        expr: meerkat_replica_stalled == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} cannot apply writes to its copy of the database"
+          runbook_url: docs/operate/runbooks.md#replicastalled
+      - alert: ReplicaLag
+        expr: meerkat_replica_lag_entries > 1000 unless meerkat_replica_copying == 1 unless meerkat_replica_stalled == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "the database of {{ $labels.instance }} is {{ $value }} log entries behind"
+          runbook_url: docs/operate/runbooks.md#replicalag
+      - alert: ReplicaCopySlow
+        expr: meerkat_replica_copying == 1
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has been fetching a copy of the database for half an hour"
+          runbook_url: docs/operate/runbooks.md#replicacopyslow
       - alert: OutboxLag
         expr: max by (namespace, job) (meerkat_outbox_age_seconds) > 60
         for: 1m

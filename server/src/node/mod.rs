@@ -388,6 +388,8 @@ impl Node {
         length(Queue::StoreWrites, self.router.store().queued_writes());
         length(Queue::Hashing, self.c2s.passwords.waiting());
         self.metrics.cluster.set(self.membership.metrics_reading());
+        let status = self.router.store().replica().map(|copy| copy.status());
+        self.metrics.replica.set(status);
     }
 }
 

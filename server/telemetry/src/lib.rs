@@ -24,6 +24,7 @@ mod page;
 mod process;
 mod pubsub;
 pub mod push;
+pub mod replica;
 mod rooms;
 pub mod tasks;
 #[cfg(test)]

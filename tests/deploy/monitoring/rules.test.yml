@@ -45,6 +45,44 @@ tests:
               summary: "meerkat: 1 nodes of the cluster have been down for ten minutes"
               runbook_url: docs/operate/runbooks.md#nodemissing
 
+  - name: replicas that stall, lag, fetch a copy, and recover at once; lag has an alert only without another cause
+    interval: 1m
+    input_series:
+      - { series: 'meerkat_replica_stalled{instance="a"}', values: "0 0 1x40" }
+      - { series: 'meerkat_replica_lag_entries{instance="a"}', values: "5000x40" }
+      - { series: 'meerkat_replica_stalled{instance="b"}', values: "0x40" }
+      - { series: 'meerkat_replica_copying{instance="b"}', values: "0x40" }
+      - { series: 'meerkat_replica_lag_entries{instance="b"}', values: "0 0 5000x40" }
+      - { series: 'meerkat_replica_copying{instance="c"}', values: "1x40" }
+      - { series: 'meerkat_replica_lag_entries{instance="c"}', values: "5000x40" }
+      - { series: 'meerkat_replica_stalled{instance="d"}', values: "0 0 1 0x40" }
+      - { series: 'meerkat_replica_lag_entries{instance="d"}', values: "0 0 5000 20x40" }
+    alert_rule_test:
+      - { eval_time: 2m, alertname: ReplicaStalled }
+      - eval_time: 3m
+        alertname: ReplicaStalled
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: a }
+            exp_annotations:
+              summary: "a cannot apply writes to its copy of the database"
+              runbook_url: docs/operate/runbooks.md#replicastalled
+      - { eval_time: 6m, alertname: ReplicaLag }
+      - eval_time: 8m
+        alertname: ReplicaLag
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: b }
+            exp_annotations:
+              summary: "the database of b is 5000 log entries behind"
+              runbook_url: docs/operate/runbooks.md#replicalag
+      - { eval_time: 29m, alertname: ReplicaCopySlow }
+      - eval_time: 31m
+        alertname: ReplicaCopySlow
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: c }
+            exp_annotations:
+              summary: "c has been fetching a copy of the database for half an hour"
+              runbook_url: docs/operate/runbooks.md#replicacopyslow
+
   - name: certificates with 13 and 15 days left, on a node that reports no lifetime; time starts in 1970
     interval: 1m
     input_series:

@@ -45,6 +45,7 @@ impl Collector for Metrics {
         self.cold_archive(&mut page)?;
         self.events.write_metrics(&mut page)?;
         self.cluster.write_metrics(&mut page)?;
+        self.replica.write_metrics(&mut page)?;
         self.backends.write_metrics(&mut page)?;
         self.errors(&mut page)?;
         otlp::write_metrics(self, &mut page)?;

@@ -27,6 +27,7 @@ use crate::limit::LimitKind;
 use crate::overload::OverloadMetrics;
 use crate::pubsub::PubsubMetrics;
 use crate::push::PushMetrics;
+use crate::replica::ReplicaMetrics;
 use crate::rooms::RoomMetrics;
 use buckets::{BATCH_SIZES, DURATIONS};
 
@@ -88,6 +89,8 @@ pub struct Metrics {
     pub events: Arc<EventMetrics>,
     /// Metrics of the cluster.
     pub cluster: ClusterMetrics,
+    /// Metrics of this node's copy of a replicated store.
+    pub replica: ReplicaMetrics,
     /// Metrics of federation and components.
     pub remote: RemoteMetrics,
     /// Metrics of archive queries.
@@ -141,6 +144,7 @@ impl Default for Metrics {
             cold_messages: Gauge::default(),
             events: Arc::default(),
             cluster: ClusterMetrics::default(),
+            replica: ReplicaMetrics::default(),
             remote: RemoteMetrics::default(),
             archive: ArchiveMetrics::default(),
             overload: OverloadMetrics::default(),

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use meerkat_base::testing::assert_generated;
+use meerkat_storage::replica::ReplicaStatus;
 use meerkat_storage::{BackendKind, Operation, PoolState, StoreObserver};
 
 use super::exposition::{Family, families};
@@ -15,7 +16,7 @@ const NAMED_VALUES: usize = 8;
 
 /// The sections of the page in reverse order, with the name prefixes of their metrics. The last
 /// entry takes all remaining metrics.
-const HEADINGS: [(&str, &[&str]); 12] = [
+const HEADINGS: [(&str, &[&str]); 13] = [
     (
         "Process, certificates and tracing",
         &[
@@ -27,6 +28,10 @@ const HEADINGS: [(&str, &[&str]); 12] = [
         ],
     ),
     ("Overload", &["meerkat_memory_", "meerkat_overload_"]),
+    (
+        "Replicated database (only in a cluster on SQLite)",
+        &["meerkat_replica_"],
+    ),
     ("Cluster", &["meerkat_cluster_"]),
     ("Event stream", &["meerkat_events_", "meerkat_outbox_"]),
     (
@@ -95,6 +100,7 @@ fn tables() -> String {
 fn everything() -> Arc<Metrics> {
     let metrics = Arc::new(Metrics::default());
     metrics.set_certificates([("/tls.crt".to_owned(), 1_792_224_000..1_800_000_000)]);
+    metrics.replica.set(Some(ReplicaStatus::default()));
     Operation::ALL
         .iter()
         .for_each(|operation| metrics.operation_finished(*operation, Duration::ZERO, true));
