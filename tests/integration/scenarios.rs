@@ -2,7 +2,8 @@
 //!
 //! The command line supports the common options of Rust's test runner: `cargo test --test scenarios
 //! -- presence --skip slow`, `--exact`, `--list`, `--test-threads N`. `SCENARIO_LOG=debug` also
-//! prints the server's log, which is most useful with a single scenario.
+//! prints the server's log, which is most useful with a single scenario. `--replicated` runs the
+//! scenarios on the replicated store instead of the memory store.
 
 use std::panic::AssertUnwindSafe;
 use std::path::{Path, PathBuf};
@@ -11,7 +12,8 @@ use std::sync::Mutex;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Instant;
 
-use meerkat_tests::scenario::{notice_panics, run_file};
+use meerkat_tests::scenario::{notice_panics, parse, run_file};
+use meerkat_tests::test_server::StoreKind;
 
 /// Scenarios that run on a single node only, because they depend on per-node state or ordering.
 ///
@@ -35,6 +37,7 @@ struct Case {
     path: PathBuf,
     /// Number of nodes in the cluster. Connections are assigned to them in turn.
     nodes: usize,
+    store: StoreKind,
 }
 
 #[derive(Default)]
@@ -46,11 +49,16 @@ struct Arguments {
     /// Run only ignored tests, which selects no scenario.
     ignored: bool,
     threads: Option<usize>,
+    replicated: bool,
 }
 
 fn main() -> ExitCode {
     let arguments = arguments(std::env::args().skip(1));
-    let all = cases();
+    let all = if arguments.replicated {
+        replicated_cases()
+    } else {
+        cases()
+    };
     let found = all.len();
     let cases: Vec<Case> = all
         .into_iter()
@@ -66,7 +74,9 @@ fn main() -> ExitCode {
     notice_panics();
     println!("\nrunning {} tests", cases.len());
     let started = Instant::now();
-    let failures = run(&cases, arguments.threads);
+    // On the replicated store, a scenario's clock advances only while the whole process is idle.
+    let threads = arguments.replicated.then_some(1).or(arguments.threads);
+    let failures = run(&cases, threads);
     if !failures.is_empty() {
         println!("\nfailures:\n");
         failures
@@ -125,7 +135,8 @@ fn run(cases: &[Case], threads: Option<usize>) -> Vec<(String, String)> {
 
 fn run_case(case: &Case) -> Option<String> {
     let file = format!("tests/scenarios/{}.scenario", case.file);
-    match std::panic::catch_unwind(AssertUnwindSafe(|| run_file(&case.path, &file, case.nodes))) {
+    let scenario = || run_file(&case.path, &file, case.nodes, case.store);
+    match std::panic::catch_unwind(AssertUnwindSafe(scenario)) {
         Ok(Ok(())) => None,
         Ok(Err(failure)) => Some(failure.to_string()),
         Err(_) => Some("panicked".into()),
@@ -157,6 +168,7 @@ fn arguments(mut args: impl Iterator<Item = String>) -> Arguments {
         };
         match option.as_str() {
             "--exact" => arguments.exact = true,
+            "--replicated" => arguments.replicated = true,
             "--list" => arguments.list = true,
             "--ignored" => arguments.ignored = true,
             "--skip" => arguments.skip.extend(value.or_else(|| args.next())),
@@ -192,6 +204,7 @@ fn cases() -> Vec<Case> {
                 name: name.clone(),
                 path: path.clone(),
                 nodes: 1,
+                store: StoreKind::Memory,
             });
             if !ALONE.iter().any(|alone| name.starts_with(alone)) {
                 cases.push(Case {
@@ -199,12 +212,35 @@ fn cases() -> Vec<Case> {
                     name: format!("{name} on two nodes"),
                     path,
                     nodes: 2,
+                    store: StoreKind::Memory,
                 });
             }
         }
     }
     cases.sort_by(|a, b| a.name.cmp(&b.name));
     cases
+}
+
+/// Returns the same cases on one and on three replicas, except those that inject store faults.
+fn replicated_cases() -> Vec<Case> {
+    let injects_faults = |case: &Case| {
+        let text = std::fs::read_to_string(&case.path).unwrap_or_default();
+        parse(&text, &case.file).is_ok_and(|scenario| scenario.injects_store_faults())
+    };
+    let on_replicas = |case: Case| {
+        let (nodes, suffix) = match case.nodes {
+            1 => (1, "one replica"),
+            _ => (3, "three replicas"),
+        };
+        Case {
+            name: format!("{} on {suffix}", case.file),
+            nodes,
+            store: StoreKind::Replicated,
+            ..case
+        }
+    };
+    let supported = cases().into_iter().filter(|case| !injects_faults(case));
+    supported.map(on_replicas).collect()
 }
 
 fn folder(path: &Path) -> Vec<PathBuf> {

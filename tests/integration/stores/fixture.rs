@@ -15,14 +15,13 @@ use meerkat_storage::{
 };
 use meerkat_tests::postgres::PostgresServer;
 use meerkat_tests::released;
+use meerkat_tests::replicas::Replicas;
 use sqlx::postgres::PgConnection;
 use sqlx::sqlite::{SqliteConnectOptions, SqliteConnection};
 use sqlx::{AssertSqlSafe, ConnectOptions, Connection};
 use tempfile::TempDir;
 use xmpp_core::BareJid;
 use xmpp_core::sasl::{ScramHash, ScramSecret};
-
-use crate::replicas::Replicas;
 
 /// Timeout that is long enough for a busy database.
 const TIMEOUT: Duration = Duration::from_secs(60);

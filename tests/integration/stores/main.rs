@@ -12,7 +12,6 @@ mod messages;
 mod nodes;
 mod outbox;
 mod pubsub;
-mod replicas;
 mod rooms;
 mod rosters;
 mod routing;

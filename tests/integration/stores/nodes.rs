@@ -1,9 +1,9 @@
 //! Cluster bootstrap and allocation of node IDs.
 
 use meerkat_storage::NodeState;
+use meerkat_tests::replicas::IDENTITY;
 
 use crate::fixture::Fixture;
-use crate::replicas::IDENTITY;
 
 crate::on_every_store![one_node_bootstraps_and_ids_are_never_reused];
 

@@ -17,6 +17,7 @@ pub mod proxy;
 pub mod pubsub;
 pub mod redis;
 pub mod released;
+pub mod replicas;
 pub mod s3;
 pub mod scenario;
 mod shared;

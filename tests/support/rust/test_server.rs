@@ -1,4 +1,4 @@
-//! The server for scenarios: nodes with the memory store, paused time and in-memory connections.
+//! The server for scenarios: nodes with paused time and in-memory connections.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -6,27 +6,45 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
+use meerkat_backends::sqlite::Options;
 use meerkat_base::time::Clock;
 use meerkat_config::{Config, TlsMode};
 use meerkat_net::socket::memory::pair;
 use meerkat_storage::memory::MemoryStore;
-use meerkat_storage::{RosterItem, Store, Subscription, Users, Write, WriteResult};
+use meerkat_storage::{RosterItem, Store, Subscription, Write, WriteResult};
 use meerkat_telemetry::metrics::Metrics;
 use server::node::{ClusterParts, Node};
+use sqlx::sqlite::SqliteConnectOptions;
+use sqlx::{ConnectOptions, Connection as _};
 use tempfile::TempDir;
 use xmpp_core::BareJid;
 use xmpp_core::sasl::{ScramHash, ScramSecret};
 
 use crate::actor::Connection;
+use crate::replicas::Replicas;
 use crate::test_cluster::TestCluster;
 
 /// The password of every test account.
 pub const PASSWORD: &str = "secret";
 
+/// The file name of each replica's database.
+const DATABASE: &str = "meerkat.db";
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum StoreKind {
+    /// All nodes share one memory store.
+    Memory,
+    /// Each node has a replica on SQLite.
+    Replicated,
+}
+
 pub struct TestServer {
     /// A single node, or the nodes of a cluster.
     pub nodes: Vec<Arc<Node>>,
+    /// The memory store. It is unused if there are replicas.
     pub store: Arc<MemoryStore>,
+    /// The replicas have a Raft group of their own, separate from that of `cluster`.
+    replicas: Option<Replicas>,
     config: Box<Config>,
     clock: Clock,
     folder: TempDir,
@@ -37,7 +55,15 @@ pub struct TestServer {
 }
 
 impl TestServer {
-    pub async fn new(mut config: Config, nodes: usize) -> Result<TestServer, String> {
+    pub async fn new(config: Config, nodes: usize) -> Result<TestServer, String> {
+        Box::pin(TestServer::on(StoreKind::Memory, config, nodes)).await
+    }
+
+    pub async fn on(
+        kind: StoreKind,
+        mut config: Config,
+        nodes: usize,
+    ) -> Result<TestServer, String> {
         config.auth.plain_without_tls = true;
         let folder =
             TempDir::new().map_err(|e| format!("failed to create the data directory: {e}"))?;
@@ -47,6 +73,7 @@ impl TestServer {
         let mut server = TestServer {
             nodes: Vec::new(),
             store,
+            replicas: (kind == StoreKind::Replicated).then(|| Replicas::new(nodes)),
             config: Box::new(config),
             clock,
             folder,
@@ -67,6 +94,13 @@ impl TestServer {
 
     async fn start(&mut self, nodes: usize) -> Result<(), String> {
         self.cluster = None;
+        if let Some(replicas) = &mut self.replicas {
+            Box::pin(replicas.start(|folder| Options {
+                full_text: true,
+                ..Options::new(folder.join(DATABASE))
+            }))
+            .await;
+        }
         if nodes < 2 {
             self.nodes
                 .push(self.build(ClusterParts::single_node()).await?);
@@ -83,7 +117,7 @@ impl TestServer {
     }
 
     async fn build(&self, among: ClusterParts) -> Result<Arc<Node>, String> {
-        let store: Arc<dyn Store> = self.store.clone();
+        let store = self.store_at(self.nodes.len());
         let metrics = Arc::new(Metrics::default());
         let node = Node::build(
             Config::clone(&self.config),
@@ -95,6 +129,29 @@ impl TestServer {
         )
         .await;
         node.map_err(|error| format!("failed to start the server: {error}"))
+    }
+
+    fn store_at(&self, node: usize) -> Arc<dyn Store> {
+        match &self.replicas {
+            Some(replicas) => replicas.store_at(node),
+            None => self.store.clone(),
+        }
+    }
+
+    /// Checks the number of stored messages. SQLite deletes rows later and in batches, so a replica
+    /// may have more.
+    pub async fn holds(&self, count: usize) -> Result<(), String> {
+        let holds = match &self.replicas {
+            Some(replicas) => {
+                let rows = Box::pin(count_messages(replicas)).await;
+                (rows.map_err(|e| e.to_string())? as usize).min(count)
+            }
+            None => self.store.count_messages(),
+        };
+        if holds != count {
+            return Err(format!("expected: {count} messages\ngot:      {holds}"));
+        }
+        Ok(())
     }
 
     /// Returns the first node, for callers that need only one.
@@ -141,7 +198,7 @@ impl TestServer {
             time: 1,
             roster_epoch: 7,
         };
-        self.store
+        self.store_at(0)
             .write(write)
             .await
             .map(drop)
@@ -155,7 +212,8 @@ impl TestServer {
         contact: &BareJid,
         subscription: Subscription,
     ) -> Result<(), String> {
-        let account = self.store.account(owner).await.map_err(|e| e.to_string())?;
+        let store = self.store_at(0);
+        let account = store.account(owner).await.map_err(|e| e.to_string())?;
         let account = account.ok_or_else(|| format!("{owner} has no account"))?;
         let item = RosterItem {
             subscription,
@@ -166,7 +224,7 @@ impl TestServer {
             item,
             limit: u32::MAX,
         };
-        let written: WriteResult = self.store.write(write).await.map_err(|e| e.to_string())?;
+        let written: WriteResult = store.write(write).await.map_err(|e| e.to_string())?;
         self.nodes
             .iter()
             .for_each(|node| node.router.accounts().invalidate(owner));
@@ -191,4 +249,16 @@ impl TestServer {
         );
         Connection::new(client)
     }
+}
+
+async fn count_messages(replicas: &Replicas) -> Result<i64, sqlx::Error> {
+    let file = SqliteConnectOptions::new()
+        .filename(replicas.folder().join(DATABASE))
+        .read_only(true);
+    let mut connection = file.connect().await?;
+    let rows: i64 = sqlx::query_scalar("SELECT count(*) FROM message")
+        .fetch_one(&mut connection)
+        .await?;
+    connection.close().await?;
+    Ok(rows)
 }

@@ -17,9 +17,12 @@ mod step;
 
 use std::cell::RefCell;
 use std::path::Path;
+use std::time::Duration;
 
 pub use parse::parse;
 pub use step::{Act, Block, Mode, OnServer, OnStore, SendOptions, Step};
+
+use crate::test_server::StoreKind;
 
 /// A scenario, ready to run.
 #[derive(Debug)]
@@ -30,6 +33,16 @@ pub struct Scenario {
     /// The line number and TOML text of the configuration overrides.
     pub config: (usize, String),
     pub lines: Vec<Line>,
+}
+
+impl Scenario {
+    /// Returns whether a step makes the store fail or slow, which only the memory store supports.
+    pub fn injects_store_faults(&self) -> bool {
+        self.lines.iter().any(|line| match &line.step {
+            Step::Store(action) => !matches!(action, OnStore::Holds(_) | OnStore::Heal),
+            _ => false,
+        })
+    }
 }
 
 /// An actor in the cast: its name and identity.
@@ -62,26 +75,35 @@ pub struct Failure {
 }
 
 /// Reads a scenario file and runs it on a new server.
-pub fn run_file(path: &Path, name: &str, nodes: usize) -> Result<(), Failure> {
+pub fn run_file(path: &Path, name: &str, nodes: usize, store: StoreKind) -> Result<(), Failure> {
     let text = std::fs::read_to_string(path).map_err(|error| Failure {
         file: name.to_owned(),
         reason: error.to_string(),
         ..Failure::default()
     })?;
-    run_text(&text, name, nodes)
+    run_on(store, &text, name, nodes)
 }
 
-/// Runs a scenario on a new cluster of `nodes` nodes.
+/// Runs a scenario on a new cluster of `nodes` nodes, with the memory store.
 pub fn run_text(text: &str, name: &str, nodes: usize) -> Result<(), Failure> {
+    run_on(StoreKind::Memory, text, name, nodes)
+}
+
+fn run_on(store: StoreKind, text: &str, name: &str, nodes: usize) -> Result<(), Failure> {
     let scenario = parse(text, name)?;
     PANICS.with_borrow_mut(Vec::clear);
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .start_paused(true)
+        .on_thread_park(move || {
+            if store == StoreKind::Replicated {
+                wait_for_other_threads();
+            }
+        })
         .build();
     let outcome = runtime
         .expect("failed to build the runtime")
-        .block_on(Box::pin(run::run(&scenario, nodes)));
+        .block_on(Box::pin(run::run(&scenario, nodes, store)));
     // A panic ends only its own task, so it would go unnoticed without this check.
     let panics = PANICS.with_borrow_mut(std::mem::take);
     match (outcome, panics.is_empty()) {
@@ -95,6 +117,25 @@ pub fn run_text(text: &str, name: &str, nodes: usize) -> Result<(), Failure> {
             reason: [vec![failure.reason], panics].concat().join("\n"),
             ..failure
         }),
+    }
+}
+
+/// Blocks while another thread of this process runs or waits for the disk. SQLite works on threads
+/// that Tokio does not know, so the paused clock would otherwise jump to the next timeout during
+/// every query.
+fn wait_for_other_threads() {
+    let is_busy = |thread: &std::fs::DirEntry| {
+        let stat = std::fs::read_to_string(thread.path().join("stat")).unwrap_or_default();
+        stat.rsplit_once(") ")
+            .is_some_and(|(_, fields)| fields.starts_with(['R', 'D']))
+    };
+    loop {
+        let threads = std::fs::read_dir("/proc/self/task").expect("failed to list the threads");
+        // This thread is one of them.
+        if threads.flatten().filter(is_busy).count() <= 1 {
+            return;
+        }
+        std::thread::sleep(Duration::from_micros(50));
     }
 }
 

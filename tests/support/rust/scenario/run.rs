@@ -13,7 +13,7 @@ use super::placeholders::{Known, fill, unescape};
 use super::step::{Act, Block, OnServer, OnStore, SendOptions, Step};
 use super::{Failure, Line, Part, Scenario};
 use crate::actor::{Connection, Managed};
-use crate::test_server::TestServer;
+use crate::test_server::{StoreKind, TestServer};
 use crate::xml::{self, Received};
 
 /// Number of transcript lines shown in a failure.
@@ -39,13 +39,17 @@ pub(super) struct Run {
 pub(super) type Done = Result<(), String>;
 
 /// Runs a scenario on a cluster of `nodes` nodes.
-pub(super) async fn run(scenario: &Scenario, nodes: usize) -> Result<(), Failure> {
+pub(super) async fn run(
+    scenario: &Scenario,
+    nodes: usize,
+    store: StoreKind,
+) -> Result<(), Failure> {
     let nowhere = Line {
         number: scenario.config.0.max(1),
         text: "the server".into(),
         step: Step::Time(Duration::ZERO),
     };
-    let mut run = Run::begin(scenario, nodes)
+    let mut run = Run::begin(scenario, nodes, store)
         .await
         .map_err(|reason| failure(scenario, &nowhere, reason, &[]))?;
     for line in &scenario.lines {
@@ -74,8 +78,13 @@ fn failure(scenario: &Scenario, line: &Line, reason: String, transcript: &[Strin
 }
 
 impl Run {
-    async fn begin(scenario: &Scenario, nodes: usize) -> Result<Run, String> {
-        let server = Box::pin(TestServer::new(configuration(&scenario.config.1)?, nodes)).await?;
+    async fn begin(scenario: &Scenario, nodes: usize, store: StoreKind) -> Result<Run, String> {
+        let server = Box::pin(TestServer::on(
+            store,
+            configuration(&scenario.config.1)?,
+            nodes,
+        ))
+        .await?;
         let mut roles = BTreeMap::new();
         for part in &scenario.cast {
             if let Some(account) = &part.account {
@@ -133,7 +142,7 @@ impl Run {
                 }
             }
             Step::Time(time) => sleep(*time).await,
-            Step::Store(action) => self.on_store(action)?,
+            Step::Store(action) => self.on_store(action).await?,
             Step::Server(action) => self.on_server(action).await?,
         }
         sleep(self.server.step()).await;
@@ -153,7 +162,7 @@ impl Run {
             .await
     }
 
-    fn on_store(&mut self, action: &OnStore) -> Done {
+    async fn on_store(&mut self, action: &OnStore) -> Done {
         let store = &self.server.store;
         match action {
             OnStore::FailWrites(error) => store.fail_writes(error.clone()),
@@ -161,12 +170,7 @@ impl Run {
             OnStore::Take(time) => store.delay(*time),
             OnStore::TakeToRead(time) => store.delay_reads(*time),
             OnStore::Heal => store.heal(),
-            OnStore::Holds(count) => {
-                let holds = store.count_messages();
-                if holds != *count {
-                    return Err(format!("expected: {count} messages\ngot:      {holds}"));
-                }
-            }
+            OnStore::Holds(count) => self.server.holds(*count).await?,
         }
         Ok(())
     }

@@ -72,6 +72,11 @@ impl Replicas {
         self.store_at(self.current + 1)
     }
 
+    /// Returns the directory of the first node.
+    pub fn folder(&self) -> &Path {
+        self.disks[0].folder.path()
+    }
+
     /// Makes the next node the current one.
     pub fn rotate(&mut self) {
         self.current += 1;
@@ -135,7 +140,8 @@ impl Replicas {
         }
     }
 
-    fn store_at(&self, index: usize) -> Arc<dyn Store> {
+    /// Returns the store of a node. The index wraps around.
+    pub fn store_at(&self, index: usize) -> Arc<dyn Store> {
         self.running[index % self.running.len()].store.clone()
     }
 }
