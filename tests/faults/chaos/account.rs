@@ -6,9 +6,13 @@ use std::path::Path;
 use std::sync::Arc;
 
 use meerkat_backends::postgres::{Options, Postgres};
+use meerkat_backends::sqlite::{self, Sqlite};
+use meerkat_storage::Store;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
-use meerkat_storage::{Archive, Store, Users};
 use meerkat_tests::client::PASSWORD;
+use sqlx::sqlite::SqliteConnectOptions;
+use sqlx::{ConnectOptions, Connection};
+use tempfile::TempDir;
 use xmpp_core::{BareJid, Stanza, ns};
 
 use crate::clients::{Ledger, numbered};
@@ -54,10 +58,22 @@ pub fn make_accounts(nodes: &Nodes, folder: &Path, pairs: usize) {
     );
 }
 
-pub async fn account(database: &str, ledgers: &[Arc<Ledger>]) -> Account {
-    let store = Postgres::open(Options::new(database).expect("invalid URL"))
-        .await
-        .expect("failed to open the database");
+/// Checks the ledgers against the database. On SQLite, that is the replica of `node`.
+pub async fn account(nodes: &Nodes, node: usize, ledgers: &[Arc<Ledger>]) -> Account {
+    let folder = TempDir::new().expect("failed to create a directory");
+    let store: Arc<dyn Store> = match nodes.database() {
+        Some(url) => {
+            let opened = Postgres::open(Options::new(&url).expect("invalid URL")).await;
+            Arc::new(opened.expect("failed to open the database"))
+        }
+        None => {
+            let copy = folder.path().join("meerkat.db");
+            let copied = Box::pin(copy_replica(&nodes.data(node).join("meerkat.db"), &copy)).await;
+            copied.expect("failed to copy the replica");
+            let opened = Sqlite::open(sqlite::Options::new(copy)).await;
+            Arc::new(opened.expect("failed to open the copy"))
+        }
+    };
     let mut account = Account::default();
     for (pair, ledger) in ledgers.iter().enumerate() {
         // `h` also counts rejected messages (delivery: handled-once), which need not be delivered.
@@ -82,7 +98,7 @@ pub async fn account(database: &str, ledgers: &[Arc<Ledger>]) -> Account {
             account.faults.push(fault);
         }
         for owner in [format!("sender{pair}"), format!("receiver{pair}")] {
-            let archived = archive_of(&store, &owner).await;
+            let archived = archive_of(&*store, &owner).await;
             let missing = promised
                 .iter()
                 .filter(|number| !archived.contains_key(number))
@@ -112,8 +128,26 @@ pub async fn account(database: &str, ledgers: &[Arc<Ledger>]) -> Account {
     account
 }
 
+/// Copies a running node's database, and marks the copy as its cluster's last member so that it
+/// opens without one.
+async fn copy_replica(from: &Path, to: &Path) -> Result<(), sqlx::Error> {
+    let original = SqliteConnectOptions::new().filename(from).read_only(true);
+    let mut connection = original.connect().await?;
+    sqlx::query("VACUUM INTO ?")
+        .bind(to.display().to_string())
+        .execute(&mut connection)
+        .await?;
+    connection.close().await?;
+    let copy = SqliteConnectOptions::new().filename(to);
+    let mut connection = copy.connect().await?;
+    sqlx::query("UPDATE replica SET is_final = 1; DELETE FROM replica_node")
+        .execute(&mut connection)
+        .await?;
+    connection.close().await
+}
+
 /// Counts the occurrences of each message number in an account's archive.
-async fn archive_of(store: &Postgres, name: &str) -> HashMap<u64, usize> {
+async fn archive_of(store: &dyn Store, name: &str) -> HashMap<u64, usize> {
     let owner = store
         .account(&bare(name))
         .await

@@ -87,6 +87,13 @@ impl Fault {
         matches!(self, Fault::RollingRestart | Fault::Upgrade)
     }
 
+    pub fn needs_postgres(self) -> bool {
+        matches!(
+            self,
+            Fault::DatabaseAway | Fault::DatabaseFrozen | Fault::Upgrade
+        )
+    }
+
     /// Returns whether the fault applies to a cluster of this size. A cluster of four has three
     /// voters, and a larger one has five.
     pub fn is_for(self, nodes: usize) -> bool {
@@ -256,7 +263,7 @@ async fn refuses_binds(nodes: &Nodes, node: usize, seen: &mut Seen) {
 async fn full_disk(nodes: &Nodes, node: usize, lasts: Duration, seen: &mut Seen) {
     let ballast = nodes.data(node).join("ballast");
     let filled = std::process::Command::new("dd")
-        .args(["if=/dev/zero", "bs=64k", "count=8192"])
+        .args(["if=/dev/zero", "bs=64k", "count=32768"])
         .arg(format!("of={}", ballast.display()))
         .stderr(std::process::Stdio::null())
         .status();

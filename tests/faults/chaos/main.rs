@@ -2,7 +2,7 @@
 //! fault under load, and then accounts for every acknowledged message. Start it with
 //! `tests/faults/chaos/run`.
 //!
-//! `chaos BINARY [--nodes 3] [--seconds 60] [--keep FOLDER] [FAULT ...]`, or
+//! `chaos BINARY [--nodes 3] [--seconds 60] [--store postgres|sqlite] [--keep FOLDER] [FAULT ...]`, or
 //! `chaos BINARY --released BINARY [--nodes 3] ... upgrade`, where all nodes start on the released
 //! version.
 
@@ -33,6 +33,8 @@ struct Arguments {
     released: Option<PathBuf>,
     nodes: usize,
     seconds: u64,
+    /// Whether the nodes share a PostgreSQL database, rather than replicate SQLite.
+    on_postgres: bool,
     keep: Option<PathBuf>,
     faults: Vec<Fault>,
 }
@@ -51,9 +53,12 @@ async fn main() {
         &folder,
         &arguments.binary,
         arguments.released.as_deref(),
+        arguments.on_postgres,
     );
+    // With SQLite, a node's disk also holds the database, and its writes in the Raft log.
+    let disk_megabytes = if arguments.on_postgres { 96 } else { 1024 };
     for node in 0..nodes.count {
-        small_disk(&nodes.data(node));
+        small_disk(&nodes.data(node), disk_megabytes);
         nodes.start(node);
     }
     match nodes.agree(Duration::from_secs(60)).await {
@@ -127,7 +132,8 @@ async fn act(number: u64, fault: Fault, nodes: &mut Nodes, lasts: Duration) -> b
     until_all_arrived(&ledgers).await;
     world.stop.store(true, Ordering::Relaxed);
     receivers.join_all().await;
-    let mut account = account::account(&nodes.database(), &ledgers).await;
+    let replica = number as usize % nodes.count;
+    let mut account = Box::pin(account::account(nodes, replica, &ledgers)).await;
     account.faults.extend(seen.notes);
     if fault.is_planned() && account.refused > 0 {
         account.faults.push(format!(
@@ -208,9 +214,10 @@ async fn until_all_arrived(ledgers: &[Arc<Ledger>]) {
     }
 }
 
-fn small_disk(folder: &Path) {
+fn small_disk(folder: &Path, megabytes: u32) {
     std::fs::create_dir_all(folder).expect("failed to create a directory");
-    let mount = ["-t", "tmpfs", "-o", "size=96m", "tmpfs"];
+    let size = format!("size={megabytes}m");
+    let mount = ["-t", "tmpfs", "-o", size.as_str(), "tmpfs"];
     let status = std::process::Command::new("mount")
         .args(mount)
         .arg(folder)
@@ -233,6 +240,7 @@ fn arguments() -> Arguments {
         released: None,
         nodes: 3,
         seconds: 60,
+        on_postgres: true,
         keep: None,
         faults: Vec::new(),
     };
@@ -245,6 +253,13 @@ fn arguments() -> Arguments {
             "--nodes" => arguments.nodes = number(args.next()) as usize,
             "--seconds" => arguments.seconds = number(args.next()),
             "--released" => arguments.released = args.next().map(PathBuf::from),
+            "--store" => {
+                arguments.on_postgres = match args.next().as_deref() {
+                    Some("postgres") => true,
+                    Some("sqlite") => false,
+                    _ => panic!("--store must be postgres or sqlite"),
+                }
+            }
             "--keep" => arguments.keep = args.next().map(PathBuf::from),
             name => {
                 let fault = Fault::named(name);
@@ -257,6 +272,11 @@ fn arguments() -> Arguments {
     let count = arguments.nodes;
     if let Some(fault) = arguments.faults.iter().find(|fault| !fault.is_for(count)) {
         panic!("{} does not apply to {count} nodes", fault.name());
+    }
+    let on_postgres = arguments.on_postgres;
+    let suits_store = |fault: &Fault| on_postgres || !fault.needs_postgres();
+    if let Some(fault) = arguments.faults.iter().find(|fault| !suits_store(fault)) {
+        panic!("{} needs PostgreSQL", fault.name());
     }
     if (arguments.faults == [Fault::Upgrade]) != arguments.released.is_some() {
         panic!("upgrade must be the only fault, and requires --released BINARY");
@@ -271,7 +291,13 @@ fn arguments() -> Arguments {
                 fault.name()
             )
         });
-        arguments.faults = faults;
+        for fault in faults {
+            if suits_store(&fault) {
+                arguments.faults.push(fault);
+            } else {
+                println!("chaos: {} needs PostgreSQL, and is left out", fault.name());
+            }
+        }
     }
     arguments
 }

@@ -29,12 +29,19 @@ pub struct Nodes {
     binaries: Vec<PathBuf>,
     processes: Vec<Option<Child>>,
     is_database_available: Arc<AtomicBool>,
-    postgres: PostgresServer,
+    /// `None` if the nodes replicate SQLite.
+    postgres: Option<PostgresServer>,
 }
 
 impl Nodes {
-    pub fn new(count: usize, folder: &Path, today: &Path, released: Option<&Path>) -> Nodes {
-        let postgres = PostgresServer::start("");
+    pub fn new(
+        count: usize,
+        folder: &Path,
+        today: &Path,
+        released: Option<&Path>,
+        on_postgres: bool,
+    ) -> Nodes {
+        let postgres = on_postgres.then(|| PostgresServer::start(""));
         let is_database_available = Arc::new(AtomicBool::new(true));
         let processes = (0..count).map(|_| None).collect();
         let folder = folder.to_owned();
@@ -42,7 +49,9 @@ impl Nodes {
         let released = released.map(Path::to_owned);
         let binaries = vec![released.clone().unwrap_or_else(|| today.clone()); count];
         let net = Net::new(count);
-        tokio::spawn(lead_to(postgres.port(), is_database_available.clone()));
+        if let Some(postgres) = &postgres {
+            tokio::spawn(lead_to(postgres.port(), is_database_available.clone()));
+        }
         Nodes {
             net,
             count,
@@ -56,8 +65,9 @@ impl Nodes {
         }
     }
 
-    pub fn database(&self) -> String {
-        self.postgres.url("postgres")
+    /// Returns the URL of the PostgreSQL database, if there is one.
+    pub fn database(&self) -> Option<String> {
+        Some(self.postgres.as_ref()?.url("postgres"))
     }
 
     /// Makes the database reachable or unreachable for all nodes.
@@ -68,8 +78,8 @@ impl Nodes {
 
     /// Suspends or resumes the database with SIGSTOP or SIGCONT.
     pub fn freeze_database(&self, is_frozen: bool) {
-        self.postgres
-            .signal(if is_frozen { "STOP" } else { "CONT" });
+        let postgres = self.postgres.as_ref().expect("the fault needs PostgreSQL");
+        postgres.signal(if is_frozen { "STOP" } else { "CONT" });
     }
 
     pub fn data(&self, node: usize) -> PathBuf {
@@ -116,18 +126,26 @@ impl Nodes {
     }
 
     fn config(&self, node: usize) -> String {
-        let database = self.database().replace(
-            &format!("127.0.0.1:{}", self.postgres.port()),
-            &format!("{OUTSIDE}:{DATABASE_PORT}"),
-        );
+        let storage = match &self.postgres {
+            Some(postgres) => {
+                let database = postgres.url("postgres").replace(
+                    &format!("127.0.0.1:{}", postgres.port()),
+                    &format!("{OUTSIDE}:{DATABASE_PORT}"),
+                );
+                format!("main = \"postgres\"\n[storage.postgres]\nurl = {database:?}")
+            }
+            None => "main = \"sqlite\"".to_owned(),
+        };
+        // On SQLite, the node whose address sorts before all its seeds creates the cluster.
         let seeds: Vec<String> = (0..self.count)
+            .filter(|seed| self.postgres.is_some() || *seed != node)
             .map(|node| format!("{:?}", format!("{}:4369", address(node))))
             .collect();
         format!(
             "[general]\nenvironment = \"development\"\ndata_dir = {:?}\nlog_level = \"info\"\ndrain_seconds = 10\n[auth]\nplain_without_tls = true\nscram_iterations = 4096\n\
              [limits]\noffline_messages = 1000000\n\
              [listen]\nhttp = []\nmetrics = []\n[[listen.c2s]]\nip = \"0.0.0.0\"\nport = 5222\ntls = \"none\"\n\
-             [storage]\nmain = \"postgres\"\n[storage.postgres]\nurl = {database:?}\n\
+             [storage]\n{storage}\n\
              [cluster]\nnode = \"meerkat@{}\"\nseeds = [{}]\ncookie = \"the cookie of the chaos\"\n",
             self.data(node).display(),
             address(node),

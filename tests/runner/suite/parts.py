@@ -42,7 +42,7 @@ LONG = {"MEERKAT_OUTAGE_SECONDS": "60"}
 LONGEST = {
     "server": 1, "meerkat_modules": 1, "meerkat_backends": 1,
     "interop": 0.5, "kafka": 0.5, "cluster": 0.5, "outages": 0.5, "stores": 1, "postgres": 1, "scenarios": 1,
-    "scenarios-replicated": 1,
+    "scenarios-replicated": 1, "chaos-sqlite": 1,
     "helm": 1, "docker-guides": 1, "guides": 1, "federation": 1.5, "failover": 1, "chaos": 1, **{f"upgrade-{commit}": 1 for commit in RELEASES},
     "meerkatctl": 1, "cold": 1, "count": 1, "redis": 1,
     "docker": 0.5, "uploads": 0.5, "timely": 0.5, "monitoring": 0.5, "links": 0.5, "diagnostics": 0.5,
@@ -211,7 +211,8 @@ def kill(_source, _programs, binaries, is_long):
 
 def chaos(source, _programs, binaries, is_long):
     faults = [] if is_long else ["kill-leader", "minority"]
-    return in_networks("chaos", faults, 60 if is_long else 10, source, binaries)
+    on_sqlite = in_networks("chaos-sqlite", ["--store", "sqlite"], 60, source, binaries) if is_long else []
+    return in_networks("chaos", faults, 60 if is_long else 10, source, binaries) + on_sqlite
 
 
 def upgrade(source, _programs, binaries, _is_long):
