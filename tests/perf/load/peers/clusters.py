@@ -13,13 +13,14 @@ from servers import HERE, START_SECONDS, STOP_SECONDS, Postgres, Server, Unavail
 
 COOKIE = "the cookie of the comparison"
 TRIES = 5
-# What Meerkat's configuration has besides: everybody's accounts in one database, and the other nodes.
-CLUSTER = """
+# What Meerkat's configuration has besides: the shared database, unless the nodes replicate SQLite, and the other nodes.
+POSTGRES = """
 [storage]
 main = "postgres"
 [storage.postgres]
 url = "@URL@"
-
+"""
+CLUSTER = """
 [cluster]
 node = "@NODE@"
 listen = "@ADDRESS@:@LINKS@"
@@ -54,7 +55,7 @@ class Node(Server):
 
     def fill(self, text):
         if self.kind == "meerkat":
-            text += CLUSTER
+            text += (POSTGRES if self.database else "") + CLUSTER
         others = [node for node in self.cluster.nodes if node is not self]
         seeds = ", ".join(f'"{node.name}:{node.links}"' for node in others)
         for name, value in {"NODE": self.name, "LINKS": self.links, "SEEDS": seeds, "COOKIE": COOKIE}.items():
@@ -98,7 +99,8 @@ class Node(Server):
 class Cluster:
     """`count` running nodes with no accounts. The cores are dealt out to the nodes; the tool's is Postgres's, too."""
 
-    def __init__(self, kind, count, folder, port, cores, tool_core, binaries, save, tool):
+    def __init__(self, kind, count, folder, port, cores, tool_core, binaries, save, tool, store="postgres"):
+        self.store = store
         self.kind, self.count, self.folder, self.port = kind, count, folder / "cluster", port
         self.cores, self.tool_core, self.binaries, self.save, self.tool = cores, tool_core, binaries, save, tool
         self.epmd_port = port + 4
@@ -116,10 +118,10 @@ class Cluster:
         return self
 
     def start(self):
-        if self.kind == "meerkat":
-            self.database = Postgres(self.folder / "postgres", self.port + 2, self.tool_core)
-        else:
+        if self.kind != "meerkat":
             self.epmd = self.start_epmd()
+        elif self.store == "postgres":
+            self.database = Postgres(self.folder / "postgres", self.port + 2, self.tool_core)
         self.nodes = [Node(number + 1, self) for number in range(self.count)]
         wanted = json.dumps([node.to_start() for node in self.nodes])
         with open(self.folder / "output", "wb") as output:
