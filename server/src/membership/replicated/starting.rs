@@ -305,8 +305,8 @@ impl Starting<'_> {
         Ok(ResolvedIdentity::In(marker, Vec::new()))
     }
 
-    /// Renames the database, and the upload directory too: a member deletes those that the
-    /// cluster's database does not list.
+    /// Renames the database, and the upload directory too, so that they stay together. If the
+    /// directory cannot be renamed, `ReplicatedBlobs` moves its files into a subdirectory later.
     async fn set_data_aside(&self) -> Result<(), OpenError> {
         let kept = self.replica.set_aside().await?;
         tracing::warn!(path = %kept.display(), "kept this node's previous database");
@@ -321,7 +321,7 @@ impl Starting<'_> {
         if let Err(error) = std::fs::rename(&uploads, &name) {
             tracing::warn!(
                 %error, path = %uploads.display(),
-                "failed to keep this node's previous uploads: copy them now, before they are deleted"
+                "failed to rename the upload directory: its files will be moved to `orphaned` in it"
             );
         }
         Ok(())

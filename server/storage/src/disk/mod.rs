@@ -6,6 +6,8 @@
 //!                                   name of its upload attempt
 //! DIRECTORY/.nodes/ID.RANDOM        the marker of a cluster node
 //! ```
+//!
+//! `replicated_blobs/ownership.rs` adds `.cluster` and `orphaned`.
 
 pub mod marker;
 
@@ -137,7 +139,7 @@ impl Disk {
     }
 
     /// Runs a directory traversal on a blocking thread.
-    async fn walk<T: Send + 'static>(
+    pub(crate) async fn walk<T: Send + 'static>(
         &self,
         walk: impl FnOnce(&Path) -> io::Result<T> + Send + 'static,
     ) -> Result<T, StoreError> {
@@ -285,7 +287,7 @@ impl Drop for PartialFile {
     }
 }
 
-fn create_private_dir(folder: &Path) -> io::Result<()> {
+pub(crate) fn create_private_dir(folder: &Path) -> io::Result<()> {
     std::fs::DirBuilder::new()
         .recursive(true)
         .mode(0o700)

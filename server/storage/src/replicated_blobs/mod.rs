@@ -6,6 +6,7 @@
 //! Deletions are local. [`ReplicatedBlobs::run`] makes each directory follow the file rows, which
 //! creates the remaining copies and deletes the obsolete ones.
 
+mod ownership;
 mod peer_reader;
 mod reconcile;
 mod wire;

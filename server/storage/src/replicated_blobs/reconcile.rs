@@ -1,13 +1,12 @@
 //! The background job that makes a node's directory follow the file rows.
 
-use std::collections::HashMap;
+use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::time::Instant;
 
-use super::ReplicatedBlobs;
-use crate::disk::ListedBlob;
+use super::{ReplicatedBlobs, ownership};
 use crate::{BlobKind, BlobName, BlobStore, Store, StoreError, UploadedFile};
 
 /// The pause after a pass is this multiple of its duration, within the two limits below, so that a
@@ -25,6 +24,10 @@ pub(super) const PAGE: usize = 500;
 pub(super) struct PassReport {
     pub(super) fetched: u64,
     pub(super) removed: u64,
+    /// The blobs without a row that were moved, because they may belong to a previous database.
+    pub(super) set_aside: u64,
+    /// The blobs that a later pass must set aside, because they are still too young.
+    pub(super) deferred: u64,
     /// The blobs that are still missing, because fetching them failed.
     pub(super) missing: u64,
 }
@@ -46,8 +49,17 @@ impl ReplicatedBlobs {
                 Ok(PassReport {
                     fetched,
                     removed,
+                    set_aside,
                     missing,
+                    ..
                 }) => {
+                    if set_aside > 0 {
+                        let path = Path::new(&self.disk.location()).join(ownership::ORPHANED);
+                        tracing::warn!(
+                            files = set_aside, path = %path.display(),
+                            "kept uploads that the cluster's database does not list"
+                        );
+                    }
                     if fetched > 0 || removed > 0 {
                         tracing::debug!(fetched, removed, "synchronized the upload directory");
                     }
@@ -66,12 +78,20 @@ impl ReplicatedBlobs {
 
     /// Compares each page of rows with the blobs in the same range of names, and fetches one blob
     /// at a time. A failed read of the store ends the pass.
+    ///
+    /// Nothing is deleted until a complete pass has left no blob of unknown origin, and has marked
+    /// the directory as this cluster's.
     pub(super) async fn reconcile(
         &self,
         store: &dyn Store,
         min_age: Duration,
     ) -> Result<PassReport, StoreError> {
         let mut report = PassReport::default();
+        let begun = store.cluster().await?.map(|cluster| cluster.begun);
+        let is_owned = match begun {
+            Some(begun) => ownership::is_owned(&self.disk, begun).await?,
+            None => false,
+        };
         let mut after = String::new();
         loop {
             let rows = store.files(None, &after, PAGE).await?;
@@ -93,33 +113,41 @@ impl ReplicatedBlobs {
                     }
                 }
             }
-            local.retain(|_, blob| blob.age >= min_age);
-            report.removed += self.remove_orphans(store, &local).await?;
+            for (name, blob) in &local {
+                if !is_orphan(store, name).await? {
+                    continue;
+                }
+                if blob.age < min_age {
+                    report.deferred += u64::from(!is_owned);
+                } else if is_owned {
+                    self.disk.remove(name).await?;
+                    report.removed += 1;
+                } else {
+                    ownership::set_aside(&self.disk, name).await?;
+                    report.set_aside += 1;
+                }
+            }
             match last {
                 Some(last) => after = last,
-                None => return Ok(report),
+                None => break,
             }
         }
+        if let Some(begun) = begun
+            && !is_owned
+            && report.deferred == 0
+        {
+            ownership::mark_owned(&self.disk, begun).await?;
+        }
+        Ok(report)
     }
+}
 
-    /// Deletes those of `candidates` that no row needs, and returns their number.
-    async fn remove_orphans(
-        &self,
-        store: &dyn Store,
-        candidates: &HashMap<BlobName, ListedBlob>,
-    ) -> Result<u64, StoreError> {
-        let mut removed = 0;
-        for name in candidates.keys() {
-            // A row exists before its blobs, so this read, which follows the listing, finds it
-            // unless the file was deleted. The page of rows is older than the listing.
-            let row = store.file(name.file()).await?;
-            if !row.is_some_and(|row| may_need(&row, name)) {
-                self.disk.remove(name).await?;
-                removed += 1;
-            }
-        }
-        Ok(removed)
-    }
+/// Returns whether no row needs a blob that was listed before this call.
+async fn is_orphan(store: &dyn Store, name: &BlobName) -> Result<bool, StoreError> {
+    // A row exists before its blobs, so this read, which follows the listing, finds it unless the
+    // file was deleted. The page of rows is older than the listing.
+    let row = store.file(name.file()).await?;
+    Ok(!row.is_some_and(|row| may_need(&row, name)))
 }
 
 /// Returns the name of the file's blob, if its upload is complete and did not go to S3.

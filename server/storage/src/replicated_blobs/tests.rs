@@ -9,11 +9,12 @@ use parking_lot::Mutex;
 use tempfile::TempDir;
 use xmpp_core::BareJid;
 
+use super::ownership::{MARKER, ORPHANED};
 use super::reconcile::{PAGE, PassReport};
 use super::*;
 use crate::disk::path_of;
 use crate::memory::MemoryStore;
-use crate::{AccountNumber, FileQuota, Store, UploadedFile, Write, WriteResult};
+use crate::{AccountNumber, FileQuota, Nodes, Store, UploadedFile, Write, WriteResult};
 
 /// The handlers of the nodes that are up.
 type Network = Arc<Mutex<BTreeMap<NodeId, Weak<dyn PeerCallHandler>>>>;
@@ -73,6 +74,10 @@ impl TestNode {
         std::fs::read(self.path(name)).ok()
     }
 
+    fn orphaned(&self, name: &BlobName) -> Option<Vec<u8>> {
+        std::fs::read(self.directory.path().join(ORPHANED).join(path_of(name))).ok()
+    }
+
     async fn put(&self, name: &BlobName, data: &[u8]) -> Result<(), PutError> {
         let headers = BlobHeaders {
             media_type: None,
@@ -104,6 +109,7 @@ struct Rows {
 impl Rows {
     async fn new() -> Rows {
         let store = MemoryStore::new();
+        store.create_cluster("one", 1).await.expect("a cluster");
         let write = Write::CreateAccount {
             jid: BareJid::parse("juliet@example.com").expect("a valid JID"),
             secrets: vec![],
@@ -237,6 +243,8 @@ async fn pass_fetches_missing_and_truncated_blobs() {
 async fn pass_removes_only_old_blobs_that_no_row_needs() {
     let node = TestNode::start(&Network::default(), 1);
     let rows = Rows::new().await;
+    // The first pass marks the empty directory as this cluster's.
+    assert_eq!(node.reconcile(&rows, Duration::MAX).await, (0, 0, 0));
     // Slots fill the first page. The stored files are the last row of it and the first of the next.
     for number in 1..PAGE {
         rows.grant(&blob(number), 1).await;
@@ -258,6 +266,49 @@ async fn pass_removes_only_old_blobs_that_no_row_needs() {
     assert_eq!(node.reconcile(&rows, Duration::ZERO).await, (0, 3, 0));
     assert!(needed.iter().all(|name| node.local(name).is_some()));
     assert!(orphans.iter().all(|name| node.local(name).is_none()));
+}
+
+#[tokio::test]
+async fn uploads_of_a_previous_database_are_set_aside() {
+    for marker in [None, Some("1\n"), Some("")] {
+        let node = TestNode::start(&Network::default(), 1);
+        if let Some(marker) = marker {
+            std::fs::write(node.directory.path().join(MARKER), marker).expect("a write");
+        }
+        let rows = Rows::new().await;
+        let (listed, previous, deleted) = (blob(1), blob(2), blob(3));
+        rows.add(&listed, 1).await;
+        assert_eq!(node.put(&listed, b"x").await, Ok(()));
+        assert_eq!(node.put(&previous, b"previous").await, Ok(()));
+
+        // A pass that skips a young blob must not let the next one delete it.
+        assert_eq!(node.reconcile(&rows, Duration::MAX).await, (0, 0, 0));
+        assert!(node.local(&previous).is_some());
+        assert_eq!(node.reconcile(&rows, Duration::ZERO).await, (0, 0, 0));
+        assert!(node.local(&previous).is_none());
+
+        // The directory now belongs to this cluster.
+        assert_eq!(node.put(&deleted, b"x").await, Ok(()));
+        assert_eq!(node.reconcile(&rows, Duration::ZERO).await, (0, 1, 0));
+        assert!(node.orphaned(&deleted).is_none());
+
+        assert_eq!(node.blobs.remove_partial(Duration::ZERO).await, Ok(0));
+        assert_eq!(node.blobs.clear(&previous).await, Ok(()));
+        assert_eq!(node.orphaned(&previous), Some(b"previous".to_vec()));
+        assert!(node.local(&listed).is_some());
+    }
+}
+
+#[tokio::test]
+async fn failed_move_does_not_mark_the_directory() {
+    let node = TestNode::start(&Network::default(), 1);
+    let rows = Rows::new().await;
+    assert_eq!(node.put(&blob(1), b"x").await, Ok(()));
+    std::fs::write(node.directory.path().join(ORPHANED), b"not a directory").expect("a write");
+    let failed = node.blobs.reconcile(&rows.store, Duration::ZERO).await;
+    assert!(failed.is_err());
+    assert!(!node.directory.path().join(MARKER).exists());
+    assert!(node.local(&blob(1)).is_some());
 }
 
 #[tokio::test]
