@@ -1,6 +1,7 @@
 //! Tests the guarantees of links over real sockets and in real time, including under network
 //! faults.
 
+mod calls;
 mod cuts;
 mod hostile;
 mod logs;

@@ -14,6 +14,7 @@ mod messages;
 mod offline_messages;
 mod one_session;
 mod quorum;
+mod records;
 mod replay;
 mod restart;
 mod sim;

@@ -24,6 +24,10 @@ pub struct Sim {
     pub settings: Settings,
     /// The newest version supported by nodes that are started from now on.
     pub reads: u8,
+    /// Whether nodes that are started from now on call `RecordLog::mark_ready` at once.
+    pub is_ready_at_start: bool,
+    /// The argument of `Member::start_with_records`, or `None` if the log carries no records.
+    keep_bytes: Option<u64>,
     nodes: BTreeMap<u32, Node>,
     disks: BTreeMap<u32, MemoryDisk>,
     happened: mpsc::UnboundedSender<(u32, NodeEvent)>,
@@ -139,6 +143,7 @@ where
         number("MEERKAT_SEEDS").unwrap_or(seeds),
         settings,
         READS,
+        None,
         count,
         play,
     );
@@ -153,6 +158,7 @@ where
         number("MEERKAT_SEEDS").unwrap_or(seeds),
         Settings::default(),
         1,
+        None,
         count,
         play,
     );
@@ -164,15 +170,35 @@ pub fn for_one_seed<F>(count: u32, play: impl Fn(Sim) -> F)
 where
     F: Future<Output = Sim>,
 {
-    for_at_most(1, Settings::default(), READS, count, play);
+    for_at_most(1, Settings::default(), READS, None, count, play);
+}
+
+/// Like `for_seeds_with`, but the log also carries records.
+pub fn for_seeds_with_records<F>(
+    settings: Settings,
+    keep_bytes: u64,
+    seeds: u64,
+    count: u32,
+    play: impl Fn(Sim) -> F,
+) where
+    F: Future<Output = Sim>,
+{
+    let seeds = number("MEERKAT_SEEDS").unwrap_or(seeds);
+    for_at_most(seeds, settings, READS, Some(keep_bytes), count, play);
 }
 
 fn number(name: &str) -> Option<u64> {
     std::env::var(name).ok().and_then(|text| text.parse().ok())
 }
 
-fn for_at_most<F>(seeds: u64, settings: Settings, reads: u8, count: u32, play: impl Fn(Sim) -> F)
-where
+fn for_at_most<F>(
+    seeds: u64,
+    settings: Settings,
+    reads: u8,
+    keep_bytes: Option<u64>,
+    count: u32,
+    play: impl Fn(Sim) -> F,
+) where
     F: Future<Output = Sim>,
 {
     let seeds = number("MEERKAT_SEED").map_or(1..seeds + 1, |one| one..one + 1);
@@ -184,7 +210,7 @@ where
         let runtime = runtime.unwrap();
         let run = || {
             runtime.block_on(async {
-                let mut sim = Sim::new(seed, settings.clone(), reads);
+                let mut sim = Sim::new(seed, settings.clone(), reads, keep_bytes);
                 sim.form(count).await;
                 let sim = play(sim).await;
                 sim.end().await;
@@ -198,12 +224,14 @@ where
 }
 
 impl Sim {
-    fn new(seed: u64, settings: Settings, reads: u8) -> Sim {
+    fn new(seed: u64, settings: Settings, reads: u8, keep_bytes: Option<u64>) -> Sim {
         let (happened, happenings) = mpsc::unbounded_channel();
         Sim {
             network: MemoryNetwork::new(seed, NetworkConditions::reliable()),
             settings,
             reads,
+            is_ready_at_start: true,
+            keep_bytes,
             happened,
             happenings: Some(happenings),
             nodes: BTreeMap::new(),
@@ -282,7 +310,10 @@ impl Sim {
         self.network
             .introduce(NodeId(id), move || (table.version(), table.reads()));
         self.network.forget_stalls(NodeId(id));
-        let start = Member::start(parts);
+        let start = match self.keep_bytes {
+            Some(keep_bytes) => Member::start_with_records(parts, keep_bytes),
+            None => Member::start(parts),
+        };
         let member = Arc::new(
             self.network
                 .stalls_of(NodeId(id))
@@ -290,6 +321,9 @@ impl Sim {
                 .await
                 .unwrap(),
         );
+        if self.is_ready_at_start {
+            member.records().mark_ready();
+        }
         self.network.attach(NodeId(id), &member.answers());
         let receives: Arc<dyn MessageReceiver> = recorder.clone();
         self.network.receive(NodeId(id), &receives);
