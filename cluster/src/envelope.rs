@@ -247,4 +247,24 @@ mod tests {
         let read = read_request(Bytes::from_static(b"\x02V\x03"));
         assert!(matches!(read, Ok(IncomingRequest::Leader(read)) if read == request));
     }
+
+    /// These bytes must never change: version 4 nodes send them.
+    #[test]
+    fn version_4_envelopes_keep_their_encoding() {
+        let requests: [(LeaderRequest, &[u8]); 2] = [
+            (
+                LeaderRequest::Append(Bytes::from_static(b"record")),
+                b"\x04S\x06record",
+            ),
+            (LeaderRequest::ReadIndex, b"\x04I"),
+        ];
+        for (request, stored) in requests {
+            assert_eq!(request.encode(1), stored);
+            let read = read_request(Bytes::from_static(stored));
+            assert!(matches!(read, Ok(IncomingRequest::Leader(read)) if read == request));
+        }
+        let stored = Bytes::from_static(b"\x04I\xac\x02");
+        assert_eq!(LeaderReply::Index(300).encode(4), stored);
+        assert_eq!(LeaderReply::decode(stored), Ok(LeaderReply::Index(300)));
+    }
 }

@@ -101,3 +101,17 @@ fn page_of(entries: Vec<Entry>, after: u64) -> Result<RecordPage, ReadError> {
     }
     Ok(page)
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// These bytes must never change: they are in the logs of version 4 nodes.
+    #[test]
+    fn record_entry_keeps_its_encoding() {
+        assert_eq!(to_entry(b"record"), &b"\0record"[..]);
+        assert!(is_record(b"\0"));
+        assert!(!is_record(b"\x01"));
+        assert!(!is_record(b""));
+    }
+}

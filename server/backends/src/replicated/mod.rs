@@ -13,6 +13,8 @@ mod applier;
 mod barrier;
 mod codec;
 mod copies;
+#[cfg(test)]
+mod format_tests;
 mod life_cycle;
 mod proposer;
 mod reads;

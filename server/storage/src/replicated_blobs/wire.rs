@@ -74,3 +74,29 @@ fn split_number(bytes: &[u8]) -> Option<(u64, &[u8])> {
 fn parse_name(bytes: &[u8]) -> Option<BlobName> {
     BlobName::parse(std::str::from_utf8(bytes).ok()?)
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// These bytes must never change: nodes of other releases send them.
+    #[test]
+    fn requests_keep_their_encoding() {
+        let text = "a5".repeat(20);
+        let name = BlobName::parse(&text).expect("a name");
+        let requests: [(Request, &[u8]); 2] = [
+            (
+                Request::Read(name.clone(), 1..258),
+                b"R\0\0\0\0\0\0\0\x01\0\0\0\0\0\0\x01\x02",
+            ),
+            (Request::Fetch(name, 259), b"F\0\0\0\0\0\0\x01\x03"),
+        ];
+        for (request, header) in requests {
+            let stored = Bytes::from([header, text.as_bytes()].concat());
+            assert_eq!(request.encode(), stored);
+            let decoded = Request::decode(&stored).expect("a request");
+            assert_eq!(decoded.encode(), stored);
+        }
+        assert_eq!((FOUND, BLOCK_BYTES), (1, 1_048_576));
+    }
+}

@@ -56,3 +56,24 @@ fn file_error(path: &Path, error: &std::io::Error) -> StoreError {
 fn codec_error(error: postcard::Error) -> StoreError {
     StoreError::Unavailable(format!("invalid message about a database copy: {error}"))
 }
+
+#[cfg(test)]
+mod format_tests {
+    use super::*;
+
+    fn encode(message: &impl Serialize) -> String {
+        hex::encode(postcard::to_allocvec(message).expect("encodes"))
+    }
+
+    /// These bytes must never change: nodes of other releases send them.
+    #[test]
+    fn messages_keep_their_encoding() {
+        let (sum, digits) = ([0x5a; 32], "5a".repeat(32));
+        assert_eq!(encode(&CopyRequest::Prepare { position: 300 }), "00ac02");
+        let read = CopyRequest::Read { sum, offset: 300 };
+        assert_eq!(encode(&read), format!("01{digits}ac02"));
+        let offer = CopyOffer { bytes: 300, sum };
+        assert_eq!(encode(&Some(offer)), format!("01ac02{digits}"));
+        assert_eq!(encode(&None::<CopyOffer>), "00");
+    }
+}
