@@ -73,7 +73,7 @@ SLOW_TESTS = {
                       "backup::another_identity_is_final_only_when_no_other_node_is_joining",
                       "departures::statements::statements_do_not_grow_with_sessions",
                       "directories::separate_directories_are_reported",
-                      "embedded::faults::", "embedded::resizing::",
+                      "embedded::backups::", "embedded::faults::", "embedded::resizing::",
                       "joining::unresolvable_address_is_reported_on_both_nodes",
                       "lost_disks::survivor_of_two_nodes_accepts_logins_again",
                       "cookie::the_cookie_changes_with_a_stop_of_all_nodes",

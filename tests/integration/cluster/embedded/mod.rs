@@ -1,6 +1,7 @@
 //! Clusters without a database server: every node has a copy of the SQLite database, and writes go
 //! through the Raft log.
 
+mod backups;
 mod faults;
 mod forming;
 mod resizing;
