@@ -25,6 +25,48 @@ fn old_sqlite_data_directory_opens_with_all_data() {
     }
 }
 
+/// Follows "Turn a server into the first node" in docs/operate/cluster.md.
+#[test]
+fn old_sqlite_server_becomes_the_first_node_and_the_second_has_all_data() {
+    let version = Path::new(env!("CARGO_MANIFEST_DIR")).join("compat/6676382");
+    let port = free_port();
+    let [first_address, second_address] = [1, 2].map(|host| format!("127.9.139.{host}:{port}"));
+
+    // The first node keeps its name. The transcript has it as the owner node of the room, which
+    // rendezvous hashing assigns to the id 1.
+    let mut variables = node_variables(&first_address);
+    variables.push(("JOIN_CLUSTER", "false"));
+    let first = open(&version, "sqlite", &variables);
+
+    let config = version.join("sqlite.toml");
+    // The cold archive is not replicated, so the nodes share its directory.
+    let cold = first.data().join("cold");
+    let cold = cold.to_str().expect("UTF-8");
+    let mut variables = node_variables(&second_address);
+    variables.extend([
+        ("MEERKAT_CONFIG", config.to_str().expect("UTF-8")),
+        ("MEERKAT__MODULES__MAM__COLD__PATH", cold),
+        ("NODE_HOST", "second"),
+        ("CLUSTER_WITH", "meerkat@127.9.139.1"),
+    ]);
+    let mut second = Server::absent();
+    second.run(&variables);
+    second.started();
+    second.wait_for_log("installed a copy of the database");
+    has_everything(&second, &version, "sqlite");
+}
+
+/// Returns the environment of a cluster node with this address.
+fn node_variables(address: &str) -> Vec<(&str, &str)> {
+    vec![
+        ("CLUSTER_COOKIE", "the secret of both nodes"),
+        ("MEERKAT__CLUSTER__LISTEN", address),
+        ("MEERKAT__CLUSTER__ADVERTISE", address),
+        // A long timeout, for busy machines.
+        ("MEERKAT__CLUSTER__NODE_TIMEOUT_MS", "6000"),
+    ]
+}
+
 /// Uses the data directory of a cluster node.
 #[test]
 fn old_postgres_database_opens_with_all_data() {
@@ -90,12 +132,18 @@ pub fn open(version: &Path, store: &str, variables: &[(&str, &str)]) -> Server {
 
 fn finds_everything(version: &Path, store: &str, variables: &[(&str, &str)]) -> Server {
     let server = open(version, store, variables);
-    let missing = replay_commands(&server, version, &format!("{store}.txt"), Kept::Values);
+    has_everything(&server, version, store);
+    server
+}
+
+/// Checks all data that the version has recorded, and adds a message to it.
+fn has_everything(server: &Server, version: &Path, store: &str) {
+    let missing = replay_commands(server, version, &format!("{store}.txt"), Kept::Values);
     assert_eq!(missing, [""; 0], "{} with {store}", version.display());
-    passwords_still_work(&server);
-    let (head, file) = get(&address(&server, "http"), &path_of_upload(&server));
+    passwords_still_work(server);
+    let (head, file) = get(&address(server, "http"), &path_of_upload(server));
     assert_eq!(file, "sonnet.txt", "{head}");
-    juliet_receives_offline_messages(&server);
+    juliet_receives_offline_messages(server);
     // New data is stored alongside the old data.
     assert_eq!(
         server.json(&["mam", "verify"])["mam"]["verify"]["faults"],
@@ -107,12 +155,11 @@ fn finds_everything(version: &Path, store: &str, variables: &[(&str, &str)]) -> 
     );
     let transcript = text(version, &format!("{store}.txt"));
     if transcript.contains("listRooms") {
-        room_state_is_kept(&server);
+        room_state_is_kept(server);
     }
     if transcript.contains(r#"["report", "list"]"#) {
-        app_data::is_in_effect(&server);
+        app_data::is_in_effect(server);
     }
-    server
 }
 
 fn room_state_is_kept(server: &Server) {
