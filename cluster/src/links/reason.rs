@@ -18,8 +18,12 @@ pub enum Reason {
     /// The node was removed from the cluster.
     #[error("the node was removed from the cluster")]
     Removed,
-    /// The node's address is public, and the cookie is the well-known default.
-    #[error("public addresses are not allowed with the default cookie")]
+    /// The cookie is the well-known default, and the node's address is public or is one that the
+    /// accepting node does not admit.
+    #[error(
+        "with the default cookie, peers must have private addresses, and a node on SQLite admits \
+         only those on its own subnet, except the gateway"
+    )]
     NotPrivate,
     /// The node sent a malformed handshake message.
     #[error("malformed handshake message")]

@@ -60,7 +60,7 @@ pub struct ClusterPlan {
     pub dns: Option<String>,
     pub proof: Credentials,
     /// Whether the cookie is a well-known default, in which case only peers with private addresses
-    /// are allowed.
+    /// are allowed. A replica admits only those on its own subnet (`local_subnets.rs`).
     pub is_cookie_well_known: bool,
 }
 
@@ -151,8 +151,9 @@ pub fn plan(
     };
     if part.as_ref().is_some_and(|part| part.is_cookie_well_known) {
         warnings.push(
-            "the cluster cookie is a well-known default, so only private addresses are allowed as peers; set \
-             CLUSTER_COOKIE (or cluster.cookie) to the same secret on each node"
+            "the cluster cookie is a well-known default, so peers must have private addresses, and with SQLite only \
+             those on this host's own subnet are admitted, except its gateway; set CLUSTER_COOKIE (or \
+             cluster.cookie) to the same secret on each node"
                 .to_owned(),
         );
     }
