@@ -338,7 +338,13 @@ impl RaftNode {
         let mut watched = self.raft.server_metrics();
         // The caller has already seen the current state.
         drop(watched.borrow_and_update());
-        let _ = tokio::time::timeout(limit, watched.changed()).await;
+        let changed = async {
+            // Once Raft has stopped, returning at once would make a caller's retry loop spin.
+            if watched.changed().await.is_err() {
+                std::future::pending().await
+            }
+        };
+        let _ = tokio::time::timeout(limit, changed).await;
     }
 
     pub async fn stop(&self) {
