@@ -239,8 +239,13 @@ pub trait OfflineQueue: Send + Sync {
         })
     }
     /// Returns the length of the owner's queue. After the first call for an owner, the count comes
-    /// from memory, so it is cheap enough to call for every message to an offline account.
+    /// from memory.
     fn count_queued<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, u64>;
+    /// Like `count_queued`, but may miss the latest writes of other nodes. It is cheap enough to
+    /// call for every message to an offline account.
+    fn estimate_queued<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, u64> {
+        self.count_queued(owner)
+    }
     /// Removes a message from the owner's queue, because a session has acknowledged it. Unknown
     /// messages are ignored.
     ///

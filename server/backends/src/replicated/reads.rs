@@ -169,9 +169,14 @@ impl OfflineQueue for ReplicatedStore {
         })
     }
 
-    /// Has no barrier, because it is called for every offline message. The count may lack the last
-    /// few saves of other nodes.
     fn count_queued<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, u64> {
+        Box::pin(async move {
+            self.current().await?;
+            self.estimate_queued(owner).await
+        })
+    }
+
+    fn estimate_queued<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, u64> {
         Box::pin(async move {
             // Only the file can determine which acknowledged messages were in the queue.
             if !self.acks.of(owner).is_empty() {

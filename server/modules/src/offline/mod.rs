@@ -98,7 +98,7 @@ impl Offline {
         let limit = u64::from(self.live.load().limits.offline_messages);
         match self
             .quota
-            .take(owner, limit, || router.store().count_queued(owner))
+            .take(owner, limit, || router.store().estimate_queued(owner))
             .await
         {
             Ok(Some(position)) => {

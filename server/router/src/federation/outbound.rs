@@ -161,7 +161,7 @@ impl Federation<'_> {
             let slot = self
                 .state()
                 .quota
-                .take(owner, limit, || self.router.store.count_queued(owner))
+                .take(owner, limit, || self.router.store.estimate_queued(owner))
                 .await;
             let Some(slot) = slot.map_err(|_| retry_later_error())? else {
                 self.router

@@ -375,6 +375,10 @@ impl OfflineQueue for TieredStore {
         self.store.count_queued(owner)
     }
 
+    fn estimate_queued<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, u64> {
+        self.store.estimate_queued(owner)
+    }
+
     fn acknowledged(&self, owner: AccountNumber, id: MessageId) {
         self.store.acknowledged(owner, id);
     }
