@@ -37,7 +37,7 @@ mod sql;
 pub mod sqlite;
 
 pub use auth::{AuthenticatorError, Authenticators, open_authenticators};
-pub use backend::{Backend, backend, choose_main_store, resolve_paths};
+pub use backend::{Backend, backend, choose_main_store, has_sqlite_data, resolve_paths};
 pub use blobs::{open_blobs, open_cold, open_replicated_uploads, uploads_dir};
 pub use cache::open_cache;
 pub use events::{EventStreamError, open_events, outbox_bounds};

@@ -181,6 +181,11 @@ pub enum ActionError {
     // Leaving, and removing a node.
     #[error("{0} is the only node of its cluster")]
     OnlyNode(NodeName),
+    #[error(
+        "the other nodes would have no quorum without {0}: start those that are down, or remove them \
+         first (`meerkatctl cluster remove`)"
+    )]
+    StillNeeded(NodeName),
     #[error("there is no node {0} in the cluster")]
     UnknownNode(String),
     #[error("{0} is this node: use `meerkatctl cluster leave` to remove it")]

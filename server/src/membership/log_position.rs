@@ -5,13 +5,13 @@
 use std::time::Duration;
 
 use bytes::Bytes;
-use meerkat_storage::{Store, StoreError, Write};
+use meerkat_storage::replica::LOG_POSITIONS;
+use meerkat_storage::{NodeState, Store, StoreError, Write};
 use tokio::time::{Instant, timeout};
 
-use super::cluster_directory::ClusterDirectory;
-use super::{ClusterNode, OpenError};
+use super::cluster_directory::{ClusterDirectory, JoinState};
+use super::{ClusterNode, JoinProgress, OpenError};
 
-const COLLECTION: &str = "cluster log";
 /// Number of node ids whose position is kept, most recent first. The ids of removed nodes count
 /// too.
 const MAX_NODES: u32 = 1_024;
@@ -55,7 +55,7 @@ pub async fn record_last(inner: &ClusterNode) {
 }
 
 async fn write(inner: &ClusterNode, position: u64) -> Result<(), StoreError> {
-    let collection = COLLECTION.to_owned();
+    let collection = LOG_POSITIONS.to_owned();
     let key = inner.id.0.to_string();
     let value = Bytes::from(position.to_string());
     inner
@@ -90,10 +90,42 @@ pub async fn has_whole_log(
 pub async fn recorded(store: &dyn Store, id: u32) -> Result<Option<u64>, StoreError> {
     let key = id.to_string();
     let value = match store.replica() {
-        Some(replica) => replica.local_shared_item(COLLECTION, &key).await?,
-        None => store.shared_item(COLLECTION, &key).await?,
+        Some(replica) => replica.local_shared_item(LOG_POSITIONS, &key).await?,
+        None => store.shared_item(LOG_POSITIONS, &key).await?,
     };
     Ok(value.and_then(|value| std::str::from_utf8(&value).ok()?.parse().ok()))
+}
+
+/// Returns the recorded position of each member that has one.
+pub async fn recorded_for_members(store: &dyn Store) -> Result<Vec<(u32, u64)>, StoreError> {
+    let mut positions = Vec::new();
+    for row in store.nodes().await? {
+        if row.state == NodeState::Member {
+            positions.extend(recorded(store, row.id).await?.map(|at| (row.id, at)));
+        }
+    }
+    Ok(positions)
+}
+
+/// Stops a node that started without knowing that its log is older than `recorded`.
+pub async fn stop_if_restored(inner: &ClusterNode, recorded: u64) {
+    let is_rejoining = inner.joined_as.state == JoinState::Member
+        && *inner.progress.borrow() == JoinProgress::Joining;
+    // The index is 0 until Raft has opened its log.
+    let last = inner.member.status().last_log;
+    if !is_rejoining || !(1..recorded).contains(&last) {
+        return;
+    }
+    let member = inner.member.clone();
+    inner.thread.run(async move { member.stop().await }).await;
+    let reason = format!(
+        "{} was restored from a backup: its Raft log is older than recorded; start this node again, and it joins as a \
+         new node",
+        inner.directory.path().display()
+    );
+    tracing::error!("{reason}");
+    inner.condition.bad(&reason);
+    inner.progress.send_replace(JoinProgress::Dead(reason));
 }
 
 /// Returns whether a node's log has reached its recorded position.

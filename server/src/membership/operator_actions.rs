@@ -83,7 +83,7 @@ impl Membership {
         };
         // A removed node's copy is normally that of the cluster which it joins again.
         let sets_database_aside = can_replicate && (discard || !is_out);
-        if sets_database_aside && !discard && has_accounts(store, config).await? {
+        if sets_database_aside && !discard && meerkat_backends::has_sqlite_data(config, data_dir) {
             return Err(ActionError::NeedsDiscard(self.name.clone()));
         }
         // Discard the previous identity, so that the node joins as a new one.
@@ -174,6 +174,10 @@ impl Membership {
         // A replica cannot write once it has left.
         let is_replica = inner.store.replica().is_some();
         if is_replica {
+            // The mark in the database is final, so the removal must be able to complete.
+            if !can_continue_without(&inner.member.status(), id) {
+                return Err(ActionError::StillNeeded(self.name.clone()));
+            }
             inner.forget(id).await?;
         }
         let is_complete = inner
@@ -183,10 +187,14 @@ impl Membership {
             == Some(true);
         // The id may be retired although the rest of the removal timed out. The leader then
         // completes it, based on the database.
+        if !is_complete && !inner.member.is_removed() {
+            return Err(if is_replica {
+                ActionError::RemovalPending(self.name.to_string())
+            } else {
+                ActionError::NoQuorum
+            });
+        }
         if !is_replica {
-            if !is_complete && !inner.member.is_removed() {
-                return Err(ActionError::NoQuorum);
-            }
             inner.forget(id).await?;
         }
         let cluster_directory = &inner.directory;
@@ -324,16 +332,14 @@ impl ClusterNode {
     }
 }
 
-async fn has_accounts(
-    store: &dyn Store,
-    config: &meerkat_config::Config,
-) -> Result<bool, ActionError> {
-    for host in &config.general.hosts {
-        if store.count_accounts(host.as_str()).await? > 0 {
-            return Ok(true);
-        }
+/// Returns whether a majority of the other voters is up or, if there are none, any other node.
+fn can_continue_without(status: &ClusterStatus, id: NodeId) -> bool {
+    let others = || status.nodes.iter().filter(|node| node.node != id);
+    let voters = || others().filter(|node| node.role != Role::Learner);
+    match voters().count() {
+        0 => others().any(|node| node.is_up),
+        count => 2 * voters().filter(|node| node.is_up).count() > count,
     }
-    Ok(false)
 }
 
 /// Chooses the next leader among the available nodes, preferring a voter.

@@ -13,6 +13,9 @@ use meerkat_base::future::Fut;
 
 use crate::StoreFut;
 
+/// The collection of shared items in which each node records its Raft log position, by its id.
+pub const LOG_POSITIONS: &str = "cluster log";
+
 /// The life cycle of this node's copy of a replicated store.
 pub trait Replica: Send + Sync {
     /// Returns the current state. Reads local memory only.

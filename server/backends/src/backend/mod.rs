@@ -120,6 +120,11 @@ pub fn resolve_paths(config: &mut Config, data_dir: PathBuf) {
     config.resolve_paths(data_dir, sqlite_has_data);
 }
 
+/// Returns whether the SQLite database has ever had accounts, or has other user data. Blocks.
+pub fn has_sqlite_data(config: &Config, data_dir: &Path) -> bool {
+    sqlite_has_data(&config.storage.sqlite_path(data_dir))
+}
+
 #[cfg(feature = "sqlite")]
 use sqlite::has_data as sqlite_has_data;
 

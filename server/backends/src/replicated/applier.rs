@@ -22,6 +22,8 @@ const SYNC_INTERVAL: Duration = Duration::from_secs(2);
 const AFTER_ERROR: Duration = Duration::from_millis(500);
 /// The minimum interval between two checks of the whole file.
 const CHECK_INTERVAL: Duration = Duration::from_secs(60);
+/// The minimum interval between two copies because of damaged rows, which all nodes may have.
+const REPAIR_INTERVAL: Duration = Duration::from_secs(24 * 3600);
 
 /// The reason why applying cannot continue.
 #[derive(Debug, thiserror::Error)]
@@ -34,6 +36,9 @@ pub enum ApplyError {
     Entry(u64, DecodeError),
     #[error("{}", .0.reason())]
     File(#[from] StoreError),
+    /// The entry is applied, but one of its writes met an unreadable row.
+    #[error("{0}")]
+    DamagedRow(String),
 }
 
 impl ApplyError {
@@ -50,12 +55,21 @@ impl ApplyError {
 
 pub async fn run(store: &ReplicatedStore, cluster: &ReplicaParts) {
     let mut last_logged = String::new();
+    let mut next_repair = Instant::now();
     loop {
         let Err(error) = store.follow_log(cluster).await;
         if matches!(error, ApplyError::Log(ReadError::Stopped)) {
             return;
         }
         let reason = error.to_string();
+        if let ApplyError::DamagedRow(_) = error {
+            if Instant::now() >= next_repair && !cluster.calls.peers().is_empty() {
+                tracing::warn!(reason, "fetching a copy of the database from another node");
+                store.try_replace_file(cluster).await;
+                next_repair = Instant::now() + REPAIR_INTERVAL;
+            }
+            continue;
+        }
         if error.needs_copy() {
             tracing::info!(reason, "fetching a copy of the database from another node");
             let is_damaged = matches!(error, ApplyError::File(_)) || store.file.load().is_none();
@@ -103,20 +117,25 @@ impl ReplicatedStore {
                 }
                 page = cluster.log.read(position) => {
                     let page = page?;
-                    self.apply_page(&file, &page).await?;
+                    let damage = self.apply_page(&file, &page).await?;
                     position = page.end;
                     self.position.send_replace(position);
+                    if let Some(reason) = damage {
+                        return Err(ApplyError::DamagedRow(reason));
+                    }
                 }
             }
             self.status.lock().error = None;
         }
     }
 
+    /// Returns the description of a damaged row, if a write has met one.
     pub(super) async fn apply_page(
         &self,
         file: &Sqlite,
         page: &RecordPage,
-    ) -> Result<(), ApplyError> {
+    ) -> Result<Option<String>, ApplyError> {
+        let mut damage = None;
         let mut transactions: Vec<Vec<LogEntry>> = Vec::new();
         for (index, record) in &page.records {
             let batch = decode(record).map_err(|error| ApplyError::Entry(*index, error))?;
@@ -133,9 +152,10 @@ impl ReplicatedStore {
             let entries: Arc<[LogEntry]> = entries.into();
             let outcomes = file.apply_entries(entries.clone()).await?;
             for (entry, outcome) in entries.iter().zip(outcomes) {
+                damage = damage.or_else(|| outcome.damage());
                 self.proposals.applied(entry.batch.id, outcome);
             }
         }
-        Ok(())
+        Ok(damage)
     }
 }

@@ -160,13 +160,19 @@ impl ReplicatedStore {
             task.abort();
             let _ = task.await;
         }
-        // A process that never caught up may lack the writes of an earlier one.
-        let was_ready = *self.is_ready.borrow();
-        if let (true, Ok(file)) = (was_ready, self.local())
+        if let (true, Ok(file)) = (self.has_caught_up(), self.local())
             && let Err(error) = file.rewrite(Rewrite::Close).await
         {
             tracing::warn!(%error, "failed to sync the database file");
         }
         self.close_file().await;
+    }
+
+    /// Returns whether the file has the committed writes. The log may end with entries of the
+    /// session table, so an applied last batch of this process is proof too.
+    fn has_caught_up(&self) -> bool {
+        let status = self.status();
+        let is_applied = status.position >= status.committed || !self.proposals.is_awaiting();
+        *self.is_ready.borrow() && status.error.is_none() && !status.is_copying && is_applied
     }
 }

@@ -87,6 +87,10 @@ impl Proposals {
         }
     }
 
+    pub fn is_awaiting(&self) -> bool {
+        !self.awaited.lock().is_empty()
+    }
+
     /// Reports that a copy has skipped entries, whose outcomes are unknown.
     pub fn forget_awaited(&self) {
         self.awaited.lock().clear();

@@ -1,5 +1,6 @@
 //! One log applied to two files gives equal results, and the log's format is stable.
 
+use std::os::unix::fs::FileExt;
 use std::path::Path;
 use std::sync::Arc;
 
@@ -9,6 +10,8 @@ use meerkat_storage::outbox::{OutboxGate, OutboxLimits, WhenFull};
 use meerkat_storage::*;
 use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng};
+use sqlx::sqlite::SqliteConnectOptions;
+use sqlx::{Connection, SqliteConnection};
 use xmpp_core::BareJid;
 
 use super::codec::{DecodeError, EncodedBatch, decode, encode_change, encode_save};
@@ -295,6 +298,61 @@ async fn a_full_disk_applies_nothing_and_the_entry_succeeds_later() {
     };
     assert_eq!(apply(&file, &[large]).await, [expected]);
     file.close().await;
+}
+
+/// Overwrites the root page of the table of leases, which may be in use.
+async fn damage_leases(path: &Path) {
+    let options = SqliteConnectOptions::new().filename(path);
+    let mut connection = SqliteConnection::connect_with(&options)
+        .await
+        .expect("opens");
+    let sql = "SELECT (rootpage - 1) * page_size FROM sqlite_schema, pragma_page_size WHERE name = 'replica_lease'";
+    let offset = sqlx::query_scalar::<_, i64>(sql).fetch_one(&mut connection);
+    let offset = offset.await.expect("the table exists");
+    // A change and a checkpoint make other connections read the page from the file again.
+    let sql = "UPDATE replica SET syncs = syncs + 1; PRAGMA wal_checkpoint(TRUNCATE)";
+    let checkpoint = sqlx::raw_sql(sql).execute(&mut connection);
+    checkpoint.await.expect("checkpoints");
+    connection.close().await.expect("closes");
+    let file = std::fs::File::options().write(true).open(path);
+    let written = file.expect("opens").write_all_at(&[0xa5; 8], offset as u64);
+    written.expect("writes");
+}
+
+#[tokio::test]
+async fn a_damaged_page_stops_applying_unless_the_file_is_the_only_copy() {
+    for is_only_copy in [true, false] {
+        let folder = tempfile::tempdir().expect("a directory");
+        let path = folder.path().join("a.db");
+        let file = first_copy(options(&path, 8)).await;
+        if !is_only_copy {
+            let (name, address) = ("meerkat@two".into(), "two:4369".into());
+            apply(
+                &file,
+                &[entry(
+                    1,
+                    vec![ReplicatedChange::RegisterNode { name, address }],
+                )],
+            )
+            .await;
+        }
+        damage_leases(&path).await;
+        let lease = ReplicatedChange::Lease {
+            job: Job::Retention,
+            holder: "holder".into(),
+            millis: 1,
+        };
+        let applied = file
+            .apply_entries([entry(2, vec![lease, create(1)])].into())
+            .await;
+        if is_only_copy {
+            assert!(applied.expect("applies")[0].damage().is_some());
+            assert_eq!(file.count_accounts("example.com").await, Ok(1));
+        } else {
+            assert!(matches!(applied, Err(StoreError::Corrupt(_))));
+        }
+        file.close().await;
+    }
 }
 
 #[tokio::test]

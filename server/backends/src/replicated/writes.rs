@@ -7,7 +7,7 @@ use meerkat_base::future::Fut;
 use meerkat_base::time::Millis;
 use meerkat_storage::replica::Replica;
 use meerkat_storage::*;
-use tokio::time::Instant;
+use tokio::time::{Instant, timeout};
 use xmpp_core::BareJid;
 
 use super::ReplicatedStore;
@@ -19,6 +19,8 @@ use crate::sqlite::replica::entry::{ChangeOutcome, ReplicatedChange};
 
 /// The longest time that a message waits, under load, for others to share its batch.
 const COMMIT_DELAY: Duration = Duration::from_millis(3);
+/// The time for the last batch. It cannot be committed if Raft has already stopped.
+const CLOSE_TIMEOUT: Duration = Duration::from_secs(1);
 /// The number of messages whose archive entries one change deletes.
 const CLEARED_MESSAGES: u32 = 512;
 
@@ -107,7 +109,7 @@ impl Store for ReplicatedStore {
     fn close<'a>(&'a self) -> Fut<'a, ()> {
         Box::pin(async {
             if !self.acks.is_empty() || self.proposals.queued() > 0 {
-                let _ = self.flush().await;
+                let _ = timeout(CLOSE_TIMEOUT, self.flush()).await;
             }
             self.stop().await;
         })

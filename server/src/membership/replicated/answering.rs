@@ -121,6 +121,12 @@ impl MembershipService {
             }
             return Ok(Standing::default());
         }
+        if let Some(node) = self.calls.node() {
+            let mut positions = greeting.log_positions.iter();
+            if let Some((_, recorded)) = positions.find(|(id, _)| *id == node.id.0) {
+                log_position::stop_if_restored(&node, *recorded).await;
+            }
+        }
         let rows = self.store.nodes().await?;
         let row = rows.iter().find(|row| row.id == greeting.id);
         Ok(Standing {

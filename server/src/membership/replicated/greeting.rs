@@ -11,7 +11,7 @@ use futures_util::future::join_all;
 use super::answering::MembershipService;
 use super::calls::Calls;
 use super::protocol::{Greeting, MembershipRequest, Standing};
-use crate::membership::ClusterNode;
+use crate::membership::{ClusterNode, log_position};
 
 /// Several greetings fit into the time for which an empty primary listens.
 const INTERVAL: Duration = Duration::from_millis(400);
@@ -48,11 +48,13 @@ async fn greet_unlinked(node: &ClusterNode, calls: &Calls) -> Standing {
     let Ok(Some(cluster)) = node.store.cluster().await else {
         return Standing::default();
     };
+    let log_positions = log_position::recorded_for_members(&*node.store);
     let greeting = Greeting {
         id: node.id.0,
         name: node.name.to_string(),
         address: node.part.address.clone(),
         begun: cluster.begun,
+        log_positions: log_positions.await.unwrap_or_default(),
     };
     greet(calls, greeting, &addresses).await
 }

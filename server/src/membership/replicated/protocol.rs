@@ -45,6 +45,9 @@ pub struct Greeting {
     pub address: String,
     /// A cluster keeps its creation time when it is re-created, unlike its identity.
     pub begun: Millis,
+    /// The recorded Raft log position of each member, by id (`log_position.rs`).
+    #[serde(default)]
+    pub log_positions: Vec<(u32, u64)>,
 }
 
 /// What the receiver of a greeting knows about its sender.

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 use meerkat_storage::replica::{Replica, ReplicaContent, ReplicaParts};
-use meerkat_storage::{ClusterRow, NodeRow, NodeState, StoreError};
+use meerkat_storage::{ClusterRow, NodeRow, NodeState, StoreError, replicated_blobs};
 use meerkat_telemetry::health::Condition;
 use tokio::time::{sleep, timeout};
 
@@ -20,7 +20,7 @@ use crate::membership::joining::display_name;
 use crate::membership::opening::{NodeLinks, outside, random_identity};
 use crate::membership::{
     ClusterMode, ClusterNode, ClusterPlan, JoinProgress, MembershipParts, OpenError, Role,
-    print_startup_line,
+    log_position, print_startup_line,
 };
 
 /// The time for which a node listens for an existing cluster before it creates one.
@@ -145,11 +145,7 @@ impl Starting<'_> {
         let store = &*self.opening.store;
         let failed = |error| OpenError::directory(&self.directory, error);
         if self.directory.is_discard_requested() {
-            self.set_data_aside().await?;
-            self.directory.clear().map_err(failed)?;
-            self.directory
-                .set_discard_requested(false)
-                .map_err(failed)?;
+            return self.join_and_discard().await;
         }
         finish_forced_cluster(&self.directory, &self.part.address, store).await?;
         let marker = self.directory.read().map_err(failed)?;
@@ -190,6 +186,31 @@ impl Starting<'_> {
         self.identify_new(content, cluster, &others).await
     }
 
+    /// Completes `cluster join`. If the cluster refuses this node, its next start is as before.
+    async fn join_and_discard(&self) -> Result<ResolvedIdentity, OpenError> {
+        let failed = |error| OpenError::directory(&self.directory, error);
+        if let Role::Joins(other) = &self.part.role {
+            let (name, with) = (&self.opening.plan.name, display_name(other));
+            print_startup_line(&format!("Meerkat node {name} joining {with}"));
+        }
+        let identity = match self.enroll(None, &[]).await {
+            Ok(enrolled) => {
+                self.set_data_aside().await?;
+                let identity = enrolled.cluster.identity;
+                let marker = self.begin_as(enrolled.id, identity, JoinState::Joining)?;
+                Ok(ResolvedIdentity::In(marker, enrolled.members))
+            }
+            Err(refusal) => {
+                self.directory.set_join_target(None).map_err(failed)?;
+                Err(refusal)
+            }
+        };
+        self.directory
+            .set_discard_requested(false)
+            .map_err(failed)?;
+        identity
+    }
+
     /// Asks the other members about this returning node. Returns `None` if its data directory was
     /// restored from a backup, and has thus lost votes and entries.
     async fn check_with_members(
@@ -203,11 +224,13 @@ impl Starting<'_> {
             self.find_cluster().await;
         }
         if let Some(cluster) = cluster {
+            let log_positions = log_position::recorded_for_members(&*self.opening.store);
             let greeting = Greeting {
                 id: marker.id,
                 name: marker.name.clone(),
                 address: self.part.address.clone(),
                 begun: cluster.begun,
+                log_positions: log_positions.await.unwrap_or_default(),
             };
             let candidates = self.candidates(others).await.into_iter();
             let addresses: Vec<String> = candidates.map(|other| other.address).collect();
@@ -216,12 +239,7 @@ impl Starting<'_> {
                 return Ok(Some(ResolvedIdentity::Out(marker.id)));
             }
             if let Some(recorded) = standing.log_position
-                && !crate::membership::log_position::has_reached(
-                    &self.directory,
-                    marker.id,
-                    recorded,
-                )
-                .await?
+                && !log_position::has_reached(&self.directory, marker.id, recorded).await?
             {
                 return Ok(None);
             }
@@ -323,6 +341,8 @@ impl Starting<'_> {
                 %error, path = %uploads.display(),
                 "failed to rename the upload directory: its files will be moved to `orphaned` in it"
             );
+            // The directory may not have one.
+            let _ = std::fs::remove_file(uploads.join(replicated_blobs::MARKER));
         }
         Ok(())
     }

@@ -11,6 +11,8 @@ mod peer_reader;
 mod reconcile;
 mod wire;
 
+pub use ownership::MARKER;
+
 use std::ops::Range;
 use std::sync::Arc;
 use std::time::Duration;

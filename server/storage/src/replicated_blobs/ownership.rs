@@ -16,7 +16,8 @@ use meerkat_base::time::Millis;
 use crate::disk::{Disk, create_private_dir, path_of};
 use crate::{BlobName, StoreError};
 
-pub(super) const MARKER: &str = ".cluster";
+/// The name of the file that marks an upload directory as a cluster's.
+pub const MARKER: &str = ".cluster";
 pub(super) const ORPHANED: &str = "orphaned";
 
 /// Returns whether the directory belongs to the cluster that was created at `begun`.

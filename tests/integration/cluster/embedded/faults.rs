@@ -1,6 +1,7 @@
 //! Killed nodes, and lost, damaged or outdated copies of the database.
 
 use std::fs;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Instant;
 
@@ -64,11 +65,11 @@ fn killing_all_nodes_loses_no_acknowledged_message() {
         nodes.run(server, number, &[]);
     }
     until_complete(&servers);
+    romeo.assert_received_by(&mut online(&servers[2], "juliet"));
     for server in &servers {
         assert_eq!(up(server), members);
         romeo.assert_archived_on(server);
     }
-    romeo.assert_received_by(&mut online(&servers[2], "juliet"));
 }
 
 #[test]
@@ -83,8 +84,8 @@ fn primary_with_an_empty_disk_joins_the_running_nodes() {
     nodes.run(&mut servers[0], 0, &[]);
     until_complete(&servers);
     assert_eq!(identity(&servers[0]), before);
-    romeo.assert_archived_on(&servers[0]);
     romeo.assert_received_by(&mut online(&servers[0], "juliet"));
+    romeo.assert_archived_on(&servers[0]);
 }
 
 #[test]
@@ -97,12 +98,13 @@ fn node_too_far_behind_fetches_a_copy() {
     until(&servers[0], |server| up(server).len() == 2);
     let before = copies(&servers[2]);
 
-    // No command waits for a purge, so the log outgrows its limit several times.
+    // No command waits for a purge, so the log outgrows its limit several times. The last 256
+    // entries are always kept.
     servers[0].account("nurse");
     let mut nurse = Client::login(servers[0].client_port(), "nurse", "kitchen");
-    let text = "x".repeat(8_192);
+    let text = "x".repeat(2_048);
     for _ in 0..4 {
-        for _ in 0..20 {
+        for _ in 0..150 {
             nurse.send(&format!(
                 "<message to='romeo@localhost' type='chat'><body>{text}</body></message>\
                  <iq type='get' id='p' to='localhost'><ping xmlns='urn:xmpp:ping'/></iq>"
@@ -199,10 +201,7 @@ fn restored_data_directory_joins_as_a_new_node() {
     let before = id(&servers[0], 2).expect("the node is up");
     let mut romeo = save_messages(&servers[0]);
     stop(&mut servers[2]);
-    let data = servers[2].data();
-    let backup = servers[2].folder().join("backup");
-    let copied = Command::new("cp").arg("-a").args([&data, &backup]).status();
-    assert!(copied.expect("cp starts").success());
+    let backup = copy_data(&servers[2]);
 
     nodes.run(&mut servers[2], 2, &[]);
     until_complete(&servers);
@@ -210,8 +209,7 @@ fn restored_data_directory_joins_as_a_new_node() {
     romeo.send(50);
     romeo.assert_archived_on(&servers[2]);
     stop(&mut servers[2]);
-    fs::remove_dir_all(&data).expect("the directory exists");
-    fs::rename(&backup, &data).expect("the backup exists");
+    restore_data(&servers[2], &backup);
 
     nodes.run(&mut servers[2], 2, &[]);
     until(&servers[0], |server| {
@@ -219,6 +217,46 @@ fn restored_data_directory_joins_as_a_new_node() {
     });
     until_complete(&servers);
     romeo.assert_archived_on(&servers[2]);
+}
+
+#[test]
+fn restored_node_that_starts_alone_stops_before_it_votes() {
+    let nodes = ProcessCluster::embedded(119);
+    let mut servers = three_nodes(&nodes, &[]);
+    let mut romeo = save_messages(&servers[0]);
+    stop(&mut servers[2]);
+    let backup = copy_data(&servers[2]);
+    nodes.run(&mut servers[2], 2, &[]);
+    until_complete(&servers);
+    romeo.send(50);
+    servers.iter_mut().rev().for_each(stop);
+    restore_data(&servers[2], &backup);
+
+    nodes.run(&mut servers[2], 2, &[]);
+    until(&servers[2], |server| {
+        server.data().join("ctl.sock").exists()
+    });
+    nodes.run(&mut servers[1], 1, &[]);
+    assert_eq!(servers[2].wait(), Some(1), "{}", servers[2].log());
+    servers[2].wait_for_log("was restored from a backup");
+
+    for number in [0, 2] {
+        nodes.run(&mut servers[usize::from(number)], number, &[]);
+    }
+    until_complete(&servers);
+    romeo.assert_archived_on(&servers[2]);
+}
+
+#[test]
+fn node_cannot_leave_if_the_others_would_have_no_quorum() {
+    let nodes = ProcessCluster::embedded(120);
+    let mut servers = three_nodes(&nodes, &[]);
+    let mut romeo = save_messages(&servers[0]);
+    kill(&mut servers[2]);
+    until(&servers[1], |server| up(server).len() == 2);
+    let output = servers[1].ctl(&["cluster", "leave"]).refused();
+    assert!(output.contains("would have no quorum"), "{output}");
+    romeo.send(1);
 }
 
 #[test]
@@ -236,7 +274,7 @@ fn forced_bootstrap_keeps_the_data_of_the_surviving_node() {
     servers[0].started();
     let second = identity(&servers[0]);
     assert_ne!(second, first);
-    romeo.assert_archived_on(&servers[0]);
+    romeo.assert_received_by(&mut online(&servers[0], "juliet"));
     for (number, server) in (1..).zip(&mut servers[1..]) {
         nodes.run(server, number, &[]);
     }
@@ -254,7 +292,19 @@ fn forced_bootstrap_keeps_the_data_of_the_surviving_node() {
     until_complete(&servers);
     assert_ne!(identity(&servers[1]), second);
     drop(online(&servers[1], "nurse"));
-    romeo.assert_received_by(&mut online(&servers[1], "juliet"));
+    romeo.assert_archived_on(&servers[1]);
+}
+
+fn copy_data(server: &Server) -> PathBuf {
+    let (data, backup) = (server.data(), server.folder().join("backup"));
+    let copied = Command::new("cp").arg("-a").args([&data, &backup]).status();
+    assert!(copied.expect("cp starts").success());
+    backup
+}
+
+fn restore_data(server: &Server, backup: &Path) {
+    fs::remove_dir_all(server.data()).expect("the directory exists");
+    fs::rename(backup, server.data()).expect("the backup exists");
 }
 
 fn kill(server: &mut Server) {

@@ -100,6 +100,6 @@ fn node_with_its_own_accounts_is_refused_and_keeps_them() {
 
     other.run(&[]);
     other.started();
-    romeo.assert_archived_on(&other);
     romeo.assert_received_by(&mut online(&other, "juliet"));
+    romeo.assert_archived_on(&other);
 }

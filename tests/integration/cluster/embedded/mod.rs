@@ -92,7 +92,7 @@ impl Sender {
         self.assert_delivered(&juliet.read_until(&body(self.sent)));
     }
 
-    /// Checks Juliet's MAM archive, as `server` returns it.
+    /// Checks Juliet's MAM archive, as `server` returns it. This empties her offline queue.
     #[track_caller]
     fn assert_archived_on(&self, server: &Server) {
         let mut juliet = Client::login(server.client_port(), "juliet", "archive");

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use super::{online, save_messages, until_complete};
+use crate::client::Client;
 use crate::process_cluster::{ProcessCluster, stop, until, up, voters};
 use crate::server::Server;
 
@@ -20,16 +21,16 @@ fn standalone_server_becomes_the_first_node_once_it_has_a_cookie() {
     nodes.run(&mut first, 0, &[("CLUSTER_COOKIE", "")]);
     first.started();
     first.wait_for_log("admits no other node");
-    romeo.assert_archived_on(&first);
+    drop(Client::login(first.client_port(), "romeo", "street"));
     stop(&mut first);
 
     nodes.run(&mut first, 0, &[]);
     let servers = [first, nodes.start(1), nodes.start(2)];
     until_complete(&servers);
+    romeo.assert_received_by(&mut online(&servers[2], "juliet"));
     for server in &servers {
         romeo.assert_archived_on(server);
     }
-    romeo.assert_received_by(&mut online(&servers[2], "juliet"));
 }
 
 #[test]

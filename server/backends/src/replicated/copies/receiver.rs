@@ -47,6 +47,24 @@ impl ReplicatedStore {
             sleep(pause).await;
             pause = (pause * 2).min(RETRY_DELAY.1);
         }
+        self.record_copy();
+    }
+
+    /// Makes one attempt to replace a damaged file that is still usable.
+    pub(in crate::replicated) async fn try_replace_file(&self, cluster: &ReplicaParts) {
+        self.status.lock().is_copying = true;
+        self.position.send_replace(0);
+        match self.copy_from_any(cluster, true).await {
+            Ok(()) => self.record_copy(),
+            Err(error) => {
+                let _ = fs::remove_file(incoming_path(&self.options)).await;
+                tracing::warn!(%error, "failed to fetch a copy of the database, keeping the damaged one");
+                self.status.lock().is_copying = false;
+            }
+        }
+    }
+
+    fn record_copy(&self) {
         self.proposals.forget_awaited();
         let mut status = self.status.lock();
         (status.is_copying, status.error) = (false, None);

@@ -11,13 +11,15 @@ use xmpp_core::BareJid;
 use super::entry::{ChangeOutcome, ReplicatedChange};
 use super::nodes;
 use crate::sqlite::apply::{Change, apply};
-use crate::sqlite::failure::{ErrorContext, is_caused_by_data};
+use crate::sqlite::failure::ErrorContext;
 use crate::sqlite::outbox::Events;
 
 /// A lease that was renewed this far in the future has ended: its holder's clock was wrong.
 const MAX_CLOCK_SKEW: Millis = 10 * 60 * 1000;
 
 type Outcome = Result<ChangeOutcome, StoreError>;
+/// Returns whether an error rejects only its change, instead of failing the entry.
+pub type IsRejected = fn(&sqlx::Error) -> bool;
 
 /// The context of one entry's changes.
 pub struct ChangeApplier<'a> {
@@ -55,6 +57,7 @@ impl ChangeApplier<'_> {
         &mut self,
         connection: &mut SqliteConnection,
         changes: &[ReplicatedChange],
+        is_rejected: IsRejected,
     ) -> Result<Vec<Outcome>, sqlx::Error> {
         let mut outcomes = Vec::with_capacity(changes.len());
         for change in changes {
@@ -64,7 +67,7 @@ impl ChangeApplier<'_> {
                     savepoint.commit().await?;
                     outcomes.push(outcome);
                 }
-                Err(error) if is_caused_by_data(&error) => {
+                Err(error) if is_rejected(&error) => {
                     savepoint.rollback().await?;
                     outcomes.push(Err(self.named.error(&error)));
                 }

@@ -101,6 +101,19 @@ pub enum EntryOutcome {
     Skipped,
 }
 
+impl EntryOutcome {
+    /// Returns the reason of the first change that was rejected because the file is damaged.
+    pub fn damage(&self) -> Option<String> {
+        let EntryOutcome::Applied { changes, .. } = self else {
+            return None;
+        };
+        changes.iter().find_map(|result| match result {
+            Err(StoreError::Corrupt(reason)) => Some(reason.clone()),
+            _ => None,
+        })
+    }
+}
+
 impl LogEntry {
     /// Returns whether a change reads archive entries, which the tail does not have yet.
     pub fn reads_archives(&self) -> bool {

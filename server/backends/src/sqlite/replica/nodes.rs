@@ -1,6 +1,7 @@
 //! The cluster and its nodes, as rows of a replica.
 
 use meerkat_base::time::Millis;
+use meerkat_storage::replica::LOG_POSITIONS;
 use meerkat_storage::{ClusterRow, NodeRow, NodeState, StoreError};
 use sqlx::SqliteConnection;
 
@@ -105,6 +106,9 @@ impl Rewrite {
             }
             Rewrite::CreateCluster(first) => {
                 state::create_tables(connection, &first.identity, now).await?;
+                // These belong to an earlier cluster, whose node ids are used again.
+                let forget = sqlx::query("DELETE FROM shared_item WHERE collection = ?");
+                forget.bind(LOG_POSITIONS).execute(&mut *connection).await?;
                 register(connection, &first.name, &first.address, now).await?;
             }
             // The cluster keeps its age, so that the old one's nodes never count as the older cluster.

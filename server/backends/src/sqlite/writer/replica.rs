@@ -9,11 +9,11 @@ use xmpp_core::date::format_utc;
 use super::{Writer, send_reply, time};
 use crate::sqlite::append::{Batch, append_events};
 use crate::sqlite::delete::{secure_delete_fast, secure_delete_on};
-use crate::sqlite::failure::{ErrorContext, is_caused_by_data};
+use crate::sqlite::failure::{ErrorContext, is_caused_by_data, is_damage};
 use crate::sqlite::open::Options;
 use crate::sqlite::outbox::Events;
 use crate::sqlite::packed::Owners;
-use crate::sqlite::replica::changes::{ChangeApplier, is_current};
+use crate::sqlite::replica::changes::{ChangeApplier, IsRejected, is_current};
 use crate::sqlite::replica::entry::{ChangeOutcome, EntryOutcome, LogEntry, WriteBatch};
 use crate::sqlite::replica::{ReplicaJob, ReplicaState, Rewrite, state};
 use crate::sqlite::unindexed_tail::Row;
@@ -34,8 +34,8 @@ struct AppliedEntry<'a> {
 struct EntryTransaction<'a> {
     options: &'a Options,
     named: &'a ErrorContext,
-    /// Whether each change gets a savepoint.
-    is_isolated: bool,
+    /// If set, each change gets a savepoint.
+    isolation: Option<IsRejected>,
     /// The messages that have ids but are not appended yet.
     messages: Batch,
 }
@@ -91,8 +91,15 @@ impl Writer {
         if let Some(before) = entries.first().and_then(LogEntry::indexed_before) {
             self.index_if_any_older(before).await?;
         }
-        let (progress, applied) = match self.commit_entries(entries, false).await {
-            Err(error) if is_caused_by_data(&error) => self.commit_entries(entries, true).await,
+        let (progress, applied) = match self.commit_entries(entries, None).await {
+            Err(error) if is_caused_by_data(&error) => {
+                self.commit_entries(entries, Some(is_caused_by_data)).await
+            }
+            // No other copy can differ from this one, or replace it.
+            Err(error) if is_damage(&error) && self.is_only_copy().await? => {
+                let is_rejected: IsRejected = |error| is_damage(error) || is_caused_by_data(error);
+                self.commit_entries(entries, Some(is_rejected)).await
+            }
             committed => committed,
         }?;
         self.next = progress.next_message;
@@ -105,6 +112,12 @@ impl Writer {
         }
         let outcomes = applied.into_iter().map(|entry| self.record_applied(entry));
         Ok(outcomes.collect())
+    }
+
+    async fn is_only_copy(&mut self) -> Result<bool, sqlx::Error> {
+        let sql = "SELECT count(*) <= 1 FROM replica_node WHERE state <> 'removed'";
+        let connection = self.connection().await?;
+        sqlx::query_scalar(sql).fetch_one(connection).await
     }
 
     /// Indexes the whole tail if any of its messages is older than `before`. A change then sees the
@@ -130,7 +143,7 @@ impl Writer {
     async fn commit_entries<'a>(
         &mut self,
         entries: &'a [LogEntry],
-        is_isolated: bool,
+        isolation: Option<IsRejected>,
     ) -> Result<(ReplicaState, Vec<AppliedEntry<'a>>), sqlx::Error> {
         let progress = self.replica.lock().clone();
         let mut progress = progress.ok_or(sqlx::Error::RowNotFound)?;
@@ -145,7 +158,7 @@ impl Writer {
         let mut applying = EntryTransaction {
             options: &self.options,
             named: &self.context,
-            is_isolated,
+            isolation,
             messages: Batch::with_capacity(progress.next_message.max(self.next), 0, 0),
         };
         let mut transaction = connection.begin_with("BEGIN IMMEDIATE").await?;
@@ -253,10 +266,13 @@ impl EntryTransaction<'_> {
             events: &mut entry.events,
             removed: &mut entry.removed,
         };
-        if self.is_isolated {
-            applier.apply_isolated(connection, changes).await
-        } else {
-            applier.apply_all(connection, changes).await
+        match self.isolation {
+            Some(is_rejected) => {
+                applier
+                    .apply_isolated(connection, changes, is_rejected)
+                    .await
+            }
+            None => applier.apply_all(connection, changes).await,
         }
     }
 }
