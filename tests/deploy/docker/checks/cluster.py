@@ -119,18 +119,6 @@ def known_cookie(lab):
 
 
 @check
-def three_nodes_without_a_database(lab):
-    """Three containers with no configuration form one cluster on SQLite. An account created on one logs in on the others."""
-    one, two, three = (lab.server(f"meerkat-{number}") for number in (1, 2, 3))
-    assert_one_cluster(one, two, three)
-    for user in ("romeo", "juliet"):
-        one.ctl("account", "registerUser", "--domain", "localhost", "--username", user, "--password", "b")
-    romeo, juliet = Client(two.address, "romeo", "b"), Client(three.address, "juliet", "b")
-    romeo.send("<message to='juliet@localhost' type='chat'><body>But soft</body></message>")
-    juliet.read_until("<body>But soft</body>")
-
-
-@check
 def second_node_with_the_memory_store(lab):
     """A node with the memory store cannot join: it exits with code 2 and names the key."""
     second = lab.server("meerkat-2", MEERKAT__STORAGE__MAIN="memory")

@@ -39,6 +39,11 @@ class Container:
         """It has another one after each start."""
         return next(iter(self.inspect()["NetworkSettings"]["Networks"].values()))["IPAddress"]
 
+    @property
+    def gateway(self):
+        """The address of its network's bridge."""
+        return next(iter(self.inspect()["NetworkSettings"]["Networks"].values()))["Gateway"]
+
     def log(self):
         done = _run(["logs", self.id])
         return (done.stdout + done.stderr).replace("\r\n", "\n")

@@ -57,6 +57,14 @@ class Lab:
                          ["--volume", f"{tables}:/docker-entrypoint-initdb.d/pgsql.sql:ro"], ["-c", "fsync=off"],
                          {"POSTGRES_USER": "meerkat", "POSTGRES_PASSWORD": PASSWORD, "POSTGRES_DB": "meerkat"})
 
+    def disconnect(self, container):
+        """Partitions a running container from all others."""
+        docker("network", "disconnect", self._name, container.id)
+
+    def connect(self, container):
+        """Ends the partition. The container may get another address."""
+        docker("network", "connect", "--alias", container.host, self._name, container.id)
+
     def _run(self, image, host, options, command, variables):
         environment = [f"--env={name}={value}" for name, value in variables.items()]
         identity = docker("run", "--detach", "--hostname", host, "--name", f"{self._name}-{len(self._containers)}",
