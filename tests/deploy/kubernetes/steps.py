@@ -11,6 +11,7 @@ from health_check import check_control_d
 from observations import containers, is_cluster, listed, machine_of, pods, until, were_one_by_one
 from operations import say
 from releases import CHART, kept_secrets, replica_count
+from replication import replicated_sqlite
 
 
 def install(operator):
@@ -209,7 +210,7 @@ def by_name(*steps):
 
 
 # These install releases of their own.
-INDEPENDENT = by_name(replica_count, kept_secrets, guide)
+INDEPENDENT = by_name(replica_count, kept_secrets, guide, replicated_sqlite)
 STEPS = INDEPENDENT | by_name(
     install, telnet, upgrade, scale, scale_to_zero, delete_pod, evict, autoscale, renew_certificate, lose_machine, lose_all,
     roll_back, second_release, uninstall)
