@@ -74,6 +74,7 @@ SLOW_TESTS = {
                       "departures::statements::statements_do_not_grow_with_sessions",
                       "directories::separate_directories_are_reported",
                       "embedded::backups::", "embedded::faults::", "embedded::resizing::",
+                      "embedded::disks::", "embedded::flipped_bits::", "embedded::large_copy::",
                       "joining::unresolvable_address_is_reported_on_both_nodes",
                       "lost_disks::survivor_of_two_nodes_accepts_logins_again",
                       "cookie::the_cookie_changes_with_a_stop_of_all_nodes",

@@ -2,8 +2,13 @@
 //! through the Raft log.
 
 mod backups;
+mod disks;
 mod faults;
+mod flipped_bits;
 mod forming;
+mod inspection;
+mod large_copy;
+mod loop_disk;
 mod resizing;
 
 use std::io::{Read, Write};
