@@ -49,7 +49,7 @@ LONGEST = {
 }
 # Rust tests that only the long form runs, by program. Each test or module takes 20 seconds or more.
 SLOW_TESTS = {
-    "tests/stores": ["on_postgres_over_tls::", "on_three_replicas"],
+    "tests/stores": ["on_postgres_over_tls::", "on_one_replica", "on_three_replicas"],
     "tests/kafka": ["kill::one_server_on_sqlite", "kill::two_servers_on_postgres", "secure::every_mechanism_over_tls",
                     "full::drop_policy_discards_the_oldest_events_and_chat_continues", "logins::client_certificate_authenticates_to_the_broker",
                     "logins::tokens_are_refreshed_and_an_endpoint_outage_does_not_block_chat",
@@ -75,6 +75,7 @@ SLOW_TESTS = {
                       "directories::separate_directories_are_reported",
                       "embedded::backups::", "embedded::faults::", "embedded::resizing::",
                       "embedded::disks::", "embedded::flipped_bits::", "embedded::large_copy::",
+                      "embedded::forming::node_with_its_own_accounts_is_refused_and_keeps_them",
                       "joining::unresolvable_address_is_reported_on_both_nodes",
                       "lost_disks::survivor_of_two_nodes_accepts_logins_again",
                       "cookie::the_cookie_changes_with_a_stop_of_all_nodes",
