@@ -35,7 +35,7 @@ struct Case {
     name: String,
     file: String,
     path: PathBuf,
-    /// Number of nodes in the cluster. Connections are assigned to them in turn.
+    /// Number of nodes in the cluster. Connections alternate between the first two.
     nodes: usize,
     store: StoreKind,
 }

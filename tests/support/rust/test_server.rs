@@ -234,7 +234,9 @@ impl TestServer {
 
     /// Opens a connection to the next node, without sending anything.
     pub fn connect(&self, peer: SocketAddr, mode: TlsMode) -> Connection {
-        let next = self.connections.fetch_add(1, Ordering::Relaxed) % self.nodes.len();
+        // Scenarios rely on the first and the third connection sharing a node.
+        let entry_nodes = self.nodes.len().min(2);
+        let next = self.connections.fetch_add(1, Ordering::Relaxed) % entry_nodes;
         self.connect_to(next, peer, mode)
     }
 
