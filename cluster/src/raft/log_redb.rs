@@ -103,11 +103,7 @@ impl RedbLog {
             path: path.to_owned(),
             reason,
         };
-        let database = Database::builder()
-            .set_cache_size(PAGE_CACHE_BYTES)
-            .create(path)
-            .map_err(|error| fail(error.to_string()))?;
-        let memory = read_state(&database).map_err(|error| fail(error.to_string()))?;
+        let (database, memory) = open_file(path).map_err(|error| fail(error.to_string()))?;
         let database = Arc::new(database);
         let memory = Arc::new(Mutex::new(memory));
         let (jobs, job_receiver) = mpsc::channel(JOBS_MAX);
@@ -340,6 +336,40 @@ impl Drop for Shared {
             let _ = writer.join();
         }
     }
+}
+
+/// Describes the damage if the file is corrupt, as opposed to locked or on a failing disk.
+pub(super) fn find_damage(path: &Path) -> Option<String> {
+    match open_file(path).err()? {
+        redb::Error::Corrupted(reason) => Some(reason),
+        redb::Error::Io(error) if error.kind() == io::ErrorKind::InvalidData => {
+            Some(error.to_string())
+        }
+        _ => None,
+    }
+}
+
+fn open_file(path: &Path) -> Result<(Database, Memory), redb::Error> {
+    evict_from_page_cache(path)?;
+    let database = Database::builder()
+        .set_cache_size(PAGE_CACHE_BYTES)
+        .create(path)?;
+    let memory = read_state(&database)?;
+    Ok((database, memory))
+}
+
+/// After a failed sync, Linux marks the unwritten pages as clean and keeps them. A later process
+/// would read entries that are not on the disk, and acknowledge them.
+fn evict_from_page_cache(path: &Path) -> io::Result<()> {
+    let file = match std::fs::File::open(path) {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(()),
+        file => file?,
+    };
+    file.sync_all()?;
+    // This is only advice, and some file systems reject it.
+    #[cfg(target_os = "linux")]
+    let _ = rustix::fs::fadvise(&file, 0, None, rustix::fs::Advice::DontNeed);
+    Ok(())
 }
 
 fn read_state(database: &Database) -> Result<Memory, redb::Error> {

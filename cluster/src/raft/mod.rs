@@ -25,7 +25,7 @@ use openraft::rt::deterministic_rng::DeterministicRng;
 pub use force_new_cluster::force_new_cluster;
 pub use log_redb::{LogError, RedbLog};
 pub(crate) use machine::ApplyObserver;
-pub use node::{BootstrapError, StartError, last_log};
+pub use node::{BootstrapError, StartError, last_log, log_damage};
 pub(crate) use node::{ProposeError, RaftNode, RaftParts, RaftStatus};
 pub use records::{ReadError, RecordPage, read_stored_records};
 pub use snapshots::MemoryDisk;

@@ -13,7 +13,7 @@ use openraft::{ChangeMembers, Config, ReadPolicy, SnapshotPolicy};
 use parking_lot::Mutex;
 use tokio::time::Instant;
 
-use super::log_redb::FlushProgress;
+use super::log_redb::{FlushProgress, find_damage};
 use super::machine::{ApplyObserver, StateMachine};
 use super::message::Request;
 use super::network::RaftNetwork;
@@ -387,6 +387,16 @@ pub async fn last_log(folder: PathBuf) -> Result<u64, StartError> {
         .await
         .map_err(|error| StartError::Raft(error.to_string()))?;
     Ok(state.last_log_id.map_or(0, |id| id.index))
+}
+
+/// Describes the damage if the log in `folder` is corrupt and cannot be opened.
+pub async fn log_damage(folder: PathBuf) -> Option<String> {
+    let inspect = move || find_damage(&folder.join("raft.redb"));
+    match tokio::task::spawn_blocking(inspect).await {
+        Ok(damage) => damage,
+        // redb panics on some corrupt pages.
+        Err(error) => error.is_panic().then(|| error.to_string()),
+    }
 }
 
 pub(super) async fn open_log(folder: PathBuf) -> Result<RedbLog, StartError> {

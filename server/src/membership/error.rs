@@ -49,6 +49,12 @@ pub enum OpenError {
     /// Raft has stopped before the node had a copy of the database.
     #[error("the Raft log in {0} failed: check that disk, and start the node again")]
     LogFailed(PathBuf),
+    /// The log of a cluster's only member is corrupt.
+    #[error(
+        "the Raft log {file} is damaged ({reason}), and no other node has a copy: move that file \
+         away to start from the database, which may lack the last two seconds before a power loss"
+    )]
+    DamagedLog { file: PathBuf, reason: String },
     /// A running node has this node's name.
     #[error(
         "another node named {name} is running at {address}: node names must be unique \

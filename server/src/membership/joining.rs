@@ -537,7 +537,8 @@ impl ClusterNode {
         }
         let folder = self.directory.path().display();
         let reason = format!(
-            "{} has stopped taking part in the cluster: its Raft log in {folder} failed",
+            "{} has stopped taking part in the cluster: its Raft log in {folder} failed; \
+             check that disk, and start the node again",
             self.name
         );
         tracing::error!("{reason}");

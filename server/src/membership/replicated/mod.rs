@@ -7,6 +7,7 @@
 //! * `enrolling.rs` gets an id from a member.
 //! * `greeting.rs` contacts the members that have no link to this node.
 //! * `answering.rs` answers both kinds of request, and `calls.rs` carries them.
+//! * `stepping_down.rs` transfers leadership away from a node that cannot apply writes.
 
 mod answering;
 mod calls;
@@ -14,6 +15,7 @@ mod enrolling;
 mod greeting;
 mod protocol;
 mod starting;
+mod stepping_down;
 
 use std::sync::Arc;
 

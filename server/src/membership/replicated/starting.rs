@@ -1,10 +1,12 @@
 //! Starts a node that has its own copy of the database: determines its identity from its data
 //! directory and the other nodes, starts Raft, and waits for a usable copy.
 
+use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::future::join_all;
+use meerkat_base::time::Clock;
 use meerkat_storage::replica::{Replica, ReplicaContent, ReplicaParts};
 use meerkat_storage::{ClusterRow, NodeRow, NodeState, StoreError, replicated_blobs};
 use meerkat_telemetry::health::Condition;
@@ -12,8 +14,8 @@ use tokio::time::{sleep, timeout};
 
 use super::answering::MembershipService;
 use super::calls::Calls;
-use super::greeting;
 use super::protocol::Greeting;
+use super::{greeting, stepping_down};
 use crate::membership::cluster_directory::{ClusterDirectory, JoinState, NodeFile};
 use crate::membership::force_new_cluster::finish_forced_cluster;
 use crate::membership::joining::display_name;
@@ -103,6 +105,7 @@ pub async fn open(
     });
     node.spawn_tasks();
     tokio::spawn(greeting::run(node.clone(), service));
+    tokio::spawn(stepping_down::run(node.clone()));
     until_readable(&node, replica, &opening.health.condition("store")).await?;
     Ok(ClusterMode::In(node))
 }
@@ -171,7 +174,7 @@ impl Starting<'_> {
             return self.identify_new(content, cluster, &others).await;
         };
         let log = self.directory.log(marker.id);
-        let has_log = log.join("raft.redb").exists();
+        let has_log = self.has_usable_log(&log, &others).await?;
         if marker.name == name && (has_log || marker.state == JoinState::Bootstrapping) {
             if let Some(identity) = self
                 .check_with_members(marker, cluster.as_ref(), &others)
@@ -184,6 +187,29 @@ impl Starting<'_> {
             self.replica.apply_stored_log(&log).await?;
         }
         self.identify_new(content, cluster, &others).await
+    }
+
+    /// Moves a corrupt log aside. The node has then lost its votes, and must join as a new one.
+    async fn has_usable_log(&self, folder: &Path, others: &[NodeRow]) -> Result<bool, OpenError> {
+        let file = folder.join("raft.redb");
+        if !file.exists() {
+            return Ok(false);
+        }
+        let Some(reason) = cluster::log_damage(folder.to_owned()).await else {
+            return Ok(true);
+        };
+        if others.is_empty() {
+            return Err(OpenError::DamagedLog { file, reason });
+        }
+        let name = format!("raft.redb.damaged-{}", Clock::System.now());
+        let kept = self.opening.data_dir.join(name);
+        std::fs::rename(&file, &kept)
+            .map_err(|error| OpenError::directory(&self.directory, error))?;
+        tracing::warn!(
+            reason, path = %kept.display(),
+            "the Raft log is damaged, so this node joins as a new node"
+        );
+        Ok(false)
     }
 
     /// Completes `cluster join`. If the cluster refuses this node, its next start is as before.
