@@ -9,7 +9,7 @@ use std::time::Instant;
 
 use super::inspection::audit_archives;
 use super::loop_disk::LoopDisk;
-use super::{Sender, TIMEOUT, body, get, save_messages, until_complete};
+use super::{DEFAULT_TIMEOUTS, Sender, TIMEOUT, body, get, save_messages, until_complete};
 use crate::client::Client;
 use crate::process_cluster::{ProcessCluster, leader, status, until};
 use crate::server::Server;
@@ -205,7 +205,7 @@ impl DiskCluster {
 
     fn run(&mut self, node: usize) {
         let file = self.disks[node].directory().join("meerkat.db");
-        let mut more = Vec::new();
+        let mut more = DEFAULT_TIMEOUTS.to_vec();
         if self.on_disk == OnDisk::Database {
             let file = file.to_str().expect("UTF-8");
             more.push(("MEERKAT__STORAGE__SQLITE__PATH", file));

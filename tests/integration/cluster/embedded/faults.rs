@@ -5,7 +5,9 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Instant;
 
-use super::{Sender, database, get, online, save_messages, three_nodes, until_complete};
+use super::{
+    DEFAULT_TIMEOUTS, Sender, database, get, online, save_messages, three_nodes, until_complete,
+};
 use crate::client::Client;
 use crate::operator::bootstrap_stopped;
 use crate::process_cluster::{
@@ -16,14 +18,7 @@ use crate::server::Server;
 #[test]
 fn killing_the_leader_loses_and_duplicates_no_acknowledged_message() {
     let nodes = ProcessCluster::embedded(111);
-    // The default timeouts, so that the printed time is the one that operators see.
-    let defaults = [
-        ("MEERKAT__CLUSTER__HEARTBEAT_MS", "100"),
-        ("MEERKAT__CLUSTER__ELECTION_MIN_MS", "300"),
-        ("MEERKAT__CLUSTER__ELECTION_MAX_MS", "600"),
-        ("MEERKAT__CLUSTER__NODE_TIMEOUT_MS", "3500"),
-    ];
-    let mut servers = three_nodes(&nodes, &defaults);
+    let mut servers = three_nodes(&nodes, &DEFAULT_TIMEOUTS);
     servers[0].account("romeo");
     servers[0].account("juliet");
     let killed = leader(&servers);
@@ -46,7 +41,7 @@ fn killing_the_leader_loses_and_duplicates_no_acknowledged_message() {
     );
     romeo.assert_received_by(&mut juliet);
 
-    nodes.run(&mut servers[killed], killed as u8, &defaults);
+    nodes.run(&mut servers[killed], killed as u8, &DEFAULT_TIMEOUTS);
     until_complete(&servers);
     for server in &servers {
         romeo.assert_archived_on(server);

@@ -23,6 +23,13 @@ use crate::server::Server;
 const TIMEOUT: Duration = Duration::from_secs(30);
 /// The delay before a sender continues after an error.
 const RETRY_DELAY: Duration = Duration::from_millis(50);
+/// Replaces the harness's long timeouts, with which an election outlasts a write's timeout.
+const DEFAULT_TIMEOUTS: [(&str, &str); 4] = [
+    ("MEERKAT__CLUSTER__HEARTBEAT_MS", "100"),
+    ("MEERKAT__CLUSTER__ELECTION_MIN_MS", "300"),
+    ("MEERKAT__CLUSTER__ELECTION_MAX_MS", "600"),
+    ("MEERKAT__CLUSTER__NODE_TIMEOUT_MS", "3500"),
+];
 
 /// Romeo's session, which sends numbered messages to Juliet and records the accepted ones.
 struct Sender {
