@@ -7,10 +7,22 @@ use parking_lot::Mutex;
 use tokio::sync::{Notify, oneshot};
 use tokio::time::timeout;
 
+use super::codec::may_have_changes;
 use super::{QUORUM_TIMEOUT, RETRY_DELAY, ReplicatedStore};
 
 /// The maximum number of reads that wait for a read index.
 const MAX_WAITING: usize = 65_536;
+/// The maximum number of unapplied entries that a read searches for changes.
+const MAX_SCANNED: u64 = 256;
+
+/// The committed writes that can affect a read.
+#[derive(Clone, Copy)]
+pub enum Awaited {
+    AllWrites,
+    /// All but saved and acknowledged messages. These are most of the applier's backlog under load,
+    /// so a login does not wait for them.
+    Changes,
+}
 
 #[derive(Default)]
 pub struct Barriers {
@@ -19,16 +31,39 @@ pub struct Barriers {
 }
 
 impl ReplicatedStore {
-    /// Waits until the file reflects all writes that were committed before this call.
-    pub(super) async fn wait_for_commits(&self) -> Result<(), StoreError> {
+    /// Waits until the file reflects the `awaited` writes that were committed before this call.
+    pub(super) async fn wait_for_commits(&self, awaited: Awaited) -> Result<(), StoreError> {
         let applied = async {
-            let index = self.read_index().await?;
+            let committed = self.read_index().await?;
+            let index = match awaited {
+                Awaited::AllWrites => committed,
+                Awaited::Changes => self.last_change(committed).await.unwrap_or(committed),
+            };
             let mut position = self.position.subscribe();
             let reached = position.wait_for(|position| *position >= index).await;
             reached.is_ok().then_some(())
         };
         let applied = timeout(QUORUM_TIMEOUT, applied).await.ok().flatten();
         applied.ok_or_else(|| self.unavailable())
+    }
+
+    /// Returns an index after which no entry up to `committed` has changes.
+    async fn last_change(&self, committed: u64) -> Option<u64> {
+        let log = &self.cluster.get()?.log;
+        let applied = *self.position.borrow();
+        if applied == 0 || committed > applied + MAX_SCANNED {
+            return None;
+        }
+        let (mut scanned, mut last) = (applied, applied);
+        while scanned < committed {
+            let page = log.read(scanned).await.ok()?;
+            let mut records = page.records.iter().rev();
+            let change =
+                records.find(|(index, record)| *index <= committed && may_have_changes(record));
+            last = change.map_or(last, |(index, _)| *index);
+            scanned = page.end;
+        }
+        Some(last)
     }
 
     /// Waits without a timeout. Returns `None` if the store is not running, or is overloaded.

@@ -114,18 +114,31 @@ pub fn decode(record: &Bytes) -> Result<WriteBatch, DecodeError> {
     read_batch(Reader::new(record.slice_ref(body))).map_err(|Malformed| DecodeError::Unsupported)
 }
 
-fn read_batch(mut reader: Reader) -> Result<WriteBatch, Malformed> {
+/// Returns `false` if the record has only saves and acknowledgements. Reads only its header.
+pub fn may_have_changes(record: &Bytes) -> bool {
+    let mut reader = Reader::new(record.clone());
+    let changes = read_header(&mut reader).and_then(|_| reader.number());
+    !matches!(changes, Ok(0))
+}
+
+fn read_header(reader: &mut Reader) -> Result<(BatchId, Millis, bool), Malformed> {
     if reader.byte()? != FORMAT {
         return Err(Malformed);
     }
+    let id = BatchId {
+        node: reader.small()?,
+        start: reader.number()?,
+        number: reader.number()?,
+    };
+    Ok((id, reader.number()?, reader.flag()?))
+}
+
+fn read_batch(mut reader: Reader) -> Result<WriteBatch, Malformed> {
+    let (id, time, has_events) = read_header(&mut reader)?;
     let batch = WriteBatch {
-        id: BatchId {
-            node: reader.small()?,
-            start: reader.number()?,
-            number: reader.number()?,
-        },
-        time: reader.number()?,
-        has_events: reader.flag()?,
+        id,
+        time,
+        has_events,
         changes: read_list(&mut reader, |reader| {
             postcard::from_bytes(&reader.bytes()?).map_err(|_| Malformed)
         })?,

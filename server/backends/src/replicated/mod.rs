@@ -35,7 +35,7 @@ use tokio::task::JoinHandle;
 
 use crate::sqlite::{Options, Sqlite};
 use acks::PendingAcks;
-use barrier::Barriers;
+use barrier::{Awaited, Barriers};
 use copies::CopySource;
 use proposer::Proposals;
 
@@ -114,8 +114,12 @@ impl ReplicatedStore {
 
     /// Returns the file once it reflects all writes that were committed before this call.
     async fn current(&self) -> Result<Arc<Sqlite>, StoreError> {
+        self.after(Awaited::AllWrites).await
+    }
+
+    async fn after(&self, awaited: Awaited) -> Result<Arc<Sqlite>, StoreError> {
         if !self.is_starting.load(Ordering::Relaxed) {
-            self.wait_for_commits().await?;
+            self.wait_for_commits(awaited).await?;
         }
         self.local()
     }

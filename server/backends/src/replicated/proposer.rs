@@ -20,6 +20,7 @@ use parking_lot::Mutex;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc, oneshot};
 use tokio::time::{Instant, sleep, timeout};
 
+use super::barrier::Awaited;
 use super::codec::EncodedBatch;
 use super::{QUORUM_TIMEOUT, RETRY_DELAY, ReplicatedStore, since_epoch};
 use crate::sqlite::Options;
@@ -189,7 +190,7 @@ pub async fn run(store: &ReplicatedStore, cluster: &ReplicaParts) {
             number: 0,
         },
     };
-    while store.wait_for_commits().await.is_err() {
+    while store.wait_for_commits(Awaited::AllWrites).await.is_err() {
         sleep(RETRY_DELAY).await;
     }
     // A crash must not leave the file marked as complete.

@@ -10,13 +10,14 @@ use meerkat_storage::*;
 use xmpp_core::{BareJid, Jid};
 
 use super::ReplicatedStore;
+use super::barrier::Awaited;
 
 /// Defines reads that pass through to the part of the file that `$part` returns.
 macro_rules! after_barrier {
-    ($part:expr; $(fn $name:ident<$a:lifetime>($($argument:ident: $type:ty),*) -> $answer:ty;)*) => {
+    ($part:expr, $awaited:expr; $(fn $name:ident<$a:lifetime>($($argument:ident: $type:ty),*) -> $answer:ty;)*) => {
         $(fn $name<$a>(&$a self, $($argument: $type),*) -> StoreFut<$a, $answer> {
             Box::pin(async move {
-                let file = self.current().await?;
+                let file = self.after($awaited).await?;
                 self.watched($part(&*file).$name($($argument),*).await)
             })
         })*
@@ -27,7 +28,7 @@ pub(super) use after_barrier;
 pub(super) use std::convert::identity as whole;
 
 impl Users for ReplicatedStore {
-    after_barrier! { whole;
+    after_barrier! { whole, Awaited::Changes;
         fn account<'a>(jid: &'a BareJid) -> Option<Account>;
         fn routing_record<'a>(jid: &'a BareJid, with_roster: WithRoster) -> Option<RoutingRecord>;
         fn secrets<'a>(jid: &'a BareJid) -> Option<Secrets>;
@@ -42,7 +43,7 @@ impl Users for ReplicatedStore {
 }
 
 impl Rosters for ReplicatedStore {
-    after_barrier! { whole;
+    after_barrier! { whole, Awaited::Changes;
         fn roster<'a>(owner: AccountNumber) -> Roster;
         fn roster_since<'a>(owner: AccountNumber, version: RosterVersion) -> Option<Vec<RosterChange>>;
         fn subscription_requests<'a>(owner: AccountNumber) -> Vec<(BareJid, Bytes)>;
@@ -50,7 +51,7 @@ impl Rosters for ReplicatedStore {
 }
 
 impl Archive for ReplicatedStore {
-    after_barrier! { whole;
+    after_barrier! { whole, Awaited::AllWrites;
         fn archived<'a>(owner: AccountNumber, filter: &'a ArchiveFilter, end: PageEnd, limit: usize)
             -> Vec<StoredMessage>;
         fn count_archived<'a>(owner: AccountNumber, filter: &'a ArchiveFilter, at_most: u64) -> u64;
@@ -59,7 +60,7 @@ impl Archive for ReplicatedStore {
 }
 
 impl Items for ReplicatedStore {
-    after_barrier! { whole;
+    after_barrier! { whole, Awaited::Changes;
         fn item<'a>(owner: AccountNumber, collection: &'a str, key: &'a str) -> Option<Bytes>;
         fn items<'a>(owner: AccountNumber, collection: &'a str) -> Vec<(String, Bytes)>;
         fn collections<'a>(owner: AccountNumber) -> Vec<String>;
@@ -70,7 +71,7 @@ impl Items for ReplicatedStore {
 }
 
 impl Files for ReplicatedStore {
-    after_barrier! { whole;
+    after_barrier! { whole, Awaited::Changes;
         fn file<'a>(name: &'a str) -> Option<UploadedFile>;
         fn files<'a>(owner: Option<AccountNumber>, after: &'a str, limit: usize) -> Vec<UploadedFile>;
         fn files_granted<'a>(owner: AccountNumber, since: Millis, limit: usize) -> Vec<(Millis, u64)>;
@@ -80,7 +81,7 @@ impl Files for ReplicatedStore {
 }
 
 impl PubsubStore for ReplicatedStore {
-    after_barrier! { Store::pubsub;
+    after_barrier! { Store::pubsub, Awaited::Changes;
         fn find_nodes<'a>(filter: NodeFilter<'a>, after: Option<&'a NodeRef>, limit: usize) -> Vec<StoredNode>;
         fn find_items<'a>(filter: ItemFilter<'a>) -> Vec<PubsubItem>;
         fn count_items<'a>(node: u64, since: Millis, before: u64) -> u64;
@@ -91,13 +92,13 @@ impl PubsubStore for ReplicatedStore {
 }
 
 impl SmallTables for ReplicatedStore {
-    after_barrier! { Store::small_tables;
+    after_barrier! { Store::small_tables, Awaited::Changes;
         fn blocked<'a>(owner: AccountNumber) -> Vec<Jid>;
     }
 }
 
 impl Outbox for ReplicatedStore {
-    after_barrier! { whole;
+    after_barrier! { whole, Awaited::AllWrites;
         fn outbox<'a>(after: OutboxPosition, bytes: u64, rows: u32) -> Vec<OutboxRow>;
         fn outbox_size<'a>() -> OutboxSize;
     }
@@ -113,7 +114,7 @@ impl Outbox for ReplicatedStore {
 }
 
 impl Catalogue for ReplicatedStore {
-    after_barrier! { whole;
+    after_barrier! { whole, Awaited::AllWrites;
         fn cold_high_water_mark<'a>() -> MessageId;
         fn cold_cutoff_id<'a>(before: Millis) -> MessageId;
         fn cold_candidates<'a>(after: MessageId, below: MessageId, limit: usize) -> Vec<ColdCandidate>;

@@ -14,7 +14,9 @@ use sqlx::sqlite::SqliteConnectOptions;
 use sqlx::{Connection, SqliteConnection};
 use xmpp_core::BareJid;
 
-use super::codec::{DecodeError, EncodedBatch, decode, encode_change, encode_save};
+use super::codec::{
+    DecodeError, EncodedBatch, decode, encode_change, encode_save, may_have_changes,
+};
 use crate::sqlite::replica::entry::{
     BatchId, ChangeOutcome, EntryOutcome, FencedSave, LogEntry, ReplicatedChange, WriteBatch,
 };
@@ -420,6 +422,22 @@ fn the_record_format_is_stable() {
     let batch = decode(&record).expect("decodes");
     assert_eq!(batch.saves[0].drafts[0].stanza, "<m/>");
     assert_eq!(batch.acknowledged, [(AccountNumber(10), MessageId(11))]);
+}
+
+#[test]
+fn header_shows_whether_a_record_has_changes() {
+    let batch = decode(&sample_record()).expect("decodes");
+    let only_messages = EncodedBatch {
+        id: batch.id,
+        time: batch.time,
+        has_events: true,
+        changes: &[],
+        saves: &[encode_save(None, &batch.saves[0].drafts)],
+        acknowledged: &batch.acknowledged,
+    };
+    assert!(!may_have_changes(&only_messages.to_record()));
+    assert!(may_have_changes(&sample_record()));
+    assert!(may_have_changes(&sample_record().slice(..3)));
 }
 
 #[test]

@@ -11,6 +11,7 @@ use tokio::time::{Instant, timeout};
 use xmpp_core::BareJid;
 
 use super::ReplicatedStore;
+use super::barrier::Awaited;
 use super::codec::{encode_change, encode_save};
 use super::proposer::Proposal;
 use super::reads::{after_barrier, whole};
@@ -25,7 +26,7 @@ const CLOSE_TIMEOUT: Duration = Duration::from_secs(1);
 const CLEARED_MESSAGES: u32 = 512;
 
 impl Store for ReplicatedStore {
-    after_barrier! { whole;
+    after_barrier! { whole, Awaited::AllWrites;
         fn expired_owners<'a>(kind: EntryKind, owners: &'a [AccountNumber], before: Millis) -> Vec<AccountNumber>;
         fn health<'a>() -> ();
     }
@@ -117,7 +118,7 @@ impl Store for ReplicatedStore {
 }
 
 impl RoomStore for ReplicatedStore {
-    after_barrier! { whole;
+    after_barrier! { whole, Awaited::Changes;
         fn rooms<'a>(domain: &'a str, collection: &'a str, after: &'a str, limit: usize) -> Vec<RoomItem>;
         fn affiliations_of<'a>(jid: &'a BareJid, after: AccountNumber, limit: usize) -> Vec<RoomItem>;
     }
