@@ -14,11 +14,13 @@ use std::time::{Duration, Instant};
 use clap::{CommandFactory, Parser};
 use meerkat_config::{Config, permissions};
 use meerkat_net::open_files;
+use meerkat_telemetry::health::Health;
 use meerkat_telemetry::logging::{self, Logging};
 use tokio::signal::unix::{SignalKind, signal};
+use tokio::sync::oneshot;
 
 use crate::admin::Admin;
-use crate::admin::socket::ControlSocket;
+use crate::admin::socket::{ControlSocket, SocketError};
 use crate::banner;
 use crate::data_lock::DataLock;
 use crate::node::{Node, StartError};
@@ -197,8 +199,10 @@ async fn serve(
     let mut hangup = signal(SignalKind::hangup())?;
 
     // Opening may wait for the database. A stop signal during that wait is not a failure.
+    let (joining, health) = oneshot::channel();
     let node = tokio::select! {
-        node = Node::open(config, data_dir) => node?,
+        node = Node::open_observed(config, data_dir, joining) => node?,
+        stop = serve_while_joining(health, data_dir) => return Ok(stop?),
         _ = terminate.recv() => return Ok(ExitReason::Stopped),
         _ = interrupt.recv() => return Ok(ExitReason::Stopped),
     };
@@ -249,6 +253,22 @@ async fn serve(
         ended = ExitReason::Restart;
     }
     Ok(ended)
+}
+
+/// Serves the control socket for a node whose wait for its cluster drags on, until a stop request.
+async fn serve_while_joining(
+    health: oneshot::Receiver<Health>,
+    data_dir: &Path,
+) -> Result<ExitReason, SocketError> {
+    /// Longer than a normal start, after which scripts expect the socket to accept commands.
+    const DELAY: Duration = Duration::from_secs(4);
+    let Ok(health) = health.await else {
+        return std::future::pending().await;
+    };
+    tokio::time::sleep(DELAY).await;
+    let socket = ControlSocket::bind(&data_dir.join(SOCKET_NAME))?;
+    socket.serve_starting(health).await;
+    Ok(ExitReason::Stopped)
 }
 
 #[cfg(test)]

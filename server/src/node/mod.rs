@@ -52,7 +52,7 @@ use meerkat_transport::component::Components;
 use meerkat_transport::http::Http;
 use meerkat_transport::s2s::S2s;
 use meerkat_transport::socks5::Socks5;
-use tokio::sync::watch;
+use tokio::sync::{oneshot, watch};
 use tokio::time::Instant;
 
 use crate::membership::{self, Membership, MembershipParts, Plan};
@@ -200,10 +200,24 @@ impl ClusterParts {
 impl Node {
     /// Opens the configured store and builds the node on it.
     pub fn open(config: Config, data_dir: &Path) -> Fut<'_, Result<Arc<Node>, StartError>> {
-        Box::pin(Node::open_now(config, data_dir))
+        Node::open_observed(config, data_dir, oneshot::channel().0)
     }
 
-    async fn open_now(mut config: Config, data_dir: &Path) -> Result<Arc<Node>, StartError> {
+    /// Like `open`. `joining` receives the node's health if the node needs other nodes for its
+    /// database, which may take indefinitely.
+    pub fn open_observed(
+        config: Config,
+        data_dir: &Path,
+        joining: oneshot::Sender<Health>,
+    ) -> Fut<'_, Result<Arc<Node>, StartError>> {
+        Box::pin(Node::open_now(config, data_dir, joining))
+    }
+
+    async fn open_now(
+        mut config: Config,
+        data_dir: &Path,
+        joining: oneshot::Sender<Health>,
+    ) -> Result<Arc<Node>, StartError> {
         meerkat_backends::resolve_paths(&mut config, data_dir.to_owned());
         create_data_dir(data_dir)?;
         let metrics = Arc::new(Metrics::default());
@@ -218,6 +232,9 @@ impl Node {
             monitoring.health.condition("store").bad(waiting);
             membership::open_store(&*backend, &plan, metrics.clone()).await?
         };
+        if store.replica().is_some() {
+            let _ = joining.send(monitoring.health.clone());
+        }
         legacy_addresses::enforce_until_upgraded(&store, &monitoring.tasks).await;
         let cluster = ClusterParts::planned(&config, data_dir, plan, &store, monitoring).await?;
         let node = Node::build(

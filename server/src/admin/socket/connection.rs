@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use meerkat_base::future::Fut;
+use meerkat_telemetry::health::Health;
 use serde_json::Value;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::UnixStream;
@@ -13,7 +14,8 @@ use tokio::net::unix::{OwnedReadHalf, OwnedWriteHalf};
 use tokio::time::timeout;
 
 use super::protocol::{ControlRequest, Line, MAX_LINE_BYTES, VERSION, Versioned};
-use crate::admin::{Admin, Code, Completion, Output, Refusal};
+use crate::admin::commands::server::ServerCommand;
+use crate::admin::{Admin, AdminCommand, Code, Completion, Output, Refusal};
 
 /// Timeout for receiving the next complete request.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(60);
@@ -64,6 +66,33 @@ pub async fn serve(admin: Arc<Admin>, stream: UnixStream) -> io::Result<()> {
             Err(refusal) => return output.finish(Err(refusal)).await,
         }
     }
+}
+
+/// Answers one request for a node that is still starting, and returns whether it was `stop`. Any
+/// other command is refused with the reason for the wait.
+pub async fn serve_starting(health: &Health, stream: UnixStream) -> io::Result<bool> {
+    let (reading, stream) = stream.into_split();
+    let mut line = Vec::new();
+    if !read_line(&mut BufReader::new(reading), &mut line).await? {
+        return Ok(false);
+    }
+    let answer = parse(&line).and_then(|request| match request.command {
+        AdminCommand::Server(ServerCommand::Stop {}) => {
+            Ok(Completion::Single("The server is stopping".into()))
+        }
+        _ => {
+            let report = health.report();
+            let unmet: Vec<&str> = report
+                .lines()
+                .filter(|line| !line.ends_with(": good"))
+                .collect();
+            let reason = format!("the server is starting: {}", unmet.join(", "));
+            Err(Refusal::new(Code::Unavailable, reason))
+        }
+    });
+    let stops = answer.is_ok();
+    Responder::new(stream).finish(answer).await?;
+    Ok(stops)
 }
 
 /// Rejects a connection that exceeds the connection limit.

@@ -10,6 +10,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
+use meerkat_telemetry::health::Health;
 use socket2::{Domain, SockAddr, Socket, Type};
 use tokio::net::UnixListener;
 use tokio::sync::Semaphore;
@@ -20,6 +21,8 @@ use super::Admin;
 const BACKLOG: i32 = 64;
 /// Maximum number of concurrent control connections. Further connections get a `busy` error.
 const MAX_CONNECTIONS: usize = 32;
+/// Timeout of a request to a starting node, which serves one at a time.
+const STARTING_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The listening socket. Dropping it deletes the socket file.
 pub struct ControlSocket {
@@ -72,6 +75,20 @@ impl ControlSocket {
     /// Returns the path of the socket file.
     pub fn path(&self) -> &Path {
         &self.file.path
+    }
+
+    /// Tells operators what a starting node is waiting for. Returns when one requests a stop.
+    pub async fn serve_starting(self, health: Health) {
+        loop {
+            let Ok((stream, _)) = self.listener.accept().await else {
+                tokio::time::sleep(Duration::from_secs(1)).await;
+                continue;
+            };
+            let serving = connection::serve_starting(&health, stream);
+            if let Ok(Ok(true)) = tokio::time::timeout(STARTING_TIMEOUT, serving).await {
+                return;
+            }
+        }
     }
 
     /// Serves the control socket until the future is dropped.
