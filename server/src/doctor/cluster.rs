@@ -77,6 +77,9 @@ pub async fn diagnose(config: &Config, data_dir: &Path, node: Option<&Node>) -> 
             ));
         }
     }
+    if let Some(node) = node {
+        findings.extend(check_quorum(node).await);
+    }
     findings.extend(check_advertised_address(&part).await);
     for other in others(&part) {
         findings.extend(check_peer(&other).await);
@@ -91,6 +94,11 @@ pub async fn diagnose(config: &Config, data_dir: &Path, node: Option<&Node>) -> 
         ));
     }
     findings
+}
+
+async fn check_quorum(node: &Node) -> Option<Finding> {
+    let advice = node.membership.status().await.advice?;
+    Some(Finding::failed(CHECK, "the cluster has no quorum", advice))
 }
 
 /// Checks that other nodes can use the advertised address.

@@ -103,7 +103,7 @@ impl Membership {
         let Ok(inner) = self.inner() else {
             return running_db_nodes(&[], self.name.as_str());
         };
-        let status = inner.member.status();
+        let status = inner.observed_status();
         let others = status
             .nodes
             .iter()
@@ -283,8 +283,21 @@ pub(super) fn matches_name_or_id(node: &cluster::NodeStatus, text: &str) -> bool
 }
 
 impl ClusterNode {
+    /// Without a quorum, the session table cannot record that a node is down, so the links decide.
+    fn observed_status(&self) -> ClusterStatus {
+        let mut status = self.member.status();
+        if !self.has_quorum(&status) {
+            let links = self.links.status();
+            for node in status.nodes.iter_mut().filter(|node| node.node != self.id) {
+                let link = links.iter().find(|link| link.node == node.node);
+                node.is_up &= link.is_some_and(|link| link.is_raft_connected);
+            }
+        }
+        status
+    }
+
     fn local(&self) -> ClusterReport {
-        let status = self.member.status();
+        let status = self.observed_status();
         let links = self.links.status();
         let progress = self.progress.borrow().clone();
         let (state, reason) = match progress {
@@ -368,7 +381,7 @@ impl ClusterNode {
     }
 
     async fn list(&self) -> Vec<NodeReport> {
-        let status = self.member.status();
+        let status = self.observed_status();
         let links = self.links.status();
         let mut nodes: Vec<NodeReport> = status
             .nodes
