@@ -353,7 +353,8 @@ impl Transport for Links {
     }
 
     fn know(&self, node: NodeId, peer: &NodeAddress) {
-        if self.inner.id() == Some(node) {
+        // A member with this node's name is its predecessor, whose address now leads to this node.
+        if self.inner.id() == Some(node) || peer.name == self.inner.name {
             return;
         }
         let peer_link = self.inner.peer_or_insert(node);

@@ -96,6 +96,8 @@ impl MembershipService {
                 return Ok(Enrollment::DuplicateName(same_name.address));
             }
         }
+        // The applicant joins through the first member, and any other may be down.
+        members.sort_by_key(|row| row.id != node.id.0);
         // An earlier release would ignore the other copies, so it must not open this one again.
         self.store.finish_schema(Finish::Now).await?;
         let Applicant { name, address, .. } = applicant;
@@ -137,7 +139,7 @@ impl MembershipService {
 
     fn report_older_cluster(&self, member: &str) {
         let reason = format!(
-            "{member} belongs to another cluster, which is older and counts this node as a member: back up this node \
+            "{member} belongs to another cluster, which is older and expects this node to join it: back up this node \
              if it has data that you need (`meerkatctl db backup`), then run `meerkatctl cluster join {member} \
              --discard` here (with JOIN_CLUSTER=false, stop this node and empty its data directory instead); or stop \
              the nodes of that cluster, and empty their data directories"

@@ -89,15 +89,26 @@ impl Starting<'_> {
         }
     }
 
-    /// Returns the nodes that may be members, starting with one that has greeted this node.
+    /// Returns the nodes that may be members: the operator's choice, one that has greeted this node,
+    /// and the configured and recorded ones.
     pub(super) async fn candidates(&self, known: &[NodeRow]) -> Vec<PeerNode> {
         let invitation = self.service.invitation.borrow().clone();
         let inviter = invitation.map(|greeting| PeerNode {
             name: greeting.name.parse().ok(),
             address: greeting.address,
         });
+        // The plan lacks the target of `cluster join` if the environment has CLUSTER_WITH.
+        let target = self.directory.join_target().ok().flatten();
+        let target = target.map(|name| PeerNode {
+            address: meerkat_config::address(
+                name.host(),
+                self.opening.config.cluster.listen.port(),
+            ),
+            name: Some(name),
+        });
         let others = join_candidates(self.part, known).await;
-        inviter.into_iter().chain(others).collect()
+        let target = target.filter(|target| others.iter().all(|other| other.name != target.name));
+        target.into_iter().chain(inviter).chain(others).collect()
     }
 }
 

@@ -1,6 +1,7 @@
 //! Greets the members that have no link to this node. Such a member may have returned with an empty
 //! disk, and must learn that the cluster exists before it creates another. Its response also shows
-//! whether this node was removed.
+//! whether this node was removed. The configured first node is greeted even if it is no member,
+//! because its replacement would create a cluster too.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -11,7 +12,7 @@ use futures_util::future::join_all;
 use super::answering::MembershipService;
 use super::calls::Calls;
 use super::protocol::{Greeting, MembershipRequest, Standing};
-use crate::membership::{ClusterNode, log_position};
+use crate::membership::{ClusterNode, JoinProgress, PeerNode, Role, log_position};
 
 /// Several greetings fit into the time for which an empty primary listens.
 const INTERVAL: Duration = Duration::from_millis(400);
@@ -42,7 +43,8 @@ async fn greet_unlinked(node: &ClusterNode, calls: &Calls) -> Standing {
     };
     let unlinked = node.links.status().into_iter().filter(is_unlinked);
     let addresses: Vec<String> = unlinked.filter_map(|link| link.address).collect();
-    if addresses.is_empty() {
+    let absent = absent_first_node(node);
+    if addresses.is_empty() && absent.is_none() {
         return Standing::default();
     }
     let Ok(Some(cluster)) = node.store.cluster().await else {
@@ -56,7 +58,31 @@ async fn greet_unlinked(node: &ClusterNode, calls: &Calls) -> Standing {
         begun: cluster.begun,
         log_positions: log_positions.await.unwrap_or_default(),
     };
-    greet(calls, greeting, &addresses).await
+    // Only a member's response counts: any other node's database may be outdated.
+    let (standing, _) = tokio::join!(
+        greet(calls, greeting.clone(), &addresses),
+        greet(calls, greeting, absent.as_slice())
+    );
+    standing
+}
+
+/// Returns the address of the configured first node, if it is not a member.
+fn absent_first_node(node: &ClusterNode) -> Option<String> {
+    if *node.progress.borrow() != JoinProgress::Up {
+        return None;
+    }
+    let members = node.member.status().nodes;
+    let is_absent = |other: &&PeerNode| {
+        let name = other.name.as_ref().map(|name| name.as_str());
+        members.iter().all(|member| {
+            member.peer.address != other.address && Some(member.peer.name.as_str()) != name
+        })
+    };
+    let first = match &node.part.role {
+        Role::Joins(other) => Some(other),
+        _ => node.part.seeds.iter().min_by_key(|seed| &seed.address),
+    };
+    first.filter(is_absent).map(|other| other.address.clone())
 }
 
 /// Greets these nodes concurrently, and combines the responses that arrive in time.

@@ -37,7 +37,7 @@ pub(super) struct Starting<'a> {
     pub condition: &'a Condition,
     pub service: Arc<MembershipService>,
     replica: &'a dyn Replica,
-    directory: ClusterDirectory,
+    pub directory: ClusterDirectory,
     links: &'a NodeLinks,
 }
 
@@ -65,6 +65,8 @@ pub async fn open(
     part: ClusterPlan,
     condition: Condition,
 ) -> Result<ClusterMode, OpenError> {
+    let store = opening.health.condition("store");
+    store.bad("waiting for the cluster");
     let links = NodeLinks::start(opening, &part, None)?;
     let calls = Calls::start(&links.links);
     let only_cluster = opening.health.condition("cluster identity");
@@ -106,7 +108,7 @@ pub async fn open(
     node.spawn_tasks();
     tokio::spawn(greeting::run(node.clone(), service));
     tokio::spawn(stepping_down::run(node.clone()));
-    until_readable(&node, replica, &opening.health.condition("store")).await?;
+    until_readable(&node, replica, &store).await?;
     Ok(ClusterMode::In(node))
 }
 

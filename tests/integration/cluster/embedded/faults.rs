@@ -84,6 +84,45 @@ fn primary_with_an_empty_disk_joins_the_running_nodes() {
 }
 
 #[test]
+fn replacement_of_a_removed_primary_joins_the_running_nodes() {
+    let nodes = ProcessCluster::embedded(129);
+    let mut servers = three_nodes(&nodes, &[]);
+    let romeo = save_messages(&servers[1]);
+    kill(&mut servers[0]);
+    until(&servers[1], |server| {
+        up(server).len() == 2 && status(server)["quorum"] == true
+    });
+    let name = ProcessCluster::name(0);
+    servers[1].ctl(&["cluster", "remove", &name]).done();
+    fs::remove_dir_all(servers[0].data()).expect("the directory exists");
+
+    nodes.run(&mut servers[0], 0, &[]);
+    until_complete(&servers);
+    romeo.assert_archived_on(&servers[0]);
+}
+
+#[test]
+fn node_without_a_quorum_reports_the_others_as_down() {
+    let nodes = ProcessCluster::embedded(130);
+    let mut servers = three_nodes(&nodes, &DEFAULT_TIMEOUTS);
+    servers[..2].iter_mut().for_each(kill);
+    until(&servers[2], |server| status(server)["nodesUp"] == 1);
+    let running = servers[2].ctl(&["mnesia", "running_db_nodes"]).done();
+    assert_eq!(running.matches("meerkat@").count(), 1, "{running}");
+}
+
+#[test]
+fn waiting_node_reports_the_reason_and_can_be_stopped() {
+    let nodes = ProcessCluster::embedded(131);
+    let mut server = nodes.start(1);
+    until(&server, |server| server.socket().exists());
+    let refusal = server.ctl(&["status"]).refused();
+    assert!(refusal.contains("no member has responded"), "{refusal}");
+    server.ctl(&["stop"]).done();
+    assert_eq!(server.wait(), Some(0), "{}", server.log());
+}
+
+#[test]
 fn node_too_far_behind_fetches_a_copy() {
     let nodes = ProcessCluster::embedded(114);
     let short_log = [("MEERKAT__CLUSTER__LOG_KEEP_BYTES", "65536")];
@@ -229,7 +268,7 @@ fn restored_node_that_starts_alone_stops_before_it_votes() {
 
     nodes.run(&mut servers[2], 2, &[]);
     until(&servers[2], |server| {
-        server.data().join("ctl.sock").exists()
+        server.ctl(&["cluster", "status"]).out.contains("quorum")
     });
     nodes.run(&mut servers[1], 1, &[]);
     assert_eq!(servers[2].wait(), Some(1), "{}", servers[2].log());
