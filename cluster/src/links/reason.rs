@@ -87,14 +87,14 @@ impl Reason {
         match self {
             Reason::OtherCookie => "cluster.cookie must be the same on all nodes",
             Reason::OtherCluster => {
-                "the nodes use different databases or data directories; check storage.postgres.url"
+                "the nodes use different databases or data directories; with PostgreSQL, check storage.postgres.url"
             }
             Reason::TakenId => "two data directories claim the same node id; was one copied?",
             Reason::NoCommonVersion => {
                 "start the newer release on the refused node; `meerkatctl cluster status` on the other nodes shows \
                  the cluster version"
             }
-            Reason::Removed => "to let the node rejoin, empty its DATA/cluster directory",
+            Reason::Removed => "to let the node rejoin, run `meerkatctl cluster join` on it",
             Reason::NotPrivate => "set a cluster.cookie of your own",
             Reason::Malformed => "cluster.seeds must name cluster ports",
             Reason::NotReady => "nothing: the connection is retried",

@@ -33,10 +33,10 @@ settings! {
         /// The outbox, which keeps events in the database until the event stream has confirmed
         /// them.
         section outbox: OutboxSettings = OutboxSettings::default();
-        /// Clustering. All nodes need the same PostgreSQL database, and authenticate each other
-        /// with a cookie or with certificates. If neither is set, the server runs standalone. See
-        /// docs/operate/cluster.md for the setup, and for the environment variables that containers
-        /// can use instead.
+        /// Clustering. The nodes replicate their SQLite database or share a PostgreSQL database, and
+        /// authenticate each other with a cookie or with certificates. If neither is set, the server
+        /// runs standalone. See docs/operate/cluster.md for the setup, and for the environment
+        /// variables that containers can use instead.
         section cluster: Cluster = Cluster::default();
         /// Stanza tracing with OpenTelemetry. See docs/operate/tracing.md.
         section tracing: Tracing = Tracing::default();

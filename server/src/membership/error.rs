@@ -28,8 +28,8 @@ pub enum OpenError {
     /// The node would join a cluster whose database replaces its own.
     #[error(
         "{name} cannot join {with}: it has its own accounts or other data in {file}, which the \
-         cluster's database would replace; make it the first node of the cluster, or move that \
-         file away"
+         cluster's database would replace; move that file away to join, or make this node the \
+         first node of a new cluster to keep the data"
     )]
     OwnData {
         name: NodeName,
@@ -158,8 +158,8 @@ pub enum ActionError {
     )]
     InOtherCluster { name: NodeName, with: NodeName },
     #[error(
-        "{0} has its own accounts or other nodes, and joining replaces its database: to join \
-         anyway and keep the file under another name, run the command again with --discard"
+        "{0} has its own data or belongs to another cluster, and joining replaces its database: to \
+         join anyway and keep the file under another name, run the command again with --discard"
     )]
     NeedsDiscard(NodeName),
     #[error(transparent)]
@@ -264,8 +264,8 @@ pub enum ActionError {
     Removed(String),
     #[error(
         "{name} would become the only node of the cluster, and these nodes would be removed \
-         permanently and must rejoin with empty disks ({directory}): {}; accounts and messages \
-         remain in the database, but sessions are closed; only if their disks are lost, run the \
+         permanently and must rejoin with empty disks ({directory}): {}; sessions are closed, and on \
+         SQLite, writes that have not reached this node are lost; only if their disks are lost, run the \
          command again with --force",
         list_or_none(.others)
     )]

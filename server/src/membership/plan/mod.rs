@@ -388,8 +388,9 @@ impl HostEnvironment {
     fn flag(&self, name: &'static str) -> Result<Option<bool>, PlanError> {
         match self.text(name) {
             None => Ok(None),
-            Some("true") => Ok(Some(true)),
-            Some("false") => Ok(Some(false)),
+            // MongooseIM's image accepts these values too.
+            Some("true" | "1") => Ok(Some(true)),
+            Some("false" | "0" | "no") => Ok(Some(false)),
             Some(_) => Err(self.invalid_value(name, "true or false")),
         }
     }

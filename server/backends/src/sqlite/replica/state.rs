@@ -192,7 +192,7 @@ pub async fn leave_cluster(
     if !may_leave.await.map_err(error)? {
         return Err(StoreError::Unavailable(format!(
             "{} belongs to a cluster, but this server has no cluster settings: start it with the settings that it \
-             had; to run it alone, remove the other nodes and stop it in order, or restore a backup of it",
+             had; to run it alone, remove the other nodes and stop it with `meerkatctl stop`, or restore a backup",
             path.display()
         )));
     }
