@@ -42,7 +42,7 @@ LONG = {"MEERKAT_OUTAGE_SECONDS": "60"}
 LONGEST = {
     "server": 1, "meerkat_modules": 1, "meerkat_backends": 1,
     "interop": 0.5, "kafka": 0.5, "cluster": 0.5, "outages": 0.5, "stores": 1, "postgres": 1, "scenarios": 1,
-    "scenarios-replicated": 1, "chaos-sqlite": 1,
+    "scenarios-replicas": 1, "scenarios-replica": 1, "chaos-sqlite": 1,
     "helm": 1, "docker-guides": 1, "guides": 1, "federation": 1.5, "failover": 1, "chaos": 1, **{f"upgrade-{commit}": 1 for commit in RELEASES},
     "meerkatctl": 1, "cold": 1, "count": 1, "redis": 1,
     "docker": 0.5, "uploads": 0.5, "timely": 0.5, "monitoring": 0.5, "links": 0.5, "diagnostics": 0.5,
@@ -195,7 +195,8 @@ def unit(_source, programs, _binaries, is_long):
         longer = {"limit": 1800} if is_long and name == "tests/cluster" else {}
         jobs.append(job(name, command, environment=environment, folder=program.package, **longer))
         if is_long and name == "tests/scenarios":
-            jobs.append(job(f"{name}-replicated", [program.path, "--replicated"], folder=program.package, limit=3600))
+            jobs += [job(f"{name}-{short}", [program.path, "--replicated", cases], folder=program.package, limit=5400)
+                     for short, cases in (("replica", "on one replica"), ("replicas", "on three replicas"))]
     return jobs
 
 

@@ -16,6 +16,9 @@ mod run;
 mod step;
 
 use std::cell::RefCell;
+use std::collections::HashSet;
+use std::ffi::OsString;
+use std::fs::DirEntry;
 use std::path::Path;
 use std::time::Duration;
 
@@ -92,12 +95,15 @@ pub fn run_text(text: &str, name: &str, nodes: usize) -> Result<(), Failure> {
 fn run_on(store: StoreKind, text: &str, name: &str, nodes: usize) -> Result<(), Failure> {
     let scenario = parse(text, name)?;
     PANICS.with_borrow_mut(Vec::clear);
+    // Earlier scenarios leave idle threads behind, which would slow down every check.
+    let older: Option<HashSet<OsString>> = (store == StoreKind::Replicated)
+        .then(|| threads().map(|thread| thread.file_name()).collect());
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .start_paused(true)
         .on_thread_park(move || {
-            if store == StoreKind::Replicated {
-                wait_for_other_threads();
+            if let Some(older) = &older {
+                wait_for_new_threads(older);
             }
         })
         .build();
@@ -120,23 +126,26 @@ fn run_on(store: StoreKind, text: &str, name: &str, nodes: usize) -> Result<(), 
     }
 }
 
-/// Blocks while another thread of this process runs or waits for the disk. SQLite works on threads
+/// Blocks while a thread that is not in `older` runs or waits for the disk. SQLite works on threads
 /// that Tokio does not know, so the paused clock would otherwise jump to the next timeout during
 /// every query.
-fn wait_for_other_threads() {
-    let is_busy = |thread: &std::fs::DirEntry| {
+fn wait_for_new_threads(older: &HashSet<OsString>) {
+    let is_busy = |thread: DirEntry| {
+        if older.contains(&thread.file_name()) {
+            return false;
+        }
         let stat = std::fs::read_to_string(thread.path().join("stat")).unwrap_or_default();
         stat.rsplit_once(") ")
             .is_some_and(|(_, fields)| fields.starts_with(['R', 'D']))
     };
-    loop {
-        let threads = std::fs::read_dir("/proc/self/task").expect("failed to list the threads");
-        // This thread is one of them.
-        if threads.flatten().filter(is_busy).count() <= 1 {
-            return;
-        }
+    while threads().any(is_busy) {
         std::thread::sleep(Duration::from_micros(50));
     }
+}
+
+fn threads() -> impl Iterator<Item = DirEntry> {
+    let threads = std::fs::read_dir("/proc/self/task").expect("failed to list the threads");
+    threads.flatten()
 }
 
 thread_local! {
