@@ -4,6 +4,7 @@
 //! that first polls it. The binary would compile the whole server again, in one unit.
 
 mod check;
+mod disk_recovery;
 
 use std::io::{ErrorKind, Write};
 use std::path::{Path, PathBuf};
@@ -224,6 +225,7 @@ async fn serve(
     );
     let commands = tokio::spawn(socket.serve(admin.clone()));
     let mut ended = ExitReason::Stopped;
+    let mut may_recover = false;
     loop {
         tokio::select! {
             reason = node.membership.until_refused() => {
@@ -231,6 +233,7 @@ async fn serve(
                 break;
             }
             reason = node.membership.until_dead() => {
+                may_recover = node.router.store().replica().is_some();
                 ended = ExitReason::Failed(reason);
                 break;
             }
@@ -251,6 +254,16 @@ async fn serve(
     let _ = commands.await;
     if node.is_restart_requested() {
         ended = ExitReason::Restart;
+    } else if may_recover {
+        tokio::select! {
+            writable = disk_recovery::until_writable(data_dir) => {
+                if writable.is_ok() {
+                    ended = ExitReason::Restart;
+                }
+            }
+            _ = terminate.recv() => {}
+            _ = interrupt.recv() => {}
+        }
     }
     Ok(ended)
 }

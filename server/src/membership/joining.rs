@@ -538,7 +538,7 @@ impl ClusterNode {
         let folder = self.directory.path().display();
         let reason = format!(
             "{} has stopped taking part in the cluster: its Raft log in {folder} failed; \
-             check that disk, and start the node again",
+             check that disk, and start the node again if it exits",
             self.name
         );
         tracing::error!("{reason}");

@@ -119,7 +119,7 @@ pub async fn stop_if_restored(inner: &ClusterNode, recorded: u64) {
     let member = inner.member.clone();
     inner.thread.run(async move { member.stop().await }).await;
     let reason = format!(
-        "{} was restored from a backup: its Raft log is older than recorded; start this node again, and it joins as a \
+        "{} was restored from a backup: its Raft log is older than recorded, so this node restarts and joins as a \
          new node",
         inner.directory.path().display()
     );

@@ -64,28 +64,23 @@ fn power_loss_on_all_nodes_loses_no_acknowledged_message() {
 }
 
 #[test]
-fn follower_with_a_full_disk_exits_and_recovers() {
-    exits_and_recovers(125, Role::Follower, LoopDisk::fill, LoopDisk::free);
+fn follower_with_a_full_disk_restarts_once_it_has_space() {
+    restarts_once_it_has_space(Role::Follower);
 }
 
 #[test]
-fn leader_with_a_full_disk_exits_and_recovers() {
-    exits_and_recovers(125, Role::Leader, LoopDisk::fill, LoopDisk::free);
+fn leader_with_a_full_disk_restarts_once_it_has_space() {
+    restarts_once_it_has_space(Role::Leader);
 }
 
 #[test]
 fn follower_with_io_errors_exits_and_recovers() {
-    exits_and_recovers(
-        126,
-        Role::Follower,
-        LoopDisk::disconnect,
-        LoopDisk::reconnect,
-    );
+    exits_and_recovers(Role::Follower);
 }
 
 #[test]
 fn leader_with_io_errors_exits_and_recovers() {
-    exits_and_recovers(126, Role::Leader, LoopDisk::disconnect, LoopDisk::reconnect);
+    exits_and_recovers(Role::Leader);
 }
 
 #[test]
@@ -98,14 +93,31 @@ fn leader_with_a_full_database_disk_steps_down_and_recovers_without_a_restart() 
     recovers_without_a_restart(Role::Leader);
 }
 
-/// The disk of the whole data directory fails, and with it the Raft log.
-fn exits_and_recovers(net: u8, role: Role, fail: fn(&LoopDisk), repair: fn(&LoopDisk)) {
-    let Some(mut cluster) = DiskCluster::start(net, OnDisk::DataDirectory) else {
+/// The disk of the whole data directory fills up, so the Raft log fails.
+fn restarts_once_it_has_space(role: Role) {
+    let Some(cluster) = DiskCluster::start(125, OnDisk::DataDirectory) else {
         return;
     };
     let faulty = cluster.node_with(role);
     let mut load = Load::start(&cluster.servers[(faulty + 1) % 3]);
-    fail(&cluster.disks[faulty]);
+    cluster.disks[faulty].fill();
+    load.send_until_logged(&cluster.servers[faulty], "has stopped taking part");
+    cluster.servers[faulty].wait_for_log("this node restarts once it has free space");
+    load.romeo.send(20);
+    cluster.servers[(faulty + 2) % 3].account("tybalt");
+
+    cluster.disks[faulty].free();
+    cluster.assert_recovers(faulty, load.romeo);
+}
+
+/// The disk of the whole data directory returns errors.
+fn exits_and_recovers(role: Role) {
+    let Some(mut cluster) = DiskCluster::start(126, OnDisk::DataDirectory) else {
+        return;
+    };
+    let faulty = cluster.node_with(role);
+    let mut load = Load::start(&cluster.servers[(faulty + 1) % 3]);
+    cluster.disks[faulty].disconnect();
     load.send_until_logged(&cluster.servers[faulty], "has stopped taking part");
     until(&cluster.servers[faulty], has_exited);
     let code = cluster.servers[faulty].wait();
@@ -114,7 +126,7 @@ fn exits_and_recovers(net: u8, role: Role, fail: fn(&LoopDisk), repair: fn(&Loop
     load.romeo.send(20);
     cluster.servers[(faulty + 2) % 3].account("tybalt");
 
-    repair(&cluster.disks[faulty]);
+    cluster.disks[faulty].reconnect();
     cluster.run(faulty);
     cluster.assert_recovers(faulty, load.romeo);
     assert!(

@@ -254,7 +254,7 @@ fn restored_data_directory_joins_as_a_new_node() {
 }
 
 #[test]
-fn restored_node_that_starts_alone_stops_before_it_votes() {
+fn restored_node_that_starts_alone_restarts_before_it_votes() {
     let nodes = ProcessCluster::embedded(119);
     let mut servers = three_nodes(&nodes, &[]);
     let mut romeo = save_messages(&servers[0]);
@@ -271,12 +271,9 @@ fn restored_node_that_starts_alone_stops_before_it_votes() {
         server.ctl(&["cluster", "status"]).out.contains("quorum")
     });
     nodes.run(&mut servers[1], 1, &[]);
-    assert_eq!(servers[2].wait(), Some(1), "{}", servers[2].log());
-    servers[2].wait_for_log("was restored from a backup");
+    servers[2].wait_for_log("so this node restarts");
 
-    for number in [0, 2] {
-        nodes.run(&mut servers[usize::from(number)], number, &[]);
-    }
+    nodes.run(&mut servers[0], 0, &[]);
     until_complete(&servers);
     romeo.assert_archived_on(&servers[2]);
 }
