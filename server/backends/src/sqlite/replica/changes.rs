@@ -8,18 +8,18 @@ use meerkat_storage::{
 use sqlx::{Connection, SqliteConnection};
 use xmpp_core::BareJid;
 
-use super::entry::{ChangeOutcome, ReplicatedChange};
+use super::entry::{BatchId, ChangeOutcome, ReplicatedChange, WriteBatch};
 use super::nodes;
 use crate::sqlite::apply::{Change, apply};
-use crate::sqlite::failure::ErrorContext;
+use crate::sqlite::failure::{ErrorContext, is_caused_by_data, is_damage};
 use crate::sqlite::outbox::Events;
 
 /// A lease that was renewed this far in the future has ended: its holder's clock was wrong.
 const MAX_CLOCK_SKEW: Millis = 10 * 60 * 1000;
 
 type Outcome = Result<ChangeOutcome, StoreError>;
-/// Returns whether an error rejects only its change, instead of failing the entry.
-pub type IsRejected = fn(&sqlx::Error) -> bool;
+/// The changes that have met a damaged page, by their batch and their position in it.
+pub type DamagedChanges = Vec<((BatchId, usize), StoreError)>;
 
 /// The context of one entry's changes.
 pub struct ChangeApplier<'a> {
@@ -53,25 +53,38 @@ impl ChangeApplier<'_> {
 
     /// Applies each change in a savepoint. An error that every node gets rejects only its change,
     /// because failing the entry would stop the whole cluster at it.
+    ///
+    /// SQLite refuses all further writes of a transaction that has met a damaged page. Such a change
+    /// therefore fails the entry, and is added to `damaged`, which rejects it in the next attempt.
     pub async fn apply_isolated(
         &mut self,
         connection: &mut SqliteConnection,
-        changes: &[ReplicatedChange],
-        is_rejected: IsRejected,
+        batch: &WriteBatch,
+        damaged: &mut DamagedChanges,
     ) -> Result<Vec<Outcome>, sqlx::Error> {
-        let mut outcomes = Vec::with_capacity(changes.len());
-        for change in changes {
+        let mut outcomes = Vec::with_capacity(batch.changes.len());
+        for (position, change) in batch.changes.iter().enumerate() {
+            let key = (batch.id, position);
+            if let Some((_, error)) = damaged.iter().find(|(known, _)| *known == key) {
+                outcomes.push(Err(error.clone()));
+                continue;
+            }
             let mut savepoint = connection.begin().await?;
             match self.apply_one(&mut savepoint, change).await {
                 Ok(outcome) => {
                     savepoint.commit().await?;
                     outcomes.push(outcome);
                 }
-                Err(error) if is_rejected(&error) => {
+                Err(error) if is_caused_by_data(&error) => {
                     savepoint.rollback().await?;
                     outcomes.push(Err(self.named.error(&error)));
                 }
-                Err(error) => return Err(error),
+                Err(error) => {
+                    if is_damage(&error) {
+                        damaged.push((key, self.named.error(&error)));
+                    }
+                    return Err(error);
+                }
             }
         }
         Ok(outcomes)

@@ -13,7 +13,7 @@ use crate::sqlite::failure::{ErrorContext, is_caused_by_data, is_damage};
 use crate::sqlite::open::Options;
 use crate::sqlite::outbox::Events;
 use crate::sqlite::packed::Owners;
-use crate::sqlite::replica::changes::{ChangeApplier, IsRejected, is_current};
+use crate::sqlite::replica::changes::{ChangeApplier, DamagedChanges, is_current};
 use crate::sqlite::replica::entry::{ChangeOutcome, EntryOutcome, LogEntry, WriteBatch};
 use crate::sqlite::replica::{ReplicaJob, ReplicaState, Rewrite, state};
 use crate::sqlite::unindexed_tail::Row;
@@ -35,7 +35,7 @@ struct EntryTransaction<'a> {
     options: &'a Options,
     named: &'a ErrorContext,
     /// If set, each change gets a savepoint.
-    isolation: Option<IsRejected>,
+    isolation: Option<&'a mut DamagedChanges>,
     /// The messages that have ids but are not appended yet.
     messages: Batch,
 }
@@ -92,13 +92,8 @@ impl Writer {
             self.index_if_any_older(before).await?;
         }
         let (progress, applied) = match self.commit_entries(entries, None).await {
-            Err(error) if is_caused_by_data(&error) => {
-                self.commit_entries(entries, Some(is_caused_by_data)).await
-            }
-            // No other copy can differ from this one, or replace it.
-            Err(error) if is_damage(&error) && self.is_only_copy().await? => {
-                let is_rejected: IsRejected = |error| is_damage(error) || is_caused_by_data(error);
-                self.commit_entries(entries, Some(is_rejected)).await
+            Err(error) if is_caused_by_data(&error) || is_damage(&error) => {
+                self.commit_isolated(entries).await
             }
             committed => committed,
         }?;
@@ -112,6 +107,22 @@ impl Writer {
         }
         let outcomes = applied.into_iter().map(|entry| self.record_applied(entry));
         Ok(outcomes.collect())
+    }
+
+    /// Commits the entries without the changes that fail. Damaged pages reject a change only if no
+    /// other copy can differ from this one, or replace it.
+    async fn commit_isolated<'a>(
+        &mut self,
+        entries: &'a [LogEntry],
+    ) -> Result<(ReplicaState, Vec<AppliedEntry<'a>>), sqlx::Error> {
+        let mut damaged = DamagedChanges::new();
+        loop {
+            let known = damaged.len();
+            let committed = self.commit_entries(entries, Some(&mut damaged)).await;
+            if damaged.len() == known || !self.is_only_copy().await? {
+                return committed;
+            }
+        }
     }
 
     async fn is_only_copy(&mut self) -> Result<bool, sqlx::Error> {
@@ -143,7 +154,7 @@ impl Writer {
     async fn commit_entries<'a>(
         &mut self,
         entries: &'a [LogEntry],
-        isolation: Option<IsRejected>,
+        isolation: Option<&mut DamagedChanges>,
     ) -> Result<(ReplicaState, Vec<AppliedEntry<'a>>), sqlx::Error> {
         let progress = self.replica.lock().clone();
         let mut progress = progress.ok_or(sqlx::Error::RowNotFound)?;
@@ -266,10 +277,10 @@ impl EntryTransaction<'_> {
             events: &mut entry.events,
             removed: &mut entry.removed,
         };
-        match self.isolation {
-            Some(is_rejected) => {
+        match &mut self.isolation {
+            Some(damaged) => {
                 applier
-                    .apply_isolated(connection, changes, is_rejected)
+                    .apply_isolated(connection, entry.batch, damaged)
                     .await
             }
             None => applier.apply_all(connection, changes).await,
