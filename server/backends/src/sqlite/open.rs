@@ -99,6 +99,9 @@ impl Options {
         }
         let mut connection = options.disable_statement_logging().connect().await?;
         plan_once(&mut connection).await?;
+        if self.is_replica {
+            super::replica::priority::lower(&mut connection).await?;
+        }
         Ok(connection)
     }
 

@@ -10,6 +10,7 @@
 pub(super) mod changes;
 pub mod entry;
 mod nodes;
+pub(super) mod priority;
 pub(super) mod state;
 
 use std::sync::Arc;
