@@ -100,6 +100,9 @@ impl Fault {
         match self {
             Fault::KillLearner => nodes == 4 || nodes > 5,
             Fault::LeaderWithMinority => nodes >= 5,
+            Fault::KillLeader | Fault::PausedLeader | Fault::FullDisk | Fault::RollingRestart => {
+                nodes != 2
+            }
             _ => nodes >= 3,
         }
     }
@@ -225,11 +228,17 @@ pub async fn happen(fault: Fault, nodes: &mut Nodes, lasts: Duration) -> Seen {
         }
     }
     nodes.net.heal();
+    if nodes.count == 1 {
+        bind_again(nodes, &all, &mut seen).await;
+    }
     seen
 }
 
-/// Waits until a login succeeds on one of the nodes in `at`.
+/// Waits until a login succeeds on one of the nodes in `at`, if there are any.
 async fn bind_again(nodes: &Nodes, at: &[usize], seen: &mut Seen) {
+    if at.is_empty() {
+        return;
+    }
     let started = Instant::now();
     while started.elapsed() < Duration::from_secs(30) {
         for node in at {

@@ -308,7 +308,7 @@ impl Nodes {
         };
         Some(Roles {
             leader: with("leader")?,
-            follower: with("voter")?,
+            follower: with(if self.count == 1 { "leader" } else { "voter" })?,
             learner: with("learner"),
         })
     }
@@ -344,7 +344,8 @@ impl Drop for Nodes {
     }
 }
 
-/// One node of each role. All come from a single membership list, so that no node has two roles.
+/// One node of each role. All come from a single membership list, so that no node has two roles,
+/// unless it is the only one.
 pub struct Roles {
     pub leader: usize,
     pub follower: usize,

@@ -214,8 +214,11 @@ def kill(_source, _programs, binaries, is_long):
 
 def chaos(source, _programs, binaries, is_long):
     faults = [] if is_long else ["kill-leader", "minority"]
-    on_sqlite = in_networks("chaos-sqlite", ["--store", "sqlite"], 60, source, binaries) if is_long else []
-    return in_networks("chaos", faults, 60 if is_long else 10, source, binaries) + on_sqlite
+    jobs = in_networks("chaos", faults, 60 if is_long else 10, source, binaries)
+    if is_long:
+        jobs += in_networks("chaos-sqlite", ["--store", "sqlite"], 60, source, binaries)
+        jobs += in_networks("chaos-one-node", ["--store", "sqlite", "--nodes", "1"], 20, source, binaries)
+    return jobs
 
 
 def upgrade(source, _programs, binaries, _is_long):
