@@ -552,7 +552,7 @@ impl ClusterNode {
             return;
         }
         let reason = format!(
-            "{} {cause} and will not rejoin automatically: run `meerkatctl cluster join` to add it again",
+            "{} {cause} and serves no clients: run `meerkatctl cluster join` to add it again",
             self.name
         );
         tracing::error!("{reason}");
