@@ -163,6 +163,11 @@ fn container_environment_determines_name_and_join_target() {
         ),
         (
             "m-2",
+            &[IMAGE, ("JOIN_CLUSTER", "1")],
+            "meerkat@m-2 joins meerkat@m-1 at m-1:4369",
+        ),
+        (
+            "m-2",
             &[
                 IMAGE,
                 ("JOIN_CLUSTER", "false"),

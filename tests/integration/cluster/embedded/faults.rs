@@ -109,6 +109,10 @@ fn node_without_a_quorum_reports_the_others_as_down() {
     until(&servers[2], |server| status(server)["nodesUp"] == 1);
     let running = servers[2].ctl(&["mnesia", "running_db_nodes"]).done();
     assert_eq!(running.matches("meerkat@").count(), 1, "{running}");
+    until(&servers[2], |server| {
+        let report = server.ctl(&["doctor"]).out;
+        report.contains("the cluster has no quorum")
+    });
 }
 
 #[test]

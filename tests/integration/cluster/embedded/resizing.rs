@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::{online, save_messages, until_complete};
+use super::{online, save_messages, three_nodes, until_complete};
 use crate::client::Client;
 use crate::process_cluster::{ProcessCluster, stop, until, up, voters};
 use crate::server::Server;
@@ -64,4 +64,22 @@ fn grow_and_shrink(nodes: &ProcessCluster, first: &Server) {
         until(first, |server| up(server).len() == 3 - number);
         stop(other);
     }
+}
+
+#[test]
+fn node_that_has_left_joins_again_on_request() {
+    let nodes = ProcessCluster::embedded(140);
+    let servers = three_nodes(&nodes, &[]);
+    servers[2].ctl(&["cluster", "leave"]).done();
+    until(&servers[0], |server| up(server).len() == 2);
+    let romeo = save_messages(&servers[0]);
+
+    // This node has `CLUSTER_WITH`, which names the primary by its address too.
+    let address = nodes.address(0);
+    let (host, _) = address.rsplit_once(':').expect("a port");
+    let primary = format!("meerkat@{host}");
+    servers[2].ctl(&["cluster", "join", &primary]).done();
+    until(&servers[0], |server| up(server).len() == 3);
+    until_complete(&servers);
+    romeo.assert_received_by(&mut online(&servers[2], "juliet"));
 }
