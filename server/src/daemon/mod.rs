@@ -110,7 +110,7 @@ pub fn main() -> ExitCode {
             eprintln!("meerkat: {reason}");
             REFUSED.into()
         }
-        Ok(ExitReason::Failed(reason)) => {
+        Ok(ExitReason::Failed(reason) | ExitReason::ReplicaLogFailed(reason)) => {
             eprintln!("meerkat: {reason}");
             ExitCode::FAILURE
         }
@@ -144,6 +144,8 @@ enum ExitReason {
     Refused(String),
     /// The node failed, and the service manager should restart it.
     Failed(String),
+    /// A replica's Raft log failed, which a full disk can cause.
+    ReplicaLogFailed(String),
 }
 
 /// The exit code of a node that its cluster rejects.
@@ -225,7 +227,6 @@ async fn serve(
     );
     let commands = tokio::spawn(socket.serve(admin.clone()));
     let mut ended = ExitReason::Stopped;
-    let mut may_recover = false;
     loop {
         tokio::select! {
             reason = node.membership.until_refused() => {
@@ -233,8 +234,10 @@ async fn serve(
                 break;
             }
             reason = node.membership.until_dead() => {
-                may_recover = node.router.store().replica().is_some();
-                ended = ExitReason::Failed(reason);
+                ended = match node.router.store().replica() {
+                    Some(_) => ExitReason::ReplicaLogFailed(reason),
+                    None => ExitReason::Failed(reason),
+                };
                 break;
             }
             task = node.until_task_panics() => {
@@ -254,7 +257,7 @@ async fn serve(
     let _ = commands.await;
     if node.is_restart_requested() {
         ended = ExitReason::Restart;
-    } else if may_recover {
+    } else if let ExitReason::ReplicaLogFailed(_) = ended {
         tokio::select! {
             writable = disk_recovery::until_writable(data_dir) => {
                 if writable.is_ok() {

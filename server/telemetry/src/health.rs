@@ -54,14 +54,28 @@ impl Health {
     pub fn report(&self) -> String {
         let mut report = String::new();
         for (name, state) in self.conditions.lock().iter() {
-            let state = match state {
-                State::Pending => "awaited",
-                State::Good => "good",
-                State::Bad(reason) => reason,
-            };
-            let _ = writeln!(report, "{name}: {state}");
+            let _ = writeln!(report, "{name}: {}", state.as_str());
         }
         report
+    }
+
+    /// Returns the conditions that are not good, as lines of the report.
+    pub fn unmet(&self) -> Vec<String> {
+        let conditions = self.conditions.lock();
+        let unmet = conditions.iter().filter(|(_, state)| *state != State::Good);
+        unmet
+            .map(|(name, state)| format!("{name}: {}", state.as_str()))
+            .collect()
+    }
+}
+
+impl State {
+    fn as_str(&self) -> &str {
+        match self {
+            State::Pending => "awaited",
+            State::Good => "good",
+            State::Bad(reason) => reason,
+        }
     }
 }
 

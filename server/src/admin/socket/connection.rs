@@ -81,12 +81,7 @@ pub async fn serve_starting(health: &Health, stream: UnixStream) -> io::Result<b
             Ok(Completion::Single("The server is stopping".into()))
         }
         _ => {
-            let report = health.report();
-            let unmet: Vec<&str> = report
-                .lines()
-                .filter(|line| !line.ends_with(": good"))
-                .collect();
-            let reason = format!("the server is starting: {}", unmet.join(", "));
+            let reason = format!("the server is starting: {}", health.unmet().join(", "));
             Err(Refusal::new(Code::Unavailable, reason))
         }
     });
