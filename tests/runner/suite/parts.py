@@ -192,7 +192,7 @@ def unit(_source, programs, _binaries, is_long):
         skipped = [] if is_long else [f"--skip={test}" for test in SLOW_TESTS.get(name, [])]
         command = [program.path, "-Zunstable-options", "--report-time", *skipped]
         # The cluster tests run one at a time, so their slow ones add up.
-        longer = {"limit": 1800} if is_long and name == "tests/cluster" else {}
+        longer = {"limit": 1800, "port_shares": 4} if is_long and name == "tests/cluster" else {}
         jobs.append(job(name, command, environment=environment, folder=program.package, **longer))
         if is_long and name == "tests/scenarios":
             jobs += [job(f"{name}-{short}", [program.path, "--replicated", cases], folder=program.package, limit=5400)

@@ -5,7 +5,9 @@ import signal
 import subprocess
 import threading
 import time
+from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
+from itertools import islice
 from pathlib import Path
 
 from ports import split_range
@@ -29,6 +31,8 @@ class Job:
     tells: str = ""
     # It listens on 5222 and 5223 in the machine's network namespace. Only one such job runs at a time.
     uses_standard_ports: bool = False
+    # Its port range, as a multiple of an ordinary job's. A port stays reserved until the job ends.
+    port_shares: int = 1
 
     @property
     def short_name(self):
@@ -60,7 +64,7 @@ class Schedule:
     def run(self, jobs):
         threads = []
         waiting = [replace(job, environment={**job.environment, "MEERKAT_PORTS": ports})
-                   for job, ports in zip(jobs, split_range(len(jobs)))]
+                   for job, ports in zip(jobs, _port_ranges(jobs))]
         while waiting:
             with self._changed:
                 while not (fits := next((job for job in waiting if self._has_room(job)), None)):
@@ -92,6 +96,13 @@ class Schedule:
             self.done.append(done)
             _say(done)
             self._changed.notify_all()
+
+
+def _port_ranges(jobs: list[Job]) -> Iterator[str]:
+    shares = iter(split_range(sum(job.port_shares for job in jobs)))
+    for job in jobs:
+        bounds = "-".join(islice(shares, job.port_shares)).split("-")
+        yield f"{bounds[0]}-{bounds[-1]}"
 
 
 def run(job, log):
