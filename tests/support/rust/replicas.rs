@@ -132,6 +132,11 @@ impl Replicas {
 
     /// Closes the stores first, because their last writes need a quorum.
     async fn stop(&mut self) {
+        // A read makes each node catch up, so that all close at the same position, whichever one the
+        // test uses next. It fails on a store that the test has closed already.
+        for node in &self.running {
+            let _ = node.store.health().await;
+        }
         for node in &self.running {
             node.store.close().await;
         }
