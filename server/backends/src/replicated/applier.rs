@@ -99,6 +99,7 @@ impl ReplicatedStore {
         let mut synced = None;
         let mut sync = std::pin::pin!(sleep(SYNC_INTERVAL));
         let mut next_check = Instant::now();
+        let mut has_lowered_priority = false;
         loop {
             tokio::select! {
                 biased;
@@ -106,6 +107,11 @@ impl ReplicatedStore {
                     file.rewrite(Rewrite::Advance(position)).await?;
                     cluster.log.release(position);
                     synced = Some(position);
+                    // A starting node catches up at the normal priority.
+                    if !has_lowered_priority && *self.is_ready.borrow() {
+                        file.lower_priority().await?;
+                        has_lowered_priority = true;
+                    }
                     sync.as_mut().reset(Instant::now() + SYNC_INTERVAL);
                 }
                 () = self.damage_suspected.notified() => {

@@ -99,9 +99,6 @@ impl Options {
         }
         let mut connection = options.disable_statement_logging().connect().await?;
         plan_once(&mut connection).await?;
-        if self.is_replica {
-            super::replica::priority::lower(&mut connection).await?;
-        }
         Ok(connection)
     }
 

@@ -30,6 +30,8 @@ pub enum ReplicaJob {
     Apply(Arc<[LogEntry]>, Reply<Vec<EntryOutcome>>),
     /// Makes a change that is not in the log, and syncs the file.
     Rewrite(Rewrite, Reply<bool>),
+    /// Lowers the scheduling priority of the writer's connection.
+    LowerPriority(Reply<()>),
 }
 
 /// A durable change of one copy.
@@ -67,6 +69,11 @@ impl Sqlite {
     /// Returns false if the change's condition was not met.
     pub(crate) async fn rewrite(&self, rewrite: Rewrite) -> Result<bool, StoreError> {
         self.run(|reply| ReplicaJob::Rewrite(rewrite, reply)).await
+    }
+
+    /// Lets other threads get the CPU before the writer. Raising the priority again needs a privilege.
+    pub(crate) async fn lower_priority(&self) -> Result<(), StoreError> {
+        self.run(ReplicaJob::LowerPriority).await
     }
 
     /// Returns the end of the next range of at most `limit` messages, or `None` if there is none.

@@ -3,18 +3,23 @@
 //! Under load the writer always has work, whereas Raft and the client connections run in short
 //! bursts. A bind passes through about ten threads, and each would wait for the writer's time slice.
 
+use std::cell::Cell;
+
 use sqlx::SqliteConnection;
 
 /// The increase in niceness. The writer keeps a quarter of a core that another thread also wants.
 #[cfg(target_os = "linux")]
 const NICENESS: i32 = 5;
 
-/// Lowers the priority of the thread that runs the connection's statements.
+thread_local! {
+    static IS_LOWERED: Cell<bool> = const { Cell::new(false) };
+}
+
+/// Lowers the priority of the thread that runs the connection's statements, unless that is done.
 pub async fn lower(connection: &mut SqliteConnection) -> Result<(), sqlx::Error> {
     // sqlx does not expose that thread, but SQLite calls the progress handler on it.
-    let once = std::sync::Once::new();
-    let handler = move || {
-        once.call_once(lower_this_thread);
+    let handler = || {
+        lower_this_thread();
         true
     };
     connection
@@ -28,8 +33,10 @@ pub async fn lower(connection: &mut SqliteConnection) -> Result<(), sqlx::Error>
 
 /// Only Linux has a niceness per thread. A sandbox may deny the call, which only costs latency.
 fn lower_this_thread() {
-    #[cfg(target_os = "linux")]
-    let _ = rustix::process::nice(NICENESS);
+    if !IS_LOWERED.replace(true) {
+        #[cfg(target_os = "linux")]
+        let _ = rustix::process::nice(NICENESS);
+    }
 }
 
 #[cfg(all(test, target_os = "linux"))]
@@ -43,9 +50,10 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn only_the_thread_of_the_connection_is_affected() {
+    async fn only_the_thread_of_the_connection_is_affected_and_only_once() {
         let before = niceness();
         let mut connection = SqliteConnection::connect("sqlite::memory:").await.unwrap();
+        lower(&mut connection).await.unwrap();
         lower(&mut connection).await.unwrap();
 
         let (sender, seen) = std::sync::mpsc::channel();

@@ -15,7 +15,7 @@ use crate::sqlite::outbox::Events;
 use crate::sqlite::packed::Owners;
 use crate::sqlite::replica::changes::{ChangeApplier, DamagedChanges, is_current};
 use crate::sqlite::replica::entry::{ChangeOutcome, EntryOutcome, LogEntry, WriteBatch};
-use crate::sqlite::replica::{ReplicaJob, ReplicaState, Rewrite, state};
+use crate::sqlite::replica::{ReplicaJob, ReplicaState, Rewrite, priority, state};
 use crate::sqlite::unindexed_tail::Row;
 
 const HAS_OLDER: &str =
@@ -53,6 +53,10 @@ impl Writer {
             ReplicaJob::Rewrite(rewrite, reply) => {
                 let rewritten = self.rewrite(&rewrite).await;
                 send_reply(reply, self.recorded(rewritten));
+            }
+            ReplicaJob::LowerPriority(reply) => {
+                let lowered = async { priority::lower(self.connection().await?).await }.await;
+                send_reply(reply, self.recorded(lowered));
             }
         }
     }
