@@ -42,7 +42,7 @@ LONG = {"MEERKAT_OUTAGE_SECONDS": "60"}
 LONGEST = {
     "server": 1, "meerkat_modules": 1, "meerkat_backends": 1,
     "interop": 0.5, "kafka": 0.5, "cluster": 0.5, "outages": 0.5, "stores": 1, "postgres": 1, "scenarios": 1,
-    "scenarios-replicas": 1, "scenarios-replica": 1, "chaos-sqlite": 1,
+    "scenarios-replicas": 1, "scenarios-replica": 1, "chaos-sqlite": 1.5,
     "helm": 1, "docker-guides": 1, "guides": 1, "federation": 1.5, "failover": 1, "chaos": 1, **{f"upgrade-{commit}": 1 for commit in RELEASES},
     "meerkatctl": 1, "cold": 1, "count": 1, "redis": 1,
     "docker": 0.5, "uploads": 0.5, "timely": 0.5, "monitoring": 0.5, "links": 0.5, "diagnostics": 0.5,
