@@ -7,6 +7,7 @@
 
 mod expect;
 mod login;
+mod new_threads;
 mod parse;
 mod pattern;
 mod placeholders;
@@ -16,12 +17,11 @@ mod run;
 mod step;
 
 use std::cell::RefCell;
-use std::collections::HashSet;
-use std::ffi::OsString;
-use std::fs::DirEntry;
 use std::path::Path;
-use std::time::Duration;
 
+use parking_lot::Mutex;
+
+use new_threads::NewThreads;
 pub use parse::parse;
 pub use step::{Act, Block, Mode, OnServer, OnStore, SendOptions, Step};
 
@@ -95,15 +95,13 @@ pub fn run_text(text: &str, name: &str, nodes: usize) -> Result<(), Failure> {
 fn run_on(store: StoreKind, text: &str, name: &str, nodes: usize) -> Result<(), Failure> {
     let scenario = parse(text, name)?;
     PANICS.with_borrow_mut(Vec::clear);
-    // Earlier scenarios leave idle threads behind, which would slow down every check.
-    let older: Option<HashSet<OsString>> = (store == StoreKind::Replicated)
-        .then(|| threads().map(|thread| thread.file_name()).collect());
+    let threads = (store == StoreKind::Replicated).then(|| Mutex::new(NewThreads::from_now()));
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .start_paused(true)
         .on_thread_park(move || {
-            if let Some(older) = &older {
-                wait_for_new_threads(older);
+            if let Some(threads) = &threads {
+                threads.lock().wait_until_idle();
             }
         })
         .build();
@@ -124,28 +122,6 @@ fn run_on(store: StoreKind, text: &str, name: &str, nodes: usize) -> Result<(), 
             ..failure
         }),
     }
-}
-
-/// Blocks while a thread that is not in `older` runs or waits for the disk. SQLite works on threads
-/// that Tokio does not know, so the paused clock would otherwise jump to the next timeout during
-/// every query.
-fn wait_for_new_threads(older: &HashSet<OsString>) {
-    let is_busy = |thread: DirEntry| {
-        if older.contains(&thread.file_name()) {
-            return false;
-        }
-        let stat = std::fs::read_to_string(thread.path().join("stat")).unwrap_or_default();
-        stat.rsplit_once(") ")
-            .is_some_and(|(_, fields)| fields.starts_with(['R', 'D']))
-    };
-    while threads().any(is_busy) {
-        std::thread::sleep(Duration::from_micros(50));
-    }
-}
-
-fn threads() -> impl Iterator<Item = DirEntry> {
-    let threads = std::fs::read_dir("/proc/self/task").expect("failed to list the threads");
-    threads.flatten()
 }
 
 thread_local! {
