@@ -30,6 +30,10 @@ const ALONE: [&str; 4] = [
     "sm/resumed_by_three_at_once",
 ];
 
+/// This scenario fills one node's push queue with a chat message, and needs its room on the same
+/// node. On three nodes, the room has another owner.
+const NOT_ON_THREE_NODES: &str = "push/room_waits_for_capacity";
+
 struct Case {
     /// `routing/headline_to_the_bare_address`, `routing/headline_to_the_bare_address on two nodes`.
     name: String,
@@ -240,7 +244,10 @@ fn replicated_cases() -> Vec<Case> {
         }
     };
     let supported = cases().into_iter().filter(|case| !injects_faults(case));
-    supported.map(on_replicas).collect()
+    supported
+        .filter(|case| case.nodes == 1 || case.file != NOT_ON_THREE_NODES)
+        .map(on_replicas)
+        .collect()
 }
 
 fn folder(path: &Path) -> Vec<PathBuf> {
