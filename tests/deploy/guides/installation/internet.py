@@ -89,7 +89,9 @@ async def start_pebble():
     installation, pem = Path(os.environ["MEERKAT_TESTS_PEBBLE"]), lab.certificate("ca.example")
     # Like a real CA, it uses no DNS cache. Without reuse of authorizations, each scenario must pass its own challenges.
     command = acme_ca.command(installation, lab.FOLDER / "pebble.json", PEBBLE, 14000, (pem, pem), NAME_SERVER)
-    lab.spawn(command, lab.FOLDER / "pebble.log", env=os.environ | acme_ca.ENVIRONMENT | {"PEBBLE_AUTHZREUSE": "0"})
+    # By default Pebble rejects 5% of nonces, and Certbot gives up after two rejections in a row.
+    settings = {"PEBBLE_AUTHZREUSE": "0", "PEBBLE_WFE_NONCEREJECT": "0"}
+    lab.spawn(command, lab.FOLDER / "pebble.log", env=os.environ | acme_ca.ENVIRONMENT | settings)
     await lab.listens(PEBBLE, acme_ca.MANAGEMENT_PORT)
     root = acme_ca.manage("ca.example", lab.CA, "roots/0")
     with open(lab.CA, "ab") as trusted:
