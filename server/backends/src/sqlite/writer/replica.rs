@@ -1,6 +1,6 @@
 //! The writer's jobs for a replica: applying log entries, and syncing the file.
 
-use meerkat_base::time::Millis;
+use meerkat_base::time::{DAY, Millis};
 use meerkat_storage::{AccountNumber, BackendKind, MessageId, Operation, StoreError, WriteResult};
 use sqlx::{Connection, SqliteConnection};
 use tokio::time::Instant;
@@ -20,6 +20,8 @@ use crate::sqlite::unindexed_tail::Row;
 
 const HAS_OLDER: &str =
     "SELECT EXISTS (SELECT 1 FROM message WHERE id > ? AND length(owners) > 0 AND time < ?)";
+const FIRST_IS_OLDER: &str =
+    "SELECT time < ? FROM message WHERE id > ? AND length(owners) > 0 ORDER BY id LIMIT 1";
 
 /// An applied entry, with its effects on memory. They take place once it is committed.
 struct AppliedEntry<'a> {
@@ -95,6 +97,10 @@ impl Writer {
         if let Some(before) = entries.first().and_then(LogEntry::indexed_before) {
             self.index_if_any_older(before).await?;
         }
+        if let Some(LogEntry { batch, .. }) = entries.iter().find(|entry| only_acknowledges(entry))
+        {
+            self.index_if_stale(batch.time).await?;
+        }
         let (progress, applied) = match self.commit_entries(entries, None).await {
             Err(error) if is_caused_by_data(&error) || is_damage(&error) => {
                 self.commit_isolated(entries).await
@@ -155,6 +161,18 @@ impl Writer {
         Ok(())
     }
 
+    /// Indexes a tail that starts more than a day ago, which is the shortest retention. Expiry
+    /// acknowledges messages, but their rows stay in a tail, and the job indexes only its own node's.
+    async fn index_if_stale(&mut self, now: Millis) -> Result<(), sqlx::Error> {
+        let indexed = self.state.lock().tail().indexed();
+        let query = sqlx::query_scalar(FIRST_IS_OLDER).bind(format_utc(now.saturating_sub(DAY)));
+        let query = query.bind(indexed.0 as i64);
+        if query.fetch_optional(self.connection().await?).await? == Some(true) {
+            self.index_if_any_older(Millis::MAX).await?;
+        }
+        Ok(())
+    }
+
     async fn commit_entries<'a>(
         &mut self,
         entries: &'a [LogEntry],
@@ -211,6 +229,11 @@ impl Writer {
         }
         entry.outcome
     }
+}
+
+/// Such entries are rare under load, when the tail is indexed often anyway.
+fn only_acknowledges(entry: &LogEntry) -> bool {
+    entry.batch.saves.is_empty() && !entry.batch.acknowledged.is_empty()
 }
 
 impl EntryTransaction<'_> {
