@@ -45,7 +45,7 @@ pub struct Signals {
     /// The latest `h` from the client's `<a/>`.
     pub acknowledged: Option<u32>,
     /// Number of `<r/>` requests not answered yet.
-    pub answers_due: usize,
+    pub answers_due: u16,
     /// `<enable/>` was accepted: write the reply, then start numbering stanzas.
     pub enable: Option<Enable>,
     /// `true` for `<active/>`, `false` for `<inactive/>`.

@@ -170,6 +170,7 @@ impl Task {
         };
         let mut out = buffers::write_buffer();
         out.0.append(&mut self.due);
+        let answers = self.take_answers();
         let mut written: Vec<Arc<Delivery>> = Vec::new();
         if matches!(
             end,
@@ -185,6 +186,7 @@ impl Task {
                 self.encode(delivery, &mut out.0, &mut written);
             }
         }
+        answers.for_each(|handled| xmpp_core::sm::write_a(handled, &mut out.0));
         // Some clients send unacknowledged stanzas again only after a broken connection, and not
         // after a closed stream.
         if end != End::InDoubt || self.session.sm_id.get().is_none() {

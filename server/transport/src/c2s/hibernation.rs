@@ -67,7 +67,7 @@ impl Task {
         };
         connection.socket.close();
         self.session.control.stop_reader_of(connection.generation);
-        self.due.clear();
+        self.discard_stream_output();
         self.pending_ping = None;
         match self.unacknowledged.as_ref().and_then(|u| u.resume) {
             Some(resume) => {
@@ -157,7 +157,7 @@ impl Task {
         // XEP-0352 section 5: a resumed client is active.
         self.session.control.set_inactive(false);
         self.flushing = true;
-        self.due.clear();
+        self.discard_stream_output();
         self.set_hibernating(false);
         if !self.resumed_at(h) {
             return;

@@ -21,7 +21,7 @@ use crate::admission::Permit;
 
 /// Maximum number of pending `<r/>` requests that each get their own `<a/>`. Further ones share an
 /// answer.
-const ANSWERS_DUE_MAX: usize = 1000;
+const ANSWERS_DUE_MAX: u16 = 1000;
 
 pub struct ReaderSettings {
     pub pending_stanzas: usize,

@@ -5,6 +5,7 @@
 //! queued.
 
 use std::io::{self, ErrorKind};
+use std::iter::{RepeatN, repeat_n};
 use std::ops::Range;
 use std::pin::{Pin, pin};
 use std::sync::Arc;
@@ -65,6 +66,9 @@ pub struct Task {
     pub(super) flushing: bool,
     /// Pending stream-level output, which is written before any stanza.
     pub(super) due: Vec<u8>,
+    /// The number of unanswered `<r/>`. Their answers follow the stanzas of the next write, so that
+    /// the error of a rejected stanza precedes the `h` that counts it (delivery: saved-first).
+    answers_due: u16,
     /// Written but unacknowledged stanzas, if stream management is enabled.
     pub(super) unacknowledged: Option<Box<Unacknowledged>>,
     /// The time at which a hibernating session expires.
@@ -134,6 +138,7 @@ impl Task {
             send_queue: SendQueue::default(),
             flushing: false,
             due: Vec::new(),
+            answers_due: 0,
             unacknowledged: None,
             hibernates_until: None,
             hibernated: None,
@@ -242,14 +247,18 @@ impl Task {
                 resume: enable.resume_seconds.map(|s| Duration::from_secs(s.into())),
             }));
         }
-        for _ in 0..answers_due {
-            sm::write_a(self.session.inbound.handled(), &mut self.due);
-        }
+        self.answers_due = self.answers_due.saturating_add(answers_due);
         if let Some(active) = active {
             self.session.control.set_inactive(!active);
             self.flushing |= active;
         }
-        self.due.extend_from_slice(&bytes.unwrap_or_default());
+        if let Some(bytes) = bytes {
+            // These may be a stream error, which nothing may follow.
+            for _ in 0..std::mem::take(&mut self.answers_due) {
+                sm::write_a(self.session.inbound.handled(), &mut self.due);
+            }
+            self.due.extend_from_slice(&bytes);
+        }
         if disconnect {
             tracing::warn!(jid = %self.session.jid, "dropping a connection: its last commit has stalled or is in doubt");
             // Send no stream error: after one, some clients would neither resume nor resend.
@@ -261,6 +270,21 @@ impl Task {
         if let Some(leave) = leave {
             self.transfer_out(leave);
         }
+    }
+
+    /// Returns `h` for each unanswered `<r/>`. The errors of the stanzas that it counts are already
+    /// in the mailbox.
+    pub(super) fn take_answers(&mut self) -> RepeatN<u32> {
+        match std::mem::take(&mut self.answers_due) {
+            0 => repeat_n(0, 0),
+            count => repeat_n(self.session.inbound.handled(), count.into()),
+        }
+    }
+
+    /// Drops the output that concerns only the previous connection.
+    pub(super) fn discard_stream_output(&mut self) {
+        self.due.clear();
+        self.answers_due = 0;
     }
 
     /// Writes as much pending output as possible without blocking.
@@ -280,12 +304,14 @@ impl Task {
         let out = &mut batch.out.0;
         out.append(&mut self.due);
         self.due.shrink_to(KEPT_DUE_BYTES);
+        let answers = self.take_answers();
         while out.len() < WRITE_BYTES && !self.is_blocked() {
             let Some(delivery) = self.next_delivery() else {
                 break;
             };
             self.encode(delivery, out, &mut batch.messages);
         }
+        answers.for_each(|handled| sm::write_a(handled, out));
         if out.is_empty() {
             return WriteOutcome::Nothing;
         }

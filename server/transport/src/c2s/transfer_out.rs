@@ -61,7 +61,7 @@ impl Task {
             self.hibernated = Some(self.router.now()..u64::MAX);
         }
         self.set_hibernating(true);
-        self.due.clear();
+        self.discard_stream_output();
         self.pending_ping = None;
         let contents = self.session.begin_transfer_out(to);
         contents

@@ -63,11 +63,7 @@ impl Sender {
 
     /// Waits for the acknowledgement of the last message, and returns whether it was accepted.
     fn finish_message(&mut self) -> bool {
-        let acknowledgement = format!(" h='{}'", self.sent);
-        let mut received = self.client.read_until(&acknowledgement);
-        // An error can follow its message's acknowledgement, but precedes the next one.
-        self.client.send("<r xmlns='urn:xmpp:sm:3'/>");
-        received += &self.client.read_until(&acknowledgement);
+        let received = self.client.read_until(&format!(" h='{}'", self.sent));
         let is_accepted = !received.contains("type='error'");
         if is_accepted {
             self.accepted.push(self.sent);
