@@ -5,9 +5,7 @@ import signal
 import subprocess
 import threading
 import time
-from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
-from itertools import islice
 from pathlib import Path
 
 from ports import split_range
@@ -64,7 +62,7 @@ class Schedule:
     def run(self, jobs):
         threads = []
         waiting = [replace(job, environment={**job.environment, "MEERKAT_PORTS": ports})
-                   for job, ports in zip(jobs, _port_ranges(jobs))]
+                   for job, ports in zip(jobs, split_range([job.port_shares for job in jobs]))]
         while waiting:
             with self._changed:
                 while not (fits := next((job for job in waiting if self._has_room(job)), None)):
@@ -96,13 +94,6 @@ class Schedule:
             self.done.append(done)
             _say(done)
             self._changed.notify_all()
-
-
-def _port_ranges(jobs: list[Job]) -> Iterator[str]:
-    shares = iter(split_range(sum(job.port_shares for job in jobs)))
-    for job in jobs:
-        bounds = "-".join(islice(shares, job.port_shares)).split("-")
-        yield f"{bounds[0]}-{bounds[-1]}"
 
 
 def run(job, log):

@@ -2,6 +2,7 @@
 import errno
 import os
 import socket
+from itertools import accumulate, pairwise
 from pathlib import Path
 
 # The ports of a program that tests/run did not start. The defaults of Meerkat and of docker/compose.yml are lower.
@@ -31,15 +32,17 @@ def ephemeral_range():
     return range(first, last + 1)
 
 
-def split_range(count):
-    """Divides the usable ports into `count` disjoint values for MEERKAT_PORTS, above the ports that this process holds."""
+def split_range(shares):
+    """Divides the usable ports by `shares` into disjoint values for MEERKAT_PORTS, above the ports that this process holds."""
+    count = sum(shares)
     usable = usable_ports()
     highest_held = max(_reservations.keys() & usable, default=0)
     ports = [port for port in usable if port > highest_held]
     if len(ports) < count:
         raise RuntimeError(f"too few ports in {_own_range()} outside net.ipv4.ip_local_port_range")
     size = len(ports) // max(count, 1)
-    return [f"{ports[index * size]}-{ports[(index + 1) * size - 1]}" for index in range(count)]
+    bounds = [0, *accumulate(share * size for share in shares)]
+    return [f"{ports[start]}-{ports[end - 1]}" for start, end in pairwise(bounds)]
 
 
 def _own_range():
