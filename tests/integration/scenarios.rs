@@ -12,7 +12,7 @@ use std::sync::Mutex;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Instant;
 
-use meerkat_tests::scenario::{notice_panics, parse, run_file};
+use meerkat_tests::scenario::{notice_panics, run_file};
 use meerkat_tests::test_server::StoreKind;
 
 /// Scenarios that run on a single node only, because they depend on per-node state or ordering.
@@ -225,12 +225,8 @@ fn cases() -> Vec<Case> {
     cases
 }
 
-/// Returns the same cases on one and on three replicas, except those that inject store faults.
+/// Returns the same cases on one and on three replicas.
 fn replicated_cases() -> Vec<Case> {
-    let injects_faults = |case: &Case| {
-        let text = std::fs::read_to_string(&case.path).unwrap_or_default();
-        parse(&text, &case.file).is_ok_and(|scenario| scenario.injects_store_faults())
-    };
     let on_replicas = |case: Case| {
         let (nodes, suffix) = match case.nodes {
             1 => (1, "one replica"),
@@ -243,8 +239,8 @@ fn replicated_cases() -> Vec<Case> {
             ..case
         }
     };
-    let supported = cases().into_iter().filter(|case| !injects_faults(case));
-    supported
+    cases()
+        .into_iter()
         .filter(|case| case.nodes == 1 || case.file != NOT_ON_THREE_NODES)
         .map(on_replicas)
         .collect()

@@ -5,6 +5,7 @@ pub mod actor;
 pub mod aws;
 pub mod client;
 pub mod failing_sync;
+mod faulty_store;
 pub mod files;
 pub mod http_mock;
 pub mod kafka;

@@ -21,6 +21,7 @@ use xmpp_core::BareJid;
 use xmpp_core::sasl::{ScramHash, ScramSecret};
 
 use crate::actor::Connection;
+use crate::faulty_store::FaultyStore;
 use crate::replicas::Replicas;
 use crate::test_cluster::TestCluster;
 
@@ -41,7 +42,7 @@ pub enum StoreKind {
 pub struct TestServer {
     /// A single node, or the nodes of a cluster.
     pub nodes: Vec<Arc<Node>>,
-    /// The memory store. It is unused if there are replicas.
+    /// The memory store. If there are replicas, it only holds the injected faults.
     pub store: Arc<MemoryStore>,
     /// The replicas have a Raft group of their own, separate from that of `cluster`.
     replicas: Option<Replicas>,
@@ -133,7 +134,10 @@ impl TestServer {
 
     fn store_at(&self, node: usize) -> Arc<dyn Store> {
         match &self.replicas {
-            Some(replicas) => replicas.store_at(node),
+            Some(replicas) => Arc::new(FaultyStore {
+                store: replicas.store_at(node),
+                faults: self.store.clone(),
+            }),
             None => self.store.clone(),
         }
     }

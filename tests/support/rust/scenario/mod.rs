@@ -38,16 +38,6 @@ pub struct Scenario {
     pub lines: Vec<Line>,
 }
 
-impl Scenario {
-    /// Returns whether a step makes the store fail or slow, which only the memory store supports.
-    pub fn injects_store_faults(&self) -> bool {
-        self.lines.iter().any(|line| match &line.step {
-            Step::Store(action) => !matches!(action, OnStore::Holds(_) | OnStore::Heal),
-            _ => false,
-        })
-    }
-}
-
 /// An actor in the cast: its name and identity.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Part {
