@@ -93,6 +93,8 @@ impl Starting<'_> {
     /// and the configured and recorded ones.
     pub(super) async fn candidates(&self, known: &[NodeRow]) -> Vec<PeerNode> {
         let invitation = self.service.invitation.borrow().clone();
+        // A node that is to discard its data must join the chosen cluster, not one that greets it.
+        let invitation = invitation.filter(|_| !self.directory.is_discard_requested());
         let inviter = invitation.map(|greeting| PeerNode {
             name: greeting.name.parse().ok(),
             address: greeting.address,
@@ -106,8 +108,11 @@ impl Starting<'_> {
             ),
             name: Some(name),
         });
-        let others = join_candidates(self.part, known).await;
-        let target = target.filter(|target| others.iter().all(|other| other.name != target.name));
+        let mut others = join_candidates(self.part, known).await;
+        let target = target.map(|target| {
+            let known = others.iter().position(|other| other.name == target.name);
+            known.map_or(target, |index| others.remove(index))
+        });
         target.into_iter().chain(inviter).chain(others).collect()
     }
 }
