@@ -6,28 +6,68 @@ use std::io::{self, ErrorKind, Write};
 use std::path::Path;
 use std::time::Duration;
 
+use meerkat_telemetry::health::Health;
+
+use crate::admin::socket::ControlSocket;
+use crate::membership::ClusterDirectory;
+use crate::paths::SOCKET_NAME;
+
+/// The environment variable that is `true` in a process that such a restart has started.
+pub const MARKER: &str = "MEERKAT_RESTARTED_AFTER_LOG_FAILURE";
+/// A log that fails again within this time, on a disk with free space, has a persistent fault.
+const STABLE_AFTER: Duration = Duration::from_secs(300);
 /// The free space that a start needs.
 const PROBE_BYTES: usize = 16 << 20;
-/// Also limits the rate of restarts if the log keeps failing.
 const PROBE_INTERVAL: Duration = Duration::from_secs(2);
 
-/// Waits, without a timeout, while the directory's disk is full. Returns any other disk error.
-pub async fn until_writable(directory: &Path) -> io::Result<()> {
-    let mut is_logged = false;
+pub enum Recovery {
+    Restart,
+    StopRequested,
+    /// The disk needs an operator, so the process exits.
+    Failed,
+}
+
+/// Waits, without a timeout, while the log's disk is full. `uptime` is that of this process.
+pub async fn wait(data_dir: &Path, uptime: Duration) -> Recovery {
+    let is_repeated = uptime < STABLE_AFTER && std::env::var(MARKER).is_ok_and(|set| set == "true");
+    let directory = ClusterDirectory::of(data_dir);
+    tokio::select! {
+        writable = until_writable(directory.path()) => match writable {
+            Ok(was_full) if was_full || !is_repeated => Recovery::Restart,
+            _ => Recovery::Failed,
+        },
+        () = until_stop_requested(data_dir) => Recovery::StopRequested,
+    }
+}
+
+/// Serves the control socket, if the disk has room to create it.
+async fn until_stop_requested(data_dir: &Path) {
+    let Ok(socket) = ControlSocket::bind(&data_dir.join(SOCKET_NAME)) else {
+        return std::future::pending().await;
+    };
+    let health = Health::default();
+    let reason = "the Raft log has failed; waiting for free space";
+    health.condition("disk").bad(reason);
+    socket.serve_starting(health).await;
+}
+
+/// Returns whether the directory's disk was full at first, or any other disk error.
+async fn until_writable(directory: &Path) -> io::Result<bool> {
+    let mut was_full = false;
     loop {
-        tokio::time::sleep(PROBE_INTERVAL).await;
         let file = directory.join("space.probe");
         match tokio::task::spawn_blocking(move || probe(&file)).await? {
             Err(error) if is_full(&error) => {
-                if !std::mem::replace(&mut is_logged, true) {
+                if !std::mem::replace(&mut was_full, true) {
                     tracing::error!(
                         path = %directory.display(),
                         "the disk is full: this node restarts once it has free space"
                     );
                 }
             }
-            result => return result,
+            result => return result.map(|()| was_full),
         }
+        tokio::time::sleep(PROBE_INTERVAL).await;
     }
 }
 

@@ -20,6 +20,7 @@ use meerkat_telemetry::logging::{self, Logging};
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::oneshot;
 
+use self::disk_recovery::Recovery;
 use crate::admin::Admin;
 use crate::admin::socket::{ControlSocket, SocketError};
 use crate::banner;
@@ -105,7 +106,8 @@ pub fn main() -> ExitCode {
     finish(runtime);
     match ended {
         Ok(ExitReason::Stopped) => ExitCode::SUCCESS,
-        Ok(ExitReason::Restart) => restart(),
+        Ok(ExitReason::Restart) => restart(false),
+        Ok(ExitReason::Recovered) => restart(true),
         Ok(ExitReason::Refused(reason)) => {
             eprintln!("meerkat: {reason}");
             REFUSED.into()
@@ -140,6 +142,8 @@ enum ExitReason {
     Stopped,
     /// A restart was requested.
     Restart,
+    /// The disk of a failed Raft log is writable again.
+    Recovered,
     /// The cluster rejected this node.
     Refused(String),
     /// The node failed, and the service manager should restart it.
@@ -152,11 +156,12 @@ enum ExitReason {
 const REFUSED: u8 = 2;
 
 /// Re-executes the program in the same process, so that the parent process sees no exit.
-fn restart() -> ExitCode {
+fn restart(is_recovery: bool) -> ExitCode {
     use std::os::unix::process::CommandExt;
     let error = match std::env::current_exe() {
         Ok(found) => std::process::Command::new(program(found))
             .args(std::env::args_os().skip(1))
+            .env(disk_recovery::MARKER, is_recovery.to_string())
             .exec(),
         Err(error) => error,
     };
@@ -201,6 +206,7 @@ async fn serve(
     let mut interrupt = signal(SignalKind::interrupt())?;
     let mut hangup = signal(SignalKind::hangup())?;
 
+    let started = Instant::now();
     // Opening may wait for the database. A stop signal during that wait is not a failure.
     let (joining, health) = oneshot::channel();
     let node = tokio::select! {
@@ -259,11 +265,11 @@ async fn serve(
         ended = ExitReason::Restart;
     } else if let ExitReason::ReplicaLogFailed(_) = ended {
         tokio::select! {
-            writable = disk_recovery::until_writable(data_dir) => {
-                if writable.is_ok() {
-                    ended = ExitReason::Restart;
-                }
-            }
+            recovery = disk_recovery::wait(data_dir, started.elapsed()) => match recovery {
+                Recovery::Restart => ended = ExitReason::Recovered,
+                Recovery::StopRequested => ended = ExitReason::Stopped,
+                Recovery::Failed => {}
+            },
             _ = terminate.recv() => {}
             _ = interrupt.recv() => {}
         }

@@ -43,6 +43,14 @@ pub async fn run(inner: Arc<ClusterNode>) {
     tokio::select! {
         () = stopped => {}
         () = running => {}
+        // The log can also fail while the node is joining or rejoining.
+        () = until_raft_stops(&inner) => inner.mark_dead(),
+    }
+}
+
+async fn until_raft_stops(inner: &ClusterNode) {
+    while !inner.member.status().is_dead {
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
 
@@ -370,9 +378,6 @@ async fn watch_membership(inner: &ClusterNode) {
         }
         position.record(inner).await;
         inner.watch_leader();
-        if inner.member.status().is_dead {
-            return inner.mark_dead();
-        }
         tokio::time::sleep(POLL_INTERVAL).await;
     }
 }

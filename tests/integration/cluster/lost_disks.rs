@@ -117,11 +117,7 @@ fn a_node_whose_log_fails_exits_and_rejoins() {
     let disk = FailingSync::new();
     let mut servers = nodes.joined(2);
     let mut third = Server::absent();
-    let environment = disk.environment("raft.redb");
-    let environment = environment
-        .each_ref()
-        .map(|(name, value)| (*name, value.as_str()));
-    nodes.run(&mut third, 2, &environment);
+    nodes.run_with_failing_log(&mut third, 2, &disk);
     third.started();
     disk.fail();
     // A new session causes a write to the Raft log.

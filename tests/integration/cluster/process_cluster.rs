@@ -4,6 +4,7 @@
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
+use meerkat_tests::failing_sync::FailingSync;
 use meerkat_tests::ports::free_port;
 use meerkat_tests::postgres::PostgresServer;
 use serde_json::Value;
@@ -61,6 +62,11 @@ impl ProcessCluster {
         format!("127.9.{}.{}:{}", self.net, number + 1, self.port)
     }
 
+    /// Names the primary by its address, because its host name is not in DNS.
+    pub fn primary_by_address(&self) -> String {
+        format!("meerkat@127.9.{}.1", self.net)
+    }
+
     /// Returns the environment of a StatefulSet pod, plus an explicit address, because the names
     /// are not in DNS.
     pub fn variables(&self, number: u8) -> Vec<(&'static str, String)> {
@@ -87,7 +93,7 @@ impl ProcessCluster {
             variables.push(("MEERKAT__STORAGE__POSTGRES__URL", self.url.clone()));
         } else if number > 0 {
             // No shared database supplies the primary's address.
-            variables.push(("CLUSTER_WITH", format!("meerkat@127.9.{}.1", self.net)));
+            variables.push(("CLUSTER_WITH", self.primary_by_address()));
         }
         variables
     }
@@ -104,6 +110,15 @@ impl ProcessCluster {
             .map(|(name, value)| (*name, value.as_str()))
             .collect();
         server.run(&variables);
+    }
+
+    /// Starts a node in which `disk` can make a sync of the Raft log fail.
+    pub fn run_with_failing_log(&self, server: &mut Server, number: u8, disk: &FailingSync) {
+        let environment = disk.environment("raft.redb");
+        let environment = environment
+            .each_ref()
+            .map(|(name, value)| (*name, value.as_str()));
+        self.run(server, number, &environment);
     }
 
     pub fn start(&self, number: u8) -> Server {

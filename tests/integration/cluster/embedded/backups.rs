@@ -135,10 +135,7 @@ fn server_with_accounts_joins_only_with_discard_and_keeps_its_data_aside() {
     let romeo = save_messages(&other);
     let path = upload(&other);
 
-    // The primary's host name is not in DNS.
-    let address = nodes.address(0);
-    let (host, _) = address.rsplit_once(':').expect("a port");
-    let target = format!("meerkat@{host}");
+    let target = nodes.primary_by_address();
     let refusal = other.ctl(&["cluster", "join", &target]).refused();
     assert!(refusal.contains("again with --discard"), "{refusal}");
     assert_eq!(accounts(&other), ["juliet", "romeo"]);

@@ -7,9 +7,13 @@ use std::os::unix::fs::symlink;
 use std::process::Command;
 use std::time::Instant;
 
+use meerkat_tests::failing_sync::FailingSync;
+
 use super::inspection::audit_archives;
 use super::loop_disk::LoopDisk;
-use super::{DEFAULT_TIMEOUTS, Sender, TIMEOUT, body, get, save_messages, until_complete};
+use super::{
+    DEFAULT_TIMEOUTS, Sender, TIMEOUT, body, get, save_messages, three_nodes, until_complete,
+};
 use crate::client::Client;
 use crate::process_cluster::{ProcessCluster, leader, status, until};
 use crate::server::Server;
@@ -93,6 +97,59 @@ fn leader_with_a_full_database_disk_steps_down_and_recovers_without_a_restart() 
     recovers_without_a_restart(Role::Leader);
 }
 
+#[test]
+fn log_that_fails_while_the_node_rejoins_causes_a_restart() {
+    let nodes = ProcessCluster::embedded(142);
+    let mut servers = three_nodes(&nodes, &[]);
+    let romeo = save_messages(&servers[0]);
+    for server in &mut servers {
+        server.signal("-KILL");
+        server.wait();
+    }
+
+    // The first node has no quorum, so it is still rejoining when it next writes to its log.
+    let disk = FailingSync::new();
+    nodes.run_with_failing_log(&mut servers[0], 0, &disk);
+    until(&servers[0], |server| starts(server) == 2);
+    disk.fail();
+    nodes.run(&mut servers[1], 1, &[]);
+    nodes.run(&mut servers[2], 2, &[]);
+    until(&servers[0], |server| starts(server) == 3);
+    assert!(disk.has_failed());
+    until_complete(&servers);
+    romeo.assert_archived_on(&servers[0]);
+}
+
+/// Counts the start-up banners in the server's output.
+fn starts(server: &Server) -> usize {
+    server.log().matches("/healthz, /readyz").count()
+}
+
+#[test]
+fn log_that_fails_again_after_a_restart_ends_the_process() {
+    let nodes = ProcessCluster::embedded(141);
+    let disk = FailingSync::new();
+    let mut server = Server::absent();
+    nodes.run_with_failing_log(&mut server, 0, &disk);
+    for start in 1..=2 {
+        until(&server, |server| starts(server) == start);
+        disk.fail();
+        // The write makes the node sync its log. Its result is unknown.
+        let name = format!("user{start}");
+        let register = [
+            "account",
+            "registerUser",
+            "--domain",
+            "localhost",
+            "--username",
+            &name,
+        ];
+        server.ctl_with_input(&register, "secret\n");
+    }
+    until(&server, has_exited);
+    assert_eq!(server.wait(), Some(1), "{}", server.log());
+}
+
 /// The disk of the whole data directory fills up, so the Raft log fails.
 fn restarts_once_it_has_space(role: Role) {
     let Some(cluster) = DiskCluster::start(125, OnDisk::DataDirectory) else {
@@ -103,6 +160,10 @@ fn restarts_once_it_has_space(role: Role) {
     cluster.disks[faulty].fill();
     load.send_until_logged(&cluster.servers[faulty], "has stopped taking part");
     cluster.servers[faulty].wait_for_log("this node restarts once it has free space");
+    let refusal = cluster.servers[faulty]
+        .ctl(&["cluster", "status"])
+        .refused();
+    assert!(refusal.contains("waiting for free space"), "{refusal}");
     load.romeo.send(20);
     cluster.servers[(faulty + 2) % 3].account("tybalt");
 

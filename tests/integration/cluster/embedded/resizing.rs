@@ -74,10 +74,7 @@ fn node_that_has_left_joins_again_on_request() {
     until(&servers[0], |server| up(server).len() == 2);
     let romeo = save_messages(&servers[0]);
 
-    // This node has `CLUSTER_WITH`, which names the primary by its address too.
-    let address = nodes.address(0);
-    let (host, _) = address.rsplit_once(':').expect("a port");
-    let primary = format!("meerkat@{host}");
+    let primary = nodes.primary_by_address();
     servers[2].ctl(&["cluster", "join", &primary]).done();
     until(&servers[0], |server| up(server).len() == 3);
     until_complete(&servers);
