@@ -148,6 +148,19 @@ fn logins_are_counted_and_timed() {
 }
 
 #[test]
+fn bind_latency_needs_a_bind_request() {
+    let stub = Stub::start(&[]);
+    let (code, report) = stub.report(&["login", "--accounts", "3", "--bind-latency"]);
+    assert_eq!(code, 0);
+    let median = report["phases"][0]["latency_us"]["p50"].as_f64();
+    assert!(median.unwrap() > 1.0, "{report}");
+
+    let output = stub.run(&["login", "--bind-latency", "--mechanism", "fast"]);
+    let error = String::from_utf8_lossy(&output.stderr);
+    assert!(error.contains("needs a bind request"), "{error}");
+}
+
+#[test]
 fn tls_chat_works_and_logins_resume_only_if_enabled() {
     let folder = tempfile::tempdir().unwrap();
     let generated = rcgen::generate_simple_self_signed(vec!["localhost".to_string()]).unwrap();

@@ -14,7 +14,7 @@ use super::{ROUND_TRIP_TIMEOUT, dialer, in_parallel, process};
 use crate::error::{LoadError, Result};
 use crate::measure::meter::Meter;
 use crate::measure::report::{Faults, Report, Stopwatch};
-use crate::options::{Output, Period, Target};
+use crate::options::{Mechanism, Output, Period, Target};
 use crate::xmpp::dialer::Dialer;
 use crate::xmpp::login::LoginOptions;
 
@@ -46,6 +46,9 @@ pub struct Login {
     /// Log out only after the server has echoed the initial presence (RFC 6121, section 4.2.2).
     #[arg(long, requires = "presence")]
     pub await_echo: bool,
+    /// Report the latency of the bind request alone, instead of the whole login.
+    #[arg(long)]
+    pub bind_latency: bool,
 }
 
 /// A client's initial presence.
@@ -59,6 +62,10 @@ enum InitialPresence {
 }
 
 pub async fn run(options: &Login) -> Result<Report> {
+    if options.bind_latency && options.target.mechanism == Mechanism::Fast {
+        let reason = "--bind-latency needs a bind request, which --mechanism fast does not send";
+        return Err(LoadError::Options(reason.into()));
+    }
     let process = process(&options.output)?;
     let mut target = options.target.clone();
     if target.sources.is_none() && target.host.starts_with("127.") {
@@ -95,6 +102,7 @@ pub async fn run(options: &Login) -> Result<Report> {
         accounts,
         first,
         presence,
+        bind_latency: options.bind_latency,
     });
     let workers: Vec<_> = (0..options.concurrency.max(1))
         .map(|_| tokio::spawn(work(nodes.clone(), turn.clone(), meter.clone())))
@@ -123,6 +131,7 @@ pub async fn run(options: &Login) -> Result<Report> {
         ("across", json!(options.across)),
         ("presence", json!(options.presence)),
         ("await echo", json!(options.await_echo)),
+        ("bind latency", json!(options.bind_latency)),
     ]);
     let faults = Faults::of(&meter);
     let resumed: u64 = nodes.0.iter().map(|node| node.resumed()).sum();
@@ -156,6 +165,13 @@ struct Turn {
     accounts: usize,
     first: usize,
     presence: InitialPresence,
+    bind_latency: bool,
+}
+
+struct LoginTimes {
+    /// From connecting to the bound session, excluding the logout.
+    total: Duration,
+    bind: Option<Duration>,
 }
 
 async fn work(nodes: Arc<Nodes>, turn: Arc<Turn>, meter: Arc<Meter>) {
@@ -167,21 +183,22 @@ async fn work(nodes: Arc<Nodes>, turn: Arc<Turn>, meter: Arc<Meter>) {
             Err(error) => Err(error),
         };
         match taken {
-            Ok(taken) => {
-                let bound = started + u64::try_from(taken.as_nanos()).unwrap_or(0);
-                meter.count_arrived(bound, &[started]);
+            Ok(LoginTimes { total, bind }) => {
+                let nanos = |time: Duration| u64::try_from(time.as_nanos()).unwrap_or(0);
+                let bound = started + nanos(total);
+                let latency = bind.filter(|_| turn.bind_latency).unwrap_or(total);
+                meter.count_arrived(bound, &[bound - nanos(latency)]);
             }
             Err(error) => meter.record_problem(|| error.to_string()),
         }
     }
 }
 
-/// Logs in and out. Returns the time from connecting to the bound session, excluding the logout.
 async fn log_in_and_out(
     dialer: &Dialer,
     account: usize,
     presence: InitialPresence,
-) -> Result<Duration> {
+) -> Result<LoginTimes> {
     let started = Instant::now();
     // Use a new resource for each login, to avoid a conflict with a session that is still closing.
     let resource = format!("load-{:08x}", rand::random::<u32>());
@@ -192,7 +209,10 @@ async fn log_in_and_out(
         acknowledge_every: None,
     };
     let mut session = dialer.log_in(login_options).await?;
-    let taken = started.elapsed();
+    let times = LoginTimes {
+        total: started.elapsed(),
+        bind: session.bind_time,
+    };
     if presence == InitialPresence::Echoed {
         let echoed = session.until(|stanza, _| stanza.starts_with(b"<presence"));
         timeout(ROUND_TRIP_TIMEOUT, echoed)
@@ -200,5 +220,5 @@ async fn log_in_and_out(
             .map_err(|_| LoadError::Timeout("initial presence"))??;
     }
     session.close().await;
-    Ok(taken)
+    Ok(times)
 }

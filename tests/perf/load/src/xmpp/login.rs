@@ -1,6 +1,8 @@
 //! Stream negotiation: STARTTLS, SASL, resource binding (RFC 6120, sections 4 to 7) and Stream
 //! Management (XEP-0198).
 
+use std::time::{Duration, Instant};
+
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD as BASE64;
 use tokio::time::timeout;
@@ -30,21 +32,28 @@ pub struct LoginOptions<'a> {
 
 impl Dialer {
     pub async fn log_in(&self, login_options: LoginOptions<'_>) -> Result<Session> {
-        let (mut wire, jid) = match self.mechanism {
-            Mechanism::Fast => self.log_in_fast(login_options.account).await?,
+        let (mut wire, jid, bind_time) = match self.mechanism {
+            Mechanism::Fast => {
+                let (wire, jid) = self.log_in_fast(login_options.account).await?;
+                (wire, jid, None)
+            }
             _ => self.log_in_by_steps(login_options).await?,
         };
         if login_options.acknowledge_every.is_some() {
             self.enable_management(&mut wire).await?;
         }
         let mut session = Session::new(wire, jid, login_options.acknowledge_every);
+        session.bind_time = bind_time;
         if login_options.presence {
             session.outbox().stanza().extend_from_slice(b"<presence/>");
         }
         Ok(session)
     }
 
-    async fn log_in_by_steps(&self, login_options: LoginOptions<'_>) -> Result<(Wire, String)> {
+    async fn log_in_by_steps(
+        &self,
+        login_options: LoginOptions<'_>,
+    ) -> Result<(Wire, String, Option<Duration>)> {
         let (wire, features) = self.open_stream().await?;
         let wire = self
             .authenticate(wire, &features, login_options.account)
@@ -54,10 +63,11 @@ impl Dialer {
         {
             return Err(LoadError::NotOffered("XEP-0198".into()));
         }
+        let requested = Instant::now();
         let jid = self
             .bind(&mut wire, &features, login_options.resource)
             .await?;
-        Ok((wire, jid))
+        Ok((wire, jid, Some(requested.elapsed())))
     }
 
     /// Connects and negotiates TLS, if configured. Returns the connection and the stream features.

@@ -18,6 +18,8 @@ pub struct Session {
     wire: Wire,
     /// The full JID that the server bound.
     pub jid: String,
+    /// The round trip of the bind request. SASL2 has no separate one.
+    pub bind_time: Option<Duration>,
     management: Option<Management>,
 }
 
@@ -42,6 +44,7 @@ impl Session {
         Session {
             wire,
             jid,
+            bind_time: None,
             management,
         }
     }
