@@ -282,6 +282,42 @@ impl Links {
         })
     }
 
+    /// Connects to the node at this address, which takes precedence over those that
+    /// [`Transport::know`] supplies later. Raft repeats the address with which a member joined.
+    pub fn relocate(&self, node: NodeId, peer: &NodeAddress) {
+        self.dial(node, peer, true);
+    }
+
+    fn dial(&self, node: NodeId, peer: &NodeAddress, is_relocation: bool) {
+        // A member with this node's name is its predecessor, whose address now leads to this node.
+        if self.inner.id() == Some(node) || peer.name == self.inner.name {
+            return;
+        }
+        let peer_link = self.inner.peer_or_insert(node);
+        peer_link.address.send_if_modified(|address| {
+            let was_relocated = peer_link
+                .is_relocated
+                .fetch_or(is_relocation, Ordering::AcqRel);
+            let is_overridden = was_relocated && !is_relocation && address.is_some();
+            let is_change = !is_overridden && address.as_ref() != Some(peer);
+            if is_change {
+                *address = Some(peer.clone());
+            }
+            is_change
+        });
+        if !peer_link.is_dialing.swap(true, Ordering::AcqRel) {
+            let generation = peer_link.generation.fetch_add(1, Ordering::AcqRel) + 1;
+            let own = self.inner.clone();
+            let maintain = |kind| {
+                connecting::maintain_connection(own.clone(), peer_link.clone(), kind, generation)
+            };
+            self.inner
+                .spawn(&self.inner.raft, maintain(ConnectionKind::Raft));
+            self.inner
+                .spawn(&self.inner.messages, maintain(ConnectionKind::Messages));
+        }
+    }
+
     /// Stops connecting to the node, and returns its queued peer messages through
     /// [`MessageReceiver::returned`].
     pub fn forget(&self, node: NodeId) {
@@ -353,27 +389,7 @@ impl Transport for Links {
     }
 
     fn know(&self, node: NodeId, peer: &NodeAddress) {
-        // A member with this node's name is its predecessor, whose address now leads to this node.
-        if self.inner.id() == Some(node) || peer.name == self.inner.name {
-            return;
-        }
-        let peer_link = self.inner.peer_or_insert(node);
-        peer_link.address.send_if_modified(|address| {
-            let has_changed = address.as_ref() != Some(peer);
-            *address = Some(peer.clone());
-            has_changed
-        });
-        if !peer_link.is_dialing.swap(true, Ordering::AcqRel) {
-            let generation = peer_link.generation.fetch_add(1, Ordering::AcqRel) + 1;
-            let own = self.inner.clone();
-            let maintain = |kind| {
-                connecting::maintain_connection(own.clone(), peer_link.clone(), kind, generation)
-            };
-            self.inner
-                .spawn(&self.inner.raft, maintain(ConnectionKind::Raft));
-            self.inner
-                .spawn(&self.inner.messages, maintain(ConnectionKind::Messages));
-        }
+        self.dial(node, peer, false);
     }
 
     /// Stops connecting to a node that has left. Its incoming connections are still accepted,

@@ -26,6 +26,8 @@ pub struct PeerLink {
     pub node: NodeId,
     /// The address to connect to. `None` if it is not known yet, or the peer was forgotten.
     pub address: watch::Sender<Option<NodeAddress>>,
+    /// Whether the address was set by `Links::relocate`, so that Raft must not replace it.
+    pub is_relocated: AtomicBool,
     /// Whether this node maintains connections to the peer, and so accepts messages for it.
     pub is_dialing: AtomicBool,
     /// Generation of the connection tasks. Tasks of an earlier generation exit.
@@ -120,6 +122,7 @@ impl PeerLink {
         PeerLink {
             node,
             address: watch::Sender::new(None),
+            is_relocated: AtomicBool::new(false),
             is_dialing: AtomicBool::new(false),
             generation: AtomicU64::new(0),
             requests: RequestClient::new(),

@@ -87,7 +87,8 @@ impl Reason {
         match self {
             Reason::OtherCookie => "cluster.cookie must be the same on all nodes",
             Reason::OtherCluster => {
-                "the nodes use different databases or data directories; with PostgreSQL, check storage.postgres.url"
+                "the nodes use different databases or data directories; with PostgreSQL, check storage.postgres.url, \
+                 and on SQLite, empty the data directory of the outdated node"
             }
             Reason::TakenId => "two data directories claim the same node id; was one copied?",
             Reason::NoCommonVersion => {

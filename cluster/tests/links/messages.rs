@@ -6,7 +6,7 @@ use std::time::Duration;
 use cluster::links::{Links, ResendBounds};
 use cluster::transport::Transport;
 use cluster::wire::READS;
-use cluster::{EncodedMessage, MessageSender, NodeId};
+use cluster::{EncodedMessage, MessageSender, NodeAddress, NodeId};
 
 use crate::mesh::{FaultProxy, node, pair, parts, text, until};
 
@@ -284,4 +284,20 @@ async fn link_follows_an_address_change() {
     .await;
     one.links.send(NodeId(2), text("second")).unwrap();
     until("it arrived", || two.inbox.texts() == ["first", "second"]).await;
+}
+
+#[tokio::test]
+async fn relocation_overrides_the_address_that_raft_repeats() {
+    let one = node(parts(1));
+    let two = node(parts(2));
+    let outdated = FaultProxy::to(two.address()).await;
+    let current = NodeAddress {
+        name: "meerkat@node-2".to_owned(),
+        address: two.address().to_string(),
+    };
+    one.links.relocate(NodeId(2), &current);
+    one.connect_to(2, outdated.address);
+    one.links.send(NodeId(2), text("first")).unwrap();
+    until("it arrived", || two.inbox.texts() == ["first"]).await;
+    assert_eq!(outdated.connections.load(Ordering::Relaxed), 0);
 }

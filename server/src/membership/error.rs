@@ -28,8 +28,8 @@ pub enum OpenError {
     /// The node would join a cluster whose database replaces its own.
     #[error(
         "{name} cannot join {with}: it has its own accounts or other data in {file}, which the \
-         cluster's database would replace; move that file away to join, or make this node the \
-         first node of a new cluster to keep the data"
+         cluster's database would replace; move that file away to join, or, to keep the data, \
+         make this node the first node and empty the data directories of the others"
     )]
     OwnData {
         name: NodeName,

@@ -411,9 +411,7 @@ async fn sync_with_database(inner: &ClusterNode) -> Result<Vec<NodeRow>, StoreEr
         let id = NodeId(row.id);
         let is_member = status.nodes.iter().any(|node| node.node == id);
         match row.state {
-            NodeState::Member if is_member => {
-                inner.links.know(id, &peer(row));
-            }
+            NodeState::Member if is_member => inner.try_address(id, &peer(row)),
             NodeState::Removed if is_member && status.leader == Some(inner.id) => {
                 tracing::info!(
                     node = row.name,

@@ -8,10 +8,12 @@
 //! * `operator_actions.rs` implements the operator's commands, with `force_new_cluster.rs` for
 //!   disaster recovery and `upgrading.rs` for upgrades.
 //! * `status_report.rs` builds the status reports.
+//! * `addresses.rs` follows members whose address has changed.
 //! * `log_position.rs` detects a Raft log that was restored from a backup.
 //!
 //! Consensus itself is in the `cluster` crate. Nothing here handles stanzas.
 
+mod addresses;
 mod cluster_directory;
 mod environment;
 mod erlang;

@@ -393,6 +393,10 @@ impl ClusterNode {
                     .map(|link| link.software.clone())
                     .filter(|version| !version.is_empty());
                 let last_contact = link.and_then(|link| link.last_contact);
+                let address = match link.and_then(|link| link.address.as_ref()) {
+                    _ if own => &self.part.address,
+                    current => current.unwrap_or(&node.peer.address),
+                };
                 NodeReport {
                     id: node.node.0,
                     node: node.peer.name.clone(),
@@ -413,7 +417,7 @@ impl ClusterNode {
                     last_contact_ms: last_contact
                         .filter(|_| !own)
                         .map(|silent| silent.as_millis() as u64),
-                    address: node.peer.address.clone(),
+                    address: address.clone(),
                     own,
                     trouble: None,
                 }

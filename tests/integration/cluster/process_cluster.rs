@@ -53,6 +53,11 @@ impl ProcessCluster {
         }
     }
 
+    /// Gives the nodes other addresses, from their next start on.
+    pub fn move_to(&mut self, net: u8) {
+        self.net = net;
+    }
+
     pub fn name(number: u8) -> String {
         format!("meerkat@meerkat-{number}.meerkat.default.svc.cluster.local")
     }

@@ -73,7 +73,7 @@ SLOW_TESTS = {
                       "backup::another_identity_is_final_only_when_no_other_node_is_joining",
                       "departures::statements::statements_do_not_grow_with_sessions",
                       "directories::separate_directories_are_reported",
-                      "embedded::backups::", "embedded::faults::", "embedded::resizing::",
+                      "embedded::backups::", "embedded::faults::", "embedded::resizing::", "embedded::reconfiguring::",
                       "embedded::disks::", "embedded::flipped_bits::", "embedded::large_copy::",
                       "embedded::forming::node_with_its_own_accounts_is_refused_and_keeps_them",
                       "joining::unresolvable_address_is_reported_on_both_nodes",

@@ -34,10 +34,12 @@ impl Starting<'_> {
         known: &[NodeRow],
     ) -> Result<Enrolled, OpenError> {
         let name = &self.opening.plan.name;
+        let marker = self.directory.read().ok().flatten();
         let request = MembershipRequest::Enroll(Applicant {
             name: name.to_string(),
             address: self.part.address.clone(),
             begun: former.map(|cluster| cluster.begun),
+            predecessor: marker.map(|marker| (marker.identity, marker.id)),
         });
         let mut warn_at = Some(Instant::now() + LONG_WAIT);
         let mut pause = RETRY_DELAY.0;

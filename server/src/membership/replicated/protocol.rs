@@ -22,6 +22,9 @@ pub struct Applicant {
     pub address: String,
     /// The creation time of the cluster whose database the node has, if any.
     pub begun: Option<Millis>,
+    /// The cluster identity and the id that the node's data directory had before, if any.
+    #[serde(default)]
+    pub predecessor: Option<(String, u32)>,
 }
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -48,14 +51,27 @@ pub struct Greeting {
     /// The recorded Raft log position of each member, by id (`log_position.rs`).
     #[serde(default)]
     pub log_positions: Vec<(u32, u64)>,
+    #[serde(default)]
+    pub has_quorum: bool,
 }
 
-/// What the receiver of a greeting knows about its sender.
+/// The current address of a member.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct Location {
+    pub id: u32,
+    pub name: String,
+    pub address: String,
+}
+
+/// What the receiver of a greeting knows about its sender and their cluster.
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub struct Standing {
     pub is_removed: bool,
     /// The sender's recorded Raft log position (`log_position.rs`).
     pub log_position: Option<u64>,
+    /// The receiver, and the members that it can reach.
+    #[serde(default)]
+    pub locations: Vec<Location>,
 }
 
 pub fn encode(message: &impl Serialize) -> Bytes {

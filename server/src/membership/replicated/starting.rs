@@ -5,6 +5,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
+use cluster::links::ConnectError;
 use futures_util::future::join_all;
 use meerkat_base::time::Clock;
 use meerkat_storage::replica::{Replica, ReplicaContent, ReplicaParts};
@@ -18,7 +19,7 @@ use super::protocol::Greeting;
 use super::{greeting, stepping_down};
 use crate::membership::cluster_directory::{ClusterDirectory, JoinState, NodeFile};
 use crate::membership::force_new_cluster::finish_forced_cluster;
-use crate::membership::joining::display_name;
+use crate::membership::joining::{display_name, is_final};
 use crate::membership::opening::{NodeLinks, outside, random_identity};
 use crate::membership::{
     ClusterMode, ClusterNode, ClusterPlan, JoinProgress, MembershipParts, OpenError, Role,
@@ -259,6 +260,7 @@ impl Starting<'_> {
                 address: self.part.address.clone(),
                 begun: cluster.begun,
                 log_positions: log_positions.await.unwrap_or_default(),
+                has_quorum: false,
             };
             let candidates = self.candidates(others).await.into_iter();
             let addresses: Vec<String> = candidates.map(|other| other.address).collect();
@@ -296,6 +298,9 @@ impl Starting<'_> {
             _ => Some("the other nodes".to_owned()),
         };
         let Some(with) = existing else {
+            if content == ReplicaContent::Empty {
+                self.check_not_refused().await?;
+            }
             return self.create_cluster().await;
         };
         if content == ReplicaContent::Standalone {
@@ -338,6 +343,29 @@ impl Starting<'_> {
             name = probing => name,
             () = sleep(LISTEN_TIME) => None,
         }
+    }
+
+    /// Fails if every configured node that responds refuses this one. They may be a cluster, beside
+    /// which a node with a mistyped cookie must not create another.
+    async fn check_not_refused(&self) -> Result<(), OpenError> {
+        if self.part.role == Role::NeverJoins {
+            return Ok(());
+        }
+        let candidates = self.candidates(&[]).await;
+        let probe = |address| self.links.links.probe(address, PROBE_TIMEOUT);
+        let replies = join_all(candidates.iter().map(|other| probe(&other.address))).await;
+        if replies.iter().any(Result::is_ok) {
+            return Ok(());
+        }
+        for (other, reply) in candidates.iter().zip(replies) {
+            if let Err(ConnectError::Refused(reason)) = reply
+                && is_final(reason, false)
+            {
+                let (name, with) = (self.opening.plan.name.clone(), display_name(other));
+                return Err(OpenError::Rejected { name, with, reason });
+            }
+        }
+        Ok(())
     }
 
     async fn create_cluster(&self) -> Result<ResolvedIdentity, OpenError> {

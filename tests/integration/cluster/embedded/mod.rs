@@ -9,6 +9,7 @@ mod forming;
 mod inspection;
 mod large_copy;
 mod loop_disk;
+mod reconfiguring;
 mod resizing;
 
 use std::io::{Read, Write};
