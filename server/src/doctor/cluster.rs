@@ -9,7 +9,7 @@ use meerkat_base::finding::Finding;
 use meerkat_config::Config;
 use tokio::net::TcpStream;
 
-use crate::membership::{self, ClusterPlan, PeerNode, Plan, Role};
+use crate::membership::{self, ClusterPlan, NodeReport, PeerNode, Plan, Role};
 use crate::node::Node;
 
 const CHECK: &str = "cluster";
@@ -77,28 +77,49 @@ pub async fn diagnose(config: &Config, data_dir: &Path, node: Option<&Node>) -> 
             ));
         }
     }
+    let mut configured = others(&part);
     if let Some(node) = node {
-        findings.extend(check_quorum(node).await);
+        findings.extend(check_membership(node).await);
+        let members = node.membership.list(0).await;
+        for member in members.iter().filter(|member| !member.own) {
+            if member.state == "down" {
+                configured.retain(|other| other.address != member.address);
+                findings.push(down_member(member));
+            }
+        }
     }
     findings.extend(check_advertised_address(&part).await);
-    for other in others(&part) {
+    for other in configured {
         findings.extend(check_peer(&other).await);
     }
     if findings.is_empty() {
         findings.push(Finding::ok(
             CHECK,
-            format!(
-                "{name} at {}: all configured nodes are reachable",
-                part.address
-            ),
+            format!("{name} at {}: all known nodes are reachable", part.address),
         ));
     }
     findings
 }
 
-async fn check_quorum(node: &Node) -> Option<Finding> {
-    let advice = node.membership.status().await.advice?;
-    Some(Finding::failed(CHECK, "the cluster has no quorum", advice))
+async fn check_membership(node: &Node) -> Option<Finding> {
+    let report = node.membership.status().await;
+    let (seen, advice) = match report.reason {
+        Some(reason) => ("this node takes no part in the cluster", reason),
+        None => ("the cluster has no quorum", report.advice?),
+    };
+    Some(Finding::failed(CHECK, seen, advice))
+}
+
+fn down_member(member: &NodeReport) -> Finding {
+    let NodeReport { node, address, .. } = member;
+    Finding::warning(
+        CHECK,
+        format!("{node} is down or unreachable at {address}"),
+        format!(
+            "check that it is running and that the firewall allows its port; if it is permanently lost, run \
+             `meerkatctl cluster remove {node}`"
+        ),
+    )
 }
 
 /// Checks that other nodes can use the advertised address.
