@@ -12,6 +12,7 @@ use meerkat_backends::maintenance::backup::{
 
 use super::execute::Outcome;
 use super::is_stream;
+use crate::membership::ClusterDirectory;
 
 const BUFFER_BYTES: usize = 256 << 10;
 
@@ -71,9 +72,15 @@ pub async fn restore(
     } else {
         Source::Directory(folder)
     };
+    let was_clustered = ClusterDirectory::of(data_dir).path().exists();
     let contents = backup.restore(source, replace).await?;
+    let next = if was_clustered {
+        "Empty the data directories of the cluster's other nodes, and then start all nodes."
+    } else {
+        "Start the server."
+    };
     let message = format!(
-        "Restored {} from {}. Start the server.",
+        "Restored {} from {}. {next}",
         data_dir.display(),
         name(folder)
     );
@@ -122,7 +129,10 @@ fn count(files: &FileTotals) -> String {
         );
     }
     if files.gone > 0 {
-        text += &format!("; {} no longer existed", files.gone);
+        text += &format!(
+            "; {} are missing: deleted, or not yet fetched from another node",
+            files.gone
+        );
     }
     text
 }
