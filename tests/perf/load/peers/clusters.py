@@ -35,7 +35,8 @@ class Node(Server):
     def __init__(self, number, cluster):
         kind, save, port = cluster.kind, cluster.save, cluster.port
         cores = (cluster.cores[(number - 1) % len(cluster.cores)], cluster.tool_core)
-        super().__init__(kind, cluster.folder, port, cores, cluster.binaries, save)
+        archive = "sqlite" if cluster.store == "sqlite" else None
+        super().__init__(kind, cluster.folder, port, cores, cluster.binaries, save, archive)
         self.folder = cluster.folder / f"{kind}{number}"
         self.address = f"127.10.0.{number}"
         # One register of Erlang nodes for all of them has the part before the @ only once.
