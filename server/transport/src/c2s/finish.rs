@@ -163,6 +163,14 @@ impl Task {
         self.session.control.finished();
     }
 
+    /// Returns whether a temporary error is still queued. A final `<a/>` without that error would
+    /// confirm a rejected stanza, whereas a client resends an unacknowledged one.
+    pub(super) fn has_unsent_rejection(&self) -> bool {
+        let is_rejection = |delivery: &Delivery| is_temporary_error(&delivery.stanza);
+        self.send_queue.iter().any(|queued| is_rejection(queued))
+            || self.session.has_queued(is_rejection)
+    }
+
     /// Writes the pending output, the stream error if any, and the closing tag.
     async fn close_stream(&mut self, end: End) {
         let Some(connection) = self.connection.take() else {
@@ -186,7 +194,10 @@ impl Task {
                 self.encode(delivery, &mut out.0, &mut written);
             }
         }
-        answers.for_each(|handled| xmpp_core::sm::write_a(handled, &mut out.0));
+        // After `Failed`, the output already ends with a stream error.
+        if end != End::Failed && !self.has_unsent_rejection() {
+            answers.for_each(|handled| xmpp_core::sm::write_a(handled, &mut out.0));
+        }
         // Some clients send unacknowledged stanzas again only after a broken connection, and not
         // after a closed stream.
         if end != End::InDoubt || self.session.sm_id.get().is_none() {

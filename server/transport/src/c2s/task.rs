@@ -254,8 +254,9 @@ impl Task {
         }
         if let Some(bytes) = bytes {
             // These may be a stream error, which nothing may follow.
-            for _ in 0..std::mem::take(&mut self.answers_due) {
-                sm::write_a(self.session.inbound.handled(), &mut self.due);
+            let answers = self.take_answers();
+            if answers.len() > 0 && !self.has_unsent_rejection() {
+                answers.for_each(|handled| sm::write_a(handled, &mut self.due));
             }
             self.due.extend_from_slice(&bytes);
         }

@@ -78,8 +78,10 @@ impl Session {
             return PutResult::Accepted;
         }
         // A backlog never contains groupchat or headlines, so these cannot overtake their own kind.
+        // An error must not wait either, because it precedes the `<a/>` that counts its stanza.
         if delivery.stanza.kind != Kind::Message
             || matches!(delivery.stanza.type_, Type::Groupchat | Type::Headline)
+            || (delivery.stanza.type_ == Type::Error && delivery.saved.is_none())
         {
             return self.queue(state, delivery);
         }
@@ -246,6 +248,12 @@ impl Session {
         if wakes {
             self.wake.notify_one();
         }
+    }
+
+    /// Returns whether any stanza in the mailbox satisfies `predicate`.
+    pub fn has_queued(&self, predicate: impl Fn(&Delivery) -> bool) -> bool {
+        let state = self.state.lock();
+        state.queue.iter().any(|delivery| predicate(delivery))
     }
 
     /// Takes the next stanza from the mailbox. Only the session's task calls this, followed by
