@@ -99,7 +99,6 @@ impl ReplicatedStore {
         let mut synced = None;
         let mut sync = std::pin::pin!(sleep(SYNC_INTERVAL));
         let mut next_check = Instant::now();
-        let mut has_lowered_priority = false;
         loop {
             tokio::select! {
                 biased;
@@ -107,10 +106,10 @@ impl ReplicatedStore {
                     file.rewrite(Rewrite::Advance(position)).await?;
                     cluster.log.release(position);
                     synced = Some(position);
-                    // A starting node catches up at the normal priority.
-                    if !has_lowered_priority && *self.is_ready.borrow() {
+                    // A starting node catches up at the normal priority. The call is repeated
+                    // because a connection that is reopened after an error has a new thread.
+                    if *self.is_ready.borrow() {
                         file.lower_priority().await?;
-                        has_lowered_priority = true;
                     }
                     sync.as_mut().reset(Instant::now() + SYNC_INTERVAL);
                 }

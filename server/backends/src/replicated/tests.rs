@@ -302,15 +302,19 @@ async fn a_full_disk_applies_nothing_and_the_entry_succeeds_later() {
     file.close().await;
 }
 
-/// Overwrites the root page of the table of leases, which may be in use.
-async fn damage_leases(path: &Path) {
+/// Overwrites the root page of a table, which may be in use.
+async fn damage_table(path: &Path, table: &str) {
     let options = SqliteConnectOptions::new().filename(path);
     let mut connection = SqliteConnection::connect_with(&options)
         .await
         .expect("opens");
-    let sql = "SELECT (rootpage - 1) * page_size FROM sqlite_schema, pragma_page_size WHERE name = 'replica_lease'";
-    let offset = sqlx::query_scalar::<_, i64>(sql).fetch_one(&mut connection);
-    let offset = offset.await.expect("the table exists");
+    let sql =
+        "SELECT (rootpage - 1) * page_size FROM sqlite_schema, pragma_page_size WHERE name = ?";
+    let offset = sqlx::query_scalar::<_, i64>(sql).bind(table);
+    let offset = offset
+        .fetch_one(&mut connection)
+        .await
+        .expect("the table exists");
     // A change and a checkpoint make other connections read the page from the file again.
     let sql = "UPDATE replica SET syncs = syncs + 1; PRAGMA wal_checkpoint(TRUNCATE)";
     let checkpoint = sqlx::raw_sql(sql).execute(&mut connection);
@@ -338,7 +342,7 @@ async fn a_damaged_page_stops_applying_unless_the_file_is_the_only_copy() {
             )
             .await;
         }
-        damage_leases(&path).await;
+        damage_table(&path, "replica_lease").await;
         let lease = ReplicatedChange::Lease {
             job: Job::Retention,
             holder: "holder".into(),
@@ -355,6 +359,41 @@ async fn a_damaged_page_stops_applying_unless_the_file_is_the_only_copy() {
         }
         file.close().await;
     }
+}
+
+#[tokio::test]
+async fn a_damaged_index_on_the_only_copy_rejects_only_the_changes_that_read_it() {
+    let folder = tempfile::tempdir().expect("a directory");
+    let path = folder.path().join("a.db");
+    let file = first_copy(options(&path, 1_000)).await;
+    let random = &mut StdRng::seed_from_u64(1);
+    let mut saving = entry(1, (1..=ACCOUNTS).map(create).collect());
+    let drafts: Vec<NewMessage> = (0..8).map(|_| message(random, START)).collect();
+    let owner = drafts[0].owners[0].account;
+    saving.batch.saves.push(FencedSave {
+        fence: None,
+        drafts,
+    });
+    apply(&file, &[saving]).await;
+    damage_table(&path, "waiting").await;
+
+    let purge = write(Write::PurgeArchive {
+        owner,
+        before: START + 1,
+        limit: 8,
+    });
+    let purging = entry(2, vec![purge, create(ACCOUNTS + 1)]);
+    let applied = file.apply_entries([purging].into()).await;
+    assert!(applied.expect("applies")[0].damage().is_some());
+    assert_eq!(file.count_accounts("example.com").await, Ok(ACCOUNTS + 1));
+
+    // The tail is now old enough to be indexed after an acknowledgement.
+    let mut acknowledging = entry(3, Vec::new());
+    acknowledging.batch.time += 2 * meerkat_base::time::DAY;
+    acknowledging.batch.acknowledged.push((owner, MessageId(1)));
+    let applied = file.apply_entries([acknowledging].into()).await;
+    assert!(applied.expect("applies")[0].damage().is_none());
+    file.close().await;
 }
 
 #[tokio::test]

@@ -87,6 +87,11 @@ impl Maintenance {
     /// short that is.
     pub fn removed(&mut self, owner: AccountNumber, tail: &UnindexedTail) {
         self.removals.push_back(owner);
+        self.index_soon(tail);
+    }
+
+    /// Schedules the indexing of the tail, however short it is.
+    pub fn index_soon(&mut self, tail: &UnindexedTail) {
         self.index_up_to = tail.newest();
     }
 
@@ -96,7 +101,7 @@ impl Maintenance {
         connection: &mut SqliteConnection,
         write_state: &parking_lot::Mutex<WriteState>,
     ) -> Result<(), sqlx::Error> {
-        self.index_up_to = write_state.lock().tail().newest();
+        self.index_soon(write_state.lock().tail());
         while self.filling.is_some() || self.bulk_is_due(write_state.lock().tail()) {
             self.fill(connection, write_state).await?;
         }

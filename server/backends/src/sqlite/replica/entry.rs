@@ -122,12 +122,8 @@ impl LogEntry {
 
     /// Returns the time before which all messages must be indexed for this entry.
     pub(in crate::sqlite) fn indexed_before(&self) -> Option<Millis> {
-        let before = |change: &ReplicatedChange| match change.write() {
-            Some(Write::PurgeArchive { before, .. }) => Some(*before),
-            Some(Write::Cold(ColdChange::Add { .. })) => Some(Millis::MAX),
-            _ => matches!(change, ReplicatedChange::ClearCold { .. }).then_some(Millis::MAX),
-        };
-        self.batch.changes.iter().filter_map(before).max()
+        let changes = self.batch.changes.iter();
+        changes.filter_map(ReplicatedChange::indexed_before).max()
     }
 
     /// Returns whether a change deletes personal data, which must then be overwritten.
@@ -142,6 +138,15 @@ impl LogEntry {
 }
 
 impl ReplicatedChange {
+    /// Returns the time before which all messages must be indexed, if this change reads the index.
+    pub(in crate::sqlite) fn indexed_before(&self) -> Option<Millis> {
+        match self.write() {
+            Some(Write::PurgeArchive { before, .. }) => Some(*before),
+            Some(Write::Cold(ColdChange::Add { .. })) => Some(Millis::MAX),
+            _ => matches!(self, ReplicatedChange::ClearCold { .. }).then_some(Millis::MAX),
+        }
+    }
+
     /// Returns the write, without any lease around it.
     pub fn write(&self) -> Option<&Write> {
         let ReplicatedChange::Write(outer) = self else {

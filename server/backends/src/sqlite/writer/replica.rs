@@ -94,19 +94,24 @@ impl Writer {
         entries: &[LogEntry],
     ) -> Result<Vec<EntryOutcome>, sqlx::Error> {
         let begun = Instant::now();
-        if let Some(before) = entries.first().and_then(LogEntry::indexed_before) {
-            self.index_if_any_older(before).await?;
-        }
+        let damaged = match entries.first() {
+            Some(first) => self.index_for(first).await?,
+            None => DamagedChanges::new(),
+        };
         if let Some(LogEntry { batch, .. }) = entries.iter().find(|entry| only_acknowledges(entry))
         {
             self.index_if_stale(batch.time).await?;
         }
-        let (progress, applied) = match self.commit_entries(entries, None).await {
-            Err(error) if is_caused_by_data(&error) || is_damage(&error) => {
-                self.commit_isolated(entries).await
-            }
-            committed => committed,
-        }?;
+        let (progress, applied) = if damaged.is_empty() {
+            match self.commit_entries(entries, None).await {
+                Err(error) if is_caused_by_data(&error) || is_damage(&error) => {
+                    self.commit_isolated(entries, damaged).await
+                }
+                committed => committed,
+            }?
+        } else {
+            self.commit_isolated(entries, damaged).await?
+        };
         self.next = progress.next_message;
         *self.replica.lock() = Some(progress);
         let writes = |entry: &AppliedEntry| entry.rows.len() + entry.batch.changes.len();
@@ -124,8 +129,8 @@ impl Writer {
     async fn commit_isolated<'a>(
         &mut self,
         entries: &'a [LogEntry],
+        mut damaged: DamagedChanges,
     ) -> Result<(ReplicaState, Vec<AppliedEntry<'a>>), sqlx::Error> {
-        let mut damaged = DamagedChanges::new();
         loop {
             let known = damaged.len();
             let committed = self.commit_entries(entries, Some(&mut damaged)).await;
@@ -139,6 +144,24 @@ impl Writer {
         let sql = "SELECT count(*) <= 1 FROM replica_node WHERE state <> 'removed'";
         let connection = self.connection().await?;
         sqlx::query_scalar(sql).fetch_one(connection).await
+    }
+
+    /// Indexes the messages that the entry's changes read. Returns those changes if damaged pages of
+    /// the only copy prevent that.
+    async fn index_for(&mut self, entry: &LogEntry) -> Result<DamagedChanges, sqlx::Error> {
+        let Some(before) = entry.indexed_before() else {
+            return Ok(DamagedChanges::new());
+        };
+        match self.index_if_any_older(before).await {
+            Err(error) if is_damage(&error) && self.is_only_copy().await? => {
+                let changes = entry.batch.changes.iter().enumerate();
+                Ok(changes
+                    .filter(|(_, change)| change.indexed_before().is_some())
+                    .map(|(position, _)| ((entry.batch.id, position), self.context.error(&error)))
+                    .collect())
+            }
+            indexed => indexed.map(|()| DamagedChanges::new()),
+        }
     }
 
     /// Indexes the whole tail if any of its messages is older than `before`. A change then sees the
@@ -167,8 +190,9 @@ impl Writer {
         let indexed = self.state.lock().tail().indexed();
         let query = sqlx::query_scalar(FIRST_IS_OLDER).bind(format_utc(now.saturating_sub(DAY)));
         let query = query.bind(indexed.0 as i64);
-        if query.fetch_optional(self.connection().await?).await? == Some(true) {
-            self.index_if_any_older(Millis::MAX).await?;
+        // No result depends on this, so an error must not fail the entry.
+        if let Ok(Some(true)) = query.fetch_optional(self.connection().await?).await {
+            self.maintenance.index_soon(self.state.lock().tail());
         }
         Ok(())
     }
