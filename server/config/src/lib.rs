@@ -12,6 +12,7 @@ mod suggestions;
 #[macro_use]
 mod schema;
 mod acme;
+mod admin;
 mod changes;
 mod check;
 mod cluster;
@@ -51,6 +52,7 @@ use std::ffi::OsString;
 use std::path::Path;
 
 pub use acme::*;
+pub use admin::*;
 pub use changes::{Change, diff, reloaded};
 pub use cluster::*;
 pub use cold::*;

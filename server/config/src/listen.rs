@@ -3,7 +3,7 @@
 use std::net::IpAddr;
 
 use crate::values::ALL_ADDRESSES;
-use crate::{Limit, Network, S2sTls, Tables, words};
+use crate::{AdminListener, Limit, Network, S2sTls, Tables, words};
 
 settings! {
     /// Network listeners. A configured list replaces the default list.
@@ -19,6 +19,9 @@ settings! {
         /// HTTP listeners for uploads, host-meta, WebSocket, BOSH and the web client. An empty list
         /// disables HTTP.
         restart http: Tables<HttpListener> = Tables(vec![HttpListener::default(), HttpListener::direct_tls()]);
+        /// Listeners for the admin API and the web console. An empty list disables both. If the
+        /// default port is in use, the server starts without that listener.
+        restart admin: Tables<AdminListener> = Tables(vec![AdminListener::default()]);
         /// Listeners for /metrics, /healthz and /readyz. An empty list disables these endpoints.
         restart metrics: Tables<MetricsListener> = Tables(vec![MetricsListener::default()]);
     }

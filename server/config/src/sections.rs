@@ -4,9 +4,9 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
 use crate::{
-    Acme, AnonymousSettings, AuthBackend, Cluster, Component, Domain, Fast, HttpAuthSettings,
-    JwtSettings, LdapSettings, Limit, Limits, Listen, LogFilter, Modules, OutboxSettings, S2s,
-    Secret, Storage, Tables, Tracing, Uri, words,
+    Acme, AdminSettings, AnonymousSettings, AuthBackend, Cluster, Component, Domain, Fast,
+    HttpAuthSettings, JwtSettings, LdapSettings, Limit, Limits, Listen, LogFilter, Modules,
+    OutboxSettings, S2s, Secret, Storage, Tables, Tracing, Uri, words,
 };
 
 settings! {
@@ -20,6 +20,8 @@ settings! {
         section listen: Listen = Listen::default();
         /// Client authentication.
         section auth: Auth = Auth::default();
+        /// The admin API. See docs/integrate/http-api.md.
+        section admin: AdminSettings = AdminSettings::default();
         /// Resource limits.
         section limits: Limits = Limits::default();
         /// Client streams and sessions.

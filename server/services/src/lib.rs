@@ -7,6 +7,7 @@
 
 pub mod accounts;
 pub mod acme;
+pub mod admin_tokens;
 pub mod archive;
 pub mod bytestreams;
 pub mod devices;

@@ -14,7 +14,9 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
-use super::{Admin, AdminCommand, Code, Refusal};
+use super::audit::PendingRecord;
+use super::invocation::Invocation;
+use super::{Admin, AdminCommand, Caller, Code, Refusal};
 
 /// The result of a command, or one item of its list. `Serialize` defines its JSON, and `Display`
 /// its text, without a final line break.
@@ -62,6 +64,9 @@ pub trait Dispatcher<'a>: Sized {
 pub trait Output: Send {
     /// Takes one item. An error aborts the command.
     fn item(&mut self, item: Value) -> Fut<'_, Result<(), Refusal>>;
+
+    /// Takes the value of `after` for the next page, if the list ended at its `limit`.
+    fn set_next_page(&mut self, _after: String) {}
 }
 
 /// A handler's typed view of the [`Output`].
@@ -78,6 +83,11 @@ impl<R: ResultType> ItemSender<'_, R> {
             Err(refusal) => Box::pin(std::future::ready(Err(refusal))),
         }
     }
+
+    /// Reports that the list continues, with this value of `after`.
+    pub fn set_next_page(&mut self, after: String) {
+        self.output.set_next_page(after);
+    }
 }
 
 /// The outcome of a command that succeeded.
@@ -89,18 +99,30 @@ pub enum Completion {
 }
 
 impl Admin {
-    /// Runs a command. This is the entry point for all front ends.
+    /// Checks the caller's rights, runs the command and audits it. This is the entry point for all
+    /// front ends.
     pub async fn run(
         &self,
+        caller: &Caller,
         command: AdminCommand,
         output: &mut dyn Output,
     ) -> Result<Completion, Refusal> {
-        command
-            .dispatch(Runner {
-                admin: self,
-                output,
-            })
-            .await
+        let call = Invocation::new(&command);
+        let stops_server = command.stops_server();
+        let record = PendingRecord::new(self, caller, &call);
+        let runner = Runner {
+            admin: self,
+            output,
+        };
+        let outcome = match self.authorize(caller, &call).await {
+            Ok(()) => command.dispatch(runner).await,
+            Err(refusal) => Err(refusal),
+        };
+        record.finish(&outcome);
+        if (stops_server && outcome.is_ok()) || self.node.is_restart_requested() {
+            self.node.request_stop();
+        }
+        outcome
     }
 }
 

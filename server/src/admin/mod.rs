@@ -1,31 +1,51 @@
 //! Admin commands: the operations of `meerkatctl` on a running server, and their front ends.
 //!
-//! `commands` has one file per category, with each command's arguments, result type and handler.
-//! Commands know nothing of the front ends, `socket` and `ad_hoc`, which call [`Admin::run`].
-//! `dispatch` connects the two. The client of the socket is in `ctl`.
+//! `commands` has one file per category, with each command's arguments, rule, result type and
+//! handler. Commands know nothing of the front ends, such as `socket` and `http`. These find a
+//! command in the `catalog` and call [`Admin::run`], which checks the caller's `rights` and writes
+//! the `audit` log. The client of the socket is in `ctl`.
 
 mod ad_hoc;
+pub mod audit;
+mod call;
+mod caller;
+pub mod catalog;
 pub mod commands;
 mod dispatch;
+pub mod http;
+mod invocation;
 pub mod password;
 mod refusal;
 mod reload;
+mod rights;
+pub mod rule;
 pub mod socket;
+mod tokens;
 
 use std::path::PathBuf;
 use std::sync::Arc;
+use std::time::Duration;
 
 use meerkat_telemetry::logging::Logging;
 
 use crate::node::{Listening, Node};
+use audit::AuditLog;
+pub use call::CollectedList;
+pub use caller::{Caller, Interface};
 pub use commands::AdminCommand;
 pub use dispatch::{CheckResult, Completion, Dispatcher, ItemSender, Output, ResultType};
-pub use refusal::{Code, Refusal};
+pub use refusal::{Code, Refusal, Subject};
+use tokens::TokenCache;
+
+/// How long a stopping server tries to store its last audit records.
+const AUDIT_FLUSH_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// The server state that commands operate on.
 #[derive(Clone)]
 pub struct Admin {
     node: Arc<Node>,
+    audit: Arc<AuditLog>,
+    tokens: Arc<TokenCache>,
     logging: Arc<Logging>,
     listening: Listening,
     /// The value of `--config`. The file is located again at each reload.
@@ -43,8 +63,13 @@ impl Admin {
         config_option: Option<PathBuf>,
         data_option: Option<PathBuf>,
     ) -> Arc<Admin> {
+        let audit = Arc::new(AuditLog::new(node.router.shared_store()));
+        let writer = audit.clone().write_continuously();
+        node.tasks().spawn("audit log", writer);
         let admin = Arc::new(Admin {
             node,
+            audit,
+            tokens: Arc::default(),
             logging,
             listening,
             config_option,
@@ -57,5 +82,11 @@ impl Admin {
             .operator_commands
             .set(Arc::new(ad_hoc::OperatorCommands(Arc::downgrade(&admin))));
         admin
+    }
+
+    /// Stores the queued audit records. Call it before the node stops and closes its store.
+    pub async fn stop(&self) {
+        // The records are in the server's log in any case.
+        let _ = tokio::time::timeout(AUDIT_FLUSH_TIMEOUT, self.audit.flush()).await;
     }
 }

@@ -13,6 +13,29 @@ pub struct Refusal {
     pub code: Code,
     /// A human-readable message, with one line per reason.
     pub message: String,
+    /// The kind of object that is missing or already exists. The error codes of other servers' APIs
+    /// depend on it.
+    #[serde(skip)]
+    pub subject: Option<Subject>,
+}
+
+/// The kind of object that an error is about.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Subject {
+    /// An account.
+    Account,
+    /// A hosted domain.
+    Domain,
+    /// A session.
+    Session,
+    /// A roster item.
+    Contact,
+    /// The MUC or MUC Light service of a domain.
+    RoomService,
+    /// A room.
+    Room,
+    /// An occupant or a member of a room.
+    Occupant,
 }
 
 /// Error codes, for scripts.
@@ -43,6 +66,20 @@ pub enum Code {
     Busy,
     /// The server or its store is currently unavailable.
     Unavailable,
+    /// The caller lacks the rights for the command.
+    Forbidden,
+    /// The account on whose behalf the command acts may not do this.
+    NotAllowed,
+    /// The command needs a module that is disabled.
+    Disabled,
+}
+
+impl Code {
+    /// Returns the code as it appears in JSON.
+    pub fn name(self) -> String {
+        let name = serde_json::json!(self);
+        name.as_str().unwrap_or_default().to_owned()
+    }
 }
 
 impl Refusal {
@@ -51,6 +88,20 @@ impl Refusal {
         Refusal {
             code,
             message: message.into(),
+            subject: None,
+        }
+    }
+
+    /// Returns whether a retry may succeed.
+    pub fn is_temporary(&self) -> bool {
+        matches!(self.code, Code::Busy | Code::Unavailable)
+    }
+
+    /// Sets the kind of object that the error is about.
+    pub fn about(self, subject: Subject) -> Refusal {
+        Refusal {
+            subject: Some(subject),
+            ..self
         }
     }
 
@@ -84,7 +135,11 @@ impl From<AccountError> for Refusal {
             AccountError::Busy => Code::Busy,
             AccountError::Store(error) => return error.clone().into(),
         };
-        Refusal::new(code, error.to_string())
+        let subject = match code {
+            Code::NotServed => Subject::Domain,
+            _ => Subject::Account,
+        };
+        Refusal::new(code, error.to_string()).about(subject)
     }
 }
 

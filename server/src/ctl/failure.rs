@@ -111,10 +111,7 @@ impl Failure {
     /// Returns the error code for JSON output, in the same form as the server's codes.
     pub fn error_code(&self) -> String {
         let word = match self {
-            Failure::Refused(refusal) => {
-                let code = serde_json::to_value(refusal.code).unwrap_or_default();
-                return code.as_str().unwrap_or_default().to_owned();
-            }
+            Failure::Refused(refusal) => return refusal.code.name(),
             Failure::Interrupted(_) | Failure::Output(_) => "interrupted",
             Failure::Usage(_) => "usage",
             Failure::NoServer { .. } | Failure::NoResponse(_) => "noServer",

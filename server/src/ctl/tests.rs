@@ -1,3 +1,5 @@
+use std::collections::BTreeSet;
+
 use clap::CommandFactory;
 use serde_json::Value;
 
@@ -27,25 +29,11 @@ fn command_line_definition_is_consistent() {
 
 #[test]
 fn command_names_are_stable() {
-    let expected = "\
-        setup, account registerUser, account removeUser, account changeUserPassword, account checkPassword, \
-        account checkUser, account listUsers, account countUsers, account banUser, account unbanUser, \
-        account importUsers, account exportData, session listSessions, session countSessions, session kickUser, \
-        session kickUserSession, device list, device revoke, invite create, invite list, invite revoke, \
-        report list, report delete, roster listContacts, roster addContact, roster deleteContact, \
-        mam verify, mam purge, mam count, mam cold move, mam cold verify, \
-        muc createInstantRoom, muc deleteRoom, muc listRooms, muc listRoomUsers, muc listRoomAffiliations, \
-        muc setUserAffiliation, muc setUserRole, muc kickUser, muc inviteUser, muc sendMessageToRoom, \
-        muc getRoomConfig, muc changeRoomConfiguration, pubsub nodes, pubsub items, pubsub delete, pubsub purge, \
-        server status, server version, server getLoglevel, server setLoglevel, server reload, server doctor, server finishUpgrade, server flush, server restart, server stop, \
-        stanza sendMessage, stanza sendStanza, upload test, upload list, upload remove, upload usage, \
-        s2s list, s2s status, s2s close, \
-        domain add, domain remove, domain enable, domain disable, domain details, domain list, \
-        certificate list, certificate renew, events status, cluster list, cluster status, cluster join, cluster leave, cluster remove, cluster sessions, \
-        cluster transfer-leader, cluster drain, cluster upgrade, cluster snapshot, cluster bootstrap, cluster certificate, mnesia running_db_nodes, \
-        db status, db migrate, db check, db accept, db copy, db backup, db restore, db forgetCluster, doctor, \
-        join_cluster, leave_cluster, remove_from_cluster, started, status, stop, version, completions, manual";
-    assert_eq!(commands().join(", "), expected);
+    let expected: BTreeSet<&str> = include_str!("command_names.txt").lines().collect();
+    let commands = commands();
+    let actual: BTreeSet<&str> = commands.iter().map(String::as_str).collect();
+    let different: Vec<_> = expected.symmetric_difference(&actual).collect();
+    assert!(different.is_empty(), "{different:?}");
 }
 
 /// `docs/reference/meerkatctl.md` lists every command and all its options.

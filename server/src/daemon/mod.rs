@@ -21,8 +21,8 @@ use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::oneshot;
 
 use self::disk_recovery::Recovery;
-use crate::admin::Admin;
 use crate::admin::socket::{ControlSocket, SocketError};
+use crate::admin::{Admin, http};
 use crate::banner;
 use crate::data_lock::DataLock;
 use crate::node::{Node, StartError};
@@ -217,7 +217,9 @@ async fn serve(
     };
     let socket = ControlSocket::bind(&data_dir.join(SOCKET_NAME))?;
     node.enforce_memory_budget();
-    let listening = node.listen()?;
+    let admin_ports = node.bind_admin_ports()?;
+    let mut listening = node.listen()?;
+    listening.admin = admin_ports.iter().map(|port| port.describe()).collect();
     // Keep running even if standard output is closed.
     let _ = write!(
         std::io::stdout(),
@@ -231,6 +233,9 @@ async fn serve(
         arguments.config.clone(),
         arguments.data.clone(),
     );
+    for port in admin_ports {
+        node.serve_admin_port(port, |listener| http::routes(admin.clone(), listener));
+    }
     let commands = tokio::spawn(socket.serve(admin.clone()));
     let mut ended = ExitReason::Stopped;
     loop {
@@ -257,6 +262,7 @@ async fn serve(
             _ = hangup.recv() => drop(admin.reload().await),
         }
     }
+    admin.stop().await;
     node.stop().await;
     // Remove the socket only after all writes are flushed: `meerkatctl stop` waits for that.
     commands.abort();

@@ -1,5 +1,6 @@
 //! A server node: how it is opened, started and stopped. `assembly.rs` builds it.
 
+mod admin_ports;
 mod assembly;
 mod commands;
 mod daily;
@@ -283,6 +284,11 @@ impl Node {
     /// owner must then call `stop`, because nothing restarts the task.
     pub async fn until_task_panics(&self) -> &'static str {
         self.tasks.until_panic().await
+    }
+
+    /// Returns the node's listeners and background jobs, to add further ones.
+    pub(crate) fn tasks(&self) -> &Tasks {
+        &self.tasks
     }
 
     /// Returns whether a stop has been requested.

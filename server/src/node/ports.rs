@@ -4,7 +4,7 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 
 use meerkat_base::rate_limit::token_bucket::Rate;
-use meerkat_config::{Config, HttpTls, Limit, Listen, Network, S2sTls, TlsMode};
+use meerkat_config::{AdminListener, Config, HttpTls, Limit, Listen, Network, S2sTls, TlsMode};
 use meerkat_net::open_files::Budget;
 use meerkat_transport::admission::pacing::AcceptPacing;
 use meerkat_transport::admission::reserve::Reserve;
@@ -28,6 +28,8 @@ pub struct Listening {
     pub component: Vec<SocketAddr>,
     /// The HTTP listeners, each with its TLS mode.
     pub http: Vec<(SocketAddr, HttpTls)>,
+    /// The admin listeners, each with its configuration. The node's owner opens them.
+    pub admin: Vec<(SocketAddr, AdminListener)>,
     /// The listeners for `/metrics`, `/healthz` and `/readyz`.
     pub metrics: Vec<SocketAddr>,
 }
@@ -54,6 +56,7 @@ impl Node {
             s2s,
             component,
             http,
+            admin: Vec::new(),
             metrics,
         })
     }

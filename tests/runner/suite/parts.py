@@ -14,6 +14,7 @@ PARTS = {
     "lint": "format, licences, forbidden crates, new Python and shell scripts (Clippy runs in every build)",
     "unit": "tests in Rust: of single functions, of whole servers in one process, of every store and service",
     "interop": "clients that none of us wrote, against the real binary over TLS",
+    "admin": "the admin APIs, webhooks and the console, with third-party clients against the real binary",
     "federation": "hosts with names: other servers, components, directories, push services, proxies, browsers (needs root)",
     "kill": "SIGKILL at random moments under load; every acknowledged message accounted for",
     "chaos": "real servers that are one cluster, in network namespaces: faults under load (needs root)",
@@ -31,7 +32,8 @@ PARTS = {
 }
 LONG_ONLY = {"upgrade", "guides", "helm", "storms", "fuzz"}
 # What they need beside the programs: installed while the compiler works.
-TOOLS = {"unit": ["kafka", "s3"], "interop": ["python", "node", "s3"], "federation": ["python", "node", "pebble"], "chart": ["helm"],
+TOOLS = {"unit": ["kafka", "s3"], "interop": ["python", "node", "s3"], "admin": ["admin", "node"],
+         "federation": ["python", "node", "pebble"], "chart": ["helm"],
          "helm": ["helm", "helm4", "kubectl", "kubernetes"], "guides": ["python", "pebble"], "failover": ["python"]}
 # The commits from which a cluster must upgrade. `helm` uses only the first.
 RELEASES = ["2544951", "6676382"]
@@ -41,7 +43,7 @@ LONG = {"MEERKAT_OUTAGE_SECONDS": "60"}
 # else takes one, for seconds. With more at a time all of it takes as long, and time limits are reached.
 LONGEST = {
     "server": 1, "meerkat_modules": 1, "meerkat_backends": 1,
-    "interop": 0.5, "kafka": 0.5, "cluster": 0.5, "outages": 0.5, "stores": 1, "postgres": 1, "scenarios": 1,
+    "interop": 0.5, "admin": 1, "kafka": 0.5, "cluster": 0.5, "outages": 0.5, "stores": 1, "postgres": 1, "scenarios": 1,
     "scenarios-replicas": 1, "scenarios-replica": 1, "chaos-sqlite": 1.5,
     "helm": 1, "docker-guides": 1, "guides": 1, "federation": 1.5, "failover": 1, "chaos": 1, **{f"upgrade-{commit}": 1 for commit in RELEASES},
     "meerkatctl": 1, "cold": 1, "count": 1, "redis": 1,
@@ -202,6 +204,10 @@ def unit(_source, programs, _binaries, is_long):
 
 def interop(source, _programs, _binaries, _is_long):
     return [job("interop", ["tests/interop/clients/run"], folder=source, uses_standard_ports=True)]
+
+
+def admin(source, _programs, _binaries, is_long):
+    return [job("admin", ["tests/interop/admin/run", *["--long"] * is_long], folder=source, limit=3600)]
 
 
 def kill(_source, _programs, binaries, is_long):

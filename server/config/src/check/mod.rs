@@ -1,6 +1,7 @@
 //! Validation of constraints that involve more than one key.
 
 mod acme;
+mod admin;
 mod clients;
 mod s3;
 mod service_logins;
@@ -24,6 +25,7 @@ pub(crate) fn check(config: &Config, tree: &Node) -> Vec<ConfigError> {
     check.remotes(config);
     check.ports(config);
     check.acme(config);
+    check.admin(config);
     check.auth(config);
     check.clients(config);
     check.limits(config);
@@ -197,7 +199,7 @@ impl Check<'_> {
             .iter()
             .map(|listener| (listener.ip, listener.port))
             .enumerate();
-        // The default s2s and component listeners are skipped at startup if their port is in use.
+        // The default s2s, component and admin listeners are skipped if their port is in use.
         let listen = &config.listen;
         let default = crate::Listen::default();
         let s2s = listen
@@ -210,6 +212,11 @@ impl Check<'_> {
             .iter()
             .filter(|_| listen.component != default.component)
             .enumerate();
+        let admin = listen
+            .admin
+            .iter()
+            .filter(|_| listen.admin != default.admin)
+            .enumerate();
         let all = c2s
             .map(|(index, socket)| (format!("listen.c2s[{index}].port"), socket))
             .chain(s2s.map(|(index, at)| (format!("listen.s2s[{index}].port"), (at.ip, at.port))))
@@ -219,6 +226,9 @@ impl Check<'_> {
                 }),
             )
             .chain(http.map(|(index, socket)| (format!("listen.http[{index}].port"), socket)))
+            .chain(
+                admin.map(|(index, at)| (format!("listen.admin[{index}].port"), (at.ip, at.port))),
+            )
             .chain(metrics.map(|(index, socket)| (format!("listen.metrics[{index}].port"), socket)))
             .chain(config.cluster.is_enabled().then(|| {
                 let listen = config.cluster.listen;

@@ -110,7 +110,7 @@ impl Check<'_> {
         self.report(key.into(), ConfigErrorKind::RequiredBy { by });
     }
 
-    fn malformed(&mut self, key: &str, wanted: &'static str) {
+    pub(super) fn malformed(&mut self, key: &str, wanted: &'static str) {
         self.report(key.into(), ConfigErrorKind::Malformed { wanted });
     }
 }

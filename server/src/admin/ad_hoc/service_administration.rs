@@ -1,14 +1,11 @@
 //! Service Administration (XEP-0133), implemented as aliases of `meerkatctl` commands.
 
-use std::collections::BTreeSet;
-use std::sync::Arc;
-
 use meerkat_router::hooks::ad_hoc::CommandResult;
+use serde_json::{Value, json};
 use xmpp_core::forms::{self, Submitted};
-use xmpp_core::{Element, Jid, Stanza, StanzaError, Type, ns};
+use xmpp_core::{Element, Jid, StanzaError};
 
-use super::run;
-use crate::admin::Admin;
+use crate::admin::{Admin, Caller, catalog};
 
 const FORM_TYPE: &str = "http://jabber.org/protocol/admin";
 /// Maximum number of online users that are listed.
@@ -104,80 +101,56 @@ pub async fn execute(
     node: &str,
     form: Submitted<'_>,
     domain: &str,
-    admin: &Arc<Admin>,
+    caller: &Caller,
+    admin: &Admin,
 ) -> CommandResult {
-    let router = &admin.node.router;
-    let of_domain = vec![format!("--domain={domain}")];
-    let online = || -> BTreeSet<Jid> {
-        let here = router
-            .sessions()
-            .all()
-            .into_iter()
-            .map(|session| session.jid.to_bare());
-        let elsewhere = router
-            .peers()
-            .sessions_elsewhere()
-            .into_iter()
-            .map(|entry| entry.jid.to_bare());
-        here.chain(elsewhere)
-            .filter(|jid| jid.domain() == domain)
-            .collect()
-    };
+    let in_domain = json!({ "domain": domain });
     let most = form.parse(MAX_ITEMS.1).ok().flatten().unwrap_or(usize::MAX);
+    let jids = |var, label, all: &[Value]| {
+        let jids = all.iter().filter_map(Value::as_str).take(most);
+        forms::field("jid-multi", var, label).children(jids.map(forms::value))
+    };
+    let number = |var, label, count: &[Value]| {
+        forms::field("text-single", var, label).children(count.iter().map(forms::value))
+    };
     let (field, notes) = match node.rsplit('#').next().unwrap_or_default() {
         "get-registered-users-num" => {
-            let (count, notes) = run("account#countUsers", of_domain, admin).await?;
+            let (count, notes) = call("account/countUsers", in_domain, caller, admin).await?;
             (
-                forms::field("text-single", "registeredusersnum", "Registered users")
-                    .children(count.iter().map(forms::value)),
+                number("registeredusersnum", "Registered users", &count),
                 notes,
             )
         }
         "get-registered-users-list" => {
-            let (all, notes) = run("account#listUsers", of_domain, admin).await?;
-            (
-                forms::field("jid-multi", "registereduserjids", "Registered users").children(
-                    all.iter()
-                        .filter_map(|jid| jid.as_str())
-                        .take(most)
-                        .map(forms::value),
-                ),
-                notes,
-            )
+            let (all, notes) = call("account/listUsers", in_domain, caller, admin).await?;
+            (jids("registereduserjids", "Registered users", &all), notes)
         }
-        "get-online-users-num" => (
-            forms::text_field("onlineusersnum", "Online users", online().len()),
-            Vec::new(),
-        ),
-        "get-online-users-list" => (
-            forms::field("jid-multi", "onlineuserjids", "Online users").children(
-                online()
-                    .iter()
-                    .take(most.min(MAX_ONLINE_USERS))
-                    .map(forms::value),
-            ),
-            Vec::new(),
-        ),
+        "get-online-users-num" => {
+            let (count, notes) = call("account/countOnlineUsers", in_domain, caller, admin).await?;
+            (number("onlineusersnum", "Online users", &count), notes)
+        }
+        "get-online-users-list" => {
+            let page = json!({ "domain": domain, "limit": MAX_ONLINE_USERS });
+            let (all, notes) = call("account/listOnlineUsers", page, caller, admin).await?;
+            (jids("onlineuserjids", "Online users", &all), notes)
+        }
         "announce" => {
-            let body = form.require("announcement", |text| {
-                Some(Element::new("body", ns::CLIENT).text(text))
-            })?;
-            let message = Stanza {
-                from: Jid::parse(domain).ok(),
-                ..Stanza::message(Type::Headline)
-            }
-            .with_child(&body);
-            for account in online() {
-                Box::pin(router.send(message.clone().with_to(account))).await;
-            }
+            let body = form.require("announcement", |text| Some(text.to_owned()))?;
+            let announcement = json!({ "domain": domain, "body": body });
+            call("account/announce", announcement, caller, admin).await?;
             return Ok(Vec::new());
         }
-        name => return change_accounts(name, form, admin).await,
+        name => return change_accounts(name, form, caller, admin).await,
     };
     Ok([notes, vec![forms::form("result", FORM_TYPE).child(field)]].concat())
 }
 
-async fn change_accounts(name: &str, form: Submitted<'_>, admin: &Arc<Admin>) -> CommandResult {
+async fn change_accounts(
+    name: &str,
+    form: Submitted<'_>,
+    caller: &Caller,
+    admin: &Admin,
+) -> CommandResult {
     let password = form.text(PASSWORD.1).unwrap_or_default();
     if form
         .text("password-verify")
@@ -197,34 +170,37 @@ async fn change_accounts(name: &str, form: Submitted<'_>, admin: &Arc<Admin>) ->
             .map(|jid| Jid::parse(jid.trim()).ok())
             .collect::<Option<Vec<_>>>()
     })? {
-        let user = format!("--user={jid}");
-        let password = format!("--password={password}");
-        let (node, arguments) = match name {
-            "add-user" => (
-                "account#registerUser",
-                vec![
-                    format!("--username={}", jid.local().unwrap_or_default()),
-                    format!("--domain={}", jid.domain()),
-                    password,
-                ],
+        let user = jid.to_string();
+        let (command, arguments) = match name {
+            "add-user" => {
+                let username = jid.local().unwrap_or_default();
+                let account =
+                    json!({ "username": username, "domain": jid.domain(), "password": password });
+                ("account/registerUser", account)
+            }
+            "change-user-password" => (
+                "account/changeUserPassword",
+                json!({ "user": user, "newPassword": password }),
             ),
-            "change-user-password" => ("account#changeUserPassword", vec![user, password]),
-            "delete-user" => ("account#removeUser", vec![user]),
-            "reenable-user" => ("account#unbanUser", vec![user]),
+            "delete-user" => ("account/removeUser", json!({ "user": user })),
+            "reenable-user" => ("account/unbanUser", json!({ "user": user })),
             "disable-user" => (
-                "account#banUser",
-                vec![user, "--reason=disabled by an admin".to_owned()],
+                "account/banUser",
+                json!({ "user": user, "reason": "disabled by an admin" }),
             ),
-            _ => (
-                if jid.is_full() {
-                    "session#kickUserSession"
-                } else {
-                    "session#kickUser"
-                },
-                vec![user],
-            ),
+            _ if jid.is_full() => ("session/kickUserSession", json!({ "user": user })),
+            _ => ("session/kickUser", json!({ "user": user })),
         };
-        notes.extend(run(node, arguments, admin).await?.1);
+        notes.extend(call(command, arguments, caller, admin).await?.1);
     }
     Ok(notes)
+}
+
+async fn call(
+    command: &str,
+    arguments: Value,
+    caller: &Caller,
+    admin: &Admin,
+) -> Result<(Vec<Value>, Vec<Element>), StanzaError> {
+    super::run(catalog::parse(command, arguments), caller, admin).await
 }

@@ -8,10 +8,14 @@ use meerkat_services::accounts::ListPart;
 use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
 
-use super::args;
 use super::export::export;
+use super::page::{PageArgs, PageSender};
 use super::text::display_message;
+use super::{args, online};
 use crate::admin::password::{Password, required};
+use crate::admin::rule::Effect::{Change, Read, ReadPrivate};
+use crate::admin::rule::Rule;
+use crate::admin::rule::Target::{Account, AccountParts, Scope};
 use crate::admin::{Admin, CheckResult, Dispatcher, ItemSender, Refusal};
 
 /// Number of accounts read from the store per query.
@@ -33,9 +37,15 @@ pub enum AccountCommand {
     /// Check whether an account exists. Exit code: 0 if it does, 1 if not
     CheckUser(User),
     /// List the accounts of a domain, sorted by JID
-    ListUsers(DomainArgs),
+    ListUsers(ListUsers),
     /// Count the accounts of a domain
     CountUsers(DomainArgs),
+    /// List the accounts of a domain that have a session, sorted by JID
+    ListOnlineUsers(ListUsers),
+    /// Count the accounts of a domain that have a session
+    CountOnlineUsers(DomainArgs),
+    /// Send a headline message to each account of a domain that has a session
+    Announce(online::Announce),
     /// Block an account from logging in and close its sessions; its data is kept
     BanUser(BanUser),
     /// Lift a ban
@@ -46,6 +56,29 @@ pub enum AccountCommand {
     /// Export all data of an account as JSON
     ExportData(ExportData),
 }
+
+pub(super) const RULES: &[Rule] = &[
+    Rule::manage(
+        "account/registerUser",
+        Change,
+        &[AccountParts {
+            username: "username",
+            domain: "domain",
+        }],
+    ),
+    Rule::manage("account/removeUser", Change, &[Account("user")]),
+    Rule::manage("account/changeUserPassword", Change, &[Account("user")]),
+    Rule::manage("account/checkPassword", ReadPrivate, &[Account("user")]),
+    Rule::manage("account/checkUser", Read, &[Account("user")]),
+    Rule::manage("account/listUsers", Read, &[Scope("domain")]),
+    Rule::monitor("account/countUsers", &[Scope("domain")]),
+    Rule::manage("account/listOnlineUsers", Read, &[Scope("domain")]),
+    Rule::monitor("account/countOnlineUsers", &[Scope("domain")]),
+    Rule::manage("account/announce", Change, &[Scope("domain")]),
+    Rule::manage("account/banUser", Change, &[Account("user")]),
+    Rule::manage("account/unbanUser", Change, &[Account("user")]),
+    Rule::manage("account/exportData", ReadPrivate, &[Account("user")]).ad_hoc(false),
+];
 
 /// Arguments of `registerUser`.
 #[derive(Serialize, Deserialize, clap::Args)]
@@ -114,7 +147,19 @@ pub struct User {
     pub user: String,
 }
 
-/// Arguments of `listUsers` and `countUsers`.
+/// Arguments of `listUsers` and `listOnlineUsers`.
+#[derive(Serialize, Deserialize, clap::Args)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct ListUsers {
+    /// A domain that this server hosts
+    #[arg(long)]
+    pub domain: String,
+    #[command(flatten)]
+    #[serde(flatten)]
+    pub page: PageArgs,
+}
+
+/// Arguments of `countUsers` and `countOnlineUsers`.
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct DomainArgs {
@@ -170,6 +215,7 @@ pub struct ExportData {
 
 /// The result of a change to one account.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 struct AccountResult {
     jid: String,
     message: String,
@@ -179,6 +225,7 @@ display_message!(AccountResult);
 
 /// The result of `checkPassword`.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 struct PasswordCheck {
     correct: bool,
     message: String,
@@ -194,6 +241,7 @@ impl CheckResult for PasswordCheck {
 
 /// The result of `checkUser`.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct AccountCheck {
     pub exist: bool,
     message: String,
@@ -209,6 +257,7 @@ impl CheckResult for AccountCheck {
 
 /// The result of importing one batch.
 #[derive(Serialize, Deserialize, Default)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ImportResult {
     pub created: usize,
     pub refused: Vec<RefusedRow>,
@@ -233,6 +282,7 @@ impl fmt::Display for ImportResult {
 
 /// A row that was not imported, with the reason.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct RefusedRow {
     /// Line number in the file, from 1.
     pub line: usize,
@@ -249,10 +299,15 @@ impl AccountCommand {
             }
             Self::CheckPassword(arguments) => to.check(|admin| check_password(admin, arguments)),
             Self::CheckUser(User { user }) => to.check(|admin| check(admin, user)),
-            Self::ListUsers(DomainArgs { domain }) => {
-                to.list(|admin, items| list(admin, domain, items))
-            }
+            Self::ListUsers(arguments) => to.list(|admin, items| list(admin, arguments, items)),
             Self::CountUsers(DomainArgs { domain }) => to.single(|admin| count(admin, domain)),
+            Self::ListOnlineUsers(arguments) => {
+                to.list(|admin, items| online::list(admin, arguments, items))
+            }
+            Self::CountOnlineUsers(DomainArgs { domain }) => {
+                to.single(|admin| online::count(admin, domain))
+            }
+            Self::Announce(arguments) => to.single(|admin| online::announce(admin, arguments)),
             Self::BanUser(arguments) => to.single(|admin| ban(admin, arguments)),
             Self::UnbanUser(User { user }) => to.single(|admin| unban(admin, user)),
             Self::ImportUsers(arguments) => to.single(|admin| import(admin, arguments)),
@@ -328,11 +383,12 @@ async fn check(admin: &Admin, user: String) -> Result<AccountCheck, Refusal> {
 
 async fn list(
     admin: &Admin,
-    domain: String,
-    mut items: ItemSender<'_, String>,
+    ListUsers { domain, page }: ListUsers,
+    items: ItemSender<'_, String>,
 ) -> Result<(), Refusal> {
     let domain = args::domain(&domain)?;
-    let mut after: Option<BareJid> = None;
+    let mut after = page.after.as_deref().map(args::account).transpose()?;
+    let mut items = PageSender::new(&page, items);
     loop {
         let page = admin
             .node
@@ -341,7 +397,10 @@ async fn list(
             .await?;
         let is_last = page.len() < PAGE;
         for account in &page {
-            items.send(account.jid.to_string()).await?;
+            let jid = account.jid.to_string();
+            if !items.send(jid.clone(), jid).await? {
+                return Ok(());
+            }
         }
         match page.into_iter().next_back() {
             Some(last) if !is_last => after = Some(last.jid),

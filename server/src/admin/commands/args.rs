@@ -54,6 +54,15 @@ pub(super) fn domain(text: &str) -> Result<String, Refusal> {
     Ok(jid.domain().to_owned())
 }
 
+/// Like [`domain`], and checks that this server hosts it.
+pub(super) fn served_domain(admin: &Admin, text: &str) -> Result<String, Refusal> {
+    let domain = domain(text)?;
+    if !admin.node.router.is_served(&domain) {
+        return Err(AccountError::NotServed(domain).into());
+    }
+    Ok(domain)
+}
+
 /// Parses a date or a UTC timestamp.
 pub(super) fn time(text: &str) -> Result<Millis, Refusal> {
     let moment = parse_utc(text).or_else(|| parse_utc(&format!("{text}T00:00:00Z")));

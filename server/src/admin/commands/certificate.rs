@@ -9,6 +9,9 @@ use xmpp_core::date::format_utc;
 
 use super::domain::DomainArg;
 use super::text::display_message;
+use crate::admin::rule::Effect::Change;
+use crate::admin::rule::Rule;
+use crate::admin::rule::Target::Scope;
 use crate::admin::{Admin, Code, Dispatcher, ItemSender, Refusal};
 
 /// The commands of `meerkatctl certificate`.
@@ -21,6 +24,11 @@ pub enum CertificateCommand {
     /// Order a domain's certificate through ACME now, and wait for the result
     Renew(Renew),
 }
+
+pub(super) const RULES: &[Rule] = &[
+    Rule::monitor("certificate/list", &[]),
+    Rule::admin("certificate/renew", Change, &[Scope("domain")]),
+];
 
 /// Arguments of `renew`.
 #[derive(Serialize, Deserialize, clap::Args)]
@@ -40,6 +48,7 @@ pub struct Renew {
 
 /// An entry of `certificate list`.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase", tag = "source")]
 pub enum CertificateReport {
     Acme(OrderStatus),
@@ -51,6 +60,7 @@ pub enum CertificateReport {
 
 /// A certificate that ACME does not manage.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct InstalledCertificate {
     pub name: String,
     pub names: Vec<String>,
@@ -83,6 +93,7 @@ impl fmt::Display for CertificateReport {
 
 /// The result of `certificate renew`.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 struct RenewResult {
     #[serde(flatten)]
     report: CertificateReport,

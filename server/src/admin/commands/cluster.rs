@@ -8,6 +8,9 @@ use meerkat_router::peers::Drain;
 use serde::{Deserialize, Serialize};
 
 use super::text::{counted, display_message, row};
+use crate::admin::rule::Effect::{Change, Read};
+use crate::admin::rule::Rule;
+use crate::admin::rule::Target::Recorded;
 use crate::admin::{Admin, Code, Dispatcher, ItemSender, Refusal};
 use crate::membership::{
     ActionError, ActionErrorKind, ClusterReport, MemberReport, NodeReport, SessionReport,
@@ -48,6 +51,20 @@ pub enum ClusterCommand {
     /// Create a node certificate in a directory, and a CA if there is none. Needs no running server
     Certificate(NodeCertificate),
 }
+
+pub(super) const RULES: &[Rule] = &[
+    Rule::monitor("cluster/list", &[]),
+    Rule::monitor("cluster/status", &[]),
+    Rule::admin("cluster/join", Change, &[Recorded("node")]),
+    Rule::admin("cluster/leave", Change, &[]),
+    Rule::admin("cluster/remove", Change, &[Recorded("node")]),
+    Rule::manage("cluster/sessions", Read, &[]),
+    Rule::admin("cluster/transfer-leader", Change, &[Recorded("node")]),
+    Rule::admin("cluster/drain", Change, &[]),
+    Rule::admin("cluster/upgrade", Change, &[]),
+    Rule::admin("cluster/snapshot", Change, &[]),
+    Rule::monitor("mnesia/running_db_nodes", &[]).ad_hoc(false),
+];
 
 /// Arguments of `join`.
 #[derive(Serialize, Deserialize, clap::Args)]
@@ -167,6 +184,7 @@ pub enum MnesiaCommand {
 
 /// The result of a drain.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct DrainedNode {
     node: String,
     sessions: usize,
@@ -180,6 +198,7 @@ display_message!(DrainedNode);
 
 /// The result of `mnesia running_db_nodes`: an Erlang list and a line break.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 struct RunningNodes(String);
 
 impl fmt::Display for RunningNodes {

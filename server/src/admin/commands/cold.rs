@@ -42,6 +42,7 @@ pub struct Move {
 
 /// The result of `mam cold move`.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 struct MoveResult {
     #[serde(flatten)]
@@ -55,6 +56,7 @@ display_message!(MoveResult);
 
 /// The result of `mam cold verify`.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 struct ColdVerifyResult {
     files: u64,

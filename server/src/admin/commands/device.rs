@@ -9,6 +9,9 @@ use xmpp_core::date::format_utc;
 use super::account::User;
 use super::args;
 use super::text::{attributes, display_message, field, flag};
+use crate::admin::rule::Effect::{Change, Read};
+use crate::admin::rule::Rule;
+use crate::admin::rule::Target::Account;
 use crate::admin::{Admin, Code, Dispatcher, ItemSender, Refusal};
 
 /// The commands of `meerkatctl device`.
@@ -28,8 +31,14 @@ pub enum DeviceCommand {
     },
 }
 
+pub(super) const RULES: &[Rule] = &[
+    Rule::manage("device/list", Read, &[Account("user")]),
+    Rule::manage("device/revoke", Change, &[Account("user")]),
+];
+
 /// An entry of `device list`.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 struct DeviceEntry {
     id: String,
@@ -62,6 +71,7 @@ impl fmt::Display for DeviceEntry {
 
 /// The result of `device revoke`.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 struct RevokedDevice {
     /// Whether the device has logged in with the password, and so can log in again.
     password: bool,

@@ -12,6 +12,9 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
 
 use super::text::{counted, display_message};
+use crate::admin::rule::Effect::Change;
+use crate::admin::rule::Rule;
+use crate::admin::rule::Target::{Recorded, Scope};
 use crate::admin::{Admin, Code, Dispatcher, ItemSender, Refusal};
 use crate::node::Node;
 
@@ -33,6 +36,15 @@ pub enum DomainCommand {
     /// List the domains, starting with those in the configuration
     List {},
 }
+
+pub(super) const RULES: &[Rule] = &[
+    Rule::admin("domain/add", Change, &[Recorded("domain")]),
+    Rule::admin("domain/remove", Change, &[Scope("domain")]),
+    Rule::admin("domain/enable", Change, &[Scope("domain")]).ad_hoc(true),
+    Rule::admin("domain/disable", Change, &[Scope("domain")]).ad_hoc(true),
+    Rule::monitor("domain/details", &[Scope("domain")]),
+    Rule::monitor("domain/list", &[]),
+];
 
 /// Arguments of `remove`, `enable`, `disable` and `details`.
 #[derive(Serialize, Deserialize, clap::Args)]
@@ -58,6 +70,7 @@ pub struct Add {
 
 /// The result of `domain details`, and an entry of `domain list`.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 struct DomainReport {
     domain: String,
@@ -96,6 +109,7 @@ impl fmt::Display for DomainReport {
 
 /// The result of a change to a domain.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 struct DomainChange {
     domain: String,
     state: DomainState,

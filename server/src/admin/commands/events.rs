@@ -6,6 +6,7 @@ use meerkat_storage::outbox::WhenFull;
 use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
 
+use crate::admin::rule::Rule;
 use crate::admin::{Admin, Code, Dispatcher, Refusal};
 
 /// The commands of `meerkatctl events`.
@@ -17,8 +18,11 @@ pub enum EventsCommand {
     Status {},
 }
 
+pub(super) const RULES: &[Rule] = &[Rule::monitor("events/status", &[])];
+
 /// The result of `events status`.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 struct EventsStatus {
     /// The location of the stream.

@@ -8,6 +8,9 @@ use xmpp_core::date::format_utc;
 
 use super::args;
 use super::text::{attributes, display_message, field, flag};
+use crate::admin::rule::Effect::{Change, Read};
+use crate::admin::rule::Rule;
+use crate::admin::rule::Target::Invitee;
 use crate::admin::{Admin, Code, Dispatcher, ItemSender, Refusal};
 
 /// The commands of `meerkatctl invite`.
@@ -36,8 +39,22 @@ pub enum InviteCommand {
     },
 }
 
+pub(super) const RULES: &[Rule] = &[
+    Rule::manage(
+        "invite/create",
+        Change,
+        &[Invitee {
+            username: "username",
+            domain: "domain",
+        }],
+    ),
+    Rule::manage("invite/list", Read, &[]),
+    Rule::manage("invite/revoke", Change, &[]),
+];
+
 /// The result of `invite create`. Its message has the links, one per line.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct NewInvite {
     pub uri: String,
     /// The URL of the landing page, if there is an HTTP listener.
@@ -50,6 +67,7 @@ display_message!(NewInvite);
 
 /// An entry of `invite list`.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct InviteEntry {
     pub id: String,
     pub domain: String,
@@ -78,6 +96,7 @@ impl fmt::Display for InviteEntry {
 
 /// The result of `invite revoke`.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 struct RevokedInvite {
     message: String,
 }

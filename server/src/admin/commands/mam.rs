@@ -13,6 +13,9 @@ use xmpp_core::date::format_utc;
 use super::args;
 use super::cold::ColdCommand;
 use super::text::{counted, display_message};
+use crate::admin::rule::Effect::{Change, Read};
+use crate::admin::rule::Rule;
+use crate::admin::rule::Target::{Account, Scope};
 use crate::admin::{Admin, CheckResult, Code, Dispatcher, ItemSender, Refusal};
 
 /// The commands of `meerkatctl mam`.
@@ -32,6 +35,14 @@ pub enum MamCommand {
     #[command(subcommand)]
     Cold(ColdCommand),
 }
+
+pub(super) const RULES: &[Rule] = &[
+    Rule::admin("mam/verify", Read, &[]),
+    Rule::manage("mam/purge", Change, &[Scope("domain"), Account("user")]),
+    Rule::manage("mam/count", Read, &[Scope("domain"), Account("user")]),
+    Rule::admin("mam/cold/move", Change, &[]),
+    Rule::admin("mam/cold/verify", Read, &[]),
+];
 
 /// Arguments of `purge`.
 #[derive(Serialize, Deserialize, clap::Args)]
@@ -74,6 +85,7 @@ pub struct Count {
 
 /// The number of archived messages of an account, or the total of a domain.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 struct ArchiveCount {
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -95,6 +107,7 @@ impl fmt::Display for ArchiveCount {
 
 /// The result of `mam purge`.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 struct PurgeResult {
     messages: u64,
@@ -107,6 +120,7 @@ display_message!(PurgeResult);
 
 /// The result of `mam verify`.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 struct VerifyResult {
     #[serde(flatten)]

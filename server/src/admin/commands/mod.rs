@@ -2,6 +2,7 @@
 
 pub mod account;
 mod args;
+pub mod audit;
 pub mod certificate;
 pub mod cluster;
 pub mod cold;
@@ -10,8 +11,11 @@ pub mod domain;
 pub mod events;
 pub mod export;
 pub mod invite;
+pub mod json_arg;
 pub mod mam;
 pub mod muc;
+mod online;
+mod page;
 pub mod pubsub;
 pub mod report;
 pub mod roster;
@@ -20,11 +24,13 @@ pub mod server;
 pub mod session;
 pub mod stanza;
 mod text;
+pub mod token;
 pub mod upload;
 
 use serde::{Deserialize, Serialize};
 
 use super::Dispatcher;
+use super::rule::Rule;
 
 /// A command with its arguments. It defines both the command line and the request in JSON.
 #[derive(Serialize, Deserialize, clap::Subcommand)]
@@ -79,12 +85,45 @@ pub enum AdminCommand {
     /// The event stream: status
     #[command(subcommand)]
     Events(events::EventsCommand),
+    /// Tokens for the HTTP API: create, list, revoke
+    #[command(subcommand)]
+    Token(token::TokenCommand),
+    /// The audit log of admin commands: list
+    #[command(subcommand)]
+    Audit(audit::AuditCommand),
     /// The cluster: list, join, leave, remove
     #[command(subcommand)]
     Cluster(cluster::ClusterCommand),
     /// The list of nodes, for mongooseimctl scripts
     #[command(subcommand)]
     Mnesia(cluster::MnesiaCommand),
+}
+
+/// Returns the rules of all categories.
+pub fn rules() -> impl Iterator<Item = &'static Rule> {
+    [
+        account::RULES,
+        audit::RULES,
+        certificate::RULES,
+        cluster::RULES,
+        device::RULES,
+        domain::RULES,
+        events::RULES,
+        invite::RULES,
+        mam::RULES,
+        muc::RULES,
+        pubsub::RULES,
+        report::RULES,
+        roster::RULES,
+        s2s::RULES,
+        server::RULES,
+        session::RULES,
+        stanza::RULES,
+        token::RULES,
+        upload::RULES,
+    ]
+    .into_iter()
+    .flatten()
 }
 
 impl AdminCommand {
@@ -107,6 +146,8 @@ impl AdminCommand {
             AdminCommand::Domain(command) => command.dispatch(to),
             AdminCommand::Certificate(command) => command.dispatch(to),
             AdminCommand::Events(command) => command.dispatch(to),
+            AdminCommand::Token(command) => command.dispatch(to),
+            AdminCommand::Audit(command) => command.dispatch(to),
             AdminCommand::Cluster(command) => command.dispatch(to),
             AdminCommand::Mnesia(command) => command.dispatch(to),
         }

@@ -13,6 +13,9 @@ use xmpp_core::{BareJid, Element, ns};
 
 use super::args;
 use super::text::{display_message, one_line};
+use crate::admin::rule::Effect::{Change, Read, ReadPrivate};
+use crate::admin::rule::Rule;
+use crate::admin::rule::Target::{Account, Recorded};
 use crate::admin::{Admin, Code, Dispatcher, ItemSender, Refusal, ResultType};
 
 /// Number of items read from the store per query.
@@ -31,6 +34,25 @@ pub enum PubsubCommand {
     /// Delete all items of a node
     Purge(NodeArgs),
 }
+
+pub(super) const RULES: &[Rule] = &[
+    Rule::manage("pubsub/nodes", Read, &[Account("service")]),
+    Rule::manage(
+        "pubsub/items",
+        ReadPrivate,
+        &[Account("service"), Recorded("node")],
+    ),
+    Rule::manage(
+        "pubsub/delete",
+        Change,
+        &[Account("service"), Recorded("node")],
+    ),
+    Rule::manage(
+        "pubsub/purge",
+        Change,
+        &[Account("service"), Recorded("node")],
+    ),
+];
 
 /// Arguments of `nodes`.
 #[derive(Serialize, Deserialize, clap::Args)]
@@ -53,6 +75,7 @@ pub struct NodeArgs {
 
 /// An entry of `pubsub nodes`.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub(super) struct PubsubNodeEntry {
     service: String,
     node: String,
@@ -80,6 +103,7 @@ impl fmt::Display for PubsubNodeEntry {
 
 /// An entry of `pubsub items`.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub(super) struct PubsubItemEntry {
     service: String,
     node: String,
@@ -98,6 +122,7 @@ impl fmt::Display for PubsubItemEntry {
 
 /// The result of `pubsub delete` and `pubsub purge`.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 struct NodeChange {
     message: String,
 }

@@ -9,6 +9,9 @@ use xmpp_core::date::format_utc;
 
 use super::args;
 use super::text::display_message;
+use crate::admin::rule::Effect::{Change, Read};
+use crate::admin::rule::Rule;
+use crate::admin::rule::Target::Recorded;
 use crate::admin::{Admin, Code, Dispatcher, ItemSender, Refusal};
 
 const MAX_LISTED: u32 = 10_000;
@@ -34,8 +37,14 @@ pub enum ReportCommand {
     },
 }
 
+pub(super) const RULES: &[Rule] = &[
+    Rule::manage("report/list", Read, &[Recorded("jid")]),
+    Rule::manage("report/delete", Change, &[Recorded("jid")]),
+];
+
 /// An entry of `report list`.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 struct ReportEntry {
     time: String,
@@ -65,6 +74,7 @@ impl fmt::Display for ReportEntry {
 
 /// The result of `report delete`.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 struct DeletedReports {
     deleted: usize,
     message: String,

@@ -12,6 +12,9 @@ use xmpp_core::BareJid;
 
 use super::account::User;
 use super::args;
+use crate::admin::rule::Effect::{Change, Read};
+use crate::admin::rule::Rule;
+use crate::admin::rule::Target::{self, Recorded};
 use crate::admin::{Admin, Code, Dispatcher, ItemSender, Refusal};
 
 /// The commands of `meerkatctl roster`.
@@ -26,6 +29,20 @@ pub enum RosterCommand {
     /// Delete a contact from an account's roster, and cancel its subscriptions
     DeleteContact(DeleteContact),
 }
+
+pub(super) const RULES: &[Rule] = &[
+    Rule::manage("roster/listContacts", Read, &[Target::Account("user")]),
+    Rule::manage(
+        "roster/addContact",
+        Change,
+        &[Target::Account("user"), Recorded("contact")],
+    ),
+    Rule::manage(
+        "roster/deleteContact",
+        Change,
+        &[Target::Account("user"), Recorded("contact")],
+    ),
+];
 
 /// Arguments of `addContact`.
 #[derive(Serialize, Deserialize, clap::Args)]
@@ -63,6 +80,7 @@ pub struct DeleteContact {
 
 /// The presence subscription state of a contact.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ValueEnum)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "SCREAMING_SNAKE_CASE")]
 pub enum SubscriptionState {
     /// Neither sees the other's presence
@@ -77,6 +95,7 @@ pub enum SubscriptionState {
 
 /// The pending subscription requests of a contact.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "SCREAMING_SNAKE_CASE")]
 pub enum Ask {
     None,
@@ -89,6 +108,7 @@ pub enum Ask {
 
 /// An entry of `listContacts`.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 struct ContactEntry {
     jid: String,
     name: String,

@@ -8,6 +8,9 @@ use xmpp_core::Jid;
 
 use super::domain::DomainArg;
 use super::text::{attributes, display_message, duration};
+use crate::admin::rule::Effect::Change;
+use crate::admin::rule::Rule;
+use crate::admin::rule::Target::Recorded;
 use crate::admin::{Admin, Code, Dispatcher, ItemSender, Refusal};
 use crate::node::NodeCommand;
 
@@ -26,8 +29,15 @@ pub enum S2sCommand {
     Close(DomainArg),
 }
 
+pub(super) const RULES: &[Rule] = &[
+    Rule::monitor("s2s/list", &[]),
+    Rule::monitor("s2s/status", &[Recorded("domain")]),
+    Rule::admin("s2s/close", Change, &[Recorded("domain")]).ad_hoc(true),
+];
+
 /// An entry of `s2s list`, whose text is one line.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 struct StreamSummary(StreamReport);
 
 impl fmt::Display for StreamSummary {
@@ -46,6 +56,7 @@ impl fmt::Display for StreamSummary {
 
 /// An entry of `s2s status`, whose text has one line per field.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 struct StreamDetails(StreamReport);
 
 impl fmt::Display for StreamDetails {
@@ -114,6 +125,7 @@ fn heading(report: &StreamReport) -> Option<String> {
 
 /// The result of `s2s close`.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 struct ClosedStreams {
     domain: String,
     closed: usize,

@@ -10,6 +10,9 @@ use serde::{Deserialize, Serialize};
 
 use super::cluster;
 use super::text::{duration, row};
+use crate::admin::rule::Effect::{Change, Read};
+use crate::admin::rule::Rule;
+use crate::admin::rule::Target::Recorded;
 use crate::admin::{Admin, CheckResult, Code, Dispatcher, Refusal};
 use crate::banner::{describe_address, describe_tls, local_address, url};
 use crate::doctor;
@@ -42,6 +45,19 @@ pub enum ServerCommand {
     Stop {},
 }
 
+pub(super) const RULES: &[Rule] = &[
+    Rule::monitor("server/status", &[]),
+    Rule::monitor("server/version", &[]),
+    Rule::monitor("server/getLoglevel", &[]),
+    Rule::admin("server/setLoglevel", Change, &[Recorded("level")]).ad_hoc(true),
+    Rule::admin("server/reload", Change, &[]),
+    Rule::admin("server/doctor", Read, &[]),
+    Rule::admin("server/finishUpgrade", Change, &[]),
+    Rule::admin("server/flush", Read, &[]),
+    Rule::admin("server/restart", Change, &[]),
+    Rule::admin("server/stop", Change, &[]),
+];
+
 /// Arguments of `setLoglevel`.
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
@@ -54,6 +70,7 @@ pub struct SetLoglevel {
 
 /// The result of `status`. Earlier releases omit the fields that have a default.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct Status {
     /// `RUNNING`, or `STOPPING` once a stop was requested.
@@ -92,6 +109,7 @@ pub struct Status {
 
 /// The memory budget and its use.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct MemoryStatus {
     pub used_bytes: u64,
@@ -102,6 +120,7 @@ pub struct MemoryStatus {
 
 /// A listener and its TLS mode.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ListenerStatus {
     pub address: String,
     /// A value of `listen.c2s.tls` or `listen.http.tls`.
@@ -174,6 +193,7 @@ fn format_address(text: &str, format: impl FnOnce(&SocketAddr) -> String) -> Str
 
 /// The result of `version`.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 struct VersionResult {
     version: String,
 }
@@ -187,6 +207,7 @@ impl fmt::Display for VersionResult {
 /// The result of `getLoglevel`. JSON has MongooseIM's name for the level, and the text has the
 /// configuration's.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 struct CurrentLevel(#[serde(with = "as_word")] LogLevel);
 
 impl fmt::Display for CurrentLevel {
@@ -197,6 +218,7 @@ impl fmt::Display for CurrentLevel {
 
 /// The result of a reload.
 #[derive(Serialize, Deserialize, Default)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct ReloadResult {
     pub applied: Vec<ChangedSetting>,
@@ -209,6 +231,7 @@ pub struct ReloadResult {
 
 /// A setting that a reload found changed.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ChangedSetting {
     /// The key, such as `general.log_level`.
     pub key: String,

@@ -15,6 +15,9 @@ use xmpp_core::Jid;
 
 use super::args;
 use super::text::{display_message, duration};
+use crate::admin::rule::Effect::{Change, Read};
+use crate::admin::rule::Rule;
+use crate::admin::rule::Target::{Account, Scope};
 use crate::admin::{Admin, CheckResult, Code, Dispatcher, ItemSender, Refusal};
 
 /// Maximum length of the reason for a kick.
@@ -34,6 +37,13 @@ pub enum SessionCommand {
     /// Close one session
     KickUserSession(KickSession),
 }
+
+pub(super) const RULES: &[Rule] = &[
+    Rule::manage("session/listSessions", Read, &[Scope("domain")]),
+    Rule::monitor("session/countSessions", &[Scope("domain")]),
+    Rule::manage("session/kickUser", Change, &[Account("user")]),
+    Rule::manage("session/kickUserSession", Change, &[Account("user")]),
+];
 
 /// Arguments of `listSessions` and `countSessions`.
 #[derive(Serialize, Deserialize, clap::Args)]
@@ -70,6 +80,7 @@ pub struct KickSession {
 
 /// An entry of `listSessions`.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 struct SessionEntry {
     user: String,
@@ -83,6 +94,7 @@ struct SessionEntry {
 
 /// The fields of an entry that only the session's own node knows.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 struct Details {
     /// `c2s`, or `c2s_tls` for an encrypted connection.
@@ -142,6 +154,7 @@ impl fmt::Display for Details {
 
 /// The result of `kickUserSession`.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 struct KickedSession {
     jid: String,
     /// False if the session's node did not respond.
@@ -159,6 +172,7 @@ impl CheckResult for KickedSession {
 
 /// The result of `kickUser`.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 struct KickedSessions(Vec<KickedSession>);
 
 impl fmt::Display for KickedSessions {

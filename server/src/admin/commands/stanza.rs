@@ -9,6 +9,9 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::{Condition, Element, Jid, Kind, Stanza, Type, ns};
 
 use super::args;
+use crate::admin::rule::Effect::Send;
+use crate::admin::rule::Rule;
+use crate::admin::rule::Target::{Account, Recorded, StanzaSender};
 use crate::admin::{Admin, Code, Dispatcher, Refusal};
 
 /// The commands of `meerkatctl stanza`.
@@ -21,6 +24,15 @@ pub enum StanzaCommand {
     /// Send a raw stanza, and print the client's response if it is an IQ request
     SendStanza(SendStanza),
 }
+
+pub(super) const RULES: &[Rule] = &[
+    Rule::manage(
+        "stanza/sendMessage",
+        Send,
+        &[Account("from"), Recorded("to")],
+    ),
+    Rule::manage("stanza/sendStanza", Send, &[StanzaSender("stanza")]),
+];
 
 /// Arguments of `sendMessage`.
 #[derive(Serialize, Deserialize, clap::Args)]
@@ -49,6 +61,7 @@ pub struct SendStanza {
 
 /// The result of both commands.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 struct SendResult {
     /// The stanza's `id`.
     id: Option<String>,
@@ -81,10 +94,15 @@ async fn send_message(admin: &Admin, arguments: SendMessage) -> Result<SendResul
         .with_from(args::address(&arguments.from)?)
         .with_to(args::address(&arguments.to)?)
         .with_child(&Element::new("body", ns::CLIENT).text(&arguments.body));
+    send(admin, validated(&message, admin)?).await
+}
+
+/// Checks a stanza that was built from arguments, which may be too long or contain characters that
+/// are invalid in XML.
+pub(super) fn validated(stanza: &Stanza, admin: &Admin) -> Result<Stanza, Refusal> {
     let mut xml = Vec::new();
-    message.write(&mut xml);
-    // The body may contain characters that are invalid in XML.
-    send(admin, read(&xml, admin)?).await
+    stanza.write(&mut xml);
+    read(&xml, admin)
 }
 
 async fn send_xml(admin: &Admin, xml: String) -> Result<SendResult, Refusal> {

@@ -13,6 +13,9 @@ use xmpp_core::date::format_utc;
 
 use super::args;
 use super::text::display_message;
+use crate::admin::rule::Effect::{Change, Read};
+use crate::admin::rule::Rule;
+use crate::admin::rule::Target::{Account, Recorded};
 use crate::admin::{Admin, Code, Dispatcher, ItemSender, Refusal};
 use crate::node::shared_directories::SharedDirectory;
 
@@ -33,6 +36,17 @@ pub enum UploadCommand {
     /// Show the storage used by one account or by all accounts
     Usage(UserFilter),
 }
+
+pub(super) const RULES: &[Rule] = &[
+    Rule::admin("upload/test", Read, &[]).ad_hoc(true),
+    Rule::manage("upload/list", Read, &[Account("user")]),
+    Rule::manage(
+        "upload/remove",
+        Change,
+        &[Account("user"), Recorded("name")],
+    ),
+    Rule::manage("upload/usage", Read, &[Account("user")]),
+];
 
 /// Arguments of `list` and `usage`.
 #[derive(Serialize, Deserialize, clap::Args)]
@@ -58,6 +72,7 @@ pub struct RemoveFiles {
 
 /// An entry of `upload list`.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 struct UploadEntry {
     name: String,
@@ -98,6 +113,7 @@ impl fmt::Display for UploadEntry {
 
 /// The result of `upload usage`.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 struct UsageResult {
     files: u64,
     bytes: u64,
@@ -111,6 +127,7 @@ impl fmt::Display for UsageResult {
 
 /// The result of `upload remove`.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 struct RemoveResult {
     removed: u64,
     message: String,
@@ -120,6 +137,7 @@ display_message!(RemoveResult);
 
 /// The result of `upload test`.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 struct UploadTestResult {
     /// The storage location that was tested.

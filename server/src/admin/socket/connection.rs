@@ -15,7 +15,7 @@ use tokio::time::timeout;
 
 use super::protocol::{ControlRequest, Line, MAX_LINE_BYTES, VERSION, Versioned};
 use crate::admin::commands::server::ServerCommand;
-use crate::admin::{Admin, AdminCommand, Code, Completion, Output, Refusal};
+use crate::admin::{Admin, AdminCommand, Caller, Code, Completion, Interface, Output, Refusal};
 
 /// Timeout for receiving the next complete request.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(60);
@@ -38,6 +38,7 @@ pub async fn serve(admin: Arc<Admin>, stream: UnixStream) -> io::Result<()> {
     let (reading, stream) = stream.into_split();
     let mut reading = BufReader::new(reading);
     let mut output = Responder::new(stream);
+    let caller = Caller::unrestricted("meerkatctl", Interface::Socket);
     let mut line = Vec::new();
     loop {
         let request = match timeout(REQUEST_TIMEOUT, read_line(&mut reading, &mut line)).await {
@@ -52,11 +53,10 @@ pub async fn serve(admin: Arc<Admin>, stream: UnixStream) -> io::Result<()> {
         match request {
             Ok(ControlRequest { command, .. }) => {
                 let stops = command.stops_server();
-                let answer = admin.run(command, &mut output).await;
+                let answer = admin.run(&caller, command, &mut output).await;
                 let stops = stops && answer.is_ok();
                 output.finish(answer).await?;
                 if stops || admin.node.is_restart_requested() {
-                    admin.node.request_stop();
                     // Keep the connection open until the process exits: `meerkatctl` waits for it
                     // to close.
                     std::future::pending::<()>().await;

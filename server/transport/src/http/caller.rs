@@ -1,9 +1,10 @@
 //! Identifies the client of a request, from the connection or from a trusted reverse proxy's
 //! headers (RFC 7239 and `X-Forwarded-*`).
 
-use std::net::{IpAddr, SocketAddr};
+use std::net::{IpAddr, Ipv6Addr, SocketAddr};
 use std::sync::Arc;
 
+use axum::http::request::Parts;
 use axum::http::uri::Authority;
 use axum::http::{HeaderMap, header};
 use meerkat_config::{Config, HttpListener};
@@ -32,6 +33,14 @@ pub enum AccessError {
     TlsRequired,
     #[error("This origin is not allowed to connect")]
     OriginNotAllowed,
+}
+
+/// Returns the IP address of a request's client, as a trusted reverse proxy reports it.
+pub fn client_address(request: &Parts) -> IpAddr {
+    match request.extensions.get::<Arc<Caller>>() {
+        Some(caller) => caller.client(&request.headers).address.ip(),
+        None => Ipv6Addr::UNSPECIFIED.into(),
+    }
 }
 
 impl Caller {

@@ -45,6 +45,7 @@ use crate::admission::Admission;
 use crate::c2s::{C2s, WebPeer};
 use crate::listener::AcceptedConnection;
 use caller::Caller;
+pub use caller::client_address;
 use connection::TimeoutStream;
 pub use pages::web_client_dir;
 pub use response::NO_SCRIPTS;
@@ -60,6 +61,8 @@ pub struct Http {
     c2s: Arc<C2s>,
     /// Separate from c2s admission, so that HTTP connections cannot use up the slots of clients.
     admission: Admission,
+    /// Separate again, so that the public can lock out neither administrators nor backends.
+    admin_admission: Admission,
     metrics: Arc<Metrics>,
     router: Router,
     /// The routes for listeners with `redirect`.
@@ -121,6 +124,7 @@ impl Http {
         Arc::new(Http {
             c2s,
             admission: Admission::new(config),
+            admin_admission: Admission::new(config),
             metrics,
             router,
             redirecting_router,
@@ -131,11 +135,17 @@ impl Http {
     /// Applies new connection limits. The routes do not change.
     pub fn reload(&self, config: &Config) {
         self.admission.reload(config);
+        self.admin_admission.reload(config);
+    }
+
+    /// Returns the limits on the connections and failed logins of the admin listeners.
+    pub fn admin_admission(&self) -> &Admission {
+        &self.admin_admission
     }
 
     /// Returns the number of open HTTP connections, apart from those that carry XMPP.
     pub fn connections(&self) -> u64 {
-        self.admission.connections()
+        self.admission.connections() + self.admin_admission.connections()
     }
 
     /// Closes every connection, even during a response or an upload. A partial upload is discarded.
@@ -150,8 +160,37 @@ impl Http {
         settings: Arc<HttpListener>,
         stopping: watch::Receiver<bool>,
     ) {
+        let router = if settings.redirect {
+            &self.redirecting_router
+        } else {
+            &self.router
+        };
+        self.serve_routes(arrival, settings, &self.admission, router, stopping)
+            .await;
+    }
+
+    /// Serves a connection of an admin listener, which has its own routes.
+    pub async fn serve_admin(
+        self: Arc<Self>,
+        arrival: AcceptedConnection,
+        settings: Arc<HttpListener>,
+        router: Router,
+        stopping: watch::Receiver<bool>,
+    ) {
+        self.serve_routes(arrival, settings, &self.admin_admission, &router, stopping)
+            .await;
+    }
+
+    async fn serve_routes(
+        &self,
+        arrival: AcceptedConnection,
+        settings: Arc<HttpListener>,
+        admission: &Admission,
+        router: &Router,
+        stopping: watch::Receiver<bool>,
+    ) {
         let Some((stream, peer, permit)) = arrival
-            .admit_with_proxies(&settings.trusted_proxies, &self.admission, &self.metrics)
+            .admit_with_proxies(&settings.trusted_proxies, admission, &self.metrics)
             .await
         else {
             return;
@@ -166,7 +205,7 @@ impl Http {
         };
         let served = match settings.tls {
             HttpTls::None => {
-                self.serve_requests(stream, caller(None), Socket::Plain, stopping)
+                self.serve_requests(stream, caller(None), router, Socket::Plain, stopping)
                     .await
             }
             HttpTls::Direct => match self.c2s.tls.accept_https(stream, HANDSHAKE_TIMEOUT).await {
@@ -175,7 +214,7 @@ impl Http {
                         let (stream, connection) = stream.into_inner();
                         Socket::tls(stream, connection)
                     };
-                    self.serve_requests(stream, caller(Some(info)), socket, stopping)
+                    self.serve_requests(stream, caller(Some(info)), router, socket, stopping)
                         .await
                 }
                 Err(error) => return tracing::debug!(%peer, %error, "the TLS handshake failed"),
@@ -191,14 +230,10 @@ impl Http {
         &self,
         stream: S,
         caller: Arc<Caller>,
+        router: &Router,
         socket: fn(S) -> Socket,
         mut stopping: watch::Receiver<bool>,
     ) -> hyper::Result<()> {
-        let router = if caller.listener.redirect {
-            &self.redirecting_router
-        } else {
-            &self.router
-        };
         let routes = TowerToHyperService::new(router.clone());
         let requester = caller.clone();
         let service = service_fn(move |mut request: Request<Incoming>| {

@@ -15,6 +15,9 @@ use xmpp_core::{BareJid, Element, Stanza, Type, ns};
 use self::target::Target;
 use super::args;
 use super::text::{attributes, display_message, field, flag, one_line};
+use crate::admin::rule::Effect::{Change, Read, Send};
+use crate::admin::rule::Rule;
+use crate::admin::rule::Target::{Account, Recorded, Scope};
 use crate::admin::{Admin, Code, Dispatcher, ItemSender, Refusal};
 
 /// The commands of `meerkatctl muc`.
@@ -124,6 +127,41 @@ pub enum MucCommand {
     },
 }
 
+pub(super) const RULES: &[Rule] = &[
+    Rule::manage(
+        "muc/createInstantRoom",
+        Change,
+        &[Scope("room"), Account("owner")],
+    ),
+    Rule::manage("muc/deleteRoom", Change, &[Scope("room")]),
+    Rule::manage("muc/listRooms", Read, &[Scope("mucDomain")]),
+    Rule::manage("muc/listRoomUsers", Read, &[Scope("room")]),
+    Rule::manage("muc/listRoomAffiliations", Read, &[Scope("room")]),
+    Rule::manage(
+        "muc/setUserAffiliation",
+        Change,
+        &[Scope("room"), Recorded("user")],
+    ),
+    Rule::manage(
+        "muc/setUserRole",
+        Change,
+        &[Scope("room"), Recorded("nick")],
+    ),
+    Rule::manage("muc/kickUser", Change, &[Scope("room"), Recorded("nick")]),
+    Rule::manage(
+        "muc/inviteUser",
+        Send,
+        &[Scope("room"), Account("sender"), Recorded("recipient")],
+    ),
+    Rule::manage(
+        "muc/sendMessageToRoom",
+        Send,
+        &[Scope("room"), Account("from")],
+    ),
+    Rule::manage("muc/getRoomConfig", Read, &[Scope("room")]),
+    Rule::manage("muc/changeRoomConfiguration", Change, &[Scope("room")]),
+];
+
 /// The room that a command names.
 #[derive(Serialize, Deserialize, clap::Args)]
 pub struct Room {
@@ -142,6 +180,7 @@ pub struct Reason {
 
 /// An entry of `listRooms`.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 struct RoomEntry {
     jid: String,
     title: String,
@@ -165,6 +204,7 @@ impl fmt::Display for RoomEntry {
 
 /// An entry of `listRoomUsers` or `listRoomAffiliations`.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 struct RoomUserEntry {
     jid: String,
     affiliation: String,
@@ -188,6 +228,7 @@ impl fmt::Display for RoomUserEntry {
 
 /// The result of `getRoomConfig`. Its message has one `FIELD=VALUE` per line.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 struct RoomConfigResult {
     config: BTreeMap<String, String>,
     message: String,
@@ -197,6 +238,7 @@ display_message!(RoomConfigResult);
 
 /// The result of a command that changes a room or sends to it.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 struct RoomChange {
     jid: String,
     message: String,

@@ -1,0 +1,111 @@
+//! The contents of an audit record. It never has a password, a token or a message body.
+
+use std::net::IpAddr;
+
+use serde::{Deserialize, Serialize};
+use xmpp_core::date::format_utc;
+
+use crate::admin::invocation::Invocation;
+use crate::admin::rule::Effect;
+use crate::admin::{Admin, Caller, Code, Refusal};
+
+const MAX_TARGETS: usize = 16;
+const MAX_TARGET_CHARS: usize = 256;
+/// The outcome of a command whose caller disconnected before it ended.
+const ABORTED: &str = "aborted";
+
+/// One call of a command.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct AuditRecord {
+    /// The time at which the command ended, in UTC.
+    pub time: String,
+    /// The node that ran the command.
+    pub node: String,
+    /// The token, user or account that called it.
+    pub caller: String,
+    /// The front end that received it.
+    pub interface: String,
+    /// The caller's IP address, if it connected over HTTP.
+    pub address: Option<IpAddr>,
+    /// The command's name.
+    pub command: String,
+    /// The first addresses and names among its arguments.
+    pub targets: Vec<String>,
+    /// `ok`, `aborted`, or the error code.
+    pub outcome: String,
+}
+
+/// The record of a running command. It is written when dropped, so that a command that is cancelled
+/// halfway is audited too.
+pub struct PendingRecord<'a> {
+    admin: &'a Admin,
+    caller: &'a Caller,
+    call: &'a Invocation,
+    outcome: Option<Result<(), Code>>,
+}
+
+impl<'a> PendingRecord<'a> {
+    pub(in crate::admin) fn new(
+        admin: &'a Admin,
+        caller: &'a Caller,
+        call: &'a Invocation,
+    ) -> PendingRecord<'a> {
+        PendingRecord {
+            admin,
+            caller,
+            call,
+            outcome: None,
+        }
+    }
+
+    pub fn finish<T>(mut self, outcome: &Result<T, Refusal>) {
+        self.outcome = Some(outcome.as_ref().map(drop).map_err(|refusal| refusal.code));
+    }
+
+    fn record(&self) -> AuditRecord {
+        let targets = self.call.rule.map_or(&[][..], |rule| rule.targets);
+        let targets = targets.iter().flat_map(|target| self.call.values(target));
+        let node = &self.admin.node;
+        AuditRecord {
+            time: format_utc(node.router.now()),
+            node: node.membership.name.to_string(),
+            caller: self.caller.name.clone(),
+            interface: self.caller.interface.to_string(),
+            address: self.caller.address,
+            command: self.call.name.clone(),
+            targets: targets
+                .take(MAX_TARGETS)
+                .map(|target| target.chars().take(MAX_TARGET_CHARS).collect())
+                .collect(),
+            outcome: match self.outcome {
+                Some(Ok(())) => "ok".to_owned(),
+                Some(Err(code)) => code.name(),
+                None => ABORTED.to_owned(),
+            },
+        }
+    }
+}
+
+impl Drop for PendingRecord<'_> {
+    fn drop(&mut self) {
+        let effect = self.call.rule.map_or(Effect::Change, |rule| rule.effect);
+        let is_forbidden = self.outcome == Some(Err(Code::Forbidden));
+        if effect == Effect::Read && !is_forbidden {
+            return;
+        }
+        let record = self.record();
+        tracing::info!(
+            command = %record.command,
+            caller = record.caller,
+            interface = %record.interface,
+            address = record.address.map(tracing::field::display),
+            targets = ?record.targets,
+            outcome = %record.outcome,
+            "admin command"
+        );
+        if effect != Effect::Send || is_forbidden {
+            self.admin.audit.enqueue(record);
+        }
+    }
+}

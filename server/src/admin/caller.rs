@@ -1,0 +1,57 @@
+//! The identity and the rights of the caller of a command.
+
+use std::net::IpAddr;
+
+use meerkat_base::string_enum;
+use meerkat_config::AdminRole;
+
+/// An authenticated caller. Front ends create it, and [`super::Admin::run`] enforces its rights.
+#[derive(Debug, Clone)]
+pub struct Caller {
+    /// The name in audit records, such as `token:billing` or an administrator's JID.
+    pub name: String,
+    /// The front end that received the command.
+    pub interface: Interface,
+    /// The client's IP address, if it connected over a network.
+    pub address: Option<IpAddr>,
+    /// The caller's role.
+    pub role: AdminRole,
+    /// The normalized domains to which the role is limited, or `None` if it is not limited.
+    pub domains: Option<Vec<String>>,
+}
+
+string_enum! {
+    /// A front end of the admin commands.
+    pub enum Interface {
+        /// The control socket of `meerkatctl`.
+        Socket = "socket",
+        /// Ad-Hoc Commands (XEP-0050).
+        AdHoc = "ad-hoc",
+        /// The HTTP API.
+        Http = "http",
+        /// MongooseIM's GraphQL API.
+        Graphql = "graphql",
+        /// MongooseIM's admin REST API.
+        MongooseimRest = "mongooseim-rest",
+        /// ejabberd's HTTP API.
+        Ejabberd = "ejabberd",
+    }
+}
+
+impl Caller {
+    /// Returns a caller with all rights.
+    pub fn unrestricted(name: impl Into<String>, interface: Interface) -> Caller {
+        Caller {
+            name: name.into(),
+            interface,
+            address: None,
+            role: AdminRole::Admin,
+            domains: None,
+        }
+    }
+
+    /// Returns whether the caller has the role `admin` for all domains.
+    pub fn is_unrestricted(&self) -> bool {
+        self.role == AdminRole::Admin && self.domains.is_none()
+    }
+}

@@ -1,0 +1,213 @@
+//! Identifies the caller of an HTTP request. There is no default password, and wrong credentials
+//! count towards the limits on failed logins.
+
+mod credentials;
+mod remembered;
+
+use std::net::IpAddr;
+
+use axum::http::StatusCode;
+use axum::http::header::ORIGIN;
+use axum::http::request::Parts;
+use meerkat_services::admin_tokens;
+use meerkat_transport::http::client_address;
+use sha2::{Digest, Sha256};
+use xmpp_core::BareJid;
+
+pub use self::credentials::Credentials;
+pub use self::remembered::RememberedPasswords;
+use super::AdminSite;
+use crate::admin::password::Password;
+use crate::admin::{Caller, Interface, Refusal};
+
+/// The reason why a request has no caller.
+#[derive(Debug, thiserror::Error)]
+pub enum AuthFailure {
+    /// The request has no credentials.
+    #[error(
+        "the request needs the header `Authorization: Bearer TOKEN`; create a token with `meerkatctl token create`"
+    )]
+    Missing,
+    /// The credentials are not valid.
+    #[error("the credentials are wrong, expired or revoked")]
+    Wrong,
+    /// The client's address has reached a limit on failed logins.
+    #[error("too many failed logins from this address; try again later")]
+    TooManyAttempts,
+    /// The credentials could not be checked.
+    #[error("failed to check the credentials: {0}")]
+    Unavailable(Refusal),
+}
+
+impl AuthFailure {
+    /// Returns the HTTP status for this failure.
+    pub fn status(&self) -> StatusCode {
+        match self {
+            AuthFailure::Missing | AuthFailure::Wrong => StatusCode::UNAUTHORIZED,
+            AuthFailure::TooManyAttempts => StatusCode::TOO_MANY_REQUESTS,
+            AuthFailure::Unavailable(_) => StatusCode::SERVICE_UNAVAILABLE,
+        }
+    }
+
+    /// Wraps the error of a store or an authentication backend.
+    pub fn unavailable(error: impl Into<Refusal>) -> AuthFailure {
+        AuthFailure::Unavailable(error.into())
+    }
+}
+
+impl AdminSite {
+    /// Identifies a caller by a token, a user of `[[admin.users]]`, or `without_password_from`.
+    pub async fn authenticate(
+        &self,
+        request: &Parts,
+        interface: Interface,
+    ) -> Result<Caller, AuthFailure> {
+        let address = client_address(request);
+        let caller = match Credentials::of(&request.headers) {
+            Credentials::Bearer(token) => self.by_token(address, &token, interface).await?,
+            Credentials::Basic(name, password) => {
+                self.by_user(address, &name, &password, interface).await?
+            }
+            Credentials::None if self.is_trusted(address, request) => {
+                Caller::unrestricted("anonymous", interface)
+            }
+            Credentials::None => return Err(AuthFailure::Missing),
+            Credentials::Invalid => return Err(AuthFailure::Wrong),
+        };
+        Ok(Caller {
+            address: Some(address),
+            ..caller
+        })
+    }
+
+    /// Checks the password of an XMPP account. Failures count as those of its XMPP logins do.
+    pub async fn check_account(
+        &self,
+        request: &Parts,
+        jid: &BareJid,
+        password: &Password,
+    ) -> Result<(), AuthFailure> {
+        let node = &self.admin.node;
+        let (address, admission) = (client_address(request), &node.c2s.admission);
+        let may_log_in = admission.may_log_in(address, jid).await;
+        may_log_in.map_err(|_| AuthFailure::TooManyAttempts)?;
+        let credentials = ["account", jid.as_str(), password.as_str()];
+        if !self.passwords.contains(&credentials) {
+            match node
+                .directory
+                .check_password(jid, password.as_str())
+                .await
+                .map_err(Refusal::from)
+            {
+                Ok(true) => self.passwords.insert(&credentials),
+                Err(refusal) if refusal.is_temporary() => {
+                    return Err(AuthFailure::Unavailable(refusal));
+                }
+                Ok(false) | Err(_) => {
+                    admission.failed_login(address, Some(jid)).await;
+                    return Err(AuthFailure::Wrong);
+                }
+            }
+        }
+        match node
+            .directory
+            .find(jid)
+            .await
+            .map_err(AuthFailure::unavailable)?
+        {
+            Some(account) if account.banned.is_none() => Ok(()),
+            _ => Err(AuthFailure::Wrong),
+        }
+    }
+
+    /// Checks the credentials of `name` with `verify`, unless the address has failed too often.
+    pub async fn limit_attempts<T>(
+        &self,
+        address: IpAddr,
+        name: &str,
+        verify: impl Future<Output = Result<Option<T>, AuthFailure>>,
+    ) -> Result<T, AuthFailure> {
+        let admission = self.admin.node.admin_admission();
+        // The limits count by JID, and a name may have any characters.
+        let hash = hex::encode(&Sha256::digest(name)[..16]);
+        let key =
+            BareJid::new(Some(&hash), cluster::RESERVED_DOMAIN).map_err(|_| AuthFailure::Wrong)?;
+        if let Err(limit) = admission.may_log_in(address, &key).await {
+            self.admin.node.metrics.limit_reached(limit);
+            return Err(AuthFailure::TooManyAttempts);
+        }
+        if let Some(verified) = verify.await? {
+            return Ok(verified);
+        }
+        admission.failed_login(address, Some(&key)).await;
+        tracing::info!(%address, "admin authentication failed");
+        Err(AuthFailure::Wrong)
+    }
+
+    async fn by_token(
+        &self,
+        address: IpAddr,
+        token: &Password,
+        interface: Interface,
+    ) -> Result<Caller, AuthFailure> {
+        let (tokens, router) = (&self.admin.tokens, &self.admin.node.router);
+        let hash = admin_tokens::hash(token.as_str());
+        // Tokens cannot be guessed, so a valid one is accepted from an address that is locked out.
+        // The limit keeps a flood of wrong ones away from the store.
+        let known = tokens.find(router.store(), &hash).await;
+        let found = match known.map_err(AuthFailure::unavailable)? {
+            Some(found) => found,
+            None => {
+                let find = async {
+                    tokens
+                        .find_new(router.store(), &hash)
+                        .await
+                        .map_err(AuthFailure::unavailable)
+                };
+                self.limit_attempts(address, ":token", find).await?
+            }
+        };
+        let (name, token) = &*found;
+        if token.has_expired(router.now()) {
+            return Err(AuthFailure::Wrong);
+        }
+        Ok(Caller {
+            role: token.role.parse().map_err(|()| AuthFailure::Wrong)?,
+            domains: token.domains.clone(),
+            ..Caller::unrestricted(format!("token:{name}"), interface)
+        })
+    }
+
+    async fn by_user(
+        &self,
+        address: IpAddr,
+        name: &str,
+        password: &Password,
+        interface: Interface,
+    ) -> Result<Caller, AuthFailure> {
+        let config = self.admin.node.config();
+        // Comparing hashes makes the time independent of how much of the password is right.
+        let sent = Sha256::digest(password.as_str());
+        let mut users = config.admin.users.iter();
+        let user =
+            users.find(|user| user.name == name && Sha256::digest(user.password.reveal()) == sent);
+        let user = self
+            .limit_attempts(address, name, async { Ok(user) })
+            .await?;
+        let domains = user.domains.as_ref();
+        Ok(Caller {
+            role: user.role,
+            domains: domains.map(|domains| domains.iter().map(ToString::to_string).collect()),
+            ..Caller::unrestricted(format!("user:{name}"), interface)
+        })
+    }
+
+    /// Returns whether a request needs no credentials. A web page could make a browser inside the
+    /// trusted network send it, so a request with a browser's headers is never trusted.
+    fn is_trusted(&self, address: IpAddr, request: &Parts) -> bool {
+        let networks = &self.listener.without_password_from;
+        let is_browser =
+            request.headers.contains_key(ORIGIN) || request.headers.contains_key("sec-fetch-site");
+        !is_browser && networks.iter().any(|network| network.contains(address))
+    }
+}

@@ -1,0 +1,81 @@
+//! A parsed command as the rights check and the audit log see it: its name, its rule, and the
+//! values of the rule's targets.
+
+use serde_json::Value;
+use xmpp_core::Stanza;
+
+use super::rule::{Rule, Target};
+use super::{AdminCommand, catalog};
+
+/// One call of a command.
+pub(super) struct Invocation {
+    /// The command's name, such as `account/registerUser`.
+    pub name: String,
+    /// `None` for a command that only the control socket offers.
+    pub rule: Option<&'static Rule>,
+    arguments: Value,
+}
+
+impl Invocation {
+    pub fn new(command: &AdminCommand) -> Invocation {
+        // Serde wraps the arguments in one object for each word of the name.
+        let mut arguments = serde_json::to_value(command).unwrap_or_default();
+        let mut name = String::new();
+        while name.is_empty() || catalog::is_category(&name) {
+            let Value::Object(object) = arguments.take() else {
+                break;
+            };
+            let (word, inside) = object.into_iter().next().unwrap_or_default();
+            if !name.is_empty() {
+                name.push('/');
+            }
+            name.push_str(&word);
+            arguments = inside;
+        }
+        Invocation {
+            rule: catalog::find(&name).map(|entry| entry.rule),
+            name,
+            arguments,
+        }
+    }
+
+    /// Returns the addresses or names that the command has for a target. They are not validated.
+    pub fn values(&self, target: &Target) -> Vec<String> {
+        match *target {
+            Target::Scope(path) | Target::Account(path) | Target::Recorded(path) => {
+                self.texts(path).map(str::to_owned).collect()
+            }
+            Target::AccountParts { username, domain } | Target::Invitee { username, domain } => {
+                let username = self.texts(username).next();
+                let join = |domain: &str| match username {
+                    Some(username) => format!("{username}@{domain}"),
+                    None => domain.to_owned(),
+                };
+                self.texts(domain).map(join).collect()
+            }
+            Target::StanzaSender(path) => self
+                .texts(path)
+                .filter_map(|xml| Stanza::read(xml.trim().as_bytes()).ok()?.from)
+                .map(|from| from.to_string())
+                .collect(),
+        }
+    }
+
+    /// Returns the strings at a path of [`Target`].
+    pub fn texts(&self, path: &str) -> impl Iterator<Item = &str> {
+        let mut found = vec![&self.arguments];
+        for key in path.split('.') {
+            found = found
+                .into_iter()
+                .filter_map(|value| value.get(key))
+                // An argument group that is not flattened in JSON repeats its key.
+                .map(|value| value.get(key).unwrap_or(value))
+                .flat_map(|value| match value {
+                    Value::Array(items) => items.iter().collect(),
+                    single => vec![single],
+                })
+                .collect();
+        }
+        found.into_iter().filter_map(Value::as_str)
+    }
+}

@@ -1,0 +1,143 @@
+//! Checks a caller's rights against the rule of a parsed command. No front end does this itself.
+
+use xmpp_core::Jid;
+
+use super::invocation::Invocation;
+use super::rule::{Effect, Rule, Target};
+use super::{Admin, Caller, Code, Interface, Refusal};
+
+impl Admin {
+    /// Fails with `Code::Forbidden` if the caller may not run the command.
+    pub(super) async fn authorize(
+        &self,
+        caller: &Caller,
+        call: &Invocation,
+    ) -> Result<(), Refusal> {
+        let name = &call.name;
+        let rule = match call.rule {
+            Some(rule) => rule,
+            None if caller.interface == Interface::Socket => return Ok(()),
+            None => return forbidden(format!("{name} can be run only with meerkatctl")),
+        };
+        if !caller.role.includes(rule.role) {
+            return forbidden(format!("{name} requires the role {}", rule.role));
+        }
+        if caller.is_unrestricted() {
+            return Ok(());
+        }
+        let mut has_scope = false;
+        for target in rule.targets {
+            for jid in self.addresses(call, target)? {
+                has_scope = true;
+                self.check_domain(caller, &jid)?;
+                self.check_protected(rule, target, &jid)?;
+                if let Target::Invitee { username, .. } = target
+                    && call.texts(username).next().is_none()
+                {
+                    self.check_admins_exist(jid.domain()).await?;
+                }
+            }
+        }
+        match &caller.domains {
+            Some(domains) if !has_scope => forbidden(format!(
+                "{name} applies to all domains{}, but the caller is limited to {}",
+                if rule.has_scope() {
+                    " unless an argument names one"
+                } else {
+                    ""
+                },
+                domains.join(", ")
+            )),
+            _ => Ok(()),
+        }
+    }
+
+    /// Parses the values of a target as the handlers do. An invalid value is an error, so that it
+    /// cannot bypass the checks.
+    fn addresses(&self, call: &Invocation, target: &Target) -> Result<Vec<Jid>, Refusal> {
+        match *target {
+            Target::Recorded(_) => return Ok(Vec::new()),
+            Target::AccountParts { username, domain } | Target::Invitee { username, domain } => {
+                if let Some(parts) = call.texts(username).zip(call.texts(domain)).next() {
+                    // The domain comes first, so that a caller learns nothing about other domains.
+                    let domain = parse(parts.1)?;
+                    let account = self.node.directory.account_jid(parts.0, parts.1).ok();
+                    let account = account.map(|account| parse(account.as_str())).transpose()?;
+                    return Ok([domain].into_iter().chain(account).collect());
+                }
+            }
+            Target::StanzaSender(_) if call.values(target).is_empty() => {
+                let why = "the stanza is invalid, or has no `from` attribute";
+                return Err(Refusal::new(Code::BadStanza, why));
+            }
+            _ => {}
+        }
+        call.values(target).iter().map(|text| parse(text)).collect()
+    }
+
+    fn check_domain(&self, caller: &Caller, jid: &Jid) -> Result<(), Refusal> {
+        let domain = jid.domain();
+        match &caller.domains {
+            Some(domains) if !domains.iter().any(|own| self.belongs_to(domain, own)) => {
+                forbidden(format!("the caller has no rights for the domain {domain}"))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Returns whether `domain` is `own` or one of its services. A suffix is not enough, because
+    /// `a.example.com` may belong to another customer than `example.com`.
+    fn belongs_to(&self, domain: &str, own: &str) -> bool {
+        let router = &self.node.router;
+        if domain == own {
+            return true;
+        }
+        !router.is_served(domain)
+            && !router.domains().is_disabled(domain)
+            && router.services(own).iter().any(|(name, _)| name == domain)
+    }
+
+    /// An account in `general.admins` can run ad-hoc commands for all domains, so control of it
+    /// would raise a restricted caller's rights.
+    fn check_protected(&self, rule: &Rule, target: &Target, jid: &Jid) -> Result<(), Refusal> {
+        if rule.effect == Effect::Read || matches!(target, Target::Scope(_)) {
+            return Ok(());
+        }
+        let account = jid.bare();
+        if self.node.config().general.admins.contains(&account) {
+            return forbidden(format!(
+                "{account} is in general.admins, so this requires the role admin for all domains"
+            ));
+        }
+        Ok(())
+    }
+
+    /// An invitee who may choose any name could register a missing account of `general.admins`.
+    async fn check_admins_exist(&self, domain: &str) -> Result<(), Refusal> {
+        let config = self.node.config();
+        for admin in config
+            .general
+            .admins
+            .iter()
+            .filter(|admin| admin.domain() == domain)
+        {
+            if self.node.directory.find(admin).await?.is_none() {
+                return forbidden(format!(
+                    "{admin} is in general.admins but does not exist, so an invitation without a username requires the role admin for all domains"
+                ));
+            }
+        }
+        Ok(())
+    }
+}
+
+fn parse(text: &str) -> Result<Jid, Refusal> {
+    Jid::parse(text).map_err(|error| {
+        let why = format!("{text} is not a valid JID: {error}");
+        Refusal::new(Code::BadAddress, why)
+    })
+}
+
+fn forbidden(why: String) -> Result<(), Refusal> {
+    Err(Refusal::new(Code::Forbidden, why))
+}

@@ -1,0 +1,118 @@
+//! The rule of a command: who may run it, and what the audit log records about it.
+//!
+//! Each category declares the rules of its commands in `RULES`. A command without a rule can be run
+//! only through the control socket.
+
+use meerkat_config::AdminRole;
+
+use super::Caller;
+
+/// The access rule of one command.
+#[derive(Debug, Clone, Copy)]
+pub struct Rule {
+    /// The command's words in `meerkatctl`, joined with slashes: `account/registerUser`.
+    pub command: &'static str,
+    /// The lowest role that may run the command.
+    pub role: AdminRole,
+    /// What the command does.
+    pub effect: Effect,
+    /// The arguments that are checked or recorded.
+    pub targets: &'static [Target],
+    /// Whether `general.admins` can run the command as an ad-hoc command.
+    pub is_ad_hoc: bool,
+}
+
+/// What a command does, which determines how it is audited.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Effect {
+    /// It reads lists, counts or states. It is not audited.
+    Read,
+    /// It reads messages or other private data, or checks a password.
+    ReadPrivate,
+    /// It changes data or the server's state.
+    Change,
+    /// It sends stanzas. It is logged but not stored, because backends send thousands per second.
+    Send,
+}
+
+/// An argument of a command, by its key in the serialized command. A dot selects a key of the
+/// objects in a list, as in `users.jid`.
+///
+/// For a caller that is limited to domains, each target other than `Recorded` must be in one of
+/// them, and at least one must be present: a command without one applies to all domains.
+#[derive(Debug, Clone, Copy)]
+pub enum Target {
+    /// A domain, a service, or a JID in one, such as a room.
+    Scope(&'static str),
+    /// The account that the command reads, changes or impersonates. If it is in `general.admins`,
+    /// only `Effect::Read` is allowed to restricted callers.
+    Account(&'static str),
+    /// Like `Account`, for an account that is named by its local part and its domain.
+    AccountParts {
+        /// The optional argument with the local part.
+        username: &'static str,
+        /// The argument with the domain.
+        domain: &'static str,
+    },
+    /// Like `AccountParts`, but someone else chooses the local part later if it is absent.
+    Invitee {
+        /// The optional argument with the local part.
+        username: &'static str,
+        /// The argument with the domain.
+        domain: &'static str,
+    },
+    /// Like `Account`, for the `from` attribute of a stanza in XML.
+    StanzaSender(&'static str),
+    /// An address or a name that the audit log records, and that may be in any domain. It must
+    /// never be a password or a message body.
+    Recorded(&'static str),
+}
+
+impl Rule {
+    /// Returns the rule of a command that reads counts or states.
+    pub const fn monitor(command: &'static str, targets: &'static [Target]) -> Rule {
+        Rule::new(command, AdminRole::Monitor, Effect::Read, targets)
+    }
+
+    /// Returns the rule of a command that needs the role `manage`.
+    pub const fn manage(command: &'static str, effect: Effect, targets: &'static [Target]) -> Rule {
+        Rule::new(command, AdminRole::Manage, effect, targets)
+    }
+
+    /// Returns the rule of a command that needs the role `admin`. It is not an ad-hoc command.
+    pub const fn admin(command: &'static str, effect: Effect, targets: &'static [Target]) -> Rule {
+        Rule::new(command, AdminRole::Admin, effect, targets).ad_hoc(false)
+    }
+
+    /// Sets whether the command is an ad-hoc command. One that stops a server, changes the cluster,
+    /// returns a secret or never ends must not be.
+    pub const fn ad_hoc(self, is_ad_hoc: bool) -> Rule {
+        Rule { is_ad_hoc, ..self }
+    }
+
+    const fn new(
+        command: &'static str,
+        role: AdminRole,
+        effect: Effect,
+        targets: &'static [Target],
+    ) -> Rule {
+        Rule {
+            command,
+            role,
+            effect,
+            targets,
+            is_ad_hoc: true,
+        }
+    }
+
+    /// Returns whether the caller can run the command with some arguments.
+    pub fn is_available_to(&self, caller: &Caller) -> bool {
+        caller.role.includes(self.role) && (caller.domains.is_none() || self.has_scope())
+    }
+
+    /// Returns whether a caller that is limited to domains can run the command.
+    pub fn has_scope(&self) -> bool {
+        let is_scope = |target: &Target| !matches!(target, Target::Recorded(_));
+        self.targets.iter().any(is_scope)
+    }
+}

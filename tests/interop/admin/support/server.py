@@ -1,0 +1,169 @@
+"""The real server, with three domains and a listener for each admin service."""
+import itertools
+import os
+import subprocess
+from dataclasses import dataclass
+from pathlib import Path
+from types import SimpleNamespace
+
+import tomli_w
+import trustme
+from ports import free_port
+
+from . import http
+from .waiting import TIMEOUT, eventually
+
+DOMAIN = "example.com"
+OTHER_DOMAIN = "other.example"
+# Another customer, although its name ends with the first domain.
+SUBDOMAIN = "a.example.com"
+DOMAINS = [DOMAIN, OTHER_DOMAIN, SUBDOMAIN]
+ADMIN = f"admin@{DOMAIN}"
+# A user of [[admin.users]] with the role admin.
+BACKEND = ("backend", "password of the backend")
+LISTENERS = {
+    "api": ["api", "console", "graphql"],
+    "graphql-domain": ["graphql-domain"],
+    "graphql-user": ["graphql-user"],
+    "mongooseim-rest": ["mongooseim-rest"],
+    "ejabberd": ["ejabberd"],
+}
+
+_numbers = itertools.count(1)
+
+
+def unique(prefix):
+    """Returns a name that no other test uses."""
+    return f"{prefix}{next(_numbers)}"
+
+
+@dataclass(frozen=True)
+class Account:
+    server: "Server"
+    jid: str
+    password: str
+
+    @property
+    def user(self):
+        return self.jid.partition("@")[0]
+
+    @property
+    def domain(self):
+        return self.jid.partition("@")[2]
+
+
+class Server:
+    address = "127.0.0.1"
+
+    def __init__(self, folder, settings=None):
+        """`settings` is merged into the default configuration, table by table."""
+        folder.mkdir(parents=True, exist_ok=True)
+        self.folder, self.data, self.log = folder, folder / "data", folder / "log"
+        self.starttls, self.http_port, self.metrics_port = free_port(), free_port(), free_port()
+        self.ports = {name: free_port() for name in LISTENERS}
+        # Passwords, tokens and message bodies, which must not appear in the log.
+        self.secrets = {BACKEND[1]}
+        self.certificates = SimpleNamespace(ca=folder / "ca.pem")
+        self.process = self.token = None
+        authority = trustme.CA()
+        authority.cert_pem.write_to_path(self.certificates.ca)
+        names = [*DOMAINS, *(f"*.{domain}" for domain in DOMAINS), self.address]
+        authority.issue_cert(*names).private_key_and_cert_chain_pem.write_to_path(folder / "server.pem")
+        self.configure(settings)
+
+    def configure(self, settings=None):
+        """Writes the configuration file, for the next start or reload."""
+        pem = str(self.folder / "server.pem")
+        defaults = {
+            "general": {"hosts": DOMAINS, "admins": [ADMIN]},
+            "tls": {"certificates": [{"certificate": pem, "key": pem}]},
+            "limits": {"connections": 500},
+            "admin": {"users": [{"name": BACKEND[0], "password": BACKEND[1], "role": "admin"}]},
+            "listen": {
+                "c2s": [{"ip": self.address, "port": self.starttls}],
+                "s2s": [],
+                "component": [],
+                "http": [{"ip": self.address, "port": self.http_port}],
+                "metrics": [{"ip": self.address, "port": self.metrics_port}],
+                "admin": [{"port": self.ports[name], "serves": serves} for name, serves in LISTENERS.items()],
+            },
+        }
+        (self.folder / "meerkat.toml").write_text(tomli_w.dumps(_merge(defaults, settings or {})))
+
+    def start(self):
+        command = [os.environ["MEERKAT_BIN"], "--config", self.folder / "meerkat.toml", "--data", self.data]
+        with open(self.log, "ab") as log:
+            self.process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+        eventually(self._is_ready, "the server to start")
+        self.token = self.token or self.create_token("admin")
+        return self
+
+    def stop(self):
+        if self.process and self.process.poll() is None:
+            self.process.terminate()
+            self.process.wait(TIMEOUT)
+
+    def __enter__(self):
+        return self.start()
+
+    def __exit__(self, *_):
+        self.stop()
+
+    def _is_ready(self):
+        assert self.process.poll() is None, f"the server exited:\n{self.log_text()}"
+        try:
+            return http.request(self.metrics_port, "GET", "/readyz").status == 200 and (self.data / "ctl.sock").exists()
+        except OSError:
+            return False
+
+    def log_text(self):
+        return self.log.read_text(errors="replace")
+
+    def assert_no_secrets_in_log(self):
+        text = self.log_text()
+        assert [secret for secret in self.secrets if secret in text] == []
+        assert "panicked" not in text
+
+    def run_ctl(self, *words, **options):
+        """Runs meerkatctl, and returns the completed process."""
+        program = Path(os.environ["MEERKAT_BIN"]).with_name("meerkatctl")
+        command = [program, "--socket", self.data / "ctl.sock", *words]
+        return subprocess.run(command, capture_output=True, text=True, timeout=TIMEOUT, **options)
+
+    def ctl(self, *words):
+        """Runs meerkatctl, which must succeed, and returns its output."""
+        done = self.run_ctl(*words)
+        assert done.returncode == 0, done.stderr
+        return done.stdout.strip()
+
+    def create_token(self, role, *domains):
+        limits = [f"--domain={domain}" for domain in domains]
+        token = self.ctl("token", "create", "--name", unique(role), "--role", role, *limits)
+        self.secrets.add(token)
+        return token
+
+    def post(self, command, arguments=None, token=None):
+        """Sends a command to the HTTP API, and returns the response."""
+        return http.request(self.ports["api"], "POST", f"/v1/{command}", arguments, http.bearer(token or self.token))
+
+    def call(self, command, /, **arguments):
+        """Runs a command that must succeed. Returns its result, or the items of its list."""
+        response = self.post(command, arguments)
+        assert response.status == 200, f"{command}: {response.body}"
+        result = response.json
+        return result["items"] if isinstance(result, dict) and result.keys() == {"items", "next"} else result
+
+    def account(self, name="user", domain=DOMAIN, is_exact=False):
+        """Registers an account. Its name gets a number, unless `is_exact`."""
+        username = name if is_exact else unique(name)
+        account = Account(self, f"{username}@{domain}", f"secret of {username} ✓")
+        self.secrets.add(account.password)
+        self.call("account/registerUser", domain=domain, username=username, password=account.password)
+        return account
+
+
+def _merge(defaults, changes):
+    merged = dict(defaults)
+    for key, value in changes.items():
+        merged[key] = _merge(merged[key], value) if isinstance(merged.get(key), dict) else value
+    return merged
