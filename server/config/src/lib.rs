@@ -46,6 +46,7 @@ mod tests;
 mod tracing;
 mod values;
 mod web;
+mod webhook_secret;
 pub mod words;
 
 use std::ffi::OsString;
@@ -79,6 +80,7 @@ pub use storage::*;
 pub use tracing::Tracing;
 pub use values::*;
 pub use web::*;
+pub use webhook_secret::WebhookSecret;
 
 /// Returns the process's environment variables in the form that [`load`] and [`parse`] expect.
 pub fn environment() -> Vec<(OsString, OsString)> {

@@ -16,6 +16,7 @@ use crate::s2s::DomainPattern;
 use crate::schema::{Key, Setting, SettingView, Toml};
 use crate::source::{Content, Node, parse_value};
 use crate::values::{Domain, Limit, LogFilter, Network, Secret, Uri};
+use crate::webhook_secret::WebhookSecret;
 use crate::words::Word;
 
 /// A single value, or a list of them.
@@ -336,6 +337,29 @@ impl Scalar for Secret {
 
     fn to_masked_toml(&self) -> Option<String> {
         Some(quoted(&self.to_string()))
+    }
+}
+
+impl Scalar for WebhookSecret {
+    fn type_name() -> String {
+        WebhookSecret::FORMAT.to_owned()
+    }
+
+    fn from_node(node: &Node, _: &Key, path: &str, reader: &mut ConfigReader) -> Option<Self> {
+        let wanted = WebhookSecret::FORMAT;
+        let secret = text(node, "a string", path, reader)?.parse().ok();
+        if secret.is_none() {
+            reader.report(node, path, ConfigErrorKind::Malformed { wanted });
+        }
+        secret
+    }
+
+    fn to_toml(&self) -> Option<String> {
+        self.text.to_toml()
+    }
+
+    fn to_masked_toml(&self) -> Option<String> {
+        self.text.to_masked_toml()
     }
 }
 

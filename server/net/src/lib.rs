@@ -11,4 +11,5 @@ pub mod open_files;
 pub mod proxy_protocol;
 pub mod socket;
 pub mod tls;
+pub mod webhook_signature;
 pub mod xml_stream;
