@@ -23,6 +23,7 @@ mod environment;
 mod error;
 mod events;
 mod files;
+mod filter;
 mod limits;
 mod listen;
 mod locate;
@@ -62,6 +63,7 @@ pub use credentials::{is_local_host, is_well_known, well_known as well_known_cre
 pub use error::{ConfigError, ConfigErrorKind, ConfigErrors, Origin};
 pub use events::*;
 pub use files::{UnreadableFile, unreadable_files};
+pub use filter::*;
 pub use limits::{Limits, MemoryBudget};
 pub use listen::*;
 pub use locate::{config_file, data_dir, default_data_dirs, generated_config_file};

@@ -1,8 +1,8 @@
 //! `[modules]`: one section per configurable module.
 
 use crate::{
-    Bosh, ColdArchive, Devices, ExternalServices, Inbox, Invites, Limit, Muc, MucLight, Pep, Proxy,
-    Pubsub, Push, Uri, WebClient, Websocket, words,
+    Bosh, ColdArchive, Devices, ExternalServices, Filter, Inbox, Invites, Limit, Muc, MucLight,
+    Pep, Proxy, Pubsub, Push, Uri, WebClient, Websocket, words,
 };
 
 settings! {
@@ -57,6 +57,9 @@ settings! {
         /// Block lists (XEP-0191), privacy lists (XEP-0016) and spam reports (XEP-0377). See
         /// docs/features/blocking.md.
         section blocking: Blocking = Blocking::default();
+        /// The message filter: an HTTP service that allows, rejects or rewrites clients' messages
+        /// before they are stored or delivered. See docs/integrate/message-filter.md.
+        section filter: Filter = Filter::default();
         /// vCards (XEP-0054).
         section vcard: Vcard = Vcard::default();
         /// Private XML storage (XEP-0049).

@@ -24,6 +24,7 @@ mod events;
 mod external_accounts;
 mod external_services;
 mod federated_presence;
+pub mod filter;
 mod inbox;
 mod invites;
 mod last_activity;
@@ -66,6 +67,7 @@ use meerkat_services::invites::Invites;
 use meerkat_services::uploads::Uploads;
 use meerkat_storage::Store;
 
+use filter::MessageFilter;
 use muc::Rooms;
 use pubsub::Pubsub;
 use push::Push;
@@ -86,6 +88,8 @@ pub struct ModuleDependencies {
     pub invites: Arc<Invites>,
     /// Sends push notifications (XEP-0357).
     pub push: Arc<Push>,
+    /// The message filter. `None` if none is configured.
+    pub filter: Option<Arc<MessageFilter>>,
     /// The SOCKS5 proxy for file transfers (XEP-0065).
     pub proxy: Arc<Proxy>,
     /// The MUC rooms (XEP-0045).
@@ -129,6 +133,10 @@ pub fn install(parts: &ModuleDependencies) -> Result<ModuleRegistry, Vec<ModuleC
         on.blocking.enabled,
         Arc::new(blocking::Blocking::new(live())),
     );
+    // After blocking, so that the service gets no message that the sender's own lists reject.
+    if let Some(filter) = &parts.filter {
+        add(true, filter.clone());
+    }
     add(
         on.last_activity.enabled,
         Arc::new(last_activity::LastActivity::default()),

@@ -9,6 +9,7 @@ use arc_swap::ArcSwap;
 use meerkat_base::time::Clock;
 use meerkat_config::Config;
 use meerkat_modules::ModuleDependencies;
+use meerkat_modules::filter::MessageFilter;
 use meerkat_modules::muc::Rooms;
 use meerkat_modules::pubsub::Pubsub;
 use meerkat_net::tls::{Tls, TrustStore};
@@ -262,6 +263,7 @@ impl<'a> Assembly<'a> {
             devices: wiring::devices(router, &services.directory, live, self.data_dir).await?,
             invites: Arc::new(Invites::new(router, live.clone(), services.uploads.clone())),
             push: wiring::push(router, live).await?,
+            filter: MessageFilter::new(live).map_err(StartError::Filter)?,
             proxy: Arc::new(Proxy::new(live.clone(), self.metrics.clone())),
             config: self.config.clone(),
             live: live.clone(),

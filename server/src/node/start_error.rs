@@ -46,6 +46,9 @@ pub enum StartError {
     /// The HTTP client for the trace collector could not be created from `tracing.ca`.
     #[error("tracing.ca: {0}")]
     Tracing(#[source] HttpError),
+    /// The HTTP client for the message filter could not be created from `modules.filter.ca`.
+    #[error("modules.filter.ca: {0}")]
+    Filter(#[source] HttpError),
     /// The CA certificates for federation (`s2s.ca`) could not be loaded.
     #[error("s2s.ca: {0}")]
     Authorities(#[source] CaFileError),

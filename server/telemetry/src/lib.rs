@@ -11,6 +11,7 @@ pub mod blobs;
 pub mod cluster;
 pub mod events;
 pub mod federation;
+pub mod filter;
 pub mod health;
 pub mod http;
 mod instruments;

@@ -3,6 +3,7 @@
 mod acme;
 mod admin;
 mod clients;
+mod filter;
 mod s3;
 mod service_logins;
 
@@ -28,6 +29,7 @@ pub(crate) fn check(config: &Config, tree: &Node) -> Vec<ConfigError> {
     check.admin(config);
     check.auth(config);
     check.clients(config);
+    check.filter(config);
     check.limits(config);
     check.storage(config);
     check.kafka(config);

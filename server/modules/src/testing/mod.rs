@@ -152,6 +152,7 @@ impl TestServer {
             rooms: crate::muc::Rooms::start(&router, live.clone(), &[7; 32]),
             pubsub: crate::pubsub::Pubsub::start(&router, live.clone()),
             events: None,
+            filter: None,
         };
         let mut modules = crate::install(&parts).expect("modules do not conflict");
         add_hooks(&mut modules);

@@ -21,6 +21,7 @@ use crate::blobs::BlobMetrics;
 use crate::cluster::ClusterMetrics;
 use crate::events::EventMetrics;
 use crate::federation::RemoteMetrics;
+use crate::filter::FilterMetrics;
 use crate::instruments::{Counter, Gauge, Histogram, Per};
 use crate::labels::{LoginResult, Mechanism, Queue, SessionState, StoreFailure};
 use crate::limit::LimitKind;
@@ -103,6 +104,8 @@ pub struct Metrics {
     pub pubsub: PubsubMetrics,
     /// Metrics of push notifications.
     pub push: PushMetrics,
+    /// Metrics of the message filter.
+    pub filter: FilterMetrics,
     /// Trace spans that the collector accepted.
     pub spans_exported: Counter,
     /// Trace spans that were dropped or rejected.
@@ -151,6 +154,7 @@ impl Default for Metrics {
             rooms: RoomMetrics::default(),
             pubsub: PubsubMetrics::default(),
             push: PushMetrics::default(),
+            filter: FilterMetrics::default(),
             spans_exported: Counter::default(),
             spans_lost: Counter::default(),
             acme_failures: Gauge::default(),

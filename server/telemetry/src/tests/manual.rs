@@ -16,7 +16,7 @@ const NAMED_VALUES: usize = 8;
 
 /// The sections of the page in reverse order, with the name prefixes of their metrics. The last
 /// entry takes all remaining metrics.
-const HEADINGS: [(&str, &[&str]); 13] = [
+const HEADINGS: [(&str, &[&str]); 14] = [
     (
         "Process, certificates and tracing",
         &[
@@ -47,6 +47,7 @@ const HEADINGS: [(&str, &[&str]); 13] = [
     ),
     ("Federation and components", &["meerkat_s2s_"]),
     ("Uploads", &["meerkat_upload"]),
+    ("Message filter", &["meerkat_filter_"]),
     ("Push notifications", &["meerkat_push_"]),
     ("PubSub", &["meerkat_pubsub_"]),
     ("Message archive", &["meerkat_mam_"]),
