@@ -1,0 +1,161 @@
+"""A filter service that hangs, is down or responds with nonsense."""
+import os
+import subprocess
+import time
+
+import pytest
+from ports import free_port
+from support.filter_service import ALLOW, FilterService, Held
+from support.messages import archive, error_of, metric
+from support.server import Server, unique
+from support.waiting import eventually
+
+UNAVAILABLE = ("wait", "resource-constraint", "the server's message filter is unavailable; try again later")
+CIRCUIT_OPEN = "meerkat_filter_circuit_open"
+
+
+@pytest.fixture
+def service():
+    with FilterService() as service:
+        yield service
+
+
+@pytest.fixture
+def start(service, start_server, log_in):
+    """Starts a server with these keys of the filter. Returns it, and the sessions of two accounts."""
+
+    def start(**keys):
+        server = start_server(service.settings(**keys))
+        return server, log_in(server.account("romeo")), log_in(server.account("juliet"))
+
+    return start
+
+
+def failures(server, reason):
+    return metric(server, f'meerkat_filter_failures_total{{reason="{reason}"}}')
+
+
+@pytest.mark.parametrize("on_failure", [pytest.param("allow", marks=pytest.mark.long), "reject"])
+def test_on_failure_applies_after_the_timeout(service, start, on_failure):
+    server, romeo, juliet = start(timeout_ms=200, on_failure=on_failure)
+    service.default = Held({"action": "reject"})
+    started = time.monotonic()
+    id = romeo.say(juliet.account.jid, "unchecked")
+    if on_failure == "allow":
+        juliet.hears("unchecked")
+    else:
+        assert error_of(romeo, id) == UNAVAILABLE
+    assert 0.2 <= time.monotonic() - started < 5
+    assert archive(juliet) == archive(romeo) == (["unchecked"] if on_failure == "allow" else [])
+    assert failures(server, "timeout") == 1
+
+
+def test_a_reload_changes_on_failure_for_a_service_that_is_down(service, start):
+    url = f"http://127.0.0.1:{free_port()}/filter"
+    server, romeo, juliet = start(url=url)
+    romeo.say(juliet.account.jid, "unchecked")
+    juliet.hears("unchecked")
+    server.configure(service.settings(url=url, on_failure="reject"))
+    server.ctl("server", "reload")
+    assert error_of(romeo, romeo.say(juliet.account.jid, "refused")) == UNAVAILABLE
+    assert failures(server, "connection") == 2
+    assert "failed to filter a message" in server.log_text()
+
+
+@pytest.mark.long
+def test_bad_responses_are_failures_and_stay_out_of_the_log(service, start):
+    server, romeo, juliet = start(on_failure="reject")
+    oversized = {"action": "allow", "padding": "x" * (1 << 20)}
+    for response in [b"confidential", {"action": "confidential"}, [b"[]"], b"", oversized, 500, 302]:
+        body = unique("confidential")
+        service.responses[body] = response
+        assert error_of(romeo, romeo.say(juliet.account.jid, body)) == UNAVAILABLE
+        # A success keeps the circuit breaker closed.
+        romeo.say(juliet.account.jid, f"after {body}")
+        juliet.hears(f"after {body}")
+    assert (failures(server, "response"), failures(server, "status")) == (5, 2)
+    server.secrets.add("confidential")
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("on_failure", ["allow", "reject"])
+def test_the_circuit_breaker_opens_after_five_failures_and_closes_after_a_probe(service, start, log_in, on_failure):
+    server, romeo, juliet = start(on_failure=on_failure)
+
+    def assert_on_failure_applies(session):
+        body = unique("unchecked")
+        id = session.say(juliet.account.jid, body)
+        assert juliet.hears(body) if on_failure == "allow" else error_of(session, id) == UNAVAILABLE
+
+    service.default = 503
+    for _ in range(5):
+        assert metric(server, CIRCUIT_OPEN) == 0
+        assert_on_failure_applies(romeo)
+    assert metric(server, CIRCUIT_OPEN) == 1
+    assert "message filter unavailable" in server.log_text()
+
+    # While the probe hangs, other sessions cause no request and do not wait.
+    service.default = probe = Held(ALLOW)
+
+    def is_probing():
+        romeo.say(juliet.account.jid, "probe")
+        return service.requests_for("probe")
+
+    eventually(is_probing, "a probe")
+    skipped = failures(server, "circuit_open")
+    assert skipped > 0
+    assert_on_failure_applies(log_in(romeo.account, "phone"))
+    assert (len(service.requests), failures(server, "circuit_open")) == (6, skipped + 1)
+
+    probe.release()
+    romeo.sync()
+    assert metric(server, CIRCUIT_OPEN) == 0
+    service.default = {"action": "reject"}
+    assert error_of(romeo, romeo.say(juliet.account.jid, "checked again"))[1] == "policy-violation"
+
+
+@pytest.mark.long
+def test_messages_that_the_service_refuses_to_read_do_not_open_the_circuit_breaker(service, start):
+    server, romeo, juliet = start()
+    service.responses |= {"too large": 413, "spam": {"action": "reject"}}
+    for _ in range(6):
+        romeo.say(juliet.account.jid, "too large")
+    assert error_of(romeo, romeo.say(juliet.account.jid, "spam"))[1] == "policy-violation"
+    assert (failures(server, "status"), metric(server, CIRCUIT_OPEN)) == (6, 0)
+
+
+@pytest.mark.long
+def test_concurrent_requests_are_limited(service, start, log_in):
+    server, romeo, juliet = start(max_requests=2)
+    senders = [romeo, *(log_in(romeo.account, resource) for resource in ("phone", "tablet"))]
+    service.default = held = Held()
+    read = metric(server, 'meerkat_stanzas_received_total{kind="message"}')
+    for sender in senders:
+        sender.say(juliet.account.jid, sender.resource)
+    eventually(lambda: metric(server, 'meerkat_stanzas_received_total{kind="message"}') == read + 3, "three messages")
+    eventually(lambda: len(service.requests) >= 2, "two requests")
+    juliet.sync()
+    assert len(service.requests) == 2
+    held.release()
+    for sender in senders:
+        juliet.hears(sender.resource)
+    assert len(service.requests) == 3
+
+
+@pytest.mark.parametrize(
+    "keys, key",
+    [
+        ({"url": "backend.example/filter"}, "url"),
+        ({"url": "http://user:hunter2@127.0.0.1/filter"}, "url"),
+        ({"on_failure": "reject"}, "url"),
+        ({"url": "http://127.0.0.1/", "secret": "hunter2"}, "secret"),
+        ({"url": "http://127.0.0.1/", "authorization": "hunter2\n"}, "authorization"),
+    ],
+)
+def test_a_bad_configuration_is_reported_without_its_secrets(tmp_path, keys, key):
+    Server(tmp_path, {"modules": {"filter": keys}})
+    command = [os.environ["MEERKAT_BIN"], "--config", tmp_path / "meerkat.toml", "--data", tmp_path / "data", "--check"]
+    done = subprocess.run(command, capture_output=True, text=True, timeout=30)
+    assert done.returncode != 0
+    assert f"modules.filter.{key}" in done.stderr
+    assert "hunter2" not in done.stdout + done.stderr
