@@ -46,6 +46,7 @@ FROM dependencies AS compiler
 COPY xmpp-core xmpp-core
 COPY cluster cluster
 COPY server server
+COPY priv priv
 # Declared in this stage, so that a change does not invalidate the dependency layer.
 ARG MEERKAT_PROJECT_URL=""
 # Cargo compares modification times, and the copied sources are older than the empty crates that it compiled.

@@ -67,6 +67,9 @@ pub trait Output: Send {
 
     /// Takes the value of `after` for the next page, if the list ended at its `limit`.
     fn set_next_page(&mut self, _after: String) {}
+
+    /// Takes the notice that a list without an end has started, and will miss no further item.
+    fn opened(&mut self) {}
 }
 
 /// A handler's typed view of the [`Output`].
@@ -87,6 +90,11 @@ impl<R: ResultType> ItemSender<'_, R> {
     /// Reports that the list continues, with this value of `after`.
     pub fn set_next_page(&mut self, after: String) {
         self.output.set_next_page(after);
+    }
+
+    /// Reports that a list without an end has started, and will miss no further item.
+    pub fn opened(&mut self) {
+        self.output.opened();
     }
 }
 
@@ -122,6 +130,31 @@ impl Admin {
         if (stops_server && outcome.is_ok()) || self.node.is_restart_requested() {
             self.node.request_stop();
         }
+        outcome
+    }
+
+    /// Fails, with an audit record, if `call` would fail with `Code::Forbidden`. This lets a front
+    /// end refuse a request with several commands before the first has run.
+    #[cfg(feature = "graphql")]
+    pub async fn check_rights(
+        &self,
+        caller: &Caller,
+        name: &str,
+        arguments: Value,
+    ) -> Result<(), Refusal> {
+        if caller.is_unrestricted() {
+            return Ok(());
+        }
+        // Other errors are reported when the command runs.
+        let Ok(command) = super::catalog::parse(name, arguments) else {
+            return Ok(());
+        };
+        let call = Invocation::new(&command);
+        let outcome = self.authorize(caller, &call).await;
+        if !matches!(&outcome, Err(refusal) if refusal.code == Code::Forbidden) {
+            return Ok(());
+        }
+        PendingRecord::new(self, caller, &call).finish(&outcome);
         outcome
     }
 }

@@ -157,6 +157,10 @@ pub struct ListUsers {
     #[command(flatten)]
     #[serde(flatten)]
     pub page: PageArgs,
+    /// The number of accounts to skip; `after` is faster for a long list
+    #[arg(long)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub index: Option<u64>,
 }
 
 /// Arguments of `countUsers` and `countOnlineUsers`.
@@ -383,12 +387,16 @@ async fn check(admin: &Admin, user: String) -> Result<AccountCheck, Refusal> {
 
 async fn list(
     admin: &Admin,
-    ListUsers { domain, page }: ListUsers,
+    ListUsers {
+        domain,
+        page,
+        index,
+    }: ListUsers,
     items: ItemSender<'_, String>,
 ) -> Result<(), Refusal> {
     let domain = args::domain(&domain)?;
     let mut after = page.after.as_deref().map(args::account).transpose()?;
-    let mut items = PageSender::new(&page, items);
+    let mut items = PageSender::new(&page, items).skipping(index);
     loop {
         let page = admin
             .node

@@ -39,12 +39,16 @@ pub(super) async fn count(admin: &Admin, domain: String) -> Result<u64, Refusal>
 
 pub(super) async fn list(
     admin: &Admin,
-    ListUsers { domain, page }: ListUsers,
+    ListUsers {
+        domain,
+        page,
+        index,
+    }: ListUsers,
     items: ItemSender<'_, String>,
 ) -> Result<(), Refusal> {
     let accounts = accounts(admin, &args::served_domain(admin, &domain)?);
     let after = page.after.as_deref().map(args::address).transpose()?;
-    let mut items = PageSender::new(&page, items);
+    let mut items = PageSender::new(&page, items).skipping(index);
     for account in accounts.iter().filter(|jid| Some(*jid) > after.as_ref()) {
         if !items.send(account.to_string(), account.to_string()).await? {
             break;

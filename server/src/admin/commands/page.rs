@@ -21,6 +21,7 @@ pub struct PageArgs {
 /// Sends the items of one page, and reports where the next page starts.
 pub(super) struct PageSender<'a, R> {
     items: ItemSender<'a, R>,
+    to_skip: u64,
     left: usize,
     last_key: String,
 }
@@ -29,14 +30,25 @@ impl<'a, R: ResultType> PageSender<'a, R> {
     pub fn new(page: &PageArgs, items: ItemSender<'a, R>) -> PageSender<'a, R> {
         PageSender {
             items,
+            to_skip: 0,
             left: page.limit.map_or(usize::MAX, |limit| limit as usize),
             last_key: String::new(),
         }
     }
 
+    /// Starts the page after this number of items, for MongooseIM's argument `index`.
+    pub fn skipping(self, index: Option<u64>) -> PageSender<'a, R> {
+        let to_skip = index.unwrap_or_default();
+        PageSender { to_skip, ..self }
+    }
+
     /// Sends an item, whose `key` is the value of `after` for the items that follow it. Returns
     /// false, without sending it, if the page is full.
     pub async fn send(&mut self, key: String, item: R) -> Result<bool, Refusal> {
+        if self.to_skip > 0 {
+            self.to_skip -= 1;
+            return Ok(true);
+        }
         if self.left == 0 {
             self.items.set_next_page(std::mem::take(&mut self.last_key));
             return Ok(false);

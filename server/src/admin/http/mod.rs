@@ -4,6 +4,10 @@
 mod api;
 pub mod auth;
 pub mod body;
+#[cfg(feature = "graphql")]
+mod graphql;
+#[cfg(not(feature = "graphql"))]
+mod no_graphql;
 
 use std::sync::Arc;
 
@@ -58,8 +62,13 @@ fn service_routes(service: AdminService) -> Router<Arc<AdminSite>> {
 
         AdminService::Console => Router::new(),
 
+        #[cfg(feature = "graphql")]
+        AdminService::Graphql => graphql::routes(&graphql::admin::GLOBAL),
+        #[cfg(feature = "graphql")]
+        AdminService::GraphqlDomain | AdminService::GraphqlUser => Router::new(),
+        #[cfg(not(feature = "graphql"))]
         AdminService::Graphql | AdminService::GraphqlDomain | AdminService::GraphqlUser => {
-            Router::new()
+            no_graphql::routes()
         }
 
         AdminService::MongooseimRest => Router::new(),

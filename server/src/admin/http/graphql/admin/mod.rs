@@ -1,0 +1,95 @@
+//! The API for admins and domain admins.
+//!
+//! # Adding an operation
+//!
+//! Each category has a schema in `priv/graphql/admin` and a file of rows here; `account` is an
+//! example. The schema has MongooseIM's names and types, without its directives, and adds the
+//! category to the root types with `extend type AdminQuery` and `extend type AdminMutation`.
+//! `tests/interop/admin/graphql_api/test_schema_files.py` compares the files with MongooseIM's
+//! names and types, and needs no server.
+//!
+//! A row is an [`Operation`](super::operation::Operation). By default, the command gets the
+//! operation's arguments, and the response has the selected keys of its result:
+//!
+//! ```text
+//! Operation::command("muc/deleteRoom")
+//!     .named("removeRoom")                           // if the name differs from the command's
+//!     .bare(&["user"])                               // removes the resource from a JID
+//!     .rename(&[("mucDomain", "service")])
+//!     .arguments(|a| json!({ "room": a["room"] }))   // any other change; nulls are ignored
+//!     .result(|result, _arguments| json!({ "id": result["stanzaId"] }))
+//!     .errors(&[about(NotFound, Room, "room_not_found"), on(NotAllowed, "not_allowed")])
+//!     .extensions(|a| json!({ "room": a["room"] }))  // further keys of an error's `extensions`
+//! ```
+//!
+//! * **Arguments** are valid for their types, and JIDs, names and times are normalized. Defaults
+//!   are applied, and nulls are removed. An enum is its name in the schema, such as `"OWNER"`.
+//! * **Results** need no conversion in these cases: a missing key is null; an object in place of a
+//!   `String` is its `message`; an enum may be in lower case; a `DateTime` gets microseconds. The
+//!   member of a union is the one in the key `__typename`, or else the first whose fields fit.
+//! * **Error codes** come from the row, then from `Category::errors`. Without a match,
+//!   `Code::Disabled` is `deps_not_loaded` with `Category::module`, and any other code is its name
+//!   in snake case. `recover` turns a refusal into a value. `Code::Forbidden` is status 401.
+//! * **Lists whose elements fail separately:** `Operation::each` runs a command for each element.
+//!   If one command returns all outcomes, put [`field_error`](super::error::field_error) in place
+//!   of the failed ones in `result`.
+//! * **Subscriptions** are ordinary rows whose command is a list that does not end; `result`
+//!   converts each item. The command must call `ItemSender::opened` once it can miss no event,
+//!   because the response waits for that. Its future is dropped when the stream ends.
+
+mod account;
+mod auth;
+mod broadcast;
+mod external_services;
+mod http_upload;
+mod inbox;
+mod last;
+mod muc;
+mod muc_light;
+mod offline;
+mod private;
+mod roster;
+mod session;
+mod stanza;
+mod stat;
+mod vcard;
+
+use super::api::{Api, Category};
+
+/// Returns the text of a file in `priv/graphql/admin`.
+macro_rules! schema_file {
+    ($name:literal) => {
+        include_str!(concat!(
+            env!("CARGO_MANIFEST_DIR"),
+            "/../priv/graphql/admin/",
+            $name,
+            ".graphql"
+        ))
+    };
+}
+use schema_file;
+
+/// The API of the service `graphql`.
+pub static GLOBAL: Api = Api {
+    root_schema: schema_file!("root"),
+    categories: CATEGORIES,
+    authenticate: auth::global_admin,
+};
+
+const CATEGORIES: &[Category] = &[
+    account::CATEGORY,
+    broadcast::CATEGORY,
+    external_services::CATEGORY,
+    http_upload::CATEGORY,
+    inbox::CATEGORY,
+    last::CATEGORY,
+    muc::CATEGORY,
+    muc_light::CATEGORY,
+    offline::CATEGORY,
+    private::CATEGORY,
+    roster::CATEGORY,
+    session::CATEGORY,
+    stanza::CATEGORY,
+    stat::CATEGORY,
+    vcard::CATEGORY,
+];

@@ -1,0 +1,106 @@
+//! The definition of a GraphQL API, and its state on one listener.
+
+use std::sync::{Arc, OnceLock};
+
+use apollo_compiler::Schema;
+use apollo_compiler::validation::Valid;
+use axum::http::request::Parts;
+use meerkat_base::future::Fut;
+use serde_json::{Map, Value};
+use tokio::sync::Semaphore;
+
+use super::document::DocumentCache;
+use super::error::RequestError;
+use super::operation::{ErrorCode, Operation};
+use crate::admin::Caller;
+use crate::admin::http::AdminSite;
+use crate::admin::http::auth::AuthFailure;
+
+/// The maximum number of open subscriptions on one listener.
+pub const MAX_SUBSCRIPTIONS: usize = 1_000;
+
+/// The scalars and types that all APIs have.
+const COMMON_SCHEMA: &str = include_str!("../../../../../priv/graphql/common.graphql");
+
+/// A schema with its operations and its kind of caller.
+pub struct Api {
+    /// The root types, with the field `checkAuth`.
+    pub root_schema: &'static str,
+    /// The other fields of the root types.
+    pub categories: &'static [Category],
+    /// Identifies the caller. A request without credentials is not a failure.
+    pub authenticate: Authenticate,
+}
+
+/// The type of [`Api::authenticate`].
+pub type Authenticate =
+    for<'a> fn(&'a AdminSite, &'a Parts) -> Fut<'a, Result<Identity, AuthFailure>>;
+
+/// The sender of a request.
+pub struct Identity {
+    /// `None` without credentials, which allows only `checkAuth` and introspection.
+    pub caller: Option<Caller>,
+    /// The value of `checkAuth`.
+    pub auth_info: Value,
+    /// Arguments that every operation gets in addition to its own, such as a user's JID.
+    pub implicit_arguments: Map<String, Value>,
+}
+
+/// A field of the root types, whose own fields are operations.
+pub struct Category {
+    /// The name of the field, such as `account`.
+    pub name: &'static str,
+    /// The category's types, and its extensions of the root types.
+    pub schema: &'static str,
+    /// MongooseIM's name of the module that the category needs, for the error `deps_not_loaded`.
+    pub module: Option<&'static str>,
+    /// The error codes that apply where those of the operation do not.
+    pub errors: &'static [ErrorCode],
+    /// The rows of the queries, mutations and subscriptions.
+    pub operations: &'static [Operation],
+}
+
+/// An API on one listener.
+pub struct Endpoint {
+    pub api: &'static Api,
+    pub documents: DocumentCache,
+    pub subscriptions: Arc<Semaphore>,
+    /// It is built for the first request, so that it costs nothing if GraphQL is not used.
+    schema: OnceLock<Result<Arc<Valid<Schema>>, String>>,
+}
+
+impl Endpoint {
+    pub fn new(api: &'static Api) -> Endpoint {
+        Endpoint {
+            api,
+            documents: DocumentCache::default(),
+            subscriptions: Arc::new(Semaphore::new(MAX_SUBSCRIPTIONS)),
+            schema: OnceLock::new(),
+        }
+    }
+
+    pub fn schema(&self) -> Result<Arc<Valid<Schema>>, RequestError> {
+        let build = || {
+            let mut parts = vec![COMMON_SCHEMA, self.api.root_schema];
+            parts.extend(self.api.categories.iter().map(|category| category.schema));
+            Schema::parse_and_validate(parts.join("\n"), "schema")
+                .map(Arc::new)
+                .map_err(|invalid| invalid.errors.to_string())
+        };
+        let schema = self.schema.get_or_init(build).clone();
+        schema.map_err(RequestError::InvalidSchema)
+    }
+}
+
+impl Api {
+    /// Returns the row of an operation, with its category.
+    pub fn find(
+        &self,
+        category: &str,
+        name: &str,
+    ) -> Option<(&'static Category, &'static Operation)> {
+        let category = self.categories.iter().find(|own| own.name == category)?;
+        let operation = category.operations.iter().find(|own| own.name() == name)?;
+        Some((category, operation))
+    }
+}
