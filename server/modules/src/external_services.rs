@@ -8,6 +8,7 @@ use aws_lc_rs::hmac;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use meerkat_base::random::random_id;
+use meerkat_base::time::Millis;
 use meerkat_config::{Config, ExternalService};
 use meerkat_router::Router;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
@@ -51,14 +52,7 @@ impl ExternalServices {
             ("credentials", Some(service)) => service,
             _ => return Err(StanzaError::bad_request()),
         };
-        let settings = &config.modules.external_services;
-        let all = settings.services.iter().map(|service| {
-            element(
-                service,
-                namespace,
-                router.now() / 1000 + u64::from(settings.hours) * 3_600,
-            )
-        });
+        let all = service_elements(&config, namespace, router.now());
         let fits = |service: &Element| {
             ["type", "host", "port"].iter().all(|key| {
                 wanted
@@ -75,6 +69,18 @@ impl ExternalServices {
             Ok(Some(answer))
         }
     }
+}
+
+/// Returns a `<service/>` element for each configured service, with new credentials.
+pub fn service_elements(
+    config: &Config,
+    namespace: &str,
+    now: Millis,
+) -> impl Iterator<Item = Element> {
+    let settings = &config.modules.external_services;
+    let expires_seconds = now / 1000 + u64::from(settings.hours) * 3_600;
+    let services = settings.services.iter();
+    services.map(move |service| element(service, namespace, expires_seconds))
 }
 
 /// Builds a `<service/>` element. The username is random, because TURN sends it in cleartext.

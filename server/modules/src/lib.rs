@@ -67,7 +67,9 @@ use meerkat_services::invites::Invites;
 use meerkat_services::uploads::Uploads;
 use meerkat_storage::Store;
 
+pub use external_services::service_elements;
 use filter::MessageFilter;
+pub use inbox::flush_bin;
 use muc::Rooms;
 use pubsub::Pubsub;
 use push::Push;

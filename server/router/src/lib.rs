@@ -311,8 +311,14 @@ impl Router {
             Some(account) => {
                 until_handled(|sender| self.sent(self.begin(stanza, sender), &account)).await
             }
-            None => until_handled(|sender| self.receive(self.begin(stanza, sender))).await,
+            None => self.send_as_operator(stanza).await,
         }
+    }
+
+    /// Like [`Router::submit_as_operator`], but skips the *sent* hooks, so the sender's archive
+    /// gets no copy.
+    pub async fn send_as_operator(self: &Arc<Self>, stanza: Stanza) -> Result<(), StanzaError> {
+        until_handled(|sender| self.receive(self.begin(stanza, sender))).await
     }
 
     /// Wraps a newly arrived stanza and starts its trace. It is boxed because each stage of the

@@ -157,6 +157,7 @@ impl<'a> Assembly<'a> {
             listeners_condition,
             started: Instant::now(),
             holder: lease::holder(),
+            broadcasts: Default::default(),
             reading_domains: Default::default(),
             domains_changed: Default::default(),
             stopping: watch::Sender::new(false),

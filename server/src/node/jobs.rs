@@ -51,6 +51,7 @@ impl Node {
         tasks.spawn("ACME", node().order_certificates());
         tasks.spawn("account recheck", self.directory.clone().recheck_sessions());
         tasks.spawn("node removal", node().close_sessions_on_removal());
+        tasks.spawn("broadcasts", node().run_broadcasts());
         tasks.spawn("store health", node().watch_store());
         tasks.spawn("expiry clock", node().keep_expiry_clock());
         tasks.spawn("partitions", node().daily(Job::Partitions));

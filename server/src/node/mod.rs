@@ -2,6 +2,7 @@
 
 mod admin_ports;
 mod assembly;
+pub(crate) mod broadcasts;
 mod commands;
 mod daily;
 mod draining;
@@ -58,6 +59,7 @@ use tokio::time::Instant;
 
 use crate::membership::{self, Membership, MembershipParts, Plan};
 use assembly::Assembly;
+use broadcasts::BroadcastRunner;
 pub use draining::Drained;
 use monitoring::Monitoring;
 pub use overload::MemoryReport;
@@ -98,6 +100,8 @@ pub struct Node {
     pub cold: Option<Arc<TieredStore>>,
     /// The event relay; `None` if no event stream is configured.
     pub events: Option<Arc<Events>>,
+    /// Sends the broadcasts whose lease this node holds.
+    pub(crate) broadcasts: BroadcastRunner,
     /// The clock that decides when data expires.
     expiry: Arc<ExpiryClock>,
     http: Arc<Http>,
@@ -336,6 +340,7 @@ impl Node {
         let deadline = Instant::now() + drain;
         let sessions = self.router.sessions().all();
         tracing::info!(sessions = sessions.len(), "the server is stopping");
+        self.broadcasts.finish_batches().await;
         if self.router.peers().is_alone() {
             self.rooms.shut_down(&self.router).await;
         }

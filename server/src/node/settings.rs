@@ -232,6 +232,13 @@ impl Node {
                         .remove(|_, invite| invite.domain == *name)
                         .await
                         .map_err(failed)?;
+                    self.uploads
+                        .remove_domain_files(name)
+                        .await
+                        .map_err(failed)?;
+                    super::broadcasts::remove_all_of(name, router)
+                        .await
+                        .map_err(failed)?;
                     stored::write(router, name, None).await.map_err(failed)?;
                     tracing::info!(domain = name, "removed a domain and its accounts");
                     self.announce_domains().await;

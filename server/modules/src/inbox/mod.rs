@@ -4,6 +4,7 @@
 //! Conversations are computed from the archives on request, so the inbox adds no work to message
 //! routing.
 
+mod bin;
 mod conversations;
 mod mongooseim;
 mod read_position;
@@ -22,6 +23,7 @@ use meerkat_services::archive::rsm::Page;
 use meerkat_services::archive::send_results;
 use xmpp_core::{Element, Stanza, StanzaError, Type, forms, ns};
 
+pub use bin::flush_bin;
 use conversations::{BIN, Conversation, Conversations};
 
 const INBOX: &str = "urn:xmpp:inbox:1";

@@ -6,8 +6,8 @@ use meerkat_router::hooks::{Iq, IqResult};
 use xmpp_core::forms::{self, Submitted, field, option, parse_boolean, unreadable, value};
 use xmpp_core::{Element, Jid, Stanza, StanzaError, Type, date};
 
-use super::conversations::{self, ARCHIVE, BIN, Conversation, Conversations, DELETED};
-use super::{counts, paginate, send};
+use super::conversations::{self, ARCHIVE, BIN, Conversation, Conversations};
+use super::{counts, flush_bin, paginate, send};
 
 pub const INBOX: &str = "erlang-solutions.com:xmpp:inbox:0";
 pub const CONVERSATION: &str = "erlang-solutions.com:xmpp:inbox:0#conversation";
@@ -202,15 +202,9 @@ async fn reset(found: Option<Conversation>, conversations: &Conversations<'_>) -
 }
 
 async fn empty_bin(conversations: &Conversations<'_>) -> IqResult {
-    let mut binned = conversations.read(None).await?;
-    binned.retain(|conversation| conversation.box_name == BIN);
-    for conversation in &mut binned {
-        conversation.move_to(DELETED);
-        conversation.set_read(true, conversations.router.now());
-        conversations.store_settings(conversation).await?;
-    }
+    let deleted = flush_bin(conversations.account, Millis::MAX, conversations.router).await?;
     Ok(Some(Element::new("empty-bin", INBOX).child(
-        Element::new("num", INBOX).text(&binned.len().to_string()),
+        Element::new("num", INBOX).text(&deleted.to_string()),
     )))
 }
 

@@ -15,6 +15,7 @@
 mod blob_stores;
 mod cleanup;
 mod direct_uploads;
+mod domain_files;
 mod file_names;
 mod probe_token;
 mod profile;
@@ -212,8 +213,7 @@ impl Uploads {
             .await
             .map_err(SlotError::Store)?;
         let now = self.clock.now();
-        let until =
-            (now / 1000).saturating_add(self.config.load().modules.upload.slot_seconds.into());
+        let until = (now / 1000).saturating_add(terms.slot_seconds.into());
         let kept_until = match terms.expire_after_days {
             Limit::None => None,
             Limit::AtMost(days) => Some(now.saturating_add(days.saturating_mul(DAY))),

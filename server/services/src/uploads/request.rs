@@ -30,6 +30,8 @@ pub struct SlotLimits {
     pub bytes_per_day: u64,
     /// The number of days after which the file is deleted.
     pub expire_after_days: Limit,
+    /// The number of seconds within which the upload must start.
+    pub slot_seconds: u32,
 }
 
 /// The reason why a slot was not granted.
@@ -63,6 +65,7 @@ impl SlotLimits {
             files_per_day,
             bytes_per_day,
             expire_after_days,
+            slot_seconds,
             ..
         } = *settings;
         SlotLimits {
@@ -70,6 +73,7 @@ impl SlotLimits {
             files_per_day,
             bytes_per_day,
             expire_after_days,
+            slot_seconds,
         }
     }
 }

@@ -1,8 +1,10 @@
 //! The admin commands, with one file per `meerkatctl` category.
 
 pub mod account;
+mod account_data;
 mod args;
 pub mod audit;
+pub mod broadcast;
 pub mod certificate;
 pub mod cluster;
 pub mod cold;
@@ -10,12 +12,18 @@ pub mod device;
 pub mod domain;
 pub mod events;
 pub mod export;
+pub mod external_services;
+pub mod http_upload;
+pub mod inbox;
 pub mod invite;
 pub mod json_arg;
+pub mod last;
 pub mod mam;
 pub mod muc;
+pub mod offline;
 mod online;
 mod page;
+pub mod private;
 pub mod pubsub;
 pub mod report;
 pub mod roster;
@@ -23,9 +31,11 @@ pub mod s2s;
 pub mod server;
 pub mod session;
 pub mod stanza;
+pub mod stat;
 mod text;
 pub mod token;
 pub mod upload;
+pub mod vcard;
 
 use serde::{Deserialize, Serialize};
 
@@ -55,6 +65,33 @@ pub enum AdminCommand {
     /// Rosters: list, add and delete contacts
     #[command(subcommand)]
     Roster(roster::RosterCommand),
+    /// Last activity: get, set, count active accounts, list and remove inactive ones
+    #[command(subcommand)]
+    Last(last::LastCommand),
+    /// Inboxes: empty the bins
+    #[command(subcommand)]
+    Inbox(inbox::InboxCommand),
+    /// Offline messages: delete old or expired ones
+    #[command(subcommand)]
+    Offline(offline::OfflineCommand),
+    /// vCards of accounts: get, set
+    #[command(subcommand)]
+    Vcard(vcard::VcardCommand),
+    /// Private XML storage of accounts: get, set
+    #[command(subcommand)]
+    Private(private::PrivateCommand),
+    /// Messages to all accounts of a domain: start, list, abort, delete
+    #[command(subcommand)]
+    Broadcast(broadcast::BroadcastCommand),
+    /// Upload slots for backends
+    #[command(subcommand)]
+    HttpUpload(http_upload::HttpUploadCommand),
+    /// STUN and TURN servers, with credentials
+    #[command(subcommand)]
+    ExternalServices(external_services::ExternalServicesCommand),
+    /// Counts of accounts, sessions and federation streams
+    #[command(subcommand)]
+    Stat(stat::StatCommand),
     /// Message archives (MAM): verify, count, purge
     #[command(subcommand)]
     Mam(mam::MamCommand),
@@ -104,14 +141,21 @@ pub fn rules() -> impl Iterator<Item = &'static Rule> {
     [
         account::RULES,
         audit::RULES,
+        broadcast::RULES,
         certificate::RULES,
         cluster::RULES,
         device::RULES,
         domain::RULES,
         events::RULES,
+        external_services::RULES,
+        http_upload::RULES,
+        inbox::RULES,
         invite::RULES,
+        last::RULES,
         mam::RULES,
         muc::RULES,
+        offline::RULES,
+        private::RULES,
         pubsub::RULES,
         report::RULES,
         roster::RULES,
@@ -119,8 +163,10 @@ pub fn rules() -> impl Iterator<Item = &'static Rule> {
         server::RULES,
         session::RULES,
         stanza::RULES,
+        stat::RULES,
         token::RULES,
         upload::RULES,
+        vcard::RULES,
     ]
     .into_iter()
     .flatten()
@@ -136,6 +182,15 @@ impl AdminCommand {
             AdminCommand::Invite(command) => command.dispatch(to),
             AdminCommand::Report(command) => command.dispatch(to),
             AdminCommand::Roster(command) => command.dispatch(to),
+            AdminCommand::Last(command) => command.dispatch(to),
+            AdminCommand::Inbox(command) => command.dispatch(to),
+            AdminCommand::Offline(command) => command.dispatch(to),
+            AdminCommand::Vcard(command) => command.dispatch(to),
+            AdminCommand::Private(command) => command.dispatch(to),
+            AdminCommand::Broadcast(command) => command.dispatch(to),
+            AdminCommand::HttpUpload(command) => command.dispatch(to),
+            AdminCommand::ExternalServices(command) => command.dispatch(to),
+            AdminCommand::Stat(command) => command.dispatch(to),
             AdminCommand::Mam(command) => command.dispatch(to),
             AdminCommand::Muc(command) => command.dispatch(to),
             AdminCommand::Pubsub(command) => command.dispatch(to),

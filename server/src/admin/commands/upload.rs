@@ -232,6 +232,9 @@ async fn list(
 async fn addresses(admin: &Admin) -> Result<HashMap<AccountNumber, BareJid>, Refusal> {
     let mut addresses = HashMap::new();
     for host in &admin.node.config().general.hosts {
+        // The files of `httpUpload getUrl` belong to the domain.
+        let owner = admin.node.uploads.find_domain_owner(host).await?;
+        addresses.extend(owner.map(|owner| (owner, host.jid().bare())));
         let mut after: Option<BareJid> = None;
         loop {
             let page = admin
