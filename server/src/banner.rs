@@ -85,6 +85,19 @@ pub fn welcome(node: &Node, listening: &Listening, socket: &Path) -> String {
             let _ = writeln!(text, "  browsers  {url}");
         }
     }
+    for (address, listener) in &listening.admin {
+        let services: Vec<&str> = listener
+            .serves
+            .iter()
+            .map(|service| service.as_str())
+            .collect();
+        let _ = writeln!(
+            text,
+            "  admin     {} ({})",
+            url(address, listener.tls),
+            services.join(", ")
+        );
+    }
     for address in &listening.metrics {
         let _ = writeln!(
             text,

@@ -10,6 +10,8 @@ use std::marker::PhantomData;
 
 use futures_util::{FutureExt, TryFutureExt};
 use meerkat_base::future::Fut;
+#[cfg(test)]
+use schemars::JsonSchema as Documented;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
@@ -20,9 +22,16 @@ use super::{Admin, AdminCommand, Caller, Code, Refusal};
 
 /// The result of a command, or one item of its list. `Serialize` defines its JSON, and `Display`
 /// its text, without a final line break.
-pub trait ResultType: Serialize + DeserializeOwned + Display + 'static {}
+pub trait ResultType: Serialize + DeserializeOwned + Display + Documented + 'static {}
 
-impl<T: Serialize + DeserializeOwned + Display + 'static> ResultType for T {}
+impl<T: Serialize + DeserializeOwned + Display + Documented + 'static> ResultType for T {}
+
+/// A type that has a schema in the OpenAPI document. Only the tests generate that document.
+#[cfg(not(test))]
+pub trait Documented {}
+
+#[cfg(not(test))]
+impl<T> Documented for T {}
 
 /// A result that can be negative although the command ran, such as that of a password check.
 pub trait CheckResult: ResultType {

@@ -78,6 +78,7 @@ async fn of_server(config: &Config, listening: &Listening) -> Vec<Finding> {
             .await,
         );
     }
+    findings.extend(super::admin_api::diagnose(config, listening));
     for (index, address) in listening.metrics.iter().enumerate() {
         let key = format!("listen.metrics[{index}]");
         let (check, address) = (format!("metrics {address}"), local_address(*address));
@@ -262,6 +263,12 @@ fn of_configuration(config: &Config) -> Vec<Finding> {
             listen.component == default.component,
         )
     });
+    let admin = listen.admin.iter().map(|at| {
+        (
+            check_bind("admin", at.ip, at.port),
+            listen.admin == default.admin,
+        )
+    });
     // If a default port is in use, the server starts without that listener.
     let lenient = |(finding, is_default): (Finding, bool)| {
         if is_default {
@@ -274,7 +281,13 @@ fn of_configuration(config: &Config) -> Vec<Finding> {
         }
     };
     needed
-        .chain(metrics.chain(s2s).chain(components).map(lenient))
+        .chain(
+            metrics
+                .chain(s2s)
+                .chain(components)
+                .chain(admin)
+                .map(lenient),
+        )
         .collect()
 }
 

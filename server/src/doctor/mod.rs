@@ -6,6 +6,7 @@
 //! are checked by their backends (`diagnose::all`).
 
 mod acme;
+mod admin_api;
 mod administrator;
 mod authentication;
 mod cluster;
@@ -38,7 +39,12 @@ const SERVICE_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The findings in display order, and their counts by level.
 #[derive(Debug, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Report {
+    #[cfg_attr(
+        test,
+        schemars(with = "Vec<serde_json::Map<String, serde_json::Value>>")
+    )]
     pub findings: Vec<Finding>,
     pub ok: usize,
     pub warnings: usize,

@@ -10,6 +10,7 @@ use super::{ClusterMode, ClusterNode, JoinProgress, Membership, running_db_nodes
 
 /// The status of one node.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct NodeReport {
     pub id: u32,
@@ -35,6 +36,7 @@ pub struct NodeReport {
 
 /// The status of the cluster, as this node sees it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct ClusterReport {
     pub node: String,
@@ -79,6 +81,7 @@ pub struct ClusterReport {
 
 /// The newest wire version that a member reads, as it announced at its last start.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct MemberReport {
     pub node: String,
@@ -87,6 +90,7 @@ pub struct MemberReport {
 
 /// One entry of the session table.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct SessionReport {
     pub user: String,

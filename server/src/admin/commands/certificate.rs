@@ -51,7 +51,10 @@ pub struct Renew {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase", tag = "source")]
 pub enum CertificateReport {
-    Acme(OrderStatus),
+    Acme(
+        #[cfg_attr(test, schemars(with = "serde_json::Map<String, serde_json::Value>"))]
+        OrderStatus,
+    ),
     File(InstalledCertificate),
     SelfSigned(InstalledCertificate),
     /// Stored by `domain add`.

@@ -46,6 +46,7 @@ pub struct Move {
 #[serde(rename_all = "camelCase")]
 struct MoveResult {
     #[serde(flatten)]
+    #[cfg_attr(test, schemars(with = "serde_json::Map<String, serde_json::Value>"))]
     moved: MoveReport,
     before: String,
     dry_run: bool,

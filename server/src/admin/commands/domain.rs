@@ -74,6 +74,7 @@ pub struct Add {
 #[serde(rename_all = "camelCase")]
 struct DomainReport {
     domain: String,
+    #[cfg_attr(test, schemars(with = "String"))]
     state: DomainState,
     /// Whether the domain is in `general.hosts`.
     configured: bool,
@@ -112,6 +113,7 @@ impl fmt::Display for DomainReport {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 struct DomainChange {
     domain: String,
+    #[cfg_attr(test, schemars(with = "String"))]
     state: DomainState,
     message: String,
 }

@@ -124,6 +124,7 @@ display_message!(PurgeResult);
 #[serde(rename_all = "camelCase")]
 struct VerifyResult {
     #[serde(flatten)]
+    #[cfg_attr(test, schemars(with = "serde_json::Map<String, serde_json::Value>"))]
     verified: ArchiveCheckReport,
     faults: u64,
     message: String,

@@ -38,7 +38,9 @@ pub(super) const RULES: &[Rule] = &[
 /// An entry of `s2s list`, whose text is one line.
 #[derive(Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
-struct StreamSummary(StreamReport);
+struct StreamSummary(
+    #[cfg_attr(test, schemars(with = "serde_json::Map<String, serde_json::Value>"))] StreamReport,
+);
 
 impl fmt::Display for StreamSummary {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -57,7 +59,9 @@ impl fmt::Display for StreamSummary {
 /// An entry of `s2s status`, whose text has one line per field.
 #[derive(Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
-struct StreamDetails(StreamReport);
+struct StreamDetails(
+    #[cfg_attr(test, schemars(with = "serde_json::Map<String, serde_json::Value>"))] StreamReport,
+);
 
 impl fmt::Display for StreamDetails {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -93,6 +93,9 @@ pub struct Status {
     pub servers: Vec<ListenerStatus>,
     #[serde(default)]
     pub components: Vec<String>,
+    /// The listeners of the admin API.
+    #[serde(default)]
+    pub admin: Vec<ListenerStatus>,
     pub metrics: Vec<String>,
     pub sessions: usize,
     /// Absent if the server has no memory budget.
@@ -152,10 +155,12 @@ impl fmt::Display for Status {
         for address in &self.components {
             row(f, "component", format_address(address, describe_address))?;
         }
-        for listener in &self.http {
-            let tls = listener.tls.parse().unwrap_or(HttpTls::None);
-            let url = format_address(&listener.address, |address| url(address, tls));
-            row(f, "HTTP", url)?;
+        for (label, listeners) in [("HTTP", &self.http), ("admin", &self.admin)] {
+            for listener in listeners {
+                let tls = listener.tls.parse().unwrap_or(HttpTls::None);
+                let url = format_address(&listener.address, |address| url(address, tls));
+                row(f, label, url)?;
+            }
         }
         for address in &self.metrics {
             let address = format_address(address, local_address);
@@ -208,7 +213,11 @@ impl fmt::Display for VersionResult {
 /// configuration's.
 #[derive(Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
-struct CurrentLevel(#[serde(with = "as_word")] LogLevel);
+struct CurrentLevel(
+    #[serde(with = "as_word")]
+    #[cfg_attr(test, schemars(with = "String"))]
+    LogLevel,
+);
 
 impl fmt::Display for CurrentLevel {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -346,7 +355,7 @@ async fn restart(admin: &Admin) -> Result<String, Refusal> {
     Ok("The server is restarting".to_owned())
 }
 
-/// The front end stops the node after it has sent this result: see `stops_server`.
+/// `Admin::run` stops the node after this command: see `stops_server`.
 async fn stop() -> Result<String, Refusal> {
     Ok("The server is stopping".to_owned())
 }
@@ -405,6 +414,15 @@ async fn status(admin: &Admin) -> Result<Status, Refusal> {
             .component
             .iter()
             .map(|address| address.to_string())
+            .collect(),
+        admin: admin
+            .listening
+            .admin
+            .iter()
+            .map(|(address, listener)| ListenerStatus {
+                address: address.to_string(),
+                tls: listener.tls.to_string(),
+            })
             .collect(),
         metrics: admin
             .listening

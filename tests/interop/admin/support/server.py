@@ -10,7 +10,7 @@ import tomli_w
 import trustme
 from ports import free_port
 
-from . import http
+from . import http, openapi
 from .waiting import TIMEOUT, eventually
 
 DOMAIN = "example.com"
@@ -144,7 +144,10 @@ class Server:
 
     def post(self, command, arguments=None, token=None):
         """Sends a command to the HTTP API, and returns the response."""
-        return http.request(self.ports["api"], "POST", f"/v1/{command}", arguments, http.bearer(token or self.token))
+        response = http.request(self.ports["api"], "POST", f"/v1/{command}", arguments, http.bearer(token or self.token))
+        if response.status == 200 and command in openapi.OPERATIONS:
+            openapi.assert_result_fits(command, response.json)
+        return response
 
     def call(self, command, /, **arguments):
         """Runs a command that must succeed. Returns its result, or the items of its list."""

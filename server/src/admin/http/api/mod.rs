@@ -1,12 +1,14 @@
 //! Meerkat's own HTTP API: `POST /v1/CATEGORY/COMMAND`, with the arguments as a JSON object.
 
 mod list;
+#[cfg(test)]
+mod openapi;
 
 use std::sync::Arc;
 
 use axum::Router;
 use axum::extract::{Request, State};
-use axum::http::header::{ALLOW, WWW_AUTHENTICATE};
+use axum::http::header::{ALLOW, CONTENT_TYPE, WWW_AUTHENTICATE};
 use axum::http::{HeaderValue, Method, StatusCode};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{any, get};
@@ -20,9 +22,14 @@ use super::body::{self, BodyError, json_response};
 use crate::admin::{Code, Interface, Refusal, catalog};
 
 const PREFIX: &str = "/v1/";
+const OPENAPI: &str = include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/../priv/openapi.json"));
 
 pub(super) fn routes() -> Router<Arc<AdminSite>> {
     Router::new()
+        .route(
+            "/v1/openapi.json",
+            get(([(CONTENT_TYPE, "application/json")], OPENAPI)),
+        )
         .route("/v1/caller", get(describe_caller))
         .route("/v1/{*command}", any(run))
 }

@@ -1,0 +1,16 @@
+"""The OpenAPI document."""
+import pytest
+from openapi_spec_validator import OpenAPIV31SpecValidator
+from support import http
+from support.openapi import DOCUMENT, OPERATIONS
+
+
+def test_document_is_served_and_has_every_command(server):
+    assert http.request(server.ports["api"], "GET", "/v1/openapi.json").json == DOCUMENT
+    caller = http.request(server.ports["api"], "GET", "/v1/caller", headers=http.bearer(server.token)).json
+    assert caller["commands"] == sorted(OPERATIONS)
+
+
+@pytest.mark.long
+def test_document_is_valid():
+    OpenAPIV31SpecValidator(DOCUMENT).validate()
