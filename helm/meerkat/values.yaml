@@ -55,6 +55,10 @@ service:
     ports: [5222]
     # Local preserves the clients' addresses, to which several limits apply. Cluster replaces them with Kubernetes node addresses.
     externalTrafficPolicy: Local
+  admin:
+    # Create the ClusterIP Service NAME-admin for the admin API and the web console, on port 5551. Callers need a token. If `config`
+    # has `[[listen.admin]]`, one of its entries must listen on that port and on the pod's address.
+    enabled: true
 # The load balancer's address, where the cloud lets you choose it.
 loadBalancerIP: ""
 # The controller that provides the load balancer, such as service.k8s.aws/nlb. It cannot be changed on an existing Service.
@@ -265,8 +269,8 @@ serviceAccount:
   annotations: {}
 
 networkPolicy:
-  # Let only nodes connect to the cluster port and the bundled PostgreSQL, and only pods to the metrics port. The nodes' outgoing
-  # connections are not restricted.
+  # Let only nodes connect to the cluster port and the bundled PostgreSQL, and only pods to the metrics and admin ports. The nodes'
+  # outgoing connections are not restricted.
   enabled: false
 
 monitoring:

@@ -10,6 +10,10 @@
 {{- ternary .Values.pingSeconds 50 (hasKey .Values "pingSeconds") | int -}}
 {{- end }}
 
+{{- define "meerkat.hasAdminService" -}}
+{{- if dig "admin" "enabled" true .Values.service }}yes{{ end -}}
+{{- end }}
+
 {{- define "meerkat.postgresqlPodSecurityContext" -}}
 {{- $context := dict -}}
 {{- if include "meerkat.hasOlderDefaults" . -}}

@@ -30,6 +30,9 @@
 {{- if and (ne $ping "0") (not (regexMatch "(?m)^[^#\n]*ping_after_seconds" (or .Values.config .Values.mimConfig ""))) }}
 - { name: MEERKAT__C2S__PING_AFTER_SECONDS, value: {{ quote $ping }} }
 {{- end }}
+{{- if and (include "meerkat.hasAdminService" .) (not (regexMatch "(?m)^[^#\n]*(listen\\.admin|\\badmin *= *\\[)" (or .Values.config .Values.mimConfig ""))) }}
+- { name: MEERKAT__LISTEN__ADMIN__0__IP, value: "::" }
+{{- end }}
 {{- with .Values.hosts }}
 - { name: MEERKAT__GENERAL__HOSTS, value: {{ join "," . | quote }} }
 {{- end }}

@@ -13,7 +13,7 @@ spec:
   ingress:
     # Clients and federated servers may connect from any address.
     - ports: [{ port: c2s }, { port: c2s-tls }, { port: s2s }, { port: s2s-tls }, { port: http }, { port: https }]
-    - ports: [{ port: metrics }]
+    - ports: [{ port: metrics }, { port: admin }]
       from: [{ namespaceSelector: {} }]
     - ports: [{ port: cluster }]
       from:

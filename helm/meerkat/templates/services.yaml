@@ -43,6 +43,19 @@ spec:
     - { name: {{ get (dict "5222" "c2s" "5223" "c2s-tls" "5269" "s2s" "5270" "s2s-tls" "5280" "http" "5443" "https") (toString .) }}, port: {{ . }} }
     {{- end }}
 {{- end }}
+{{- if include "meerkat.hasAdminService" . }}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $name }}-admin
+  labels: {{- include "meerkat.labels" (list . "server") | nindent 4 }}
+spec:
+  type: ClusterIP
+  selector: {{- include "meerkat.selector" (list . "server") | nindent 4 }}
+  ports:
+    - { name: admin, port: 5551 }
+{{- end }}
 {{- if .Values.nodeport.enabled }}
 ---
 apiVersion: v1

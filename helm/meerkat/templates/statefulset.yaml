@@ -76,6 +76,7 @@ spec:
             - { name: http, containerPort: 5280 }
             - { name: https, containerPort: 5443 }
             - { name: cluster, containerPort: 4369 }
+            - { name: admin, containerPort: 5551 }
             - { name: metrics, containerPort: 9100 }
           {{- if .Values.maintenance }}
           # The image has no `sleep`. This command waits for a server that never starts.
