@@ -37,8 +37,8 @@ def test_ad_hoc_commands_are_recorded_and_records_survive_a_restart(start_server
     started = admin.ask("set", f"<command xmlns='{COMMANDS}' node='account#removeUser' action='execute'/>", DOMAIN)
     session = started.xml.find(f"{{{COMMANDS}}}command").get("sessionid")
     form = f"<x xmlns='jabber:x:data' type='submit'><field var='user'><value>{juliet.jid}</value></field></x>"
-    done = admin.ask("set", f"<command xmlns='{COMMANDS}' node='account#removeUser' sessionid='{session}'>{form}</command>", DOMAIN)
-    assert done.type == "result"
+    command = f"<command xmlns='{COMMANDS}' node='account#removeUser' sessionid='{session}'>{form}</command>"
+    assert admin.ask("set", command, DOMAIN).type == "result"
     server.ctl("stop")
     server.process.wait()
     server.start()

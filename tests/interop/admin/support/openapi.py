@@ -6,7 +6,7 @@ from pathlib import Path
 import jsonschema
 
 DOCUMENT = json.loads((Path(__file__).parents[4] / "priv/openapi.json").read_text())
-OPERATIONS = {path.removeprefix("/v1/"): item["post"] for path, item in DOCUMENT["paths"].items() if "post" in item}
+OPERATIONS = {path.removeprefix("/v1/"): item["post"] for path, item in DOCUMENT.get("paths", {}).items() if "post" in item}
 
 
 def arguments_of(command):
