@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use meerkat_base::topic::Topic;
 use meerkat_config::{Config, OutboxFull};
 use meerkat_storage::StoreObserver;
 use meerkat_storage::events::EventStream;
@@ -43,10 +44,15 @@ pub fn outbox_bounds(config: &Config) -> OutboxLimits {
     }
 }
 
-/// Returns the outbox gate, or `None` if no event stream is configured. The store then writes no
-/// events.
+/// Returns the outbox gate, or `None` if no sink needs the outbox. The store then writes no events.
 pub(crate) fn outbox_gate(config: &Config) -> Option<Arc<OutboxGate>> {
-    has_stream(config).then(|| Arc::new(OutboxGate::new(outbox_bounds(config))))
+    let gate = OutboxGate::new(outbox_bounds(config));
+    let saved = [Topic::MessageAccepted, Topic::MessageArchived, Topic::Room];
+    if has_stream(config) || saved.into_iter().any(|topic| config.wants_events(topic)) {
+        return Some(Arc::new(gate));
+    }
+    let wants_accounts = config.wants_events(Topic::Account);
+    wants_accounts.then(|| Arc::new(gate.without_messages()))
 }
 
 fn has_stream(config: &Config) -> bool {

@@ -42,8 +42,12 @@ settings! {
         /// event is sent without its stanza, and is marked accordingly.
         restart max_event_bytes: u32 = 1_000_000, in 10_000..=1_000_000_000;
         /// The maximum number of buffered best-effort events (deliveries, push, presence and
-        /// sessions). Further events are dropped and counted in the metrics.
+        /// sessions), for Kafka and for each webhook. Further events are dropped and counted in the
+        /// metrics.
         restart buffer_events: u32 = 20_000, in 100..=10_000_000;
+        /// Publish MUC room events to the topic `topics.room`. Create that topic first: while it is
+        /// missing, no durable event is published.
+        restart room_events: bool = false;
         /// The topic for each kind of event. An empty name disables that kind.
         section topics: KafkaTopics = KafkaTopics::default();
         /// The source of tokens for `sasl = "OAUTHBEARER"`: either `token_url` or `token_path`.
@@ -52,6 +56,18 @@ settings! {
 }
 
 impl Kafka {
+    /// Returns the name of the topic for this kind of event, or `None` if the kind is disabled.
+    pub fn topic_name(&self, topic: Topic) -> Option<&str> {
+        let (_, name) = self.topics.all().into_iter().find(|of| of.0 == topic)?;
+        name.name()
+            .filter(|_| topic != Topic::Room || self.room_events)
+    }
+
+    /// Whether events of this kind are published to Kafka.
+    pub fn wants(&self, topic: Topic) -> bool {
+        !self.brokers.is_empty() && self.topic_name(topic).is_some()
+    }
+
     /// Whether the SASL mechanism needs `username` and `password`.
     pub fn uses_password(&self) -> bool {
         matches!(
@@ -115,7 +131,7 @@ settings! {
         restart presence: TopicName = TopicName::of("meerkat.presence");
         /// The topic for the start and end of sessions.
         restart session: TopicName = TopicName::of("meerkat.session");
-        /// The topic reserved for MUC room events. No events are published to it yet; room messages
+        /// The topic for MUC room events, if `storage.kafka.room_events` is enabled. Room messages
         /// are in the message topics.
         restart room: TopicName = TopicName::of("meerkat.room");
         /// The topic for account creation, deletion, bans and password changes.
@@ -140,7 +156,8 @@ impl KafkaTopics {
 }
 
 settings! {
-    /// The outbox, which keeps events in the database until the event stream has confirmed them.
+    /// The outbox, which keeps events in the database until Kafka and the webhooks have confirmed
+    /// them.
     pub struct OutboxSettings {
         /// The maximum size of the outbox.
         restart max_bytes: u64 = 1 << 30, in 65_536..=1 << 42;

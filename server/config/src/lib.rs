@@ -47,6 +47,7 @@ mod tests;
 mod tracing;
 mod values;
 mod web;
+mod webhook;
 mod webhook_secret;
 pub mod words;
 
@@ -82,6 +83,7 @@ pub use storage::*;
 pub use tracing::Tracing;
 pub use values::*;
 pub use web::*;
+pub use webhook::*;
 pub use webhook_secret::WebhookSecret;
 
 /// Returns the process's environment variables in the form that [`load`] and [`parse`] expect.

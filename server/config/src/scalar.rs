@@ -16,6 +16,7 @@ use crate::s2s::DomainPattern;
 use crate::schema::{Key, Setting, SettingView, Toml};
 use crate::source::{Content, Node, parse_value};
 use crate::values::{Domain, Limit, LogFilter, Network, Secret, Uri};
+use crate::webhook::WebhookUrl;
 use crate::webhook_secret::WebhookSecret;
 use crate::words::Word;
 
@@ -360,6 +361,29 @@ impl Scalar for WebhookSecret {
 
     fn to_masked_toml(&self) -> Option<String> {
         self.text.to_masked_toml()
+    }
+}
+
+impl Scalar for WebhookUrl {
+    fn type_name() -> String {
+        WebhookUrl::FORMAT.to_owned()
+    }
+
+    fn from_node(node: &Node, _: &Key, path: &str, reader: &mut ConfigReader) -> Option<Self> {
+        let wanted = WebhookUrl::FORMAT;
+        let url = text(node, "a string", path, reader)?.parse().ok();
+        if url.is_none() {
+            reader.report(node, path, ConfigErrorKind::Malformed { wanted });
+        }
+        url
+    }
+
+    fn to_toml(&self) -> Option<String> {
+        Some(quoted(&self.text))
+    }
+
+    fn to_masked_toml(&self) -> Option<String> {
+        Some(quoted(&format!("{self}/***")))
     }
 }
 

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use crate::{
     Acme, AdminSettings, AnonymousSettings, AuthBackend, Cluster, Component, Domain, Fast,
     HttpAuthSettings, JwtSettings, LdapSettings, Limit, Limits, Listen, LogFilter, Modules,
-    OutboxSettings, S2s, Secret, Storage, Tables, Tracing, Uri, words,
+    OutboxSettings, S2s, Secret, Storage, Tables, Tracing, Uri, Webhook, words,
 };
 
 settings! {
@@ -32,8 +32,8 @@ settings! {
         section messages: Messages = Messages::default();
         /// The database and other storage backends.
         section storage: Storage = Storage::default();
-        /// The outbox, which keeps events in the database until the event stream has confirmed
-        /// them.
+        /// The outbox, which keeps events in the database until Kafka and the webhooks have
+        /// confirmed them.
         section outbox: OutboxSettings = OutboxSettings::default();
         /// Clustering. The nodes replicate their SQLite database or share a PostgreSQL database, and
         /// authenticate each other with a cookie or with certificates. If neither is set, the server
@@ -49,6 +49,9 @@ settings! {
         /// External components (XEP-0114): programs that serve their own domain through this
         /// server. See docs/configure/components.md.
         section component: Tables<Component> = Tables::default();
+        /// Webhooks: up to seven HTTP endpoints that receive server events. See
+        /// docs/integrate/webhooks.md.
+        restart webhook: Tables<Webhook> = Tables::default();
     }
 }
 

@@ -19,6 +19,7 @@ mod probe_client;
 mod s2s;
 mod settings;
 mod tracing;
+mod webhooks;
 
 use std::fmt;
 use std::path::{Path, PathBuf};
@@ -135,7 +136,8 @@ async fn diagnose(subject: &Subject<'_>) -> Vec<Finding> {
                 )]
             })
         });
-    let (names, ports, services, cluster, collector, backends, features, admins) = tokio::join!(
+    let events = node.and_then(|node| node.events.as_deref());
+    let (names, ports, services, cluster, collector, backends, features, admins, webhooks) = tokio::join!(
         dns::diagnose(config),
         listeners::diagnose(config, *listening),
         join_all(services),
@@ -143,7 +145,8 @@ async fn diagnose(subject: &Subject<'_>) -> Vec<Finding> {
         tracing::diagnose(&config.tracing),
         Box::pin(authentication::diagnose(config)),
         Box::pin(features::diagnose(subject)),
-        Box::pin(administrator::diagnose(config, *node))
+        Box::pin(administrator::diagnose(config, *node)),
+        Box::pin(webhooks::diagnose(config, events))
     );
     let now = SystemTime::now()
         .duration_since(UNIX_EPOCH)
@@ -161,6 +164,7 @@ async fn diagnose(subject: &Subject<'_>) -> Vec<Finding> {
     findings.extend(features);
     findings.extend(admins);
     findings.extend(services.into_iter().flatten());
+    findings.extend(webhooks);
     findings.extend(backends);
     findings.extend(cluster);
     findings.extend(collector);

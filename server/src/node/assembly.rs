@@ -237,8 +237,8 @@ impl<'a> Assembly<'a> {
         let store = &storage.store;
         let directory = wiring::directory(router, live)?;
         let expiry = Arc::new(ExpiryClock::open(self.clock, &**store).await?);
-        let stanza_ids = StanzaIds::new(&storage.stanza_id_key);
-        let events = wiring::events(config, store, stanza_ids, &expiry, metrics)?;
+        let events =
+            wiring::events(config, router, &storage.stanza_id_key, &expiry, metrics).await?;
         let uploads =
             wiring::uploads(live, self.data_dir, store, &expiry, &directory, metrics).await?;
         Ok(Services {
@@ -271,7 +271,10 @@ impl<'a> Assembly<'a> {
             store: storage.store.clone(),
             directory: services.directory.clone(),
             uploads: services.uploads.clone(),
-            events: services.events.as_ref().map(|events| events.offers.clone()),
+            events: services
+                .events
+                .as_ref()
+                .and_then(|events| events.best_effort_queue()),
         };
         router.set_modules(meerkat_modules::install(&modules).map_err(StartError::Modules)?);
         Ok(modules)

@@ -32,6 +32,14 @@ pub enum StartError {
     /// The event stream could not be opened.
     #[error(transparent)]
     Events(EventStreamError),
+    /// The HTTP client of a webhook could not be created.
+    #[error("webhook {name}: {source}")]
+    Webhook {
+        /// The name of the webhook.
+        name: String,
+        /// The cause.
+        source: HttpError,
+    },
     /// An authentication backend could not be opened.
     #[error(transparent)]
     Authenticator(AuthenticatorError),

@@ -15,7 +15,7 @@ use meerkat_router::{Domain, Domains, Router, Save, StanzaIds};
 use meerkat_services::accounts::hashing::HashingPool;
 use meerkat_services::accounts::{AccountManager, external};
 use meerkat_services::devices::Devices;
-use meerkat_services::events::{self, Events};
+use meerkat_services::events::{self, Events, Sinks, Webhook};
 use meerkat_services::uploads::{BlobStores, Uploads};
 use meerkat_storage::cold_archive::{ColdFileLimits, TieredStore};
 use meerkat_storage::jobs::expiry_clock::ExpiryClock;
@@ -107,28 +107,42 @@ pub(super) fn domains(config: &Config) -> Domains {
     }
 }
 
-pub(super) fn events(
+pub(super) async fn events(
     config: &Config,
-    store: &Arc<dyn Store>,
-    ids: StanzaIds,
+    router: &Arc<Router>,
+    stanza_id_key: &[u8; 16],
     expiry: &Arc<ExpiryClock>,
     metrics: &Arc<Metrics>,
 ) -> Result<Option<Arc<Events>>, StartError> {
     let stream =
         meerkat_backends::open_events(config, metrics.clone()).map_err(StartError::Events)?;
-    let Some(stream) = stream else {
+    if stream.is_none() && config.webhook.is_empty() {
         return Ok(None);
+    }
+    let ids = || StanzaIds::new(stanza_id_key);
+    let buffer_events = config.storage.kafka.buffer_events as usize;
+    let mut webhooks = Vec::new();
+    for settings in &config.webhook {
+        let name = settings.name.clone();
+        let metrics = metrics.events.webhooks.register(&name);
+        let webhook = Webhook::new(settings, router.clone(), ids(), metrics, buffer_events);
+        webhooks.push(webhook.map_err(|source| StartError::Webhook { name, source })?);
+    }
+    let sinks = Sinks {
+        stream,
+        webhooks,
+        start_position: router.store().outbox_end().await?,
     };
     let settings = events::EventSettings {
         limits: meerkat_backends::outbox_bounds(config),
         max_age: Duration::from_secs(u64::from(config.outbox.max_days) * 86_400),
-        buffer_events: config.storage.kafka.buffer_events as usize,
+        buffer_events,
         leases: events::RelayLeases::default(),
     };
     Ok(Some(Events::new(
-        store.clone(),
-        stream,
-        ids,
+        router.shared_store(),
+        sinks,
+        ids(),
         expiry.clone(),
         metrics.events.clone(),
         settings,

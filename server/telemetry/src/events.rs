@@ -10,6 +10,7 @@ use prometheus_client::registry::Unit;
 use crate::instruments::{Counter, Gauge, Histogram};
 use crate::metrics::buckets::DURATIONS;
 use crate::page::Page;
+use crate::webhooks::Webhooks;
 
 /// The maximum number of distinct errors logged per outage. A driver reports one failure with many
 /// different messages.
@@ -42,6 +43,8 @@ pub struct EventMetrics {
     pub lost_by_stream: Gauge,
     /// The time from passing a batch of events to the stream until all are confirmed.
     pub publish_duration: Histogram,
+    /// The metrics of each webhook.
+    pub webhooks: Webhooks,
     /// The errors logged during the current outage, so that each is logged only once.
     logged_errors: Mutex<Vec<String>>,
 }
@@ -61,6 +64,7 @@ impl Default for EventMetrics {
             lost: Counter::default(),
             lost_by_stream: Gauge::default(),
             publish_duration: Histogram::new(DURATIONS),
+            webhooks: Webhooks::default(),
             logged_errors: Mutex::default(),
         }
     }
@@ -128,6 +132,7 @@ impl EventMetrics {
             help,
             Some(Unit::Seconds),
             &self.publish_duration,
-        )
+        )?;
+        self.webhooks.write_metrics(page)
     }
 }

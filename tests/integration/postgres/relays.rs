@@ -9,7 +9,7 @@ use meerkat_base::future::Fut;
 use meerkat_base::time::Clock;
 use meerkat_base::topic::Topic;
 use meerkat_router::StanzaIds;
-use meerkat_services::events::{EventSettings, Events, RelayLeases};
+use meerkat_services::events::{EventSettings, Events, RelayLeases, Sinks};
 use meerkat_storage::events::{Event, EventBatch, EventStream, PublishError, StreamStatus};
 use meerkat_storage::jobs::expiry_clock::ExpiryClock;
 use meerkat_storage::memory::MemoryStore;
@@ -19,6 +19,7 @@ use meerkat_tests::postgres::PostgresServer;
 use meerkat_tests::released;
 use parking_lot::Mutex;
 use serde_json::Value;
+use sqlx::{Connection, Executor, PgConnection};
 use tokio::sync::watch;
 
 use crate::fixture::{bare, create, eventually, options};
@@ -97,7 +98,12 @@ impl Broker {
         };
         let ids = StanzaIds::new(&[7; 16]);
         let expiry = Arc::new(ExpiryClock::new(Clock::System));
-        let events = Events::new(store, stream, ids, expiry, Arc::default(), settings);
+        let sinks = Sinks {
+            stream: Some(stream),
+            webhooks: Vec::new(),
+            start_position: OutboxPosition(0),
+        };
+        let events = Events::new(store, sinks, ids, expiry, Arc::default(), settings);
         events.start();
         events
     }
@@ -159,7 +165,10 @@ async fn row_is_deleted_with_its_last_shard_and_account_events_wait_for_that() {
     create(&store, "u1@x").await.expect("creates");
     let lease = async |job| store.lease(job, "test", LONG).await.expect("asks");
     let due = async |job| -> Vec<(u64, u8)> {
-        let rows = store.unpublished(job, 1 << 20, 9).await.expect("reads");
+        let rows = store
+            .unpublished(job, None, 1 << 20, 9)
+            .await
+            .expect("reads");
         let rows = rows.iter().map(|(row, shards)| (row.position.0, shards.0));
         rows.collect()
     };
@@ -241,6 +250,91 @@ async fn four_nodes_share_a_backlog_in_order_and_replace_each_other() {
     let log = broker.log.lock();
     let events: BTreeSet<&[u8]> = log.iter().map(|entry| &*entry.1.payload).collect();
     assert_eq!(events.len(), 100 * 3 + 1);
+}
+
+#[tokio::test]
+async fn position_is_settled_only_when_earlier_writers_have_ended() {
+    let url = PostgresServer::prepared().await;
+    let store = open(&url).await;
+    let mut writer = PgConnection::connect(&url).await.expect("connects");
+    let insert = "BEGIN; INSERT INTO outbox (first, events, content) VALUES (0, 0, '\\x01')";
+    writer.execute(insert).await.expect("inserts");
+    create(&store, "u1@x").await.expect("creates");
+    let end = store.outbox_end().await.expect("reads");
+    assert_eq!(store.outbox_positions(end, 9).await, Ok(vec![end]));
+
+    let mut waiting = store.wait_for_writers();
+    let early = tokio::time::timeout(Duration::from_millis(200), &mut waiting).await;
+    assert!(early.is_err());
+    writer.execute("COMMIT").await.expect("commits");
+    assert_eq!(waiting.await, Ok(()));
+    let settled = store.outbox_positions(end, 9).await;
+    assert_eq!(settled, Ok(vec![OutboxPosition(1), end]));
+}
+
+/// Changes the stored cursors, as another node with a webhook would.
+async fn change_cursors(store: &dyn Store, change: impl Fn(&mut Value)) {
+    eventually(async || {
+        let expected = store.shared_item("outbox", "cursors").await?;
+        let mut cursors = records::decode(expected.as_deref().unwrap_or(b"{}"))?;
+        change(&mut cursors);
+        let swap = Write::SwapSharedItem {
+            collection: "outbox".to_owned(),
+            key: "cursors".to_owned(),
+            expected,
+            value: records::encode(&cursors),
+        };
+        store.write(swap).await.map(drop)
+    })
+    .await;
+}
+
+#[tokio::test]
+async fn shards_are_published_once_while_a_webhook_keeps_their_rows() {
+    let url = PostgresServer::prepared().await;
+    let store = open(&url).await;
+    change_cursors(&*store, |cursors| cursors["crm"]["position"] = 0.into()).await;
+    for number in 1..=ACCOUNTS {
+        let jid = format!("u{number}@x");
+        create(&store, &jid).await.expect("creates");
+    }
+    let broker = Broker::default();
+    let leases = RelayLeases {
+        duration: LONG,
+        backlog_bytes: 0,
+    };
+    let mut nodes = Vec::new();
+    for node in 0..2 {
+        nodes.push(broker.start(node, open(&url).await, leases));
+    }
+    let held = "SELECT count(*) FROM lease WHERE until > now()";
+    eventually(async || match number(&url, held).await {
+        2 => Ok(()),
+        count => Err(count),
+    })
+    .await;
+    for first in (0..100).step_by(10) {
+        send(&*store, first..first + 10).await;
+    }
+    broker.is_available.send_replace(true);
+    eventually(async || match nodes[0].status().await {
+        Ok(status) if status.sinks[0].backlog.rows == 0 => Ok(()),
+        other => Err(other),
+    })
+    .await;
+    let rows = store.outbox_size().await.map(|size| size.rows);
+    assert_eq!(rows, Ok(ACCOUNTS + 10));
+
+    change_cursors(&*store, |cursors| {
+        cursors.as_object_mut().expect("an object").remove("crm");
+    })
+    .await;
+    send(&*store, 100..110).await;
+    until_drained(&*store).await;
+    let log = broker.log.lock();
+    assert_eq!(log.len() as u64, ACCOUNTS + 110 * 3);
+    let senders: BTreeSet<usize> = log.iter().map(|entry| entry.0).collect();
+    assert_eq!(senders.len(), 2);
 }
 
 /// Two nodes compete for the lease, and every read outlasts it.

@@ -29,7 +29,23 @@ const TIMEOUT: Duration = Duration::from_secs(60);
 pub struct Fixture {
     pub store: Arc<dyn Store>,
     location: Location,
-    outbox: Option<OutboxLimits>,
+    outbox: Option<OutboxMode>,
+}
+
+/// The events that the store writes to its outbox.
+#[derive(Clone, Copy)]
+enum OutboxMode {
+    All(OutboxLimits),
+    Accounts(OutboxLimits),
+}
+
+impl OutboxMode {
+    fn gate(self) -> Arc<OutboxGate> {
+        Arc::new(match self {
+            OutboxMode::All(limits) => OutboxGate::new(limits),
+            OutboxMode::Accounts(limits) => OutboxGate::new(limits).without_messages(),
+        })
+    }
 }
 
 /// Location of the store's data.
@@ -132,8 +148,8 @@ impl Fixture {
         .await
     }
 
-    async fn at(mut location: Location, full_text: bool, outbox: Option<OutboxLimits>) -> Fixture {
-        let gate = || outbox.map(|bounds| Arc::new(OutboxGate::new(bounds)));
+    async fn at(mut location: Location, full_text: bool, outbox: Option<OutboxMode>) -> Fixture {
+        let gate = || outbox.map(OutboxMode::gate);
         let sqlite_options = |folder: &Path| sqlite::Options {
             full_text,
             outbox: gate(),
@@ -173,7 +189,13 @@ impl Fixture {
     /// Restarts the store with an outbox. The memory store loses its contents.
     pub async fn with_outbox(self, bounds: OutboxLimits) -> Fixture {
         self.store.close().await;
-        Fixture::at(self.location, false, Some(bounds)).await
+        Fixture::at(self.location, false, Some(OutboxMode::All(bounds))).await
+    }
+
+    /// Like `with_outbox`, but saved messages produce no events.
+    pub async fn with_outbox_for_accounts(self, bounds: OutboxLimits) -> Fixture {
+        self.store.close().await;
+        Fixture::at(self.location, false, Some(OutboxMode::Accounts(bounds))).await
     }
 
     /// Returns the store as a second node sees it: another replica, or else the same store.

@@ -22,6 +22,10 @@ crate::on_every_store![
     full_outbox_rejects_messages_under_the_wait_policy,
     large_save_is_split_into_several_rows,
     concurrent_saves_produce_one_event_per_message,
+    rows_are_listed_and_measured_by_position,
+    positions_are_not_reused_after_the_outbox_was_empty,
+    no_row_appears_below_a_settled_position,
+    messages_can_be_left_out,
 ];
 
 const WIDE: OutboxLimits = OutboxLimits {
@@ -467,4 +471,83 @@ async fn concurrent_saves_produce_one_event_per_message(fixture: Fixture) {
         (messages.len(), bodies.len(), accounts.len()),
         (200, 200, 21)
     );
+}
+
+async fn rows_are_listed_and_measured_by_position(fixture: Fixture) {
+    let fixture = fixture.with_outbox(WIDE).await;
+    let store = &fixture.store;
+    assert_eq!(store.outbox_end().await, Ok(OutboxPosition(0)));
+    let romeo = fixture.create("romeo@example.com").await;
+    for body in ["one", "two", "three"] {
+        fixture.queue(romeo, body).await;
+    }
+    let all = rows(&fixture).await;
+    let positions: Vec<OutboxPosition> = all.iter().map(|row| row.position).collect();
+    assert_eq!(store.outbox_end().await, Ok(positions[3]));
+    for (up_to, limit, count) in [(positions[2], 9, 3), (positions[3], 2, 2)] {
+        let found = store.outbox_positions(up_to, limit).await;
+        assert_eq!(found, Ok(positions[..count].to_vec()));
+    }
+    let backlog = store.outbox_size_after(positions[1]).await.expect("reads");
+    let bytes = all[2].content.len() + all[3].content.len();
+    assert_eq!((backlog.rows, backlog.bytes), (2, bytes as u64));
+    assert!(backlog.oldest >= size(&fixture).await.oldest);
+    let none = store.outbox_size_after(positions[3]).await;
+    assert_eq!(none, Ok(OutboxSize::default()));
+}
+
+/// A cursor outlives the rows that it has passed.
+async fn positions_are_not_reused_after_the_outbox_was_empty(fixture: Fixture) {
+    let fixture = fixture.with_outbox(WIDE).await;
+    let romeo = fixture.create("romeo@example.com").await;
+    let cursor = fixture.store.outbox_end().await.expect("reads");
+    let places = vec![cursor];
+    deleted(&fixture, Write::ConfirmEvents { places }).await;
+    assert_eq!(fixture.store.outbox_end().await, Ok(OutboxPosition(0)));
+    fixture.queue(romeo, "hi").await;
+    assert!(fixture.store.outbox_end().await.expect("reads") > cursor);
+}
+
+async fn no_row_appears_below_a_settled_position(fixture: Fixture) {
+    const WRITERS: usize = 8;
+    const ACCOUNTS: usize = 10;
+    let fixture = fixture.with_outbox(WIDE).await;
+    let store = &fixture.store;
+    let write = async |writer: usize| {
+        for number in 0..ACCOUNTS {
+            let jid = format!("u{writer}-{number}@example.com");
+            fixture.create(&jid).await;
+        }
+    };
+    let writing = futures_util::future::join_all((0..WRITERS).map(&write));
+    let reading = async {
+        let (mut cursor, mut events) = (OutboxPosition(0), 0);
+        while events < WRITERS * ACCOUNTS {
+            let end = store.outbox_end().await.expect("reads");
+            if let Some(shards) = store.outbox_shards() {
+                shards.wait_for_writers().await.expect("waits");
+            }
+            let rows = store.outbox(cursor, EVERYTHING.0, EVERYTHING.1).await;
+            let rows = rows.expect("reads");
+            let settled = rows.iter().filter(|row| row.position <= end);
+            events += settled.flat_map(|row| row.items().expect("whole")).count();
+            cursor = end;
+            tokio::task::yield_now().await;
+        }
+    };
+    let both = async { tokio::join!(writing, reading) };
+    let finished = tokio::time::timeout(std::time::Duration::from_secs(60), both).await;
+    assert!(finished.is_ok(), "the cursor has passed over a row");
+}
+
+async fn messages_can_be_left_out(fixture: Fixture) {
+    let full = OutboxLimits {
+        max_bytes: 1,
+        when_full: WhenFull::Wait,
+    };
+    let fixture = fixture.with_outbox_for_accounts(full).await;
+    let romeo = fixture.create("romeo@example.com").await;
+    fixture.queue(romeo, "neither recorded nor rejected").await;
+    let created = ("romeo@example.com".to_owned(), AccountChange::Created);
+    assert_eq!(published(&fixture).await, (vec![], vec![created]));
 }

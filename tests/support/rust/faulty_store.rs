@@ -220,6 +220,9 @@ impl Outbox for FaultyStore {
     forward! { unaffected;
         fn outbox<'a>(after: OutboxPosition, bytes: u64, rows: u32) -> StoreFut<'a, Vec<OutboxRow>>;
         fn outbox_size<'a>() -> StoreFut<'a, OutboxSize>;
+        fn outbox_size_after<'a>(after: OutboxPosition) -> StoreFut<'a, OutboxSize>;
+        fn outbox_positions<'a>(up_to: OutboxPosition, limit: u32) -> StoreFut<'a, Vec<OutboxPosition>>;
+        fn outbox_end<'a>() -> StoreFut<'a, OutboxPosition>;
         fn outbox_filled<'a>() -> Fut<'a, ()>;
     }
 }

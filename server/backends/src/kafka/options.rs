@@ -46,14 +46,10 @@ impl Options {
     /// Builds the options from `storage.kafka`.
     pub fn configured(settings: &meerkat_config::Kafka, watch: Arc<dyn StoreObserver>) -> Options {
         let brokers: Vec<String> = settings.brokers.iter().map(ToString::to_string).collect();
-        let topics = settings
-            .topics
-            .all()
-            .into_iter()
-            .filter_map(|(topic, name)| {
-                let name = name.name()?.to_owned();
-                Some(KafkaTopic { topic, name })
-            });
+        let topics = Topic::ALL.into_iter().filter_map(|topic| {
+            let name = settings.topic_name(topic)?.to_owned();
+            Some(KafkaTopic { topic, name })
+        });
         Options {
             brokers: brokers.join(","),
             topics: topics.collect(),

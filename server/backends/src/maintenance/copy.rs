@@ -107,7 +107,8 @@ pub async fn copy(
         .to_string();
     let mut export = Export::open(from).await?;
     let (mut import, mut progress) = Import::open(to, &source).await?;
-    let last_account = export.last_account().await?;
+    let last_account = export.last_assigned("account").await?;
+    let last_event = export.last_assigned("outbox").await?;
     // Numbers and ids may have gaps, but they increase, which is enough for a progress bar.
     let done = |part: u64, all: u64| part.saturating_mul(500) / all.max(1);
     while let Some(page) = export.accounts(progress.account).await? {
@@ -146,7 +147,9 @@ pub async fn copy(
     }
     let mut copied = compare(&mut export, &mut import).await?;
     copied.extend(export.omitted_rows().await?);
-    import.finish(last_account, export.last_message).await?;
+    import
+        .finish(last_account, export.last_message, last_event)
+        .await?;
     tell(1000);
     Ok(copied)
 }

@@ -198,20 +198,28 @@ impl Import {
 
     /// Advances the sequences so that no number is reused, and releases the database for use by
     /// nodes.
-    pub async fn finish(mut self, last_account: u64, last_message: u64) -> Result<(), StoreError> {
+    pub async fn finish(
+        mut self,
+        last_account: u64,
+        last_message: u64,
+        last_event: u64,
+    ) -> Result<(), StoreError> {
         let named = self.options.context.clone();
         let finish = async {
             let mut transaction: Transaction<'_, Postgres> = self.connection.begin().await?;
             for table in tables::all() {
                 advance_sequence(&mut transaction, table).await?;
             }
-            // The numbers of removed accounts and the ids of deleted messages are skipped too.
+            // The numbers of removed accounts and the ids of deleted messages are skipped too. So
+            // are the positions of deleted outbox rows, which the sinks' cursors have passed.
             sqlx::query(
                 "SELECT setval('account_number_seq', greatest($1, 1), $1 > 0),
-                     setval('message_id', greatest($2, (SELECT last_value FROM message_id)))",
+                     setval('message_id', greatest($2, (SELECT last_value FROM message_id))),
+                     setval('outbox_place_seq', greatest($3, 1))",
             )
             .bind(last_account as i64)
             .bind(last_message as i64)
+            .bind(last_event as i64)
             .execute(&mut *transaction)
             .await?;
             sqlx::raw_sql("DROP TABLE meerkat_copy")

@@ -20,6 +20,13 @@ const OLDEST: &str = "SELECT place, first, content FROM (
 const SIZE: &str = "SELECT count(*), coalesce(sum(octet_length(content)), 0)::bigint,
         (extract(epoch FROM min(written)) * 1000)::bigint FROM outbox";
 
+const SIZE_AFTER: &str = "SELECT count(*), coalesce(sum(octet_length(content)), 0)::bigint,
+        (extract(epoch FROM min(written)) * 1000)::bigint FROM outbox WHERE place > $1";
+
+const POSITIONS: &str = "SELECT place FROM outbox WHERE place <= $1 ORDER BY place LIMIT $2";
+
+const END: &str = "SELECT place FROM outbox ORDER BY place DESC LIMIT 1";
+
 const CONFIRM: &str = "WITH gone AS (
         DELETE FROM outbox WHERE place = ANY ($1) RETURNING events, octet_length(content) AS bytes
     )
@@ -105,6 +112,15 @@ fn deleted(rows: i64, events: i64, bytes: i64) -> WriteResult {
     })
 }
 
+fn size_of_row(row: Option<(i64, i64, Option<i64>)>) -> OutboxSize {
+    let (rows, bytes, oldest) = row.unwrap_or_default();
+    OutboxSize {
+        rows: rows as u64,
+        bytes: bytes as u64,
+        oldest: oldest.map(|time| time as u64),
+    }
+}
+
 impl Outbox for Postgres {
     fn outbox<'a>(
         &'a self,
@@ -132,21 +148,44 @@ impl Outbox for Postgres {
 
     fn outbox_size<'a>(&'a self) -> StoreFut<'a, OutboxSize> {
         Box::pin(async move {
-            let row: Option<(i64, i64, Option<i64>)> =
-                self.pool.one(|| sqlx::query_as(SIZE)).await?;
-            let (rows, bytes, oldest) = row.unwrap_or_default();
-            let oldest = oldest.map(|time| time as u64);
-            let size = OutboxSize {
-                rows: rows as u64,
-                bytes: bytes as u64,
-                oldest,
-            };
+            let size = size_of_row(self.pool.one(|| sqlx::query_as(SIZE)).await?);
             self.pool
                 .options
                 .outbox
                 .iter()
                 .for_each(|gate| gate.set(&size));
             Ok(size)
+        })
+    }
+
+    fn outbox_size_after<'a>(&'a self, after: OutboxPosition) -> StoreFut<'a, OutboxSize> {
+        Box::pin(async move {
+            let query = || sqlx::query_as(SIZE_AFTER).bind(after.0 as i64);
+            Ok(size_of_row(self.pool.one(query).await?))
+        })
+    }
+
+    fn outbox_positions<'a>(
+        &'a self,
+        up_to: OutboxPosition,
+        limit: u32,
+    ) -> StoreFut<'a, Vec<OutboxPosition>> {
+        Box::pin(async move {
+            let query = || {
+                sqlx::query_as(POSITIONS)
+                    .bind(up_to.0 as i64)
+                    .bind(i64::from(limit))
+            };
+            let rows: Vec<(i64,)> = self.pool.all(query).await?;
+            let position = |(place,): (i64,)| OutboxPosition(place as u64);
+            Ok(rows.into_iter().map(position).collect())
+        })
+    }
+
+    fn outbox_end<'a>(&'a self) -> StoreFut<'a, OutboxPosition> {
+        Box::pin(async move {
+            let row: Option<(i64,)> = self.pool.one(|| sqlx::query_as(END)).await?;
+            Ok(OutboxPosition(row.map_or(0, |(place,)| place as u64)))
         })
     }
 

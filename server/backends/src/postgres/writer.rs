@@ -311,8 +311,8 @@ impl Writer {
     fn batch(&self, savings: &[SaveRequest]) -> Batch {
         let drafts = savings.iter().flat_map(|saving| &saving.drafts);
         let mut batch = match &self.primary.options.outbox {
-            None => Batch::new(drafts),
-            Some(_) => Batch::with_events(drafts),
+            Some(gate) if gate.records_messages() => Batch::with_events(drafts),
+            _ => Batch::new(drafts),
         };
         for SaveRequest { conditions, .. } in savings {
             batch.fences.extend(conditions.fence);

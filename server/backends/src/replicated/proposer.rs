@@ -14,6 +14,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use cluster::{AppendError, RECORD_MAX_BYTES, RecordLog};
 use meerkat_storage::in_doubt::{Outcome, Resolver};
+use meerkat_storage::outbox::OutboxGate;
 use meerkat_storage::replica::ReplicaParts;
 use meerkat_storage::{InDoubtCommit, MessageId, QueueFull, StoreError, StoreLimit};
 use parking_lot::Mutex;
@@ -251,7 +252,11 @@ impl Proposer<'_> {
         let store = self.store;
         let acknowledged = store.acks.all();
         let (id, mut outcome) = self.next_batch();
+        // One flag covers the whole batch, so messages that share it with a change are recorded too.
+        let needs_events =
+            |gate: &OutboxGate| gate.records_messages() || !gathered.changes.is_empty();
         let record = EncodedBatch {
+            has_events: store.options.outbox.as_deref().is_some_and(needs_events),
             changes: &gathered.changes,
             saves: &gathered.saves,
             acknowledged: &acknowledged,

@@ -101,6 +101,9 @@ impl Outbox for ReplicatedStore {
     after_barrier! { whole, Awaited::AllWrites;
         fn outbox<'a>(after: OutboxPosition, bytes: u64, rows: u32) -> Vec<OutboxRow>;
         fn outbox_size<'a>() -> OutboxSize;
+        fn outbox_size_after<'a>(after: OutboxPosition) -> OutboxSize;
+        fn outbox_positions<'a>(up_to: OutboxPosition, limit: u32) -> Vec<OutboxPosition>;
+        fn outbox_end<'a>() -> OutboxPosition;
     }
 
     fn outbox_filled<'a>(&'a self) -> Fut<'a, ()> {

@@ -336,10 +336,11 @@ impl Export {
         Ok(lines)
     }
 
-    /// Returns the highest account number ever assigned, including to removed accounts.
-    pub async fn last_account(&mut self) -> Result<u64, StoreError> {
-        let sql = "SELECT coalesce(max(seq), 0) FROM sqlite_sequence WHERE name = 'account'";
+    /// Returns the highest key that a table has ever assigned, including to deleted rows.
+    pub async fn last_assigned(&mut self, table: &str) -> Result<u64, StoreError> {
+        let sql = "SELECT coalesce(max(seq), 0) FROM sqlite_sequence WHERE name = ?";
         let last: Result<i64, _> = sqlx::query_scalar(sql)
+            .bind(table)
             .fetch_one(&mut self.connection)
             .await;
         last.map(|last| last as u64)

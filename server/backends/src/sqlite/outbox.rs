@@ -25,6 +25,13 @@ pub const ROWS: &str =
 
 const SIZE: &str = "SELECT count(*), coalesce(sum(length(content)), 0), min(written) FROM outbox";
 
+/// Measures the rows after a position.
+pub const SIZE_AFTER: &str =
+    "SELECT count(*), coalesce(sum(length(content)), 0), min(written) FROM outbox WHERE place > ?";
+/// Selects the lowest ?2 positions up to ?1.
+pub const POSITIONS: &str = "SELECT place FROM outbox WHERE place <= ?1 ORDER BY place LIMIT ?2";
+const END: &str = "SELECT place FROM outbox ORDER BY place DESC LIMIT 1";
+
 /// Counts the existing rows, events and bytes for a JSON array of positions.
 pub const FOUND: &str =
     "SELECT count(*), coalesce(sum(events), 0), coalesce(sum(length(content)), 0)
@@ -43,6 +50,7 @@ const OLDEST: &str = "SELECT written FROM outbox ORDER BY place LIMIT 1";
 pub struct Events {
     gate: Option<Arc<OutboxGate>>,
     is_enabled: bool,
+    has_messages: bool,
     /// The time of a replicated entry. Other commits read the clock.
     time: Option<Millis>,
     packer: Packer,
@@ -55,6 +63,10 @@ impl Events {
         Events {
             gate: options.outbox.clone(),
             is_enabled: options.outbox.is_some(),
+            has_messages: options
+                .outbox
+                .as_deref()
+                .is_some_and(OutboxGate::records_messages),
             time: None,
             packer: Packer::default(),
             rows: 0,
@@ -66,6 +78,7 @@ impl Events {
     pub fn replicated(options: &Options, is_enabled: bool, time: Millis) -> Events {
         Events {
             is_enabled,
+            has_messages: is_enabled,
             time: Some(time),
             ..Events::of(options)
         }
@@ -76,7 +89,7 @@ impl Events {
     }
 
     pub fn message(&mut self, offset: u64, draft: &NewMessage) {
-        if self.is_enabled {
+        if self.has_messages {
             self.packer.message(offset, draft);
         }
     }
@@ -211,17 +224,7 @@ impl Outbox for Sqlite {
     fn outbox_size<'a>(&'a self) -> StoreFut<'a, OutboxSize> {
         Box::pin(async move {
             let Some(gate) = &self.gate else {
-                let row: Option<(i64, i64, Option<String>)> =
-                    self.one(sqlx::query_as(SIZE)).await?;
-                let (rows, bytes, oldest) = row.unwrap_or_default();
-                let oldest = oldest
-                    .map(|time| millis(&time, &self.context))
-                    .transpose()?;
-                return Ok(OutboxSize {
-                    rows: rows as u64,
-                    bytes: bytes as u64,
-                    oldest,
-                });
+                return self.outbox_size_after(OutboxPosition(0)).await;
             };
             // This process applies every write, so the gate's counts are exact and no table scan is
             // needed.
@@ -235,6 +238,40 @@ impl Outbox for Sqlite {
                 bytes,
                 oldest,
             })
+        })
+    }
+
+    fn outbox_size_after<'a>(&'a self, after: OutboxPosition) -> StoreFut<'a, OutboxSize> {
+        Box::pin(async move {
+            let query = sqlx::query_as(SIZE_AFTER).bind(after.0 as i64);
+            let row: Option<(i64, i64, Option<String>)> = self.one(query).await?;
+            let (rows, bytes, oldest) = row.unwrap_or_default();
+            let oldest = oldest.map(|time| millis(&time, &self.context));
+            Ok(OutboxSize {
+                rows: rows as u64,
+                bytes: bytes as u64,
+                oldest: oldest.transpose()?,
+            })
+        })
+    }
+
+    fn outbox_positions<'a>(
+        &'a self,
+        up_to: OutboxPosition,
+        limit: u32,
+    ) -> StoreFut<'a, Vec<OutboxPosition>> {
+        Box::pin(async move {
+            let query = sqlx::query_as(POSITIONS).bind(up_to.0 as i64).bind(limit);
+            let rows: Vec<(i64,)> = self.all(query).await?;
+            let position = |(place,): (i64,)| OutboxPosition(place as u64);
+            Ok(rows.into_iter().map(position).collect())
+        })
+    }
+
+    fn outbox_end<'a>(&'a self) -> StoreFut<'a, OutboxPosition> {
+        Box::pin(async move {
+            let row: Option<(i64,)> = self.one(sqlx::query_as(END)).await?;
+            Ok(OutboxPosition(row.map_or(0, |(place,)| place as u64)))
         })
     }
 

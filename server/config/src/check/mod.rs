@@ -6,6 +6,7 @@ mod clients;
 mod filter;
 mod s3;
 mod service_logins;
+mod webhooks;
 
 use std::net::IpAddr;
 
@@ -33,6 +34,7 @@ pub(crate) fn check(config: &Config, tree: &Node) -> Vec<ConfigError> {
     check.limits(config);
     check.storage(config);
     check.kafka(config);
+    check.webhooks(config);
     check.redis(config);
     check.logins(config);
     check.upload(config);

@@ -3,12 +3,11 @@
 use std::sync::Arc;
 
 use meerkat_base::time::Millis;
-use meerkat_storage::events::EventStream;
 use meerkat_telemetry::events::EventMetrics;
 use parking_lot::Mutex;
 use tokio::sync::mpsc;
 
-use super::format::{BestEffortEvent, EventFormatter};
+use super::format::BestEffortEvent;
 
 /// The number of events formatted before the task yields.
 const BATCH: usize = 256;
@@ -44,15 +43,14 @@ impl BestEffortEvents {
         self.offers.capacity() == self.offers.max_capacity()
     }
 
-    pub(super) async fn send(&self, formatter: &EventFormatter, stream: &dyn EventStream) {
+    /// Passes each queued event to `publish`.
+    pub(super) async fn send(&self, publish: impl Fn(&BestEffortEvent, Millis)) {
         let offered = self.offered.lock().take();
         let Some(mut offered) = offered else { return };
         let mut batch = Vec::with_capacity(BATCH);
         while offered.recv_many(&mut batch, BATCH).await > 0 {
             for (passing, time) in batch.drain(..) {
-                if stream.is_enabled(passing.topic()) {
-                    stream.offer(formatter.best_effort(&passing, time));
-                }
+                publish(&passing, time);
             }
             tokio::task::yield_now().await;
         }

@@ -1,57 +1,75 @@
-//! The producer side of the event stream: formats events and sends them.
+//! Formats events and sends them to the sinks: the event stream (Kafka) and the webhooks.
 //!
 //! ```text
 //!   a commit --> outbox (in the store) --> relay (by lease) ------------> EventStream::publish
+//!                                      '-> a relay for each webhook ----> HTTP
 //!   a hook ----> bounded in-memory queue --> sender --------------------> EventStream::offer
+//!                                                   '-> a queue for each webhook --> HTTP
 //! ```
 //!
 //! The module is independent of the broker and works with any
-//! [`EventStream`](meerkat_storage::events::EventStream).
+//! [`EventStream`](meerkat_storage::events::EventStream). `docs/development/design/outbox.md`
+//! explains how several sinks share the outbox.
 
 mod best_effort;
+mod bookkeeping;
+mod cursors;
 mod format;
 mod head;
 mod json;
 mod outbox_limits;
 mod relay;
 mod relay_leases;
+mod status;
+mod webhook;
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::sync::atomic::AtomicU64;
 use std::time::Duration;
 
+use futures_util::future::join_all;
+use meerkat_base::time::Millis;
 use meerkat_router::StanzaIds;
-use meerkat_storage::events::{EventStream, StreamStatus};
+use meerkat_storage::events::EventStream;
 use meerkat_storage::jobs::expiry_clock::ExpiryClock;
 use meerkat_storage::outbox::OutboxLimits;
-use meerkat_storage::{Lease, OutboxSize, Store};
+use meerkat_storage::{Lease, OutboxPosition, Store};
 use meerkat_telemetry::events::EventMetrics;
 use parking_lot::Mutex;
+use tokio::sync::{Notify, watch};
 use tokio::task::JoinHandle;
+use tokio::time::{Instant, timeout};
 
 pub use best_effort::BestEffortEvents;
+pub use cursors::SinkError;
+use cursors::{Cursors, SinkProgress};
 pub use format::{BestEffortEvent, EventFormatter, MessageSummary, PresenceSummary, SCHEMA};
 pub use relay_leases::RelayLeases;
+pub use status::{PipelineStatus, SinkStatus};
+pub use webhook::{Webhook, WebhookEndpoint};
 
 /// The time to wait at shutdown for queued best-effort events, in units of 10 ms.
 const SHUTDOWN_DRAIN_TICKS: u32 = 50;
+/// The timeout of each store operation at shutdown.
+const SHUTDOWN_STORE_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// The status of the outbox and the stream, for the operator.
-#[derive(Debug, Clone)]
-pub struct PipelineStatus {
-    /// The status of the event stream.
-    pub stream: StreamStatus,
-    /// The current size of the outbox.
-    pub outbox: OutboxSize,
-    /// The configured limits of the outbox.
-    pub limits: OutboxLimits,
-    /// True if this node relays the outbox, or one of its shards, to the stream.
-    pub relays: bool,
+/// The destinations of events.
+pub struct Sinks {
+    /// The event stream, if one is configured.
+    pub stream: Option<Arc<dyn EventStream>>,
+    /// The webhooks.
+    pub webhooks: Vec<Webhook>,
+    /// The end of the outbox before this node wrote to it. A new sink receives the later rows.
+    pub start_position: OutboxPosition,
 }
 
 /// The event pipeline of one node.
 pub struct Events {
     store: Arc<dyn Store>,
-    stream: Arc<dyn EventStream>,
+    stream: Option<Arc<dyn EventStream>>,
+    webhooks: Vec<Webhook>,
+    start_position: OutboxPosition,
     formatter: EventFormatter,
     expiry: Arc<ExpiryClock>,
     metrics: Arc<EventMetrics>,
@@ -65,8 +83,23 @@ pub struct Events {
     /// section blocks or awaits.
     lease: Mutex<Option<Lease>>,
     running: Mutex<Option<JoinHandle<()>>>,
+    /// The cursors, as this node last read or wrote them.
+    cursors: watch::Sender<Cursors>,
+    /// The times at which this node marked sinks as unclaimed. The mutex also serializes this node's
+    /// updates of the cursors.
+    unclaimed: tokio::sync::Mutex<BTreeMap<String, Instant>>,
+    /// The position up to which no further row can appear. Only the main relay advances it.
+    settled: watch::Sender<OutboxPosition>,
+    /// This node's progress with the event stream.
+    kafka_progress: Mutex<SinkProgress>,
+    /// The event stream's part of the outbox, which is measured while there are webhooks.
+    kafka_backlog_bytes: AtomicU64,
+    /// Signals that a relay has progress to store.
+    progressed: Notify,
+    /// Signals that this node has written a row.
+    filled: Notify,
     /// The queue of best-effort events.
-    pub offers: Arc<BestEffortEvents>,
+    offers: Arc<BestEffortEvents>,
 }
 
 /// The configuration of the event pipeline.
@@ -85,20 +118,23 @@ impl Events {
     /// Creates the pipeline. Nothing is sent until [`Events::start`] is called.
     pub fn new(
         store: Arc<dyn Store>,
-        stream: Arc<dyn EventStream>,
+        sinks: Sinks,
         ids: StanzaIds,
         expiry: Arc<ExpiryClock>,
         metrics: Arc<EventMetrics>,
         settings: EventSettings,
     ) -> Arc<Events> {
-        let formatter = EventFormatter::new(ids, stream.max_event_bytes());
+        let max_bytes = sinks.stream.as_ref().map(|stream| stream.max_event_bytes());
+        let formatter = EventFormatter::new(ids, max_bytes.unwrap_or(usize::MAX));
         let offers = Arc::new(BestEffortEvents::new(
             settings.buffer_events,
             metrics.clone(),
         ));
         Arc::new(Events {
             store,
-            stream,
+            stream: sinks.stream,
+            webhooks: sinks.webhooks,
+            start_position: sinks.start_position,
             formatter,
             expiry,
             metrics,
@@ -108,28 +144,59 @@ impl Events {
             holder: meerkat_storage::jobs::lease::holder(),
             lease: Mutex::new(None),
             running: Mutex::new(None),
+            cursors: watch::Sender::new(Cursors::default()),
+            unclaimed: tokio::sync::Mutex::default(),
+            settled: watch::Sender::new(OutboxPosition(0)),
+            kafka_progress: Mutex::default(),
+            kafka_backlog_bytes: AtomicU64::new(0),
+            progressed: Notify::new(),
+            filled: Notify::new(),
             offers,
         })
     }
 
-    /// Starts sending the outbox and the best-effort events to the stream.
+    /// Returns the queue of best-effort events, or `None` if no sink can receive any.
+    pub fn best_effort_queue(&self) -> Option<Arc<BestEffortEvents>> {
+        let mut topics = self.webhooks.iter().flat_map(|webhook| &webhook.topics);
+        let is_needed = self.stream.is_some() || topics.any(|topic| !topic.is_durable());
+        is_needed.then(|| self.offers.clone())
+    }
+
+    /// Starts sending the outbox and the best-effort events to the sinks.
     pub fn start(self: &Arc<Self>) {
         let events = self.clone();
         let running = tokio::spawn(async move {
+            let webhooks: Vec<_> = events.webhooks.iter().map(Webhook::send_offers).collect();
             tokio::join!(
                 events.relay(),
+                events.keep_cursors(),
                 events.enforce_limits(),
-                events.offers.send(&events.formatter, &*events.stream)
+                events.watch_backlogs(),
+                events.offers.send(|event, time| events.offer(event, time)),
+                join_all(webhooks)
             );
         });
         *self.running.lock() = Some(running);
+    }
+
+    /// Passes a best-effort event to the sinks that want it.
+    fn offer(&self, event: &BestEffortEvent, time: Millis) {
+        let topic = event.topic();
+        for webhook in self.webhooks.iter().filter(|webhook| webhook.wants(topic)) {
+            webhook.offer(self.formatter.best_effort(event, time));
+        }
+        if let Some(stream) = &self.stream
+            && stream.is_enabled(topic)
+        {
+            stream.offer(self.formatter.best_effort(event, time));
+        }
     }
 
     /// Stops sending. Events in the outbox remain there for the next start.
     pub async fn stop(&self) {
         // Drain the final events of the sessions that were just closed.
         for _ in 0..SHUTDOWN_DRAIN_TICKS {
-            if self.offers.is_empty() {
+            if self.offers.is_empty() && !self.webhooks.iter().any(Webhook::has_pending_offers) {
                 break;
             }
             tokio::time::sleep(Duration::from_millis(10)).await;
@@ -139,23 +206,17 @@ impl Events {
             running.abort();
             let _ = running.await;
         }
+        // Store the last progress, so that the next relay does not repeat it.
+        if self.has_webhook_cursors() {
+            let _ = timeout(SHUTDOWN_STORE_TIMEOUT, self.sync_cursors()).await;
+        }
         // Release the lease, so that another node can take over immediately.
         let lease = self.lease.lock().take();
         if let Some(lease) = lease {
-            let _ = tokio::time::timeout(Duration::from_secs(2), self.store.release(&lease)).await;
+            let _ = timeout(SHUTDOWN_STORE_TIMEOUT, self.store.release(&lease)).await;
         }
-        self.stream.close().await;
-    }
-
-    /// Measures the outbox and returns the current status.
-    pub async fn status(&self) -> Result<PipelineStatus, meerkat_storage::StoreError> {
-        let outbox = self.store.outbox_size().await?;
-        let relays = self.lease.lock().is_some();
-        Ok(PipelineStatus {
-            stream: self.stream.status(),
-            outbox,
-            limits: self.limits,
-            relays,
-        })
+        if let Some(stream) = &self.stream {
+            stream.close().await;
+        }
     }
 }

@@ -6,7 +6,7 @@ use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
 use meerkat_storage::outbox::{OutboxLimits, WhenFull};
-use meerkat_storage::{Job, OutboxDeletion, OutboxSize, Write, WriteResult};
+use meerkat_storage::{OutboxDeletion, OutboxSize, Write, WriteResult};
 use tokio::time::{Instant, sleep};
 
 use super::Events;
@@ -24,17 +24,31 @@ impl Events {
     pub(super) async fn enforce_limits(&self) {
         loop {
             let started = Instant::now();
-            self.metrics
-                .lost_by_stream
-                .set(self.stream.status().lost as i64);
+            if let Some(stream) = &self.stream {
+                let lost = stream.status().lost;
+                self.metrics.lost_by_stream.set(lost as i64);
+            }
             if let Ok(size) = self.store.outbox_size().await {
                 self.report_size(&size);
                 if self.excess_bytes(&size) > 0 || self.has_old(&size) {
                     self.discard(self.excess_bytes(&size)).await;
                 }
             }
-            sleep((started.elapsed() * PAUSE_FACTOR).clamp(MIN_POLL_INTERVAL, MAX_POLL_INTERVAL))
-                .await;
+            pause_after(started).await;
+        }
+    }
+
+    /// Updates the metrics of the sinks. It has its own pace, so that it never delays discarding.
+    pub(super) async fn watch_backlogs(&self) {
+        loop {
+            let started = Instant::now();
+            if (!self.webhooks.is_empty() || self.has_webhook_cursors())
+                && let Ok(size) = self.store.outbox_size().await
+                && let Err(error) = self.measure_sinks(&size).await
+            {
+                tracing::debug!(%error, "failed to measure the backlogs of the sinks");
+            }
+            pause_after(started).await;
         }
     }
 
@@ -84,8 +98,7 @@ impl Events {
     /// Discards events in batches, so that no commit is delayed for long.
     async fn discard(&self, mut bytes: u64) {
         loop {
-            let lease = self.lease.lock().clone();
-            let Some(lease) = lease.filter(|lease| lease.job == Job::Outbox) else {
+            let Some(lease) = self.main_lease() else {
                 return;
             };
             let discard = Write::DiscardEvents {
@@ -126,4 +139,9 @@ impl Events {
             }
         }
     }
+}
+
+async fn pause_after(measurement: Instant) {
+    let pause = measurement.elapsed() * PAUSE_FACTOR;
+    sleep(pause.clamp(MIN_POLL_INTERVAL, MAX_POLL_INTERVAL)).await;
 }

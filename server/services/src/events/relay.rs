@@ -4,22 +4,26 @@
 //! for the outcome of each, and confirms exactly those rows. After a crash at any point, the rows
 //! still exist and are sent again. Each event is therefore delivered at least once, and first
 //! deliveries are in order for each key.
+//!
+//! While webhooks need the rows too, the relay advances a cursor instead of deleting them
+//! (`cursors.rs`).
 
 use std::ops::ControlFlow;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use meerkat_base::time::Millis;
 use meerkat_base::topic::Topic;
-use meerkat_storage::events::{Event, EventBatch};
+use meerkat_config::KAFKA_SINK;
+use meerkat_storage::events::{Event, EventBatch, EventStream};
 use meerkat_storage::outbox::ShardSet;
 use meerkat_storage::{Lease, OutboxPosition, OutboxRow, StoreError, Write};
-use tokio::time::{Instant, sleep, sleep_until, timeout};
+use tokio::time::{Instant, sleep, sleep_until};
 
 use super::Events;
 
 /// The limits of one batch.
 pub(super) const BATCH_BYTES: u64 = 2 << 20;
-const BATCH_ROWS: u32 = 1_024;
+pub(super) const BATCH_ROWS: u32 = 1_024;
 /// The polling interval for rows written by other nodes.
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// The delay after a commit, so that its row is batched with later ones.
@@ -36,9 +40,13 @@ enum Sent {
 }
 
 impl Events {
-    /// Relays one batch, or waits briefly if there is none. Breaks if the lease is lost.
+    /// Relays one batch, or waits briefly if there is none. Breaks if the lease is lost. Never
+    /// returns if there is no stream.
     pub(super) async fn relay_batch(&self, lease: &Lease) -> ControlFlow<()> {
-        match self.try_relay_batch(lease).await {
+        let Some(stream) = &self.stream else {
+            return std::future::pending().await;
+        };
+        match self.try_relay_batch(&**stream, lease).await {
             Ok(()) => {}
             Err(StoreError::Conflict(_)) => return ControlFlow::Break(()),
             Err(error) => {
@@ -49,36 +57,53 @@ impl Events {
         ControlFlow::Continue(())
     }
 
-    async fn try_relay_batch(&self, lease: &Lease) -> Result<(), StoreError> {
+    /// Waits until the outbox may have new rows.
+    pub(super) async fn wait_for_rows(&self) {
+        tokio::select! {
+            // The store wakes only one of the waiting relays.
+            () = self.store.outbox_filled() => self.filled.notify_waiters(),
+            () = self.filled.notified() => {}
+            () = sleep(POLL_INTERVAL) => {}
+        }
+        sleep(BATCH_DELAY).await;
+    }
+
+    async fn try_relay_batch(
+        &self,
+        stream: &dyn EventStream,
+        lease: &Lease,
+    ) -> Result<(), StoreError> {
         let rows = self.read(lease).await?;
         if rows.is_empty() {
-            let _ = timeout(POLL_INTERVAL, self.store.outbox_filled()).await;
-            sleep(BATCH_DELAY).await;
+            self.wait_for_rows().await;
             return Ok(());
         }
         let published: Vec<(OutboxPosition, ShardSet)> = rows
             .iter()
             .map(|(row, shards)| (row.position, *shards))
             .collect();
-        let mut batch = self.batch(rows);
-        while let Sent::Some = self.deliver(&mut batch).await {
+        let mut batch = self.batch(stream, rows);
+        while let Sent::Some = self.deliver(stream, &mut batch).await {
             sleep(RETRY_DELAY).await;
         }
         self.confirm(lease, &published).await
     }
 
     async fn read(&self, lease: &Lease) -> Result<Vec<(OutboxRow, ShardSet)>, StoreError> {
+        let own = self.kafka_progress.lock().clone();
+        let progress = self.progress_of(KAFKA_SINK, &own);
+        let cursor = OutboxPosition(progress.map_or(0, |progress| progress.position));
         if let Some(shards) = self.store.outbox_shards() {
-            return shards.unpublished(lease.job, BATCH_BYTES, BATCH_ROWS).await;
+            let cursor = self.has_webhook_cursors().then_some(cursor);
+            return shards
+                .unpublished(lease.job, cursor, BATCH_BYTES, BATCH_ROWS)
+                .await;
         }
-        let rows = self
-            .store
-            .outbox(OutboxPosition(0), BATCH_BYTES, BATCH_ROWS)
-            .await?;
+        let rows = self.store.outbox(cursor, BATCH_BYTES, BATCH_ROWS).await?;
         Ok(rows.into_iter().map(|row| (row, ShardSet::ALL)).collect())
     }
 
-    fn batch(&self, rows: Vec<(OutboxRow, ShardSet)>) -> EventBatch {
+    fn batch(&self, stream: &dyn EventStream, rows: Vec<(OutboxRow, ShardSet)>) -> EventBatch {
         let mut events: Vec<Event> = Vec::new();
         for (row, shards) in rows {
             if self
@@ -86,7 +111,7 @@ impl Events {
                 .events(
                     &row,
                     shards,
-                    |topic: Topic| self.stream.is_enabled(topic),
+                    |topic: Topic| stream.is_enabled(topic),
                     &mut events,
                 )
                 .is_none()
@@ -97,7 +122,7 @@ impl Events {
             }
         }
         let mut batch = EventBatch::default();
-        let max_bytes = self.stream.max_event_bytes();
+        let max_bytes = stream.max_event_bytes();
         // With a small size limit, long JIDs alone can exceed it.
         let fits = |event: &Event| event.key.len() + event.payload.len() <= max_bytes;
         let (events, too_large): (Vec<Event>, Vec<Event>) = events.into_iter().partition(fits);
@@ -117,7 +142,7 @@ impl Events {
     }
 
     /// Sends the unconfirmed events of the batch.
-    async fn deliver(&self, batch: &mut EventBatch) -> Sent {
+    async fn deliver(&self, stream: &dyn EventStream, batch: &mut EventBatch) -> Sent {
         let before = batch.pending().count() as u64;
         if before == 0 {
             return Sent::All;
@@ -125,7 +150,7 @@ impl Events {
         let started = Instant::now();
         self.metrics.produced.add(before);
         let outcome = {
-            let mut publishing = self.stream.publish(batch);
+            let mut publishing = stream.publish(batch);
             let mut unavailable_at = started + UNAVAILABLE_AFTER;
             loop {
                 tokio::select! {
@@ -133,7 +158,7 @@ impl Events {
                     outcome = &mut publishing => break outcome,
                     () = sleep_until(unavailable_at) => {
                         unavailable_at += UNAVAILABLE_AFTER;
-                        self.mark_stream_down();
+                        self.mark_stream_down(stream);
                     }
                 }
             }
@@ -158,8 +183,8 @@ impl Events {
         }
     }
 
-    fn mark_stream_down(&self) {
-        let status = self.stream.status();
+    fn mark_stream_down(&self, stream: &dyn EventStream) {
+        let status = stream.status();
         self.report_error(
             &status
                 .error
@@ -170,6 +195,9 @@ impl Events {
     /// Marks the stream as down, and logs each distinct error once.
     fn report_error(&self, reason: &str) {
         self.metrics.stream_up.set(0);
+        self.kafka_progress
+            .lock()
+            .record_error(now(), reason.to_owned());
         if self.metrics.record_error(reason) {
             tracing::error!("event stream unavailable; events are queued in the outbox: {reason}");
         }
@@ -177,6 +205,7 @@ impl Events {
 
     fn mark_stream_up(&self) {
         self.metrics.stream_up.set(1);
+        self.kafka_progress.lock().record_success(now());
         if self.metrics.clear_errors() {
             tracing::info!("event stream available again");
         }
@@ -187,6 +216,15 @@ impl Events {
         lease: &Lease,
         published: &[(OutboxPosition, ShardSet)],
     ) -> Result<(), StoreError> {
+        if self.has_webhook_cursors() {
+            if let Some(shards) = self.store.outbox_shards() {
+                shards.mark_published(published).await?;
+            } else if let Some((last, _)) = published.last() {
+                self.kafka_progress.lock().position = last.0;
+            }
+            self.progressed.notify_one();
+            return Ok(());
+        }
         if let Some(shards) = self.store.outbox_shards()
             && published.iter().any(|row| row.1 != ShardSet::ALL)
         {

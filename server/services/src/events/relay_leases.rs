@@ -1,12 +1,16 @@
 //! The leases under which nodes relay the outbox.
 //!
 //! One node, the main relay, holds the lease of [`Job::Outbox`] and normally publishes everything.
+//! It also runs the relays of all webhooks.
+//!
 //! While the outbox has a backlog, up to three other nodes, the helpers, each lease one shard
 //! (`storage/src/outbox/shards.rs`). Each helper reads and updates all rows, so a cluster whose
 //! main relay keeps up has none.
 
+use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
+use futures_util::future::join_all;
 use meerkat_storage::{Job, Lease, StoreError};
 use tokio::time::{Instant, sleep, timeout};
 
@@ -84,14 +88,38 @@ impl Events {
     }
 
     fn has_backlog(&self) -> bool {
-        self.metrics.outbox_bytes.value() as u64 > self.leases.backlog_bytes
+        let bytes = if self.has_webhook_cursors() {
+            self.kafka_backlog_bytes.load(Relaxed)
+        } else {
+            self.metrics.outbox_bytes.value() as u64
+        };
+        self.stream.is_some() && bytes > self.leases.backlog_bytes
     }
 
     /// Runs the main relay until its lease is lost. Dropping a batch cancels its unsent events.
     async fn lead(&self, lease: &Lease) {
         tokio::select! {
             () = self.renew_until_lost(lease) => {}
+            () = self.relay_all(lease) => {}
+        }
+    }
+
+    async fn relay_all(&self, lease: &Lease) {
+        self.reload_cursors().await;
+        let webhooks = self.webhooks.iter().filter(|webhook| webhook.is_durable());
+        let webhooks: Vec<_> = webhooks.map(|webhook| self.relay_to(webhook)).collect();
+        let (following, deleting) = (self.follow_outbox(), self.delete_processed(lease));
+        tokio::select! {
             () = async { while self.relay_batch(lease).await.is_continue() {} } => {}
+            _ = async { tokio::join!(following, deleting, join_all(webhooks)) } => {}
+        }
+    }
+
+    /// Reads the cursors that the previous holder of a lease has left.
+    async fn reload_cursors(&self) {
+        while let Err(error) = self.sync_cursors().await {
+            tracing::warn!(%error, "failed to read or update the cursors of the outbox");
+            sleep(RETRY_DELAY).await;
         }
     }
 
@@ -117,6 +145,7 @@ impl Events {
     async fn relay_shard(&self, lease: &Lease) -> Duration {
         // The main relay's current batch still includes this shard, and would be repeated.
         sleep(RETRY_DELAY).await;
+        self.reload_cursors().await;
         let mut last_backlog = Instant::now();
         while last_backlog.elapsed() < HELP_FOR {
             match timeout(HELPER_BATCH_TIMEOUT, self.relay_batch(lease)).await {

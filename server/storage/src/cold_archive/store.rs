@@ -440,6 +440,9 @@ delegate_to_store!(Nodes {
 delegate_to_store!(Outbox {
     fn outbox<'a>(&'a self, after: OutboxPosition, bytes: u64, rows: u32) -> StoreFut<'a, Vec<OutboxRow>>;
     fn outbox_size<'a>(&'a self) -> StoreFut<'a, OutboxSize>;
+    fn outbox_size_after<'a>(&'a self, after: OutboxPosition) -> StoreFut<'a, OutboxSize>;
+    fn outbox_positions<'a>(&'a self, up_to: OutboxPosition, limit: u32) -> StoreFut<'a, Vec<OutboxPosition>>;
+    fn outbox_end<'a>(&'a self) -> StoreFut<'a, OutboxPosition>;
     fn outbox_shards<'a>(&'a self) -> Option<&'a dyn outbox::ShardedOutbox>;
     fn outbox_filled<'a>(&'a self) -> Fut<'a, ()>;
 });

@@ -131,7 +131,7 @@ impl MemoryStore {
         drafts: Vec<NewMessage>,
     ) -> Result<Vec<MessageId>, StoreError> {
         drafts.iter().try_for_each(NewMessage::check)?;
-        let Some(gate) = &self.gate else {
+        let Some(gate) = self.gate.as_ref().filter(|gate| gate.records_messages()) else {
             return Ok(drafts.into_iter().map(|draft| state.save(draft)).collect());
         };
         gate.admit()?;

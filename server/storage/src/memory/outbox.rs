@@ -116,18 +116,37 @@ impl Outbox for MemoryStore {
     }
 
     fn outbox_size<'a>(&'a self) -> StoreFut<'a, OutboxSize> {
-        self.read(|state| {
-            let rows = &state.outbox.rows;
-            let bytes = rows
-                .values()
-                .map(|row| row.packed.content.len() as u64)
-                .sum();
-            let oldest = rows.values().map(|row| row.written).min();
+        self.outbox_size_after(OutboxPosition(0))
+    }
+
+    fn outbox_size_after<'a>(&'a self, after: OutboxPosition) -> StoreFut<'a, OutboxSize> {
+        self.read(move |state| {
+            let later = state.outbox.rows.range(OutboxPosition(after.0 + 1)..);
+            let rows = later.map(|(_, row)| row);
+            let sizes = rows.clone().map(|row| row.packed.content.len() as u64);
             Ok(OutboxSize {
-                rows: rows.len() as u64,
-                bytes,
-                oldest,
+                rows: rows.clone().count() as u64,
+                bytes: sizes.sum(),
+                oldest: rows.map(|row| row.written).min(),
             })
+        })
+    }
+
+    fn outbox_positions<'a>(
+        &'a self,
+        up_to: OutboxPosition,
+        limit: u32,
+    ) -> StoreFut<'a, Vec<OutboxPosition>> {
+        self.read(move |state| {
+            let rows = state.outbox.rows.range(..=up_to).take(limit as usize);
+            Ok(rows.map(|(position, _)| *position).collect())
+        })
+    }
+
+    fn outbox_end<'a>(&'a self) -> StoreFut<'a, OutboxPosition> {
+        self.read(|state| {
+            let last = state.outbox.rows.last_key_value();
+            Ok(last.map_or(OutboxPosition(0), |(position, _)| *position))
         })
     }
 

@@ -33,6 +33,7 @@ pub struct OutboxLimits {
 #[derive(Debug)]
 pub struct OutboxGate {
     limits: OutboxLimits,
+    records_messages: bool,
     /// This node's estimate of the size. Its own writes and deletions count immediately, and those
     /// of other nodes at the next measurement.
     rows: AtomicU64,
@@ -45,10 +46,22 @@ impl OutboxGate {
     pub fn new(bounds: OutboxLimits) -> OutboxGate {
         OutboxGate {
             limits: bounds,
+            records_messages: true,
             rows: AtomicU64::new(0),
             bytes: AtomicU64::new(0),
             filled: Notify::new(),
         }
+    }
+
+    /// Makes the store omit saved messages from the outbox, because no sink needs them.
+    pub fn without_messages(mut self) -> OutboxGate {
+        self.records_messages = false;
+        self
+    }
+
+    /// Returns whether saved messages are written to the outbox.
+    pub fn records_messages(&self) -> bool {
+        self.records_messages
     }
 
     /// Fails with `OutOfSpace` if the outbox has no room for more messages. With
@@ -59,7 +72,7 @@ impl OutboxGate {
             WhenFull::Wait => self.limits.max_bytes,
             WhenFull::Drop => self.limits.max_bytes + (self.limits.max_bytes / 8).max(SLACK_BYTES),
         };
-        if self.bytes.load(Relaxed) < most {
+        if !self.records_messages || self.bytes.load(Relaxed) < most {
             return Ok(());
         }
         Err(StoreError::OutOfSpace(Space::Outbox))

@@ -4,8 +4,9 @@
 //! A commit with events adds one row, or several if it is large, so each message costs only a
 //! fraction of a write.
 //!
-//! **A reader must delete exactly the confirmed rows**, never everything up to a position, because
-//! other transactions may later commit rows with a smaller position. For a given key, positions
+//! **A reader must not pass over a position that is not settled**, because other transactions may
+//! later commit rows with a smaller position. It either deletes exactly the confirmed rows, or stays
+//! below an [`Outbox::outbox_end`] whose writers have finished. For a given key, positions
 //! increase in commit order: a message's position is allocated while its owners are locked, and an
 //! account event's under the account's lock.
 
@@ -171,6 +172,18 @@ pub trait Outbox: Send + Sync {
     /// Measures the outbox. This also corrects the store's own estimate, which counts only this
     /// node's writes.
     fn outbox_size<'a>(&'a self) -> StoreFut<'a, OutboxSize>;
+    /// Measures the rows after a position. The cost depends only on the number of those rows.
+    fn outbox_size_after<'a>(&'a self, after: OutboxPosition) -> StoreFut<'a, OutboxSize>;
+    /// Returns the lowest `limit` positions that do not exceed `up_to`.
+    fn outbox_positions<'a>(
+        &'a self,
+        up_to: OutboxPosition,
+        limit: u32,
+    ) -> StoreFut<'a, Vec<OutboxPosition>>;
+    /// Returns the highest position of any row, or 0 if the outbox is empty. Rows with lower
+    /// positions can still appear in a store with shards, until
+    /// [`ShardedOutbox::wait_for_writers`] has returned.
+    fn outbox_end<'a>(&'a self) -> StoreFut<'a, OutboxPosition>;
     /// Returns the shards of the outbox, if several nodes can share the store.
     fn outbox_shards(&self) -> Option<&dyn ShardedOutbox> {
         None

@@ -56,9 +56,14 @@ pub trait ShardedOutbox: Send + Sync {
     ///
     /// An account event is withheld until the other nodes have published all earlier rows, so that
     /// the messages of an account are published before its removal.
+    ///
+    /// `cursor` is set while published rows are kept for other sinks, and only later rows are
+    /// examined. Without it, the main relay also gets the rows that were kept, without any shard,
+    /// so that confirming them deletes them.
     fn unpublished<'a>(
         &'a self,
         job: Job,
+        cursor: Option<OutboxPosition>,
         bytes: u64,
         rows: u32,
     ) -> StoreFut<'a, Vec<(OutboxRow, ShardSet)>>;
@@ -69,6 +74,18 @@ pub trait ShardedOutbox: Send + Sync {
         lease: &'a Lease,
         published: &'a [(OutboxPosition, ShardSet)],
     ) -> StoreFut<'a, ()>;
+    /// Records that shards of rows are published, but keeps complete rows for other sinks.
+    fn mark_published<'a>(
+        &'a self,
+        published: &'a [(OutboxPosition, ShardSet)],
+    ) -> StoreFut<'a, ()>;
+    /// Returns the position of the first row after `after` that has an unpublished shard.
+    fn first_unpublished<'a>(
+        &'a self,
+        after: OutboxPosition,
+    ) -> StoreFut<'a, Option<OutboxPosition>>;
+    /// Waits until all transactions that may already have allocated a position have ended.
+    fn wait_for_writers<'a>(&'a self) -> StoreFut<'a, ()>;
 }
 
 #[cfg(test)]

@@ -33,7 +33,10 @@ const HEADINGS: [(&str, &[&str]); 14] = [
         &["meerkat_replica_"],
     ),
     ("Cluster", &["meerkat_cluster_"]),
-    ("Event stream", &["meerkat_events_", "meerkat_outbox_"]),
+    (
+        "Event stream",
+        &["meerkat_events_", "meerkat_outbox_", "meerkat_webhook_"],
+    ),
     (
         "Storage and backends",
         &[
@@ -101,6 +104,7 @@ fn tables() -> String {
 fn everything() -> Arc<Metrics> {
     let metrics = Arc::new(Metrics::default());
     metrics.set_certificates([("/tls.crt".to_owned(), 1_792_224_000..1_800_000_000)]);
+    metrics.events.webhooks.register("crm");
     metrics.replica.set(Some(ReplicaStatus::default()));
     Operation::ALL
         .iter()

@@ -85,6 +85,14 @@ fn statements() -> Vec<(&'static str, Vec<&'static str>)> {
             vec!["SEARCH outbox USING INTEGER PRIMARY KEY (rowid>? AND rowid<?)"],
         ),
         (
+            outbox::SIZE_AFTER,
+            vec!["SEARCH outbox USING INTEGER PRIMARY KEY (rowid>?)"],
+        ),
+        (
+            outbox::POSITIONS,
+            vec!["SEARCH outbox USING INTEGER PRIMARY KEY (rowid<?)"],
+        ),
+        (
             outbox::FOUND,
             vec!["SEARCH outbox USING INTEGER PRIMARY KEY (rowid=?)"],
         ),
