@@ -76,6 +76,8 @@ enum Task {
     /// Check the installation and suggest fixes: configuration, DNS, certificates, ports, services
     /// and system limits
     Doctor(ConfigArgs),
+    /// Print a link to the web console, with an admin token that is valid for eight hours
+    Console,
     /// Alias of `cluster join`
     #[command(name = "join_cluster")]
     JoinCluster(Join),
@@ -231,6 +233,12 @@ fn perform(
             cluster::certificate(&arguments, json, &path, out)
         }
         Task::Admin(command) => run_command(command, socket, json, out),
+        Task::Console => run_command(
+            AdminCommand::Server(ServerCommand::Console {}),
+            socket,
+            json,
+            out,
+        ),
         Task::JoinCluster(arguments) => run_command(
             AdminCommand::Cluster(ClusterCommand::Join(arguments)),
             socket,
@@ -351,6 +359,7 @@ impl Task {
             Task::Admin(command) => json::path(command),
             Task::Db(command) => ResultPath::new("db", command.name()),
             Task::Doctor(_) => ResultPath::new("server", "doctor"),
+            Task::Console => ResultPath::new("server", "console"),
             Task::Setup(_) => ResultPath::new("server", "setup"),
             Task::JoinCluster(_) => ResultPath::new("cluster", "join"),
             Task::LeaveCluster(_) => ResultPath::new("cluster", "leave"),

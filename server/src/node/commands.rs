@@ -23,6 +23,7 @@ impl CommandHandler for Node {
                 NodeCommand::ReadDomains => json!(self.read_domains().await.is_ok()),
                 NodeCommand::ReadInvites => json!(self.invites.list().await.is_ok()),
                 NodeCommand::ReadCertificates => json!(self.acme.load().await.is_ok()),
+                NodeCommand::ReportCounters => json!(self.counters()),
                 NodeCommand::BoshRequest {
                     from,
                     number,

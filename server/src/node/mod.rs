@@ -4,6 +4,7 @@ mod admin_ports;
 mod assembly;
 pub(crate) mod broadcasts;
 mod commands;
+pub(crate) mod counters;
 mod daily;
 mod draining;
 mod failover;

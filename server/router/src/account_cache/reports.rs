@@ -52,10 +52,12 @@ pub async fn add(
 }
 
 /// The newest `limit` reports of all accounts with their reporters, oldest first. With `about`,
-/// only the reports about JIDs that it covers as an entry of a block list would.
+/// only the reports about JIDs that it covers as an entry of a block list would. With `domain`, only
+/// the reports by its accounts.
 pub async fn newest(
     store: &dyn Store,
     about: Option<&Jid>,
+    domain: Option<&str>,
     limit: usize,
 ) -> Result<Vec<(BareJid, Report)>, StoreError> {
     let mut found = Vec::new();
@@ -67,6 +69,9 @@ pub async fn newest(
         };
         after = *last;
         for (owner, reporter) in reporters {
+            if domain.is_some_and(|domain| reporter.domain() != domain) {
+                continue;
+            }
             let reports: Vec<Report> = collection(store, owner)
                 .read(KEY)
                 .await?
@@ -88,8 +93,12 @@ pub async fn newest(
     Ok(found)
 }
 
-/// Deletes the reports that [`newest`] finds for `about`, and returns their number.
-pub async fn delete(store: &dyn Store, about: &Jid) -> Result<usize, StoreError> {
+/// Deletes the reports that [`newest`] finds for `about` and `domain`, and returns their number.
+pub async fn delete(
+    store: &dyn Store,
+    about: &Jid,
+    domain: Option<&str>,
+) -> Result<usize, StoreError> {
     let delete = |stored: &mut Option<Vec<Report>>| {
         let mut reports = stored.take().unwrap_or_default();
         let before = reports.len();
@@ -106,8 +115,10 @@ pub async fn delete(store: &dyn Store, about: &Jid) -> Result<usize, StoreError>
             return Ok(deleted);
         };
         after = *last;
-        for (owner, _) in reporters {
-            deleted += collection(store, owner).update(KEY, delete).await?;
+        for (owner, reporter) in reporters {
+            if domain.is_none_or(|domain| reporter.domain() == domain) {
+                deleted += collection(store, owner).update(KEY, delete).await?;
+            }
         }
     }
 }

@@ -27,6 +27,8 @@ pub enum NodeCommand {
     ReadInvites,
     /// Reload the ACME certificates from the store.
     ReadCertificates,
+    /// Report the node's main counters and gauges.
+    ReportCounters,
     /// A BOSH request, relayed to the node that has its session.
     BoshRequest {
         /// The ID of the relaying node.

@@ -9,17 +9,14 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
 
 use super::export::export;
-use super::page::{PageArgs, PageSender};
+use super::page::PageArgs;
 use super::text::display_message;
-use super::{args, online};
+use super::{account_list, args, online};
 use crate::admin::password::{Password, required};
 use crate::admin::rule::Effect::{Change, Read, ReadPrivate};
 use crate::admin::rule::Rule;
 use crate::admin::rule::Target::{Account, AccountParts, Scope};
-use crate::admin::{Admin, CheckResult, Dispatcher, ItemSender, Refusal};
-
-/// Number of accounts read from the store per query.
-const PAGE: usize = 200;
+use crate::admin::{Admin, CheckResult, Dispatcher, Refusal};
 
 /// The commands of `meerkatctl account`.
 #[derive(Serialize, Deserialize, clap::Subcommand)]
@@ -38,6 +35,10 @@ pub enum AccountCommand {
     CheckUser(User),
     /// List the accounts of a domain, sorted by JID
     ListUsers(ListUsers),
+    /// List the accounts of a domain with their creation time, ban, sessions and last logout
+    ListUserDetails(ListUsers),
+    /// Show an account's creation time, ban, number of sessions and last logout
+    GetUserDetails(User),
     /// Count the accounts of a domain
     CountUsers(DomainArgs),
     /// List the accounts of a domain that have a session, sorted by JID
@@ -71,6 +72,8 @@ pub(super) const RULES: &[Rule] = &[
     Rule::manage("account/checkPassword", ReadPrivate, &[Account("user")]),
     Rule::manage("account/checkUser", Read, &[Account("user")]),
     Rule::manage("account/listUsers", Read, &[Scope("domain")]),
+    Rule::manage("account/listUserDetails", Read, &[Scope("domain")]),
+    Rule::manage("account/getUserDetails", Read, &[Account("user")]),
     Rule::monitor("account/countUsers", &[Scope("domain")]),
     Rule::manage("account/listOnlineUsers", Read, &[Scope("domain")]),
     Rule::monitor("account/countOnlineUsers", &[Scope("domain")]),
@@ -138,7 +141,7 @@ pub struct CheckPassword {
     pub password_stdin: bool,
 }
 
-/// Arguments of `removeUser`, `checkUser` and `unbanUser`.
+/// Arguments of `removeUser`, `checkUser`, `getUserDetails` and `unbanUser`.
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct User {
@@ -147,13 +150,17 @@ pub struct User {
     pub user: String,
 }
 
-/// Arguments of `listUsers` and `listOnlineUsers`.
+/// Arguments of `listUsers`, `listUserDetails` and `listOnlineUsers`.
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct ListUsers {
     /// A domain that this server hosts
     #[arg(long)]
     pub domain: String,
+    /// Only accounts whose username starts with this text
+    #[arg(long)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub prefix: Option<String>,
     #[command(flatten)]
     #[serde(flatten)]
     pub page: PageArgs,
@@ -303,7 +310,15 @@ impl AccountCommand {
             }
             Self::CheckPassword(arguments) => to.check(|admin| check_password(admin, arguments)),
             Self::CheckUser(User { user }) => to.check(|admin| check(admin, user)),
-            Self::ListUsers(arguments) => to.list(|admin, items| list(admin, arguments, items)),
+            Self::ListUsers(arguments) => {
+                to.list(|admin, items| account_list::list(admin, arguments, items))
+            }
+            Self::ListUserDetails(arguments) => {
+                to.list(|admin, items| account_list::list_details(admin, arguments, items))
+            }
+            Self::GetUserDetails(User { user }) => {
+                to.single(|admin| account_list::details(admin, user))
+            }
             Self::CountUsers(DomainArgs { domain }) => to.single(|admin| count(admin, domain)),
             Self::ListOnlineUsers(arguments) => {
                 to.list(|admin, items| online::list(admin, arguments, items))
@@ -383,38 +398,6 @@ async fn check(admin: &Admin, user: String) -> Result<AccountCheck, Refusal> {
         exist: account.is_some(),
         message,
     })
-}
-
-async fn list(
-    admin: &Admin,
-    ListUsers {
-        domain,
-        page,
-        index,
-    }: ListUsers,
-    items: ItemSender<'_, String>,
-) -> Result<(), Refusal> {
-    let domain = args::domain(&domain)?;
-    let mut after = page.after.as_deref().map(args::account).transpose()?;
-    let mut items = PageSender::new(&page, items).skipping(index);
-    loop {
-        let page = admin
-            .node
-            .directory
-            .list(&domain, after.as_ref(), PAGE)
-            .await?;
-        let is_last = page.len() < PAGE;
-        for account in &page {
-            let jid = account.jid.to_string();
-            if !items.send(jid.clone(), jid).await? {
-                return Ok(());
-            }
-        }
-        match page.into_iter().next_back() {
-            Some(last) if !is_last => after = Some(last.jid),
-            _ => return Ok(()),
-        }
-    }
 }
 
 async fn count(admin: &Admin, domain: String) -> Result<u64, Refusal> {

@@ -7,10 +7,11 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
 
 use super::args;
+use super::qr_code::QrCode;
 use super::text::{attributes, display_message, field, flag};
 use crate::admin::rule::Effect::{Change, Read};
 use crate::admin::rule::Rule;
-use crate::admin::rule::Target::Invitee;
+use crate::admin::rule::Target::{Invitee, Scope};
 use crate::admin::{Admin, Code, Dispatcher, ItemSender, Refusal};
 
 /// The commands of `meerkatctl invite`.
@@ -28,14 +29,27 @@ pub enum InviteCommand {
         /// The number of accounts that the invitation can create
         #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..), conflicts_with = "username")]
         uses: u32,
+        /// Also return the link as a QR code
+        #[arg(long)]
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        qr: bool,
     },
     /// List the open invitations
-    List {},
+    List {
+        /// Only the invitations to this domain
+        #[arg(long)]
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        domain: Option<String>,
+    },
     /// Revoke an invitation
     Revoke {
         /// The invitation id, as shown by `invite list`
         #[arg(long)]
         id: String,
+        /// Revoke it only if it is an invitation to this domain
+        #[arg(long)]
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        domain: Option<String>,
     },
 }
 
@@ -48,8 +62,8 @@ pub(super) const RULES: &[Rule] = &[
             domain: "domain",
         }],
     ),
-    Rule::manage("invite/list", Read, &[]),
-    Rule::manage("invite/revoke", Change, &[]),
+    Rule::manage("invite/list", Read, &[Scope("domain")]),
+    Rule::manage("invite/revoke", Change, &[Scope("domain")]),
 ];
 
 /// The result of `invite create`. Its message has the links, one per line.
@@ -61,9 +75,17 @@ pub struct NewInvite {
     pub page: Option<String>,
     pub expires: String,
     pub message: String,
+    /// The QR code of `page`, or of `uri` if there is no page. Present only if it was requested.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    qr: Option<QrCode>,
 }
 
-display_message!(NewInvite);
+impl fmt::Display for NewInvite {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.message)?;
+        self.qr.iter().try_for_each(|code| write!(f, "\n{code}"))
+    }
+}
 
 /// An entry of `invite list`.
 #[derive(Serialize, Deserialize)]
@@ -110,9 +132,10 @@ impl InviteCommand {
                 domain,
                 username,
                 uses,
-            } => to.single(|admin| create(admin, domain, username, uses)),
-            Self::List {} => to.list(list),
-            Self::Revoke { id } => to.single(|admin| revoke(admin, id)),
+                qr,
+            } => to.single(|admin| create(admin, domain, username, uses, qr)),
+            Self::List { domain } => to.list(|admin, items| list(admin, domain, items)),
+            Self::Revoke { id, domain } => to.single(|admin| revoke(admin, id, domain)),
         }
     }
 }
@@ -122,6 +145,7 @@ async fn create(
     domain: String,
     username: Option<String>,
     uses: u32,
+    with_qr: bool,
 ) -> Result<NewInvite, Refusal> {
     let invite = Invite {
         domain: args::domain(&domain)?,
@@ -139,7 +163,9 @@ async fn create(
         Some(page) => format!("{page}\n{}", link.uri),
         None => link.uri.clone(),
     };
+    let qr = with_qr.then(|| QrCode::encode(link.page.as_ref().unwrap_or(&link.uri)));
     Ok(NewInvite {
+        qr: qr.flatten(),
         uri: link.uri,
         page: link.page,
         expires: format_utc(link.expires),
@@ -147,8 +173,15 @@ async fn create(
     })
 }
 
-async fn list(admin: &Admin, mut items: ItemSender<'_, InviteEntry>) -> Result<(), Refusal> {
-    for (id, invite) in admin.node.invites.list().await? {
+async fn list(
+    admin: &Admin,
+    domain: Option<String>,
+    mut items: ItemSender<'_, InviteEntry>,
+) -> Result<(), Refusal> {
+    let domain = domain.as_deref().map(args::domain).transpose()?;
+    let mut invites = admin.node.invites.list().await?;
+    invites.retain(|(_, invite)| is_to(invite, domain.as_deref()));
+    for (id, invite) in invites {
         let entry = InviteEntry {
             id,
             domain: invite.domain,
@@ -164,13 +197,23 @@ async fn list(admin: &Admin, mut items: ItemSender<'_, InviteEntry>) -> Result<(
     Ok(())
 }
 
-async fn revoke(admin: &Admin, id: String) -> Result<RevokedInvite, Refusal> {
+async fn revoke(
+    admin: &Admin,
+    id: String,
+    domain: Option<String>,
+) -> Result<RevokedInvite, Refusal> {
+    let domain = domain.as_deref().map(args::domain).transpose()?;
+    let is_named = |known: &str, invite: &Invite| known == id && is_to(invite, domain.as_deref());
     let invites = &admin.node.invites;
-    if invites.remove(|known, _| known == id).await? == 0 {
+    if invites.remove(is_named).await? == 0 {
         let why = format!("there is no invitation {id}");
         return Err(Refusal::new(Code::NotFound, why));
     }
     Ok(RevokedInvite {
         message: format!("The invitation {id} was revoked"),
     })
+}
+
+fn is_to(invite: &Invite, domain: Option<&str>) -> bool {
+    domain.is_none_or(|domain| invite.domain == domain)
 }

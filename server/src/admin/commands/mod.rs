@@ -2,12 +2,15 @@
 
 pub mod account;
 mod account_data;
+mod account_list;
 mod args;
 pub mod audit;
 pub mod broadcast;
 pub mod certificate;
 pub mod cluster;
 pub mod cold;
+mod console;
+mod counters;
 pub mod device;
 pub mod domain;
 pub mod events;
@@ -25,6 +28,7 @@ mod online;
 mod page;
 pub mod private;
 pub mod pubsub;
+mod qr_code;
 pub mod report;
 pub mod roster;
 pub mod s2s;

@@ -8,7 +8,7 @@ use xmpp_core::{Element, Jid, Stanza, Type, ns};
 use super::account::ListUsers;
 use super::page::PageSender;
 use super::text::{counted, display_message};
-use super::{args, stanza};
+use super::{account_list, args, stanza};
 use crate::admin::{Admin, ItemSender, Refusal};
 
 /// Arguments of `announce`.
@@ -41,6 +41,7 @@ pub(super) async fn list(
     admin: &Admin,
     ListUsers {
         domain,
+        prefix,
         page,
         index,
     }: ListUsers,
@@ -48,8 +49,10 @@ pub(super) async fn list(
 ) -> Result<(), Refusal> {
     let accounts = accounts(admin, &args::served_domain(admin, &domain)?);
     let after = page.after.as_deref().map(args::address).transpose()?;
+    let prefix = account_list::prefix(prefix.as_deref())?;
+    let is_wanted = |jid: &&Jid| Some(*jid) > after.as_ref() && jid.as_str().starts_with(&prefix);
     let mut items = PageSender::new(&page, items).skipping(index);
-    for account in accounts.iter().filter(|jid| Some(*jid) > after.as_ref()) {
+    for account in accounts.iter().filter(is_wanted) {
         if !items.send(account.to_string(), account.to_string()).await? {
             break;
         }

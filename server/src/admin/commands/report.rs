@@ -11,7 +11,7 @@ use super::args;
 use super::text::display_message;
 use crate::admin::rule::Effect::{Change, Read};
 use crate::admin::rule::Rule;
-use crate::admin::rule::Target::Recorded;
+use crate::admin::rule::Target::{Recorded, Scope};
 use crate::admin::{Admin, Code, Dispatcher, ItemSender, Refusal};
 
 const MAX_LISTED: u32 = 10_000;
@@ -25,6 +25,10 @@ pub enum ReportCommand {
         /// Only reports about this JID, or about any JID of this domain
         #[arg(long)]
         jid: Option<String>,
+        /// Only reports by accounts of this domain
+        #[arg(long)]
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        domain: Option<String>,
         /// The number of reports to list
         #[arg(long, default_value_t = 1_000, value_parser = clap::value_parser!(u32).range(1..=i64::from(MAX_LISTED)))]
         limit: u32,
@@ -34,12 +38,16 @@ pub enum ReportCommand {
         /// The reported JID, or a domain for all of its JIDs
         #[arg(long)]
         jid: String,
+        /// Only reports by accounts of this domain
+        #[arg(long)]
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        domain: Option<String>,
     },
 }
 
 pub(super) const RULES: &[Rule] = &[
-    Rule::manage("report/list", Read, &[Recorded("jid")]),
-    Rule::manage("report/delete", Change, &[Recorded("jid")]),
+    Rule::manage("report/list", Read, &[Recorded("jid"), Scope("domain")]),
+    Rule::manage("report/delete", Change, &[Recorded("jid"), Scope("domain")]),
 ];
 
 /// An entry of `report list`.
@@ -85,8 +93,10 @@ display_message!(DeletedReports);
 impl ReportCommand {
     pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
         match self {
-            Self::List { jid, limit } => to.list(|admin, items| list(admin, jid, limit, items)),
-            Self::Delete { jid } => to.single(|admin| delete(admin, jid)),
+            Self::List { jid, domain, limit } => {
+                to.list(|admin, items| list(admin, jid, domain, limit, items))
+            }
+            Self::Delete { jid, domain } => to.single(|admin| delete(admin, jid, domain)),
         }
     }
 }
@@ -94,13 +104,17 @@ impl ReportCommand {
 async fn list(
     admin: &Admin,
     jid: Option<String>,
+    domain: Option<String>,
     limit: u32,
     mut items: ItemSender<'_, ReportEntry>,
 ) -> Result<(), Refusal> {
     let store = admin.node.router.store();
     let about = jid.as_deref().map(args::address).transpose()?;
+    let domain = domain.as_deref().map(args::domain).transpose()?;
     let limit = limit.min(MAX_LISTED) as usize;
-    for (reporter, report) in reports::newest(store, about.as_ref(), limit).await? {
+    for (reporter, report) in
+        reports::newest(store, about.as_ref(), domain.as_deref(), limit).await?
+    {
         let entry = ReportEntry {
             time: format_utc(report.time),
             reporter: reporter.to_string(),
@@ -114,9 +128,14 @@ async fn list(
     Ok(())
 }
 
-async fn delete(admin: &Admin, jid: String) -> Result<DeletedReports, Refusal> {
+async fn delete(
+    admin: &Admin,
+    jid: String,
+    domain: Option<String>,
+) -> Result<DeletedReports, Refusal> {
     let store = admin.node.router.store();
-    let deleted = reports::delete(store, &args::address(&jid)?).await?;
+    let domain = domain.as_deref().map(args::domain).transpose()?;
+    let deleted = reports::delete(store, &args::address(&jid)?, domain.as_deref()).await?;
     if deleted == 0 {
         let why = format!("there is no report about {jid}");
         return Err(Refusal::new(Code::NotFound, why));

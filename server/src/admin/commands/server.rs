@@ -35,6 +35,10 @@ pub enum ServerCommand {
     Reload {},
     /// Check the installation and suggest fixes
     Doctor {},
+    /// Show the main counters and gauges of every node
+    Counters {},
+    /// Print a link to the web console, with an admin token that is valid for eight hours
+    Console {},
     /// Finish the database upgrade; earlier releases cannot use the database afterwards
     FinishUpgrade {},
     /// Write pending in-memory changes to the SQLite database, for example before a disk snapshot
@@ -52,6 +56,8 @@ pub(super) const RULES: &[Rule] = &[
     Rule::admin("server/setLoglevel", Change, &[Recorded("level")]).ad_hoc(true),
     Rule::admin("server/reload", Change, &[]),
     Rule::admin("server/doctor", Read, &[]),
+    Rule::monitor("server/counters", &[]),
+    Rule::admin("server/console", Change, &[]),
     Rule::admin("server/finishUpgrade", Change, &[]),
     Rule::admin("server/flush", Read, &[]),
     Rule::admin("server/restart", Change, &[]),
@@ -297,6 +303,8 @@ impl ServerCommand {
             }
             Self::Reload {} => to.check(reload),
             Self::Doctor {} => to.single(diagnose),
+            Self::Counters {} => to.list(super::counters::list),
+            Self::Console {} => to.single(super::console::create_link),
             Self::FinishUpgrade {} => to.single(finish_upgrade),
             Self::Flush {} => to.single(flush),
             Self::Restart {} => to.single(restart),

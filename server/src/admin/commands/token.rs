@@ -136,7 +136,7 @@ impl TokenCommand {
     }
 }
 
-async fn create(admin: &Admin, arguments: CreateToken) -> Result<NewToken, Refusal> {
+pub(super) async fn create(admin: &Admin, arguments: CreateToken) -> Result<NewToken, Refusal> {
     let router = &admin.node.router;
     let token = admin_tokens::generate();
     let record = new_record(admin, &arguments, &token)?;

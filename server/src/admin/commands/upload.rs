@@ -60,12 +60,12 @@ pub struct UserFilter {
 /// Arguments of `remove`.
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
-#[group(required = true, multiple = false)]
+#[group(required = true, multiple = true)]
 pub struct RemoveFiles {
     /// The file's name as shown by `upload list`: the part of its URL after /upload/
     #[arg(long, value_name = "NAME")]
     pub name: Option<String>,
-    /// The account's JID
+    /// The account's JID. Without a name, all its files are deleted
     #[arg(long, value_name = "JID")]
     pub user: Option<String>,
 }
@@ -280,7 +280,7 @@ fn describe(
 
 async fn remove(admin: &Admin, arguments: RemoveFiles) -> Result<RemoveResult, Refusal> {
     match (arguments.name, arguments.user) {
-        (Some(name), _) => remove_one(admin, &name).await,
+        (Some(name), user) => remove_one(admin, &name, user).await,
         (None, Some(user)) => remove_all(admin, &user).await,
         (None, None) => Err(Refusal::new(
             Code::BadRequest,
@@ -289,9 +289,21 @@ async fn remove(admin: &Admin, arguments: RemoveFiles) -> Result<RemoveResult, R
     }
 }
 
-async fn remove_one(admin: &Admin, name: &str) -> Result<RemoveResult, Refusal> {
+async fn remove_one(
+    admin: &Admin,
+    name: &str,
+    user: Option<String>,
+) -> Result<RemoveResult, Refusal> {
     // Accept a URL path too: its first segment is the name.
     let name = name.split('/').next().unwrap_or_default();
+    // A caller that is limited to domains names the owner, whose domain is checked.
+    if let Some((number, jid)) = owner(admin, user).await? {
+        let file = admin.node.router.store().file(name).await?;
+        if file.and_then(|file| file.owner) != Some(number) {
+            let why = format!("{jid} has no file {name}");
+            return Err(Refusal::new(Code::NotFound, why));
+        }
+    }
     if admin.node.uploads.remove_file(name).await? {
         Ok(RemoveResult {
             removed: 1,

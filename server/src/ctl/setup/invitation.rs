@@ -37,9 +37,14 @@ pub(super) fn invite(
     let domain = plan.domain.to_string();
     let username = admin.local().unwrap_or_default().to_owned();
     // The server stores only a hash of each token, so an earlier invitation cannot be shown again.
-    for earlier in server.list::<InviteEntry>(&AdminCommand::Invite(InviteCommand::List {}))? {
+    for earlier in
+        server.list::<InviteEntry>(&AdminCommand::Invite(InviteCommand::List { domain: None }))?
+    {
         if earlier.domain == domain && earlier.username.as_ref() == Some(&username) {
-            let revoke = AdminCommand::Invite(InviteCommand::Revoke { id: earlier.id });
+            let revoke = AdminCommand::Invite(InviteCommand::Revoke {
+                id: earlier.id,
+                domain: None,
+            });
             server.request::<IgnoredAny>(&revoke)?;
         }
     }
@@ -47,6 +52,7 @@ pub(super) fn invite(
         domain,
         username: Some(username),
         uses: 1,
+        qr: false,
     }))?;
     if shows_it {
         let link = invitation.page.as_ref().unwrap_or(&invitation.uri);
