@@ -8,6 +8,7 @@ pub mod body;
 mod graphql;
 #[cfg(not(feature = "graphql"))]
 mod no_graphql;
+mod console;
 
 use std::sync::Arc;
 
@@ -60,7 +61,7 @@ fn service_routes(service: AdminService) -> Router<Arc<AdminSite>> {
     match service {
         AdminService::Api => api::routes(),
 
-        AdminService::Console => Router::new(),
+        AdminService::Console => console::routes(),
 
         #[cfg(feature = "graphql")]
         AdminService::Graphql => graphql::routes(&graphql::admin::GLOBAL),

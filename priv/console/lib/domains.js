@@ -1,0 +1,44 @@
+// The domains that the caller can see.
+
+import { call, list } from "./api.js";
+import { caller } from "./session.js";
+
+/** @import { Domain } from "./types.js" */
+
+/** @type {string[] | null} */
+let names = null;
+
+/** @returns {Promise<Domain[]>} */
+export async function loadDomains() {
+  const own = caller().domains;
+  const domains = await (own ? Promise.all(own.map((domain) => call("domain/details", { domain }))) : list("domain/list"));
+  names = domains.filter(({ state }) => state === "enabled").map(({ domain }) => domain);
+  return domains;
+}
+
+/** Returns the names of the enabled domains. They are cached, because listing domains counts their accounts. */
+export async function domainNames() {
+  const own = caller().domains;
+  if (own) return own;
+  if (!names) await loadDomains();
+  return names ?? [];
+}
+
+export function forgetDomains() {
+  names = null;
+}
+
+/**
+ * Joins the results of a list command for each of the caller's domains. A caller without that limit needs one request.
+ * @template Item
+ * @param {(domain: string | undefined) => Promise<Item[]>} load
+ */
+export async function inAllDomains(load) {
+  return (await Promise.all((caller().domains ?? [undefined]).map(load))).flat();
+}
+
+/** @param {string} jid */
+export function splitJid(jid) {
+  const [, local = "", domain = "", resource = ""] = /^(?:([^@/]*)@)?([^/]*)(?:\/(.*))?$/s.exec(jid) ?? [];
+  return { local, domain, resource };
+}

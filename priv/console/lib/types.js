@@ -1,0 +1,167 @@
+// The results of the commands, as far as the pages use them. This file has only types, so the server does not serve it.
+
+/**
+ * The commands that have a single result.
+ * @typedef {Record<Change, {message: string}> & Record<Creation, {jid: string, message: string}> & {
+ *   "account/countOnlineUsers": number,
+ *   "account/getUserDetails": Account,
+ *   "cluster/status": ClusterStatus,
+ *   "cluster/remove": string,
+ *   "cluster/transfer-leader": string,
+ *   "domain/details": Domain,
+ *   "events/status": EventsStatus,
+ *   "invite/create": NewInvitation,
+ *   "muc/getRoomConfig": {config: Record<string, string>},
+ *   "muc_light/createRoom": {jid: string},
+ *   "muc_light/getRoomConfig": {name: string, participants: RoomUser[], options: {key: string, value: string}[]},
+ *   "report/delete": {deleted: number},
+ *   "server/doctor": Diagnosis,
+ *   "server/status": Status,
+ *   "session/countSessions": number,
+ *   "session/kickUserSession": {kicked: boolean, message: string},
+ *   "token/create": {name: string, token: string},
+ * } & Record<UnusedResult, unknown>} Results
+ *
+ * @typedef {"account/banUser" | "account/changeUserPassword" | "account/removeUser" | "account/unbanUser"
+ *   | "certificate/renew" | "cluster/drain" | "device/revoke" | "domain/add" | "domain/disable" | "domain/enable"
+ *   | "domain/remove" | "invite/revoke" | "s2s/close" | "token/revoke"} Change
+ * @typedef {"account/registerUser" | "muc/createInstantRoom"} Creation
+ * @typedef {"muc/changeRoomConfiguration" | "muc/deleteRoom" | "muc/kickUser" | "muc/setUserAffiliation"
+ *   | "muc_light/deleteRoom" | "muc_light/kickUser" | "roster/deleteContact" | "upload/remove"} UnusedResult
+ */
+
+/**
+ * The commands that return a list, with the type of its items.
+ * @typedef {{
+ *   "account/listUserDetails": Account,
+ *   "audit/list": AuditRecord,
+ *   "certificate/list": Certificate,
+ *   "cluster/list": ClusterNode,
+ *   "device/list": Device,
+ *   "domain/list": Domain,
+ *   "invite/list": Invitation,
+ *   "muc/listRoomAffiliations": RoomUser,
+ *   "muc/listRoomUsers": RoomUser,
+ *   "muc/listRooms": {jid: string, title: string, private: boolean, persistent: boolean, node: string | null},
+ *   "muc_light/listRooms": {jid: string, name: string, subject: string, usersNumber: number},
+ *   "report/list": Report,
+ *   "roster/listContacts": {jid: string, name: string, groups: string[], subscription: string, ask: string},
+ *   "s2s/list": Stream,
+ *   "s2s/status": Stream,
+ *   "server/counters": {node: string, counters: Counters | null},
+ *   "session/listUserSessions": Session,
+ *   "token/list": Token,
+ *   "upload/list": Upload,
+ * }} Lists
+ */
+
+/**
+ * @typedef {{name: string, role: string, domains: string[] | null, commands: string[]}} Caller
+ *
+ * @typedef {{
+ *   jid: string, created: string, banned: boolean, banReason: string | null, sessions: number, lastLogout: string | null,
+ * }} Account
+ *
+ * @typedef {{
+ *   time: string, node: string, caller: string, interface: string, address: string | null, command: string,
+ *   targets: string[], outcome: string,
+ * }} AuditRecord
+ *
+ * @typedef {{
+ *   source: "acme" | "file" | "selfSigned" | "database", names: string[], expires: string | null, name?: string,
+ *   domain?: string, omitted?: Record<string, string>, isOrdering?: boolean, nextOrder?: string | null,
+ *   error?: string | null,
+ * }} Certificate
+ *
+ * @typedef {{
+ *   node: string, role: string, state: string, sessions: number, version: string | null, lastContactMs: number | null,
+ *   address: string, own: boolean, trouble?: string,
+ * }} ClusterNode
+ *
+ * @typedef {{
+ *   node: string, state: string, reason: string | null, leader: string | null, quorum: boolean, voters: number,
+ *   nodes: number, nodesUp: number, term: number, log: number, applied: number, snapshot: number, leaderChanges: number,
+ *   queuedParcels: number, queuedBytes: number, clusterVersion: number | null, upgradeWaitsFor: string[], advice?: string,
+ * }} ClusterStatus
+ *
+ * @typedef {{
+ *   uptimeMs: number, sessions: number, connections: number, queuedWrites: number, queuedCommits: number,
+ *   queuedPasswords: number, memoryBytes: number | null, messagesReceived: number, messagesSent: number,
+ *   bytesReceived: number, bytesSent: number, logins: number, failedLogins: number,
+ * }} Counters
+ *
+ * @typedef {{
+ *   id: string, software: string, name: string, firstSeen: string, lastSeen: string, connected: boolean, token: boolean,
+ *   password: boolean,
+ * }} Device
+ *
+ * @typedef {{findings: Finding[], ok: number, warnings: number, failed: number}} Diagnosis
+ *
+ * @typedef {{
+ *   domain: string, state: "enabled" | "disabled" | "removing", configured: boolean, accounts: number,
+ *   changed: string | null, certificate: string | null,
+ * }} Domain
+ *
+ * @typedef {{bytes: number, maxBytes: number, whenFull: string, dropped: number, sinks: Sink[]}} EventsStatus
+ *
+ * @typedef {{check: string, level: "ok" | "warning" | "failed", seen: string, advice?: string}} Finding
+ *
+ * @typedef {{
+ *   id: string, domain: string, inviter: string | null, username: string | null, registers: boolean, expires: string,
+ *   uses: number,
+ * }} Invitation
+ *
+ * @typedef {{uri: string, page: string | null, expires: string, qr?: string[]}} NewInvitation
+ *
+ * @typedef {{time: string, reporter: string, jid: string, reason: string, text: string}} Report
+ *
+ * @typedef {{jid: string, affiliation: string, nick?: string, role?: string}} RoomUser
+ *
+ * @typedef {{
+ *   user: string, node: string, connection?: string, ip?: string, priority?: number | null, uptime?: number,
+ *   mechanism?: string, sleeping?: boolean,
+ * }} Session
+ *
+ * @typedef {{
+ *   name: string, kind: string, address: string, events: string[], trouble: string | null, rows: number, bytes: number,
+ *   oldest: string | null, lastSuccess: string | null, lastError: {time: string, message: string} | null,
+ *   confirmed: number, rejected: number, lost: number,
+ * }} Sink
+ *
+ * @typedef {{
+ *   version: string, node: string, uptime: number, ready: boolean, conditions: string[], cluster: ClusterStatus,
+ *   memory?: {usedBytes: number, budgetBytes: number, stage: string},
+ * }} Status
+ *
+ * @typedef {{
+ *   domain: string, host: string | null, direction: string, state: string, node: string, seconds: number,
+ *   waiting: number | null, unsaved: number | null, attempts: number | null, nextTrySeconds: number | null,
+ *   error: string | null, address: string | null, tls: string | null, cipher: string | null, certificate: string | null,
+ *   authentication: string | null, openedBy: string | null, verifiedBy: string | null, confirmedBy: string | null,
+ *   bidirectional: boolean,
+ * }} Stream
+ *
+ * @typedef {{
+ *   name: string, role: string, domains: string[] | null, created: string, expires: string | null, expired: boolean,
+ * }} Token
+ *
+ * @typedef {{
+ *   name: string, file: string, size: number, contentType: string | null, created: string, expires: string | null,
+ *   stored: boolean,
+ * }} Upload
+ */
+
+/**
+ * The parts of the OpenAPI document from which forms are generated.
+ * @typedef {{
+ *   summary: string, description?: string, tags: string[], "x-meerkat-role": string, "x-meerkat-effect": string,
+ *   requestBody?: {content: {"application/json": {schema: Schema}}},
+ * }} Operation
+ *
+ * @typedef {{
+ *   type?: string, format?: string, description?: string, enum?: string[], default?: unknown,
+ *   properties?: Record<string, Schema>, required?: string[],
+ * }} Schema
+ */
+
+export {};

@@ -1,0 +1,81 @@
+// The dialogs that create and change accounts.
+
+import { call } from "../lib/api.js";
+import { splitJid } from "../lib/domains.js";
+import { href, navigate } from "../lib/router.js";
+import { ask } from "../ui/dialog.js";
+import { newPasswordField, selectField, textField } from "../ui/fields.js";
+
+/**
+ * @param {string[]} domains
+ * @param {string} domain
+ */
+export function createAccount(domains, domain) {
+  ask({
+    title: "New account",
+    fields: [
+      textField("username", "Username", { hint: "The part of the address before the @." }),
+      selectField("domain", "Domain", domains, { value: domain }),
+      newPasswordField("password", "Password"),
+    ],
+    submit: "Create account",
+    async run(value) {
+      const args = { username: value("username").trim(), domain: value("domain"), password: value("password") };
+      const created = await call("account/registerUser", args);
+      navigate(href("accounts", created.jid));
+      return created;
+    },
+  });
+}
+
+/** @param {string} user */
+export function changePassword(user) {
+  ask({
+    title: "Change password",
+    description: `The old password of ${user} stops working at once.`,
+    fields: newPasswordField("password", "New password"),
+    submit: "Change password",
+    run: (value) => call("account/changeUserPassword", { user, newPassword: value("password") }),
+  });
+}
+
+/**
+ * @param {string} user
+ * @param {string} [reason]
+ */
+export function ban(user, reason) {
+  ask({
+    title: "Ban account",
+    description: `${user} is disconnected and can no longer log in. Its data is kept, and you can lift the ban later.`,
+    fields: textField("reason", "Reason", { value: reason }),
+    submit: "Ban account",
+    isDestructive: true,
+    run: (value) => call("account/banUser", { user, reason: value("reason") }),
+  });
+}
+
+/** @param {string} user */
+export function unban(user) {
+  ask({
+    title: "Lift ban",
+    description: `${user} can log in again.`,
+    submit: "Lift ban",
+    run: () => call("account/unbanUser", { user }),
+  });
+}
+
+/** @param {string} user */
+export function deleteAccount(user) {
+  ask({
+    title: "Delete account",
+    description: "The account is deleted with its contacts, messages and files. This cannot be undone.",
+    typeToConfirm: user,
+    submit: "Delete account",
+    isDestructive: true,
+    async run() {
+      const deleted = await call("account/removeUser", { user });
+      navigate(href("accounts", "", { domain: splitJid(user).domain }));
+      return deleted;
+    },
+  });
+}

@@ -1,0 +1,66 @@
+// The pages, in the order of the navigation.
+
+import { accountPage } from "./account.js";
+import { accountsPage } from "./accounts.js";
+import { auditPage } from "./audit.js";
+import { clusterPage } from "./cluster.js";
+import { commandPage } from "./command.js";
+import { commandsPage } from "./commands.js";
+import { domainsPage } from "./domains.js";
+import { federationPage, remoteDomainPage } from "./federation.js";
+import { invitationsPage } from "./invitations.js";
+import { overviewPage } from "./overview.js";
+import { reportsPage } from "./reports.js";
+import { roomPage } from "./room.js";
+import { roomsPage } from "./rooms.js";
+import { tokensPage } from "./tokens.js";
+import { webhooksPage } from "./webhooks.js";
+
+/** @import { Child } from "../lib/dom.js" */
+/** @import { Route } from "../lib/router.js" */
+/** @import { IconName } from "../ui/icons.js" */
+
+/**
+ * @typedef {(route: Route, signal: AbortSignal) => Child} Render The signal aborts when the user leaves the page.
+ *
+ * @typedef {object} PageEntry
+ * @property {string} name The first segment of its location.
+ * @property {string} title
+ * @property {IconName} icon
+ * @property {string} [needs] The command without which the page is hidden.
+ * @property {Render} render
+ * @property {Render} [detail] The page of one subject.
+ */
+
+/** @type {{title?: string, pages: PageEntry[]}[]} */
+export const SECTIONS = [
+  { pages: [{ name: "", title: "Overview", icon: "overview", render: overviewPage }] },
+  {
+    title: "People",
+    pages: [
+      { name: "accounts", title: "Accounts", icon: "accounts", needs: "account/listUserDetails", render: accountsPage,
+        detail: accountPage },
+      { name: "invitations", title: "Invitations", icon: "invitations", needs: "invite/list", render: invitationsPage },
+      { name: "rooms", title: "Rooms", icon: "rooms", needs: "muc/listRooms", render: roomsPage, detail: roomPage },
+      { name: "reports", title: "Spam reports", icon: "reports", needs: "report/list", render: reportsPage },
+    ],
+  },
+  {
+    title: "Server",
+    pages: [
+      { name: "domains", title: "Domains", icon: "domains", needs: "domain/details", render: domainsPage },
+      { name: "federation", title: "Federation", icon: "federation", needs: "s2s/list", render: federationPage,
+        detail: remoteDomainPage },
+      { name: "cluster", title: "Cluster", icon: "cluster", needs: "cluster/list", render: clusterPage },
+      { name: "webhooks", title: "Webhooks", icon: "webhooks", needs: "events/status", render: webhooksPage },
+    ],
+  },
+  {
+    title: "Administration",
+    pages: [
+      { name: "tokens", title: "API tokens", icon: "tokens", needs: "token/list", render: tokensPage },
+      { name: "audit", title: "Audit log", icon: "audit", needs: "audit/list", render: auditPage },
+      { name: "commands", title: "Commands", icon: "commands", render: commandsPage, detail: commandPage },
+    ],
+  },
+];

@@ -1,0 +1,120 @@
+// The first page: key figures, live charts, and the findings of `doctor`.
+
+import { call, fallback } from "../lib/api.js";
+import { gauge, rate, watchCounters } from "../lib/counters.js";
+import { fill, h } from "../lib/dom.js";
+import { loadDomains } from "../lib/domains.js";
+import { bytes, counted, duration, number, sum } from "../lib/format.js";
+import { caller, may } from "../lib/session.js";
+import { chart } from "../ui/chart.js";
+import { loader } from "../ui/loader.js";
+import { badge, card, notice, pageHeader, tile, tiles } from "../ui/parts.js";
+import { table } from "../ui/table.js";
+import { domainName } from "./domains.js";
+import { healthCard } from "./health.js";
+
+/** @import { Status } from "../lib/types.js" */
+
+/** @type {import("./index.js").Render} */
+export function overviewPage(_route, signal) {
+  if (caller().domains) {
+    return [pageHeader("Overview", { description: "The domains that you manage." }), domainOverview()];
+  }
+  const description = h("span", {}, "\u00a0");
+  return [
+    pageHeader("Overview", { description }),
+    summary(description),
+    h("div", { class: "overview" }, may("server/doctor") && healthCard(), charts(signal)),
+  ];
+}
+
+/** @param {HTMLElement} description */
+function summary(description) {
+  // Counting accounts reads a whole index, so it is not repeated with each poll.
+  /** @type {Awaited<ReturnType<typeof loadDomains>> | undefined} */
+  let counts;
+  const load = async () => Promise.all([call("server/status"), call("session/countSessions"), (counts ??= await loadDomains())]);
+  return loader(load, ([status, sessions, domains]) => {
+    fill(description, `Meerkat ${status.version} on ${status.node}, running for ${duration(status.uptime)}`);
+    const { nodes, nodesUp, state } = status.cluster;
+    const down = nodes - nodesUp;
+    return [
+      !status.ready && notice("failed", h("strong", {}, "This node is not ready. "), badConditions(status).join("; ")),
+      tiles(
+        tile("Status", status.ready ? badge("Ready", "ok") : badge("Not ready", "failed"), memoryUse(status)),
+        tile("Sessions", number(sessions), state === "alone" ? "connected or resumable" : "on all nodes"),
+        tile("Accounts", number(sum(domains.map(({ accounts }) => accounts))), `in ${counted(domains.length, "domain")}`),
+        state === "alone"
+          ? tile("Nodes", "1", "standalone server")
+          : tile("Nodes", `${nodesUp} of ${nodes}`, down > 0 ? badge(`${down} down`, "failed") : "all up")),
+    ];
+  }, { isLive: true });
+}
+
+/** @param {Status} status */
+function badConditions({ conditions }) {
+  return conditions.filter((condition) => !condition.endsWith(": good"));
+}
+
+/** @param {Status} status */
+function memoryUse({ memory }) {
+  if (!memory) return "no memory budget";
+  if (memory.stage !== "normal") return badge(`Overloaded: ${memory.stage}`, "warning");
+  return `${Math.ceil((100 * memory.usedBytes) / memory.budgetBytes)} % of memory budget`;
+}
+
+/** @param {AbortSignal} signal */
+function charts(signal) {
+  const sizes = { format: bytes, base: 1024 };
+  const all = [
+    chart("Sessions", [
+      { name: "Sessions", read: () => gauge("sessions") },
+      { name: "Connections", read: () => gauge("connections") },
+    ]),
+    chart("Messages per second", [
+      { name: "From clients", read: () => rate("messagesReceived") },
+      { name: "To clients", read: () => rate("messagesSent") },
+    ]),
+    chart("Logins per second", [
+      { name: "Successful", read: () => rate("logins") },
+      { name: "Failed", read: () => rate("failedLogins") },
+    ]),
+    chart("Client traffic per second", [
+      { name: "In", read: () => rate("bytesReceived") },
+      { name: "Out", read: () => rate("bytesSent") },
+    ], sizes),
+    chart("Queues", [
+      { name: "Writes", read: () => gauge("queuedWrites") },
+      { name: "Commits", read: () => gauge("queuedCommits") },
+      { name: "Passwords", read: () => gauge("queuedPasswords") },
+    ]),
+    chart("Memory", [{ name: "In use", read: () => gauge("memoryBytes") }], sizes),
+  ];
+  const problem = h("div", { class: "problem" });
+  watchCounters((text) => {
+    fill(problem, text && notice("warning", text));
+    for (const { draw } of all) draw();
+  }, signal);
+  return h("section", { class: "charts", "aria-label": "Live charts" }, problem, all.map(({ element }) => element));
+}
+
+/** The counters cover all domains, so a caller that is limited to some gets only their counts. */
+function domainOverview() {
+  const load = async () => Promise.all((await loadDomains()).map(async (domain) => {
+    const count = (/** @type {"session/countSessions" | "account/countOnlineUsers"} */ command) =>
+      call(command, { domain: domain.domain }).catch(fallback(0, "notServed"));
+    return { ...domain, sessions: await count("session/countSessions"), online: await count("account/countOnlineUsers") };
+  }));
+  return loader(load, (domains) => [
+    tiles(
+      tile("Accounts", number(sum(domains.map(({ accounts }) => accounts))), `in ${counted(domains.length, "domain")}`),
+      tile("Online", number(sum(domains.map(({ online }) => online))), "accounts with a session"),
+      tile("Sessions", number(sum(domains.map(({ sessions }) => sessions))), "connected or resumable")),
+    card({ title: "Your domains" }, table(domains, [
+      { name: "Domain", cell: domainName },
+      { name: "Accounts", kind: "number", cell: ({ accounts }) => number(accounts) },
+      { name: "Online", kind: "number", cell: ({ online }) => number(online) },
+      { name: "Sessions", kind: "number", cell: ({ sessions }) => number(sessions) },
+    ])),
+  ], { isLive: true });
+}

@@ -1,0 +1,155 @@
+// The list of MUC and MUC Light rooms.
+
+import { call, fallback, page } from "../lib/api.js";
+import { fill, h } from "../lib/dom.js";
+import { domainNames, splitJid } from "../lib/domains.js";
+import { number } from "../lib/format.js";
+import { href, navigate, rememberQuery } from "../lib/router.js";
+import { ask } from "../ui/dialog.js";
+import { filter, searchBox, textField } from "../ui/fields.js";
+import { emptyState, loader } from "../ui/loader.js";
+import { badge, button, card, muted, pageHeader, twoLines, withAvatar } from "../ui/parts.js";
+import { pagedTable } from "../ui/table.js";
+
+/** @import { Choice } from "../ui/fields.js" */
+
+/** @type {Choice[]} The kinds of rooms, by the first label of their service. */
+const KINDS = [["conference", "MUC rooms"], ["muclight", "MUC Light rooms"]];
+
+/** @type {import("./index.js").Render} */
+export function roomsPage({ query }) {
+  const actions = h("div", { class: "actions" });
+  const content = loader(domainNames, (domains) => {
+    const chosen = {
+      domain: query.get("domain") ?? domains[0] ?? "",
+      kind: query.get("kind") ?? "conference",
+      search: query.get("search") ?? "",
+    };
+    const service = () => `${chosen.kind}.${chosen.domain}`;
+    const results = h("div");
+    const choose = (/** @type {keyof typeof chosen} */ key) => (/** @type {string} */ value) => {
+      chosen[key] = value;
+      rememberQuery(chosen);
+      update();
+    };
+    const box = searchBox("Search by name", chosen.search, choose("search"));
+    const open = button("Open by address", () => openRoom(service()), { icon: "search" });
+    const update = () => {
+      // Only the MUC Light service can search.
+      box.hidden = !isLight(service());
+      fill(results, isLight(service()) ? lightRoomTable(service(), chosen.search) : roomTable(service()));
+    };
+    update();
+    fill(actions, open, button("New room", () => createRoom(service()), { kind: "primary", icon: "add" }));
+    return [
+      h("div", { class: "toolbar" }, filter("Kind of room", KINDS, chosen.kind, choose("kind")),
+        domains.length > 1 && filter("Domain", domains, chosen.domain, choose("domain")), box),
+      results,
+    ];
+  }, { isOnce: true });
+  return [pageHeader("Rooms", { description: "Group chats, including the hidden ones.", actions }), card({}, content)];
+}
+
+/** @param {string} service */
+export function isLight(service) {
+  return service.startsWith("muclight.");
+}
+
+/**
+ * Returns the link to the list that contains a room.
+ * @param {string} room
+ */
+export function listLink(room) {
+  const [kind = "", ...labels] = splitJid(room).domain.split(".");
+  return href("rooms", "", { kind, domain: labels.join(".") });
+}
+
+/** @param {string} mucDomain */
+function roomTable(mucDomain) {
+  return serviceTable(mucDomain, (paging) => page("muc/listRooms", { mucDomain, ...paging }), [
+    { name: "Room", cell: ({ jid, title }) => roomName(jid, title) },
+    { name: "Visibility", cell: (room) => (room.private ? badge("Hidden") : badge("Public", "accent")) },
+    { name: "When empty", cell: ({ persistent }) => (persistent ? "Kept" : "Deleted") },
+    { name: "Node", cell: ({ node }) => node ?? muted("Not loaded") },
+  ]);
+}
+
+/**
+ * @param {string} mucDomain
+ * @param {string} search
+ */
+function lightRoomTable(mucDomain, search) {
+  return serviceTable(mucDomain, (paging) => page("muc_light/listRooms", { mucDomain, filter: search || null, ...paging }), [
+    { name: "Room", cell: ({ jid, name }) => roomName(jid, name) },
+    { name: "Subject", kind: "wide", cell: ({ subject }) => subject },
+    { name: "Members", kind: "number", cell: ({ usersNumber }) => number(usersNumber) },
+  ], search);
+}
+
+/**
+ * @template Row
+ * @param {string} service
+ * @param {(paging: {limit: number, after?: string}) => Promise<import("../lib/api.js").Page<Row>>} load
+ * @param {import("../ui/table.js").Column<Row>[]} columns
+ * @param {string} [search]
+ */
+function serviceTable(service, load, columns, search) {
+  let isEnabled = true;
+  const loadIfEnabled = async (/** @type {{limit: number, after?: string}} */ paging) => {
+    const found = await load(paging).catch(fallback(null, "notServed"));
+    isEnabled = found !== null;
+    return found ?? { items: [], next: null };
+  };
+  return pagedTable(loadIfEnabled, columns, () => {
+    if (!isEnabled) return emptyState("rooms", "This kind of room is disabled", `The server has no service at ${service}.`);
+    if (search) return emptyState("search", "No matching room", `No room at ${service} has “${search}” in its name.`);
+    return emptyState("rooms", `No rooms at ${service} yet`, "Users create rooms from their apps. You can create one too.");
+  });
+}
+
+/**
+ * @param {string} jid
+ * @param {string} title
+ */
+function roomName(jid, title) {
+  const name = title || splitJid(jid).local;
+  return withAvatar(name, twoLines(h("a", { href: href("rooms", jid) }, name), jid));
+}
+
+/**
+ * @param {string} name A room's JID, or only its local part.
+ * @param {string} service
+ */
+function roomJid(name, service) {
+  return name.includes("@") ? name.trim() : `${name.trim()}@${service}`;
+}
+
+/** @param {string} service */
+function openRoom(service) {
+  ask({
+    title: "Open room",
+    fields: textField("room", "Address", { hint: `A room's JID, or only the part before @${service}.` }),
+    submit: "Open",
+    run: async (value) => () => navigate(href("rooms", roomJid(value("room"), service))),
+  });
+}
+
+/** @param {string} service */
+function createRoom(service) {
+  ask({
+    title: "New room",
+    fields: [
+      textField("id", "Address", { hint: `The part before @${service}.` }),
+      textField("owner", "Owner", { hint: "The JID of an account." }),
+    ],
+    submit: "Create room",
+    async run(value) {
+      const [id, owner] = [value("id").trim(), value("owner").trim()];
+      const { jid } = await (isLight(service)
+        ? call("muc_light/createRoom", { mucDomain: service, id, name: id, owner })
+        : call("muc/createInstantRoom", { room: roomJid(id, service), owner }));
+      navigate(href("rooms", jid));
+      return `The room ${jid} was created`;
+    },
+  });
+}

@@ -1,0 +1,79 @@
+// Modal dialogs. The native element traps the focus, returns it afterwards, and closes with Escape.
+
+import { h, uniqueId } from "../lib/dom.js";
+import { textField } from "./fields.js";
+import { form } from "./form.js";
+import { refresh } from "./loader.js";
+import { button } from "./parts.js";
+import { toast } from "./toast.js";
+
+/** @import { Child } from "../lib/dom.js" */
+/** @import { Values } from "./form.js" */
+
+/**
+ * @typedef {object} Action
+ * @property {string} title
+ * @property {Child} [description] The consequences.
+ * @property {Child} [fields]
+ * @property {string} submit The text of the button that confirms.
+ * @property {boolean} [isDestructive]
+ * @property {string} [typeToConfirm] A name that the user must type, for actions that delete data permanently.
+ * @property {(value: Values) => Promise<{message: string} | string | (() => void)>} run
+ *   Returns the confirmation to show, or a function that is called once the dialog is closed.
+ */
+
+/**
+ * Asks for input or confirmation, runs an action, and reloads the page's data.
+ * @param {Action} action
+ */
+export function ask({ title, description, fields, submit, isDestructive, typeToConfirm, run }) {
+  const content = [
+    description && h("p", {}, description),
+    fields,
+    typeToConfirm && textField("confirmation", `Type ${typeToConfirm} to confirm`),
+  ].flat();
+  const dialog = open(title, form({
+    content,
+    submit,
+    isDestructive,
+    cancel: button("Cancel", () => dialog.close()),
+    async run(value) {
+      if (typeToConfirm && value("confirmation").trim() !== typeToConfirm) {
+        throw new Error(`The confirmation must be exactly ${typeToConfirm}.`);
+      }
+      const outcome = await run(value);
+      dialog.close();
+      if (typeof outcome === "function") return outcome();
+      toast(typeof outcome === "string" ? outcome : outcome.message);
+      refresh();
+    },
+  }));
+}
+
+/**
+ * Shows a result, and reloads the page's data when it is closed.
+ * @param {string} title
+ * @param {Child[]} content
+ */
+export function show(title, ...content) {
+  const done = button("Done", () => dialog.close(), { kind: "primary" });
+  const dialog = open(title, h("div", { class: "form" }, ...content, h("div", { class: "actions" }, done)));
+  dialog.addEventListener("close", refresh);
+}
+
+export function closeDialogs() {
+  for (const dialog of document.querySelectorAll("dialog")) dialog.close();
+}
+
+/**
+ * @param {string} title
+ * @param {HTMLElement} content
+ */
+function open(title, content) {
+  const id = uniqueId();
+  const dialog = h("dialog", { "aria-labelledby": id }, h("h2", { id }, title), content);
+  dialog.addEventListener("close", () => dialog.remove());
+  document.body.append(dialog);
+  dialog.showModal();
+  return dialog;
+}

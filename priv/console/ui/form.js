@@ -1,0 +1,39 @@
+// A form that runs an action once at a time, and shows its error.
+
+import { messageOf } from "../lib/api.js";
+import { fill, h } from "../lib/dom.js";
+import { valuesOf } from "./fields.js";
+import { notice } from "./parts.js";
+
+/** @import { Child } from "../lib/dom.js" */
+
+/** @typedef {(name: string) => string} Values */
+
+/**
+ * @param {object} options
+ * @param {Child} options.content
+ * @param {string} options.submit The text of the submit button.
+ * @param {(value: Values) => Promise<unknown>} options.run
+ * @param {boolean} [options.isDestructive]
+ * @param {Child} [options.cancel]
+ */
+export function form({ content, submit, run, isDestructive, cancel }) {
+  const problem = h("div", { class: "problem" });
+  const submitButton = h("button", { class: `button ${isDestructive ? "destructive" : "primary"}` }, submit);
+  const element = h("form", { class: "form" }, content, problem, h("div", { class: "actions" }, cancel, submitButton));
+  element.addEventListener("submit", async (event) => {
+    event.preventDefault();
+    // The button is not disabled, because it would lose the focus.
+    if (submitButton.ariaBusy) return;
+    submitButton.ariaBusy = "true";
+    fill(problem);
+    try {
+      await run(valuesOf(element));
+    } catch (error) {
+      fill(problem, notice("failed", messageOf(error)));
+    } finally {
+      submitButton.ariaBusy = null;
+    }
+  });
+  return element;
+}
