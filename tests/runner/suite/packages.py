@@ -31,6 +31,8 @@ OF_LONG_PARTS = {
 }
 # Where there are newer ones from elsewhere, Debian's would take their place.
 PROGRAMS = {
+    "lint": {"npm": "npm"},
+    "admin": {"npm": "npm", "chromium": "chromium"},
     "unit": {"java": "default-jre-headless", "mvn": "maven", "go": "golang"},
     "interop": {"npm": "npm", "profanity": "profanity-light", "go": "golang"},
     "federation": {"npm": "npm", "go": "golang"},

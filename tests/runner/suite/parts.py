@@ -11,7 +11,7 @@ from schedule import Job
 from services import Services
 
 PARTS = {
-    "lint": "format, licences, forbidden crates, new Python and shell scripts (Clippy runs in every build)",
+    "lint": "format, licences, forbidden crates, new Python and shell scripts, the console (Clippy runs in every build)",
     "unit": "tests in Rust: of single functions, of whole servers in one process, of every store and service",
     "interop": "clients that none of us wrote, against the real binary over TLS",
     "admin": "the admin APIs, webhooks and the console, with third-party clients against the real binary",
@@ -172,10 +172,12 @@ class Preparing(threading.Thread):
 
 def lint(source):
     install(source, "linters")
+    install(source, "js_linters")
     return [
         Job("format", ["cargo", "fmt", "--all", "--check"], folder=source),
         Job("dependencies", ["python3", "-B", "tests/runner/checks/dependencies.py"], folder=source),
         Job("scripts", ["python3", "-B", "tests/runner/checks/scripts.py"], folder=source),
+        Job("javascript", ["tests/runner/checks/javascript"], folder=source),
         Job("harness", ["python3", "-B", "-m", "unittest", "discover", "--start-directory", "tests/runner/checks"], folder=source),
         Job("targets", ["python3", "-B", "-m", "unittest", "targets.test_table"], folder=source / "tests/perf/load"),
     ]
