@@ -1,0 +1,25 @@
+"""The fixtures of the console's tests."""
+import pytest
+from support.browser import Browser
+from support.name_server import EmptyNameServer
+from support.server import Server
+
+
+@pytest.fixture(scope="session")
+def name_server():
+    with EmptyNameServer() as running:
+        yield running
+
+
+@pytest.fixture(scope="session")
+def site(tmp_path_factory, name_server):
+    """The shared server of these tests. The overview runs `doctor`, so it needs a name server of its own."""
+    with Server(tmp_path_factory.mktemp("console"), {"general": {"name_servers": [name_server.address]}}) as shared:
+        yield shared
+        shared.assert_no_secrets_in_log()
+
+
+@pytest.fixture(scope="session")
+def browser():
+    with Browser() as running:
+        yield running

@@ -1,0 +1,113 @@
+"""Every page of the console loads, shows users' text as text, and fits on a phone."""
+from urllib.parse import quote
+
+import pytest
+from support.browser import PHONE
+from support.console import PAGES, join, report, upload
+from support.server import DOMAIN, unique
+
+MARKUP = "<img src=x onerror=alert(1)><b>bold"
+
+
+def create_pages_with(text, site, log_in):
+    """Puts the text wherever users can. Returns the pages that must show it, each with the number of places."""
+    # A local part cannot have angle brackets, but it can have the special characters of a URL.
+    account = site.account("%3cb%3e#?")
+    session = log_in(account, resource=text)
+    room = f"{unique('hall')}@conference.{DOMAIN}"
+    site.call("muc/createInstantRoom", room=room, owner=account.jid)
+    site.call("muc/changeRoomConfiguration", room=room, set=[f"roomname={text}"])
+    site.call("roster/addContact", user=account.jid, contact="nurse@example.org", name=text, groups=[text])
+    join(session, room, text)
+    report(session, "tybalt@example.org", text)
+    upload(session, text)
+    site.post("token/revoke", {"name": text})
+    return {f"accounts/{quote(account.jid)}": 4, "rooms": 1, f"rooms/{room}": 4, "reports": 1, "audit": 1}
+
+
+def test_every_page_loads_and_markup_stays_text(site, browser, log_in):
+    with_markup = create_pages_with(MARKUP, site, log_in)
+    browser.open(site.ctl("console"))
+    assert "token" not in browser.evaluate("location.href")
+    assert browser.texts("nav a") == list(PAGES.values())
+    for path in {**PAGES, **with_markup, "commands/account/registerUser": None}:
+        text = browser.visit(path)
+        assert browser.texts(".state.failed, main img, main b") == [], path
+        assert text.count(MARKUP) >= with_markup.get(path, 0), path
+        assert path not in PAGES or browser.text("h1") == PAGES[path]
+    # This server has no webhook, which the API reports with the status 404.
+    assert [problem for problem in browser.problems() if "/v1/events/status" not in problem] == []
+
+
+@pytest.mark.long
+def test_no_page_is_wider_than_a_phone(site, browser, log_in):
+    with_long_text = create_pages_with("W" * 120, site, log_in)
+    browser.sign_in(site, size=PHONE)
+    for path in {**PAGES, **with_long_text, "commands/muc/changeRoomConfiguration": None}:
+        browser.visit(path)
+        assert browser.evaluate("document.documentElement.scrollWidth") <= PHONE[0], path
+    browser.visit(next(iter(with_long_text)))
+    browser.click("Delete")
+    assert browser.evaluate("(({scrollWidth, clientWidth}) => scrollWidth - clientWidth)(document.querySelector('dialog'))") == 0
+    browser.click("Cancel")
+    browser.click("Menu")
+    browser.click("Rooms", role="link")
+    browser.sees("Rooms", within="h1")
+    assert not browser.evaluate("document.querySelector('nav').checkVisibility()")
+
+
+@pytest.mark.long
+def test_charts_follow_the_traffic(site, browser, log_in):
+    romeo = log_in(site.account("romeo"))
+    browser.sign_in(site)
+    browser.sees("Sessions\n1", within=".chart .legend")
+    for _ in range(20):
+        romeo.say(romeo.account.jid, "hello")
+    browser.run("waitFor", "parseFloat(document.querySelectorAll('.chart')[1].querySelector('dd').innerText) > 0")
+
+
+@pytest.mark.long
+def test_overview_shows_the_advice_of_doctor(site, browser):
+    problems = [finding for finding in site.call("server/doctor")["findings"] if finding["level"] != "ok"]
+    dns = next(finding for finding in problems if finding["check"].startswith("dns"))
+    browser.sign_in(site)
+    assert dns["advice"].replace("`", "") in browser.evaluate("document.querySelector('.health').textContent")
+
+
+@pytest.mark.long
+def test_theme_follows_the_system_until_one_is_chosen(site, browser):
+    def is_dark():
+        return browser.evaluate("parseInt(getComputedStyle(document.body).backgroundColor.slice('rgb('.length)) < 128")
+
+    browser.sign_in(site, scheme="dark")
+    assert is_dark()
+    browser.click("Theme: system")
+    browser.run("reload")
+    browser.wait_until_loaded()
+    assert not is_dark()
+    browser.evaluate("localStorage.clear()")
+
+
+@pytest.mark.long
+def test_failed_load_can_be_repeated(site, browser):
+    browser.sign_in(site)
+    browser.run("setOffline", True)
+    assert "The server is unreachable" in browser.visit("tokens")
+    browser.run("setOffline", False)
+    browser.click("Try again")
+    browser.sees("(you)")
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(("path", "expected"), [
+    ("nothing", "no such page"),
+    (f"accounts/nobody@{DOMAIN}", "No such account"),
+    ("accounts/%zz", "is not"),
+    (f"rooms/nowhere@conference.{DOMAIN}", "No such room"),
+    (f"rooms/nowhere@muclight.{DOMAIN}", "No such room"),
+    ("federation/example.org", "No streams"),
+    ("commands/no/such", "No such command"),
+])
+def test_unknown_subject_is_explained(site, browser, path, expected):
+    browser.sign_in(site)
+    assert expected in browser.visit(path)

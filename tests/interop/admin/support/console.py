@@ -1,0 +1,34 @@
+"""Creates what the pages of the console show, as users do."""
+from urllib.parse import urlsplit
+from xml.sax.saxutils import escape, quoteattr
+
+from . import http
+
+PAGES = {
+    "": "Overview", "accounts": "Accounts", "invitations": "Invitations", "rooms": "Rooms", "reports": "Spam reports",
+    "domains": "Domains", "federation": "Federation", "cluster": "Cluster", "webhooks": "Webhooks", "tokens": "API tokens",
+    "audit": "Audit log", "commands": "Commands",
+}
+
+
+def join(session, room, nick):
+    muc = "<x xmlns='http://jabber.org/protocol/muc'/>"
+    session.send(f"<presence xmlns='jabber:client' to={quoteattr(f'{room}/{nick}')}>{muc}</presence>")
+    session.sees_presence(f"{room}/{nick}")
+
+
+def report(session, jid, text, reason="spam"):
+    """Blocks and reports a JID (XEP-0377)."""
+    details = f"<report xmlns='urn:xmpp:reporting:1' reason='urn:xmpp:reporting:{reason}'><text>{escape(text)}</text></report>"
+    answer = session.ask("set", f"<block xmlns='urn:xmpp:blocking'><item jid='{jid}'>{details}</item></block>")
+    assert answer.type == "result"
+
+
+def upload(session, name, content=b"content"):
+    """Uploads a file (XEP-0363)."""
+    account, namespace = session.account, "urn:xmpp:http:upload:0"
+    request = f"<request xmlns='{namespace}' filename={quoteattr(name)} size='{len(content)}'/>"
+    put = session.ask("get", request, f"upload.{account.domain}").xml.find(f".//{{{namespace}}}put")
+    url, headers = urlsplit(put.get("url")), {header.get("name"): header.text for header in put}
+    path = f"{url.path}?{url.query}" if url.query else url.path
+    assert http.request(account.server.http_port, "PUT", path, content, headers).status == 201

@@ -1,0 +1,26 @@
+"""A DNS server on loopback that knows no names, so that `doctor` and federation reach no other host."""
+import socketserver
+import threading
+
+NXDOMAIN = b"\x81\x83"
+HEADER_BYTES = 12
+
+
+class _Handler(socketserver.BaseRequestHandler):
+    def handle(self):
+        query, connection = self.request
+        # The question is a name that ends with a zero byte, a type and a class (RFC 1035 section 4.1.2).
+        question = query[HEADER_BYTES:query.index(b"\0", HEADER_BYTES) + 5]
+        connection.sendto(query[:2] + NXDOMAIN + b"\0\1" + bytes(6) + question, self.client_address)
+
+
+class EmptyNameServer:
+    def __enter__(self):
+        self._server = socketserver.UDPServer(("127.0.0.1", 0), _Handler)
+        self.address = f"127.0.0.1:{self._server.server_address[1]}"
+        threading.Thread(target=self._server.serve_forever, args=[0.05], daemon=True).start()
+        return self
+
+    def __exit__(self, *_):
+        self._server.shutdown()
+        self._server.server_close()
