@@ -104,7 +104,12 @@ const RULES: &[Rule] = &[
     Rule {
         layer: "server/src/admin/commands",
         except: &[],
-        never: &["admin::socket", "admin::ad_hoc", "admin::http", "crate::ctl"],
+        never: &[
+            "admin::socket",
+            "admin::ad_hoc",
+            "admin::http",
+            "crate::ctl",
+        ],
         reason: "a command must work through every front end",
     },
     Rule {

@@ -4,11 +4,11 @@
 mod api;
 pub mod auth;
 pub mod body;
+mod console;
 #[cfg(feature = "graphql")]
 mod graphql;
 #[cfg(not(feature = "graphql"))]
 mod no_graphql;
-mod console;
 
 use std::sync::Arc;
 
