@@ -75,6 +75,10 @@ pub enum UsageError {
         "refusing to read an archive from a terminal: redirect standard input, and use -i without -t for docker or kubectl"
     )]
     ArchiveFromTerminal,
+    #[error(
+        "the server would create its control socket at {actual}, not at {expected}: specify its data directory with --data"
+    )]
+    OtherSocket { expected: PathBuf, actual: PathBuf },
     #[error(transparent)]
     AccountList(TableError),
     #[error(transparent)]

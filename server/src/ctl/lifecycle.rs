@@ -16,7 +16,7 @@ use crate::admin::commands::server::{ServerCommand, Status};
 use crate::admin::{AdminCommand, Code, Refusal};
 
 /// Interval at which a starting or stopping server is polled.
-const POLL_INTERVAL: Duration = Duration::from_millis(100);
+pub const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// Maximum time between the closing of the connection and the server's exit.
 const EXIT_TIMEOUT: Duration = Duration::from_secs(10);
 

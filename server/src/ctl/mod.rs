@@ -10,6 +10,7 @@ mod failure;
 mod import;
 mod json;
 mod kubernetes;
+mod launch;
 mod lifecycle;
 mod locate;
 mod manual;
@@ -87,20 +88,33 @@ enum Task {
     /// Alias of `cluster remove --force`
     #[command(name = "remove_from_cluster")]
     RemoveFromCluster(RemoveNode),
+    /// Start the server in the background, and wait until it responds
+    Start(launch::Start),
+    /// Run the server in the foreground, with its log on the terminal
+    #[command(visible_alias = "foreground")]
+    Live(ConfigArgs),
+    /// Restart the running server, and wait until it responds again
+    Restart(launch::Watch),
     /// Wait until the server is ready and has joined its cluster
     Started {
+        #[command(flatten)]
+        place: ConfigArgs,
         /// The maximum time to wait
         #[arg(long, value_name = "SECONDS", default_value_t = 60)]
         timeout: u64,
     },
     /// Show the server's domains, listeners and health
-    Status,
+    Status(ConfigArgs),
     /// Stop the server gracefully, and wait until it has stopped
     Stop {
+        #[command(flatten)]
+        place: ConfigArgs,
         /// Return without waiting for the server to stop
         #[arg(long)]
         no_wait: bool,
     },
+    /// Wait until the server has stopped
+    Stopped(launch::Watch),
     /// Print the versions of meerkatctl and the server
     Version,
     /// Print a shell completion script; source it, or save it in the shell's completion directory
@@ -182,9 +196,13 @@ fn perform(
 ) -> Result<ExitCode, Failure> {
     let path = task.path();
     match task {
-        Task::Started { timeout } => lifecycle::started(socket, timeout, json, &path, out),
-        Task::Stop { no_wait } => lifecycle::stop(socket, no_wait, json, &path, out),
-        Task::Status => run_command(
+        Task::Start(start) => launch::print(launch::start(&start, socket)?, json, &path, out),
+        Task::Live(place) => launch::live(&place, socket),
+        Task::Restart(watch) => launch::print(launch::restart(&watch, socket)?, json, &path, out),
+        Task::Stopped(watch) => launch::print(launch::stopped(&watch, socket)?, json, &path, out),
+        Task::Started { timeout, .. } => lifecycle::started(socket, timeout, json, &path, out),
+        Task::Stop { no_wait, .. } => lifecycle::stop(socket, no_wait, json, &path, out),
+        Task::Status(_) => run_command(
             AdminCommand::Server(ServerCommand::Status {}),
             socket,
             json,
@@ -344,7 +362,13 @@ impl Task {
     fn socket(&self) -> Option<PathBuf> {
         match self {
             Task::Db(command) => command.place().socket(),
-            Task::Doctor(place) => place.socket(),
+            Task::Doctor(place)
+            | Task::Live(place)
+            | Task::Status(place)
+            | Task::Started { place, .. }
+            | Task::Stop { place, .. } => place.socket(),
+            Task::Start(start) => start.place.socket(),
+            Task::Restart(watch) | Task::Stopped(watch) => watch.place.socket(),
             Task::Setup(options) => options.place.socket(),
             Task::Admin(AdminCommand::Cluster(ClusterCommand::Bootstrap(arguments))) => {
                 arguments.place.socket()
@@ -364,8 +388,12 @@ impl Task {
             Task::JoinCluster(_) => ResultPath::new("cluster", "join"),
             Task::LeaveCluster(_) => ResultPath::new("cluster", "leave"),
             Task::RemoveFromCluster(_) => ResultPath::new("cluster", "remove"),
+            Task::Start(_) => ResultPath::new("server", "start"),
+            Task::Live(_) => ResultPath::new("server", "live"),
+            Task::Restart(_) => ResultPath::new("server", "restart"),
+            Task::Stopped(_) => ResultPath::new("server", "stopped"),
             Task::Started { .. } => ResultPath::new("server", "started"),
-            Task::Status => ResultPath::new("server", "status"),
+            Task::Status(_) => ResultPath::new("server", "status"),
             Task::Stop { .. } => ResultPath::new("server", "stop"),
             Task::Version => ResultPath::new("server", "version"),
             Task::Completions { .. } => ResultPath::new("server", "completions"),

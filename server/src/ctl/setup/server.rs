@@ -1,10 +1,8 @@
 //! Starts and controls the local server during setup.
 
-use std::fs::{self, File};
+use std::fs;
 use std::io;
 use std::net::SocketAddr;
-use std::os::unix::fs::MetadataExt;
-use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command as Process, Stdio};
 use std::thread::sleep;
@@ -21,6 +19,7 @@ use crate::admin::commands::server::{ReloadResult, ServerCommand, Status};
 use crate::admin::socket::protocol::Line;
 use crate::ctl::connection::{Connection, decode};
 use crate::ctl::failure::Failure;
+use crate::ctl::launch::{LOG_NAME, UNIT, has_unit, spawn};
 use crate::ctl::lifecycle;
 use crate::setup::{Options, Plan, SetupError};
 
@@ -30,7 +29,6 @@ const START_POLL: Duration = Duration::from_millis(100);
 /// Maximum time for the server in a container to open its control socket.
 const CONTAINER_START: Duration = Duration::from_secs(20);
 const PACKAGE_FILE: &str = "/etc/meerkat/meerkat.toml";
-const UNIT: &str = "meerkat.service";
 
 /// The server that is being set up, which may not be running yet.
 pub struct LocalServer<'a> {
@@ -84,7 +82,7 @@ impl<'a> LocalServer<'a> {
             .and_then(|status| status.config_file.as_ref())
         {
             // The operator has deleted the package's file to start over.
-            let is_deleted = !Path::new(file).exists() && has_unit(options);
+            let is_deleted = !Path::new(file).exists() && has_unit(&options.place);
             return if is_deleted {
                 PACKAGE_FILE.into()
             } else {
@@ -94,7 +92,7 @@ impl<'a> LocalServer<'a> {
         let data = options.place.data_option();
         let environment = meerkat_config::environment();
         let file = meerkat_config::config_file(options.place.config_option(), data, &environment);
-        let file = file.or_else(|| has_unit(options).then(|| PACKAGE_FILE.into()));
+        let file = file.or_else(|| has_unit(&options.place).then(|| PACKAGE_FILE.into()));
         let file =
             file.unwrap_or_else(|| meerkat_config::generated_config_file(data, &environment));
         std::path::absolute(&file).unwrap_or(file)
@@ -130,7 +128,7 @@ impl<'a> LocalServer<'a> {
                 connection.until_closed();
                 "see its log".to_owned()
             }
-            None if has_unit(options) => {
+            None if has_unit(&options.place) => {
                 let advice = format!("see `journalctl -u {UNIT}`");
                 match Process::new("systemctl")
                     .args(["restart", UNIT])
@@ -142,8 +140,9 @@ impl<'a> LocalServer<'a> {
                 }
             }
             None => {
-                let log = options.place.data_dir(&plan.config).join("meerkat.log");
-                let spawned = spawn(plan, options, &log)
+                let data_dir = options.place.data_dir(&plan.config);
+                let log = data_dir.join(LOG_NAME);
+                let spawned = spawn(Some(&plan.file), &data_dir, &log)
                     .map_err(|error| SetupError::Start(error.to_string()))?;
                 console.print_line(&format!(
                     "Started the server as process {}, with its log in {}. No service manager will restart it (docs/install/debian.md)",
@@ -254,24 +253,6 @@ impl<'a> LocalServer<'a> {
     }
 }
 
-/// Returns whether systemd manages this server. A server with a custom configuration or data
-/// directory is not the unit's.
-fn has_unit(options: &Options) -> bool {
-    let is_elsewhere = options.place.socket().is_some()
-        || ["MEERKAT_CONFIG", "MEERKAT_DATA"]
-            .iter()
-            .any(|name| std::env::var_os(name).is_some());
-    let is_installed = || {
-        let status = Process::new("systemctl")
-            .args(["cat", UNIT])
-            .stdout(Stdio::null())
-            .stderr(Stdio::null())
-            .status();
-        status.is_ok_and(|status| status.success())
-    };
-    !is_elsewhere && Path::new("/run/systemd/system").exists() && is_installed()
-}
-
 /// Returns whether this is the server's container, in which process 1 is `tini -- meerkat`.
 fn is_starting_in_container() -> bool {
     let command = fs::read("/proc/1/cmdline").unwrap_or_default();
@@ -279,36 +260,4 @@ fn is_starting_in_container() -> bool {
         .split(|byte| *byte == 0)
         .take(3)
         .any(|word| word == b"meerkat" || word.ends_with(b"/meerkat"))
-}
-
-/// Starts the server in the background, without a service manager.
-fn spawn(plan: &Plan, options: &Options, log: &Path) -> io::Result<Child> {
-    let data_dir = options.place.data_dir(&plan.config);
-    fs::create_dir_all(&data_dir)?;
-    if fs::metadata(&data_dir)?.uid() != rustix::process::geteuid().as_raw()
-        && rustix::process::geteuid().is_root()
-    {
-        let why = format!(
-            "start `meerkat` as the owner of {}, and run this command again",
-            data_dir.display()
-        );
-        return Err(io::Error::other(why));
-    }
-    let output = File::options().create(true).append(true).open(log)?;
-    let program = std::env::current_exe()?.with_file_name("meerkat");
-    let mut server = Process::new(&program);
-    server
-        .arg("--config")
-        .arg(&plan.file)
-        .arg("--data")
-        .arg(&data_dir);
-    // Its own process group keeps it alive when the operator interrupts setup.
-    server
-        .stdin(Stdio::null())
-        .stdout(output.try_clone()?)
-        .stderr(output)
-        .process_group(0);
-    server
-        .spawn()
-        .map_err(|error| io::Error::other(format!("{}: {error}", program.display())))
 }
