@@ -10,6 +10,9 @@ settings! {
         /// Callers that authenticate with a name and a password (HTTP Basic), as backends written
         /// for MongooseIM do. New backends should use `meerkatctl token create` instead.
         now users: Tables<AdminUser> = Tables::default();
+        /// The version of ejabberd's HTTP API for requests whose path has none. Use 0 for a backend
+        /// that was written for ejabberd 23.04 or earlier.
+        now ejabberd_api_version: u32 = 3, in 0..=3;
     }
 }
 

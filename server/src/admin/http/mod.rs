@@ -5,8 +5,11 @@ mod api;
 pub mod auth;
 pub mod body;
 mod console;
+mod ejabberd;
+mod foreign;
 #[cfg(feature = "graphql")]
 mod graphql;
+mod mongooseim_rest;
 #[cfg(not(feature = "graphql"))]
 mod no_graphql;
 
@@ -72,9 +75,9 @@ fn service_routes(service: AdminService) -> Router<Arc<AdminSite>> {
             no_graphql::routes()
         }
 
-        AdminService::MongooseimRest => Router::new(),
+        AdminService::MongooseimRest => mongooseim_rest::routes(),
 
-        AdminService::Ejabberd => Router::new(),
+        AdminService::Ejabberd => ejabberd::routes(),
     }
 }
 
