@@ -369,7 +369,7 @@ impl Rooms {
         )
     }
 
-    /// Creates a persistent room.
+    /// Creates a persistent room. It has no owner if `owner` is the room itself.
     pub async fn create(&self, room: &BareJid, owner: &BareJid, router: &Arc<Router>) -> IqResult {
         result(
             self.send_request(

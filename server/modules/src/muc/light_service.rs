@@ -21,11 +21,12 @@ use super::record::{RoomRecord, rooms_of};
 use super::wire::{Action, Outcome, Reply};
 use super::{Rooms, archive_features, store_unavailable};
 
+/// The namespace of MUC Light, and the prefix of the namespaces of its requests.
 pub const LIGHT: &str = "urn:xmpp:muclight:0";
 pub const CREATE: &str = "urn:xmpp:muclight:0#create";
 const BLOCKING: &str = "urn:xmpp:muclight:0#blocking";
 /// The account collection that holds the block list. Its keys are `room JID` and `user JID`.
-const BLOCKED: &str = "muclight blocking";
+pub const BLOCKED: &str = "muclight blocking";
 const BLOCKED_BYTES: u64 = 64 << 10;
 const PAGE: usize = 500;
 

@@ -18,6 +18,7 @@ pub(crate) mod log;
 mod maintenance;
 pub mod nick;
 mod occupant;
+pub mod operator;
 pub mod record;
 mod relay;
 mod remote_rooms;

@@ -168,6 +168,14 @@ impl<'a> RoomCursor<'a> {
         }
     }
 
+    /// Moves the cursor behind a JID, which need not exist.
+    pub fn after(self, room: &BareJid) -> RoomCursor<'a> {
+        RoomCursor {
+            last: room.to_string(),
+            ..self
+        }
+    }
+
     /// Returns the account number, JID and record of the next room, or `None` after the last.
     pub async fn next(
         &mut self,

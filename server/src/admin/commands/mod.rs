@@ -23,6 +23,7 @@ pub mod json_arg;
 pub mod last;
 pub mod mam;
 pub mod muc;
+pub mod muc_light;
 pub mod offline;
 mod online;
 mod page;
@@ -102,6 +103,10 @@ pub enum AdminCommand {
     /// MUC rooms: create, configure, list, invite, kick, destroy
     #[command(subcommand)]
     Muc(muc::MucCommand),
+    /// MUC Light rooms: create, configure, list, invite, kick, delete
+    #[command(subcommand, name = "muc_light")]
+    #[serde(rename = "muc_light")]
+    MucLight(muc_light::MucLightCommand),
     /// PubSub nodes of accounts and of the service: list, purge, delete
     #[command(subcommand)]
     Pubsub(pubsub::PubsubCommand),
@@ -158,6 +163,7 @@ pub fn rules() -> impl Iterator<Item = &'static Rule> {
         last::RULES,
         mam::RULES,
         muc::RULES,
+        muc_light::RULES,
         offline::RULES,
         private::RULES,
         pubsub::RULES,
@@ -197,6 +203,7 @@ impl AdminCommand {
             AdminCommand::Stat(command) => command.dispatch(to),
             AdminCommand::Mam(command) => command.dispatch(to),
             AdminCommand::Muc(command) => command.dispatch(to),
+            AdminCommand::MucLight(command) => command.dispatch(to),
             AdminCommand::Pubsub(command) => command.dispatch(to),
             AdminCommand::Server(command) => command.dispatch(to),
             AdminCommand::Stanza(command) => command.dispatch(to),

@@ -49,13 +49,21 @@ impl<'a, R: ResultType> PageSender<'a, R> {
             self.to_skip -= 1;
             return Ok(true);
         }
+        if !self.advance(key) {
+            return Ok(false);
+        }
+        self.items.send(item).await?;
+        Ok(true)
+    }
+
+    /// Counts an item towards the limit without sending it. Returns false if the page is full.
+    pub fn advance(&mut self, key: String) -> bool {
         if self.left == 0 {
             self.items.set_next_page(std::mem::take(&mut self.last_key));
-            return Ok(false);
+            return false;
         }
         self.left -= 1;
         self.last_key = key;
-        self.items.send(item).await?;
-        Ok(true)
+        true
     }
 }

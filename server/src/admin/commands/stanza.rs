@@ -62,7 +62,7 @@ pub struct SendStanza {
 /// The result of both commands.
 #[derive(Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
-struct SendResult {
+pub(super) struct SendResult {
     /// The stanza's `id`.
     id: Option<String>,
     /// The client's response to an IQ request.
@@ -109,7 +109,7 @@ async fn send_xml(admin: &Admin, xml: String) -> Result<SendResult, Refusal> {
     send(admin, read(xml.trim().as_bytes(), admin)?).await
 }
 
-async fn send(admin: &Admin, stanza: Stanza) -> Result<SendResult, Refusal> {
+pub(super) async fn send(admin: &Admin, stanza: Stanza) -> Result<SendResult, Refusal> {
     let stanza = with_id(stanza);
     check_sender(admin, stanza.from.as_ref()).await?;
     check_recipient(admin, &stanza).await?;

@@ -15,10 +15,10 @@ use super::{Room, child_named};
 use crate::muc::affiliation::{Affiliation, Role};
 use crate::muc::config::RoomConfig;
 use crate::muc::log::{Log, Message};
-use crate::muc::nick;
 use crate::muc::occupant::{Occupant, OccupantSession, PresenceDetails};
 use crate::muc::record::RoomRecord;
 use crate::muc::wire::Joiner;
+use crate::muc::{nick, temporary_error};
 
 /// Time after which a new room that its owner has not configured is unlocked with the default
 /// configuration (section 10.1.1).
@@ -49,6 +49,14 @@ impl Room {
                     .with_text("only a client session can join a room"));
             }
             self.request_attach(&[self.router.node()], true).await;
+        }
+        // The operator can make a session of another node join, and that node delivers to it.
+        if let Some(node) = occupant_session.node()
+            && self.replica_on(node).is_none()
+        {
+            self.request_attach(&[node], true).await;
+            self.replica_on(node)
+                .ok_or_else(|| temporary_error("the session's node did not respond"))?;
         }
         if is_new {
             self.create_by_joining(&account).await?;
@@ -160,7 +168,11 @@ impl Room {
         .await
     }
 
+    /// The operator names the room itself to create it without an owner.
     fn sole_owner(&self, owner: &BareJid) -> MemberChanges {
+        if *owner == self.jid {
+            return Vec::new();
+        }
         vec![(owner.clone(), self.member_as(owner, Affiliation::Owner))]
     }
 

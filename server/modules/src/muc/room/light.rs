@@ -174,7 +174,9 @@ impl Room {
         }
         let creator = actor.jid.bare();
         let config = self.config();
-        self.check_may_create(&creator)?;
+        // The limits on creating rooms do not apply to the operator.
+        let limited = Some(&creator).filter(|_| !actor.is_operator);
+        limited.map_or(Ok(()), |creator| self.check_may_create(creator))?;
         let mut fields: BTreeMap<_, _> = config
             .modules
             .muc_light
@@ -217,7 +219,7 @@ impl Room {
         };
         let members: Vec<BareJid> = changes.keys().cloned().collect();
         self.attach_member_nodes(&members).await;
-        self.create(record, self.as_members(&changes), Some(&creator))
+        self.create(record, self.as_members(&changes), limited)
             .await?;
         self.announce_members(&changes, members, None, request)
             .await;

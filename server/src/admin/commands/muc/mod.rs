@@ -1,41 +1,37 @@
-//! `meerkatctl muc ...`: MUC rooms, with MongooseIM's command names. Each command sends a stanza to
-//! the room with owner privileges.
+//! `meerkatctl muc ...`: MUC rooms, with MongooseIM's command names. Most commands send a stanza to
+//! the room with owner privileges. Those in `occupant.rs` have only the rights of their user.
 
-mod target;
+mod config;
+mod create;
+mod list;
+pub(super) mod messages;
+mod mongooseim_config;
+mod occupant;
+pub(super) mod target;
 
-use std::collections::BTreeMap;
 use std::fmt;
 
 use meerkat_base::random::random_id;
 use meerkat_modules::muc::affiliation::{Affiliation, Role};
-use meerkat_modules::muc::record::RoomCursor;
 use serde::{Deserialize, Serialize};
-use xmpp_core::{BareJid, Element, Stanza, Type, ns};
+use xmpp_core::{Element, Stanza, Type, ns};
 
+use self::messages::MessagePage;
 use self::target::Target;
 use super::args;
-use super::text::{attributes, display_message, field, flag, one_line};
-use crate::admin::rule::Effect::{Change, Read, Send};
+use super::text::{attributes, display_message, field, one_line};
+use crate::admin::rule::Effect::{Change, Read, ReadPrivate, Send};
 use crate::admin::rule::Rule;
 use crate::admin::rule::Target::{Account, Recorded, Scope};
-use crate::admin::{Admin, Code, Dispatcher, ItemSender, Refusal};
+use crate::admin::{Admin, Dispatcher, ItemSender, Refusal};
 
 /// The commands of `meerkatctl muc`.
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
 #[command(rename_all = "camelCase")]
 pub enum MucCommand {
-    /// Create a persistent room with the default configuration
-    CreateInstantRoom {
-        #[command(flatten)]
-        room: Room,
-        /// The room's owner
-        #[arg(long, value_name = "JID")]
-        owner: String,
-        /// A nickname to reserve for the owner
-        #[arg(long)]
-        nick: Option<String>,
-    },
+    /// Create a persistent room
+    CreateInstantRoom(create::CreateRoom),
     /// Destroy a room and its archive, and notify its occupants
     DeleteRoom {
         #[command(flatten)]
@@ -44,10 +40,12 @@ pub enum MucCommand {
         reason: Reason,
     },
     /// List rooms, including hidden ones, with the cluster node that owns each
-    ListRooms {
-        /// List only the rooms of this MUC service
+    ListRooms(list::ListRooms),
+    /// Count the rooms of a MUC service, including hidden ones
+    CountRooms {
+        /// The MUC service, such as conference.example.com
         #[arg(long, value_name = "DOMAIN")]
-        muc_domain: Option<String>,
+        muc_domain: String,
     },
     /// List a room's occupants
     ListRoomUsers(Room),
@@ -103,6 +101,10 @@ pub enum MucCommand {
         recipient: String,
         #[command(flatten)]
         reason: Reason,
+        /// Send a direct invitation (XEP-0249) from the inviter, which grants no membership
+        #[arg(long)]
+        #[serde(default)]
+        direct: bool,
     },
     /// Send a message to a room
     SendMessageToRoom {
@@ -115,26 +117,42 @@ pub enum MucCommand {
         #[arg(long)]
         body: String,
     },
+    /// Send a private message from one occupant to another
+    SendPrivateMessage(occupant::PrivateMessage),
+    /// Make a session join a room
+    EnterRoom(occupant::EnterRoom),
+    /// Make a session leave a room
+    ExitRoom(occupant::ExitRoom),
+    /// Print the newest messages of a room's archive
+    GetRoomMessages {
+        #[command(flatten)]
+        room: Room,
+        #[command(flatten)]
+        page: MessagePage,
+    },
     /// Print the fields of a room's configuration
     GetRoomConfig(Room),
     /// Change fields of a room's configuration
-    ChangeRoomConfiguration {
-        #[command(flatten)]
-        room: Room,
-        /// A field as printed by getRoomConfig, such as membersonly=1; may be repeated
-        #[arg(long, value_name = "FIELD=VALUE", required = true)]
-        set: Vec<String>,
-    },
+    ChangeRoomConfiguration(config::ChangeConfig),
 }
 
 pub(super) const RULES: &[Rule] = &[
     Rule::manage(
         "muc/createInstantRoom",
         Change,
-        &[Scope("room"), Account("owner")],
+        &[
+            Scope("room"),
+            Account("owner"),
+            Recorded("affiliations.jid"),
+        ],
     ),
     Rule::manage("muc/deleteRoom", Change, &[Scope("room")]),
-    Rule::manage("muc/listRooms", Read, &[Scope("mucDomain")]),
+    Rule::manage(
+        "muc/listRooms",
+        Read,
+        &[Scope("mucDomain"), Account("from")],
+    ),
+    Rule::manage("muc/countRooms", Read, &[Scope("mucDomain")]),
     Rule::manage("muc/listRoomUsers", Read, &[Scope("room")]),
     Rule::manage("muc/listRoomAffiliations", Read, &[Scope("room")]),
     Rule::manage(
@@ -158,6 +176,19 @@ pub(super) const RULES: &[Rule] = &[
         Send,
         &[Scope("room"), Account("from")],
     ),
+    // These three have only the user's own rights, so the room may be in another domain.
+    Rule::manage(
+        "muc/sendPrivateMessage",
+        Send,
+        &[Recorded("room"), Account("from"), Recorded("toNick")],
+    ),
+    Rule::manage(
+        "muc/enterRoom",
+        Change,
+        &[Recorded("room"), Account("user"), Recorded("nick")],
+    ),
+    Rule::manage("muc/exitRoom", Change, &[Recorded("room"), Account("user")]),
+    Rule::manage("muc/getRoomMessages", ReadPrivate, &[Scope("room")]),
     Rule::manage("muc/getRoomConfig", Read, &[Scope("room")]),
     Rule::manage("muc/changeRoomConfiguration", Change, &[Scope("room")]),
 ];
@@ -176,30 +207,6 @@ pub struct Reason {
     /// The reason, shown to the affected users
     #[arg(long)]
     reason: Option<String>,
-}
-
-/// An entry of `listRooms`.
-#[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-struct RoomEntry {
-    jid: String,
-    title: String,
-    private: bool,
-    persistent: bool,
-    /// The cluster node that owns the room.
-    node: Option<String>,
-}
-
-impl fmt::Display for RoomEntry {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let attributes = attributes([
-            field("node", self.node.as_deref().unwrap_or_default()),
-            flag("persistent", self.persistent),
-            flag("private", self.private),
-            field("title", &self.title),
-        ]);
-        write!(f, "{}  {}", self.jid, one_line(&attributes))
-    }
 }
 
 /// An entry of `listRoomUsers` or `listRoomAffiliations`.
@@ -226,20 +233,11 @@ impl fmt::Display for RoomUserEntry {
     }
 }
 
-/// The result of `getRoomConfig`. Its message has one `FIELD=VALUE` per line.
-#[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-struct RoomConfigResult {
-    config: BTreeMap<String, String>,
-    message: String,
-}
-
-display_message!(RoomConfigResult);
-
 /// The result of a command that changes a room or sends to it.
 #[derive(Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
-struct RoomChange {
+pub(super) struct RoomChange {
+    /// The room.
     jid: String,
     message: String,
 }
@@ -249,13 +247,14 @@ display_message!(RoomChange);
 impl MucCommand {
     pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
         match self {
-            Self::CreateInstantRoom { room, owner, nick } => {
-                to.single(|admin| create(admin, room, owner, nick))
+            Self::CreateInstantRoom(arguments) => {
+                to.single(|admin| create::create(admin, arguments))
             }
             Self::DeleteRoom { room, reason } => to.single(|admin| delete(admin, room, reason)),
-            Self::ListRooms { muc_domain } => {
-                to.list(|admin, items| list_rooms(admin, muc_domain, items))
+            Self::ListRooms(arguments) => {
+                to.list(|admin, items| list::list(admin, arguments, items))
             }
+            Self::CountRooms { muc_domain } => to.single(|admin| list::count(admin, muc_domain)),
             Self::ListRoomUsers(room) => to.list(|admin, items| list_occupants(admin, room, items)),
             Self::ListRoomAffiliations { room, affiliation } => {
                 to.list(|admin, items| list_affiliations(admin, room, affiliation, items))
@@ -276,25 +275,32 @@ impl MucCommand {
                 sender,
                 recipient,
                 reason,
+                direct: false,
             } => to.single(|admin| invite(admin, room, sender, recipient, reason)),
+            Self::InviteUser {
+                room,
+                sender,
+                recipient,
+                reason,
+                direct: true,
+            } => to.single(|admin| occupant::invite(admin, room, sender, recipient, reason)),
             Self::SendMessageToRoom { room, from, body } => {
                 to.single(|admin| send_message(admin, room, from, body))
             }
-            Self::GetRoomConfig(room) => to.single(|admin| show_config(admin, room)),
-            Self::ChangeRoomConfiguration { room, set } => {
-                to.single(|admin| configure(admin, room, set))
+            Self::SendPrivateMessage(arguments) => {
+                to.single(|admin| occupant::send_private_message(admin, arguments))
+            }
+            Self::EnterRoom(arguments) => to.single(|admin| occupant::enter(admin, arguments)),
+            Self::ExitRoom(arguments) => to.single(|admin| occupant::exit(admin, arguments)),
+            Self::GetRoomMessages { room, page } => {
+                to.single(|admin| async move { messages::read(room.find(admin)?, page).await })
+            }
+            Self::GetRoomConfig(room) => to.single(|admin| config::show(admin, room)),
+            Self::ChangeRoomConfiguration(arguments) => {
+                to.single(|admin| config::change(admin, arguments))
             }
         }
     }
-}
-
-async fn create(
-    admin: &Admin,
-    room: Room,
-    owner: String,
-    nick: Option<String>,
-) -> Result<RoomChange, Refusal> {
-    room.find(admin)?.create(&owner, nick).await
 }
 
 async fn delete(admin: &Admin, room: Room, reason: Reason) -> Result<RoomChange, Refusal> {
@@ -305,24 +311,28 @@ async fn delete(admin: &Admin, room: Room, reason: Reason) -> Result<RoomChange,
 async fn list_occupants(
     admin: &Admin,
     room: Room,
-    items: ItemSender<'_, RoomUserEntry>,
+    mut items: ItemSender<'_, RoomUserEntry>,
 ) -> Result<(), Refusal> {
-    let roles = Role::PRESENT.map(Role::as_str).into();
-    room.find(admin)?.list("role", roles, items).await
+    for occupant in room.find(admin)?.occupants().await? {
+        items.send(occupant).await?;
+    }
+    Ok(())
 }
 
 async fn list_affiliations(
     admin: &Admin,
     room: Room,
     only: Option<Affiliation>,
-    items: ItemSender<'_, RoomUserEntry>,
+    mut items: ItemSender<'_, RoomUserEntry>,
 ) -> Result<(), Refusal> {
-    let wanted = Affiliation::LISTED
-        .into_iter()
-        .filter(|one| only.is_none_or(|only| only == *one))
-        .map(Affiliation::as_str)
-        .collect();
-    room.find(admin)?.list("affiliation", wanted, items).await
+    let room = room.find(admin)?;
+    let is_wanted = |one: &Affiliation| only.is_none_or(|only| only == *one);
+    for affiliation in Affiliation::LISTED.into_iter().filter(is_wanted) {
+        for user in room.list("affiliation", affiliation.as_str()).await? {
+            items.send(user).await?;
+        }
+    }
+    Ok(())
 }
 
 async fn set_affiliation(
@@ -396,44 +406,10 @@ async fn send_message(
     room.find(admin)?.send(from, message, "sent").await
 }
 
-async fn show_config(admin: &Admin, room: Room) -> Result<RoomConfigResult, Refusal> {
-    let mut fields = room.find(admin)?.config().await?;
-    // Scripts compare this output, so omit the `pubsub` line for rooms without a linked PubSub
-    // node.
-    fields.retain(|field| field.name != "pubsub" || !field.values.is_empty());
-    let lines: Vec<String> = fields
-        .iter()
-        .map(|field| format!("{}={}", field.name, field.values))
-        .collect();
-    Ok(RoomConfigResult {
-        config: fields
-            .into_iter()
-            .map(|field| (field.name, field.values))
-            .collect(),
-        message: lines.join("\n"),
-    })
-}
-
-async fn configure(
-    admin: &Admin,
-    room: Room,
-    settings: Vec<String>,
-) -> Result<RoomChange, Refusal> {
-    room.find(admin)?.configure(&settings).await
-}
-
 impl Room {
-    fn find(self, admin: &Admin) -> Result<Target<'_>, Refusal> {
-        let jid = BareJid::parse(&self.room)
-            .ok()
-            .filter(|jid| !jid.is_domain());
-        let jid = jid.ok_or_else(|| {
-            Refusal::new(
-                Code::BadAddress,
-                format!("{} is not a room JID (NAME@conference.DOMAIN)", self.room),
-            )
-        })?;
-        check_service(admin, jid.domain())?;
+    fn find<'a>(&self, admin: &'a Admin) -> Result<Target<'a>, Refusal> {
+        let jid = target::room_jid(&self.room, meerkat_config::MUC_LABEL)?;
+        target::check_service(admin, jid.domain())?;
         Ok(Target { admin, jid })
     }
 }
@@ -444,57 +420,5 @@ impl Reason {
             .reason
             .map(|reason| Element::new("reason", parent.ns()).text(&reason));
         parent.children(reason)
-    }
-}
-
-async fn list_rooms(
-    admin: &Admin,
-    only: Option<String>,
-    mut items: ItemSender<'_, RoomEntry>,
-) -> Result<(), Refusal> {
-    let router = &admin.node.router;
-    let config = admin.node.config();
-    let names = admin.node.membership.names();
-    let domains: Vec<String> = match only.as_deref().map(args::domain).transpose()? {
-        Some(domain) => check_service(admin, &domain).map(|()| vec![domain])?,
-        None => config
-            .general
-            .hosts
-            .iter()
-            .flat_map(|host| config.room_domains(host))
-            .collect(),
-    };
-    for domain in domains {
-        let mut records = RoomCursor::of(router.store(), &domain);
-        while let Some((_, jid, record)) = records.next().await? {
-            let node = names
-                .iter()
-                .find(|(id, _)| *id == router.cluster().owner_node(&jid))
-                .map(|(_, name)| name);
-            let config = &record.config;
-            let title = record.fields.get("roomname").unwrap_or(&record.config.name);
-            if record.destroyed.is_none() {
-                let entry = RoomEntry {
-                    jid: jid.to_string(),
-                    title: title.to_owned(),
-                    private: !config.public,
-                    persistent: config.persistent,
-                    node: node.cloned(),
-                };
-                items.send(entry).await?;
-            }
-        }
-    }
-    Ok(())
-}
-
-fn check_service(admin: &Admin, domain: &str) -> Result<(), Refusal> {
-    if admin.node.router.has_rooms_at(domain) {
-        Ok(())
-    } else {
-        Err(Refusal::new(
-            Code::NotServed,
-            format!("this server has no MUC service at {domain}; rooms are at conference.DOMAIN"),
-        ))
     }
 }

@@ -1,200 +1,173 @@
 //! Sends the stanzas of an operator's command to a room, and reads the room's responses.
 
-use meerkat_config::MUC_LABEL;
-use xmpp_core::forms::{self, Submitted};
-use xmpp_core::{BareJid, Element, Stanza, Type, ns};
+use meerkat_modules::muc::affiliation::Role;
+use meerkat_modules::muc::operator::StoredRoom;
+use meerkat_storage::Store;
+use xmpp_core::{BareJid, Condition, Element, Jid, Stanza, StanzaError, Type, ns};
 
 use super::{RoomChange, RoomUserEntry};
-use crate::admin::commands::args;
-use crate::admin::{Admin, Code, ItemSender, Refusal};
+use crate::admin::commands::{args, stanza};
+use crate::admin::{Admin, Code, Refusal, Subject};
 
-/// A room whose JID has been validated.
-pub(super) struct Target<'a> {
+/// A MUC or MUC Light room whose JID has been validated.
+pub struct Target<'a> {
     pub admin: &'a Admin,
     pub jid: BareJid,
 }
 
-/// A field of a room's configuration form.
-pub(super) struct ConfigField {
-    /// The variable without its `muc#roomconfig_` prefix.
-    pub name: String,
-    element: Element,
-    /// The values, separated by commas.
-    pub values: String,
-}
-
 impl Target<'_> {
-    async fn request(
+    pub fn store(&self) -> &dyn Store {
+        self.admin.node.router.store()
+    }
+
+    /// Reads the room from the store. Fails if it does not exist.
+    pub async fn stored(&self) -> Result<StoredRoom, Refusal> {
+        let stored = StoredRoom::read(self.store(), &self.jid).await?;
+        stored.ok_or_else(|| {
+            let why = format!("the room {} does not exist", self.jid);
+            Refusal::new(Code::NotFound, why).about(Subject::Room)
+        })
+    }
+
+    /// Sends a stanza with owner privileges, from the room itself by default. Returns the payload
+    /// of the reply.
+    pub async fn request(
         &self,
-        from: Option<String>,
+        from: Option<Jid>,
         stanza: Stanza,
     ) -> Result<Option<Element>, Refusal> {
         let node = &self.admin.node;
-        let from = from.map_or(Ok(self.jid.jid()), |from| args::address(&from))?;
-        node.rooms
-            .command(&self.jid, from, stanza, &node.router)
-            .await
-            .map_err(Refusal::from_service)
+        let from = from.unwrap_or_else(|| self.jid.jid());
+        let stanza = stanza::validated(&stanza, self.admin)?;
+        let request = node.rooms.command(&self.jid, from, stanza, &node.router);
+        match request.await {
+            Ok(reply) => Ok(reply),
+            Err(error) => Err(self.explain(error).await),
+        }
     }
 
-    async fn get(&self, query: Element) -> Result<Element, Refusal> {
-        Ok(self
-            .request(None, Stanza::iq(Type::Get, "operator").with_child(&query))
-            .await?
-            .unwrap_or(query))
+    /// Routes a stanza as if a user had sent it, so the room applies that user's rights.
+    pub async fn send_as(&self, from: Jid, to: Jid, stanza: Stanza) -> Result<(), Refusal> {
+        use Condition::{Forbidden, Gone, NotAllowed, NotAuthorized, RegistrationRequired};
+
+        let stanza = stanza::validated(&stanza.with_from(from).with_to(to), self.admin)?;
+        let routing = Box::pin(self.admin.node.router.submit_as_operator(stanza));
+        let Err(error) = routing.await else {
+            return Ok(());
+        };
+        let is_denied = matches!(
+            error.condition,
+            Forbidden | Gone | NotAllowed | NotAuthorized | RegistrationRequired
+        );
+        let refusal = self.explain(error).await;
+        Err(Refusal {
+            code: if is_denied {
+                Code::NotAllowed
+            } else {
+                refusal.code
+            },
+            ..refusal
+        })
     }
 
+    /// Converts a room's error. The condition `item-not-found` can mean the room or a user in it.
+    async fn explain(&self, error: StanzaError) -> Refusal {
+        let refusal = Refusal::from_service(error);
+        if refusal.code != Code::NotFound {
+            return refusal;
+        }
+        match self.stored().await {
+            Ok(_) => refusal.about(Subject::Occupant),
+            Err(missing) => missing,
+        }
+    }
+
+    pub(super) async fn get(&self, query: Element) -> Result<Element, Refusal> {
+        let iq = Stanza::iq(Type::Get, "operator").with_child(&query);
+        Ok(self.request(None, iq).await?.unwrap_or(query))
+    }
+
+    /// Sends an admin or owner request with this child.
     pub async fn set(&self, child: Element, outcome: &str) -> Result<RoomChange, Refusal> {
         let namespace = if child.ns() == ns::MUC_ADMIN {
             ns::MUC_ADMIN
         } else {
             ns::MUC_OWNER
         };
-        self.send(
-            None,
-            Stanza::iq(Type::Set, "operator")
-                .with_child(&Element::new("query", namespace).child(child)),
-            outcome,
-        )
-        .await
+        let query = Element::new("query", namespace).child(child);
+        let iq = Stanza::iq(Type::Set, "operator").with_child(&query);
+        self.send(None, iq, outcome).await
     }
 
-    pub async fn send(
+    pub(super) async fn send(
         &self,
         from: Option<String>,
         stanza: Stanza,
         outcome: &str,
     ) -> Result<RoomChange, Refusal> {
+        let from = from.as_deref().map(args::address).transpose()?;
         self.request(from, stanza).await?;
         tracing::info!(room = %self.jid, "operator ran a room command: {outcome}");
-        Ok(RoomChange {
+        Ok(self.change(outcome))
+    }
+
+    /// Returns the result of a command that succeeded.
+    pub fn change(&self, outcome: &str) -> RoomChange {
+        RoomChange {
             jid: self.jid.to_string(),
             message: format!("{}: {outcome}", self.jid),
-        })
+        }
     }
 
-    pub async fn create(&self, owner: &str, nick: Option<String>) -> Result<RoomChange, Refusal> {
-        let node = &self.admin.node;
-        let owner = args::address(owner)?.bare();
-        if !self.jid.domain().starts_with(MUC_LABEL) {
-            return Err(Refusal::new(
-                Code::BadAddress,
-                "MUC Light rooms can only be created by clients",
-            ));
+    pub(super) async fn occupants(&self) -> Result<Vec<RoomUserEntry>, Refusal> {
+        let mut occupants = Vec::new();
+        for role in Role::PRESENT {
+            occupants.extend(self.list("role", role.as_str()).await?);
         }
-        if node.router.is_served(owner.domain()) {
-            args::find_account(self.admin, owner.as_str()).await?;
-        }
-        // An invalid nick must not leave a room behind.
-        if let Some(nick) = nick.as_deref().filter(|nick| !nick.is_empty()) {
-            meerkat_modules::muc::nick::address(&self.jid, nick).map_err(Refusal::from_service)?;
-        }
-        node.rooms
-            .create(&self.jid, &owner, &node.router)
-            .await
-            .map_err(Refusal::from_service)?;
-        let item = Element::new("item", ns::MUC_ADMIN)
-            .attr("jid", owner.as_str())
-            .attr("affiliation", "owner");
-        self.set(
-            item.attr_opt("nick", nick),
-            &format!("created with owner {owner}"),
-        )
-        .await
+        Ok(occupants)
     }
 
-    pub async fn list(
+    /// Returns the users with one role or affiliation. The room's limits bound their number.
+    pub(super) async fn list(
         &self,
         attribute: &str,
-        values: Vec<&str>,
-        mut items: ItemSender<'_, RoomUserEntry>,
-    ) -> Result<(), Refusal> {
-        for value in values {
-            let mut after = Some(String::new());
-            while let Some(last) = after {
-                let set =
-                    Element::new("set", ns::RSM).child(Element::new("after", ns::RSM).text(&last));
-                let page = self
-                    .get(
-                        Element::new("query", ns::MUC_ADMIN)
-                            .child(Element::new("item", ns::MUC_ADMIN).attr(attribute, value))
-                            .child(set),
-                    )
-                    .await?;
-                after = page
-                    .find("set", ns::RSM)
-                    .and_then(|set| set.find("last", ns::RSM))
-                    .map(Element::content);
-                let entries: Vec<RoomUserEntry> = page
-                    .elements()
-                    .filter(|item| item.name() == "item")
-                    .map(describe_user)
-                    .collect();
-                for entry in entries {
-                    items.send(entry).await?;
-                }
-            }
+        value: &str,
+    ) -> Result<Vec<RoomUserEntry>, Refusal> {
+        let mut users = Vec::new();
+        let mut after = Some(String::new());
+        while let Some(last) = after {
+            let set =
+                Element::new("set", ns::RSM).child(Element::new("after", ns::RSM).text(&last));
+            let query = Element::new("query", ns::MUC_ADMIN)
+                .child(Element::new("item", ns::MUC_ADMIN).attr(attribute, value))
+                .child(set);
+            let page = self.get(query).await?;
+            after = page
+                .find("set", ns::RSM)
+                .and_then(|set| set.find("last", ns::RSM))
+                .map(Element::content);
+            let items = page.elements().filter(|item| item.name() == "item");
+            users.extend(items.map(describe_user));
         }
-        Ok(())
+        Ok(users)
     }
+}
 
-    pub async fn config(&self) -> Result<Vec<ConfigField>, Refusal> {
-        let query = self.get(Element::new("query", ns::MUC_OWNER)).await?;
-        let Some(form) = Submitted::within(&query) else {
-            return Ok(Vec::new());
-        };
-        let named = |field: &Element| {
-            let var = field.attribute("var")?;
-            Some(ConfigField {
-                name: var
-                    .strip_prefix("muc#")?
-                    .trim_start_matches("roomconfig_")
-                    .to_owned(),
-                element: field.clone(),
-                values: form.values(var)?.join(","),
-            })
-        };
-        Ok(form.0.elements().filter_map(named).collect())
-    }
+/// Parses the JID of a room. `label` is the first label of the service that the error suggests.
+pub fn room_jid(text: &str, label: &str) -> Result<BareJid, Refusal> {
+    let jid = BareJid::parse(text).ok().filter(|jid| !jid.is_domain());
+    jid.ok_or_else(|| {
+        let why = format!("{text} is not a room JID (NAME@{label}.DOMAIN)");
+        Refusal::new(Code::BadAddress, why)
+    })
+}
 
-    pub async fn configure(&self, settings: &[String]) -> Result<RoomChange, Refusal> {
-        let fields = self.config().await?;
-        let mut form = Element::new("x", ns::DATA_FORMS).attr("type", "submit");
-        for setting in settings {
-            let found = setting.split_once('=').and_then(|(name, text)| {
-                let field = fields
-                    .iter()
-                    .find(|field| field.name.eq_ignore_ascii_case(name))?;
-                Some((&field.element, text))
-            });
-            let (field, text) = found.ok_or_else(|| {
-                Refusal::new(
-                    Code::BadRequest,
-                    format!("{setting} is not FIELD=VALUE with a field that getRoomConfig prints"),
-                )
-            })?;
-            let [type_, var] =
-                ["type", "var"].map(|name| field.attribute(name).unwrap_or_default());
-            let values = text
-                .split(|letter| letter == ',' && type_.ends_with("multi"))
-                .filter(|text| !text.is_empty());
-            form.push(forms::field(type_, var, "").children(values.map(forms::value)));
-        }
-        // Existing scripts enable or disable archiving with `enablelogging`.
-        let [logging, archiving] = [
-            "muc#roomconfig_enablelogging",
-            "muc#roomconfig_enablearchiving",
-        ];
-        if let (Some(values), None) = (
-            Submitted(&form).values(logging),
-            Submitted(&form).values(archiving),
-        ) {
-            form.push(
-                forms::field("boolean", archiving, "").children(values.iter().map(forms::value)),
-            );
-        }
-        self.set(form, "configured").await
+pub(super) fn check_service(admin: &Admin, domain: &str) -> Result<(), Refusal> {
+    if admin.node.router.has_rooms_at(domain) {
+        return Ok(());
     }
+    let why = format!("this server has no MUC service at {domain}; rooms are at conference.DOMAIN");
+    Err(Refusal::new(Code::NotServed, why).about(Subject::RoomService))
 }
 
 fn describe_user(item: &Element) -> RoomUserEntry {

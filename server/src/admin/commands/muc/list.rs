@@ -1,0 +1,175 @@
+//! Lists and counts rooms. Both read the store in batches, so their memory use is constant.
+
+use std::fmt;
+
+use meerkat_config::MUC_LABEL;
+use meerkat_modules::muc::affiliation::Affiliation;
+use meerkat_modules::muc::operator::StoredRoom;
+use meerkat_modules::muc::record::RoomCursor;
+use serde::{Deserialize, Serialize};
+use xmpp_core::{BareJid, Jid};
+
+use super::target::{Target, check_service, room_jid};
+use crate::admin::commands::args;
+use crate::admin::commands::page::{PageArgs, PageSender};
+use crate::admin::commands::text::{attributes, field, flag, one_line};
+use crate::admin::{Admin, Code, ItemSender, Refusal};
+
+/// Arguments of `listRooms`.
+#[derive(Serialize, Deserialize, clap::Args)]
+#[serde(rename_all = "camelCase")]
+#[command(rename_all = "camelCase")]
+pub struct ListRooms {
+    /// List only the rooms of this MUC service
+    #[arg(long, value_name = "DOMAIN")]
+    muc_domain: Option<String>,
+    /// Omit the rooms that are hidden from this user, and count the occupants of the others
+    #[arg(long, value_name = "JID", requires = "muc_domain")]
+    from: Option<String>,
+    /// Skip this number of rooms, which takes longer than continuing with `after`
+    #[arg(long)]
+    index: Option<u32>,
+    #[command(flatten)]
+    #[serde(flatten)]
+    page: PageArgs,
+}
+
+/// An entry of `listRooms`.
+#[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub(super) struct RoomEntry {
+    jid: String,
+    title: String,
+    private: bool,
+    persistent: bool,
+    /// The cluster node that owns the room.
+    node: Option<String>,
+    /// The number of occupants. It is present only with the argument `from`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    users_number: Option<usize>,
+}
+
+impl fmt::Display for RoomEntry {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let attributes = attributes([
+            field("node", self.node.as_deref().unwrap_or_default()),
+            flag("persistent", self.persistent),
+            flag("private", self.private),
+            self.users_number.map(|count| format!("occupants {count}")),
+            field("title", &self.title),
+        ]);
+        write!(f, "{}  {}", self.jid, one_line(&attributes))
+    }
+}
+
+pub(super) async fn list(
+    admin: &Admin,
+    arguments: ListRooms,
+    items: ItemSender<'_, RoomEntry>,
+) -> Result<(), Refusal> {
+    let router = &admin.node.router;
+    let names = admin.node.membership.names();
+    let viewer = arguments.from.as_deref().map(args::address).transpose()?;
+    let after = arguments.page.after.as_deref();
+    let mut after = after.map(|text| room_jid(text, MUC_LABEL)).transpose()?;
+    let mut to_skip = arguments.index.unwrap_or(0);
+    let mut items = PageSender::new(&arguments.page, items);
+    for domain in services(admin, arguments.muc_domain.as_deref(), after.as_ref())? {
+        let mut records = RoomCursor::of(router.store(), &domain);
+        if let Some(after) = after.take() {
+            records = records.after(&after);
+        }
+        while let Some((number, jid, record)) = records.next().await? {
+            if record.destroyed.is_some() {
+                continue;
+            }
+            if to_skip > 0 {
+                to_skip -= 1;
+                continue;
+            }
+            let owner = router.cluster().owner_node(&jid);
+            let node = names.iter().find(|(id, _)| *id == owner);
+            let title = record.fields.get("roomname").unwrap_or(&record.config.name);
+            let mut entry = RoomEntry {
+                jid: jid.to_string(),
+                title: title.to_owned(),
+                private: !record.config.public,
+                persistent: record.config.persistent,
+                node: node.map(|(_, name)| name.clone()),
+                users_number: None,
+            };
+            if let Some(viewer) = &viewer {
+                let (room, stored) = (Target { admin, jid }, StoredRoom { number, record });
+                entry.users_number = count_occupants_for(viewer, &room, &stored).await?;
+            }
+            // A hidden room counts towards the limit, so that `index` can advance by `limit`.
+            let has_space = match (&viewer, entry.users_number) {
+                (Some(_), None) => items.advance(entry.jid),
+                _ => items.send(entry.jid.clone(), entry).await?,
+            };
+            if !has_space {
+                return Ok(());
+            }
+        }
+    }
+    Ok(())
+}
+
+pub(super) async fn count(admin: &Admin, domain: String) -> Result<u64, Refusal> {
+    let domain = args::domain(&domain)?;
+    check_service(admin, &domain)?;
+    // The store's count of accounts would include the tombstones of destroyed rooms.
+    let mut records = RoomCursor::of(admin.node.router.store(), &domain);
+    let mut count = 0;
+    while let Some((_, _, record)) = records.next().await? {
+        count += u64::from(record.destroyed.is_none());
+    }
+    Ok(count)
+}
+
+/// Returns the services to list, beginning with that of the room `after`.
+fn services(
+    admin: &Admin,
+    only: Option<&str>,
+    after: Option<&BareJid>,
+) -> Result<Vec<String>, Refusal> {
+    let config = admin.node.config();
+    let mut domains: Vec<String> = match only.map(args::domain).transpose()? {
+        Some(domain) => check_service(admin, &domain).map(|()| vec![domain])?,
+        None => {
+            let hosts = config.general.hosts.iter();
+            hosts.flat_map(|host| config.room_domains(host)).collect()
+        }
+    };
+    let Some(after) = after else {
+        return Ok(domains);
+    };
+    match domains.iter().position(|domain| domain == after.domain()) {
+        Some(start) => Ok(domains.split_off(start)),
+        None => {
+            let why = format!("the argument after, {after}, is not a room of a listed service");
+            Err(Refusal::new(Code::BadRequest, why))
+        }
+    }
+}
+
+/// Returns the number of occupants, or `None` if the room is hidden from the viewer. As in
+/// MongooseIM, a hidden room is shown to its admins, owners and occupants.
+async fn count_occupants_for(
+    viewer: &Jid,
+    room: &Target<'_>,
+    stored: &StoredRoom,
+) -> Result<Option<usize>, Refusal> {
+    let occupants = match room.occupants().await {
+        // The room was destroyed after its record was read.
+        Err(refusal) if refusal.code == Code::NotFound => return Ok(None),
+        other => other?,
+    };
+    let account = viewer.bare();
+    let mut jids = occupants.iter().map(|occupant| &occupant.jid);
+    let is_visible = stored.record.config.public
+        || jids.any(|jid| jid.split('/').next() == Some(account.as_str()))
+        || stored.affiliation_of(room.store(), &account).await? >= Affiliation::Admin;
+    Ok(is_visible.then_some(occupants.len()))
+}

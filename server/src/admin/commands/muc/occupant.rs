@@ -1,0 +1,144 @@
+//! The commands that send a user's own stanza. The room treats it like one from the user's client.
+
+use meerkat_base::random::random_id;
+use meerkat_modules::muc::nick;
+use meerkat_services::accounts::AccountError;
+use serde::{Deserialize, Serialize};
+use xmpp_core::{Element, Jid, Stanza, Type, ns};
+
+use super::target::Target;
+use super::{Reason, Room, RoomChange};
+use crate::admin::commands::{args, stanza};
+use crate::admin::{Admin, Code, Refusal, Subject};
+
+/// Arguments of `sendPrivateMessage`.
+#[derive(Serialize, Deserialize, clap::Args)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[command(rename_all = "camelCase")]
+pub struct PrivateMessage {
+    #[command(flatten)]
+    room: Room,
+    /// The full JID of a session that is in the room
+    #[arg(long, value_name = "JID")]
+    from: String,
+    /// The recipient's nickname
+    #[arg(long)]
+    to_nick: String,
+    /// The message body
+    #[arg(long)]
+    body: String,
+}
+
+/// Arguments of `enterRoom`.
+#[derive(Serialize, Deserialize, clap::Args)]
+#[serde(deny_unknown_fields)]
+pub struct EnterRoom {
+    #[command(flatten)]
+    room: Room,
+    /// The full JID of a session
+    #[arg(long, value_name = "JID")]
+    user: String,
+    /// The nickname in the room
+    #[arg(long)]
+    nick: String,
+    /// The room's password
+    #[arg(long)]
+    password: Option<String>,
+}
+
+/// Arguments of `exitRoom`.
+#[derive(Serialize, Deserialize, clap::Args)]
+#[serde(deny_unknown_fields)]
+pub struct ExitRoom {
+    #[command(flatten)]
+    room: Room,
+    /// The full JID of a session
+    #[arg(long, value_name = "JID")]
+    user: String,
+    /// No effect, because a session has one nickname; accepted for compatibility with mongooseimctl
+    #[arg(long)]
+    nick: Option<String>,
+}
+
+/// XEP-0045 section 7.5.
+pub(super) async fn send_private_message(
+    admin: &Admin,
+    arguments: PrivateMessage,
+) -> Result<RoomChange, Refusal> {
+    let room = arguments.room.find(admin)?;
+    let from = find_session(admin, &arguments.from)?;
+    let to = occupant_jid(&room, &arguments.to_nick)?;
+    let message = Stanza::message(Type::Chat)
+        .with_id(&random_id())
+        .with_child(&Element::new("body", ns::CLIENT).text(&arguments.body))
+        .with_child(&Element::new("x", ns::MUC_USER));
+    room.send_as(from, to, message).await?;
+    Ok(room.change(&format!("sent to {}", arguments.to_nick)))
+}
+
+/// XEP-0045 section 7.2.
+pub(super) async fn enter(admin: &Admin, arguments: EnterRoom) -> Result<RoomChange, Refusal> {
+    let room = arguments.room.find(admin)?;
+    let user = find_session(admin, &arguments.user)?;
+    let to = occupant_jid(&room, &arguments.nick)?;
+    let password = arguments.password.as_ref();
+    let password = password.map(|password| Element::new("password", ns::MUC).text(password));
+    let presence =
+        Stanza::presence(Type::None).with_child(&Element::new("x", ns::MUC).children(password));
+    room.send_as(user.clone(), to, presence).await?;
+    Ok(room.change(&format!("{user} entered as {}", arguments.nick)))
+}
+
+/// XEP-0045 section 7.14.
+pub(super) async fn exit(admin: &Admin, arguments: ExitRoom) -> Result<RoomChange, Refusal> {
+    let room = arguments.room.find(admin)?;
+    let user = find_session(admin, &arguments.user)?;
+    // A room that does not exist ignores unavailable presence.
+    room.stored().await?;
+    let presence = Stanza::presence(Type::Unavailable);
+    room.send_as(user.clone(), room.jid.jid(), presence).await?;
+    Ok(room.change(&format!("{user} is no longer in the room")))
+}
+
+/// Sends a direct invitation (XEP-0249), which includes the room's password.
+pub(super) async fn invite(
+    admin: &Admin,
+    room: Room,
+    sender: String,
+    recipient: String,
+    reason: Reason,
+) -> Result<RoomChange, Refusal> {
+    let room = room.find(admin)?;
+    let (sender, recipient) = (args::address(&sender)?, args::address(&recipient)?);
+    let password = room.stored().await?.record.config.password;
+    let invitation = Element::new("x", ns::CONFERENCE)
+        .attr("jid", room.jid.as_str())
+        .attr_opt("password", Some(password).filter(|text| !text.is_empty()))
+        .attr_opt("reason", reason.reason);
+    let outcome = format!("{recipient} was invited");
+    let message = Stanza::message(Type::None)
+        .with_from(sender)
+        .with_to(recipient)
+        .with_child(&invitation);
+    stanza::send(admin, stanza::validated(&message, admin)?).await?;
+    Ok(room.change(&outcome))
+}
+
+/// Parses the full JID of a session, and checks that some node has that session.
+fn find_session(admin: &Admin, text: &str) -> Result<Jid, Refusal> {
+    let jid = args::session(text)?;
+    let router = &admin.node.router;
+    if !router.is_served(jid.domain()) {
+        return Err(AccountError::NotServed(jid.domain().to_owned()).into());
+    }
+    let sessions = router.cluster().find(&jid.bare());
+    if !sessions.iter().any(|entry| entry.jid == jid) {
+        let why = format!("there is no session {jid}");
+        return Err(Refusal::new(Code::NotFound, why).about(Subject::Session));
+    }
+    Ok(jid)
+}
+
+fn occupant_jid(room: &Target<'_>, nick: &str) -> Result<Jid, Refusal> {
+    nick::address(&room.jid, nick).map_err(Refusal::from_service)
+}

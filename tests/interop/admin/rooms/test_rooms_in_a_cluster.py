@@ -1,0 +1,74 @@
+"""The room commands work on a node that has neither the room nor the user's session."""
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack
+
+import pytest
+from ports import free_port
+from support.rooms import await_subject, await_text, full_jid, light_room, muc_room
+from support.server import Server
+
+pytestmark = pytest.mark.long
+NODES = 3
+
+
+@pytest.fixture(scope="module")
+def nodes(tmp_path_factory):
+    addresses = [f"127.0.0.1:{free_port()}" for _ in range(NODES)]
+    servers = []
+    for number, address in enumerate(addresses):
+        cluster = {"node": f"node{number}@127.0.0.1", "listen": address, "advertise": address, "seeds": addresses,
+                   "cookie": "the cookie of the room tests"}
+        servers.append(Server(tmp_path_factory.mktemp("node"), {"cluster": cluster}))
+    with ExitStack() as running:
+        for server in servers:
+            running.callback(server.stop)
+        with ThreadPoolExecutor(NODES) as pool:
+            list(pool.map(Server.start, servers))
+        yield servers
+
+
+def room_of_each_node(server, service, create):
+    """Creates rooms until each node owns one."""
+    for _ in range(100):
+        create()
+        rooms = {room["node"]: room["jid"] for room in server.call("muc/listRooms", mucDomain=service)}
+        if len(rooms) == NODES:
+            return rooms.values()
+    pytest.fail("some node owns no room")
+
+
+def test_muc_commands(nodes, log_in):
+    api = nodes[0]
+    juliet, romeo = log_in(api.account("juliet"), server=nodes[1]), log_in(api.account("romeo"), server=nodes[2])
+    for room in room_of_each_node(api, "conference.example.com", lambda: muc_room(api)):
+        for session, nick in ((juliet, "Rose"), (romeo, "Pilgrim")):
+            api.call("muc/enterRoom", room=room, user=full_jid(session), nick=nick)
+            await_subject(session, room)
+        romeo.send(f"<message xmlns='jabber:client' to='{room}' type='groupchat'><body>To all</body></message>")
+        await_text(juliet, room, "To all")
+        api.call("muc/sendPrivateMessage", room=room, toNick="Pilgrim", body="To you", **{"from": full_jid(juliet)})
+        await_text(romeo, room, "To you")
+        assert [message["sender"] for message in api.call("muc/getRoomMessages", room=room)["stanzas"]] == [f"{room}/Pilgrim"]
+        api.call("muc/exitRoom", room=room, user=full_jid(romeo))
+        for session in (juliet, romeo):
+            session.sees_presence(f"{room}/Pilgrim", "unavailable")
+        assert [occupant["nick"] for occupant in api.call("muc/listRoomUsers", room=room)] == ["Rose"]
+
+
+def test_muc_light_commands(nodes, log_in):
+    api = nodes[0]
+    juliet, romeo = api.account("juliet"), api.account("romeo")
+    owner, member = log_in(juliet, server=nodes[1]), log_in(romeo, server=nodes[2])
+    for room in room_of_each_node(api, "muclight.example.com", lambda: light_room(api, juliet)):
+        await_text(owner, room, f'"owner">{juliet.jid}<')
+        api.call("muc_light/inviteUser", room=room, sender=juliet.jid, recipient=romeo.jid)
+        await_text(member, room, f'"member">{romeo.jid}<')
+        changed = api.call("muc_light/changeRoomConfiguration", room=room, owner=juliet.jid, name="Feast")
+        assert (changed["name"], len(changed["participants"])) == ("Feast", 2)
+        assert nodes[2].call("muc_light/getRoomConfig", room=room) == changed
+        api.call("muc_light/sendMessageToRoom", room=room, body="Welcome", **{"from": romeo.jid})
+        await_text(owner, room, "Welcome")
+        api.call("muc_light/kickUser", room=room, user=romeo.jid)
+        await_text(member, room, f'"none">{romeo.jid}<')
+        api.call("muc_light/deleteRoom", room=room)
+        await_text(owner, room, "#destroy")
