@@ -93,3 +93,13 @@ const CATEGORIES: &[Category] = &[
     stat::CATEGORY,
     vcard::CATEGORY,
 ];
+
+/// Builds an error's `extensions` from the argument `domain`.
+fn domain_extension(arguments: &serde_json::Value) -> serde_json::Value {
+    serde_json::json!({ "domain": arguments["domain"] })
+}
+
+/// Builds an error's `extensions` from the argument `user`.
+fn user_extension(arguments: &serde_json::Value) -> serde_json::Value {
+    serde_json::json!({ "user": arguments["user"] })
+}
