@@ -17,6 +17,7 @@
 //! 4  peer messages that go only to the nodes concerned, and the notice of an orderly stop; the
 //!    confirmation of account invalidations; records in the log, their requests S and I, and calls
 //!    (`member/records.rs`, `links/calls.rs`)
+//! 5  room events, in the store's records and in the outbox
 //! ```
 //!
 //! Add any new or changed command, request or peer message to the newest version in this table.
@@ -30,7 +31,7 @@ use xmpp_core::Jid;
 pub const FIRST: u8 = 1;
 /// The newest version that this build supports, and the version of a new cluster. All earlier
 /// versions are supported too, because they may be on disk.
-pub const READS: u8 = 4;
+pub const READS: u8 = 5;
 
 /// The input is not valid in the version that it declares.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]

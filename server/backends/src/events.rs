@@ -47,12 +47,12 @@ pub fn outbox_bounds(config: &Config) -> OutboxLimits {
 /// Returns the outbox gate, or `None` if no sink needs the outbox. The store then writes no events.
 pub(crate) fn outbox_gate(config: &Config) -> Option<Arc<OutboxGate>> {
     let gate = OutboxGate::new(outbox_bounds(config));
-    let saved = [Topic::MessageAccepted, Topic::MessageArchived, Topic::Room];
+    let saved = [Topic::MessageAccepted, Topic::MessageArchived];
     if has_stream(config) || saved.into_iter().any(|topic| config.wants_events(topic)) {
         return Some(Arc::new(gate));
     }
-    let wants_accounts = config.wants_events(Topic::Account);
-    wants_accounts.then(|| Arc::new(gate.without_messages()))
+    let wants_changes = config.wants_events(Topic::Account) || config.wants_events(Topic::Room);
+    wants_changes.then(|| Arc::new(gate.without_messages()))
 }
 
 fn has_stream(config: &Config) -> bool {

@@ -15,7 +15,7 @@ pub enum Topic {
     Presence,
     /// A session started or ended.
     Session,
-    /// Reserved for MUC room events. None are produced yet.
+    /// A room was created, configured or destroyed, or an affiliation changed.
     Room,
     /// An account was created, deleted or banned, or its password changed.
     Account,

@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::sasl::ScramSecret;
 use xmpp_core::{BareJid, Jid};
 
+use crate::outbox::RoomEvent;
 use crate::pubsub::{ChangedNode, PubsubWrite};
 use crate::subscription::{Effect, RosterDelta, SubscriptionType};
 use crate::{
@@ -272,6 +273,15 @@ pub enum Write {
         /// The accounts that store the message.
         owners: Vec<AccountNumber>,
     },
+
+    /// Like [`Write::Room`], and adds events to the outbox in the same transaction. Requires cluster
+    /// version 5.
+    RoomWithEvents {
+        /// The change to the room.
+        write: RoomWrite,
+        /// The events that describe it, in order.
+        events: Vec<RoomEvent>,
+    },
 }
 
 /// The result of a successful [`Write`].
@@ -306,9 +316,24 @@ pub enum WriteResult {
 impl Write {
     /// Returns true if the write deletes an account or a room.
     pub fn removes_account(&self) -> bool {
-        matches!(
-            self,
-            Write::RemoveAccount { .. } | Write::Room(RoomWrite::Remove { .. })
-        )
+        matches!(self, Write::RemoveAccount { .. })
+            || matches!(self.as_room(), Some(RoomWrite::Remove { .. }))
+    }
+
+    /// Creates the write of a change to a room. Without events, every release can decode it.
+    pub fn for_room(write: RoomWrite, events: Vec<RoomEvent>) -> Write {
+        if events.is_empty() {
+            Write::Room(write)
+        } else {
+            Write::RoomWithEvents { write, events }
+        }
+    }
+
+    /// Returns the change to a room, if the write is one.
+    pub fn as_room(&self) -> Option<&RoomWrite> {
+        match self {
+            Write::Room(write) | Write::RoomWithEvents { write, .. } => Some(write),
+            _ => None,
+        }
     }
 }

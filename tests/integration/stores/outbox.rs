@@ -75,6 +75,7 @@ async fn published(fixture: &Fixture) -> (Vec<(String, MessageId)>, Vec<(String,
                 ));
             }
             OutboxEvent::Account(event) => accounts.push((event.account.to_string(), event.change)),
+            OutboxEvent::Room(event) => panic!("unexpected event: {event:?}"),
         }
     }
     (messages, accounts)

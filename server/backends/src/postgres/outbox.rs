@@ -1,9 +1,9 @@
 //! The event outbox table. Message events are written with their messages (`batch`), and account
-//! events in the transaction of their write.
+//! and room events in the transaction of their write.
 
 use meerkat_base::future::Fut;
 use meerkat_base::time::Millis;
-use meerkat_storage::outbox::{AccountEvent, PackedRow, Packer, ShardedOutbox};
+use meerkat_storage::outbox::{PackedRow, Packer, ShardedOutbox, WriteEvents};
 use meerkat_storage::*;
 use sqlx::postgres::PgConnection;
 
@@ -43,11 +43,13 @@ const DISCARD: &str = "WITH oldest AS (
     )
     SELECT count(*), coalesce(sum(events), 0)::bigint, coalesce(sum(bytes), 0)::bigint FROM gone";
 
-/// Returns the outbox row for a write, if it produces an event.
-pub fn event(write: &Write) -> Option<PackedRow> {
+/// Returns the outbox rows of a write.
+pub fn rows(write: &Write) -> Vec<PackedRow> {
     let mut packer = Packer::default();
-    packer.account(&AccountEvent::of(write, now())?);
-    packer.finish().pop()
+    if let Some(events) = WriteEvents::of(write, now()) {
+        packer.write(&events);
+    }
+    packer.finish()
 }
 
 /// Inserts a row. Must run in the write's transaction, which holds the account lock.
@@ -61,15 +63,11 @@ pub async fn put(connection: &mut PgConnection, row: &PackedRow) -> Result<(), s
 }
 
 /// Updates the outbox gate with the outcome of a write.
-pub fn committed(
-    options: &Options,
-    told: Option<PackedRow>,
-    outcome: &Result<WriteResult, StoreError>,
-) {
+pub fn committed(options: &Options, rows: &[PackedRow], outcome: &Result<WriteResult, StoreError>) {
     let (Some(gate), Ok(written)) = (&options.outbox, outcome) else {
         return;
     };
-    if let Some(row) = told {
+    for row in rows {
         gate.record_added(1, row.content.len() as u64);
     }
     if let WriteResult::Deleted(deleted) = written {

@@ -11,7 +11,7 @@ use super::Postgres;
 const FIRST_WITH_SHARDS: u32 = 17;
 
 /// Selects up to $1 bytes and $2 rows that the holder of the job $3 must publish, with their shards.
-/// $4 has the jobs of all shards. Rows with `first = 0` hold account events. Only rows after
+/// $4 has the jobs of all shards. Rows with `first = 0` hold account or room events. Only rows after
 /// $5 are examined, and $6 selects the completely published ones for deletion.
 const UNPUBLISHED: &str = "WITH helpers AS MATERIALIZED (
         SELECT coalesce(bit_or(1 << (array_position($4::text[], job) - 1)), 0) & ~1 AS shards

@@ -105,6 +105,7 @@ pub async fn apply<T: SqlTransaction>(
         | Write::ConfirmEvents { .. }
         | Write::DiscardEvents { .. }
         | Write::Room(_)
+        | Write::RoomWithEvents { .. }
         | Write::Cold(ColdChange::Add { .. }) => {
             unreachable!("each database applies this write with its own statements")
         }

@@ -83,6 +83,7 @@ impl RecentCredentials {
                 | Write::SetBan { .. }
                 | Write::RemoveAccount { .. }
                 | Write::Room(_)
+                | Write::RoomWithEvents { .. }
         );
         changes_credentials.then(|| {
             let mut state = self.0.lock();

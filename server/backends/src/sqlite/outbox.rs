@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use meerkat_base::future::Fut;
 use meerkat_base::time::Millis;
-use meerkat_storage::outbox::{AccountEvent, OutboxGate, PackedRow, Packer};
+use meerkat_storage::outbox::{OutboxGate, PackedRow, Packer, WriteEvents};
 use meerkat_storage::*;
 use sqlx::SqliteConnection;
 use xmpp_core::date::format_utc;
@@ -94,9 +94,9 @@ impl Events {
         }
     }
 
-    pub fn account(&mut self, event: Option<AccountEvent>) {
-        if let (true, Some(event)) = (self.is_enabled, event) {
-            self.packer.account(&event);
+    pub fn write(&mut self, events: Option<WriteEvents>) {
+        if let (true, Some(events)) = (self.is_enabled, events) {
+            self.packer.write(&events);
         }
     }
 

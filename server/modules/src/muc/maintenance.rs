@@ -7,6 +7,7 @@ use std::time::Duration;
 use cluster::{AccountSessions, Boot, CANDIDATES, NodeId};
 use futures_util::future::join_all;
 use meerkat_router::Router;
+use meerkat_services::events::RoomChange;
 use meerkat_storage::rooms::GUEST;
 use meerkat_storage::{AccountNumber, RoomWrite, StoreError, Write};
 use tokio::time::{Instant, timeout};
@@ -255,14 +256,23 @@ impl Rooms {
         let domains = self.config.load().room_domains(host);
         for domain in domains {
             let mut records = RoomCursor::of(router.store(), &domain);
-            while let Some((_, room, _)) = records.next().await? {
+            while let Some((_, room, record)) = records.next().await? {
                 for claimed in router.store().claim_rooms(&[room]).await? {
+                    let mut events = Vec::new();
+                    if record.destroyed.is_none() && self.has_events(router) {
+                        let destroyed = RoomChange::Destroyed {
+                            reason: None,
+                            alternate: None,
+                        };
+                        events.push(destroyed.into_event(&claimed.jid, None, router.now()));
+                    }
+                    let remove = RoomWrite::Remove {
+                        fence: claimed.fence,
+                        jid: claimed.jid,
+                    };
                     router
                         .store()
-                        .write(Write::Room(RoomWrite::Remove {
-                            fence: claimed.fence,
-                            jid: claimed.jid,
-                        }))
+                        .write(Write::for_room(remove, events))
                         .await?;
                 }
             }

@@ -37,6 +37,7 @@ use arc_swap::ArcSwap;
 use aws_lc_rs::hmac;
 use cluster::{NodeId, SessionId};
 use meerkat_base::rate_limit::window::RateLimit;
+use meerkat_base::topic::Topic;
 use meerkat_config::{Config, MUC_LIGHT_LABEL};
 use meerkat_router::federation::WIRE_VERSION;
 use meerkat_router::{Router, retry_later_error};
@@ -60,6 +61,8 @@ const IDLE_TIMEOUT: Duration = Duration::from_secs(60);
 const MAX_REPLICAS: usize = 500_000;
 /// Maximum number of relayed IQs that await an occupant's reply.
 const MAX_RELAYED_IQS: usize = 16_384;
+/// The first cluster version whose nodes can decode room events.
+const EVENTS_VERSION: u8 = 5;
 
 type RoomInbox = Inbox<(NodeId, ToOwner)>;
 
@@ -139,6 +142,11 @@ impl Rooms {
 
     fn reloads(&self) -> u64 {
         self.reloads.load(Ordering::Relaxed)
+    }
+
+    /// Returns whether changes to rooms are recorded as events.
+    fn has_events(&self, router: &Router) -> bool {
+        self.config.load().wants_events(Topic::Room) && router.cluster().version() >= EVENTS_VERSION
     }
 
     fn is_stopped(&self) -> bool {

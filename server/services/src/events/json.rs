@@ -116,6 +116,14 @@ impl Object {
 /// Serialized members of an object, without the braces.
 pub struct Members(Vec<u8>);
 
+impl Members {
+    /// Returns the members of an object that was serialized without white space, unless it has none.
+    pub fn of_object(json: &str) -> Option<Members> {
+        let members = json.strip_prefix('{')?.strip_suffix('}')?;
+        (!members.is_empty()).then(|| Members(members.into()))
+    }
+}
+
 /// A serialized string, including its quotation marks.
 pub struct JsonString(Vec<u8>);
 

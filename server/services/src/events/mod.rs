@@ -44,7 +44,10 @@ use tokio::time::{Instant, timeout};
 pub use best_effort::BestEffortEvents;
 pub use cursors::SinkError;
 use cursors::{Cursors, SinkProgress};
-pub use format::{BestEffortEvent, EventFormatter, MessageSummary, PresenceSummary, SCHEMA};
+pub use format::{
+    BestEffortEvent, EventFormatter, MessageSummary, PresenceSummary, RoomChange, RoomSettings,
+    SCHEMA,
+};
 pub use relay_leases::RelayLeases;
 pub use status::{PipelineStatus, SinkStatus};
 pub use webhook::{Webhook, WebhookEndpoint};

@@ -29,7 +29,7 @@ use crate::archive::{ArchiveFilter, PageEnd};
 use crate::impl_local_nodes;
 use crate::leases::LocalLeases;
 use crate::nodes::LocalNodes;
-use crate::outbox::{AccountEvent, OutboxGate};
+use crate::outbox::{OutboxGate, WriteEvents};
 use crate::routing::{RoutingRecord, WithRoster};
 use crate::*;
 pub use outage::Interruption;
@@ -513,14 +513,15 @@ impl Store for MemoryStore {
 
     fn write<'a>(&'a self, write: Write) -> StoreFut<'a, WriteResult> {
         Box::pin(self.change(move |state| {
-            let event = self
+            let time = now();
+            let events = self
                 .gate
                 .as_ref()
-                .and_then(|_| AccountEvent::of(&write, now()));
+                .and_then(|_| WriteEvents::of(&write, time));
             let written = state.apply(&self.leases, write)?;
             *state.write_counts.entry(self.writer_id).or_default() += 1;
             if let Some(gate) = &self.gate {
-                let (rows, bytes) = event.map_or((0, 0), |event| state.put_event(&event));
+                let (rows, bytes) = events.map_or((0, 0), |events| state.put_events(&events, time));
                 gate.record_added(rows, bytes);
                 if let WriteResult::Deleted(deleted) = &written {
                     gate.record_deleted(deleted.rows, deleted.bytes);

@@ -7,7 +7,7 @@ use meerkat_base::time::Millis;
 
 use super::MemoryStore;
 use super::state::State;
-use crate::outbox::{AccountEvent, PackedRow, Packer};
+use crate::outbox::{PackedRow, Packer, WriteEvents};
 use crate::*;
 
 #[derive(Default)]
@@ -84,10 +84,10 @@ impl State {
         (ids, put)
     }
 
-    pub fn put_event(&mut self, event: &AccountEvent) -> (u64, u64) {
+    pub fn put_events(&mut self, events: &WriteEvents, now: Millis) -> (u64, u64) {
         let mut packer = Packer::default();
-        packer.account(event);
-        self.outbox.put(MessageId(0), packer, event.time)
+        packer.write(events);
+        self.outbox.put(MessageId(0), packer, now)
     }
 }
 

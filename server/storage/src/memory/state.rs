@@ -275,7 +275,7 @@ impl State {
                     .and_modify(|kept| kept.stanza = tombstone);
                 Ok(WriteResult::Done)
             }
-            Write::Room(write) => self.write_room(write),
+            Write::Room(write) | Write::RoomWithEvents { write, .. } => self.write_room(write),
             Write::Pubsub(write) => self.write_pubsub(write),
             Write::Cold(_) => Err(StoreError::no_catalogue()),
             Write::WithLease { lease, write } => {

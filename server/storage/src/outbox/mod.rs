@@ -8,10 +8,11 @@
 //! later commit rows with a smaller position. It either deletes exactly the confirmed rows, or stays
 //! below an [`Outbox::outbox_end`] whose writers have finished. For a given key, positions
 //! increase in commit order: a message's position is allocated while its owners are locked, and an
-//! account event's under the account's lock.
+//! account or room event's under the lock of that account or room.
 
 mod gate;
 mod packed;
+mod room_event;
 mod shards;
 
 use bytes::Bytes;
@@ -24,6 +25,7 @@ use xmpp_core::BareJid;
 use crate::{AccountNumber, MessageId, Owner, StoreFut, Write};
 pub use gate::{OutboxGate, OutboxLimits, WhenFull};
 pub use packed::{PackedRow, Packer};
+pub use room_event::RoomEvent;
 pub use shards::{ShardSet, ShardedOutbox};
 
 /// The position of a row in the outbox. Positions are never reused.
@@ -48,6 +50,27 @@ pub enum OutboxEvent {
     Message(SavedMessage),
     /// An account was changed.
     Account(AccountEvent),
+    /// A room was changed.
+    Room(RoomEvent),
+}
+
+/// The events that a [`Write`] adds to the outbox if it succeeds.
+#[derive(Debug)]
+pub enum WriteEvents {
+    /// The write changes an account.
+    Account(AccountEvent),
+    /// The write changes a room.
+    Room(Vec<RoomEvent>),
+}
+
+impl WriteEvents {
+    /// Returns the events of `write`, if it has any.
+    pub fn of(write: &Write, now: Millis) -> Option<WriteEvents> {
+        match write {
+            Write::RoomWithEvents { events, .. } => Some(WriteEvents::Room(events.clone())),
+            _ => AccountEvent::of(write, now).map(WriteEvents::Account),
+        }
+    }
 }
 
 /// A saved message, as recorded in the outbox.

@@ -4,21 +4,28 @@
 //! content  version (1), then item after item
 //! item     1   message   id - first, time, owners, each (account << 3 | role), 0; length, stanza
 //!          2   account   change, time, length, address, 1 + length of the reason or 0, reason
+//!          3   room      time, then address, kind and details, each with its length
 //! ```
 //!
 //! Numbers are LEB128. The role bits are 1 (queued), 2 (archived) and 4 (sent). An account number
 //! is never 0.
+//!
+//! Room events never share a row with other events. A release that predates them skips a row with
+//! an unknown item, and then loses nothing else.
 
 use smallvec::SmallVec;
 use xmpp_core::BareJid;
 
-use super::{AccountChange, AccountEvent, OutboxEvent, OutboxRow, SavedMessage};
+use super::{
+    AccountChange, AccountEvent, OutboxEvent, OutboxRow, RoomEvent, SavedMessage, WriteEvents,
+};
 use crate::leb128::{read_number, write_number};
 use crate::{AccountNumber, MessageId, NewMessage, Owner, RemoteJidHash, Role};
 
 const VERSION: u8 = 1;
 const MESSAGE: u8 = 1;
 const ACCOUNT: u8 = 2;
+const ROOM: u8 = 3;
 
 /// The size limit of a row, so that the reader can hold several in memory. One event may exceed it.
 const ROW_BYTES: usize = 1 << 20;
@@ -83,17 +90,43 @@ impl Packer {
         }
     }
 
+    /// Adds the events of a write.
+    pub fn write(&mut self, events: &WriteEvents) {
+        match events {
+            WriteEvents::Account(event) => self.account(event),
+            WriteEvents::Room(events) => {
+                self.end_row();
+                events.iter().for_each(|event| self.room(event));
+                self.end_row();
+            }
+        }
+    }
+
     /// Returns the encoded rows, or none if no event was added.
     pub fn finish(mut self) -> Vec<PackedRow> {
-        if self.row.events > 0 {
-            self.done.push(self.row);
-        }
+        self.end_row();
         self.done
     }
 
-    fn row_with_capacity(&mut self, bytes: usize) -> &mut Vec<u8> {
-        if self.row.events > 0 && self.row.content.len() + bytes > ROW_BYTES {
+    fn room(&mut self, event: &RoomEvent) {
+        let texts = [event.room.as_str(), &event.kind, &event.details];
+        let row = self.row_with_capacity(texts.iter().map(|text| text.len()).sum::<usize>() + 20);
+        row.push(ROOM);
+        write_number(event.time, row);
+        for text in texts {
+            write_bytes(text.as_bytes(), row);
+        }
+    }
+
+    fn end_row(&mut self) {
+        if self.row.events > 0 {
             self.done.push(std::mem::take(&mut self.row));
+        }
+    }
+
+    fn row_with_capacity(&mut self, bytes: usize) -> &mut Vec<u8> {
+        if self.row.content.len() + bytes > ROW_BYTES {
+            self.end_row();
         }
         if self.row.events == 0 {
             self.row.content.push(VERSION);
@@ -123,6 +156,7 @@ impl OutboxRow {
             items.push(match kind {
                 MESSAGE => OutboxEvent::Message(self.message(&mut rest)?),
                 ACCOUNT => OutboxEvent::Account(account(&mut rest)?),
+                ROOM => OutboxEvent::Room(room(&mut rest)?),
                 _ => return None,
             });
         }
@@ -178,6 +212,17 @@ fn account(rest: &mut &[u8]) -> Option<AccountEvent> {
         account,
         time,
         reason,
+    })
+}
+
+fn room(rest: &mut &[u8]) -> Option<RoomEvent> {
+    let time = read_number(rest)?;
+    let mut text = || std::str::from_utf8(read_bytes(rest)?).ok();
+    Some(RoomEvent {
+        time,
+        room: BareJid::parse_stored(text()?).ok()?,
+        kind: text()?.to_owned(),
+        details: text()?.to_owned(),
     })
 }
 
@@ -289,6 +334,26 @@ mod tests {
     }
 
     #[test]
+    fn room_events_have_rows_of_their_own() {
+        let event = RoomEvent {
+            room: BareJid::parse("a@b").expect("a JID"),
+            time: 7,
+            kind: "k".to_owned(),
+            details: "{}".to_owned(),
+        };
+        let mut packer = Packer::default();
+        packer.message(0, &draft(&[(1, SENT)], "<message/>"));
+        packer.write(&WriteEvents::Room(vec![event.clone()]));
+        packer.message(1, &draft(&[(1, SENT)], "<message/>"));
+        let [_, PackedRow { events: 1, content }, _] = &packer.finish()[..] else {
+            panic!("three rows")
+        };
+        assert_eq!(content, b"\x01\x03\x07\x03a@b\x01k\x02{}");
+        let items = row(content.clone()).items();
+        assert_eq!(items, Some(vec![OutboxEvent::Room(event)]));
+    }
+
+    #[test]
     fn a_large_commit_has_several_rows() {
         let body = "x".repeat(300_000);
         let mut packer = Packer::default();
@@ -301,7 +366,7 @@ mod tests {
         let ids: Vec<u64> = ids
             .map(|item| match item {
                 OutboxEvent::Message(message) => message.id.0,
-                OutboxEvent::Account(_) => 0,
+                OutboxEvent::Account(_) | OutboxEvent::Room(_) => 0,
             })
             .collect();
         assert_eq!(ids, (100..110).collect::<Vec<_>>());

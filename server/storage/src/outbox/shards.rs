@@ -30,7 +30,7 @@ impl ShardSet {
         self == ShardSet::ALL || self.has(hash(one).wrapping_add(hash(other)))
     }
 
-    /// Returns true if the set has the account events, which are all in the first shard.
+    /// Returns true if the set has the account and room events, which are all in the first shard.
     pub fn has_account_events(self) -> bool {
         self.has(0)
     }

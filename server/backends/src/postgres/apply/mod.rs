@@ -129,9 +129,9 @@ impl Inner {
 
     async fn write(&self, change: Change) -> Result<WriteResult, StoreError> {
         let begun = Instant::now();
-        let (told, writes) = match &change {
-            Change::Write(write) => (outbox::event(write), 1),
-            Change::Logouts(logouts) => (None, logouts.len()),
+        let (event_rows, writes) = match &change {
+            Change::Write(write) => (outbox::rows(write), 1),
+            Change::Logouts(logouts) => (Vec::new(), logouts.len()),
         };
         let outcome = self.try_write(change).await;
         let watch = &self.options.context.watch;
@@ -145,7 +145,7 @@ impl Inner {
         if outcome.is_ok() {
             watch.committed(writes, took);
         }
-        outbox::committed(&self.options, told, &outcome);
+        outbox::committed(&self.options, &event_rows, &outcome);
         outcome
     }
 
@@ -336,14 +336,10 @@ impl Inner {
             leases::check(connection, &lease).await?;
             write = *inner;
         }
-        let event = self
-            .options
-            .outbox
-            .as_ref()
-            .and_then(|_| outbox::event(&write));
+        let event_rows = self.options.outbox.as_ref().map(|_| outbox::rows(&write));
         let written = apply(connection, &self.options.context, write).await?;
-        if let Some(event) = event {
-            outbox::put(connection, &event).await?;
+        for row in event_rows.iter().flatten() {
+            outbox::put(connection, row).await?;
         }
         Ok(written)
     }
@@ -444,7 +440,9 @@ async fn apply(
             limit,
         } => outbox::discard(connection, bytes, before, limit).await,
         Write::Retract { id, tombstone, .. } => messages::replace(connection, id, &tombstone).await,
-        Write::Room(write) => rooms::apply(connection, named, write).await,
+        Write::Room(write) | Write::RoomWithEvents { write, .. } => {
+            rooms::apply(connection, named, write).await
+        }
         Write::Cold(ColdChange::Add { file, parts }) => cold::add(connection, file, &parts).await,
         write => sql::apply(connection, write).await,
     }

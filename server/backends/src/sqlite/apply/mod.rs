@@ -12,7 +12,7 @@ mod roster;
 pub mod sides;
 
 use meerkat_base::time::Millis;
-use meerkat_storage::outbox::AccountEvent;
+use meerkat_storage::outbox::WriteEvents;
 use meerkat_storage::subscription::PartyJid;
 use meerkat_storage::{
     AccountNumber, ColdChange, Finish, MessageId, StoreError, Write, WriteResult,
@@ -80,10 +80,10 @@ impl Change {
         }
     }
 
-    /// Returns the event to publish if the change succeeds.
-    pub fn event(&self, now: Millis) -> Option<AccountEvent> {
+    /// Returns the events to publish if the change succeeds.
+    pub fn events(&self, now: Millis) -> Option<WriteEvents> {
         match self {
-            Change::Write(write) => AccountEvent::of(write, now),
+            Change::Write(write) => WriteEvents::of(write, now),
             _ => None,
         }
     }
@@ -126,11 +126,11 @@ pub async fn apply(
             Some(_) => {}
             None => std::mem::take(&mut sides).write_back(connection).await?,
         }
-        let event = change.event(events.time());
+        let own_events = change.events(events.time());
         outcomes.push(
             match apply_one(connection, named, change, &mut sides, removed).await {
                 Ok(written) => {
-                    events.account(event);
+                    events.write(own_events);
                     Ok(written)
                 }
                 Err(WriteFailure::Refused(error)) => Err(error),
@@ -270,7 +270,9 @@ async fn apply_write(
             limit,
         } => outbox::discard(connection, bytes, before, limit).await,
         Write::Retract { id, tombstone, .. } => messages::replace(connection, id, &tombstone).await,
-        Write::Room(write) => rooms::apply(connection, named, write, removed).await,
+        Write::Room(write) | Write::RoomWithEvents { write, .. } => {
+            rooms::apply(connection, named, write, removed).await
+        }
         Write::Cold(ColdChange::Add { file, parts }) => cold::add(connection, file, &parts).await,
         write => sql::apply(connection, write).await,
     }

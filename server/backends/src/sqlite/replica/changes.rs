@@ -194,13 +194,11 @@ fn is_subscription(change: &ReplicatedChange) -> bool {
 }
 
 fn fence_of(write: &Write) -> Option<Fence> {
-    match write {
-        Write::Room(
-            RoomWrite::Change { fence, .. }
-            | RoomWrite::Retract { fence, .. }
-            | RoomWrite::Remove { fence, .. },
-        ) => Some(*fence),
-        _ => None,
+    match write.as_room()? {
+        RoomWrite::Change { fence, .. }
+        | RoomWrite::Retract { fence, .. }
+        | RoomWrite::Remove { fence, .. } => Some(*fence),
+        RoomWrite::Create { .. } => None,
     }
 }
 

@@ -160,7 +160,8 @@ impl Room {
             .with_affiliation(Affiliation::Owner)
             .map(|(jid, _)| jid.clone())
             .collect();
-        self.remove().await?;
+        self.remove_with_reason(reason.as_deref(), alternate.as_ref())
+            .await?;
         self.remove_all_occupants(PresenceDetails {
             extra_child: Some(destroy),
             ..PresenceDetails::default()

@@ -2,8 +2,8 @@
 //!
 //! This file defines the room's state and dispatches requests. `task.rs` runs the task,
 //! `replicas.rs` tracks the replicas, `targets.rs` selects their nodes, and `stored.rs` claims the
-//! room and writes to the store. Each other file implements a part of the protocol. Section numbers
-//! refer to XEP-0045 unless stated otherwise.
+//! room and writes to the store, with the events of `events.rs`. Each other file implements a part
+//! of the protocol. Section numbers refer to XEP-0045 unless stated otherwise.
 
 mod admin;
 mod avatar;
@@ -11,6 +11,7 @@ mod configure;
 mod corrections;
 mod disco;
 mod duplicates;
+mod events;
 mod hats;
 mod invite;
 mod join;
@@ -93,6 +94,8 @@ struct Room {
     /// `None` unless this is a MUC Light room in a cluster that has just published a message.
     unconfirmed: Option<Box<UnconfirmedMessages>>,
     requests: VecDeque<(Origin, Box<Request>)>,
+    /// The account whose request is being processed, for the events that it causes.
+    requester: Option<BareJid>,
     /// Remote occupants whose item in the store is out of date.
     changed_remote_occupants: HashSet<Jid>,
     /// The newest presence of each session that has exceeded the presence rate limit.

@@ -4,6 +4,7 @@
 use std::sync::Arc;
 
 use ahash::HashMap;
+use meerkat_storage::outbox::RoomEvent;
 use meerkat_storage::records::{decode, encode};
 use meerkat_storage::rooms::{AFFILIATION, GUEST, ROOM};
 use meerkat_storage::{
@@ -175,7 +176,8 @@ impl Room {
             time: self.router.now(),
             items: items(&record, &members),
         };
-        let room = match store.write(Write::Room(create)).await {
+        let events = self.creation_events(&record, &members);
+        let room = match store.write(Write::for_room(create, events)).await {
             Ok(WriteResult::Account(room)) => room,
             Err(conflict @ StoreError::Conflict(_)) => {
                 let secrets = store.secrets(&self.jid).await.map_err(store_unavailable)?;
@@ -202,9 +204,20 @@ impl Room {
 
     /// Deletes the room and its archive. The caller must notify the occupants.
     pub(super) async fn remove(&mut self) -> Result<(), StanzaError> {
+        self.remove_with_reason(None, None).await
+    }
+
+    /// Like [`Room::remove`], with the owner's reason and alternate venue for the event.
+    pub(super) async fn remove_with_reason(
+        &mut self,
+        reason: Option<&str>,
+        alternate: Option<&Jid>,
+    ) -> Result<(), StanzaError> {
         if self.fence.is_some() {
             let jid = self.jid.clone();
-            self.write(|fence| RoomWrite::Remove { fence, jid }).await?;
+            let events = self.removal_events(reason, alternate);
+            self.write_with_events(|fence| RoomWrite::Remove { fence, jid }, events)
+                .await?;
             (self.fence, self.record, self.members, self.reserved) = Default::default();
             (
                 self.log,
@@ -234,7 +247,8 @@ impl Room {
     ) -> Result<(), StanzaError> {
         self.check_affiliation_limit(members)?;
         let items = items(&record, members).into_iter().chain(more).collect();
-        self.write(|fence| RoomWrite::Change { fence, items })
+        let events = self.change_events(&record, members);
+        self.write_with_events(|fence| RoomWrite::Change { fence, items }, events)
             .await?;
         self.record = record;
         members
@@ -298,7 +312,16 @@ impl Room {
         &mut self,
         write: impl FnOnce(Fence) -> RoomWrite,
     ) -> Result<(), StanzaError> {
-        let write = Write::Room(write(self.fence.ok_or_else(StanzaError::item_not_found)?));
+        self.write_with_events(write, Vec::new()).await
+    }
+
+    async fn write_with_events(
+        &mut self,
+        write: impl FnOnce(Fence) -> RoomWrite,
+        events: Vec<RoomEvent>,
+    ) -> Result<(), StanzaError> {
+        let fence = self.fence.ok_or_else(StanzaError::item_not_found)?;
+        let write = Write::for_room(write(fence), events);
         self.router
             .store()
             .write(write)

@@ -14,7 +14,7 @@ use meerkat_router::Router;
 use tokio::time::{Instant, sleep, sleep_until};
 use xmpp_core::BareJid;
 
-use super::{Room, Tenure, message};
+use super::{Room, Tenure, events, message};
 use crate::muc::link::{Inbox, RETRY, boot_of};
 use crate::muc::wire::{Entry, Request, RoomPeerMessage};
 use crate::muc::{IDLE_TIMEOUT, RoomInbox, Rooms, is_light, store_unavailable};
@@ -51,6 +51,7 @@ pub fn spawn(rooms: Arc<Rooms>, router: Arc<Router>, jid: BareJid) -> Arc<RoomIn
         unsent_attach_requests: Vec::new(),
         unconfirmed: None,
         requests: Default::default(),
+        requester: None,
         changed_remote_occupants: Default::default(),
         postponed: Default::default(),
         voices: Default::default(),
@@ -177,7 +178,9 @@ impl Room {
             let batch = self.requests.drain(..plain).collect();
             Box::pin(self.post_batch(batch)).await;
         } else if let Some((origin, request)) = self.requests.pop_front() {
+            self.requester = events::requester(&request, &self.jid);
             let outcome = Box::pin(self.decide(&request)).await;
+            self.requester = None;
             self.answer(origin, outcome);
         }
         // Flush first, because the next request may block on the store.

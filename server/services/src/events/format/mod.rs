@@ -1,6 +1,8 @@
 //! The JSON format of events, documented in `docs/features/events.md` and specified in
 //! `priv/events.schema.json`.
 
+mod room;
+
 use std::borrow::Cow;
 use std::sync::Arc;
 
@@ -16,6 +18,7 @@ use xmpp_core::{BareJid, Jid};
 
 use super::head::{bare, head};
 use super::json::{JsonString, Members, Object};
+pub use room::{RoomChange, RoomSettings};
 
 /// The version of the event format. Within a version, fields may be added but never removed.
 pub const SCHEMA: i64 = 1;
@@ -46,6 +49,12 @@ impl EventFormatter {
         out: &mut Vec<Event>,
     ) -> Option<()> {
         for (item, index) in row.items()?.into_iter().zip(0..) {
+            // The id encodes the row's position and the index in the row, so it is stable across
+            // retries.
+            let id = || {
+                let place = MessageId(row.position.0 << 20 | index);
+                self.ids.encode(AccountNumber(u64::MAX), place)
+            };
             match item {
                 // Subscription stanzas queued for a remote server are stored like messages, but
                 // produce no event.
@@ -54,15 +63,12 @@ impl EventFormatter {
                 OutboxEvent::Account(event)
                     if takes(Topic::Account) && shards.has_account_events() =>
                 {
-                    // The id encodes the row's position and the index in the row, so it is stable
-                    // across retries.
-                    let id = self.ids.encode(
-                        AccountNumber(u64::MAX),
-                        MessageId(row.position.0 << 20 | index),
-                    );
-                    out.push(account(&id, &event));
+                    out.push(account(&id(), &event));
                 }
-                OutboxEvent::Account(_) => {}
+                OutboxEvent::Room(event) if takes(Topic::Room) && shards.has_account_events() => {
+                    out.push(room::format(&id(), &event));
+                }
+                OutboxEvent::Account(_) | OutboxEvent::Room(_) => {}
             }
         }
         Some(())
