@@ -25,6 +25,7 @@ OF_PARTS = {
 }
 OF_LONG_PARTS = {
     "packaging": ["debhelper", "lintian", "debootstrap", "gdb", "iproute2"],
+    "admin": ["ejabberd"],
     "docker": ["slirp4netns", "unbound", "openssl"],
     "federation": ["postgresql-15", "iptables", "biboumi", "ngircd", "ldnsutils", "slapd", "coturn", "nginx-light", "chromium",
                    "firefox-esr", "libmagic1", "dino-im", "xvfb", "xdotool", "dbus-daemon", "libglib2.0-bin"],
