@@ -19,12 +19,12 @@ import { may } from "./session.js";
 /** @typedef {{paths: Record<string, {post?: Operation}>}} OpenApi */
 
 /** @type {OpenApi | undefined} */
-let document;
+let openApi;
 
 /** @returns {Promise<CommandInfo[]>} */
 export async function loadCommands() {
-  document ??= /** @type {OpenApi} */ (await request("openapi.json"));
-  return Object.entries(document.paths).flatMap(([path, { post }]) => {
+  openApi ??= /** @type {OpenApi} */ (await request("openapi.json"));
+  return Object.entries(openApi.paths).flatMap(([path, { post }]) => {
     const name = path.replace("/v1/", "");
     if (!post || !may(name)) return [];
     return {

@@ -42,7 +42,7 @@ export function duration(seconds) {
 /** @param {string} time */
 export function relativeTime(time) {
   const seconds = (Date.parse(time) - Date.now()) / 1000;
-  if (Math.abs(seconds) < 10) return "just now";
+  if (seconds > -60 && seconds < 10) return "just now";
   const [unit, length] = unitOf(Math.abs(seconds));
   return RELATIVE.format(Math.round(seconds / length), unit);
 }

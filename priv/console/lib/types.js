@@ -87,7 +87,8 @@
  * @typedef {{
  *   uptimeMs: number, sessions: number, connections: number, queuedWrites: number, queuedCommits: number,
  *   queuedPasswords: number, memoryBytes: number | null, messagesReceived: number, messagesSent: number,
- *   bytesReceived: number, bytesSent: number, logins: number, failedLogins: number,
+ *   bytesReceived: number, bytesSent: number, logins: number, failedLogins: number, remoteStanzasReceived: number,
+ *   remoteStanzasSent: number,
  * }} Counters
  *
  * @typedef {{

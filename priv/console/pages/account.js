@@ -24,6 +24,7 @@ export function accountPage({ subject: user }) {
   const back = href("accounts", "", { domain: splitJid(user).domain });
   const [description, actions] = [h("span", {}, "\u00a0"), h("div", { class: "actions" })];
   const details = h("div", { class: "stack" });
+  const banButton = button("Ban", () => ban(user), { kind: "danger" });
   const load = () => call("account/getUserDetails", { user }).catch(fallback(null, "notFound", "notServed"));
   const state = loader(load, (account) => {
     if (!account) {
@@ -31,9 +32,10 @@ export function accountPage({ subject: user }) {
       return card({}, emptyState("search", "No such account", `${user} does not exist, or was deleted.`));
     }
     fill(description, summary(account));
+    banButton.hidden = account.banned;
     if (!details.hasChildNodes()) {
       fill(actions, button("Change password", () => changePassword(user)),
-        button("Ban", () => ban(user), { kind: "danger" }), button("Delete", () => deleteAccount(user), { kind: "danger" }));
+        banButton, button("Delete", () => deleteAccount(user), { kind: "danger" }));
       fill(details, sessions(user), devices(user), contacts(user), files(user));
     }
     return account.banned && notice("failed",

@@ -38,7 +38,7 @@ function names({ names: covered, name, domain, error, omitted = {} }) {
 /** @param {Certificate} certificate */
 function state({ source, expires, isOrdering, error }) {
   const left = expires ? Date.parse(expires) - Date.now() : null;
-  if (isOrdering) return badge("Ordering", "accent");
+  if (isOrdering) return badge("Ordering", "info");
   if (left !== null && left <= 0) return badge("Expired", "failed");
   if (error) return badge("Order failed", "failed");
   if (left === null) return badge("Pending", "warning");

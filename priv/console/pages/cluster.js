@@ -52,7 +52,7 @@ function nodeTable(nodes) {
     { name: "State", cell: ({ state, lastContactMs }) => twoLines(
       badge(label(state), state === "up" ? "ok" : state === "down" ? "failed" : "warning"),
       state === "down" && lastContactMs !== null && `for ${duration(lastContactMs / 1000)}`) },
-    { name: "Role", cell: ({ role }) => (role === "leader" ? badge("Leader", "accent") : label(role)) },
+    { name: "Role", cell: ({ role }) => (role === "leader" ? badge("Leader", "info") : label(role)) },
     { name: "Version", cell: ({ version }) => version ?? muted("Unknown") },
     { name: "Sessions", kind: "number", cell: ({ sessions }) => number(sessions) },
     { name: "Actions", kind: "actions", cell: actions },

@@ -9,7 +9,7 @@ import { may } from "../lib/session.js";
 import { ask } from "../ui/dialog.js";
 import { textArea, textField } from "../ui/fields.js";
 import { loader } from "../ui/loader.js";
-import { badge, button, card, muted, pageHeader, time, twoLines } from "../ui/parts.js";
+import { badge, button, card, pageHeader, time, twoLines } from "../ui/parts.js";
 import { table } from "../ui/table.js";
 import { certificatesCard } from "./certificates.js";
 
@@ -29,7 +29,7 @@ export function domainsPage() {
       { name: "State", cell: ({ state }) => badge(label(state), TONES[state]) },
       { name: "Accounts", kind: "number", cell: ({ accounts }) => number(accounts) },
       { name: "Defined in", cell: ({ configured, changed }) =>
-        (configured ? "Configuration file" : h("span", {}, "Database", muted(" · changed ", time(changed)))) },
+        (configured ? "Configuration file" : twoLines("Database", changed && ["changed ", time(changed)])) },
       { name: "Actions", kind: "actions", cell: actions },
     ]))),
     may("certificate/list") && certificatesCard(),

@@ -53,11 +53,11 @@ export function remoteDomainPage({ subject: domain }) {
 
 /** @param {Stream[]} streams */
 function summary(streams) {
-  const domains = (/** @type {string} */ wanted) =>
-    new Set(streams.filter(({ state }) => state === wanted).map(({ domain }) => domain)).size;
+  const domains = (/** @type {(stream: Stream) => unknown} */ isWanted) =>
+    number(new Set(streams.filter(isWanted).map(({ domain }) => domain)).size);
   return tiles(
-    tile("Connected", number(domains("open")), "domains with an open stream"),
-    tile("Unreachable", number(domains("away")), "domains that do not answer"),
+    tile("Connected", domains(({ state }) => state === "open"), "domains with an open stream"),
+    tile("Failing", domains(({ state, error }) => state === "away" || error), "domains that cannot be reached"),
     tile("Queued", number(sum(streams.map(queued))), "stanzas not yet delivered"));
 }
 
@@ -89,11 +89,11 @@ function streamCard(stream) {
       ["Queued stanzas", waiting !== null && `${number(waiting)} saved, ${number(unsaved ?? 0)} unsaved`],
       ["Address", stream.address],
       ["Encryption", stream.tls && `${stream.tls}, ${stream.cipher}`],
-      ["Certificate", stream.certificate],
       ["Verified by", stream.verifiedBy],
       ["Opened by", stream.openedBy && `${stream.openedBy}${stream.authentication ? `, with ${stream.authentication}` : ""}`],
       ["Delivery confirmed by", stream.confirmedBy],
       ["Bidirectional", stream.tls && (stream.bidirectional ? "Yes" : "No")],
+      ["Certificate", stream.certificate],
     ]));
 }
 

@@ -5,10 +5,11 @@ import { fill, h } from "../lib/dom.js";
 import { counted } from "../lib/format.js";
 import { icon } from "../ui/icons.js";
 import { loader } from "../ui/loader.js";
-import { badge, card, iconButton, muted, time, withCode } from "../ui/parts.js";
+import { badge, button, card, iconButton, muted, time, withCode } from "../ui/parts.js";
 
 /** @import { Diagnosis, Finding } from "../lib/types.js" */
 
+const FIRST_SHOWN = 5;
 const LEVEL_NAMES = { ok: "Passed", warning: "Warning", failed: "Failed" };
 
 /**
@@ -43,6 +44,12 @@ function diagnose() {
 /** @param {{report: Diagnosis, at: string}} result */
 function render({ report, at }) {
   const of = (/** @type {Finding["level"]} */ level) => report.findings.filter((finding) => finding.level === level);
+  const problems = [...of("failed"), ...of("warning")].map((finding, index) => problem(finding, index === 0));
+  const rest = problems.splice(FIRST_SHOWN);
+  const more = h("div", { class: "more" }, button(`Show ${rest.length} more`, () => {
+    more.replaceWith(...rest);
+    rest[0]?.querySelector("summary")?.focus();
+  }, { kind: "quiet" }));
   return [
     h("div", { class: "health-summary" },
       report.failed > 0 && badge(`${report.failed} failed`, "failed"),
@@ -50,7 +57,8 @@ function render({ report, at }) {
       report.failed + report.warnings === 0 && badge("No problems", "ok"),
       muted("checked ", time(at))),
     h("div", { class: "findings" },
-      [...of("failed"), ...of("warning")].map((finding, index) => problem(finding, index === 0)),
+      problems,
+      rest.length > 0 && more,
       report.ok > 0 && disclosure("ok", h("strong", {}, `${counted(report.ok, "check")} passed`),
         h("ul", {}, of("ok").map(({ check, seen }) => h("li", {}, h("strong", {}, check), " ", withCode(seen)))))),
   ];

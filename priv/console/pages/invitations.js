@@ -71,7 +71,7 @@ export function createInvitation(domains, domain) {
 function showInvitation({ qr, page, uri, expires }, uses) {
   show("Share this invitation",
     qr && qrCode(qr, "QR code of the invitation"),
-    h("p", {}, `It can create ${counted(uses, "account")} until ${absoluteTime(expires)}. It is shown only now.`),
+    h("p", {}, `Valid for ${counted(uses, "account")} until ${absoluteTime(expires)}. It cannot be shown again.`),
     page && copyField("Link", page),
     copyField("Address for XMPP apps", uri));
 }

@@ -7,8 +7,8 @@ import { loadDomains } from "../lib/domains.js";
 import { bytes, counted, duration, number, sum } from "../lib/format.js";
 import { caller, may } from "../lib/session.js";
 import { chart } from "../ui/chart.js";
-import { loader } from "../ui/loader.js";
-import { badge, card, notice, pageHeader, tile, tiles } from "../ui/parts.js";
+import { loader, refresh } from "../ui/loader.js";
+import { badge, button, card, notice, pageHeader, tile, tiles } from "../ui/parts.js";
 import { table } from "../ui/table.js";
 import { domainName } from "./domains.js";
 import { healthCard } from "./health.js";
@@ -18,31 +18,35 @@ import { healthCard } from "./health.js";
 /** @type {import("./index.js").Render} */
 export function overviewPage(_route, signal) {
   if (caller().domains) {
-    return [pageHeader("Overview", { description: "The domains that you manage." }), domainOverview()];
+    const actions = button("Refresh", refresh, { icon: "refresh" });
+    return [pageHeader("Overview", { description: "The domains that you manage.", actions }), domainOverview()];
   }
-  const description = h("span", {}, "\u00a0");
+  const [description, sessions] = [h("span", {}, "\u00a0"), h("span", {}, "–")];
   return [
     pageHeader("Overview", { description }),
-    summary(description),
-    h("div", { class: "overview" }, may("server/doctor") && healthCard(), charts(signal)),
+    summary(description, sessions),
+    h("div", { class: "overview" }, may("server/doctor") && healthCard(), charts(sessions, signal)),
   ];
 }
 
-/** @param {HTMLElement} description */
-function summary(description) {
+/**
+ * @param {HTMLElement} description
+ * @param {HTMLElement} sessions
+ */
+function summary(description, sessions) {
   // Counting accounts reads a whole index, so it is not repeated with each poll.
   /** @type {Awaited<ReturnType<typeof loadDomains>> | undefined} */
   let counts;
-  const load = async () => Promise.all([call("server/status"), call("session/countSessions"), (counts ??= await loadDomains())]);
-  return loader(load, ([status, sessions, domains]) => {
+  const load = async () => Promise.all([call("server/status"), (counts ??= await loadDomains())]);
+  return loader(load, ([status, domains]) => {
     fill(description, `Meerkat ${status.version} on ${status.node}, running for ${duration(status.uptime)}`);
     const { nodes, nodesUp, state } = status.cluster;
     const down = nodes - nodesUp;
     return [
       !status.ready && notice("failed", h("strong", {}, "This node is not ready. "), badConditions(status).join("; ")),
       tiles(
-        tile("Status", status.ready ? badge("Ready", "ok") : badge("Not ready", "failed"), memoryUse(status)),
-        tile("Sessions", number(sessions), state === "alone" ? "connected or resumable" : "on all nodes"),
+        tile("Status", status.ready ? badge("Ready", "ok") : badge("Not ready", "failed"), readiness(status)),
+        tile("Sessions", sessions, state === "alone" ? "connected or resumable" : "on all nodes"),
         tile("Accounts", number(sum(domains.map(({ accounts }) => accounts))), `in ${counted(domains.length, "domain")}`),
         state === "alone"
           ? tile("Nodes", "1", "standalone server")
@@ -57,15 +61,19 @@ function badConditions({ conditions }) {
 }
 
 /** @param {Status} status */
-function memoryUse({ memory }) {
-  if (!memory) return "no memory budget";
+function readiness({ ready, memory }) {
+  if (!memory) return ready ? "accepting clients" : "see the reason above";
   if (memory.stage !== "normal") return badge(`Overloaded: ${memory.stage}`, "warning");
   return `${Math.ceil((100 * memory.usedBytes) / memory.budgetBytes)} % of memory budget`;
 }
 
-/** @param {AbortSignal} signal */
-function charts(signal) {
+/**
+ * @param {HTMLElement} sessions The key figure that follows the first chart.
+ * @param {AbortSignal} signal
+ */
+function charts(sessions, signal) {
   const sizes = { format: bytes, base: 1024 };
+  const memory = chart("Memory", [{ name: "In use", read: () => gauge("memoryBytes") }], sizes);
   const all = [
     chart("Sessions", [
       { name: "Sessions", read: () => gauge("sessions") },
@@ -83,22 +91,31 @@ function charts(signal) {
       { name: "In", read: () => rate("bytesReceived") },
       { name: "Out", read: () => rate("bytesSent") },
     ], sizes),
+    chart("Federation stanzas per second", [
+      { name: "In", read: () => rate("remoteStanzasReceived") },
+      { name: "Out", read: () => rate("remoteStanzasSent") },
+    ]),
     chart("Queues", [
       { name: "Writes", read: () => gauge("queuedWrites") },
       { name: "Commits", read: () => gauge("queuedCommits") },
       { name: "Passwords", read: () => gauge("queuedPasswords") },
     ]),
-    chart("Memory", [{ name: "In use", read: () => gauge("memoryBytes") }], sizes),
+    memory,
   ];
+  memory.element.classList.add("full-width");
   const problem = h("div", { class: "problem" });
   watchCounters((text) => {
     fill(problem, text && notice("warning", text));
+    const newest = gauge("sessions").at(-1);
+    if (newest) fill(sessions, number(newest.value));
+    // Only a node with a memory budget measures its memory.
+    memory.element.hidden = !gauge("memoryBytes").some(({ value }) => value > 0);
     for (const { draw } of all) draw();
   }, signal);
   return h("section", { class: "charts", "aria-label": "Live charts" }, problem, all.map(({ element }) => element));
 }
 
-/** The counters cover all domains, so a caller that is limited to some gets only their counts. */
+/** The counters cover all domains, so a caller that is limited to some gets only their counts, without polling. */
 function domainOverview() {
   const load = async () => Promise.all((await loadDomains()).map(async (domain) => {
     const count = (/** @type {"session/countSessions" | "account/countOnlineUsers"} */ command) =>
@@ -116,5 +133,5 @@ function domainOverview() {
       { name: "Online", kind: "number", cell: ({ online }) => number(online) },
       { name: "Sessions", kind: "number", cell: ({ sessions }) => number(sessions) },
     ])),
-  ], { isLive: true });
+  ]);
 }

@@ -93,7 +93,7 @@ async function loadLightRoom(room) {
 function affiliationBadge(affiliation) {
   const name = label(affiliation);
   if (name === "Outcast") return badge("Banned", "failed");
-  return badge(name, name === "Owner" || name === "Admin" ? "accent" : "neutral");
+  return badge(name, name === "Owner" || name === "Admin" ? "info" : "neutral");
 }
 
 /**

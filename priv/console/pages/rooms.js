@@ -68,7 +68,7 @@ export function listLink(room) {
 function roomTable(mucDomain) {
   return serviceTable(mucDomain, (paging) => page("muc/listRooms", { mucDomain, ...paging }), [
     { name: "Room", cell: ({ jid, title }) => roomName(jid, title) },
-    { name: "Visibility", cell: (room) => (room.private ? badge("Hidden") : badge("Public", "accent")) },
+    { name: "Visibility", cell: (room) => (room.private ? badge("Hidden") : badge("Public", "info")) },
     { name: "When empty", cell: ({ persistent }) => (persistent ? "Kept" : "Deleted") },
     { name: "Node", cell: ({ node }) => node ?? muted("Not loaded") },
   ]);

@@ -32,7 +32,7 @@ export function tokensPage() {
     }
     return table(tokens, [
       { name: "Name", cell: ({ name }) => h("span", {}, h("strong", {}, name), isOwn(name) && muted(" (you)")) },
-      { name: "Role", cell: ({ role }) => badge(label(role), role === "admin" ? "accent" : "neutral") },
+      { name: "Role", cell: ({ role }) => badge(label(role), role === "admin" ? "info" : "neutral") },
       { name: "Domains", cell: (row) => row.domains?.join(", ") ?? muted("All") },
       { name: "Created", cell: ({ created }) => time(created) },
       { name: "Expires", cell: ({ expires, expired }) => (expired ? badge("Expired", "warning") : time(expires)) },

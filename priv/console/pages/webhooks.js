@@ -36,16 +36,15 @@ function summary({ sinks, bytes: used, maxBytes, whenFull, dropped }) {
 function sinkCard(sink) {
   const { trouble, lastError } = sink;
   return card({ title: sink.name, actions: trouble ? badge("Failing", "failed") : badge("Healthy", "ok") },
-    trouble && notice("warning", trouble),
+    trouble && notice("warning", h("strong", {}, "Deliveries fail, and are retried. "), trouble),
     facts([
-      [sink.kind === "kafka" ? "Kafka brokers" : "Address", sink.address],
+      [sink.kind === "kafka" ? "Kafka brokers" : "Address", twoLines(sink.address, sink.events.join(", "))],
       ["Last delivery", time(sink.lastSuccess, "None yet")],
       ["Backlog", sink.rows === 0
         ? "Empty"
-        : twoLines(`${counted(sink.rows, "row")}, ${bytes(sink.bytes)}`, ["oldest from ", time(sink.oldest)])],
+        : twoLines(`${counted(sink.rows, "row")}, ${bytes(sink.bytes)}`, ["oldest: ", time(sink.oldest)])],
       ["Delivered by this node", twoLines(counted(sink.confirmed, "event"),
         sink.rejected + sink.lost > 0 && `${number(sink.rejected)} rejected, ${number(sink.lost)} lost`)],
-      ["Events", h("div", { class: "actions" }, sink.events.map((event) => badge(event)))],
       ["Last error", !trouble && lastError && twoLines(time(lastError.time), lastError.message)],
     ]));
 }

@@ -40,7 +40,7 @@ export function chart(title, series, { format = compact, base = 1000 } = {}) {
         const [first, last] = [points[0], points.at(-1)];
         const line = `M${points.map((point) => `${x(point)} ${y(point)}`).join("L")}`;
         return first && last && svg("g", { class: `series-${index}` },
-          svg("path", { class: "area", d: `${line}V${SIZE}H${x(first)}z` }),
+          index === 0 && svg("path", { class: "area", d: `${line}V${SIZE}H${x(first)}z` }),
           svg("path", { class: "line", d: line }),
           svg("path", { class: "dot", d: `M${x(shown[index] ?? last)} ${y(shown[index] ?? last)}h0` }));
       }).reverse(),

@@ -1,5 +1,6 @@
 // Modal dialogs. The native element traps the focus, returns it afterwards, and closes with Escape.
 
+import { messageOf } from "../lib/api.js";
 import { h, uniqueId } from "../lib/dom.js";
 import { textField } from "./fields.js";
 import { form } from "./form.js";
@@ -41,7 +42,11 @@ export function ask({ title, description, fields, submit, isDestructive, typeToC
       if (typeToConfirm && value("confirmation").trim() !== typeToConfirm) {
         throw new Error(`The confirmation must be exactly ${typeToConfirm}.`);
       }
-      const outcome = await run(value);
+      const outcome = await run(value).catch((error) => {
+        // Closing the dialog does not cancel the command.
+        if (!dialog.open) toast(`${title} failed. ${messageOf(error)}`, "failed");
+        throw error;
+      });
       dialog.close();
       if (typeof outcome === "function") return outcome();
       toast(typeof outcome === "string" ? outcome : outcome.message);

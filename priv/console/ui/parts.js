@@ -7,9 +7,10 @@ import { icon } from "./icons.js";
 /** @import { Child } from "../lib/dom.js" */
 /** @import { IconName } from "./icons.js" */
 
-/** @typedef {"ok" | "warning" | "failed" | "accent" | "neutral"} Tone */
+/** @typedef {"ok" | "warning" | "failed" | "info" | "neutral"} Tone */
 
 const AVATAR_COLORS = 6;
+const LONG_FACT_CHARS = 60;
 
 /**
  * @param {string} title
@@ -94,7 +95,9 @@ export function tiles(...content) {
  */
 export function facts(entries) {
   const present = entries.filter(([, value]) => value || value === 0);
-  return h("dl", { class: "facts" }, present.map(([name, value]) => h("div", {}, h("dt", {}, name), h("dd", {}, value))));
+  return h("dl", { class: "facts" }, present.map(([name, value]) =>
+    h("div", { class: typeof value === "string" && value.length > LONG_FACT_CHARS && "full-width" },
+      h("dt", {}, name), h("dd", {}, value))));
 }
 
 /**

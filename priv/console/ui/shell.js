@@ -2,6 +2,7 @@
 
 import { call } from "../lib/api.js";
 import { fill, h } from "../lib/dom.js";
+import { counted } from "../lib/format.js";
 import { currentRoute, href } from "../lib/router.js";
 import { caller, may, signOut } from "../lib/session.js";
 import { SECTIONS } from "../pages/index.js";
@@ -112,6 +113,6 @@ function callerBox(onSignOut) {
     // If the server is unreachable, the token still expires by itself.
     await Promise.allSettled([revoking]);
   });
-  const rights = domains ? `${role} · ${domains.join(", ")}` : role;
+  const rights = domains ? `${role}, ${counted(domains.length, "domain")}` : role;
   return h("footer", {}, twoLines(name.replace(/^(token|user):/, ""), rights), theme, leave);
 }

@@ -17,7 +17,11 @@ import { button, muted, notice } from "./parts.js";
  * @property {"number" | "actions" | "wide"} [kind]
  */
 
-export const PAGE_SIZE = 50;
+const PAGE_SIZE = 50;
+
+/** @type {Map<string, number>} How far the user has expanded each table, so that new data does not collapse it. */
+const expanded = new Map();
+addEventListener("hashchange", () => expanded.clear());
 
 /**
  * Shows rows that are all loaded, a page at a time.
@@ -26,11 +30,13 @@ export const PAGE_SIZE = 50;
  * @param {Column<Row>[]} columns
  */
 export function table(rows, columns) {
-  const slice = (/** @type {number} */ start) => ({
-    items: rows.slice(start, start + PAGE_SIZE),
-    next: start + PAGE_SIZE < rows.length ? String(start + PAGE_SIZE) : null,
-  });
-  return growingTable(slice(0), async (after) => slice(Number(after)), columns);
+  const key = columns.map(({ name }) => name).join();
+  const slice = (/** @type {number} */ start, /** @type {number} */ end) => {
+    expanded.set(key, end);
+    return { items: rows.slice(start, end), next: end < rows.length ? String(end) : null };
+  };
+  const loadNext = async (/** @type {string} */ after) => slice(Number(after), Number(after) + PAGE_SIZE);
+  return growingTable(slice(0, expanded.get(key) ?? PAGE_SIZE), loadNext, columns);
 }
 
 /**

@@ -37,7 +37,7 @@ const METHODS = {
   click: (role, name) => control(role, name).setWaitForStableBoundingBox(false).click(),
   async fill(label, value) {
     const field = await page.waitForFunction((text) => {
-      const fields = (document.querySelector("dialog") ?? document).querySelectorAll("input, select, textarea");
+      const fields = (document.querySelector("dialog") ?? document).querySelectorAll("input:not([type=radio]), select, textarea");
       return [...fields].find((one) => (one.ariaLabel ?? one.labels[0]?.textContent.replace(" (optional)", "")) === text);
     }, {}, label);
     await field.asLocator().setWaitForStableBoundingBox(false).fill(value);

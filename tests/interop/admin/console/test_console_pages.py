@@ -13,7 +13,8 @@ def create_pages_with(text, site, log_in):
     """Puts the text wherever users can. Returns the pages that must show it, each with the number of places."""
     # A local part cannot have angle brackets, but it can have the special characters of a URL.
     account = site.account("%3cb%3e#?")
-    session = log_in(account, resource=text)
+    log_in(account, resource=text, is_available=False)
+    session = log_in(account)
     room = f"{unique('hall')}@conference.{DOMAIN}"
     site.call("muc/createInstantRoom", room=room, owner=account.jid)
     site.call("muc/changeRoomConfiguration", room=room, set=[f"roomname={text}"])
@@ -105,7 +106,7 @@ def test_failed_load_can_be_repeated(site, browser):
     ("accounts/%zz", "is not"),
     (f"rooms/nowhere@conference.{DOMAIN}", "No such room"),
     (f"rooms/nowhere@muclight.{DOMAIN}", "No such room"),
-    ("federation/example.org", "No streams"),
+    ("federation/example.org", "federation is disabled"),
     ("commands/no/such", "No such command"),
 ])
 def test_unknown_subject_is_explained(site, browser, path, expected):
