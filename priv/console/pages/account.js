@@ -46,8 +46,9 @@ export function accountPage({ subject: user }) {
 
 /** @param {Account} account */
 function summary(account) {
-  const lastSeen = account.sessions === 0 && account.lastLogout && h("span", {}, " · last seen ", time(account.lastLogout));
-  return [accountStatus(account), lastSeen, " · created ", time(account.created)];
+  const hasLeft = account.sessions === 0 && account.lastLogout;
+  return h("span", { class: "traits" }, accountStatus(account),
+    hasLeft && h("span", {}, "Last seen ", time(account.lastLogout)), h("span", {}, "Created ", time(account.created)));
 }
 
 /** @param {string} user */
