@@ -12,6 +12,7 @@ use meerkat_router::hooks::{
     AnswerIq, Iq, IqResult, MaybeReady, OnReceived, OnSent, OnSession, RoutedStanza, Target,
     Verdict,
 };
+use meerkat_router::observer::{is_observer, is_observer_jid};
 use meerkat_router::session::Session;
 use meerkat_router::{Router, stanza_error};
 use meerkat_storage::Write;
@@ -198,7 +199,9 @@ impl OnSession for LastActivity {
         router: &'a Arc<Router>,
     ) -> MaybeReady<'a, ()> {
         let status = self.statuses.lock().remove(&session.id).unwrap_or_default();
-        if !router.cluster().find(&session.jid.bare()).is_empty() {
+        // An observer is the operator's session, and no activity of the user.
+        let others = router.cluster().find(&session.jid.bare());
+        if is_observer_jid(&session.jid) || !others.iter().all(is_observer) {
             return MaybeReady::Now(());
         }
         let write = Write::SetLastLogout {

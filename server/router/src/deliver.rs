@@ -158,6 +158,7 @@ impl Router {
             .delivered
             .iter()
             .for_each(|(_, hook)| hook.on_delivered(&delivered, self));
+        self.copy_to_observers(&delivered);
         if delivered.delivered_to.is_empty() {
             self.modules()
                 .offline

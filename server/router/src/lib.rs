@@ -29,6 +29,7 @@ mod in_doubt;
 mod iq;
 mod lookup;
 mod message;
+pub mod observer;
 pub mod peers;
 mod presence;
 pub mod presence_broadcast;

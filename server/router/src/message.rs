@@ -10,6 +10,8 @@ use xmpp_core::{Condition, ErrorType, Jid, Stanza, StanzaError, Type};
 
 use crate::commit::PendingStanza;
 use crate::hooks::{RoutedStanza, Verdict};
+use crate::observer::is_observer;
+use crate::storable::is_queued;
 use crate::{Handled, Router, Save, is_normal};
 
 /// The recipients of a message, according to the current session table.
@@ -135,7 +137,7 @@ pub(crate) fn targets<'a>(stanza: &Stanza, to: &Jid, entries: &'a [Entry]) -> Ta
     let type_ = stanza.type_;
     if to.is_full() {
         // Section 8.5.3.1: deliver regardless of priority, even before initial presence.
-        if let Some(entry) = entries.iter().find(|e| e.jid == *to) {
+        if let Some(entry) = entries.iter().find(|e| e.jid == *to && !is_observer(e)) {
             return Targets::Sessions(SmallVec::from_slice(&[entry]));
         }
         // Section 8.5.3.2.1: only `chat` falls back to the bare JID.
@@ -155,7 +157,12 @@ pub(crate) fn targets<'a>(stanza: &Stanza, to: &Jid, entries: &'a [Entry]) -> Ta
         .filter(|e| e.presence == Presence::Willing)
         .collect();
     if !willing.is_empty() {
-        Targets::Sessions(willing)
+        return Targets::Sessions(willing);
+    }
+    // Observers get only a copy of a message for the offline queue, but may take any other.
+    let observers: SmallVec<[&Entry; 4]> = entries.iter().filter(|e| is_observer(e)).collect();
+    if !observers.is_empty() && !is_queued(stanza) {
+        Targets::Sessions(observers)
     } else if type_ == Type::Headline {
         Targets::Drop
     } else {

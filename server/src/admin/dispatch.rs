@@ -77,8 +77,14 @@ pub trait Output: Send {
     /// Takes the value of `after` for the next page, if the list ended at its `limit`.
     fn set_next_page(&mut self, _after: String) {}
 
-    /// Takes the notice that a list without an end has started, and will miss no further item.
+    /// Takes the notice that a list without an end has started, and will miss no further item. The
+    /// front end must then pass on each item at once.
     fn opened(&mut self) {}
+
+    /// Completes when the caller of a stream has disconnected. It must be cancel safe.
+    fn until_closed(&mut self) -> Fut<'_, ()> {
+        Box::pin(std::future::pending())
+    }
 }
 
 /// A handler's typed view of the [`Output`].
@@ -104,6 +110,11 @@ impl<R: ResultType> ItemSender<'_, R> {
     /// Reports that a list without an end has started, and will miss no further item.
     pub fn opened(&mut self) {
         self.output.opened();
+    }
+
+    /// Completes when the caller of a stream has disconnected.
+    pub fn until_closed(&mut self) -> Fut<'_, ()> {
+        self.output.until_closed()
     }
 }
 
@@ -132,7 +143,10 @@ impl Admin {
             output,
         };
         let outcome = match self.authorize(caller, &call).await {
-            Ok(()) => command.dispatch(runner).await,
+            Ok(()) => {
+                record.start();
+                command.dispatch(runner).await
+            }
             Err(refusal) => Err(refusal),
         };
         record.finish(&outcome);

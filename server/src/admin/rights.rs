@@ -66,7 +66,9 @@ impl Admin {
                     return Ok([domain].into_iter().chain(account).collect());
                 }
             }
-            Target::StanzaSender(_) if call.values(target).is_empty() => {
+            Target::StanzaSender(_)
+                if call.texts("from").next().is_none() && call.values(target).is_empty() =>
+            {
                 let why = "the stanza is invalid, or has no `from` attribute";
                 return Err(Refusal::new(Code::BadStanza, why));
             }

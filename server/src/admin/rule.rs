@@ -20,6 +20,8 @@ pub struct Rule {
     pub targets: &'static [Target],
     /// Whether `general.admins` can run the command as an ad-hoc command.
     pub is_ad_hoc: bool,
+    /// Whether the command is a list that never ends, and sends each item when it occurs.
+    pub is_stream: bool,
 }
 
 /// What a command does, which determines how it is audited.
@@ -61,7 +63,8 @@ pub enum Target {
         /// The argument with the domain.
         domain: &'static str,
     },
-    /// Like `Account`, for the `from` attribute of a stanza in XML.
+    /// Like `Account`, for the `from` attribute of a stanza in XML. The attribute may be absent if
+    /// the command has an argument `from`, which must then be a target too.
     StanzaSender(&'static str),
     /// An address or a name that the audit log records, and that may be in any domain. It must
     /// never be a password or a message body.
@@ -90,6 +93,15 @@ impl Rule {
         Rule { is_ad_hoc, ..self }
     }
 
+    /// Marks a list that never ends. It cannot be an ad-hoc command, and is also audited when it
+    /// starts.
+    pub const fn stream(self) -> Rule {
+        Rule {
+            is_stream: true,
+            ..self.ad_hoc(false)
+        }
+    }
+
     const fn new(
         command: &'static str,
         role: AdminRole,
@@ -102,6 +114,7 @@ impl Rule {
             effect,
             targets,
             is_ad_hoc: true,
+            is_stream: false,
         }
     }
 

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 
 use super::failure::Failure;
 use super::terminal::escape;
-use crate::admin::AdminCommand;
+use crate::admin::{AdminCommand, commands};
 
 /// A command's category and name.
 pub struct ResultPath {
@@ -23,6 +23,12 @@ impl ResultPath {
             category: category.to_owned(),
             name: name.to_owned(),
         }
+    }
+
+    /// Returns whether the command is a list that never ends.
+    pub fn is_stream(&self) -> bool {
+        let name = format!("{}/{}", self.category, self.name);
+        commands::rules().any(|rule| rule.is_stream && rule.command == name)
     }
 
     /// Returns the start of the document, up to the result.

@@ -314,6 +314,7 @@ fn run_command(
     let mut connection = Connection::open(socket)?;
     password::fill(&mut command)?;
     let path = json::path(&command);
+    let is_stream = path.is_stream();
     connection.send(&command)?;
     // JSON output is the response itself, so it keeps the fields that only a newer server knows.
     let present = print::presenter(command);
@@ -321,14 +322,21 @@ fn run_command(
     loop {
         match connection.next()? {
             Line::Item(item) => {
-                if json {
+                if json && is_stream {
+                    // A list that never ends cannot be one document, so each item is its own.
+                    json::done(out, &path, &item)
+                } else if json {
                     json::item(out, &path, items, &item)
                 } else {
                     let text = present(&item).text.unwrap_or_default();
                     writeln!(out, "{}", terminal::escape(&text))
                 }
                 .map_err(Failure::Output)?;
-                items += 1;
+                if is_stream {
+                    out.flush().map_err(Failure::Output)?;
+                } else {
+                    items += 1;
+                }
             }
             Line::End(_) => {
                 if json {

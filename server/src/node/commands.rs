@@ -24,6 +24,12 @@ impl CommandHandler for Node {
                 NodeCommand::ReadInvites => json!(self.invites.list().await.is_ok()),
                 NodeCommand::ReadCertificates => json!(self.acme.load().await.is_ok()),
                 NodeCommand::ReportCounters => json!(self.counters()),
+                NodeCommand::FindStatus { sessions, status } => {
+                    json!(self.router.peers().sessions_with_status(&sessions, &status))
+                }
+                NodeCommand::SetPresence(session, change) => {
+                    json!(self.router.peers().set_presence(session, &change).await)
+                }
                 NodeCommand::BoshRequest {
                     from,
                     number,
@@ -75,6 +81,16 @@ impl Node {
                 )
             })
             .collect()
+    }
+
+    /// Runs a command on one node, which may be this one. Returns `None` if it did not respond.
+    pub async fn command_on<T: DeserializeOwned>(
+        &self,
+        node: NodeId,
+        command: NodeCommand,
+    ) -> Option<T> {
+        let peers = self.router.peers();
+        serde_json::from_str(&peers.command(node, &command, COMMAND_TIMEOUT).await?).ok()
     }
 
     /// Has all nodes reload the domains. Returns the names of the nodes that did not confirm.

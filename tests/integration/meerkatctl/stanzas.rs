@@ -292,15 +292,4 @@ fn a_client_answers_an_iq() {
         refused("localhost", "juliet@localhost/away"),
         "there is no session juliet@localhost/away"
     );
-    for to in ["localhost", "juliet@localhost"] {
-        assert!(
-            refused("localhost", to)
-                .starts_with("an IQ of type get or set must be addressed to a session"),
-            "{to}"
-        );
-    }
-    let in_the_name_of_a_session = refused("juliet@localhost/balcony", "juliet@localhost/balcony");
-    assert!(
-        in_the_name_of_a_session.starts_with("the `from` of an IQ request must have no resource")
-    );
 }

@@ -172,7 +172,7 @@ impl Accounts {
     /// Like [`Accounts::find`], for the recipient of a stanza. The recipient of a message may lack
     /// its roster ([`AccountInfo::has_roster`]) if none of its own settings can refer to it.
     #[inline]
-    pub(crate) fn find_recipient<'a>(
+    pub fn find_recipient<'a>(
         &'a self,
         jid: &BareJid,
         kind: Kind,

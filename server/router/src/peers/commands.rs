@@ -10,7 +10,7 @@ use meerkat_base::future::Fut;
 use serde::{Deserialize, Serialize};
 use xmpp_core::{BareJid, Jid};
 
-use super::{PeerReply, PeerRequest, Peers};
+use super::{PeerReply, PeerRequest, Peers, PresenceChange, SessionNumber};
 use crate::federation::WIRE_VERSION;
 
 /// A command that one node sends to another, or to itself.
@@ -29,6 +29,15 @@ pub enum NodeCommand {
     ReadCertificates,
     /// Report the node's main counters and gauges.
     ReportCounters,
+    /// Report which of these sessions of the node have a presence status.
+    FindStatus {
+        /// The sessions to check.
+        sessions: Vec<SessionNumber>,
+        /// `available`, `unavailable` or a value of `<show/>`.
+        status: String,
+    },
+    /// Broadcast presence for a session of the node.
+    SetPresence(SessionNumber, PresenceChange),
     /// A BOSH request, relayed to the node that has its session.
     BoshRequest {
         /// The ID of the relaying node.

@@ -29,6 +29,7 @@ mod send;
 mod send_fence;
 mod server_runtime;
 mod session_details;
+mod session_presence;
 mod session_transfer;
 mod snapshot_codec;
 mod state;
@@ -58,6 +59,7 @@ pub use server_runtime::on_server_runtime;
 pub use session_details::{
     DESCRIBE_BATCH_SIZE, DetailsLookup, KickResult, RemoteDetails, SessionDetails,
 };
+pub use session_presence::{PresenceChange, PresenceOutcome, SessionStatus};
 pub use session_transfer::ReceivedSession;
 pub(crate) use state::PeerState;
 

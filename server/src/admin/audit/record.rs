@@ -13,6 +13,8 @@ const MAX_TARGETS: usize = 16;
 const MAX_TARGET_CHARS: usize = 256;
 /// The outcome of a command whose caller disconnected before it ended.
 const ABORTED: &str = "aborted";
+/// The outcome in the first of the two records of a command that never ends.
+const STARTED: &str = "started";
 
 /// One call of a command.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -32,8 +34,22 @@ pub struct AuditRecord {
     pub command: String,
     /// The first addresses and names among its arguments.
     pub targets: Vec<String>,
-    /// `ok`, `aborted`, or the error code.
+    /// `ok`, `aborted`, or the error code. A subscription also has a record with `started`.
     pub outcome: String,
+}
+
+impl AuditRecord {
+    fn log(&self) {
+        tracing::info!(
+            command = %self.command,
+            caller = self.caller,
+            interface = %self.interface,
+            address = self.address.map(tracing::field::display),
+            targets = ?self.targets,
+            outcome = %self.outcome,
+            "admin command"
+        );
+    }
 }
 
 /// The record of a running command. It is written when dropped, so that a command that is cancelled
@@ -56,6 +72,18 @@ impl<'a> PendingRecord<'a> {
             caller,
             call,
             outcome: None,
+        }
+    }
+
+    /// Audits the start of a stream, which may run for days before its last record is written.
+    pub fn start(&self) {
+        if self.call.rule.is_some_and(|rule| rule.is_stream) {
+            let record = AuditRecord {
+                outcome: STARTED.to_owned(),
+                ..self.record()
+            };
+            record.log();
+            self.admin.audit.enqueue(record);
         }
     }
 
@@ -95,15 +123,7 @@ impl Drop for PendingRecord<'_> {
             return;
         }
         let record = self.record();
-        tracing::info!(
-            command = %record.command,
-            caller = record.caller,
-            interface = %record.interface,
-            address = record.address.map(tracing::field::display),
-            targets = ?record.targets,
-            outcome = %record.outcome,
-            "admin command"
-        );
+        record.log();
         if effect != Effect::Send || is_forbidden {
             self.admin.audit.enqueue(record);
         }

@@ -19,6 +19,11 @@ pub(super) fn account(text: &str) -> Result<BareJid, Refusal> {
     }
 }
 
+/// Parses the bare JID of an account, or the full JID of one of its sessions.
+pub(super) fn owner(text: &str) -> Result<BareJid, Refusal> {
+    account(address(text)?.bare_str())
+}
+
 /// Parses the JID of a contact: a bare JID or a domain.
 pub(super) fn contact(text: &str) -> Result<BareJid, Refusal> {
     let jid = address(text)?;

@@ -10,6 +10,7 @@ pub mod certificate;
 pub mod cluster;
 pub mod cold;
 mod console;
+mod contacts;
 mod counters;
 pub mod device;
 pub mod domain;
@@ -22,11 +23,13 @@ pub mod invite;
 pub mod json_arg;
 pub mod last;
 pub mod mam;
+mod messages;
 pub mod muc;
 pub mod muc_light;
 pub mod offline;
 mod online;
 mod page;
+mod presence;
 pub mod private;
 pub mod pubsub;
 mod qr_code;
@@ -37,6 +40,7 @@ pub mod server;
 pub mod session;
 pub mod stanza;
 pub mod stat;
+mod subscriptions;
 mod text;
 pub mod token;
 pub mod upload;
@@ -55,7 +59,7 @@ pub enum AdminCommand {
     /// Accounts: create, change, check, list, ban, remove, import, export
     #[command(subcommand)]
     Account(account::AccountCommand),
-    /// Sessions: list, count, kick
+    /// Sessions: list, count, kick, set presence
     #[command(subcommand)]
     Session(session::SessionCommand),
     /// Devices of an account: list, revoke
@@ -67,7 +71,7 @@ pub enum AdminCommand {
     /// Spam and abuse reports from users: list, delete
     #[command(subcommand)]
     Report(report::ReportCommand),
-    /// Rosters: list, add and delete contacts
+    /// Rosters: list, add and delete contacts, change subscriptions
     #[command(subcommand)]
     Roster(roster::RosterCommand),
     /// Last activity: get, set, count active accounts, list and remove inactive ones
@@ -113,7 +117,7 @@ pub enum AdminCommand {
     /// The server: status, log level, configuration
     #[command(subcommand)]
     Server(server::ServerCommand),
-    /// Send stanzas on behalf of an account or the server
+    /// Send stanzas on behalf of an account or the server, and read an account's messages
     #[command(subcommand)]
     Stanza(stanza::StanzaCommand),
     /// Uploaded files: test, list, remove, usage

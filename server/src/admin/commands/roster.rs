@@ -1,6 +1,7 @@
 //! `meerkatctl roster ...`: an account's roster (RFC 6121 section 2). Every change is pushed to the
 //! account's sessions.
 
+use std::collections::HashSet;
 use std::fmt;
 
 use clap::ValueEnum;
@@ -12,10 +13,12 @@ use xmpp_core::BareJid;
 
 use super::account::User;
 use super::args;
+use super::contacts::{self, AddContacts, DeleteContacts, SubscribeAllToAll, SubscribeToAll};
+use super::subscriptions::{self, ChangeSubscription, SetMutualSubscription};
 use crate::admin::rule::Effect::{Change, Read};
 use crate::admin::rule::Rule;
 use crate::admin::rule::Target::{self, Recorded};
-use crate::admin::{Admin, Code, Dispatcher, ItemSender, Refusal};
+use crate::admin::{Admin, Code, Dispatcher, ItemSender, Refusal, Subject};
 
 /// The commands of `meerkatctl roster`.
 #[derive(Serialize, Deserialize, clap::Subcommand)]
@@ -24,10 +27,24 @@ use crate::admin::{Admin, Code, Dispatcher, ItemSender, Refusal};
 pub enum RosterCommand {
     /// List an account's contacts
     ListContacts(User),
+    /// Show one contact of an account
+    GetContact(UserAndContact),
     /// Add a contact to an account's roster, or update the name and groups of an existing contact
     AddContact(AddContact),
+    /// Add several contacts to an account's roster. Exit code 1 if any of them fails
+    AddContacts(AddContacts),
     /// Delete a contact from an account's roster, and cancel its subscriptions
-    DeleteContact(DeleteContact),
+    DeleteContact(UserAndContact),
+    /// Delete several contacts from an account's roster. Exit code 1 if any of them fails
+    DeleteContacts(DeleteContacts),
+    /// Request, approve, deny or cancel a presence subscription on behalf of an account
+    Subscription(ChangeSubscription),
+    /// Subscribe two accounts to each other's presence, or delete each from the other's roster
+    SetMutualSubscription(SetMutualSubscription),
+    /// Make one account a mutual contact of several others. Exit code 1 if any pair fails
+    SubscribeToAll(SubscribeToAll),
+    /// Make several accounts mutual contacts of each other. Exit code 1 if any pair fails
+    SubscribeAllToAll(SubscribeAllToAll),
 }
 
 pub(super) const RULES: &[Rule] = &[
@@ -41,6 +58,42 @@ pub(super) const RULES: &[Rule] = &[
         "roster/deleteContact",
         Change,
         &[Target::Account("user"), Recorded("contact")],
+    ),
+    Rule::manage(
+        "roster/getContact",
+        Read,
+        &[Target::Account("user"), Recorded("contact")],
+    ),
+    Rule::manage(
+        "roster/addContacts",
+        Change,
+        &[Target::Account("user"), Recorded("contacts.jid")],
+    ),
+    Rule::manage(
+        "roster/deleteContacts",
+        Change,
+        &[Target::Account("user"), Recorded("contacts")],
+    ),
+    Rule::manage(
+        "roster/subscription",
+        Change,
+        &[Target::Account("user"), Recorded("contact")],
+    ),
+    Rule::manage(
+        "roster/setMutualSubscription",
+        Change,
+        &[Target::Account("userA"), Target::Account("userB")],
+    ),
+    // The contacts' rosters change too, so they must also be in the caller's domains.
+    Rule::manage(
+        "roster/subscribeToAll",
+        Change,
+        &[Target::Account("user.jid"), Target::Account("contacts.jid")],
+    ),
+    Rule::manage(
+        "roster/subscribeAllToAll",
+        Change,
+        &[Target::Account("contacts.jid")],
     ),
 ];
 
@@ -64,12 +117,30 @@ pub struct AddContact {
     /// changed
     #[arg(long, ignore_case = true)]
     pub subscription: Option<SubscriptionState>,
+    /// Reject a contact that is not an account on this server
+    #[arg(long = "accountsOnly")]
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub accounts_only: bool,
 }
 
-/// Arguments of `deleteContact`.
+/// A contact in a JSON argument.
+#[derive(Clone, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ContactInput {
+    /// The contact's JID.
+    pub jid: String,
+    /// The contact's display name.
+    #[serde(default)]
+    pub name: Option<String>,
+    /// The roster groups of the contact.
+    #[serde(default)]
+    pub groups: Option<Vec<String>>,
+}
+
+/// Arguments of `getContact` and `deleteContact`.
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
-pub struct DeleteContact {
+pub struct UserAndContact {
     /// The account's JID
     #[arg(long, value_name = "JID")]
     pub user: String,
@@ -106,7 +177,7 @@ pub enum Ask {
     Both,
 }
 
-/// An entry of `listContacts`.
+/// The result of `getContact`, or an entry of `listContacts`.
 #[derive(Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 struct ContactEntry {
@@ -148,8 +219,25 @@ impl RosterCommand {
     pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
         match self {
             Self::ListContacts(User { user }) => to.list(|admin, items| list(admin, user, items)),
-            Self::AddContact(arguments) => to.single(|admin| add(admin, arguments)),
-            Self::DeleteContact(arguments) => to.single(|admin| delete(admin, arguments)),
+            Self::GetContact(arguments) => to.single(|admin| get(admin, arguments)),
+            Self::AddContact(arguments) => to.single(|admin| add_one(admin, arguments)),
+            Self::AddContacts(arguments) => to.check(|admin| contacts::add(admin, arguments)),
+            Self::DeleteContact(UserAndContact { user, contact }) => {
+                to.single(|admin| async move { delete(admin, &user, &contact).await })
+            }
+            Self::DeleteContacts(arguments) => to.check(|admin| contacts::delete(admin, arguments)),
+            Self::Subscription(arguments) => {
+                to.single(|admin| subscriptions::change(admin, arguments))
+            }
+            Self::SetMutualSubscription(arguments) => {
+                to.single(|admin| subscriptions::set_mutual(admin, arguments))
+            }
+            Self::SubscribeToAll(arguments) => {
+                to.check(|admin| contacts::subscribe_to_all(admin, arguments))
+            }
+            Self::SubscribeAllToAll(arguments) => {
+                to.check(|admin| contacts::subscribe_all_to_all(admin, arguments))
+            }
         }
     }
 }
@@ -168,36 +256,68 @@ async fn list(
     Ok(())
 }
 
-async fn add(admin: &Admin, arguments: AddContact) -> Result<String, Refusal> {
+async fn get(admin: &Admin, arguments: UserAndContact) -> Result<ContactEntry, Refusal> {
     let contact = args::contact(&arguments.contact)?;
-    let limits = &admin.node.config().limits;
-    let groups = groups(arguments.groups)?;
-    check_limits(admin, &arguments.name, &groups)?;
-    let account = owner(admin, &arguments.user).await?;
-    if account.jid == contact {
-        return Err(Refusal::new(
-            Code::BadAddress,
-            "an account cannot be its own contact",
-        ));
+    let owner = owner(admin, &arguments.user).await?;
+    let roster = admin.node.router.store().roster(owner.number).await?;
+    let item = roster.items.iter().find(|item| item.contact == contact);
+    let missing = || Refusal::from(StoreError::no_item(&contact)).about(Subject::Contact);
+    item.map(describe).ok_or_else(missing)
+}
+
+async fn add_one(admin: &Admin, arguments: AddContact) -> Result<String, Refusal> {
+    let contact = ContactInput {
+        jid: arguments.contact,
+        name: Some(arguments.name),
+        groups: Some(groups(arguments.groups)?),
+    };
+    let (user, subscription) = (&arguments.user, arguments.subscription);
+    add(admin, user, &contact, subscription, arguments.accounts_only).await
+}
+
+pub(super) async fn add(
+    admin: &Admin,
+    user: &str,
+    contact: &ContactInput,
+    subscription: Option<SubscriptionState>,
+    accounts_only: bool,
+) -> Result<String, Refusal> {
+    let item = contact.item(admin, args::contact(&contact.jid)?)?;
+    if accounts_only {
+        // An error about the owner takes precedence.
+        owner(admin, user).await?;
+        check_exists(admin, &item.contact).await?;
+    }
+    put(admin, user, item, subscription).await
+}
+
+/// Stores an item's name and groups, and its subscription state if one is given.
+pub(super) async fn put(
+    admin: &Admin,
+    user: &str,
+    item: RosterItem,
+    subscription: Option<SubscriptionState>,
+) -> Result<String, Refusal> {
+    let account = owner(admin, user).await?;
+    if account.jid == item.contact {
+        return Err(own_contact());
     }
     let owner = account.number;
-    let limit = limits.roster_items;
-    let message = format!("{contact} is in the roster of {}", account.jid);
-    let write = match arguments.subscription {
+    let limit = admin.node.config().limits.roster_items;
+    let message = format!("{} is in the roster of {}", item.contact, account.jid);
+    let write = match subscription {
         None => Write::SetRosterItem {
             owner,
-            contact,
-            name: arguments.name,
-            groups,
+            contact: item.contact,
+            name: item.name,
+            groups: item.groups,
             limit,
         },
-        Some(who) => {
-            let subscription = who.into();
+        Some(state) => {
+            let subscription = state.into();
             let item = RosterItem {
-                name: arguments.name,
-                groups,
                 subscription,
-                ..RosterItem::new(contact)
+                ..item
             };
             Write::PutRosterItem { owner, item, limit }
         }
@@ -214,9 +334,9 @@ async fn add(admin: &Admin, arguments: AddContact) -> Result<String, Refusal> {
     Ok(message)
 }
 
-async fn delete(admin: &Admin, arguments: DeleteContact) -> Result<String, Refusal> {
-    let contact = args::contact(&arguments.contact)?;
-    let owner = owner(admin, &arguments.user).await?.jid;
+pub(super) async fn delete(admin: &Admin, user: &str, contact: &str) -> Result<String, Refusal> {
+    let contact = args::contact(contact)?;
+    let owner = owner(admin, user).await?.jid;
     let message = format!("{contact} is no longer in the roster of {owner}");
     let contact_is_local = admin.node.router.is_served(contact.domain());
     let accounts = [owner.clone(), contact.clone()];
@@ -225,38 +345,75 @@ async fn delete(admin: &Admin, arguments: DeleteContact) -> Result<String, Refus
         contact,
         contact_is_local,
     };
-    admin.node.router.change_rosters(&accounts, write).await?;
-    Ok(message)
+    match admin.node.router.change_rosters(&accounts, write).await {
+        Ok(_) => Ok(message),
+        Err(error @ StoreError::Conflict(_)) => Err(Refusal::from(error).about(Subject::Contact)),
+        Err(error) => Err(error.into()),
+    }
 }
 
-async fn owner(admin: &Admin, user: &str) -> Result<Account, Refusal> {
-    let jid: BareJid = args::account(user)?;
-    let account = admin.node.directory.find(&jid).await?;
-    account.ok_or_else(|| AccountError::Missing(jid).into())
+/// Looks up the owner of a roster.
+pub(super) async fn owner(admin: &Admin, user: &str) -> Result<Account, Refusal> {
+    let jid = args::owner(user)?;
+    if let Some(account) = admin.node.directory.find(&jid).await? {
+        return Ok(account);
+    }
+    let subject = if admin.node.router.is_served(jid.domain()) {
+        Subject::Account
+    } else {
+        Subject::Domain
+    };
+    Err(Refusal::from(AccountError::Missing(jid)).about(subject))
 }
 
-/// Returns the groups without duplicates. A value in brackets is a JSON array of groups, as in
-/// scripts for other servers.
+/// Checks that a contact is an account on this server.
+pub(super) async fn check_exists(admin: &Admin, jid: &BareJid) -> Result<(), Refusal> {
+    let node = &admin.node;
+    if node.router.is_served(jid.domain()) && node.directory.find(jid).await?.is_some() {
+        return Ok(());
+    }
+    Err(AccountError::Missing(jid.clone()).into())
+}
+
+pub(super) fn own_contact() -> Refusal {
+    Refusal::new(Code::BadAddress, "an account cannot be its own contact")
+}
+
+/// Returns the groups of `--groups`. A value in brackets is a JSON array of groups, as in scripts
+/// for other servers.
 fn groups(values: Vec<String>) -> Result<Vec<String>, Refusal> {
-    let mut groups: Vec<String> = Vec::new();
+    let mut groups = Vec::new();
     for value in values {
-        let named = if value.trim_start().starts_with('[') {
-            serde_json::from_str(&value).map_err(|_| {
-                Refusal::new(
-                    Code::BadRequest,
-                    format!("{value} is not a JSON list of groups"),
-                )
-            })?
-        } else {
-            vec![value]
-        };
-        for group in named {
-            if !groups.contains(&group) {
-                groups.push(group);
-            }
+        if !value.trim_start().starts_with('[') {
+            groups.push(value);
+            continue;
         }
+        let named: Vec<String> = serde_json::from_str(&value).map_err(|_| {
+            let why = format!("{value} is not a JSON list of groups");
+            Refusal::new(Code::BadRequest, why)
+        })?;
+        groups.extend(named);
     }
     Ok(groups)
+}
+
+impl ContactInput {
+    /// Validates the name and the groups, and returns them as the roster item of `contact`.
+    pub(super) fn item(&self, admin: &Admin, contact: BareJid) -> Result<RosterItem, Refusal> {
+        let name = self.name.clone().unwrap_or_default();
+        let mut seen = HashSet::new();
+        let groups = self.groups.iter().flatten();
+        let groups: Vec<String> = groups
+            .filter(|group| seen.insert(*group))
+            .cloned()
+            .collect();
+        check_limits(admin, &name, &groups)?;
+        Ok(RosterItem {
+            name,
+            groups,
+            ..RosterItem::new(contact)
+        })
+    }
 }
 
 /// Applies the same limits as for a client's roster set (RFC 6121 section 2.3.3).

@@ -3,7 +3,7 @@
 use std::fmt;
 use std::sync::Arc;
 
-use cluster::{NodeId, SessionId};
+use cluster::{AccountSessions, Entry, NodeId, SessionId};
 use futures_util::future::join_all;
 use meerkat_router::peers::{
     DESCRIBE_BATCH_SIZE, DetailsLookup, KickResult, RemoteDetails, SessionDetails,
@@ -11,14 +11,16 @@ use meerkat_router::peers::{
 use meerkat_router::session::Session;
 use meerkat_services::accounts::AccountError;
 use serde::{Deserialize, Serialize};
-use xmpp_core::Jid;
+use xmpp_core::{BareJid, Jid};
 
 use super::args;
-use super::text::{display_message, duration};
+use super::page::PageArgs;
+use super::presence::{self, SetPresence, StatusFilter};
+use super::text::{counted, display_message, duration};
 use crate::admin::rule::Effect::{Change, Read};
 use crate::admin::rule::Rule;
 use crate::admin::rule::Target::{Account, Scope};
-use crate::admin::{Admin, CheckResult, Code, Dispatcher, ItemSender, Refusal};
+use crate::admin::{Admin, CheckResult, Code, Dispatcher, ItemSender, Refusal, Subject};
 
 /// Maximum length of the reason for a kick.
 const MAX_REASON_BYTES: usize = 1024;
@@ -29,9 +31,21 @@ const MAX_REASON_BYTES: usize = 1024;
 #[command(rename_all = "camelCase")]
 pub enum SessionCommand {
     /// List the sessions, sorted by JID
-    ListSessions(DomainFilter),
+    ListSessions(ListSessions),
     /// Count the sessions
     CountSessions(DomainFilter),
+    /// List the sessions of an account, sorted by resource
+    ListUserSessions(SessionOwner),
+    /// Count the sessions of an account
+    CountUserResources(SessionOwner),
+    /// Print the resource of one of an account's sessions
+    GetUserResource(GetUserResource),
+    /// List the sessions that have a presence status, sorted by JID
+    ListUsersWithStatus(StatusFilter),
+    /// Count the sessions that have a presence status
+    CountUsersWithStatus(StatusFilter),
+    /// Broadcast presence for a session, as if its client had sent it
+    SetPresence(SetPresence),
     /// Close all sessions of an account
     KickUser(Kick),
     /// Close one session
@@ -41,17 +55,56 @@ pub enum SessionCommand {
 pub(super) const RULES: &[Rule] = &[
     Rule::manage("session/listSessions", Read, &[Scope("domain")]),
     Rule::monitor("session/countSessions", &[Scope("domain")]),
+    Rule::manage("session/listUserSessions", Read, &[Account("user")]),
+    Rule::manage("session/countUserResources", Read, &[Account("user")]),
+    Rule::manage("session/getUserResource", Read, &[Account("user")]),
+    Rule::manage("session/listUsersWithStatus", Read, &[Scope("domain")]),
+    Rule::monitor("session/countUsersWithStatus", &[Scope("domain")]),
+    Rule::manage("session/setPresence", Change, &[Account("user")]),
     Rule::manage("session/kickUser", Change, &[Account("user")]),
     Rule::manage("session/kickUserSession", Change, &[Account("user")]),
 ];
 
-/// Arguments of `listSessions` and `countSessions`.
+/// Arguments of `listSessions`.
+#[derive(Serialize, Deserialize, clap::Args)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct ListSessions {
+    /// Only sessions of accounts in this domain
+    #[arg(long)]
+    pub domain: Option<String>,
+    #[command(flatten)]
+    #[serde(flatten)]
+    pub page: PageArgs,
+}
+
+/// Arguments of `countSessions`.
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct DomainFilter {
     /// Only sessions of accounts in this domain
     #[arg(long)]
     pub domain: Option<String>,
+}
+
+/// Arguments of `listUserSessions` and `countUserResources`.
+#[derive(Serialize, Deserialize, clap::Args)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct SessionOwner {
+    /// The account's JID
+    #[arg(long, value_name = "JID")]
+    pub user: String,
+}
+
+/// Arguments of `getUserResource`.
+#[derive(Serialize, Deserialize, clap::Args)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct GetUserResource {
+    /// The account's JID
+    #[arg(long, value_name = "JID")]
+    pub user: String,
+    /// The session's position in the order of listUserSessions, starting at 1
+    #[arg(long, value_parser = clap::value_parser!(u32).range(1..))]
+    pub number: u32,
 }
 
 /// Arguments of `kickUser`.
@@ -78,7 +131,7 @@ pub struct KickSession {
     pub reason: Option<String>,
 }
 
-/// An entry of `listSessions`.
+/// An entry of `listSessions` and `listUserSessions`.
 #[derive(Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
@@ -194,10 +247,20 @@ impl CheckResult for KickedSessions {
 impl SessionCommand {
     pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
         match self {
-            Self::ListSessions(DomainFilter { domain }) => {
-                to.list(|admin, items| list(admin, domain, items))
-            }
+            Self::ListSessions(arguments) => to.list(|admin, items| list(admin, arguments, items)),
             Self::CountSessions(DomainFilter { domain }) => to.single(|admin| count(admin, domain)),
+            Self::ListUserSessions(SessionOwner { user }) => {
+                to.list(|admin, items| list_of_user(admin, user, items))
+            }
+            Self::CountUserResources(SessionOwner { user }) => {
+                to.single(|admin| count_of_user(admin, user))
+            }
+            Self::GetUserResource(arguments) => to.single(|admin| resource(admin, arguments)),
+            Self::ListUsersWithStatus(filter) => {
+                to.list(|admin, items| presence::list(admin, filter, items))
+            }
+            Self::CountUsersWithStatus(filter) => to.single(|admin| presence::count(admin, filter)),
+            Self::SetPresence(arguments) => to.single(|admin| presence::set(admin, arguments)),
             Self::KickUser(arguments) => to.check(|admin| kick_user(admin, arguments)),
             Self::KickUserSession(arguments) => to.check(|admin| kick_session(admin, arguments)),
         }
@@ -205,18 +268,17 @@ impl SessionCommand {
 }
 
 /// A local session, or a remote one from the session table.
-struct SessionRef {
-    jid: Jid,
-    id: SessionId,
+pub(super) struct SessionRef {
+    pub jid: Jid,
+    pub id: SessionId,
     here: Option<Arc<Session>>,
 }
 
-fn sessions(admin: &Admin, domain: Option<String>) -> Result<Vec<SessionRef>, Refusal> {
+/// Returns the sessions of all nodes, in no particular order.
+pub(super) fn all(admin: &Admin, domain: Option<&str>) -> Result<Vec<SessionRef>, Refusal> {
     let router = &admin.node.router;
-    let domain = domain.map(|domain| args::domain(&domain)).transpose()?;
-    if let Some(domain) = domain.as_deref().filter(|domain| !router.is_served(domain)) {
-        return Err(AccountError::NotServed(domain.to_owned()).into());
-    }
+    let domain = domain.map(|domain| args::served_domain(admin, domain));
+    let domain = domain.transpose()?;
     let here = router.sessions().all().into_iter();
     let here = here.map(|session| SessionRef {
         jid: session.jid.clone(),
@@ -235,21 +297,84 @@ fn sessions(admin: &Admin, domain: Option<String>) -> Result<Vec<SessionRef>, Re
             .as_deref()
             .is_none_or(|domain| found.jid.domain() == domain)
     });
-    found.sort_by(|one, other| one.jid.cmp(&other.jid));
     Ok(found)
+}
+
+/// Returns the session with a full JID.
+pub(super) async fn find(admin: &Admin, jid: &Jid) -> Result<Entry, Refusal> {
+    let entries = of_account(admin, &jid.bare()).await?;
+    let entry = entries.iter().find(|entry| entry.jid == *jid);
+    entry.cloned().ok_or_else(|| missing(jid))
+}
+
+pub(super) fn missing(jid: &Jid) -> Refusal {
+    Refusal::new(Code::NotFound, format!("there is no session {jid}")).about(Subject::Session)
+}
+
+/// Returns the sessions of an account that exists. An anonymous user exists while it has a session.
+async fn of_account(admin: &Admin, jid: &BareJid) -> Result<AccountSessions, Refusal> {
+    let entries = admin.node.router.cluster().find(jid);
+    if entries.is_empty() && admin.node.directory.find(jid).await?.is_none() {
+        return Err(AccountError::Missing(jid.clone()).into());
+    }
+    Ok(entries)
+}
+
+/// Returns the sessions of an account, sorted by JID.
+async fn of_user(admin: &Admin, user: &str) -> Result<Vec<SessionRef>, Refusal> {
+    let entries = of_account(admin, &args::owner(user)?).await?;
+    let sessions = entries.iter().map(|entry| SessionRef {
+        jid: entry.jid.clone(),
+        id: entry.session,
+        here: admin.node.router.sessions().find(entry.session),
+    });
+    let mut sessions: Vec<SessionRef> = sessions.collect();
+    sessions.sort_unstable_by(by_jid);
+    Ok(sessions)
+}
+
+fn by_jid(one: &SessionRef, other: &SessionRef) -> std::cmp::Ordering {
+    one.jid.cmp(&other.jid)
+}
+
+async fn list(
+    admin: &Admin,
+    ListSessions { domain, page }: ListSessions,
+    mut items: ItemSender<'_, SessionEntry>,
+) -> Result<(), Refusal> {
+    let after = page.after.as_deref().map(args::address).transpose()?;
+    let mut sessions = all(admin, domain.as_deref())?;
+    sessions.retain(|session| Some(&session.jid) > after.as_ref());
+    let limit = page.limit.map_or(usize::MAX, |limit| limit as usize);
+    if (1..sessions.len()).contains(&limit) {
+        // Only the page needs sorting.
+        let (_, last, _) = sessions.select_nth_unstable_by(limit - 1, by_jid);
+        items.set_next_page(last.jid.to_string());
+        sessions.truncate(limit);
+    }
+    sessions.sort_unstable_by(by_jid);
+    describe(admin, &sessions, items).await
+}
+
+async fn list_of_user(
+    admin: &Admin,
+    user: String,
+    items: ItemSender<'_, SessionEntry>,
+) -> Result<(), Refusal> {
+    describe(admin, &of_user(admin, &user).await?, items).await
 }
 
 /// Lists the sessions. Details of remote sessions are fetched from their nodes in batches. If a
 /// node does not respond, only the data from the session table is shown.
-async fn list(
+async fn describe(
     admin: &Admin,
-    domain: Option<String>,
+    sessions: &[SessionRef],
     mut items: ItemSender<'_, SessionEntry>,
 ) -> Result<(), Refusal> {
     let router = &admin.node.router;
     let names = admin.node.membership.names();
     let mut describing = RemoteDetails::default();
-    for slice in sessions(admin, domain)?.chunks(DESCRIBE_BATCH_SIZE) {
+    for slice in sessions.chunks(DESCRIBE_BATCH_SIZE) {
         let elsewhere = slice.iter().filter(|found| found.here.is_none());
         let elsewhere: Vec<SessionId> = elsewhere.map(|found| found.id).collect();
         router
@@ -267,7 +392,7 @@ async fn list(
             };
             let listed = SessionEntry {
                 user: found.jid.to_string(),
-                node: name(&names, found.id.node),
+                node: node_name(&names, found.id.node),
                 own: found.here.is_some(),
                 details: known.map(details),
             };
@@ -278,7 +403,23 @@ async fn list(
 }
 
 async fn count(admin: &Admin, domain: Option<String>) -> Result<usize, Refusal> {
-    Ok(sessions(admin, domain)?.len())
+    Ok(all(admin, domain.as_deref())?.len())
+}
+
+async fn count_of_user(admin: &Admin, user: String) -> Result<usize, Refusal> {
+    Ok(of_user(admin, &user).await?.len())
+}
+
+async fn resource(admin: &Admin, arguments: GetUserResource) -> Result<String, Refusal> {
+    let GetUserResource { user, number } = arguments;
+    let sessions = of_user(admin, &user).await?;
+    let index = (number as usize).checked_sub(1);
+    let Some(session) = index.and_then(|index| sessions.get(index)) else {
+        let count = counted(sessions.len() as u64, "session");
+        let why = format!("there is no session number {number}: {user} has {count}");
+        return Err(Refusal::new(Code::NotFound, why).about(Subject::Session));
+    };
+    Ok(session.jid.resource().unwrap_or_default().to_owned())
 }
 
 fn details(known: SessionDetails) -> Details {
@@ -295,7 +436,7 @@ fn details(known: SessionDetails) -> Details {
     }
 }
 
-fn name(names: &[(NodeId, String)], node: NodeId) -> String {
+pub(super) fn node_name(names: &[(NodeId, String)], node: NodeId) -> String {
     let known = names.iter().find(|(id, _)| *id == node);
     known.map_or_else(|| format!("node {}", node.0), |(_, name)| name.clone())
 }
@@ -303,15 +444,10 @@ fn name(names: &[(NodeId, String)], node: NodeId) -> String {
 async fn kick_user(admin: &Admin, arguments: Kick) -> Result<KickedSessions, Refusal> {
     let jid = args::account(&arguments.user)?;
     let reason = validate_reason(arguments.reason)?;
-    let entries = admin.node.router.cluster().find(&jid);
+    let entries = of_account(admin, &jid).await?;
     if entries.is_empty() {
-        if admin.node.directory.find(&jid).await?.is_none() {
-            return Err(AccountError::Missing(jid).into());
-        }
-        return Err(Refusal::new(
-            Code::NotFound,
-            format!("{jid} has no session"),
-        ));
+        let why = format!("{jid} has no session");
+        return Err(Refusal::new(Code::NotFound, why).about(Subject::Session));
     }
     let kicks = entries
         .iter()
@@ -322,14 +458,7 @@ async fn kick_user(admin: &Admin, arguments: Kick) -> Result<KickedSessions, Ref
 async fn kick_session(admin: &Admin, arguments: KickSession) -> Result<KickedSession, Refusal> {
     let jid = args::session(&arguments.user)?;
     let reason = validate_reason(arguments.reason)?;
-    let entries = admin.node.router.cluster().find(&jid.bare());
-    let Some(entry) = entries.iter().find(|entry| entry.jid == jid) else {
-        return Err(Refusal::new(
-            Code::NotFound,
-            format!("there is no session {jid}"),
-        ));
-    };
-    Ok(kick(admin, entry, reason.as_deref()).await)
+    Ok(kick(admin, &find(admin, &jid).await?, reason.as_deref()).await)
 }
 
 /// Checks that a reason is short enough for the final stream error.
@@ -344,7 +473,7 @@ fn validate_reason(reason: Option<String>) -> Result<Option<String>, Refusal> {
 }
 
 /// Closes a session on any node, and waits until it is gone.
-async fn kick(admin: &Admin, entry: &cluster::Entry, reason: Option<&str>) -> KickedSession {
+async fn kick(admin: &Admin, entry: &Entry, reason: Option<&str>) -> KickedSession {
     let jid = &entry.jid;
     tracing::info!(%jid, node = entry.session.node.0, reason, "closing a session at an operator's request");
     let ended = admin.node.router.peers().kick(entry.session, reason).await;
@@ -352,7 +481,7 @@ async fn kick(admin: &Admin, entry: &cluster::Entry, reason: Option<&str>) -> Ki
         KickResult::Ended => format!("The session {jid} was closed"),
         KickResult::StillEnding => format!("The session {jid} is still closing"),
         KickResult::Unknown => {
-            let node = name(&admin.node.membership.names(), entry.session.node);
+            let node = node_name(&admin.node.membership.names(), entry.session.node);
             format!("{node} did not respond, so the session {jid} may still be open")
         }
     };

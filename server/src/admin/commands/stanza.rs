@@ -1,15 +1,18 @@
 //! `meerkatctl stanza ...`: sends stanzas on behalf of an account or a domain, through the normal
-//! routing path.
+//! routing path. The commands that read messages are in `messages.rs`.
 
 use std::fmt;
 
+use clap::ValueEnum;
+use meerkat_router::is_in_doubt;
 use meerkat_services::accounts::AccountError;
 use meerkat_telemetry::limit::LimitKind;
 use serde::{Deserialize, Serialize};
-use xmpp_core::{Condition, Element, Jid, Kind, Stanza, Type, ns};
+use xmpp_core::{Condition, Element, ErrorType, Jid, Kind, Stanza, Type, ns};
 
-use super::args;
-use crate::admin::rule::Effect::Send;
+use super::messages::{self, GetLastMessages, SubscribeForMessages};
+use super::{args, session};
+use crate::admin::rule::Effect::{ReadPrivate, Send};
 use crate::admin::rule::Rule;
 use crate::admin::rule::Target::{Account, Recorded, StanzaSender};
 use crate::admin::{Admin, Code, Dispatcher, Refusal};
@@ -19,10 +22,16 @@ use crate::admin::{Admin, Code, Dispatcher, Refusal};
 #[serde(rename_all = "camelCase")]
 #[command(rename_all = "camelCase")]
 pub enum StanzaCommand {
-    /// Send a chat message
+    /// Send a message, by default of type chat
     SendMessage(SendMessage),
-    /// Send a raw stanza, and print the client's response if it is an IQ request
+    /// Send a headline, which only the recipient's online clients receive
+    SendMessageHeadLine(SendHeadline),
+    /// Send a raw stanza, and print the response if it is an IQ request
     SendStanza(SendStanza),
+    /// List the latest messages in an account's MAM archive, oldest first
+    GetLastMessages(GetLastMessages),
+    /// Print each message that an account receives, until interrupted
+    SubscribeForMessages(SubscribeForMessages),
 }
 
 pub(super) const RULES: &[Rule] = &[
@@ -31,7 +40,27 @@ pub(super) const RULES: &[Rule] = &[
         Send,
         &[Account("from"), Recorded("to")],
     ),
-    Rule::manage("stanza/sendStanza", Send, &[StanzaSender("stanza")]),
+    Rule::manage(
+        "stanza/sendMessageHeadLine",
+        Send,
+        &[Account("from"), Recorded("to")],
+    ),
+    Rule::manage(
+        "stanza/sendStanza",
+        Send,
+        &[StanzaSender("stanza"), Account("from"), Recorded("to")],
+    ),
+    Rule::manage(
+        "stanza/getLastMessages",
+        ReadPrivate,
+        &[Account("caller"), Recorded("with")],
+    ),
+    Rule::manage(
+        "stanza/subscribeForMessages",
+        ReadPrivate,
+        &[Account("caller")],
+    )
+    .stream(),
 ];
 
 /// Arguments of `sendMessage`.
@@ -47,31 +76,109 @@ pub struct SendMessage {
     /// The message body
     #[arg(long)]
     pub body: String,
+    /// The message type; chat if omitted
+    #[arg(long = "type", value_name = "TYPE", ignore_case = true)]
+    #[serde(rename = "type", default, skip_serializing_if = "Option::is_none")]
+    pub type_: Option<MessageType>,
+    /// The message subject
+    #[arg(long)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub subject: Option<String>,
+    #[command(flatten)]
+    #[serde(flatten)]
+    pub options: SendOptions,
+}
+
+/// Arguments of `sendMessageHeadLine`.
+#[derive(Serialize, Deserialize, clap::Args)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct SendHeadline {
+    /// The sender: an account's bare or full JID, or a hosted domain
+    #[arg(long, value_name = "JID")]
+    pub from: String,
+    /// The recipient's bare or full JID
+    #[arg(long, value_name = "JID")]
+    pub to: String,
+    /// The message subject
+    #[arg(long)]
+    pub subject: Option<String>,
+    /// The message body
+    #[arg(long)]
+    pub body: Option<String>,
+    #[command(flatten)]
+    #[serde(flatten)]
+    pub options: SendOptions,
 }
 
 /// Arguments of `sendStanza`.
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct SendStanza {
-    /// The XML of a message, presence or iq, with `from` and `to`; an IQ request must be addressed
-    /// to a session
+    /// The XML of a message, presence or iq
     #[arg(long, value_name = "XML")]
     pub stanza: String,
+    /// The sender, which overrides the stanza's `from`
+    #[arg(long, value_name = "JID")]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub from: Option<String>,
+    /// The recipient, which overrides the stanza's `to`
+    #[arg(long, value_name = "JID")]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub to: Option<String>,
+    #[command(flatten)]
+    #[serde(flatten)]
+    pub options: SendOptions,
 }
 
-/// The result of both commands.
+/// The options that give the behavior of MongooseIM and ejabberd. Unset ones are not serialized, so
+/// that older servers accept the request.
+#[derive(Clone, Copy, Default, Serialize, Deserialize, clap::Args)]
+#[serde(rename_all = "camelCase")]
+pub struct SendOptions {
+    /// If the stanza is rejected for good, send the error to its sender instead of failing; do not
+    /// wait for the response to an IQ
+    #[arg(long)]
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub bounce: bool,
+    /// Allow a sender in a hosted domain that has no account
+    #[arg(long = "allowUnknownSender")]
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub allow_unknown_sender: bool,
+}
+
+/// The types of a message (RFC 6121 section 5.2.2).
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ValueEnum)]
+#[serde(rename_all = "SCREAMING_SNAKE_CASE")]
+pub enum MessageType {
+    /// A message in a one-to-one conversation
+    Chat,
+    /// A standalone message
+    Normal,
+    /// A notification for online clients
+    Headline,
+    /// A message to a MUC or MUC Light room
+    Groupchat,
+}
+
+/// The result of sending a stanza.
 #[derive(Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub(super) struct SendResult {
     /// The stanza's `id`.
     id: Option<String>,
-    /// The client's response to an IQ request.
+    /// The response to an IQ request.
     #[serde(skip_serializing_if = "Option::is_none")]
     answer: Option<String>,
+    /// With `bounce`, the error condition if the stanza was rejected.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    rejected: Option<String>,
 }
 
 impl fmt::Display for SendResult {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if let Some(condition) = &self.rejected {
+            return write!(f, "Rejected with {condition}");
+        }
         match (&self.answer, &self.id) {
             (Some(answer), _) => f.write_str(answer),
             (None, Some(id)) => write!(f, "Sent, with id {id}"),
@@ -84,17 +191,46 @@ impl StanzaCommand {
     pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
         match self {
             Self::SendMessage(arguments) => to.single(|admin| send_message(admin, arguments)),
-            Self::SendStanza(SendStanza { stanza }) => to.single(|admin| send_xml(admin, stanza)),
+            Self::SendMessageHeadLine(arguments) => {
+                to.single(|admin| send_headline(admin, arguments))
+            }
+            Self::SendStanza(arguments) => to.single(|admin| send_xml(admin, arguments)),
+            Self::GetLastMessages(arguments) => to.single(|admin| messages::last(admin, arguments)),
+            Self::SubscribeForMessages(arguments) => {
+                to.list(|admin, items| messages::subscribe(admin, arguments, items))
+            }
         }
     }
 }
 
 async fn send_message(admin: &Admin, arguments: SendMessage) -> Result<SendResult, Refusal> {
-    let message = Stanza::message(Type::Chat)
+    let type_ = match arguments.type_ {
+        None | Some(MessageType::Chat) => Type::Chat,
+        Some(MessageType::Normal) => Type::Normal,
+        Some(MessageType::Headline) => Type::Headline,
+        Some(MessageType::Groupchat) => Type::Groupchat,
+    };
+    let message = message(type_, arguments.subject, Some(arguments.body))
         .with_from(args::address(&arguments.from)?)
-        .with_to(args::address(&arguments.to)?)
-        .with_child(&Element::new("body", ns::CLIENT).text(&arguments.body));
-    send(admin, validated(&message, admin)?).await
+        .with_to(args::address(&arguments.to)?);
+    send(admin, validated(&message, admin)?, arguments.options).await
+}
+
+async fn send_headline(admin: &Admin, arguments: SendHeadline) -> Result<SendResult, Refusal> {
+    let message = message(Type::Headline, arguments.subject, arguments.body)
+        .with_from(args::address(&arguments.from)?)
+        .with_to(args::address(&arguments.to)?);
+    send(admin, validated(&message, admin)?, arguments.options).await
+}
+
+fn message(type_: Type, subject: Option<String>, body: Option<String>) -> Stanza {
+    let mut message = Stanza::message(type_);
+    for (name, text) in [("subject", subject), ("body", body)] {
+        if let Some(text) = text {
+            message = message.with_child(&Element::new(name, ns::CLIENT).text(&text));
+        }
+    }
+    message
 }
 
 /// Checks a stanza that was built from arguments, which may be too long or contain characters that
@@ -105,60 +241,91 @@ pub(super) fn validated(stanza: &Stanza, admin: &Admin) -> Result<Stanza, Refusa
     read(&xml, admin)
 }
 
-async fn send_xml(admin: &Admin, xml: String) -> Result<SendResult, Refusal> {
-    send(admin, read(xml.trim().as_bytes(), admin)?).await
+pub(super) fn xml(stanza: &Stanza) -> String {
+    let mut xml = Vec::new();
+    stanza.write(&mut xml);
+    String::from_utf8_lossy(&xml).into_owned()
 }
 
-pub(super) async fn send(admin: &Admin, stanza: Stanza) -> Result<SendResult, Refusal> {
+async fn send_xml(admin: &Admin, arguments: SendStanza) -> Result<SendResult, Refusal> {
+    let mut stanza = read(arguments.stanza.trim().as_bytes(), admin)?;
+    if let Some(from) = &arguments.from {
+        stanza.from = Some(args::address(from)?);
+    }
+    if let Some(to) = &arguments.to {
+        stanza.to = Some(args::address(to)?);
+    }
+    send(admin, stanza, arguments.options).await
+}
+
+/// Returns when the stanza is saved, forwarded or rejected (delivery: saved-first).
+pub(super) async fn send(
+    admin: &Admin,
+    stanza: Stanza,
+    options: SendOptions,
+) -> Result<SendResult, Refusal> {
     let stanza = with_id(stanza);
-    check_sender(admin, stanza.from.as_ref()).await?;
-    check_recipient(admin, &stanza).await?;
-    let id = stanza.id.as_deref().map(str::to_owned);
-    if stanza.kind == Kind::Iq && matches!(stanza.type_, Type::Get | Type::Set) {
-        let answer = Some(send_iq_request(admin, stanza).await?);
-        return Ok(SendResult { id, answer });
+    let lacks = |name| {
+        Refusal::new(
+            Code::BadStanza,
+            format!("the stanza has no `{name}` attribute"),
+        )
+    };
+    let from = stanza.from.as_ref().ok_or_else(|| lacks("from"))?;
+    if options.allow_unknown_sender {
+        check_served(admin, from)?;
+    } else {
+        check_account(admin, from).await?;
     }
-    admin.node.router.submit_as_operator(stanza).await?;
-    Ok(SendResult { id, answer: None })
+    let to = stanza.to.clone().ok_or_else(|| lacks("to"))?;
+    let mut result = SendResult {
+        id: stanza.id.as_deref().map(str::to_owned),
+        answer: None,
+        rejected: None,
+    };
+    if options.bounce {
+        result.rejected = submit_or_bounce(admin, stanza).await?;
+        return Ok(result);
+    }
+    check_recipient(admin, from, &to).await?;
+    if stanza.kind == Kind::Iq && matches!(stanza.type_, Type::Get | Type::Set) {
+        result.answer = Some(Box::pin(send_iq_request(admin, stanza, &to)).await?);
+    } else {
+        admin.node.router.submit_as_operator(stanza).await?;
+    }
+    Ok(result)
 }
 
-/// Sends an IQ request to a client and returns the response. The server's own IQ handlers only
-/// serve clients.
-async fn send_iq_request(admin: &Admin, iq: Stanza) -> Result<String, Refusal> {
-    let bad = |why: &str| Err(Refusal::new(Code::BadStanza, why));
-    let (Some(from), Some(to)) = (&iq.from, &iq.to) else {
-        return bad("an IQ requires `from` and `to`");
-    };
-    if from.resource().is_some() {
-        return bad(
-            "the `from` of an IQ request must have no resource, so that the response returns to meerkatctl",
-        );
-    }
+/// Returns the condition of a permanent error, after sending that error to the stanza's sender.
+async fn submit_or_bounce(admin: &Admin, stanza: Stanza) -> Result<Option<String>, Refusal> {
     let router = &admin.node.router;
-    if to.local().is_none() || to.resource().is_none() {
-        return bad(
-            "an IQ of type get or set must be addressed to a session: set `to` to user@domain/resource",
-        );
-    }
-    if router.session_at(to).is_none() {
-        return Err(Refusal::new(
-            Code::NotFound,
-            format!("there is no session {to}"),
-        ));
-    }
-    let id = iq.id.clone().unwrap_or_default();
-    let to = to.clone();
-    match router.send_and_wait(iq).await {
-        Some(answer) => {
-            let mut xml = Vec::new();
-            answer.with_id(&id).write(&mut xml);
-            Ok(String::from_utf8_lossy(&xml).into_owned())
+    match router.submit_as_operator(stanza.clone()).await {
+        Ok(()) => Ok(None),
+        // The caller must retry, so it must not take the stanza for handled.
+        Err(error) if error.type_ == ErrorType::Wait || is_in_doubt(&error) => Err(error.into()),
+        Err(error) => {
+            router.bounce(&stanza, &error).await;
+            Ok(Some(error.condition.as_str().to_owned()))
         }
-        None => Err(Refusal::new(
-            Code::Unavailable,
-            format!("{to} did not respond"),
-        )),
     }
+}
+
+/// Sends an IQ request and returns the response. The request gets an ID by which any node
+/// recognizes the response, so the sender's sessions never see it.
+async fn send_iq_request(admin: &Admin, iq: Stanza, to: &Jid) -> Result<String, Refusal> {
+    let router = &admin.node.router;
+    let id = iq.id.clone().unwrap_or_default();
+    let answer = if to.local().is_some() && to.is_full() && router.is_served(to.domain()) {
+        session::find(admin, to).await?;
+        router.send_and_wait(iq).await
+    } else {
+        let busy = || Refusal::new(Code::Busy, "too many IQ requests are pending; try again");
+        let expected = router.expect_answer(to).ok_or_else(busy)?;
+        router.submit_as_operator(iq.with_id(expected.id())).await?;
+        expected.with_timeout().await
+    };
+    let silent = || Refusal::new(Code::Unavailable, format!("{to} did not respond"));
+    Ok(xml(&answer.ok_or_else(silent)?.with_id(&id)))
 }
 
 /// Parses a stanza with the same validation as a client's stanza.
@@ -191,54 +358,54 @@ fn with_id(stanza: Stanza) -> Stanza {
     }
 }
 
-/// Checks that the sender is a hosted domain or an existing account.
-async fn check_sender(admin: &Admin, from: Option<&Jid>) -> Result<(), Refusal> {
-    let Some(from) = from else {
-        return Err(Refusal::new(
-            Code::BadStanza,
-            "the stanza has no `from` attribute",
-        ));
-    };
-    check_account(admin, from).await
+/// Checks the recipient first, because the router drops some stanzas for a missing account
+/// silently, and archives others for their sender.
+async fn check_recipient(admin: &Admin, from: &Jid, to: &Jid) -> Result<(), Refusal> {
+    let (router, domain) = (&admin.node.router, to.domain());
+    if router.is_served(domain) {
+        check_account(admin, to).await
+    } else if router.is_ours(domain) && !router.is_component(domain) {
+        // A service, such as MUC, reports its own errors.
+        Ok(())
+    } else {
+        check_route(admin, from.domain(), domain)
+    }
 }
 
-/// Checks the recipient first. The router would return the error to the stanza's sender, not to the
-/// operator.
-async fn check_recipient(admin: &Admin, stanza: &Stanza) -> Result<(), Refusal> {
+/// Checks that stanzas can be routed to a remote server or a component.
+pub(super) fn check_route(admin: &Admin, from: &str, to: &str) -> Result<(), Refusal> {
     let router = &admin.node.router;
-    let Some(to) = &stanza.to else {
-        return Err(Refusal::new(
-            Code::BadStanza,
-            "the stanza has no `to` attribute",
-        ));
-    };
-    if router.is_served(to.domain()) {
-        return check_account(admin, to).await;
-    }
-    let from = stanza.from.as_ref().map_or("", Jid::domain);
-    match router.federation().find_route(from, to.domain()) {
+    match router.federation().find_route(from, to) {
         Ok(_) => Ok(()),
-        Err(error)
-            if error.condition == Condition::PolicyViolation && !router.is_ours(to.domain()) =>
-        {
-            let why = format!(
-                "federation with {} is refused by s2s.policy or an [[s2s.remote]] entry",
-                to.domain()
-            );
+        Err(error) if error.condition == Condition::PolicyViolation && !router.is_ours(to) => {
+            let why =
+                format!("federation with {to} is refused by s2s.policy or an [[s2s.remote]] entry");
             Err(Refusal::new(Code::NotServed, why))
         }
-        Err(_) => Err(AccountError::NotServed(to.domain().to_owned()).into()),
+        Err(_) => Err(AccountError::NotServed(to.to_owned()).into()),
     }
 }
 
-async fn check_account(admin: &Admin, jid: &Jid) -> Result<(), Refusal> {
-    if !admin.node.router.is_served(jid.domain()) {
-        return Err(AccountError::NotServed(jid.domain().to_owned()).into());
+/// Checks that a JID belongs to a hosted domain or an existing account. It uses the account cache,
+/// so that sending a message needs no read from the store.
+pub(super) async fn check_account(admin: &Admin, jid: &Jid) -> Result<(), Refusal> {
+    let router = &admin.node.router;
+    check_served(admin, jid)?;
+    if jid.local().is_none() {
+        return Ok(());
     }
     let bare = jid.bare();
-    match jid.local() {
-        None => Ok(()),
-        Some(_) if admin.node.directory.find(&bare).await?.is_some() => Ok(()),
-        Some(_) => Err(AccountError::Missing(bare).into()),
+    let found = router.accounts().find_recipient(&bare, Kind::Message);
+    match found.get().await? {
+        // An anonymous user exists while it has a session.
+        Some(account) if !account.is_guest() || !router.cluster().find(&bare).is_empty() => Ok(()),
+        _ => Err(AccountError::Missing(bare).into()),
     }
+}
+
+fn check_served(admin: &Admin, jid: &Jid) -> Result<(), Refusal> {
+    if admin.node.router.is_served(jid.domain()) {
+        return Ok(());
+    }
+    Err(AccountError::NotServed(jid.domain().to_owned()).into())
 }

@@ -31,6 +31,8 @@ struct Responder {
     buffer: Vec<u8>,
     /// Number of items in the current response.
     items: u64,
+    /// Whether the current response is a list that never ends, whose items are not buffered.
+    is_stream: bool,
 }
 
 /// Serves a connection until it closes or violates the protocol.
@@ -133,12 +135,30 @@ impl Output for Responder {
         Box::pin(async move {
             self.items += 1;
             self.line(&Line::Item(item));
-            if self.buffer.len() < BUFFER_BYTES {
+            if self.buffer.len() < BUFFER_BYTES && !self.is_stream {
                 return Ok(());
             }
             self.flush().await.map_err(|_| {
                 Refusal::new(Code::Unavailable, "the client stopped reading the response")
             })
+        })
+    }
+
+    fn opened(&mut self) {
+        self.is_stream = true;
+    }
+
+    /// Discards the client's input, because no further request could be answered.
+    fn until_closed(&mut self) -> Fut<'_, ()> {
+        Box::pin(async move {
+            let stream: &UnixStream = self.stream.as_ref();
+            while stream.readable().await.is_ok() {
+                match stream.try_read(&mut [0; 512]) {
+                    Ok(1..) => {}
+                    Err(error) if error.kind() == io::ErrorKind::WouldBlock => {}
+                    Ok(0) | Err(_) => return,
+                }
+            }
         })
     }
 }
@@ -149,11 +169,13 @@ impl Responder {
             stream,
             buffer: Vec::new(),
             items: 0,
+            is_stream: false,
         }
     }
 
     async fn finish(&mut self, answer: Result<Completion, Refusal>) -> io::Result<()> {
         let items = std::mem::take(&mut self.items);
+        self.is_stream = false;
         self.line(&match answer {
             Ok(Completion::Single(result)) => Line::Done(result),
             Ok(Completion::List) => Line::End(items),

@@ -13,7 +13,8 @@
 //! ```
 //!
 //! The requests of a connection are handled in order. An oversized or malformed request is
-//! rejected, and the connection is closed.
+//! rejected, and the connection is closed. A list that never ends, such as that of
+//! `subscribeForMessages`, lasts until it fails or the client closes its side of the connection.
 
 use serde::{Deserialize, Serialize};
 use serde_json::Value;

@@ -8,6 +8,7 @@ use cluster::{AccountSessions, ClusterError};
 use meerkat_base::random::random_id;
 use meerkat_config::{Config, Conflict};
 use meerkat_router::account_cache::AccountInfo;
+use meerkat_router::observer::is_observer;
 use meerkat_router::session::{ClientConnection, End, MailboxBounds, Session};
 use meerkat_router::{Router, retry_later_error};
 use meerkat_telemetry::limit::LimitKind;
@@ -171,7 +172,9 @@ async fn enforce_session_limit(
     jid: &Jid,
     entries: &AccountSessions,
 ) -> Result<(), StanzaError> {
-    if entries.iter().filter(|e| e.jid != *jid).count() < limit {
+    // An operator's observers must not keep the account's clients from logging in.
+    let others = entries.iter().filter(|e| e.jid != *jid && !is_observer(e));
+    if others.count() < limit {
         return Ok(());
     }
     router

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use ahash::HashMap;
 use cluster::Presence;
+use meerkat_router::observer::is_observer;
 use meerkat_router::session::Session;
 use tokio::time::Instant;
 use xmpp_core::BareJid;
@@ -55,7 +56,8 @@ impl Replica {
         let router = &self.router;
         let sessions = router.cluster().find(&account);
         let available = sessions.iter().filter(|entry| {
-            entry.session.node == router.node() && entry.presence != Presence::None
+            entry.session.node == router.node()
+                && (entry.presence != Presence::None || is_observer(entry))
         });
         let mut occupant_sessions: Vec<_> = available
             .map(|entry| OccupantSession::new(entry.jid.clone(), Some(entry.session)))

@@ -130,6 +130,7 @@ impl PeerReceiver {
             .recipient
             .account
             .filter(|_| account.is_none() && is_for_recipient());
+        router.copy_to_observers(&delivered);
         for (_, hook) in &router.modules().delivered {
             hook.on_delivered(&delivered, router);
             if let Some(recipient) = unattended {

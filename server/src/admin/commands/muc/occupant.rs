@@ -120,7 +120,8 @@ pub(super) async fn invite(
         .with_from(sender)
         .with_to(recipient)
         .with_child(&invitation);
-    stanza::send(admin, stanza::validated(&message, admin)?).await?;
+    let message = stanza::validated(&message, admin)?;
+    stanza::send(admin, message, stanza::SendOptions::default()).await?;
     Ok(room.change(&outcome))
 }
 

@@ -3,6 +3,7 @@
 mod list;
 #[cfg(test)]
 mod openapi;
+mod stream;
 
 use std::sync::Arc;
 
@@ -57,10 +58,13 @@ async fn run(State(site): State<Arc<AdminSite>>, request: Request) -> Result<Res
     }
     let command = entry.parse_json(body::read_json(body).await?)?;
     let (respond, response) = oneshot::channel();
-    let admin = site.admin.clone();
+    let owner = site.clone();
     let running = site.detach(async move {
+        if entry.rule.is_stream {
+            return Box::pin(stream::run(&owner, &request, &caller, command, respond)).await;
+        }
         let mut writer = ListWriter::new(respond);
-        let outcome = admin.run(&caller, command, &mut writer).await;
+        let outcome = owner.admin.run(&caller, command, &mut writer).await;
         writer.finish(outcome).await;
     });
     match response.await {

@@ -1,0 +1,210 @@
+//! Observers: sessions without a client, through which an operator watches the messages that an
+//! account receives.
+//!
+//! An observer is in the session table, so other nodes forward the account's messages to its node.
+//! It never sends presence and acknowledges nothing. The offline queue and push notifications
+//! therefore work as if it did not exist (delivery: waits-until-acknowledged).
+
+use std::net::{Ipv4Addr, SocketAddr};
+use std::sync::Arc;
+
+use cluster::{Entry, Presence};
+use meerkat_base::random::random_id;
+use tokio::sync::{mpsc, oneshot};
+use xmpp_core::{BareJid, Jid, Kind, Stanza};
+
+use crate::Router;
+use crate::hooks::Delivered;
+use crate::session::{Addressing, ClientConnection, Delivery, End, MailboxBounds, Session};
+
+/// The session table has no other field in which all nodes could recognize an observer.
+const RESOURCE_PREFIX: &str = "meerkat-observer-";
+/// Maximum observers of one account, on all nodes.
+const MAX_PER_ACCOUNT: usize = 10;
+
+/// The receiving end of an observer's session. Dropping it ends the session.
+pub struct Observer {
+    session: Arc<Session>,
+    messages: mpsc::Receiver<Arc<Delivery>>,
+}
+
+/// The reason why an observer could not be opened.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+pub enum ObserverError {
+    /// The account does not exist.
+    #[error("the account does not exist")]
+    NoAccount,
+    /// The account has reached the limit on observers.
+    #[error("an account may have at most {MAX_PER_ACCOUNT} subscriptions to its messages")]
+    TooMany,
+    /// The store or the session table cannot be reached.
+    #[error("failed to open a session: the store is unavailable, or the cluster has no quorum")]
+    Unavailable,
+}
+
+/// Returns whether a session is an observer. A client that chooses such a resource is an ordinary
+/// session once it is available.
+pub fn is_observer(entry: &Entry) -> bool {
+    entry.presence == Presence::None && is_observer_jid(&entry.jid)
+}
+
+/// Returns whether a full JID has the form of an observer's.
+pub fn is_observer_jid(jid: &Jid) -> bool {
+    jid.resource()
+        .is_some_and(|resource| resource.starts_with(RESOURCE_PREFIX))
+}
+
+impl Observer {
+    /// Opens an observer of the account. A reader that falls behind by more than `bounds` ends it.
+    pub async fn open(
+        router: &Arc<Router>,
+        account: &BareJid,
+        bounds: MailboxBounds,
+    ) -> Result<Observer, ObserverError> {
+        let (opened, result) = oneshot::channel();
+        let (router, account) = (router.clone(), account.clone());
+        // The task leaves the session table in order, also if the caller is cancelled.
+        tokio::spawn(async move {
+            let session = match router.bind_observer(&account, bounds).await {
+                Ok(session) => session,
+                Err(error) => return drop(opened.send(Err(error))),
+            };
+            let (sender, messages) = mpsc::channel(1);
+            let observer = Observer {
+                session: session.clone(),
+                messages,
+            };
+            drop(opened.send(Ok(observer)));
+            let end = router.forward_messages(&session, sender).await;
+            router.close_observer(&session, end).await;
+        });
+        result.await.unwrap_or(Err(ObserverError::Unavailable))
+    }
+
+    /// Waits for the next message, or returns why the session has ended. This is cancel safe.
+    pub async fn next(&mut self) -> Result<Stanza, End> {
+        let Some(delivery) = self.messages.recv().await else {
+            return Err(self.session.ended().unwrap_or(End::Failed));
+        };
+        let stanza = delivery.stanza.clone();
+        Ok(match delivery.addressing {
+            Addressing::Unchanged => stanza,
+            Addressing::FullJid => stanza.with_to(self.session.jid.clone()),
+            Addressing::BareJid => stanza.with_to(self.session.jid.to_bare()),
+        })
+    }
+}
+
+impl Drop for Observer {
+    fn drop(&mut self) {
+        self.session.end(End::Closed);
+    }
+}
+
+impl Router {
+    /// Gives the recipient's observers on this node a copy of a message that they did not receive.
+    #[inline]
+    pub(crate) fn copy_to_observers(&self, delivered: &Delivered<'_>) {
+        let recipient = &delivered.recipient;
+        // Usually every session of the account has received the message.
+        if recipient.sessions.len() == delivered.delivered_to.len() || recipient.account.is_none() {
+            return;
+        }
+        for entry in recipient.sessions.iter().filter(|entry| is_observer(entry)) {
+            let mut given = delivered.delivered_to.iter();
+            if !given.any(|given| given.session == entry.session)
+                && let Some(session) = self.sessions.find(entry.session)
+                && !session.denies(delivered.stanza)
+            {
+                let copy = Delivery::copy(delivered.stanza.clone(), delivered.time, None);
+                session.put(Arc::new(copy));
+            }
+        }
+    }
+
+    async fn bind_observer(
+        self: &Arc<Self>,
+        account: &BareJid,
+        bounds: MailboxBounds,
+    ) -> Result<Arc<Session>, ObserverError> {
+        let find_number = async || match self.accounts.find(account).get().await {
+            Ok(Some(info)) if self.is_served(account.domain()) => Ok(info.number),
+            Ok(_) => Err(ObserverError::NoAccount),
+            Err(_) => Err(ObserverError::Unavailable),
+        };
+        let number = find_number().await?;
+        let entries = self.cluster.find(account);
+        if entries.iter().filter(|entry| is_observer(entry)).count() >= MAX_PER_ACCOUNT {
+            return Err(ObserverError::TooMany);
+        }
+        let resource = format!("{RESOURCE_PREFIX}{}", random_id());
+        let jid = account.with_resource(&resource);
+        let jid = jid.map_err(|_| ObserverError::NoAccount)?;
+        let connection = ClientConnection {
+            address: SocketAddr::new(Ipv4Addr::UNSPECIFIED.into(), 0),
+            encrypted: false,
+            local_origin: None,
+            mechanism: "none",
+        };
+        let id = self.cluster.next_session();
+        let session = Session::new(jid, id, number, self.now(), connection, bounds);
+        // Register locally first, so that every session in the session table can be found here.
+        self.sessions.insert(session.clone());
+        if self.cluster.open(&session.jid, id).await.is_err() {
+            self.sessions.remove(id);
+            session.control.finished();
+            return Err(ObserverError::Unavailable);
+        }
+        for (_, hook) in &self.modules().session {
+            hook.on_bound(&session, self).get().await;
+        }
+        // A concurrent removal of the account has closed only the sessions that it found.
+        let error = match find_number().await {
+            Ok(now) if now == number => return Ok(session),
+            Ok(_) => ObserverError::NoAccount,
+            Err(error) => error,
+        };
+        self.close_observer(&session, End::Removed).await;
+        Err(error)
+    }
+
+    /// Passes on the messages of the mailbox until the session ends. It notices the end also while
+    /// the reader is stalled, so that a kick or a shutdown does not wait for the reader.
+    async fn forward_messages(
+        self: &Arc<Self>,
+        session: &Session,
+        reader: mpsc::Sender<Arc<Delivery>>,
+    ) -> End {
+        loop {
+            if let Some(end) = session.ended() {
+                return end;
+            }
+            let permit = tokio::select! {
+                Ok(permit) = reader.reserve() => permit,
+                () = session.wake.notified() => continue,
+            };
+            let Some(delivery) = session.take() else {
+                session.wake.notified().await;
+                continue;
+            };
+            session.unqueued(&delivery);
+            let account = session.jid.bare();
+            if delivery.stanza.kind != Kind::Message {
+                self.save_or_bounce(&account, &delivery).await;
+                continue;
+            }
+            // A saved message that an older node addressed to this session stays pending.
+            if delivery.saved.is_some_and(|id| session.release(id)) {
+                self.send_backlog_of(&account);
+            }
+            permit.send(delivery);
+        }
+    }
+
+    async fn close_observer(self: &Arc<Self>, session: &Arc<Session>, end: End) {
+        session.end(end);
+        let left = std::iter::from_fn(|| session.take()).collect();
+        self.close_session(session, end, left).await;
+        session.control.finished();
+    }
+}
