@@ -226,7 +226,8 @@ impl Operation {
     }
 }
 
-fn snake_case(camel_case: &str) -> String {
+/// Converts the name of a `Code` to the style of MongooseIM's codes.
+pub fn snake_case(camel_case: &str) -> String {
     let mut text = String::new();
     for letter in camel_case.chars() {
         if letter.is_ascii_uppercase() {

@@ -1,12 +1,60 @@
-//! The category `session`.
+//! The category `session`. The error codes are those of MongooseIM's `mongoose_session_api.erl`.
+
+use serde_json::{Value, json};
 
 use super::schema_file;
+use crate::admin::Code::{BadAddress, NotFound, NotServed};
+use crate::admin::Subject::{Account, Session};
 use crate::admin::http::graphql::api::Category;
+use crate::admin::http::graphql::operation::{Operation, about, on};
 
 pub const CATEGORY: Category = Category {
     name: "session",
     schema: schema_file!("session"),
     module: None,
-    errors: &[],
-    operations: &[],
+    errors: &[
+        on(NotServed, "domain_not_found"),
+        about(NotFound, Account, "user_not_found"),
+        about(NotFound, Session, "no_session"),
+    ],
+    operations: &[
+        Operation::command("session/listSessions").extensions(Value::clone),
+        Operation::command("session/countSessions").extensions(Value::clone),
+        Operation::command("session/listUserSessions").extensions(Value::clone),
+        Operation::command("session/countUserResources").extensions(jid),
+        Operation::command("session/getUserResource")
+            .errors(&[about(NotFound, Session, "wrong_res_number")])
+            .extensions(Value::clone),
+        Operation::command("session/listUsersWithStatus").extensions(Value::clone),
+        Operation::command("session/countUsersWithStatus").extensions(Value::clone),
+        Operation::command("session/kickUserSession")
+            .result(|kicked, _| with_code(kicked))
+            .extensions(jid_and_reason),
+        Operation::command("session/kickUser")
+            .result(|all, _| {
+                let all = all.as_array().into_iter().flatten();
+                all.cloned().map(with_code).collect()
+            })
+            // In MongooseIM, an account without sessions is not an error.
+            .recover(|refusal, _| (refusal.subject == Some(Session)).then(|| json!([])))
+            .extensions(jid_and_reason),
+        Operation::command("session/setPresence")
+            .errors(&[on(BadAddress, "empty_resource")])
+            .extensions(jid),
+    ],
 };
+
+fn with_code(mut kick: Value) -> Value {
+    if kick["kicked"] == false {
+        kick["code"] = "unavailable".into();
+    }
+    kick
+}
+
+fn jid(arguments: &Value) -> Value {
+    json!({ "jid": arguments["user"] })
+}
+
+fn jid_and_reason(arguments: &Value) -> Value {
+    json!({ "jid": arguments["user"], "reason": arguments["reason"] })
+}
