@@ -36,6 +36,8 @@ pub enum Subject {
     Room,
     /// An occupant or a member of a room.
     Occupant,
+    /// A disabled module, for commands whose released code is not `Code::Disabled`.
+    Module,
 }
 
 /// Error codes, for scripts.

@@ -6,9 +6,9 @@ use meerkat_modules::muc::{nick, operator};
 use serde::{Deserialize, Serialize};
 use xmpp_core::{BareJid, Element, Stanza, Type, ns};
 
-use super::Room;
 use super::config::ConfigForm;
 use super::target::Target;
+use super::{Room, occupant};
 use crate::admin::commands::json_arg::Json;
 use crate::admin::commands::text::display_message;
 use crate::admin::commands::{args, stanza};
@@ -25,6 +25,10 @@ pub struct CreateRoom {
     /// A nickname to reserve for the owner
     #[arg(long, requires = "owner")]
     nick: Option<String>,
+    /// If the owner is the full JID of a session, make that session join the room
+    #[arg(long, requires = "nick")]
+    #[serde(default)]
+    enter: bool,
     /// A field as printed by getRoomConfig, such as membersonly=1; may be repeated
     #[arg(long, value_name = "FIELD=VALUE")]
     #[serde(default)]
@@ -56,7 +60,7 @@ pub(super) struct CreatedRoom {
     title: String,
     /// Whether the room is hidden from the service's list.
     private: bool,
-    /// The number of occupants, which is 0 because the owner does not join.
+    /// The number of occupants: 1 if the owner has joined, else 0.
     users_number: u64,
     message: String,
 }
@@ -77,22 +81,26 @@ pub(super) async fn create(admin: &Admin, arguments: CreateRoom) -> Result<Creat
     {
         args::find_account(admin, owner.as_str()).await?;
     }
+    let entering = arguments.owner.as_deref().filter(|_| arguments.enter);
+    let session = entering.and_then(|owner| occupant::find_session(admin, owner).ok());
+    let joiner = session.zip(arguments.nick.clone().filter(|nick| !nick.is_empty()));
     let requests = setup_requests(&room, owner.as_ref(), arguments)?;
     let creator = owner.as_ref().unwrap_or(&room.jid);
     let created = node.rooms.create(&room.jid, creator, &node.router).await;
     created.map_err(|error| Refusal::from_service(error).about(Subject::Room))?;
     for request in requests {
-        room.request(None, request).await.map_err(|refusal| {
-            let why = format!("the room was created, but its setup failed: {refusal}");
-            Refusal::new(refusal.code, why)
-        })?;
+        room.request(None, request).await.map_err(setup_failed)?;
+    }
+    let config = room.stored().await?.record.config;
+    if let Some((session, nick)) = &joiner {
+        let joining = occupant::join(&room, session.clone(), nick, Some(&config.password));
+        joining.await.map_err(setup_failed)?;
     }
     let outcome = match owner {
         Some(owner) => format!("created with owner {owner}"),
         None => "created without an owner".to_owned(),
     };
     tracing::info!(room = %room.jid, "operator ran a room command: {outcome}");
-    let config = room.stored().await?.record.config;
     let change = room.change(&outcome);
     Ok(CreatedRoom {
         jid: change.jid,
@@ -101,7 +109,7 @@ pub(super) async fn create(admin: &Admin, arguments: CreateRoom) -> Result<Creat
             _ => config.name,
         },
         private: !config.public,
-        users_number: 0,
+        users_number: joiner.is_some().into(),
         message: change.message,
     })
 }
@@ -152,6 +160,11 @@ fn setup_requests(
     }
     let validated = |request| stanza::validated(request, room.admin);
     requests.iter().map(validated).collect()
+}
+
+fn setup_failed(refusal: Refusal) -> Refusal {
+    let why = format!("the room was created, but its setup failed: {refusal}");
+    Refusal::new(refusal.code, why)
 }
 
 fn item(jid: &BareJid, affiliation: Affiliation) -> Element {

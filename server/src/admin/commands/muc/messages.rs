@@ -10,10 +10,10 @@ use xmpp_core::date::format_utc;
 use super::target::Target;
 use crate::admin::commands::args;
 use crate::admin::commands::text::one_line;
-use crate::admin::{Code, Refusal};
+use crate::admin::{Code, Refusal, Subject};
 
 /// The default and maximum page size, as in MongooseIM.
-const MAX_PAGE_SIZE: u32 = 50;
+pub const MAX_PAGE_SIZE: u32 = 50;
 
 /// The part of a room's archive that a caller wants.
 #[derive(Serialize, Deserialize, clap::Args)]
@@ -63,11 +63,14 @@ impl fmt::Display for RoomMessages {
     }
 }
 
-pub async fn read(room: Target<'_>, page: MessagePage) -> Result<RoomMessages, Refusal> {
+pub(in crate::admin::commands) async fn read(
+    room: Target<'_>,
+    page: MessagePage,
+) -> Result<RoomMessages, Refusal> {
     let node = &room.admin.node;
     if !node.config().modules.mam.enabled {
         let why = "rooms have no archive, because modules.mam is disabled";
-        return Err(Refusal::new(Code::Disabled, why));
+        return Err(Refusal::new(Code::Disabled, why).about(Subject::Room));
     }
     let limit = page.page_size.unwrap_or(MAX_PAGE_SIZE).min(MAX_PAGE_SIZE);
     let filter = ArchiveFilter {

@@ -4,7 +4,7 @@
 mod config;
 mod create;
 mod list;
-pub(super) mod messages;
+pub(crate) mod messages;
 mod mongooseim_config;
 mod occupant;
 pub(super) mod target;
@@ -116,6 +116,10 @@ pub enum MucCommand {
         /// The message body
         #[arg(long)]
         body: String,
+        /// Apply the sender's own rights: fail unless it is in the room and has voice
+        #[arg(long, requires = "from")]
+        #[serde(default)]
+        as_user: bool,
     },
     /// Send a private message from one occupant to another
     SendPrivateMessage(occupant::PrivateMessage),
@@ -284,9 +288,12 @@ impl MucCommand {
                 reason,
                 direct: true,
             } => to.single(|admin| occupant::invite(admin, room, sender, recipient, reason)),
-            Self::SendMessageToRoom { room, from, body } => {
-                to.single(|admin| send_message(admin, room, from, body))
-            }
+            Self::SendMessageToRoom {
+                room,
+                from,
+                body,
+                as_user,
+            } => to.single(move |admin| send_message(admin, room, from, body, as_user)),
             Self::SendPrivateMessage(arguments) => {
                 to.single(|admin| occupant::send_private_message(admin, arguments))
             }
@@ -399,11 +406,20 @@ async fn send_message(
     room: Room,
     from: Option<String>,
     body: String,
+    as_user: bool,
 ) -> Result<RoomChange, Refusal> {
     let message = Stanza::message(Type::Groupchat)
         .with_id(&random_id())
         .with_child(&Element::new("body", ns::CLIENT).text(&body));
-    room.find(admin)?.send(from, message, "sent").await
+    let room = room.find(admin)?;
+    match from {
+        Some(from) if as_user => {
+            let from = occupant::find_session(admin, &from)?;
+            room.send_as(from, room.jid.jid(), message).await?;
+            Ok(room.change("sent"))
+        }
+        _ => room.send(from, message, "sent").await,
+    }
 }
 
 impl Room {

@@ -76,17 +76,26 @@ pub(super) async fn send_private_message(
     Ok(room.change(&format!("sent to {}", arguments.to_nick)))
 }
 
-/// XEP-0045 section 7.2.
 pub(super) async fn enter(admin: &Admin, arguments: EnterRoom) -> Result<RoomChange, Refusal> {
     let room = arguments.room.find(admin)?;
     let user = find_session(admin, &arguments.user)?;
-    let to = occupant_jid(&room, &arguments.nick)?;
-    let password = arguments.password.as_ref();
+    let password = arguments.password.as_deref();
+    join(&room, user.clone(), &arguments.nick, password).await?;
+    Ok(room.change(&format!("{user} entered as {}", arguments.nick)))
+}
+
+/// XEP-0045 section 7.2.
+pub(super) async fn join(
+    room: &Target<'_>,
+    session: Jid,
+    nick: &str,
+    password: Option<&str>,
+) -> Result<(), Refusal> {
     let password = password.map(|password| Element::new("password", ns::MUC).text(password));
     let presence =
         Stanza::presence(Type::None).with_child(&Element::new("x", ns::MUC).children(password));
-    room.send_as(user.clone(), to, presence).await?;
-    Ok(room.change(&format!("{user} entered as {}", arguments.nick)))
+    room.send_as(session, occupant_jid(room, nick)?, presence)
+        .await
 }
 
 /// XEP-0045 section 7.14.
@@ -126,7 +135,7 @@ pub(super) async fn invite(
 }
 
 /// Parses the full JID of a session, and checks that some node has that session.
-fn find_session(admin: &Admin, text: &str) -> Result<Jid, Refusal> {
+pub(super) fn find_session(admin: &Admin, text: &str) -> Result<Jid, Refusal> {
     let jid = args::session(text)?;
     let router = &admin.node.router;
     if !router.is_served(jid.domain()) {

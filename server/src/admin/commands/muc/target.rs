@@ -167,7 +167,12 @@ pub(super) fn check_service(admin: &Admin, domain: &str) -> Result<(), Refusal> 
         return Ok(());
     }
     let why = format!("this server has no MUC service at {domain}; rooms are at conference.DOMAIN");
-    Err(Refusal::new(Code::NotServed, why).about(Subject::RoomService))
+    let subject = if admin.node.config().modules.muc.enabled {
+        Subject::RoomService
+    } else {
+        Subject::Module
+    };
+    Err(Refusal::new(Code::NotServed, why).about(subject))
 }
 
 fn describe_user(item: &Element) -> RoomUserEntry {

@@ -10,7 +10,7 @@ use serde_json::{Map, Value};
 
 use super::api::{Api, Category, Endpoint, Identity};
 use super::document::Document;
-use super::error::{RequestError, field_error};
+use super::error::{RequestError, as_field_error, field_error};
 use super::input::Inputs;
 use super::operation::{Action, Operation};
 use super::plan::{self, PlannedField};
@@ -45,6 +45,8 @@ pub struct Call<'a> {
     pub category: &'static Category,
     pub operation: &'static Operation,
     pub arguments: &'a Value,
+    /// The fields that the request selects from the result.
+    selected: &'a [PlannedField],
     path: [&'a str; 2],
 }
 
@@ -115,6 +117,7 @@ impl Execution {
             category,
             operation,
             arguments: &field.arguments,
+            selected: field.fields(),
             path: [parent.key.as_str(), field.key.as_str()],
         })
     }
@@ -199,7 +202,7 @@ impl Call<'_> {
                 Err(refusal) if refusal.code == Code::Forbidden && is_only_command => {
                     Err(self.forbidden(refusal))
                 }
-                outcome => Ok(self.translate(outcome)),
+                outcome => Ok(self.with_extra_field(admin, self.translate(outcome)).await),
             },
             Action::Each(command, split) => {
                 let mut values = Vec::new();
@@ -224,6 +227,20 @@ impl Call<'_> {
             admin.call(self.caller, command, translated).await?;
         }
         Ok(result)
+    }
+
+    async fn with_extra_field(&self, admin: &Admin, mut value: Value) -> Value {
+        if let Some((name, command, build)) = self.operation.extra_field
+            && self.selected.iter().any(|field| field.name() == name)
+            && value.is_object()
+            && as_field_error(&value).is_none()
+        {
+            let outcome = admin
+                .call(self.caller, command, build(self.arguments))
+                .await;
+            value[name] = outcome.unwrap_or_else(|refusal| self.translate(Err(refusal)));
+        }
+        value
     }
 
     fn has_several_commands(&self) -> bool {

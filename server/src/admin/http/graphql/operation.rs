@@ -18,6 +18,7 @@ pub struct Operation {
     renamed: &'static [(&'static str, &'static str)],
     arguments: Option<FromArguments>,
     pub(super) then: Option<(&'static str, FromArguments)>,
+    pub(super) extra_field: Option<(&'static str, &'static str, FromArguments)>,
     result: Option<fn(Value, &Value) -> Value>,
     recover: Option<fn(&Refusal, &Value) -> Option<Value>>,
     errors: &'static [ErrorCode],
@@ -88,6 +89,7 @@ impl Operation {
             renamed: &[],
             arguments: None,
             then: None,
+            extra_field: None,
             result: None,
             recover: None,
             errors: &[],
@@ -123,6 +125,18 @@ impl Operation {
     /// arguments after `bare` and `rename`.
     pub const fn then(mut self, command: &'static str, build: FromArguments) -> Operation {
         self.then = Some((command, build));
+        self
+    }
+
+    /// Adds a field to the converted result, whose value is the result of another command. That
+    /// command runs only if the request selects the field, and must need no further rights.
+    pub const fn extra_field(
+        mut self,
+        name: &'static str,
+        command: &'static str,
+        build: FromArguments,
+    ) -> Operation {
+        self.extra_field = Some((name, command, build));
         self
     }
 
@@ -214,7 +228,7 @@ impl Operation {
         let known = self.errors.iter().chain(category.errors).find(matches);
         let code = match (known, refusal.code) {
             (Some(known), _) => known.name.to_owned(),
-            (None, Code::Disabled) => {
+            (None, code) if code == Code::Disabled || refusal.subject == Some(Subject::Module) => {
                 let modules = json!({ "not_loaded_modules": category.module.as_slice() });
                 return field_error("deps_not_loaded", &refusal.message, modules);
             }
