@@ -54,7 +54,7 @@ def test_a_user_has_only_its_own_rights(server, log_in):
         ("enterRoom", {"user": romeo.account.jid, "nick": "Pilgrim"}, "badAddress", "not the full JID"),
         ("sendPrivateMessage", {"from": user, "toNick": "Rose", "body": "x"}, "badRequest", "not in the room"),
         ("sendPrivateMessage", {"from": full_jid(juliet), "toNick": "Paris", "body": "x"}, "notFound", "no occupant"),
-        ("sendMessageToRoom", {"body": "\x00"}, "badStanza", "invalid stanza"),
+        ("sendMessageToRoom", {"body": "x" * 900_000}, "limit", "a stanza must be at most"),
     ]:
         _, actual, message = refusal(server, f"muc/{command}", room=room, **arguments)
         assert actual == code and cause in message

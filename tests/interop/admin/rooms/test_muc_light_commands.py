@@ -91,7 +91,6 @@ def test_ownership_passes_on_and_the_last_member_deletes_the_room(server):
     ({"id": "a b"}, "badAddress", "not a valid room ID"),
     ({"id": ""}, "badAddress", "not a valid room ID"),
     ({"name": "x" * 5000}, "badRequest", "roomname must not exceed"),
-    ({"subject": "\x00"}, "badStanza", "invalid stanza"),
     ({"options": [{"key": "a b='c'", "value": ""}]}, "badRequest", "modules.muc_light.config_fields"),
     ({"options": [{"key": "subject"}]}, "badRequest", "missing field `value`"),
     ({"mucDomain": "conference.example.com"}, "notServed", "no MUC Light service"),

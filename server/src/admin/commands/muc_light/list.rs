@@ -2,10 +2,11 @@
 
 use std::fmt;
 
+use futures_util::future::try_join_all;
 use meerkat_config::MUC_LIGHT_LABEL;
 use meerkat_modules::muc::record::{RoomCursor, RoomRecord};
-use meerkat_storage::AccountNumber;
 use meerkat_storage::rooms::AFFILIATION;
+use meerkat_storage::{AccountNumber, Store};
 use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
 
@@ -19,6 +20,9 @@ use crate::admin::{Admin, ItemSender, Refusal};
 
 /// The number of an account's affiliations that one query reads.
 const AFFILIATIONS_PER_QUERY: usize = 1_000;
+/// The number of rooms whose members are counted at once, so that a page does not wait for one
+/// database round trip per room.
+const CONCURRENT_QUERIES: usize = 8;
 
 /// The rooms that `listRooms` and `countRooms` select.
 #[derive(Serialize, Deserialize, clap::Args)]
@@ -69,21 +73,39 @@ pub(super) async fn of_service(
         records = records.after(&room_jid(after, MUC_LIGHT_LABEL)?);
     }
     let mut items = PageSender::new(&page, items);
-    while let Some((number, jid, mut record)) = records.next().await? {
-        if !contains(&jid, &record, &text) {
-            continue;
+    // One room after the page shows whether there is a next page.
+    let mut wanted = page.limit.map_or(usize::MAX, |limit| limit as usize + 1);
+    loop {
+        let mut batch = Vec::new();
+        while batch.len() < wanted.min(CONCURRENT_QUERIES)
+            && let Some((number, jid, record)) = records.next().await?
+        {
+            if contains(&jid, &record, &text) {
+                batch.push(describe(store, number, jid, record));
+            }
         }
-        let entry = LightRoomEntry {
-            jid: jid.to_string(),
-            name: record.fields.remove(NAME).unwrap_or_default(),
-            subject: record.fields.remove(SUBJECT).unwrap_or_default(),
-            users_number: store.items(number, AFFILIATION).await?.len(),
-        };
-        if !items.send(jid.to_string(), entry).await? {
-            break;
+        if batch.is_empty() {
+            return Ok(());
+        }
+        wanted -= batch.len();
+        for entry in try_join_all(batch).await? {
+            items.send(entry.jid.clone(), entry).await?;
         }
     }
-    Ok(())
+}
+
+async fn describe(
+    store: &dyn Store,
+    number: AccountNumber,
+    jid: BareJid,
+    mut record: RoomRecord,
+) -> Result<LightRoomEntry, Refusal> {
+    Ok(LightRoomEntry {
+        jid: jid.to_string(),
+        name: record.fields.remove(NAME).unwrap_or_default(),
+        subject: record.fields.remove(SUBJECT).unwrap_or_default(),
+        users_number: store.items(number, AFFILIATION).await?.len(),
+    })
 }
 
 pub(super) async fn count(admin: &Admin, rooms: RoomFilter) -> Result<u64, Refusal> {
