@@ -99,7 +99,8 @@ pub(crate) enum SettingView<'a> {
 /// Declares a section: a struct of settings with its defaults.
 ///
 /// Each key is declared as `APPLIES NAME: TYPE = DEFAULT, in RANGE, like
-/// EXAMPLE;`. APPLIES is `now`, `new` or `restart` (when a change takes effect), `required` (no default), or `section`
+/// EXAMPLE;`. APPLIES is `now`, `new` or `restart` (when a change takes effect), `required` (no
+/// default), `required_restart` (no default, and a change needs a restart), or `section`
 /// (a subtable). RANGE limits a number. EXAMPLE is TOML that the reference file shows for a key
 /// that is unset by default. A final `source_flag { NAME }` adds a [`SourceFlag`] field, which is not a
 /// key and changes only on restart.
@@ -177,11 +178,14 @@ macro_rules! settings {
         }
     };
     (@applies restart) => { Applies::Restart };
+    (@applies required_restart) => { Applies::Restart };
     (@applies new) => { Applies::New };
     (@applies $other:ident) => { Applies::Now };
     (@required required) => { true };
+    (@required required_restart) => { true };
     (@required $other:ident) => { false };
     (@keep restart $new:expr, $running:expr) => { $new = $running.clone() };
+    (@keep required_restart $new:expr, $running:expr) => { $new = $running.clone() };
     (@keep section $new:expr, $running:expr) => {
         $crate::schema::Reload::keep_until_restart(&mut $new, &$running)
     };

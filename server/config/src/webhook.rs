@@ -17,10 +17,10 @@ settings! {
     pub struct Webhook {
         /// The name in metrics and logs, of up to 64 letters, digits, '-' and '_'. It also
         /// identifies the webhook's queue, so a renamed webhook loses its undelivered events.
-        required name: String = String::new(), like "\"crm\"";
+        required_restart name: String = String::new(), like "\"crm\"";
         /// The URL to which events are posted. A user name and a password in it are sent with HTTP
         /// Basic authentication.
-        required url: WebhookUrl = WebhookUrl::default(), like "\"https://backend.example.com/hook\"";
+        required_restart url: WebhookUrl = WebhookUrl::default(), like "\"https://backend.example.com/hook\"";
         /// The secret that signs requests (Standard Webhooks). The format "meerkat" requires it.
         /// Generate one with `echo whsec_$(openssl rand -base64 32)`.
         restart secret: Option<WebhookSecret> = None, like "\"whsec_ReplaceThisWithThirtyTwoRandomBytes0\"";

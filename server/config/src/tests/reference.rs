@@ -105,6 +105,8 @@ fn resolved_toml_round_trips() {
     ] {
         *secret = Some(Secret::new("***"));
     }
+    // A masked signing secret is not valid.
+    config.webhook.0.clear();
     config.component.0[0].secret = Secret::new("***");
     assert_eq!(read(&resolved_toml(&config)), Ok(config.clone()));
     config.listen.metrics.0.clear();
