@@ -20,3 +20,4 @@ mod secure;
 )]
 #[path = "../meerkatctl/server.rs"]
 mod server;
+mod webhooks;
