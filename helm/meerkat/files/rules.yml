@@ -142,7 +142,7 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.job }}: events have waited for Kafka for {{ $value | humanizeDuration }}"
+          summary: "{{ $labels.job }}: events have waited for Kafka or a webhook for {{ $value | humanizeDuration }}"
           runbook_url: docs/operate/runbooks.md#outboxlag
       - alert: OutboxFull
         expr: max by (namespace, job) (meerkat_outbox_full) == 1

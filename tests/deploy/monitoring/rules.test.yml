@@ -237,7 +237,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: meerkat }
             exp_annotations:
-              summary: "meerkat: events have waited for Kafka for 2m 30s"
+              summary: "meerkat: events have waited for Kafka or a webhook for 2m 30s"
               runbook_url: docs/operate/runbooks.md#outboxlag
       - { eval_time: 4m, alertname: OutboxFull }
       - eval_time: 5m
