@@ -107,6 +107,7 @@ fn resolved_toml_round_trips() {
     }
     // A masked signing secret is not valid.
     config.webhook.0.clear();
+    config.modules.filter.secret = None;
     config.component.0[0].secret = Secret::new("***");
     assert_eq!(read(&resolved_toml(&config)), Ok(config.clone()));
     config.listen.metrics.0.clear();
