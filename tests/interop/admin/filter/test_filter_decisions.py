@@ -1,5 +1,6 @@
 """The decisions of the message filter, and their effect on everything that stores or copies a message."""
 import xml.etree.ElementTree as ET
+from contextlib import closing
 
 import pytest
 from standardwebhooks import Webhook
@@ -17,6 +18,7 @@ from support.messages import (
     send,
 )
 from support.server import Server, unique
+from support.webhook_receiver import Receiver, body_of
 
 XHTML = "<html xmlns='http://jabber.org/protocol/xhtml-im'><body xmlns='http://www.w3.org/1999/xhtml'>{}</body></html>"
 ATTACHMENT = "<x xmlns='jabber:x:oob'><url>{}</url></x>"
@@ -33,8 +35,14 @@ def service():
 
 
 @pytest.fixture(scope="module")
-def server(service, tmp_path_factory):
-    settings = service.settings(authorization="Bearer of the filter")
+def receiver():
+    with closing(Receiver("messages")) as receiver:
+        yield receiver
+
+
+@pytest.fixture(scope="module")
+def server(service, receiver, tmp_path_factory):
+    settings = service.settings(authorization="Bearer of the filter") | {"webhook": [receiver.settings()]}
     settings["modules"]["push"] = {"content": "body"}
     with Server(tmp_path_factory.mktemp("filter"), settings) as server:
         server.secrets |= {FORBIDDEN, RUDE, CLEANED, service.secret, "Bearer of the filter"}
@@ -91,6 +99,7 @@ def test_recipients_carbons_archives_and_inboxes_have_only_the_replaced_text(ser
     assert [metric(server, counter) - 1 for counter in counters] == before
 
 
+@pytest.mark.long
 def test_push_and_the_offline_queue_have_only_the_replaced_text(server, log_in, romeo, juliet):
     push = log_in(server.account("push"))
     change(juliet, None, f"<enable xmlns='urn:xmpp:push:0' jid='{push.jid}' node='juliet'/>")
@@ -117,12 +126,14 @@ def test_room_messages_private_messages_and_subjects_are_filtered(service, romeo
     assert service.requests[-1].json["subject"] == "impolite"
 
 
+@pytest.mark.long
 def test_muc_light_messages_are_filtered(romeo, juliet):
     room = create_light_room(romeo, juliet.account)
     assert received(juliet, say_both(romeo, room, "groupchat")).body == CLEANED
     assert juliet.bodies() == archive(juliet, room) == [CLEANED]
 
 
+@pytest.mark.long
 def test_corrections_are_filtered(romeo, juliet):
     to = juliet.account.jid
     correction = f"<replace xmlns='urn:xmpp:message-correct:0' id='{romeo.say(to, 'harmless')}'/>"
@@ -147,6 +158,7 @@ def test_the_service_sees_every_version_of_the_text(service, romeo, juliet):
         assert service.requests[-1].body == body, children
 
 
+@pytest.mark.long
 def test_a_replacement_leaves_no_other_version_of_the_text(service, romeo, juliet):
     good, bad = "https://files.example/good", "https://files.example/bad"
     service.responses[f"nasty\nfies\nvile\n{good}\n{bad}"] = {"action": "replace", "body": f"see {good}"}
@@ -163,6 +175,7 @@ def test_a_replacement_leaves_no_other_version_of_the_text(service, romeo, julie
     assert (message.body, message.xml.findtext(".//{jabber:x:oob}url")) == (f"see {good}", good)
 
 
+@pytest.mark.long
 def test_an_unusable_replacement_rejects_the_message(service, romeo, juliet):
     for response in [{"action": "replace"}, {"action": "replace", "body": 7}, {"action": "replace", "body": "x" * 300_000}]:
         body = unique("objectionable")
@@ -197,6 +210,7 @@ def test_a_hanging_request_delays_only_its_session_and_keeps_the_order(service, 
     assert order == ["from the phone", "first", state, "third"]
 
 
+@pytest.mark.long
 def test_a_rejected_message_is_acknowledged_after_its_error(server, service, log_in, juliet):
     romeo = log_in(server.account("romeo"), resumes=True)
     seen_at_acknowledgement = {}
@@ -206,7 +220,8 @@ def test_a_rejected_message_is_acknowledged_after_its_error(server, service, log
 
     romeo.xmpp.add_event_handler("stanza_acked", acknowledged)
     # The request for an acknowledgement then follows each stanza at once.
-    romeo.xmpp["xep_0198"].window = romeo.xmpp["xep_0198"].window_counter = 1
+    management = romeo.xmpp.plugin["xep_0198"]
+    management.window = management.window_counter = 1
     held = service.responses["undecided"] = Held({"action": "reject"})
     id = romeo.say(juliet.account.jid, "undecided")
     service.request_for("undecided")
@@ -218,8 +233,18 @@ def test_a_rejected_message_is_acknowledged_after_its_error(server, service, log
     assert ("error", id) in seen_at_acknowledgement[id]
 
 
+@pytest.mark.long
 def test_a_request_on_a_closed_connection_is_repeated_once(service, romeo, juliet):
     service.responses["stale"] = [HANG_UP, {"action": "reject"}, ALLOW]
     assert error_of(romeo, romeo.say(juliet.account.jid, "stale"))[1] == "policy-violation"
     first, second = service.requests_for("stale")
     assert first.headers["webhook-id"] == second.headers["webhook-id"]
+
+
+@pytest.mark.long
+def test_events_have_only_the_replaced_text(receiver, romeo, juliet):
+    say_both(romeo, juliet.account.jid)
+    romeo.say(juliet.account.jid, "last event")
+    receiver.wait_for("last event")
+    assert receiver.bodies()[-2:] == [CLEANED, "last event"]
+    assert not {FORBIDDEN, RUDE} & {body_of(event) for event in receiver.events() if event["from"] == romeo.jid}

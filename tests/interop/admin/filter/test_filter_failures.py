@@ -50,6 +50,7 @@ def test_on_failure_applies_after_the_timeout(service, start, on_failure):
     assert failures(server, "timeout") == 1
 
 
+@pytest.mark.long
 def test_a_reload_changes_on_failure_for_a_service_that_is_down(service, start):
     url = f"http://127.0.0.1:{free_port()}/filter"
     server, romeo, juliet = start(url=url)
