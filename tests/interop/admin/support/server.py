@@ -55,8 +55,9 @@ class Account:
 class Server:
     address = "127.0.0.1"
 
-    def __init__(self, folder, settings=None):
-        """`settings` is merged into the default configuration, table by table."""
+    def __init__(self, folder, settings=None, prefix=()):
+        """`settings` is merged into the default configuration, table by table. `prefix` is a command that runs the server."""
+        self.prefix = prefix
         folder.mkdir(parents=True, exist_ok=True)
         self.folder, self.data, self.log = folder, folder / "data", folder / "log"
         self.starttls, self.http_port, self.metrics_port = free_port(), free_port(), free_port()
@@ -91,7 +92,7 @@ class Server:
         (self.folder / "meerkat.toml").write_text(tomli_w.dumps(_merge(defaults, settings or {})))
 
     def start(self):
-        command = [os.environ["MEERKAT_BIN"], "--config", self.folder / "meerkat.toml", "--data", self.data]
+        command = [*self.prefix, os.environ["MEERKAT_BIN"], "--config", self.folder / "meerkat.toml", "--data", self.data]
         with open(self.log, "ab") as log:
             self.process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
         eventually(self._is_ready, "the server to start")
