@@ -6,13 +6,17 @@ use std::collections::BTreeMap;
 use meerkat_base::time::Millis;
 use meerkat_config::Secret;
 use meerkat_router::Router;
-use meerkat_storage::{Store, StoreError, Write};
+use meerkat_storage::records::Collection;
+use meerkat_storage::{AccountNumber, Store, StoreError, Write};
 use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
+use xmpp_core::sasl::ScramSecret;
 
 use crate::sealed::Sealed;
 
 const COLLECTION: &str = "domain";
+/// The credentials of domain admins. They are separate because configured domains have them too.
+const ADMIN_SECRETS: &str = "domain admin";
 /// The maximum total size of all stored domains, including their certificates.
 const MAX_BYTES: u64 = 256 << 20;
 
@@ -29,6 +33,9 @@ pub struct StoredDomain {
     pub certificate: Option<SealedPair>,
     /// The time of the last change.
     pub changed: Millis,
+    /// The label that MongooseIM's API calls the host type. It selects no settings.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub host_type: Option<String>,
 }
 
 /// The state of a stored domain.
@@ -95,6 +102,37 @@ pub async fn write(
         },
     };
     router.store().write(write).await.map(drop)
+}
+
+/// Reads the credentials of a domain's admin.
+pub async fn read_admin_secret(
+    store: &dyn Store,
+    domain: &str,
+) -> Result<Option<ScramSecret>, StoreError> {
+    match store.account(&account()).await? {
+        Some(account) => admin_secrets(store, account.number).read(domain).await,
+        None => Ok(None),
+    }
+}
+
+/// Stores the credentials of a domain's admin, or deletes them. Returns whether it had any.
+pub async fn write_admin_secret(
+    router: &Router,
+    domain: &str,
+    secret: Option<ScramSecret>,
+) -> Result<bool, StoreError> {
+    let owner = router.reserved_account(&account()).await?;
+    let replace = |stored: &mut Option<_>| std::mem::replace(stored, secret.clone()).is_some();
+    let secrets = admin_secrets(router.store(), owner);
+    secrets.update(domain, replace).await
+}
+
+fn admin_secrets(store: &dyn Store, owner: AccountNumber) -> Collection<'_> {
+    Collection {
+        store,
+        owner,
+        name: ADMIN_SECRETS,
+    }
 }
 
 fn account() -> BareJid {

@@ -7,6 +7,7 @@ use meerkat_base::text_encoding::decode;
 use super::failure::UsageError;
 use crate::admin::AdminCommand;
 use crate::admin::commands::account::AccountCommand;
+use crate::admin::commands::domain::DomainCommand;
 use crate::admin::password::Password;
 
 /// Limit on the input line, well above the length of any password.
@@ -14,13 +15,18 @@ const MAX_LINE_BYTES: u64 = 64 * 1024;
 
 /// Adds the password to a command that needs one and has none.
 pub fn fill(command: &mut AdminCommand) -> Result<(), UsageError> {
-    let AdminCommand::Account(command) = command else {
-        return Ok(());
-    };
     let (password, from_stdin, is_new) = match command {
-        AccountCommand::RegisterUser(it) => (&mut it.password, it.password_stdin, true),
-        AccountCommand::ChangeUserPassword(it) => (&mut it.new_password, it.password_stdin, true),
-        AccountCommand::CheckPassword(it) => (&mut it.password, it.password_stdin, false),
+        AdminCommand::Account(command) => match command {
+            AccountCommand::RegisterUser(it) => (&mut it.password, it.password_stdin, true),
+            AccountCommand::ChangeUserPassword(it) => {
+                (&mut it.new_password, it.password_stdin, true)
+            }
+            AccountCommand::CheckPassword(it) => (&mut it.password, it.password_stdin, false),
+            _ => return Ok(()),
+        },
+        AdminCommand::Domain(DomainCommand::SetDomainPassword(it)) => {
+            (&mut it.password, it.password_stdin, true)
+        }
         _ => return Ok(()),
     };
     if password.is_none() {

@@ -239,6 +239,9 @@ impl Node {
                     super::broadcasts::remove_all_of(name, router)
                         .await
                         .map_err(failed)?;
+                    stored::write_admin_secret(router, name, None)
+                        .await
+                        .map_err(failed)?;
                     stored::write(router, name, None).await.map_err(failed)?;
                     tracing::info!(domain = name, "removed a domain and its accounts");
                     self.announce_domains().await;

@@ -1,6 +1,7 @@
 //! Account management. Operator commands and in-band registration both create, change, ban and
 //! delete accounts through this module.
 
+mod domain_admins;
 pub mod external;
 pub mod hashing;
 mod import;

@@ -7,6 +7,7 @@ use meerkat_config::NodeName;
 use meerkat_router::peers::Drain;
 use serde::{Deserialize, Serialize};
 
+use super::system_info::{self, MnesiaKeys};
 use super::text::{counted, display_message, row};
 use crate::admin::rule::Effect::{Change, Read};
 use crate::admin::rule::Rule;
@@ -180,6 +181,10 @@ pub enum MnesiaCommand {
     #[serde(rename = "running_db_nodes")]
     #[command(name = "running_db_nodes")]
     RunningDbNodes {},
+    /// List all nodes of the cluster, and those that are running
+    #[serde(rename = "systemInfo")]
+    #[command(name = "systemInfo")]
+    SystemInfo(MnesiaKeys),
 }
 
 /// The result of a drain.
@@ -317,6 +322,9 @@ impl MnesiaCommand {
     pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
         match self {
             Self::RunningDbNodes {} => to.single(running_nodes),
+            Self::SystemInfo(keys) => {
+                to.list(|admin, items| system_info::mnesia(admin, keys, items))
+            }
         }
     }
 }
@@ -354,11 +362,11 @@ async fn status(admin: &Admin) -> Result<ClusterReport, Refusal> {
     Ok(admin.node.membership.status().await)
 }
 
-async fn leave(admin: &Admin) -> Result<String, Refusal> {
+pub(super) async fn leave(admin: &Admin) -> Result<String, Refusal> {
     log_outcome(admin.node.membership.leave().await)
 }
 
-async fn remove(admin: &Admin, arguments: RemoveNode) -> Result<String, Refusal> {
+pub(super) async fn remove(admin: &Admin, arguments: RemoveNode) -> Result<String, Refusal> {
     let membership = &admin.node.membership;
     log_outcome(membership.remove(&arguments.node, arguments.force).await)
 }
@@ -500,7 +508,7 @@ async fn bootstrap(admin: &Admin, force: bool) -> Result<String, Refusal> {
     Ok(message)
 }
 
-async fn join(admin: &Admin, node: String, discard: bool) -> Result<String, Refusal> {
+pub(super) async fn join(admin: &Admin, node: String, discard: bool) -> Result<String, Refusal> {
     let name: NodeName = node.parse().map_err(|()| {
         Refusal::new(
             Code::BadAddress,

@@ -4,6 +4,7 @@ use std::fmt;
 use std::fs::File;
 use std::io::{self, Read};
 
+use futures_util::TryFutureExt;
 use meerkat_config::Domain;
 use meerkat_net::tls::pem::{self, PemContent};
 use meerkat_router::federation::WIRE_VERSION;
@@ -11,11 +12,13 @@ use meerkat_services::domains::{self, DomainState, SealedPair, StoredDomain, Sto
 use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
 
+use super::domain_password::{self, SetDomainPassword};
+use super::labeled_domain::{self as labeled, DomainAndHostType, DomainOption, HostTypeOption};
 use super::text::{counted, display_message};
 use crate::admin::rule::Effect::Change;
 use crate::admin::rule::Rule;
 use crate::admin::rule::Target::{Recorded, Scope};
-use crate::admin::{Admin, Code, Dispatcher, ItemSender, Refusal};
+use crate::admin::{Admin, Code, Dispatcher, ItemSender, Refusal, Subject};
 use crate::node::Node;
 
 /// The commands of `meerkatctl domain`.
@@ -35,6 +38,26 @@ pub enum DomainCommand {
     Details(DomainArg),
     /// List the domains, starting with those in the configuration
     List {},
+    /// Add a domain with a label, which MongooseIM calls its host type
+    AddDomain(DomainAndHostType),
+    /// Delete a domain with all its accounts, and wait until that is complete
+    RemoveDomain(DomainAndHostType),
+    /// Like `removeDomain`, without waiting
+    RequestRemoveDomain(DomainAndHostType),
+    /// Like `enable`, with MongooseIM's option and result
+    EnableDomain(DomainOption),
+    /// Like `disable`, with MongooseIM's option and result
+    DisableDomain(DomainOption),
+    /// Show a domain's state and host type
+    DomainDetails(DomainOption),
+    /// List the domains with their state and host type, sorted by name
+    AllDomains {},
+    /// List the enabled domains of a host type
+    DomainsByHostType(HostTypeOption),
+    /// Set the password of a domain's admin for the GraphQL API
+    SetDomainPassword(SetDomainPassword),
+    /// Delete the password of a domain's admin
+    DeleteDomainPassword(DomainOption),
 }
 
 pub(super) const RULES: &[Rule] = &[
@@ -44,6 +67,17 @@ pub(super) const RULES: &[Rule] = &[
     Rule::admin("domain/disable", Change, &[Scope("domain")]).ad_hoc(true),
     Rule::monitor("domain/details", &[Scope("domain")]),
     Rule::monitor("domain/list", &[]),
+    Rule::admin("domain/addDomain", Change, &[Recorded("domain")]),
+    Rule::admin("domain/removeDomain", Change, &[Scope("domain")]),
+    Rule::admin("domain/requestRemoveDomain", Change, &[Scope("domain")]),
+    Rule::admin("domain/enableDomain", Change, &[Scope("domain")]),
+    Rule::admin("domain/disableDomain", Change, &[Scope("domain")]),
+    Rule::monitor("domain/domainDetails", &[Scope("domain")]).ad_hoc(false),
+    Rule::monitor("domain/allDomains", &[]).ad_hoc(false),
+    Rule::monitor("domain/domainsByHostType", &[]).ad_hoc(false),
+    // A domain admin may change its own password, which grants no more than the role `manage`.
+    Rule::manage("domain/setDomainPassword", Change, &[Scope("domain")]).ad_hoc(false),
+    Rule::admin("domain/deleteDomainPassword", Change, &[Scope("domain")]),
 ];
 
 /// Arguments of `remove`, `enable`, `disable` and `details`.
@@ -111,14 +145,20 @@ impl fmt::Display for DomainReport {
 /// The result of a change to a domain.
 #[derive(Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
-struct DomainChange {
-    domain: String,
+pub(super) struct DomainChange {
+    pub domain: String,
     #[cfg_attr(test, schemars(with = "String"))]
     state: DomainState,
     message: String,
 }
 
 display_message!(DomainChange);
+
+/// A change to a domain, with the record that was written.
+pub(super) struct StoredChange {
+    pub result: DomainChange,
+    pub stored: StoredDomain,
+}
 
 /// The reason why a file on the command line is unusable.
 #[derive(Debug, thiserror::Error)]
@@ -156,16 +196,38 @@ impl DomainArg {
 impl DomainCommand {
     pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
         match self {
-            Self::Add(arguments) => to.single(|admin| add(admin, arguments)),
-            Self::Remove(named) => {
-                to.single(|admin| set_state(admin, named, DomainState::Removing))
+            Self::Add(arguments) => {
+                to.single(|admin| add(admin, arguments, None).map_ok(|change| change.result))
             }
-            Self::Enable(named) => to.single(|admin| set_state(admin, named, DomainState::Enabled)),
-            Self::Disable(named) => {
-                to.single(|admin| set_state(admin, named, DomainState::Disabled))
-            }
+            Self::Remove(named) => to.single(|admin| change(admin, named, DomainState::Removing)),
+            Self::Enable(named) => to.single(|admin| change(admin, named, DomainState::Enabled)),
+            Self::Disable(named) => to.single(|admin| change(admin, named, DomainState::Disabled)),
             Self::Details(named) => to.single(|admin| details(admin, named)),
             Self::List {} => to.list(list),
+            Self::AddDomain(arguments) => to.single(|admin| labeled::add(admin, arguments)),
+            Self::RemoveDomain(arguments) => to.single(|admin| labeled::remove(admin, arguments)),
+            Self::RequestRemoveDomain(arguments) => {
+                to.single(|admin| labeled::request_removal(admin, arguments))
+            }
+            Self::EnableDomain(DomainOption { domain }) => {
+                to.single(|admin| labeled::set_state(admin, domain, DomainState::Enabled))
+            }
+            Self::DisableDomain(DomainOption { domain }) => {
+                to.single(|admin| labeled::set_state(admin, domain, DomainState::Disabled))
+            }
+            Self::DomainDetails(DomainOption { domain }) => {
+                to.single(|admin| labeled::details(admin, domain))
+            }
+            Self::AllDomains {} => to.list(labeled::list),
+            Self::DomainsByHostType(HostTypeOption { host_type }) => {
+                to.list(|admin, items| labeled::list_by_host_type(admin, host_type, items))
+            }
+            Self::SetDomainPassword(arguments) => {
+                to.single(|admin| domain_password::set(admin, arguments))
+            }
+            Self::DeleteDomainPassword(DomainOption { domain }) => {
+                to.single(|admin| domain_password::delete(admin, domain))
+            }
         }
     }
 }
@@ -191,11 +253,19 @@ async fn details(admin: &Admin, named: DomainArg) -> Result<DomainReport, Refusa
     }
 }
 
-async fn set_state(
+async fn change(
     admin: &Admin,
     named: DomainArg,
     state: DomainState,
 ) -> Result<DomainChange, Refusal> {
+    Ok(set_state(admin, named, state).await?.result)
+}
+
+pub(super) async fn set_state(
+    admin: &Admin,
+    named: DomainArg,
+    state: DomainState,
+) -> Result<StoredChange, Refusal> {
     let node = &*admin.node;
     let name = named.parse()?;
     let outcome = match state {
@@ -204,20 +274,17 @@ async fn set_state(
         DomainState::Removing => "is being removed with its accounts",
     };
     match added_domains(node).await?.remove(name.as_str()) {
-        None if node.configured().general.hosts.contains(&name) => Err(Refusal::new(
-            Code::BadRequest,
-            format!("{name} is in general.hosts: change the configuration and restart"),
-        )),
+        None if node.configured().general.hosts.contains(&name) => Err(configured(&name)),
         None => Err(missing(&name)),
         Some(domain) if domain.state == DomainState::Removing && state != domain.state => {
             Err(being_removed(&name))
         }
-        Some(domain) => store(node, &name, state, domain.certificate, outcome).await,
+        Some(domain) => store(node, &name, StoredDomain { state, ..domain }, outcome).await,
     }
 }
 
 /// Reads the domains that were added at run time, except those that are now in `general.hosts`.
-async fn added_domains(node: &Node) -> Result<StoredDomains, Refusal> {
+pub(super) async fn added_domains(node: &Node) -> Result<StoredDomains, Refusal> {
     let mut stored = domains::read(node.router.store()).await?;
     for host in &node.configured().general.hosts {
         stored.remove(host.as_str());
@@ -225,7 +292,11 @@ async fn added_domains(node: &Node) -> Result<StoredDomains, Refusal> {
     Ok(stored)
 }
 
-async fn add(admin: &Admin, arguments: Add) -> Result<DomainChange, Refusal> {
+pub(super) async fn add(
+    admin: &Admin,
+    arguments: Add,
+    host_type: Option<String>,
+) -> Result<StoredChange, Refusal> {
     let node = &*admin.node;
     let name = &DomainArg {
         domain: arguments.domain,
@@ -233,7 +304,7 @@ async fn add(admin: &Admin, arguments: Add) -> Result<DomainChange, Refusal> {
     .parse()?;
     let known = added_domains(node).await?.remove(name.as_str());
     let pem = arguments.certificate.zip(arguments.key);
-    let (state, outcome) = match known.map(|known| known.state) {
+    let (state, outcome) = match known.as_ref().map(|known| known.state) {
         Some(DomainState::Removing) => return Err(being_removed(name)),
         Some(state) if pem.is_some() => (state, "has a new certificate"),
         None if !node.router.is_ours(name) => (DomainState::Enabled, "is enabled"),
@@ -241,13 +312,24 @@ async fn add(admin: &Admin, arguments: Add) -> Result<DomainChange, Refusal> {
             return Err(Refusal::new(
                 Code::Exists,
                 format!("{name} is already a domain of this server"),
-            ));
+            )
+            .about(Subject::Domain));
         }
     };
     let certificate = pem
         .map(|(chain, key)| seal(node, name, &chain, &key))
         .transpose()?;
-    store(node, name, state, certificate, outcome).await
+    if known.is_none() {
+        // The admin of an earlier domain with this name must not get the new one.
+        domains::write_admin_secret(&node.router, name, None).await?;
+    }
+    let domain = StoredDomain {
+        state,
+        certificate,
+        changed: node.router.now(),
+        host_type: known.map_or(host_type, |known| known.host_type),
+    };
+    store(node, name, domain, outcome).await
 }
 
 fn seal(node: &Node, name: &str, chain: &str, key: &str) -> Result<SealedPair, Refusal> {
@@ -279,26 +361,17 @@ fn seal(node: &Node, name: &str, chain: &str, key: &str) -> Result<SealedPair, R
 async fn store(
     node: &Node,
     name: &str,
-    state: DomainState,
-    certificate: Option<SealedPair>,
+    mut stored: StoredDomain,
     outcome: &str,
-) -> Result<DomainChange, Refusal> {
+) -> Result<StoredChange, Refusal> {
     if node.router.cluster().version() < WIRE_VERSION {
         return Err(Refusal::new(
             Code::Unavailable,
             "the cluster upgrade is not finished: see `cluster status`",
         ));
     }
-    domains::write(
-        &node.router,
-        name,
-        Some(&StoredDomain {
-            state,
-            certificate,
-            changed: node.router.now(),
-        }),
-    )
-    .await?;
+    stored.changed = node.router.now();
+    domains::write(&node.router, name, Some(&stored)).await?;
     let mut message = format!("The domain {name} {outcome}");
     tracing::info!("{message}");
     let late = node.announce_domains().await;
@@ -308,11 +381,12 @@ async fn store(
             late.join(", ")
         );
     }
-    Ok(DomainChange {
+    let result = DomainChange {
         domain: name.to_owned(),
-        state,
+        state: stored.state,
         message,
-    })
+    };
+    Ok(StoredChange { result, stored })
 }
 
 async fn report(
@@ -348,8 +422,13 @@ async fn report(
     })
 }
 
-fn missing(name: &str) -> Refusal {
-    Refusal::new(Code::NotFound, format!("the domain {name} does not exist"))
+pub(super) fn configured(name: &str) -> Refusal {
+    let why = format!("{name} is in general.hosts: change the configuration and restart");
+    Refusal::new(Code::BadRequest, why).about(Subject::Domain)
+}
+
+pub(super) fn missing(name: &str) -> Refusal {
+    Refusal::new(Code::NotFound, format!("the domain {name} does not exist")).about(Subject::Domain)
 }
 
 fn being_removed(name: &str) -> Refusal {
@@ -357,4 +436,5 @@ fn being_removed(name: &str) -> Refusal {
         Code::Busy,
         format!("{name} is being removed; it can be added again once the removal is complete"),
     )
+    .about(Subject::Domain)
 }

@@ -5,6 +5,7 @@ mod account_data;
 mod account_list;
 mod args;
 pub mod audit;
+pub mod blocklist;
 pub mod broadcast;
 pub mod certificate;
 pub mod cluster;
@@ -14,13 +15,16 @@ mod contacts;
 mod counters;
 pub mod device;
 pub mod domain;
+pub mod domain_password;
 pub mod events;
 pub mod export;
 pub mod external_services;
+mod host_types;
 pub mod http_upload;
 pub mod inbox;
 pub mod invite;
 pub mod json_arg;
+pub mod labeled_domain;
 pub mod last;
 pub mod mam;
 mod messages;
@@ -41,6 +45,7 @@ pub mod session;
 pub mod stanza;
 pub mod stat;
 mod subscriptions;
+pub mod system_info;
 mod text;
 pub mod token;
 pub mod upload;
@@ -59,6 +64,9 @@ pub enum AdminCommand {
     /// Accounts: create, change, check, list, ban, remove, import, export
     #[command(subcommand)]
     Account(account::AccountCommand),
+    /// Banned accounts: add, remove, count, list
+    #[command(subcommand)]
+    Blocklist(blocklist::BlocklistCommand),
     /// Sessions: list, count, kick, set presence
     #[command(subcommand)]
     Session(session::SessionCommand),
@@ -147,6 +155,9 @@ pub enum AdminCommand {
     /// The list of nodes, for mongooseimctl scripts
     #[command(subcommand)]
     Mnesia(cluster::MnesiaCommand),
+    /// The list of nodes by their state, for mongooseimctl scripts
+    #[command(subcommand)]
+    Cets(system_info::CetsCommand),
 }
 
 /// Returns the rules of all categories.
@@ -154,6 +165,7 @@ pub fn rules() -> impl Iterator<Item = &'static Rule> {
     [
         account::RULES,
         audit::RULES,
+        blocklist::RULES,
         broadcast::RULES,
         certificate::RULES,
         cluster::RULES,
@@ -178,6 +190,7 @@ pub fn rules() -> impl Iterator<Item = &'static Rule> {
         session::RULES,
         stanza::RULES,
         stat::RULES,
+        system_info::RULES,
         token::RULES,
         upload::RULES,
         vcard::RULES,
@@ -191,6 +204,7 @@ impl AdminCommand {
     pub fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
         match self {
             AdminCommand::Account(command) => command.dispatch(to),
+            AdminCommand::Blocklist(command) => command.dispatch(to),
             AdminCommand::Session(command) => command.dispatch(to),
             AdminCommand::Device(command) => command.dispatch(to),
             AdminCommand::Invite(command) => command.dispatch(to),
@@ -220,6 +234,7 @@ impl AdminCommand {
             AdminCommand::Audit(command) => command.dispatch(to),
             AdminCommand::Cluster(command) => command.dispatch(to),
             AdminCommand::Mnesia(command) => command.dispatch(to),
+            AdminCommand::Cets(command) => command.dispatch(to),
         }
     }
 

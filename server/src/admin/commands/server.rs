@@ -8,8 +8,8 @@ use meerkat_config::{HttpTls, LogLevel};
 use meerkat_storage::Finish;
 use serde::{Deserialize, Serialize};
 
-use super::cluster;
 use super::text::{duration, row};
+use super::{cluster, host_types};
 use crate::admin::rule::Effect::{Change, Read};
 use crate::admin::rule::Rule;
 use crate::admin::rule::Target::Recorded;
@@ -47,6 +47,16 @@ pub enum ServerCommand {
     Restart {},
     /// Stop gracefully: close all streams and flush pending writes
     Stop {},
+    /// List the host types of the domains, with the enabled modules under MongooseIM's names
+    HostTypes {},
+    /// Like `cluster join`, with MongooseIM's option
+    JoinCluster(NodeOption),
+    /// Like `cluster leave`
+    LeaveCluster {},
+    /// Like `cluster remove --force`, with MongooseIM's option
+    RemoveFromCluster(NodeOption),
+    /// Like `cluster remove`, with MongooseIM's option
+    RemoveNode(NodeOption),
 }
 
 pub(super) const RULES: &[Rule] = &[
@@ -62,6 +72,11 @@ pub(super) const RULES: &[Rule] = &[
     Rule::admin("server/flush", Read, &[]),
     Rule::admin("server/restart", Change, &[]),
     Rule::admin("server/stop", Change, &[]),
+    Rule::monitor("server/hostTypes", &[]).ad_hoc(false),
+    Rule::admin("server/joinCluster", Change, &[Recorded("node")]),
+    Rule::admin("server/leaveCluster", Change, &[]),
+    Rule::admin("server/removeFromCluster", Change, &[Recorded("node")]),
+    Rule::admin("server/removeNode", Change, &[Recorded("node")]),
 ];
 
 /// Arguments of `setLoglevel`.
@@ -72,6 +87,15 @@ pub struct SetLoglevel {
     #[arg(long, value_parser = parse_level)]
     #[serde(with = "as_word")]
     pub level: LogLevel,
+}
+
+/// Arguments of `joinCluster`, `removeFromCluster` and `removeNode`.
+#[derive(Serialize, Deserialize, clap::Args)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct NodeOption {
+    /// The node's name, such as meerkat@meerkat-0
+    #[arg(long)]
+    pub node: String,
 }
 
 /// The result of `status`. Earlier releases omit the fields that have a default.
@@ -309,6 +333,16 @@ impl ServerCommand {
             Self::Flush {} => to.single(flush),
             Self::Restart {} => to.single(restart),
             Self::Stop {} => to.single(|_| stop()),
+            Self::HostTypes {} => to.list(host_types::list),
+            Self::JoinCluster(NodeOption { node }) => {
+                to.single(|admin| cluster::join(admin, node, false))
+            }
+            Self::LeaveCluster {} => to.single(cluster::leave),
+            Self::RemoveFromCluster(NodeOption { node }) => {
+                to.single(|admin| cluster::remove(admin, cluster::RemoveNode { node, force: true }))
+            }
+            Self::RemoveNode(NodeOption { node }) => to
+                .single(|admin| cluster::remove(admin, cluster::RemoveNode { node, force: false })),
         }
     }
 }

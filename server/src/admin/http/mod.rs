@@ -69,7 +69,9 @@ fn service_routes(service: AdminService) -> Router<Arc<AdminSite>> {
         #[cfg(feature = "graphql")]
         AdminService::Graphql => graphql::routes(&graphql::admin::GLOBAL),
         #[cfg(feature = "graphql")]
-        AdminService::GraphqlDomain | AdminService::GraphqlUser => Router::new(),
+        AdminService::GraphqlDomain => graphql::routes(&graphql::admin::DOMAIN),
+        #[cfg(feature = "graphql")]
+        AdminService::GraphqlUser => Router::new(),
         #[cfg(not(feature = "graphql"))]
         AdminService::Graphql | AdminService::GraphqlDomain | AdminService::GraphqlUser => {
             no_graphql::routes()

@@ -9,13 +9,16 @@ MONITOR_COMMANDS = """
     account/countOnlineUsers account/countUsers certificate/list cluster/list cluster/status domain/details domain/list
     events/status mnesia/running_db_nodes s2s/list s2s/status server/getLoglevel server/status server/version
     session/countSessions
+    blocklist/userCount cets/systemInfo domain/allDomains domain/domainDetails domain/domainsByHostType mnesia/systemInfo
+    server/hostTypes
 """.split()
 ADMIN_CATEGORIES = {"audit", "certificate", "cluster", "domain", "server", "token"}
-MANAGE_EXCEPTIONS = {"cluster/sessions"}
+MANAGE_EXCEPTIONS = {"cluster/sessions", "domain/setDomainPassword"}
 # Other tests run these with sufficient rights. Here, they would disturb the commands that follow.
 DISRUPTIVE = """
     cluster/drain cluster/join cluster/leave domain/disable domain/remove server/doctor server/restart server/stop
     server/setLoglevel stanza/subscribeForMessages
+    server/joinCluster server/leaveCluster
 """.split()
 # Arguments that a command needs, although its schema cannot say so.
 ALTERNATIVES = {"mam/purge": {"olderThanDays": 1}}

@@ -39,8 +39,8 @@ def _add_type(lines, named):
 
 
 def _type(field):
-    default = getattr(field.ast_node, "default_value", None)
-    return f"{field.type}={graphql.print_ast(default)}" if default else str(field.type)
+    default = getattr(field, "default", None)
+    return f"{field.type}={graphql.print_ast(default.literal)}" if default else str(field.type)
 
 
 def read(path):

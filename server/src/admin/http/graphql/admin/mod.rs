@@ -39,19 +39,25 @@
 
 mod account;
 mod auth;
+mod blocklist;
 mod broadcast;
+mod cets;
+mod domain;
 mod external_services;
 mod http_upload;
 mod inbox;
 mod last;
+mod mnesia;
 mod muc;
 mod muc_light;
 mod offline;
 mod private;
 mod roster;
+mod server;
 mod session;
 mod stanza;
 mod stat;
+mod unsupported;
 mod vcard;
 
 use super::api::{Api, Category};
@@ -76,22 +82,37 @@ pub static GLOBAL: Api = Api {
     authenticate: auth::global_admin,
 };
 
+/// The API of the service `graphql-domain`. The caller's rights limit it, not the schema.
+pub static DOMAIN: Api = Api {
+    root_schema: schema_file!("root"),
+    categories: CATEGORIES,
+    authenticate: auth::domain_admin,
+};
+
 const CATEGORIES: &[Category] = &[
     account::CATEGORY,
+    blocklist::CATEGORY,
     broadcast::CATEGORY,
+    cets::CATEGORY,
+    domain::CATEGORY,
     external_services::CATEGORY,
     http_upload::CATEGORY,
     inbox::CATEGORY,
     last::CATEGORY,
+    mnesia::CATEGORY,
     muc::CATEGORY,
     muc_light::CATEGORY,
     offline::CATEGORY,
     private::CATEGORY,
     roster::CATEGORY,
+    server::CATEGORY,
     session::CATEGORY,
     stanza::CATEGORY,
     stat::CATEGORY,
     vcard::CATEGORY,
+    unsupported::GDPR,
+    unsupported::METRIC,
+    unsupported::TOKEN,
 ];
 
 /// Builds an error's `extensions` from the argument `domain`.
