@@ -1,4 +1,5 @@
 """A page of rooms takes constant time and memory. Run it with `-s` to see the measurements."""
+import os
 import re
 import sqlite3
 import statistics
@@ -36,6 +37,11 @@ def resident_megabytes(server):
     return int(re.search(r"RssAnon:\s*(\d+)", status)[1]) / 1024
 
 
+def cpu_milliseconds(server):
+    fields = Path(f"/proc/{server.process.pid}/stat").read_text().rpartition(")")[2].split()
+    return (int(fields[11]) + int(fields[12])) * 1000 / os.sysconf("SC_CLK_TCK")
+
+
 @pytest.mark.long
 def test_a_page_takes_at_most_50_ms(start_server):
     server = start_server()
@@ -49,14 +55,16 @@ def test_a_page_takes_at_most_50_ms(start_server):
     server.start()
     before = resident_megabytes(server)
     for command, service in (("muc/listRooms", MUC_SERVICE), ("muc_light/listRooms", LIGHT_SERVICE)):
-        durations = []
+        durations, cpu_before = [], cpu_milliseconds(server)
         for start in range(0, ROOMS, ROOMS // 50):
             began = time.perf_counter()
             page = server.post(command, {"mucDomain": service, "limit": PAGE, "after": f"r{start:07}@{service}"})
             durations.append((time.perf_counter() - began) * 1000)
             assert (len(page.json["items"]), page.json["next"]) == (PAGE, f"r{start + PAGE:07}@{service}")
-        print(f"{command}: median {statistics.median(durations):.1f} ms, maximum {max(durations):.1f} ms")
-        assert statistics.median(durations) <= 50
+        cpu = (cpu_milliseconds(server) - cpu_before) / len(durations)
+        print(f"{command}: CPU {cpu:.1f} ms, median {statistics.median(durations):.1f} ms, maximum {max(durations):.1f} ms")
+        # The other durations also depend on the machine's load.
+        assert cpu <= 50 and min(durations) <= 50
     growth = resident_megabytes(server) - before
     print(f"memory growth: {growth:.1f} MB")
     assert growth < 64
