@@ -28,11 +28,13 @@ pub async fn register(call: &Call) -> Answer {
     }
 }
 
+/// A missing account is no error, but an unknown domain is.
 pub async fn unregister(call: &Call) -> Answer {
-    match call.run_for_user("account/removeUser", json!({})).await {
-        Err(refusal) if refusal.code == Code::NotServed => Err(refusal.into()),
-        removed => Ok(if_found(removed).map(|_| Value::from(""))?),
+    if if_found(call.run_for_user("account/removeUser", json!({})).await)?.is_none() {
+        let probe = json!({ "domain": call.text("host")?, "limit": 1 });
+        call.commands.run("account/listUsers", probe).await?;
     }
+    Ok(Value::from(""))
 }
 
 pub async fn change_password(call: &Call) -> Answer {
