@@ -114,3 +114,23 @@ def test_live_becomes_the_server(installation, word):
             live.send_signal(signal.SIGINT)
         assert "the main store is" in live.communicate(timeout=TIMEOUT)[0]
     assert live.returncode == 0
+
+
+@pytest.mark.long
+def test_start_does_not_wait_for_the_nodes_that_follow(tmp_path):
+    addresses = sorted(f"127.0.0.1:{free_port()}" for _ in range(2))
+    seeds = [f"node{number}@{address}" for number, address in enumerate(addresses)]
+    common = {"advertise": "127.0.0.1", "seeds": seeds, "cookie": "a long secret of this test's cluster"}
+    first, second = (
+        Installation(tmp_path / str(number), {"cluster": common | {"node": f"node{number}@127.0.0.1", "listen": address}})
+        for number, address in enumerate(addresses)
+    )
+    try:
+        waiting = second.run("start")
+        assert (waiting.returncode, "the server is starting" in waiting.stdout) == (0, True), waiting.stderr
+        assert second.run("started", "--timeout", "0").returncode == 1
+        assert first.run("start").returncode == 0
+        assert [node.run("started").returncode for node in (first, second)] == [0, 0]
+    finally:
+        for node in (second, first):
+            node.run("stop")
