@@ -58,7 +58,7 @@ export function absoluteTime(time) {
  */
 export function label(name) {
   const words = name.replace(/([a-z\d])([A-Z])/g, "$1 $2").replace(/[_-]/g, " ").toLowerCase();
-  const text = words.replace(/\b(jid|id|ip|muc|mam|url|uri|tls|xml|http|cets)\b/g, (word) => word.toUpperCase());
+  const text = words.replace(/\b(jid|id|ip|muc|mam|url|uri|tls|xml|http|s2s)\b/g, (word) => word.toUpperCase());
   return text.charAt(0).toUpperCase() + text.slice(1);
 }
 

@@ -161,7 +161,7 @@
  *
  * @typedef {{
  *   type?: string, format?: string, description?: string, enum?: string[], default?: unknown,
- *   properties?: Record<string, Schema>, required?: string[],
+ *   properties?: Record<string, Schema>, required?: string[], items?: Schema, "x-meerkat-order"?: string[],
  * }} Schema
  */
 

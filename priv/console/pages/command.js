@@ -5,6 +5,7 @@ import { loadCommands } from "../lib/catalog.js";
 import { fill, h } from "../lib/dom.js";
 import { label } from "../lib/format.js";
 import { href } from "../lib/router.js";
+import { caller } from "../lib/session.js";
 import { ask } from "../ui/dialog.js";
 import { checkbox, selectField, textArea, textField } from "../ui/fields.js";
 import { form } from "../ui/form.js";
@@ -15,7 +16,6 @@ import { resultCard } from "../ui/result.js";
 /** @import { Arguments } from "../lib/api.js" */
 /** @import { CommandInfo } from "../lib/catalog.js" */
 /** @import { Schema } from "../lib/types.js" */
-/** @import { Values } from "../ui/form.js" */
 
 // The schema cannot express that a string has several lines, or that a whole list may be too long for a browser.
 const MULTILINE = ["body", "stanza", "certificate", "key", "element"];
@@ -42,11 +42,13 @@ export function commandPage({ subject: name }) {
  * @param {CommandInfo} command
  * @param {HTMLElement} result
  */
-function commandForm({ name, summary, isChange, arguments: { properties = {}, required = [] } }, result) {
+function commandForm({ name, summary, isChange, arguments: body }, result) {
+  const { properties = {}, required = [], "x-meerkat-order": keys = Object.keys(properties) } = body;
   const isOptional = (/** @type {string} */ key) => !required.includes(key);
-  const keys = [...required, ...Object.keys(properties).filter(isOptional)];
   const entries = keys.map((key) => /** @type {const} */ ([key, properties[key] ?? {}]));
-  const execute = async (/** @type {Arguments} */ args) => fill(result, resultCard(name, await request(name, args)));
+  const execute = async (/** @type {Arguments} */ args) => {
+    fill(result, resultCard(name, await request(name, args))).scrollIntoView({ block: "nearest" });
+  };
   return form({
     content: entries.length > 0
       ? entries.map(([key, schema]) => argumentField(key, schema, isOptional(key)))
@@ -54,7 +56,7 @@ function commandForm({ name, summary, isChange, arguments: { properties = {}, re
     submit: "Run",
     async run(value) {
       const given = entries.filter(([key]) => value(key) !== "");
-      const args = Object.fromEntries(given.map(([key, schema]) => [key, parseArgument(key, schema, value)]));
+      const args = Object.fromEntries(given.map(([key, schema]) => [key, parseArgument(key, schema, value(key))]));
       fill(result);
       if (!isChange) return execute(args);
       // The schema does not tell which changes are destructive, so each one is confirmed.
@@ -77,14 +79,12 @@ function commandForm({ name, summary, isChange, arguments: { properties = {}, re
  */
 function argumentField(key, schema, isOptional) {
   const name = label(key);
-  const hint = (/** @type {string} */ format = "") => withCode([schema.description, format].filter(Boolean).join(". "));
-  const options = { isOptional, hint: hint(), value: schema.default === undefined ? undefined : String(schema.default) };
+  const hint = (/** @type {string} */ format = "") =>
+    withCode([schema.description, format, schema.default && `Default: ${schema.default}`].filter(Boolean).join(". "));
+  const options = { isOptional, hint: hint(), value: initialValue(key, schema) };
   if (schema.type === "boolean") return checkbox(key, name, options);
   if (schema.enum) return selectField(key, name, [["", isOptional ? "Not set" : "Choose…"], ...schema.enum], options);
-  if (schema.type === "integer") {
-    const value = options.value ?? (key === "limit" ? FIRST_PAGE : undefined);
-    return textField(key, name, { ...options, value, attributes: { type: "number" } });
-  }
+  if (schema.type === "integer") return textField(key, name, { ...options, attributes: { type: "number" } });
   if (schema.type === "array") return textArea(key, name, { isOptional, hint: hint("Enter one value per line.") });
   if (schema.type !== "string") {
     return textArea(key, name, { isOptional, hint: hint("Enter it as JSON."), attributes: { class: "monospace" } });
@@ -96,17 +96,29 @@ function argumentField(key, schema, isOptional) {
 }
 
 /**
+ * A default is only described, not entered, because the server may refuse it in combination with another argument.
  * @param {string} key
  * @param {Schema} schema
- * @param {Values} value
+ */
+function initialValue(key, schema) {
+  if (key === "limit" && schema.default === undefined) return FIRST_PAGE;
+  // A caller that is limited to domains must name one.
+  return key === "domain" ? caller().domains?.[0] : undefined;
+}
+
+/**
+ * @param {string} key
+ * @param {Schema} schema
+ * @param {string} text
  * @returns {unknown}
  */
-function parseArgument(key, { type }, value) {
-  const text = value(key);
+function parseArgument(key, { type, items = {} }, text) {
   if (type === "string") return text;
   if (type === "boolean") return true;
   if (type === "integer") return Number(text);
-  if (type === "array") return text.split(/\r?\n/).map((line) => line.trim()).filter(Boolean);
+  if (type === "array") {
+    return text.split("\n").map((line) => line.trim()).filter(Boolean).map((line) => parseArgument(key, items, line));
+  }
   try {
     return JSON.parse(text);
   } catch (error) {

@@ -8,6 +8,7 @@ import { table } from "./table.js";
 
 /** @import { Child } from "../lib/dom.js" */
 
+const IDENTITIES = ["jid", "user", "domain", "name", "id"];
 const MAX_COLUMNS = 7;
 const MAX_SHOWN_CHARS = 100_000;
 
@@ -38,14 +39,22 @@ function present(result) {
 function presentList(items) {
   if (items.length === 0) return emptyLine("The list is empty.");
   if (!items.every(isObject)) return table(items, [{ name: "Value", cell: presentValue }]);
-  const keys = [...new Set(items.flatMap(Object.keys))];
+  const keys = identityFirst([...new Set(items.flatMap(Object.keys))]);
   if (keys.length > MAX_COLUMNS) return table(items, [{ name: "Items", kind: "wide", cell: presentObject }]);
   return table(items, keys.map((key) => ({ name: label(key), cell: (item) => presentValue(item[key]) })));
 }
 
 /** @param {Record<string, unknown>} object */
 function presentObject(object) {
-  return facts(Object.entries(object).map(([key, value]) => [label(key), presentValue(value)]));
+  return facts(identityFirst(Object.keys(object)).map((key) => [label(key), presentValue(object[key])]));
+}
+
+/**
+ * The server sorts keys alphabetically, but a reader looks first for what a row is about.
+ * @param {string[]} keys
+ */
+function identityFirst(keys) {
+  return [...IDENTITIES.filter((key) => keys.includes(key)), ...keys.filter((key) => !IDENTITIES.includes(key))];
 }
 
 /**

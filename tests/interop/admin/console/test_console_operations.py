@@ -10,7 +10,7 @@ pytestmark = pytest.mark.long
 SECRET = "whsec_" + base64.b64encode(bytes(range(32))).decode()
 
 
-def test_cluster_is_summed_up_and_loses_a_node(start_server, name_server, browser, log_in):
+def test_cluster_is_summed_up_and_operated(start_server, name_server, browser, log_in):
     addresses = sorted(f"127.0.0.1:{free_port()}" for _ in range(3))
     nodes = [start_server({
         "general": {"name_servers": [name_server.address]},
@@ -26,11 +26,18 @@ def test_cluster_is_summed_up_and_loses_a_node(start_server, name_server, browse
     browser.sees("Sessions\n2\non all nodes")
 
     eventually(lambda: nodes[0].call("cluster/status")["voters"] == 3, "three voters")
-    nodes[2].process.kill()
     browser.visit("cluster")
+    follower = next(entry["node"] for entry in nodes[0].call("cluster/list")[:2] if entry["role"] != "leader")
+    browser.click(f"Make leader: {follower}")
+    browser.submit("Make leader")
+    browser.sees(f"leader {follower}")
+    nodes[2].process.kill()
     browser.click("Remove: meerkat@node-2")
     browser.submit("Remove node", {"Type meerkat@node-2 to confirm": "meerkat@node-2"})
     assert [entry["node"] for entry in nodes[0].call("cluster/list")] == ["meerkat@node-0", "meerkat@node-1"]
+    browser.click("Drain: meerkat@node-0")
+    browser.submit("Drain node")
+    browser.sees("Drained", within="table")
 
 
 def test_failing_route_and_webhook_show_their_errors(start_server, name_server, browser, log_in):
