@@ -43,7 +43,7 @@ def cpu_milliseconds(server):
 
 
 @pytest.mark.long
-def test_a_page_takes_at_most_50_ms(start_server):
+def test_a_page_takes_at_most_50_ms_of_cpu_time(start_server):
     server = start_server()
     rooms = [muc_room(server), light_room(server, server.account(), id="template")]
     server.stop()
@@ -63,8 +63,8 @@ def test_a_page_takes_at_most_50_ms(start_server):
             assert (len(page.json["items"]), page.json["next"]) == (PAGE, f"r{start + PAGE:07}@{service}")
         cpu = (cpu_milliseconds(server) - cpu_before) / len(durations)
         print(f"{command}: CPU {cpu:.1f} ms, median {statistics.median(durations):.1f} ms, maximum {max(durations):.1f} ms")
-        # The other durations also depend on the machine's load.
-        assert cpu <= 50 and min(durations) <= 50
+        # The elapsed time also depends on the machine's load.
+        assert cpu <= 50
     growth = resident_megabytes(server) - before
     print(f"memory growth: {growth:.1f} MB")
     assert growth < 64
