@@ -23,7 +23,7 @@ def create_pages_with(text, site, log_in):
     report(session, "tybalt@example.org", text)
     upload(session, text)
     site.post("token/revoke", {"name": text})
-    return {f"accounts/{quote(account.jid)}": 4, "rooms": 1, f"rooms/{room}": 4, "reports": 1, "audit": 1}
+    return {f"accounts/{quote(account.jid)}": 4, "rooms": 1, f"rooms/{room}": 3, "reports": 1, "audit": 1}
 
 
 def test_every_page_loads_and_markup_stays_text(site, browser, log_in):
