@@ -38,7 +38,7 @@ def has_ended(broadcast):
 
 
 def archived(server, accounts):
-    return [server.call("mam/count", user=account.jid)["messages"] for account in accounts]
+    return [server.call("mam/count", user=account.jid)[0]["messages"] for account in accounts]
 
 
 @pytest.fixture(scope="module")
