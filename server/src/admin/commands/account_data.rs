@@ -39,6 +39,19 @@ pub(super) fn hosted_domains(admin: &Admin) -> Vec<String> {
     domains
 }
 
+/// Rejects text that XML cannot hold (XML 1.0 section 2.2). The serializer would change it silently.
+pub(super) fn check_xml_text(name: &str, text: &str) -> Result<(), Refusal> {
+    let is_valid = |c: &char| matches!(c, '\t' | '\n' | '\r' | ' '..='\u{FFFD}' | '\u{10000}'..);
+    match text.chars().find(|c| !is_valid(c)) {
+        None => Ok(()),
+        Some(invalid) => {
+            let number = u32::from(invalid);
+            let why = format!("{name} has the character U+{number:04X}, which XML does not allow");
+            Err(Refusal::new(Code::BadRequest, why))
+        }
+    }
+}
+
 /// Sends an IQ from an account to itself, and returns the payload of the result. The module thus
 /// applies the same limits, conversions and notifications as for the account's own client.
 pub(super) async fn query_as(

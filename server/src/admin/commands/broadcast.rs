@@ -4,19 +4,18 @@
 use std::fmt;
 use std::ops::RangeInclusive;
 
-use meerkat_services::accounts::AccountError;
 use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
 
 use super::account::DomainArgs;
-use super::account_data::hosted_account;
+use super::account_data::{check_xml_text, hosted_account};
 use super::json_arg::Json;
 use super::text::{counted, display_message, one_line};
 use super::{args, stanza};
 use crate::admin::rule::Effect::{Change, ReadPrivate};
 use crate::admin::rule::Rule;
 use crate::admin::rule::Target::{Account, Scope};
-use crate::admin::{Admin, Code, Dispatcher, ItemSender, Refusal};
+use crate::admin::{Admin, Code, Dispatcher, ItemSender, Refusal, Subject};
 use crate::node::broadcasts::{Broadcast, BroadcastMessage, BroadcastState, BroadcastStore};
 
 /// The limits of MongooseIM, in messages per second and in characters.
@@ -230,16 +229,13 @@ async fn start(admin: &Admin, arguments: StartBroadcast) -> Result<BroadcastChan
         return Err(Refusal::new(Code::BadRequest, why));
     }
     let subject = arguments.message_subject.unwrap_or_default();
-    check_length("name", &arguments.name, NAME_CHARS)?;
-    check_length("messageSubject", &subject, SUBJECT_CHARS)?;
-    check_length("messageBody", &arguments.message_body, BODY_CHARS)?;
+    check_text("name", &arguments.name, NAME_CHARS)?;
+    check_text("messageSubject", &subject, SUBJECT_CHARS)?;
+    check_text("messageBody", &arguments.message_body, BODY_CHARS)?;
     let sender = args::account(&arguments.sender_jid)?;
     if sender.domain() != domain {
         let why = format!("the sender {sender} is not an account of {domain}");
-        return Err(Refusal {
-            message: why,
-            ..Refusal::from(AccountError::Missing(sender))
-        });
+        return Err(Refusal::new(Code::NotFound, why).about(Subject::Account));
     }
     let message = BroadcastMessage {
         sender: hosted_account(admin, sender.as_str()).await?.jid,
@@ -335,9 +331,9 @@ async fn find<'a>(
     Err(Refusal::new(Code::NotFound, why))
 }
 
-fn check_length(name: &str, text: &str, range: RangeInclusive<usize>) -> Result<(), Refusal> {
+fn check_text(name: &str, text: &str, range: RangeInclusive<usize>) -> Result<(), Refusal> {
     if range.contains(&text.chars().count()) {
-        return Ok(());
+        return check_xml_text(name, text);
     }
     let (min, max) = range.into_inner();
     let why = format!("{name} must have {min} to {max} characters");

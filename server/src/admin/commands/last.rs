@@ -11,13 +11,13 @@ use meerkat_services::accounts::AccountError;
 use meerkat_storage::Account;
 use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
-use xmpp_core::{BareJid, Element, Stanza, Type, ns};
+use xmpp_core::{BareJid, ns};
 
 use super::account::User;
-use super::account_data::{hosted_account, hosted_domains, require_feature};
+use super::account_data::{check_xml_text, hosted_account, hosted_domains, require_feature};
+use super::args;
 use super::page::{PageArgs, PageSender};
 use super::text::one_line;
-use super::{args, stanza};
 use crate::admin::rule::Effect::{Change, Read};
 use crate::admin::rule::{Rule, Target};
 use crate::admin::{Admin, Code, Dispatcher, ItemSender, Refusal};
@@ -200,9 +200,7 @@ async fn set(admin: &Admin, arguments: SetLast) -> Result<LastActivity, Refusal>
         let why = format!("the status must be at most {MAX_STATUS_BYTES} bytes");
         return Err(Refusal::new(Code::Limit, why));
     }
-    // Contacts receive the text in XML.
-    let text = Element::new("status", ns::CLIENT).text(&status);
-    stanza::validated(&Stanza::presence(Type::None).with_child(&text), admin)?;
+    check_xml_text("status", &status)?;
     let account = hosted_account(admin, &arguments.user).await?;
     let write = meerkat_storage::Write::SetLastLogout {
         owner: account.number,

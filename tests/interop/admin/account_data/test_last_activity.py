@@ -52,7 +52,7 @@ def test_errors(server):
     assert api.query("last.listOldUsers", "jid", **unknown).code == "domain_not_found"
     assert api.mutate("last.removeOldUsers", "jid", **unknown).code == "domain_not_found"
     assert api.mutate("last.removeOldUsers", "jid", domain=DOMAIN, timestamp="20222-04-17").rejection == (400, "input_coercion")
-    for status, code in (("x" * 1025, "limit"), ("\x01", "badStanza")):
+    for status, code in (("x" * 1025, "limit"), ("\x01", "badRequest")):
         assert server.post("last/setLast", {"user": juliet.jid, "status": status}).json["code"] == code
     assert api.query("last.getLast", LAST, user=juliet.jid).code == "last_not_found"
 

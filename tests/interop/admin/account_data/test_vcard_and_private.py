@@ -119,7 +119,7 @@ def test_bad_input_is_named_and_changes_nothing(server):
         ("vcard/setVcard", {"vcard": {"email": [{"userid": "x"}]}}, "badRequest", 'vcard.email[0] has the unknown key "userid"'),
         ("vcard/setVcard", {"vcard": {"telephone": [{"tags": ["a/><b"]}]}}, "badRequest", "vcard.telephone[0].tags[0] must be"),
         ("vcard/setVcard", {"vcard": {"nickname": "Jule"}}, "badRequest", "vcard.nickname must be a list"),
-        ("vcard/setVcard", {"vcard": {"formattedName": "\x01"}}, "badStanza", "invalid stanza"),
+        ("vcard/setVcard", {"vcard": {"formattedName": "\x01"}}, "badRequest", "vcard.formattedName has the character U+0001"),
         ("vcard/setVcard", {"vcard": {"desc": ["x" * 300_000]}}, "limit", "bytes"),
         ("private/setPrivate", {"elementString": "<a/>"}, "badRequest", "namespace"),
         ("private/setPrivate", {"elementString": "<a xmlns='b'/><c xmlns='d'/>"}, "badRequest", "not one XML element"),

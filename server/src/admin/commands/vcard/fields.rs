@@ -3,6 +3,8 @@
 use serde_json::{Map, Value};
 use xmpp_core::{Element, ns};
 
+use crate::admin::Refusal;
+use crate::admin::commands::account_data::check_xml_text;
 use Content::{Card, Group, Text};
 use Field::{Many, One, Tags};
 
@@ -124,6 +126,8 @@ pub enum VcardError {
     },
     #[error("{path} must be one of {known}")]
     UnknownTag { path: String, known: String },
+    #[error(transparent)]
+    InvalidText(#[from] Refusal),
 }
 
 /// Converts a `<vCard/>`. Elements that XEP-0054 does not define are omitted.
@@ -191,7 +195,10 @@ impl Content {
 
     fn write(&self, name: &str, value: &Value, path: &str) -> Result<Element, VcardError> {
         match (self, value) {
-            (Text, Value::String(text)) => Ok(Element::new(name, ns::VCARD).text(text)),
+            (Text, Value::String(text)) => {
+                check_xml_text(path, text)?;
+                Ok(Element::new(name, ns::VCARD).text(text))
+            }
             (Text, _) => Err(wrong_type(path, "a string")),
             (Group(fields), Value::Object(object)) => write_group(name, fields, object, path),
             (Card, Value::Object(object)) => write_group(name, VCARD, object, path),

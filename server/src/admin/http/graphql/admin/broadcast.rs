@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use super::{domain_extension as domain, schema_file};
-use crate::admin::Code::{BadRequest, BadStanza, Exists, Limit, NotFound, NotServed, Unavailable};
+use crate::admin::Code::{BadRequest, Exists, Limit, NotFound, NotServed, Unavailable};
 use crate::admin::http::graphql::api::Category;
 use crate::admin::http::graphql::operation::{Operation, on};
 
@@ -24,7 +24,6 @@ pub const CATEGORY: Category = Category {
                 on(NotFound, "sender_not_found"),
                 on(Exists, "running_job_limit_exceeded"),
                 on(BadRequest, "bad_parameter"),
-                on(BadStanza, "bad_parameter"),
                 on(Limit, "bad_parameter"),
             ])
             .extensions(|a| json!({ "domain": a["domain"], "name": a["name"] })),
