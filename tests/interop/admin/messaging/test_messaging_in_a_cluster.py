@@ -1,0 +1,66 @@
+"""The session, roster and stanza commands work on a node that has none of the account's sessions."""
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack
+
+import pytest
+from ports import free_port
+from support.messages import send
+from support.rooms import light_room
+from support.server import DOMAIN, Server
+from support.streams import MessageStream, observers
+from support.waiting import eventually
+
+pytestmark = pytest.mark.long
+
+
+@pytest.fixture(scope="module")
+def nodes(tmp_path_factory):
+    addresses = [f"127.0.0.1:{free_port()}" for _ in range(3)]
+    servers = []
+    for number, address in enumerate(addresses):
+        cluster = {"node": f"node{number}@127.0.0.1", "listen": address, "advertise": address, "seeds": addresses,
+                   "cookie": "the cookie of the messaging tests"}
+        servers.append(Server(tmp_path_factory.mktemp("node"), {"cluster": cluster}))
+    with ExitStack() as running:
+        for server in servers:
+            running.callback(server.stop)
+        with ThreadPoolExecutor(len(servers)) as pool:
+            list(pool.map(Server.start, servers))
+        yield servers
+
+
+def test_sessions_presence_and_subscriptions(nodes, log_in):
+    api = nodes[0]
+    juliet, romeo = log_in(api.account("juliet"), server=nodes[1]), log_in(api.account("romeo"), is_available=False, server=nodes[2])
+    eventually(lambda: api.call("session/countSessions") == 2, "the session table")
+    [listed] = api.call("session/listUserSessions", user=juliet.account.jid)
+    assert (listed["user"], listed["node"], listed["own"], listed["priority"]) == (juliet.jid, "node1@127.0.0.1", False, 0)
+    api.call("roster/setMutualSubscription", userA=juliet.account.jid, userB=romeo.account.jid, action="connect")
+    api.call("stanza/sendMessage", **{"from": DOMAIN, "to": romeo.account.jid, "body": "Queued"})
+    api.call("session/setPresence", user=romeo.jid, type="available", show="dnd", status="Busy", priority=5)
+    juliet.sees_presence(romeo.jid, show="dnd")
+    romeo.sees_presence(juliet.jid)
+    romeo.hears("Queued")
+    assert api.call("session/listUsersWithStatus", status="dnd") == [{"user": romeo.jid, "priority": 5, "text": "Busy"}]
+    assert api.call("session/countUsersWithStatus", status="available") == 1
+    ping = f"<iq type='get' from='{DOMAIN}' to='{juliet.jid}'><ping xmlns='urn:xmpp:ping'/></iq>"
+    assert "type='result'" in api.call("stanza/sendStanza", stanza=ping)["answer"]
+
+
+def test_subscription_sees_each_message_once(nodes, log_in):
+    juliet, romeo = nodes[0].account("juliet"), log_in(nodes[0].account("romeo"), server=nodes[1])
+    room = light_room(nodes[1], romeo.account, juliet)
+    with MessageStream(nodes[0], juliet.jid) as stream:
+        for node in nodes:
+            eventually(lambda node=node: observers(node, juliet.jid), "the session table")
+        for to, type in ((juliet.jid, "chat"), (juliet.jid, "headline"), (room, "groupchat")):
+            send(romeo, to, f"<body>{type}</body>", type)
+            assert stream.body() == type
+        session = log_in(juliet, server=nodes[2])
+        session.hears("chat")
+        for body in ("Online", "Last"):
+            romeo.say(juliet.jid, body)
+            assert stream.body() == body
+            session.hears(body)
+        nodes[2].call("session/kickUserSession", user=observers(nodes[2], juliet.jid)[0])
+        assert stream.end() == "notAllowed"
