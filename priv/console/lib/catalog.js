@@ -26,7 +26,8 @@ export async function loadCommands() {
   openApi ??= /** @type {OpenApi} */ (await request("openapi.json"));
   return Object.entries(openApi.paths).flatMap(([path, { post }]) => {
     const name = path.replace("/v1/", "");
-    if (!post || !may(name)) return [];
+    // A form waits for the end of the response, which a stream never reaches.
+    if (!post || !may(name) || post["x-meerkat-stream"]) return [];
     return {
       name,
       category: post.tags[0] ?? "",

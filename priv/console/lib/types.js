@@ -156,7 +156,7 @@
  * The parts of the OpenAPI document from which forms are generated.
  * @typedef {{
  *   summary: string, description?: string, tags: string[], "x-meerkat-role": string, "x-meerkat-effect": string,
- *   requestBody?: {content: {"application/json": {schema: Schema}}},
+ *   "x-meerkat-stream"?: boolean, requestBody?: {content: {"application/json": {schema: Schema}}},
  * }} Operation
  *
  * @typedef {{

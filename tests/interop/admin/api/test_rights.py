@@ -8,7 +8,7 @@ ROLES = ["monitor", "manage", "admin"]
 MONITOR_COMMANDS = """
     account/countOnlineUsers account/countUsers certificate/list cluster/list cluster/status domain/details domain/list
     events/status mnesia/running_db_nodes s2s/list s2s/status server/getLoglevel server/status server/version
-    session/countSessions
+    session/countSessions session/countUsersWithStatus
     blocklist/userCount cets/systemInfo domain/allDomains domain/domainDetails domain/domainsByHostType mnesia/systemInfo
     server/hostTypes
 """.split()

@@ -39,7 +39,8 @@ def with_roster(session):
 def sees_push(session, account, subscription):
     def is_push(stanza):
         item = stanza.xml.find(f"{{{ROSTER}}}query/{{{ROSTER}}}item")
-        return stanza.type == "set" and item is not None and (item.get("jid"), item.get("subscription")) == (account.jid, subscription)
+        pushed = None if item is None else (item.get("jid"), item.get("subscription"))
+        return stanza.type == "set" and pushed == (account.jid, subscription)
     session.sees(is_push, f"a roster push of {account.jid} with {subscription}")
 
 
@@ -134,7 +135,8 @@ def test_mutual_subscription(server, api, log_in):
 def test_subscribe_to_all(server, api):
     juliet, romeo, nurse = (server.account(name) for name in ("juliet", "romeo", "nurse"))
     mutual = {"subscription": "BOTH", "ask": "NONE"}
-    result = api.mutate("roster.subscribeToAll", user=contact(juliet), contacts=[contact(romeo, None), contact(MISSING), contact(nurse)])
+    contacts = [contact(romeo, None), contact(MISSING), contact(nurse)]
+    result = api.mutate("roster.subscribeToAll", user=contact(juliet), contacts=contacts)
     assert failures(result) == ([True, False, True], [(1, "user_not_exist")])
     assert roster(api, juliet) == [{**contact(nurse), **mutual}, {**contact(romeo, []), **mutual}]
     assert roster(api, romeo) == roster(api, nurse) == [{**contact(juliet), **mutual}]

@@ -100,7 +100,7 @@ def test_set_presence(server, api, log_in):
         return other.sees(lambda stanza: stanza.name == "presence" and stanza.sender == juliet.jid, "presence", since=since)
 
     seen = set_presence(type=AVAILABLE, show=Enum("ONLINE"), status="Be <right> back", priority=1)
-    assert (seen.type, seen.text("show"), seen.text("status"), seen.text("priority")) == ("available", None, "Be <right> back", "1")
+    assert (seen.type, *map(seen.text, ("show", "status", "priority"))) == ("available", None, "Be <right> back", "1")
     assert seen.xml.find("{urn:example:mood}mood") is not None
     assert set_presence(type=AVAILABLE, show=Enum("AWAY")).text("show") == "away"
     juliet.sees_presence(juliet.jid, show="away")
@@ -126,5 +126,6 @@ def test_domain_admin_is_refused_outside_its_domain(domain_admin):
         ("listUsersWithStatus", "user", {"status": "away"}), ("countUsersWithStatus", "", {"status": "away"}),
     ]:
         assert domain_admin.query(f"session.{operation}", fields, domain=DOMAIN, **arguments).errors == []
-        results += [domain_admin.query(f"session.{operation}", fields, domain=domain, **arguments) for domain in (None, OTHER_DOMAIN)]
+        for domain in (None, OTHER_DOMAIN):
+            results.append(domain_admin.query(f"session.{operation}", fields, domain=domain, **arguments))
     assert {result.rejection for result in results} == {(401, "no_permissions")}

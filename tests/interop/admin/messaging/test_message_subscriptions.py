@@ -77,8 +77,8 @@ def test_start_and_end_are_audited_without_bodies(server):
     server.secrets.add(body)
 
     def outcomes():
-        records = server.call("audit/list")
-        return [one["outcome"] for one in records if (one["command"], one["targets"]) == ("stanza/subscribeForMessages", [juliet.jid])]
+        records = [one for one in server.call("audit/list") if one["command"] == "stanza/subscribeForMessages"]
+        return [one["outcome"] for one in records if one["targets"] == [juliet.jid]]
 
     with MessageStream(server, juliet.jid) as stream:
         assert outcomes() == ["started"]

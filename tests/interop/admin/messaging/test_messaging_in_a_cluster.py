@@ -31,7 +31,8 @@ def nodes(tmp_path_factory):
 
 def test_sessions_presence_and_subscriptions(nodes, log_in):
     api = nodes[0]
-    juliet, romeo = log_in(api.account("juliet"), server=nodes[1]), log_in(api.account("romeo"), is_available=False, server=nodes[2])
+    juliet = log_in(api.account("juliet"), server=nodes[1])
+    romeo = log_in(api.account("romeo"), is_available=False, server=nodes[2])
     eventually(lambda: api.call("session/countSessions") == 2, "the session table")
     [listed] = api.call("session/listUserSessions", user=juliet.account.jid)
     assert (listed["user"], listed["node"], listed["own"], listed["priority"]) == (juliet.jid, "node1@127.0.0.1", False, 0)

@@ -88,13 +88,19 @@ fn operation(entry: &CatalogEntry, generator: &mut SchemaGenerator) -> Value {
         .map(|(status, _)| (status.to_string(), error_reference(status)));
     let mut responses: Map<_, _> = errors.collect();
     let result = results::schema(entry, generator);
-    responses.insert("200".to_owned(), response("The command succeeded.", result));
+    let success = if rule.is_stream {
+        stream_response(&result["properties"]["items"]["items"])
+    } else {
+        response("The command succeeded.", result)
+    };
+    responses.insert("200".to_owned(), success);
     json!({
         "operationId": rule.command.replace(['/', '-'], "_"),
         "tags": [rule.command.split('/').next()],
         "summary": entry.summary(),
         "description": arguments::without_shell_advice(&entry.description),
         "x-meerkat-role": rule.role.as_str(),
+        "x-meerkat-stream": rule.is_stream,
         "x-meerkat-effect": match rule.effect {
             Effect::Read => "read",
             Effect::ReadPrivate => "readPrivate",
@@ -106,6 +112,15 @@ fn operation(entry: &CatalogEntry, generator: &mut SchemaGenerator) -> Value {
             "content": { "application/json": { "schema": arguments::schema(entry) } },
         },
         "responses": responses,
+    })
+}
+
+fn stream_response(item: &Value) -> Value {
+    let error = json!({ "$ref": "#/components/schemas/Error" });
+    let line = json!({ "type": "object", "properties": { "item": item, "error": error } });
+    json!({
+        "description": "A response that does not end. Each line that is not empty has an `item`, or the `error` that ends it.",
+        "content": { "application/x-ndjson": { "schema": line } },
     })
 }
 
