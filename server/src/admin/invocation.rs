@@ -2,8 +2,8 @@
 //! values of the rule's targets.
 
 use serde_json::Value;
-use xmpp_core::Stanza;
 
+use super::commands::stanza;
 use super::rule::{Rule, Target};
 use super::{AdminCommand, catalog};
 
@@ -55,7 +55,7 @@ impl Invocation {
             }
             Target::StanzaSender(path) => self
                 .texts(path)
-                .filter_map(|xml| Stanza::read(xml.trim().as_bytes()).ok()?.from)
+                .filter_map(|xml| stanza::parse(xml.trim().as_bytes()).ok()?.from)
                 .map(|from| from.to_string())
                 .collect(),
         }

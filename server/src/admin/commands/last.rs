@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use futures_util::future::try_join_all;
 use meerkat_base::time::Millis;
+use meerkat_router::observer::is_observer;
 use meerkat_services::accounts::AccountError;
 use meerkat_storage::Account;
 use serde::{Deserialize, Serialize};
@@ -384,6 +385,12 @@ fn is_online(admin: &Admin, account: &Account) -> bool {
     !admin.node.router.cluster().find(&account.jid).is_empty()
 }
 
+/// A subscription to an account's messages shows that it is in use, but is no activity of its user.
+fn has_client(admin: &Admin, account: &Account) -> bool {
+    let sessions = admin.node.router.cluster().find(&account.jid);
+    !sessions.iter().all(is_observer)
+}
+
 fn time_or_now(admin: &Admin, text: Option<&str>) -> Result<Millis, Refusal> {
     let time = text.map(args::time).transpose()?;
     Ok(whole_seconds(time.unwrap_or(admin.node.router.now())))
@@ -398,7 +405,7 @@ fn activity(admin: &Admin, account: &Account, time: Millis, status: String) -> L
         user: account.jid.to_string(),
         timestamp: format_utc(whole_seconds(time)),
         status,
-        online: is_online(admin, account),
+        online: has_client(admin, account),
     }
 }
 

@@ -8,7 +8,7 @@ use meerkat_router::is_in_doubt;
 use meerkat_services::accounts::AccountError;
 use meerkat_telemetry::limit::LimitKind;
 use serde::{Deserialize, Serialize};
-use xmpp_core::{Condition, Element, ErrorType, Jid, Kind, Stanza, Type, ns};
+use xmpp_core::{Condition, Element, ErrorType, Jid, Kind, Stanza, StreamError, Type, ns};
 
 use super::messages::{self, GetLastMessages, SubscribeForMessages};
 use super::{args, session};
@@ -338,7 +338,7 @@ fn read(xml: &[u8], admin: &Admin) -> Result<Stanza, Refusal> {
             format!("a stanza must be at most {most} bytes"),
         ));
     }
-    Stanza::read(xml).map_err(|error| {
+    parse(xml).map_err(|error| {
         let condition = error.condition.as_str();
         let why = error.text.map_or_else(
             || condition.to_owned(),
@@ -348,14 +348,27 @@ fn read(xml: &[u8], admin: &Admin) -> Result<Stanza, Refusal> {
     })
 }
 
-/// Adds an `id` to a message or IQ that has none, so that it can be identified.
+/// Parses a stanza. An IQ gets an `id` if it has none, which the parser would reject.
+pub(in crate::admin) fn parse(xml: &[u8]) -> Result<Stanza, StreamError> {
+    Stanza::read(xml).or_else(|error| {
+        let Some(rest) = xml.strip_prefix(b"<iq") else {
+            return Err(error);
+        };
+        let start = format!("<iq id='{}'", new_id());
+        Stanza::read(&[start.as_bytes(), rest].concat()).map_err(|_| error)
+    })
+}
+
+/// Adds an `id` to a message that has none, so that it can be identified.
 fn with_id(stanza: Stanza) -> Stanza {
     match (stanza.kind, &stanza.id) {
-        (Kind::Message | Kind::Iq, None) => {
-            stanza.with_id(&format!("{:016x}", rand::random::<u64>()))
-        }
+        (Kind::Message, None) => stanza.with_id(&new_id()),
         _ => stanza,
     }
+}
+
+fn new_id() -> String {
+    format!("{:016x}", rand::random::<u64>())
 }
 
 /// Checks the recipient first, because the router drops some stanzas for a missing account

@@ -81,6 +81,8 @@ def test_both_senders_of_a_stanza_must_be_in_the_callers_domain(server):
         arguments = {"stanza": f"<message {attributes}><body>Hi</body></message>", "from": sender, "to": juliet}
         return server.post("stanza/sendStanza", arguments, token).status
 
+    ping = {"stanza": f"<iq type='get' from='{juliet}' to='{DOMAIN}'><ping xmlns='urn:xmpp:ping'/></iq>"}
+    assert server.post("stanza/sendStanza", ping, token).json["id"], "an IQ gets an ID, as in MongooseIM"
     assert [status("", juliet), status("", None)] == [200, 400]
     assert [status(f"from='{juliet}'", OTHER_DOMAIN), status(f"from='{OTHER_DOMAIN}'", juliet)] == [403, 403]
 
