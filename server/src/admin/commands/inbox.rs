@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
 
 use super::account_data::{hosted_account, hosted_domains, module_error, require_feature};
-use super::args;
+use super::{args, labeled_domain};
 use crate::admin::rule::Effect::Change;
 use crate::admin::rule::Rule;
 use crate::admin::rule::Target::{Account, Recorded, Scope};
@@ -98,7 +98,12 @@ async fn flush_global(admin: &Admin, arguments: FlushGlobalBin) -> Result<u64, R
     require_module(admin)?;
     let mut domains = hosted_domains(admin);
     if let Some(host_type) = &arguments.host_type {
-        domains.retain(|domain| domain == host_type);
+        let labeled = labeled_domain::all(admin).await?;
+        domains.retain(|name| {
+            labeled
+                .get(name)
+                .is_some_and(|domain| domain.host_type == *host_type)
+        });
         if domains.is_empty() {
             let why = format!("no domain has the host type {host_type}");
             return Err(Refusal::new(Code::NotFound, why));

@@ -196,7 +196,8 @@ def test_stanzas(server, rest, log_in):
 
     assert send(f"from='{alice}/res' to='{bob.jid}/desk'") == 204
     received = session.hears("the body")
-    assert (received.xml.get("extra"), received.text("sibling")) == ("attribute", "inside")
+    # MongooseIM would keep the attribute `extra`, which Meerkat removes from clients' stanzas too.
+    assert (received.xml.get("extra"), received.text("sibling")) == (None, "inside")
     senders = ("", "from='@invalid'", f"from='{NOBODY}'", f"from='a@{NOWHERE}'")
     assert [send(f"{sender} to='{bob.jid}'") for sender in senders] == [400] * 4
     assert [send(f"from='{alice}' {recipient}") for recipient in ("", "to='@invalid'")] == [400] * 2
@@ -279,6 +280,7 @@ def test_domains(server, rest):
     for enabled, status in ((False, "disabled"), (True, "enabled")):
         assert rest.status("PATCH", path, {"enabled": enabled}) == 204
         assert rest.get(path) == {"host_type": "type1", "status": status}
+    assert rest.send("DELETE", "inbox/type1/0/bin").json == 0
     assert rest.status("DELETE", path, {"host_type": "type2"}) == 403
     assert rest.status("DELETE", path, host_type | {"request": True}) == 202
 
