@@ -26,7 +26,8 @@ MONITOR_OPERATIONS = """
 ADMIN_CATEGORIES = {"domain", "server"}
 # Other tests run these with sufficient rights. Here, they would disturb the operations that follow.
 DISRUPTIVE = """
-    domain.setDomainPassword server.joinCluster server.leaveCluster server.restart server.setLoglevel server.stop
+    domain.deleteDomainPassword domain.setDomainPassword server.joinCluster server.leaveCluster server.restart
+    server.setLoglevel server.stop
 """.split()
 # Only global admins may send a stanza in MongooseIM. Here, its sender must be in the caller's domain.
 PROTECTED["stanza.sendStanza"] = ["stanza"]
