@@ -7,7 +7,6 @@ use apollo_compiler::validation::Valid;
 use axum::http::request::Parts;
 use meerkat_base::future::Fut;
 use serde_json::{Map, Value};
-use tokio::sync::Semaphore;
 
 use super::document::DocumentCache;
 use super::error::RequestError;
@@ -15,9 +14,6 @@ use super::operation::{ErrorCode, Operation};
 use crate::admin::Caller;
 use crate::admin::http::AdminSite;
 use crate::admin::http::auth::AuthFailure;
-
-/// The maximum number of open subscriptions on one listener.
-pub const MAX_SUBSCRIPTIONS: usize = 1_000;
 
 /// The scalars and types that all APIs have.
 const COMMON_SCHEMA: &str = include_str!("../../../../../priv/graphql/common.graphql");
@@ -64,7 +60,6 @@ pub struct Category {
 pub struct Endpoint {
     pub api: &'static Api,
     pub documents: DocumentCache,
-    pub subscriptions: Arc<Semaphore>,
     /// It is built for the first request, so that it costs nothing if GraphQL is not used.
     schema: OnceLock<Result<Arc<Valid<Schema>>, String>>,
 }
@@ -74,7 +69,6 @@ impl Endpoint {
         Endpoint {
             api,
             documents: DocumentCache::default(),
-            subscriptions: Arc::new(Semaphore::new(MAX_SUBSCRIPTIONS)),
             schema: OnceLock::new(),
         }
     }

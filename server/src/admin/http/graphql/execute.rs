@@ -21,8 +21,6 @@ use crate::admin::{Admin, Caller, Code, Refusal};
 
 /// The maximum number of operations, such as `registerUser`, in one request.
 const MAX_OPERATIONS: usize = 100;
-/// The maximum number of commands in one request. An operation on a list runs one for each item.
-const MAX_COMMANDS: usize = 10_000;
 /// The maximum size of a document from a caller without credentials.
 const MAX_ANONYMOUS_BYTES: usize = 8 << 10;
 
@@ -126,7 +124,7 @@ impl Execution {
     pub async fn run(&self) -> Result<Vec<u8>, RequestError> {
         let calls = self.calls();
         // MongooseIM runs no part of a request if the caller lacks the rights for another part.
-        if calls.len() > 1 || calls.iter().any(Call::has_several_commands) {
+        if calls.len() > 1 || calls.iter().any(|call| call.operation.then.is_some()) {
             self.check_rights(&calls).await?;
             return self.respond(None, false).await;
         }
@@ -139,12 +137,8 @@ impl Execution {
     }
 
     async fn check_rights(&self, calls: &[Call<'_>]) -> Result<(), RequestError> {
-        let mut count = 0;
         for call in calls {
-            let commands = call.commands();
-            count += commands.len();
-            plan::check(count, MAX_COMMANDS, "commands")?;
-            for (command, arguments) in commands {
+            for (command, arguments) in call.commands() {
                 let checked = self.admin.check_rights(call.caller, command, arguments);
                 checked.await.map_err(|refusal| call.forbidden(refusal))?;
             }
@@ -198,32 +192,19 @@ impl Call<'_> {
     async fn run(&self, admin: &Admin, is_only_command: bool) -> Result<Value, RequestError> {
         match self.operation.action {
             Action::NotSupported(why) => Ok(self.not_supported(why)),
-            Action::Command(command) => match self.run_once(admin, command, self.arguments).await {
+            Action::Command(command) => match self.run_commands(admin, command).await {
                 Err(refusal) if refusal.code == Code::Forbidden && is_only_command => {
                     Err(self.forbidden(refusal))
                 }
                 outcome => Ok(self.with_extra_field(admin, self.translate(outcome)).await),
             },
-            Action::Each(command, split) => {
-                let mut values = Vec::new();
-                for arguments in split(self.arguments) {
-                    let outcome = self.run_once(admin, command, &arguments).await;
-                    values.push(self.operation.translate(self.category, outcome, &arguments));
-                }
-                Ok(values.into())
-            }
         }
     }
 
-    async fn run_once(
-        &self,
-        admin: &Admin,
-        command: &str,
-        arguments: &Value,
-    ) -> Result<Value, Refusal> {
-        let translated = self.operation.command_arguments(arguments);
+    async fn run_commands(&self, admin: &Admin, command: &str) -> Result<Value, Refusal> {
+        let translated = self.operation.command_arguments(self.arguments);
         let result = admin.call(self.caller, command, translated).await?;
-        if let Some((command, translated)) = self.operation.second_command(arguments) {
+        if let Some((command, translated)) = self.operation.second_command(self.arguments) {
             admin.call(self.caller, command, translated).await?;
         }
         Ok(result)
@@ -243,22 +224,13 @@ impl Call<'_> {
         value
     }
 
-    fn has_several_commands(&self) -> bool {
-        self.operation.then.is_some() || matches!(self.operation.action, Action::Each(..))
-    }
-
-    /// Returns all commands that the operation runs, with their arguments.
+    /// Returns the commands that the operation runs, with their arguments.
     fn commands(&self) -> Vec<(&'static str, Value)> {
-        let (command, runs) = match self.operation.action {
-            Action::Command(command) => (command, vec![self.arguments.clone()]),
-            Action::Each(command, split) => (command, split(self.arguments)),
-            Action::NotSupported(_) => return Vec::new(),
+        let Action::Command(command) = self.operation.action else {
+            return Vec::new();
         };
-        let mut commands = Vec::new();
-        for arguments in &runs {
-            commands.push((command, self.operation.command_arguments(arguments)));
-            commands.extend(self.operation.second_command(arguments));
-        }
+        let mut commands = vec![(command, self.operation.command_arguments(self.arguments))];
+        commands.extend(self.operation.second_command(self.arguments));
         commands
     }
 

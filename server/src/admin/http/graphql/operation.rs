@@ -15,7 +15,6 @@ pub struct Operation {
     name: Option<&'static str>,
     pub(super) action: Action,
     bare: &'static [&'static str],
-    renamed: &'static [(&'static str, &'static str)],
     arguments: Option<FromArguments>,
     pub(super) then: Option<(&'static str, FromArguments)>,
     pub(super) extra_field: Option<(&'static str, &'static str, FromArguments)>,
@@ -28,10 +27,8 @@ pub struct Operation {
 /// The way in which an operation is executed.
 #[derive(Clone, Copy)]
 pub(super) enum Action {
-    /// It runs this command once.
+    /// It runs this command.
     Command(&'static str),
-    /// It runs this command with each of a list of arguments.
-    Each(&'static str, fn(&Value) -> Vec<Value>),
     /// It fails, for this reason.
     NotSupported(&'static str),
 }
@@ -69,13 +66,6 @@ impl Operation {
         Operation::new(Action::Command(command))
     }
 
-    /// Returns an operation whose result is a list. It runs the command with each of the argument
-    /// objects that `split` returns, and each run can fail by itself. The functions of the row get
-    /// the arguments of one run.
-    pub const fn each(command: &'static str, split: fn(&Value) -> Vec<Value>) -> Operation {
-        Operation::new(Action::Each(command, split))
-    }
-
     /// Returns an operation that fails with `not_supported`. `why` names the alternative.
     pub const fn not_supported(name: &'static str, why: &'static str) -> Operation {
         Operation::new(Action::NotSupported(why)).named(name)
@@ -86,7 +76,6 @@ impl Operation {
             name: None,
             action,
             bare: &[],
-            renamed: &[],
             arguments: None,
             then: None,
             extra_field: None,
@@ -109,20 +98,14 @@ impl Operation {
         self
     }
 
-    /// Renames arguments, from the name in the schema to that of the command.
-    pub const fn rename(mut self, names: &'static [(&'static str, &'static str)]) -> Operation {
-        self.renamed = names;
-        self
-    }
-
-    /// Builds the command's arguments from those of the operation, after `bare` and `rename`.
+    /// Builds the command's arguments from those of the operation, after `bare`.
     pub const fn arguments(mut self, build: FromArguments) -> Operation {
         self.arguments = Some(build);
         self
     }
 
     /// Runs a second command if the first succeeds, and discards its result. `build` gets the
-    /// arguments after `bare` and `rename`.
+    /// arguments after `bare`.
     pub const fn then(mut self, command: &'static str, build: FromArguments) -> Operation {
         self.then = Some((command, build));
         self
@@ -167,15 +150,14 @@ impl Operation {
     }
 
     pub(super) fn name(&self) -> &'static str {
-        let (Action::Command(text) | Action::Each(text, _) | Action::NotSupported(text)) =
-            self.action;
+        let (Action::Command(text) | Action::NotSupported(text)) = self.action;
         let last_word = || text.rsplit('/').next().unwrap_or_default();
         self.name.unwrap_or_else(last_word)
     }
 
     /// Returns the arguments for the operation's command.
     pub(super) fn command_arguments(&self, arguments: &Value) -> Value {
-        let adjusted = self.adjust(arguments);
+        let adjusted = self.without_resources(arguments);
         match self.arguments {
             Some(build) => build(&adjusted),
             None => adjusted,
@@ -185,22 +167,17 @@ impl Operation {
     /// Returns the second command with its arguments.
     pub(super) fn second_command(&self, arguments: &Value) -> Option<(&'static str, Value)> {
         let (command, build) = self.then?;
-        Some((command, build(&self.adjust(arguments))))
+        Some((command, build(&self.without_resources(arguments))))
     }
 
-    fn adjust(&self, arguments: &Value) -> Value {
-        let mut adjusted = arguments.as_object().cloned().unwrap_or_default();
+    fn without_resources(&self, arguments: &Value) -> Value {
+        let mut adjusted = arguments.clone();
         for name in self.bare {
             if let Some(Value::String(jid)) = adjusted.get_mut(*name) {
                 jid.truncate(jid.find('/').unwrap_or(jid.len()));
             }
         }
-        let renamed = self.renamed.iter();
-        let renamed: Vec<_> = renamed
-            .filter_map(|(from, to)| Some((to.to_string(), adjusted.remove(*from)?)))
-            .collect();
-        adjusted.extend(renamed);
-        adjusted.into()
+        adjusted
     }
 
     /// Converts the outcome of the command to the operation's value, which may be an error.

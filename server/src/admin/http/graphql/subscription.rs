@@ -1,7 +1,7 @@
 //! Subscriptions, as server-sent events at `/api/graphql/sse`.
 //!
 //! The command of a subscription is a list that does not end, and each item is one event. The
-//! command's future is dropped when the stream ends.
+//! command's future is dropped when the stream ends. The command limits the number of streams.
 
 use std::convert::Infallible;
 use std::sync::Arc;
@@ -19,7 +19,7 @@ use serde_json::Value;
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::Instant;
 
-use super::api::{Endpoint, MAX_SUBSCRIPTIONS};
+use super::api::Endpoint;
 use super::error::RequestError;
 use super::execute::{Call, Execution};
 use super::json_text_response;
@@ -47,11 +47,6 @@ pub async fn serve(site: Arc<AdminSite>, endpoint: Arc<Endpoint>, request: Reque
     let identity = (endpoint.api.authenticate)(&site, &request).await?;
     let parameters = Parameters::from_url(&request.uri)?;
     let execution = Execution::prepare(&site, &endpoint, identity, parameters)?;
-    let Ok(permit) = endpoint.subscriptions.clone().try_acquire_owned() else {
-        let why =
-            format!("this listener has reached its limit of {MAX_SUBSCRIPTIONS} subscriptions");
-        return Err(Refusal::new(Code::Busy, why).into());
-    };
     let (respond, response) = oneshot::channel();
     let subscription = Subscription {
         site: site.clone(),
@@ -61,7 +56,6 @@ pub async fn serve(site: Arc<AdminSite>, endpoint: Arc<Endpoint>, request: Reque
         last_event: Instant::now().into(),
     };
     let running = site.detach(async move {
-        let _permit = permit;
         Box::pin(subscription.run(respond)).await;
     });
     match response.await {
@@ -92,7 +86,7 @@ impl Subscription {
             return;
         };
         let command = match call.operation.action {
-            Action::Command(command) | Action::Each(command, _) => command,
+            Action::Command(command) => command,
             Action::NotSupported(why) => {
                 let response = self.execution.respond_with(call.not_supported(why)).await;
                 let _ = respond.send(response.map(json_text_response));

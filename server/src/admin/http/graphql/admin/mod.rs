@@ -15,8 +15,7 @@
 //! Operation::command("muc/deleteRoom")
 //!     .named("removeRoom")                           // if the name differs from the command's
 //!     .bare(&["user"])                               // removes the resource from a JID
-//!     .rename(&[("mucDomain", "service")])
-//!     .arguments(|a| json!({ "room": a["room"] }))   // any other change; nulls are ignored
+//!     .arguments(|a| json!({ "room": a["room"] }))   // any other change; null is absent
 //!     .result(|result, _arguments| json!({ "id": result["stanzaId"] }))
 //!     .errors(&[about(NotFound, Room, "room_not_found"), on(NotAllowed, "not_allowed")])
 //!     .extensions(|a| json!({ "room": a["room"] }))  // further keys of an error's `extensions`
@@ -30,9 +29,8 @@
 //! * **Error codes** come from the row, then from `Category::errors`. Without a match,
 //!   `Code::Disabled` is `deps_not_loaded` with `Category::module`, and any other code is its name
 //!   in snake case. `recover` turns a refusal into a value. `Code::Forbidden` is status 401.
-//! * **Lists whose elements fail separately:** `Operation::each` runs a command for each element.
-//!   If one command returns all outcomes, put [`field_error`](super::error::field_error) in place
-//!   of the failed ones in `result`.
+//! * **Lists whose elements fail separately:** the command returns all outcomes, and `result` puts
+//!   [`field_error`](super::error::field_error) in place of the failed ones, as in `mnesia`.
 //! * **Subscriptions** are ordinary rows whose command is a list that does not end; `result`
 //!   converts each item. The command must call `ItemSender::opened` once it can miss no event,
 //!   because the response waits for that. Its future is dropped when the stream ends.
