@@ -114,6 +114,7 @@ def test_blocked_accounts_are_listed_with_their_reason(server, api, crowd):
     assert api.query("blocklist.userCount", domain=domain).value == 1
 
 
+@pytest.mark.long
 def test_blocking_closes_sessions_and_keeps_the_password(server, api, log_in):
     juliet = server.account()
     log_in(juliet)

@@ -91,3 +91,12 @@ def test_an_oversized_body_is_refused_before_it_is_sent(server):
     connection.request("POST", PATH, headers={**api.headers, "Content-Length": str(2 << 20)})
     assert connection.getresponse().status == 413
     connection.close()
+
+
+@pytest.mark.long
+def test_aliases_cannot_inflate_a_response(server):
+    fields = repeated("k#" + "x" * 120 + ": key", 500)
+    query = "query($k: [String!]) { mnesia { systemInfo(keys: $k) { ... on MnesiaListResponse {" + fields + "} } } __typename }"
+    response = GraphQL(server).post(query, {"k": ["db_nodes"] * 5_000}).json
+    assert response["data"] == {"mnesia": {"systemInfo": None}, "__typename": "AdminQuery"}
+    assert [(error["path"], error["extensions"]["code"]) for error in response["errors"]] == [(["mnesia", "systemInfo"], "limit")]

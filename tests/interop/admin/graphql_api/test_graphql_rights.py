@@ -8,6 +8,8 @@ from support import graphql_shapes, http
 from support.graphql import Enum, GraphQL, Result, document
 from support.server import ADMIN, DOMAIN, OTHER_DOMAIN, SUBDOMAIN, Server
 
+pytestmark = pytest.mark.long
+
 LINES = Path(__file__).with_name("mongooseim_domain_rights.txt").read_text().splitlines()
 # For each operation, the arguments that MongooseIM checks for a domain admin.
 PROTECTED = {line.split()[0]: line.split()[1:] for line in LINES if not line.startswith("#")}

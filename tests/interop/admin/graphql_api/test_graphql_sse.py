@@ -1,5 +1,6 @@
 """Subscriptions at /api/graphql/sse, as in MongooseIM's big_tests/tests/graphql_sse_SUITE.erl."""
 import re
+from contextlib import ExitStack
 from urllib.parse import urlencode
 
 import pytest
@@ -77,3 +78,17 @@ def test_a_stream_does_not_delay_a_stop(start_server):
         while event := events.next():
             assert event.errors
         assert server.process.wait(5) == 0
+
+
+def test_the_number_of_streams_is_limited(server):
+    api, juliet = GraphQL(server), server.account()
+
+    def is_accepted():
+        with api.subscribe(MESSAGES, "stanza", caller=juliet.jid) as events:
+            return events.is_open
+
+    with ExitStack() as stack:
+        streams = [stack.enter_context(api.subscribe(MESSAGES, "stanza", caller=juliet.jid)) for _ in range(11)]
+        assert [stream.is_open for stream in streams] == [True] * 10 + [False]
+        assert streams[-1].failure.code == "limit"
+    eventually(is_accepted, "a closed stream to free its place")
