@@ -316,6 +316,21 @@ impl Router {
         }
     }
 
+    /// Like [`Router::submit_as_operator`], for a stanza that the account's own user sends through
+    /// an API. Its `from` must be a JID of `account`.
+    pub async fn submit_as_user(
+        self: &Arc<Self>,
+        account: &BareJid,
+        stanza: Stanza,
+    ) -> Result<(), StanzaError> {
+        until_handled(|sender| {
+            let mut routed = self.begin(stanza, sender);
+            routed.is_from_user_api = true;
+            self.sent(routed, account)
+        })
+        .await
+    }
+
     /// Like [`Router::submit_as_operator`], but skips the *sent* hooks, so the sender's archive
     /// gets no copy.
     pub async fn send_as_operator(self: &Arc<Self>, stanza: Stanza) -> Result<(), StanzaError> {

@@ -81,6 +81,11 @@ impl Observer {
         result.await.unwrap_or(Err(ObserverError::Unavailable))
     }
 
+    /// Returns the full JID of the observer's session.
+    pub fn jid(&self) -> &Jid {
+        &self.session.jid
+    }
+
     /// Waits for the next message, or returns why the session has ended. This is cancel safe.
     pub async fn next(&mut self) -> Result<Stanza, End> {
         let Some(delivery) = self.messages.recv().await else {

@@ -92,7 +92,8 @@ impl OnSent for MessageFilter {
         router: &'a Arc<Router>,
     ) -> MaybeReady<'a, Verdict> {
         // The operator's messages are exempt, or a backend would call itself.
-        if routed.stanza.kind != Kind::Message || routed.session().is_none() {
+        let is_from_user = routed.session().is_some() || routed.is_from_user_api;
+        if routed.stanza.kind != Kind::Message || !is_from_user {
             return MaybeReady::Now(Verdict::Pass);
         }
         let text = MessageText::of(&routed.stanza);

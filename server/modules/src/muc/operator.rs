@@ -66,10 +66,10 @@ impl StoredRoom {
     }
 }
 
-/// Returns a message of a room's archive as a moderator reads it, with the sender's real JID.
-pub fn read_archived(saved: &StoredMessage) -> Result<Stanza, StreamError> {
+/// Returns a message of a room's archive as a MAM query does. A moderator `sees_real_jids`.
+pub fn read_archived(saved: &StoredMessage, sees_real_jids: bool) -> Result<Stanza, StreamError> {
     let mut stanza = Stanza::read(&saved.stanza)?;
-    log::strip(&mut stanza, true);
+    log::strip(&mut stanza, sees_real_jids);
     Ok(stanza)
 }
 

@@ -96,6 +96,9 @@ pub struct RoutedStanza {
     pub saved: Option<MessageId>,
     /// A hook has granted the sender the rights of the recipient (XEP-0356).
     pub is_privileged: bool,
+    /// The account's user sent the stanza through an API, so the policies for clients apply although
+    /// it has no session.
+    pub is_from_user_api: bool,
     /// The tracing span, which ends when the stanza is handled.
     pub span: Span,
 }
@@ -114,6 +117,7 @@ impl RoutedStanza {
             reservation: None,
             saved: None,
             is_privileged: false,
+            is_from_user_api: false,
             span: Span::default(),
         }
     }

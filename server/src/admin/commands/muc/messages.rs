@@ -84,7 +84,7 @@ pub(in crate::admin::commands) async fn read(
     let mut stanzas = Vec::new();
     for saved in reading.await? {
         let stanza_id = node.router.stanza_ids().encode(number, saved.id);
-        let stanza = operator::read_archived(&saved).map_err(|_| {
+        let stanza = operator::read_archived(&saved, true).map_err(|_| {
             let why = format!("the archived message {stanza_id} is damaged; run `mam verify`");
             Refusal::new(Code::Unavailable, why)
         })?;
