@@ -4,6 +4,7 @@ use std::net::IpAddr;
 
 use meerkat_base::string_enum;
 use meerkat_config::AdminRole;
+use xmpp_core::BareJid;
 
 /// An authenticated caller. Front ends create it, and [`super::Admin::run`] enforces its rights.
 #[derive(Debug, Clone)]
@@ -18,6 +19,8 @@ pub struct Caller {
     pub role: AdminRole,
     /// The normalized domains to which the role is limited, or `None` if it is not limited.
     pub domains: Option<Vec<String>>,
+    /// The account of a user, who has only the rights of its XMPP client. `None` for an operator.
+    pub account: Option<BareJid>,
 }
 
 string_enum! {
@@ -47,6 +50,21 @@ impl Caller {
             address: None,
             role: AdminRole::Admin,
             domains: None,
+            account: None,
+        }
+    }
+
+    /// Returns the user of an account. It has no role in any domain, even if it is in
+    /// `general.admins`.
+    #[cfg(feature = "graphql")]
+    pub fn user(account: BareJid, interface: Interface, address: IpAddr) -> Caller {
+        Caller {
+            name: account.to_string(),
+            interface,
+            address: Some(address),
+            role: AdminRole::Monitor,
+            domains: Some(Vec::new()),
+            account: Some(account),
         }
     }
 

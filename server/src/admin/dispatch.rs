@@ -15,6 +15,7 @@ use schemars::JsonSchema as Documented;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
+use tokio::sync::OwnedSemaphorePermit;
 
 use super::audit::PendingRecord;
 use super::invocation::Invocation;
@@ -138,12 +139,16 @@ impl Admin {
         let call = Invocation::new(&command);
         let stops_server = command.stops_server();
         let record = PendingRecord::new(self, caller, &call);
+        let for_user = caller.account.as_ref().map(|account| Admin {
+            user: Some(account.clone()),
+            ..self.clone()
+        });
         let runner = Runner {
-            admin: self,
+            admin: for_user.as_ref().unwrap_or(self),
             output,
         };
-        let outcome = match self.authorize(caller, &call).await {
-            Ok(()) => {
+        let outcome = match self.admit(caller, &call).await {
+            Ok(_permit) => {
                 record.start();
                 command.dispatch(runner).await
             }
@@ -154,6 +159,19 @@ impl Admin {
             self.node.request_stop();
         }
         outcome
+    }
+
+    /// Applies a user's limits, and checks the caller's rights.
+    async fn admit(
+        &self,
+        caller: &Caller,
+        call: &Invocation,
+    ) -> Result<Option<OwnedSemaphorePermit>, Refusal> {
+        let limits = &self.user_limits;
+        let count = |user| limits.admit(user, call.len_bytes(), &self.node.config());
+        let permit = caller.account.as_ref().map(count).transpose()?;
+        self.authorize(caller, call).await?;
+        Ok(permit)
     }
 
     /// Fails, with an audit record, if `call` would fail with `Code::Forbidden`. This lets a front

@@ -39,6 +39,11 @@ impl Invocation {
         }
     }
 
+    /// Returns the size of the arguments as JSON text.
+    pub fn len_bytes(&self) -> usize {
+        self.arguments.to_string().len()
+    }
+
     /// Returns the addresses or names that the command has for a target. They are not validated.
     pub fn values(&self, target: &Target) -> Vec<String> {
         match *target {

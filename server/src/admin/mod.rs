@@ -21,12 +21,15 @@ mod rights;
 pub mod rule;
 pub mod socket;
 mod tokens;
+mod user_limits;
+mod user_rules;
 
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
 use meerkat_telemetry::logging::Logging;
+use xmpp_core::BareJid;
 
 use crate::node::{Listening, Node};
 use audit::AuditLog;
@@ -36,6 +39,7 @@ pub use commands::AdminCommand;
 pub use dispatch::{CheckResult, Completion, Dispatcher, ItemSender, Output, ResultType};
 pub use refusal::{Code, Refusal, Subject};
 use tokens::TokenCache;
+use user_limits::UserLimits;
 
 /// How long a stopping server tries to store its last audit records.
 const AUDIT_FLUSH_TIMEOUT: Duration = Duration::from_millis(500);
@@ -46,6 +50,10 @@ pub struct Admin {
     node: Arc<Node>,
     audit: Arc<AuditLog>,
     tokens: Arc<TokenCache>,
+    user_limits: Arc<UserLimits>,
+    /// The account whose user runs the current command, or `None` for an operator. Only
+    /// [`Admin::run`] sets it. See `user_rules` for what it requires of a handler.
+    user: Option<BareJid>,
     logging: Arc<Logging>,
     listening: Listening,
     /// The value of `--config`. The file is located again at each reload.
@@ -70,6 +78,8 @@ impl Admin {
             node,
             audit,
             tokens: Arc::default(),
+            user_limits: Arc::default(),
+            user: None,
             logging,
             listening,
             config_option,

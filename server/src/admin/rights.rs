@@ -1,10 +1,11 @@
 //! Checks a caller's rights against the rule of a parsed command. No front end does this itself.
 
-use xmpp_core::Jid;
+use xmpp_core::{BareJid, Jid};
 
 use super::invocation::Invocation;
 use super::rule::{Effect, Rule, Target};
-use super::{Admin, Caller, Code, Interface, Refusal};
+use super::user_rules::UserRule;
+use super::{Admin, Caller, Code, Interface, Refusal, Subject};
 
 impl Admin {
     /// Fails with `Code::Forbidden` if the caller may not run the command.
@@ -19,6 +20,9 @@ impl Admin {
             None if caller.interface == Interface::Socket => return Ok(()),
             None => return forbidden(format!("{name} can be run only with meerkatctl")),
         };
+        if let Some(user) = &caller.account {
+            return self.authorize_user(user, rule, call).await;
+        }
         if !caller.role.includes(rule.role) {
             return forbidden(format!("{name} requires the role {}", rule.role));
         }
@@ -50,6 +54,44 @@ impl Admin {
             )),
             _ => Ok(()),
         }
+    }
+
+    /// Fails with `Code::NotAllowed` if a user tries to act for another account.
+    async fn authorize_user(
+        &self,
+        user: &BareJid,
+        rule: &Rule,
+        call: &Invocation,
+    ) -> Result<(), Refusal> {
+        let Some(user_rule) = UserRule::of(rule.command) else {
+            return forbidden(format!("{} can be run only by an operator", call.name));
+        };
+        // An earlier operation of the same request may have removed the account.
+        if self
+            .node
+            .router
+            .accounts()
+            .find(user)
+            .get()
+            .await?
+            .is_none()
+        {
+            return forbidden(format!("the account {user} no longer exists"));
+        }
+        if user_rule == UserRule::AsClient {
+            return Ok(());
+        }
+        let mut accounts = Vec::new();
+        for target in rule.targets {
+            if !matches!(target, Target::Scope(_)) {
+                accounts.extend(self.addresses(call, target)?);
+            }
+        }
+        if accounts.is_empty() || accounts.iter().any(|jid| jid.bare() != *user) {
+            let why = format!("{user} can act only for its own account");
+            return Err(Refusal::new(Code::NotAllowed, why).about(Subject::Account));
+        }
+        Ok(())
     }
 
     /// Parses the values of a target as the handlers do. An invalid value is an error, so that it

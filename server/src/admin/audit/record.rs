@@ -77,7 +77,7 @@ impl<'a> PendingRecord<'a> {
 
     /// Audits the start of a stream, which may run for days before its last record is written.
     pub fn start(&self) {
-        if self.call.rule.is_some_and(|rule| rule.is_stream) {
+        if self.caller.account.is_none() && self.call.rule.is_some_and(|rule| rule.is_stream) {
             let record = AuditRecord {
                 outcome: STARTED.to_owned(),
                 ..self.record()
@@ -117,6 +117,11 @@ impl<'a> PendingRecord<'a> {
 
 impl Drop for PendingRecord<'_> {
     fn drop(&mut self) {
+        // Users are not audited, or any of them could push the operators' records out of the log.
+        if let Some(user) = &self.caller.account {
+            tracing::debug!(%user, command = %self.call.name, outcome = ?self.outcome, "user command");
+            return;
+        }
         let effect = self.call.rule.map_or(Effect::Change, |rule| rule.effect);
         let is_forbidden = self.outcome == Some(Err(Code::Forbidden));
         if effect == Effect::Read && !is_forbidden {

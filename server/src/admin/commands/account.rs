@@ -11,7 +11,7 @@ use xmpp_core::BareJid;
 use super::export::export;
 use super::page::PageArgs;
 use super::text::display_message;
-use super::{account_list, args, online};
+use super::{account_list, args, as_user, online};
 use crate::admin::password::{Password, required};
 use crate::admin::rule::Effect::{Change, Read, ReadPrivate};
 use crate::admin::rule::Rule;
@@ -352,7 +352,10 @@ async fn register(admin: &Admin, arguments: RegisterUser) -> Result<AccountResul
 
 async fn remove(admin: &Admin, user: String) -> Result<AccountResult, Refusal> {
     let jid = args::account(&user)?;
-    admin.node.directory.remove(&jid).await?;
+    match &admin.user {
+        Some(user) => as_user::unregister(admin, user).await?,
+        None => admin.node.directory.remove(&jid).await?,
+    }
     account_result(&jid, format!("The account {jid} was removed"))
 }
 
@@ -361,11 +364,11 @@ async fn change_password(
     arguments: ChangeUserPassword,
 ) -> Result<AccountResult, Refusal> {
     let jid = args::account(&arguments.user)?;
-    admin
-        .node
-        .directory
-        .change_password(&jid, required(&arguments.new_password)?)
-        .await?;
+    let password = required(&arguments.new_password)?;
+    match &admin.user {
+        Some(user) => as_user::change_password(admin, user, password).await?,
+        None => admin.node.directory.change_password(&jid, password).await?,
+    }
     account_result(&jid, format!("The password of {jid} was changed"))
 }
 

@@ -2,10 +2,10 @@
 
 use std::fmt;
 
-use meerkat_services::uploads::{SlotError, SlotRequest};
+use meerkat_services::uploads::{SlotError, SlotLimits, SlotRequest};
 use serde::{Deserialize, Serialize};
 
-use super::account_data::disabled;
+use super::account_data::{disabled, hosted_account};
 use super::args;
 use crate::admin::rule::Effect::Change;
 use crate::admin::rule::Rule;
@@ -97,11 +97,26 @@ async fn grant(admin: &Admin, arguments: GetUrl) -> Result<FileUrls, Refusal> {
     };
     let default_seconds = node.config().modules.upload.slot_seconds;
     let seconds = arguments.timeout.unwrap_or(default_seconds);
-    let slot = node
-        .uploads
-        .grant_to_domain(&domain, request, seconds, &node.router)
-        .await
-        .map_err(refusal)?;
+    let uploads = &node.uploads;
+    let slot = match &admin.user {
+        // The file belongs to the account, and has the limits of a slot that its client requests.
+        Some(user) => {
+            let owner = hosted_account(admin, user.as_str()).await?.number;
+            let limits = SlotLimits {
+                slot_seconds: seconds.min(default_seconds),
+                ..SlotLimits::of(&node.config().modules.upload)
+            };
+            uploads
+                .grant_with_limits(owner, user.domain(), request, limits)
+                .await
+        }
+        None => {
+            uploads
+                .grant_to_domain(&domain, request, seconds, &node.router)
+                .await
+        }
+    };
+    let slot = slot.map_err(refusal)?;
     let content_type = media_type.map(|value| UploadHeader {
         name: "Content-Type".to_owned(),
         value,
@@ -127,7 +142,7 @@ fn refusal(error: SlotError) -> Refusal {
             Refusal::new(Code::BadRequest, "contentType is not a valid media type")
         }
         SlotError::Quota { .. } => {
-            Refusal::new(Code::Busy, "the domain has reached its daily upload quota")
+            Refusal::new(Code::Busy, "the daily upload quota has been reached")
         }
         SlotError::Store(error) => error.into(),
     }

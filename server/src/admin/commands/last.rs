@@ -12,13 +12,13 @@ use meerkat_services::accounts::AccountError;
 use meerkat_storage::Account;
 use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
-use xmpp_core::{BareJid, ns};
+use xmpp_core::{BareJid, Element, ns};
 
 use super::account::User;
 use super::account_data::{check_xml_text, hosted_account, hosted_domains, require_feature};
-use super::args;
 use super::page::{PageArgs, PageSender};
 use super::text::one_line;
+use super::{args, as_user};
 use crate::admin::rule::Effect::{Change, Read};
 use crate::admin::rule::{Rule, Target};
 use crate::admin::{Admin, Code, Dispatcher, ItemSender, Refusal};
@@ -177,6 +177,17 @@ impl LastCommand {
 
 async fn get(admin: &Admin, user: String) -> Result<LastActivity, Refusal> {
     require_module(admin)?;
+    let jid = args::account(&user)?;
+    args::served_domain(admin, jid.domain())?;
+    if let Some(reader) = admin.user.as_ref().filter(|reader| **reader != jid) {
+        let last = as_user::get(admin, reader, &jid, Element::new("query", ns::LAST)).await?;
+        // Contacts do not learn the previous logout of an account that is online (section 3).
+        if last.attribute("seconds") == Some("0") {
+            let account = hosted_account(admin, &user).await?;
+            let now = admin.node.router.now();
+            return Ok(activity(admin, &account, now, last.content()));
+        }
+    }
     let account = hosted_account(admin, &user).await?;
     match admin
         .node
@@ -196,6 +207,11 @@ async fn get(admin: &Admin, user: String) -> Result<LastActivity, Refusal> {
 async fn set(admin: &Admin, arguments: SetLast) -> Result<LastActivity, Refusal> {
     require_module(admin)?;
     let time = time_or_now(admin, arguments.timestamp.as_deref())?;
+    // A time in the future would exempt the account from `removeOldUsers`.
+    let time = match admin.user {
+        Some(_) => time.min(admin.node.router.now()),
+        None => time,
+    };
     let status = arguments.status;
     if status.len() > MAX_STATUS_BYTES {
         let why = format!("the status must be at most {MAX_STATUS_BYTES} bytes");

@@ -28,6 +28,8 @@ const MAX_SCANNED: usize = 5_000;
 const MAX_SUBSCRIPTIONS: usize = 512;
 
 static SUBSCRIPTIONS: Semaphore = Semaphore::const_new(MAX_SUBSCRIPTIONS);
+/// Users have their own limit, so that they cannot use up that of the operators.
+static USER_SUBSCRIPTIONS: Semaphore = Semaphore::const_new(MAX_SUBSCRIPTIONS);
 
 /// Arguments of `getLastMessages`.
 #[derive(Serialize, Deserialize, clap::Args)]
@@ -173,21 +175,16 @@ pub(super) async fn subscribe(
 ) -> Result<(), Refusal> {
     let jid = args::owner(&arguments.caller)?;
     stanza::check_account(admin, &jid.jid()).await?;
-    let _permit = SUBSCRIPTIONS.try_acquire().map_err(|_| {
+    let permits = match admin.user {
+        Some(_) => &USER_SUBSCRIPTIONS,
+        None => &SUBSCRIPTIONS,
+    };
+    let _permit = permits.try_acquire().map_err(|_| {
         let why = format!("a node may have at most {MAX_SUBSCRIPTIONS} subscriptions to messages");
         Refusal::new(Code::Limit, why)
     })?;
-    let (node, config) = (&admin.node, admin.node.config());
-    let bounds = MailboxBounds::new(
-        config.limits.mailbox_stanzas as usize,
-        config.limits.mailbox_bytes as usize,
-    );
-    let opened = Observer::open(&node.router, &jid, bounds).await;
-    let mut observer = opened.map_err(|error| match error {
-        ObserverError::NoAccount => AccountError::Missing(jid.clone()).into(),
-        ObserverError::TooMany => Refusal::new(Code::Limit, error.to_string()),
-        ObserverError::Unavailable => Refusal::new(Code::Unavailable, error.to_string()),
-    })?;
+    let node = &admin.node;
+    let mut observer = observe(admin, &jid).await?;
     items.opened();
     loop {
         let message = tokio::select! {
@@ -199,6 +196,21 @@ pub(super) async fn subscribe(
         let message = describe(&message, &jid, node.router.now());
         items.send(message).await?;
     }
+}
+
+/// Opens a session of the account that has no client.
+pub(super) async fn observe(admin: &Admin, jid: &BareJid) -> Result<Observer, Refusal> {
+    let config = admin.node.config();
+    let bounds = MailboxBounds::new(
+        config.limits.mailbox_stanzas as usize,
+        config.limits.mailbox_bytes as usize,
+    );
+    let opened = Observer::open(&admin.node.router, jid, bounds).await;
+    opened.map_err(|error| match error {
+        ObserverError::NoAccount => AccountError::Missing(jid.clone()).into(),
+        ObserverError::TooMany => Refusal::new(Code::Limit, error.to_string()),
+        ObserverError::Unavailable => Refusal::new(Code::Unavailable, error.to_string()),
+    })
 }
 
 /// The archive's index has only bare JIDs, so a resource is compared here.

@@ -4,6 +4,7 @@ pub mod account;
 mod account_data;
 mod account_list;
 mod args;
+mod as_user;
 pub mod audit;
 pub mod blocklist;
 pub mod broadcast;

@@ -283,7 +283,8 @@ pub(super) async fn add(
     accounts_only: bool,
 ) -> Result<String, Refusal> {
     let item = contact.item(admin, args::contact(&contact.jid)?)?;
-    if accounts_only {
+    // A user must not learn which accounts exist (delivery: no-account-probing).
+    if accounts_only && admin.user.is_none() {
         // An error about the owner takes precedence.
         owner(admin, user).await?;
         check_exists(admin, &item.contact).await?;

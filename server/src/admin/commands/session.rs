@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use cluster::{AccountSessions, Entry, NodeId, SessionId};
 use futures_util::future::join_all;
+use meerkat_router::observer::is_observer;
 use meerkat_router::peers::{
     DESCRIBE_BATCH_SIZE, DetailsLookup, KickResult, RemoteDetails, SessionDetails,
 };
@@ -323,7 +324,9 @@ async fn of_account(admin: &Admin, jid: &BareJid) -> Result<AccountSessions, Ref
 /// Returns the sessions of an account, sorted by JID.
 async fn of_user(admin: &Admin, user: &str) -> Result<Vec<SessionRef>, Refusal> {
     let entries = of_account(admin, &args::owner(user)?).await?;
-    let sessions = entries.iter().map(|entry| SessionRef {
+    // An observer may be an operator's, which the account's clients cannot see either.
+    let is_visible = |entry: &&Entry| admin.user.is_none() || !is_observer(entry);
+    let sessions = entries.iter().filter(is_visible).map(|entry| SessionRef {
         jid: entry.jid.clone(),
         id: entry.session,
         here: admin.node.router.sessions().find(entry.session),

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::{Condition, Element, ErrorType, Jid, Kind, Stanza, StreamError, Type, ns};
 
 use super::messages::{self, GetLastMessages, SubscribeForMessages};
-use super::{args, session};
+use super::{args, as_user, session};
 use crate::admin::rule::Effect::{ReadPrivate, Send};
 use crate::admin::rule::Rule;
 use crate::admin::rule::Target::{Account, Recorded, StanzaSender};
@@ -283,7 +283,8 @@ pub(super) async fn send(
         answer: None,
         rejected: None,
     };
-    if options.bounce {
+    // A user must not learn from `check_recipient` which accounts exist.
+    if options.bounce || admin.user.is_some() {
         result.rejected = submit_or_bounce(admin, stanza).await?;
         return Ok(result);
     }
@@ -299,7 +300,7 @@ pub(super) async fn send(
 /// Returns the condition of a permanent error, after sending that error to the stanza's sender.
 async fn submit_or_bounce(admin: &Admin, stanza: Stanza) -> Result<Option<String>, Refusal> {
     let router = &admin.node.router;
-    match router.submit_as_operator(stanza.clone()).await {
+    match as_user::submit(admin, stanza.clone()).await {
         Ok(()) => Ok(None),
         // The caller must retry, so it must not take the stanza for handled.
         Err(error) if error.type_ == ErrorType::Wait || is_in_doubt(&error) => Err(error.into()),

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::{BareJid, Condition, Stanza, Type};
 
 use super::roster::{self, ContactInput};
-use super::{args, stanza};
+use super::{args, as_user, stanza};
 use crate::admin::{Admin, Code, Refusal};
 
 /// Arguments of `subscription`.
@@ -148,7 +148,7 @@ async fn send(admin: &Admin, from: &BareJid, to: &BareJid, type_: Type) -> Resul
     if type_ == Type::Subscribe && !router.is_ours(to.domain()) {
         stanza::check_route(admin, from.domain(), to.domain())?;
     }
-    let sent = Box::pin(router.submit_as_operator(presence)).await;
+    let sent = as_user::submit(admin, presence).await;
     sent.map_err(|error| match (error.condition, &error.text) {
         // The subscription module names the roster limit that was reached.
         (Condition::ResourceConstraint, Some(limit)) => Refusal::new(Code::Limit, limit),

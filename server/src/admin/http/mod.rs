@@ -71,7 +71,7 @@ fn service_routes(service: AdminService) -> Router<Arc<AdminSite>> {
         #[cfg(feature = "graphql")]
         AdminService::GraphqlDomain => graphql::routes(&graphql::admin::DOMAIN),
         #[cfg(feature = "graphql")]
-        AdminService::GraphqlUser => Router::new(),
+        AdminService::GraphqlUser => graphql::routes(&graphql::user::API),
         #[cfg(not(feature = "graphql"))]
         AdminService::Graphql | AdminService::GraphqlDomain | AdminService::GraphqlUser => {
             no_graphql::routes()

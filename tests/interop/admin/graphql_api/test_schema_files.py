@@ -11,7 +11,7 @@ EXPECTED = graphql_shapes.read(Path(__file__).with_name("mongooseim_admin_shapes
 
 @pytest.fixture(scope="module")
 def schema():
-    files = [FOLDER / "common.graphql", *sorted(FOLDER.glob("admin/*.graphql"))]
+    files = [FOLDER / "common.graphql", *sorted(FOLDER.glob("shared/*.graphql")), *sorted(FOLDER.glob("admin/*.graphql"))]
     return graphql.build_schema("\n".join(file.read_text() for file in files))
 
 

@@ -90,6 +90,11 @@ class GraphQL:
         return Subscription(self, document("subscription", operation, fields, arguments), operation)
 
 
+def as_user(account):
+    """Returns a client of the user API with the account's credentials."""
+    return GraphQL(account.server, plain.basic(account.jid, account.password), "graphql-user")
+
+
 class Subscription:
     """A stream of server-sent events."""
 

@@ -4,14 +4,14 @@ use meerkat_config::MUC_LABEL;
 use meerkat_modules::muc::affiliation::Affiliation;
 use meerkat_modules::muc::{nick, operator};
 use serde::{Deserialize, Serialize};
-use xmpp_core::{BareJid, Element, Stanza, Type, ns};
+use xmpp_core::{BareJid, Element, Stanza, Type, forms, ns};
 
 use super::config::ConfigForm;
 use super::target::Target;
 use super::{Room, occupant};
 use crate::admin::commands::json_arg::Json;
 use crate::admin::commands::text::display_message;
-use crate::admin::commands::{args, stanza};
+use crate::admin::commands::{args, messages, stanza};
 use crate::admin::{Admin, Code, Refusal, Subject};
 
 /// Arguments of `createInstantRoom`.
@@ -75,6 +75,10 @@ pub(super) async fn create(admin: &Admin, arguments: CreateRoom) -> Result<Creat
         let why = "use `muc_light createRoom` to create a MUC Light room";
         return Err(Refusal::new(Code::BadAddress, why));
     }
+    if let Some(user) = &admin.user {
+        let nick = arguments.nick.unwrap_or_default();
+        return create_as_user(&room, user, &nick).await;
+    }
     let node = &admin.node;
     if let Some(owner) = &owner
         && node.router.is_served(owner.domain())
@@ -110,6 +114,42 @@ pub(super) async fn create(admin: &Admin, arguments: CreateRoom) -> Result<Creat
         },
         private: !config.public,
         users_number: joiner.is_some().into(),
+        message: change.message,
+    })
+}
+
+/// Does what a client would do: it joins, makes the room persistent, and leaves (XEP-0045 section
+/// 10.1). The room thus applies the limits on creating rooms.
+async fn create_as_user(
+    room: &Target<'_>,
+    user: &BareJid,
+    nick: &str,
+) -> Result<CreatedRoom, Refusal> {
+    if operator::StoredRoom::read(room.store(), &room.jid)
+        .await?
+        .is_some()
+    {
+        let why = format!("the room {} already exists", room.jid);
+        return Err(Refusal::new(Code::Exists, why).about(Subject::Room));
+    }
+    // Only a session can join, and the user may have none.
+    let session = messages::observe(room.admin, user).await?;
+    occupant::join(room, session.jid().clone(), nick, None).await?;
+    let persistent = forms::boolean_field("muc#roomconfig_persistentroom", "", true);
+    let form = Element::new("x", ns::DATA_FORMS).attr("type", "submit");
+    let outcome = format!("created with owner {user}");
+    let configured = room.set(form.child(persistent), &outcome).await;
+    let leave = Stanza::presence(Type::Unavailable);
+    // The end of the session would also remove the occupant, but only after the response.
+    let _ = room
+        .send_as(session.jid().clone(), room.jid.jid(), leave)
+        .await;
+    let change = configured?;
+    Ok(CreatedRoom {
+        jid: change.jid,
+        title: room.jid.local().unwrap_or_default().to_owned(),
+        private: !room.stored().await?.record.config.public,
+        users_number: 0,
         message: change.message,
     })
 }

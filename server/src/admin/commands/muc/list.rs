@@ -7,12 +7,13 @@ use meerkat_modules::muc::affiliation::Affiliation;
 use meerkat_modules::muc::operator::StoredRoom;
 use meerkat_modules::muc::record::RoomCursor;
 use serde::{Deserialize, Serialize};
-use xmpp_core::{BareJid, Jid};
+use xmpp_core::forms::Submitted;
+use xmpp_core::{BareJid, Element, Jid, ns};
 
 use super::target::{Target, check_service, room_jid};
-use crate::admin::commands::args;
 use crate::admin::commands::page::{PageArgs, PageSender};
 use crate::admin::commands::text::{attributes, field, flag, one_line};
+use crate::admin::commands::{args, as_user};
 use crate::admin::{Admin, Code, ItemSender, Refusal};
 
 /// Arguments of `listRooms`.
@@ -68,6 +69,9 @@ pub(super) async fn list(
     arguments: ListRooms,
     items: ItemSender<'_, RoomEntry>,
 ) -> Result<(), Refusal> {
+    if let Some(user) = &admin.user {
+        return list_public(admin, user, arguments, items).await;
+    }
     let router = &admin.node.router;
     let names = admin.node.membership.names();
     let viewer = arguments.from.as_deref().map(args::address).transpose()?;
@@ -119,6 +123,14 @@ pub(super) async fn list(
 pub(super) async fn count(admin: &Admin, domain: String) -> Result<u64, Refusal> {
     let domain = args::domain(&domain)?;
     check_service(admin, &domain)?;
+    if let Some(user) = &admin.user {
+        let page = discover(admin, user, &domain, Some(0), None).await?;
+        let set = page.find("set", ns::RSM);
+        let count = set.and_then(|set| set.find("count", ns::RSM)?.content().parse().ok());
+        let too_many =
+            || Refusal::new(Code::Limit, format!("{domain} has too many rooms to count"));
+        return count.ok_or_else(too_many);
+    }
     // The store's count of accounts would include the tombstones of destroyed rooms.
     let mut records = RoomCursor::of(admin.node.router.store(), &domain);
     let mut count = 0;
@@ -126,6 +138,63 @@ pub(super) async fn count(admin: &Admin, domain: String) -> Result<u64, Refusal>
         count += u64::from(record.destroyed.is_none());
     }
     Ok(count)
+}
+
+/// Lists one page of the rooms that service discovery shows to a user.
+async fn list_public(
+    admin: &Admin,
+    user: &BareJid,
+    arguments: ListRooms,
+    mut items: ItemSender<'_, RoomEntry>,
+) -> Result<(), Refusal> {
+    let domain = args::domain(&arguments.muc_domain.unwrap_or_default())?;
+    check_service(admin, &domain)?;
+    let page = discover(admin, user, &domain, arguments.page.limit, arguments.index).await?;
+    let rooms: Vec<&Element> = page
+        .elements()
+        .filter(|item| item.name() == "item")
+        .collect();
+    for item in rooms {
+        let jid = room_jid(item.attribute("jid").unwrap_or_default(), MUC_LABEL)?;
+        let info =
+            match as_user::get(admin, user, &jid, Element::new("query", ns::DISCO_INFO)).await {
+                Err(refusal) if refusal.is_temporary() => return Err(refusal),
+                // The room may have been destroyed since, or the user may have blocked it.
+                info => info.ok(),
+            };
+        let occupants = info
+            .as_ref()
+            .and_then(|info| Submitted::within(info)?.text("muc#roominfo_occupants"));
+        let is_persistent = |feature: &Element| feature.attribute("var") == Some("muc_persistent");
+        let entry = RoomEntry {
+            jid: jid.to_string(),
+            title: item.attribute("name").unwrap_or_default().to_owned(),
+            private: false,
+            persistent: info.is_some_and(|info| info.elements().any(is_persistent)),
+            node: None,
+            users_number: occupants.and_then(|count| count.parse().ok()),
+        };
+        items.send(entry).await?;
+    }
+    Ok(())
+}
+
+/// Requests a page of a service's public rooms (XEP-0045 section 6.3).
+async fn discover(
+    admin: &Admin,
+    user: &BareJid,
+    service: &str,
+    max: Option<u32>,
+    index: Option<u32>,
+) -> Result<Element, Refusal> {
+    let number = |name, value: Option<u32>| {
+        value.map(|value| Element::new(name, ns::RSM).text(&value.to_string()))
+    };
+    let set = Element::new("set", ns::RSM)
+        .children(number("max", max))
+        .children(number("index", index));
+    let query = Element::new("query", ns::DISCO_ITEMS).child(set);
+    as_user::get(admin, user, &args::contact(service)?, query).await
 }
 
 /// Returns the services to list, beginning with that of the room `after`.

@@ -77,6 +77,7 @@ pub(in crate::admin::commands) async fn read(
         end: page.before.as_deref().map(args::time).transpose()?,
         ..ArchiveFilter::default()
     };
+    let sees_real_jids = room.check_archive_access().await?;
     let number = room.stored().await?.number;
     let reading = room
         .store()
@@ -84,7 +85,7 @@ pub(in crate::admin::commands) async fn read(
     let mut stanzas = Vec::new();
     for saved in reading.await? {
         let stanza_id = node.router.stanza_ids().encode(number, saved.id);
-        let stanza = operator::read_archived(&saved, true).map_err(|_| {
+        let stanza = operator::read_archived(&saved, sees_real_jids).map_err(|_| {
             let why = format!("the archived message {stanza_id} is damaged; run `mam verify`");
             Refusal::new(Code::Unavailable, why)
         })?;

@@ -8,6 +8,7 @@ pub(crate) mod messages;
 mod mongooseim_config;
 mod occupant;
 pub(super) mod target;
+mod user_view;
 
 use std::fmt;
 
@@ -23,7 +24,7 @@ use super::text::{attributes, display_message, field, one_line};
 use crate::admin::rule::Effect::{Change, Read, ReadPrivate, Send};
 use crate::admin::rule::Rule;
 use crate::admin::rule::Target::{Account, Recorded, Scope};
-use crate::admin::{Admin, Dispatcher, ItemSender, Refusal};
+use crate::admin::{Admin, Code, Dispatcher, ItemSender, Refusal};
 
 /// The commands of `meerkatctl muc`.
 #[derive(Serialize, Deserialize, clap::Subcommand)]
@@ -320,7 +321,7 @@ async fn list_occupants(
     room: Room,
     mut items: ItemSender<'_, RoomUserEntry>,
 ) -> Result<(), Refusal> {
-    for occupant in room.find(admin)?.occupants().await? {
+    for occupant in room.find(admin)?.visible_occupants().await? {
         items.send(occupant).await?;
     }
     Ok(())
@@ -334,12 +335,20 @@ async fn list_affiliations(
 ) -> Result<(), Refusal> {
     let room = room.find(admin)?;
     let is_wanted = |one: &Affiliation| only.is_none_or(|only| only == *one);
+    // A user gets the lists that it may read, and an error if it may read none.
+    let (mut has_read, mut denial) = (false, None);
     for affiliation in Affiliation::LISTED.into_iter().filter(is_wanted) {
-        for user in room.list("affiliation", affiliation.as_str()).await? {
-            items.send(user).await?;
+        match room.list("affiliation", affiliation.as_str()).await {
+            Err(refusal) if refusal.code == Code::NotAllowed => denial = Some(refusal),
+            users => {
+                has_read = true;
+                for user in users? {
+                    items.send(user).await?;
+                }
+            }
         }
     }
-    Ok(())
+    denial.filter(|_| !has_read).map_or(Ok(()), Err)
 }
 
 async fn set_affiliation(
@@ -414,7 +423,7 @@ async fn send_message(
     let room = room.find(admin)?;
     match from {
         Some(from) if as_user => {
-            let from = occupant::find_session(admin, &from)?;
+            let from = occupant::find_sender(&room, &from).await?;
             room.send_as(from, room.jid.jid(), message).await?;
             Ok(room.change("sent"))
         }

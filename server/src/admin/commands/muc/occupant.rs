@@ -1,10 +1,12 @@
 //! The commands that send a user's own stanza. The room treats it like one from the user's client.
 
 use meerkat_base::random::random_id;
+use meerkat_modules::muc::affiliation::Affiliation;
 use meerkat_modules::muc::nick;
+use meerkat_router::observer::is_observer;
 use meerkat_services::accounts::AccountError;
 use serde::{Deserialize, Serialize};
-use xmpp_core::{Element, Jid, Stanza, Type, ns};
+use xmpp_core::{BareJid, Element, Jid, Stanza, Type, ns};
 
 use super::target::Target;
 use super::{Reason, Room, RoomChange};
@@ -66,7 +68,7 @@ pub(super) async fn send_private_message(
     arguments: PrivateMessage,
 ) -> Result<RoomChange, Refusal> {
     let room = arguments.room.find(admin)?;
-    let from = find_session(admin, &arguments.from)?;
+    let from = find_sender(&room, &arguments.from).await?;
     let to = occupant_jid(&room, &arguments.to_nick)?;
     let message = Stanza::message(Type::Chat)
         .with_id(&random_id())
@@ -119,7 +121,10 @@ pub(super) async fn invite(
 ) -> Result<RoomChange, Refusal> {
     let room = room.find(admin)?;
     let (sender, recipient) = (args::address(&sender)?, args::address(&recipient)?);
-    let password = room.stored().await?.record.config.password;
+    let password = match &admin.user {
+        Some(user) => password_for(&room, user).await?,
+        None => room.stored().await?.record.config.password,
+    };
     let invitation = Element::new("x", ns::CONFERENCE)
         .attr("jid", room.jid.as_str())
         .attr_opt("password", Some(password).filter(|text| !text.is_empty()))
@@ -132,6 +137,42 @@ pub(super) async fn invite(
     let message = stanza::validated(&message, admin)?;
     stanza::send(admin, message, stanza::SendOptions::default()).await?;
     Ok(room.change(&outcome))
+}
+
+/// Returns the password for a user's invitation. It is empty unless the user is an owner, because
+/// only owners can read it. As in MongooseIM, the user must have access to the room.
+async fn password_for(room: &Target<'_>, user: &BareJid) -> Result<String, Refusal> {
+    let stored = room.stored().await?;
+    let affiliation = stored.affiliation_of(room.store(), user).await?;
+    let config = stored.record.config;
+    let is_open = !config.members_only && config.password.is_empty();
+    match affiliation {
+        Affiliation::Owner => Ok(config.password),
+        Affiliation::Admin | Affiliation::Member => Ok(String::new()),
+        Affiliation::None if is_open => Ok(String::new()),
+        _ if room.session_of(user).await?.is_some() => Ok(String::new()),
+        _ => {
+            let why = format!("{user} has no access to {}", room.jid);
+            Err(Refusal::new(Code::NotAllowed, why))
+        }
+    }
+}
+
+/// Like [`find_session`], but a user may omit the resource. Its session in the room is then
+/// preferred.
+pub(super) async fn find_sender(room: &Target<'_>, text: &str) -> Result<Jid, Refusal> {
+    let admin = room.admin;
+    let Some(user) = admin.user.as_ref().filter(|user| user.as_str() == text) else {
+        return find_session(admin, text);
+    };
+    if let Some(session) = room.session_of(user).await? {
+        return Ok(session);
+    }
+    let sessions = admin.node.router.cluster().find(user);
+    let session = sessions.iter().find(|entry| !is_observer(entry));
+    session.map(|entry| entry.jid.clone()).ok_or_else(|| {
+        Refusal::new(Code::NotFound, format!("{user} has no session")).about(Subject::Session)
+    })
 }
 
 /// Parses the full JID of a session, and checks that some node has that session.

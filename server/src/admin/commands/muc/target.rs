@@ -6,7 +6,7 @@ use meerkat_storage::Store;
 use xmpp_core::{BareJid, Condition, Element, Jid, Stanza, StanzaError, Type, ns};
 
 use super::{RoomChange, RoomUserEntry};
-use crate::admin::commands::{args, stanza};
+use crate::admin::commands::{args, as_user, stanza};
 use crate::admin::{Admin, Code, Refusal, Subject};
 
 /// A MUC or MUC Light room whose JID has been validated.
@@ -30,12 +30,15 @@ impl Target<'_> {
     }
 
     /// Sends a stanza with owner privileges, from the room itself by default. Returns the payload
-    /// of the reply.
+    /// of the reply. In a user's command, it is the user's own stanza instead, without privileges.
     pub async fn request(
         &self,
         from: Option<Jid>,
         stanza: Stanza,
     ) -> Result<Option<Element>, Refusal> {
+        if let Some(user) = &self.admin.user {
+            return self.request_as(user, stanza).await;
+        }
         let node = &self.admin.node;
         let from = from.unwrap_or_else(|| self.jid.jid());
         let stanza = stanza::validated(&stanza, self.admin)?;
@@ -48,26 +51,30 @@ impl Target<'_> {
 
     /// Routes a stanza as if a user had sent it, so the room applies that user's rights.
     pub async fn send_as(&self, from: Jid, to: Jid, stanza: Stanza) -> Result<(), Refusal> {
+        let stanza = stanza::validated(&stanza.with_from(from).with_to(to), self.admin)?;
+        match as_user::submit(self.admin, stanza).await {
+            Ok(()) => Ok(()),
+            Err(error) => Err(self.explain_to_user(error).await),
+        }
+    }
+
+    /// Converts a room's error for a stanza that had only a user's rights.
+    pub(super) async fn explain_to_user(&self, error: StanzaError) -> Refusal {
         use Condition::{Forbidden, Gone, NotAllowed, NotAuthorized, RegistrationRequired};
 
-        let stanza = stanza::validated(&stanza.with_from(from).with_to(to), self.admin)?;
-        let routing = Box::pin(self.admin.node.router.submit_as_operator(stanza));
-        let Err(error) = routing.await else {
-            return Ok(());
-        };
         let is_denied = matches!(
             error.condition,
             Forbidden | Gone | NotAllowed | NotAuthorized | RegistrationRequired
         );
         let refusal = self.explain(error).await;
-        Err(Refusal {
+        Refusal {
             code: if is_denied {
                 Code::NotAllowed
             } else {
                 refusal.code
             },
             ..refusal
-        })
+        }
     }
 
     /// Converts a room's error. The condition `item-not-found` can mean the room or a user in it.
@@ -107,7 +114,9 @@ impl Target<'_> {
     ) -> Result<RoomChange, Refusal> {
         let from = from.as_deref().map(args::address).transpose()?;
         self.request(from, stanza).await?;
-        tracing::info!(room = %self.jid, "operator ran a room command: {outcome}");
+        if self.admin.user.is_none() {
+            tracing::info!(room = %self.jid, "operator ran a room command: {outcome}");
+        }
         Ok(self.change(outcome))
     }
 

@@ -81,6 +81,7 @@ pub(super) async fn list(
     mut items: ItemSender<'_, RoomMember>,
 ) -> Result<(), Refusal> {
     let room = room.find(admin)?;
+    room.check_member().await?;
     for member in room.stored().await?.members(room.store()).await? {
         items.send(RoomMember::new(member)).await?;
     }
@@ -115,9 +116,10 @@ pub(super) async fn invite(admin: &Admin, arguments: Invitation) -> Result<RoomC
 pub(super) async fn kick(admin: &Admin, arguments: Kick) -> Result<RoomChange, Refusal> {
     let room = arguments.room.find(admin)?;
     let user = args::address(&arguments.user)?.bare();
+    room.check_member().await?;
     // A member needs no local account, so the account is checked only to report the exact cause.
     if !is_member(&room, &user).await? {
-        if admin.node.router.is_served(user.domain()) {
+        if admin.user.is_none() && admin.node.router.is_served(user.domain()) {
             find_user(admin, user.as_str()).await?;
         }
         return Err(not_a_member(Code::NotFound, &room, &user));

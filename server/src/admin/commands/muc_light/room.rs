@@ -142,7 +142,9 @@ pub(super) async fn delete(admin: &Admin, room: LightRoom) -> Result<RoomChange,
 }
 
 pub(super) async fn show(admin: &Admin, room: LightRoom) -> Result<LightRoomDetails, Refusal> {
-    details(&room.find(admin)?).await
+    let room = room.find(admin)?;
+    room.check_member().await?;
+    details(&room).await
 }
 
 async fn details(room: &Target<'_>) -> Result<LightRoomDetails, Refusal> {

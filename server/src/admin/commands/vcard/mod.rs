@@ -12,6 +12,7 @@ use super::account::User;
 use super::account_data::{hosted_account, query_as, require_feature};
 use super::json_arg::Json;
 use super::text::one_line;
+use super::{args, as_user};
 use crate::admin::rule::Effect::{Change, Read};
 use crate::admin::rule::{Rule, Target};
 use crate::admin::{Admin, Code, Dispatcher, Refusal};
@@ -71,10 +72,14 @@ impl VcardCommand {
 
 async fn get(admin: &Admin, user: String) -> Result<Vcard, Refusal> {
     require_module(admin)?;
-    let account = hosted_account(admin, &user).await?;
-    let card = read(admin, &account).await?;
+    let jid = args::account(&user)?;
+    args::served_domain(admin, jid.domain())?;
+    let card = match &admin.user {
+        Some(reader) => as_user::get(admin, reader, &jid, Element::new("vCard", ns::VCARD)).await?,
+        None => read(admin, &hosted_account(admin, &user).await?).await?,
+    };
     if card.elements().next().is_none() {
-        let why = format!("{} has no vCard", account.jid);
+        let why = format!("{jid} has no vCard");
         return Err(Refusal::new(Code::NotFound, why));
     }
     Ok(Vcard(fields::to_json(&card)))

@@ -91,7 +91,14 @@ impl AdminSite {
         let (address, admission) = (client_address(request), &node.c2s.admission);
         let may_log_in = admission.may_log_in(address, jid).await;
         may_log_in.map_err(|_| AuthFailure::TooManyAttempts)?;
-        let credentials = ["account", jid.as_str(), password.as_str()];
+        // The stored keys are part of the entry, so that a change of the password applies at once.
+        // An external backend has none, and its changes apply when the entry expires.
+        let secrets = node.router.store().secrets(jid).await;
+        let secrets = secrets.map_err(AuthFailure::unavailable)?;
+        let stored_keys: String = (secrets.iter().flat_map(|all| &all.by_hash))
+            .map(|secret| hex::encode(&secret.stored_key))
+            .collect();
+        let credentials = ["account", jid.as_str(), &stored_keys, password.as_str()];
         if !self.passwords.contains(&credentials) {
             match node
                 .directory
@@ -115,7 +122,9 @@ impl AdminSite {
             .await
             .map_err(AuthFailure::unavailable)?
         {
-            Some(account) if account.banned.is_none() => Ok(()),
+            Some(account) if account.banned.is_none() && node.router.is_served(jid.domain()) => {
+                Ok(())
+            }
             _ => Err(AuthFailure::Wrong),
         }
     }

@@ -6,17 +6,28 @@ use apollo_compiler::Schema;
 use apollo_compiler::validation::Valid;
 use axum::http::request::Parts;
 use meerkat_base::future::Fut;
-use serde_json::{Map, Value};
+use serde_json::Value;
 
 use super::document::DocumentCache;
 use super::error::RequestError;
-use super::operation::{ErrorCode, Operation};
+use super::operation::{Action, ErrorCode, Operation};
 use crate::admin::Caller;
 use crate::admin::http::AdminSite;
 use crate::admin::http::auth::AuthFailure;
 
 /// The scalars and types that all APIs have.
-const COMMON_SCHEMA: &str = include_str!("../../../../../priv/graphql/common.graphql");
+const COMMON_SCHEMAS: &[&str] = &[
+    include_str!("../../../../../priv/graphql/common.graphql"),
+    include_str!("../../../../../priv/graphql/shared/http_upload.graphql"),
+    include_str!("../../../../../priv/graphql/shared/last.graphql"),
+    include_str!("../../../../../priv/graphql/shared/muc.graphql"),
+    include_str!("../../../../../priv/graphql/shared/muc_light.graphql"),
+    include_str!("../../../../../priv/graphql/shared/roster.graphql"),
+    include_str!("../../../../../priv/graphql/shared/session.graphql"),
+    include_str!("../../../../../priv/graphql/shared/stanza.graphql"),
+    include_str!("../../../../../priv/graphql/shared/token.graphql"),
+    include_str!("../../../../../priv/graphql/shared/vcard.graphql"),
+];
 
 /// A schema with its operations and its kind of caller.
 pub struct Api {
@@ -38,8 +49,6 @@ pub struct Identity {
     pub caller: Option<Caller>,
     /// The value of `checkAuth`.
     pub auth_info: Value,
-    /// Arguments that every operation gets in addition to its own, such as a user's JID.
-    pub implicit_arguments: Map<String, Value>,
 }
 
 /// A field of the root types, whose own fields are operations.
@@ -75,7 +84,8 @@ impl Endpoint {
 
     pub fn schema(&self) -> Result<Arc<Valid<Schema>>, RequestError> {
         let build = || {
-            let mut parts = vec![COMMON_SCHEMA, self.api.root_schema];
+            let mut parts = COMMON_SCHEMAS.to_vec();
+            parts.push(self.api.root_schema);
             parts.extend(self.api.categories.iter().map(|category| category.schema));
             Schema::parse_and_validate(parts.join("\n"), "schema")
                 .map(Arc::new)
@@ -83,6 +93,24 @@ impl Endpoint {
         };
         let schema = self.schema.get_or_init(build).clone();
         schema.map_err(RequestError::InvalidSchema)
+    }
+}
+
+impl Category {
+    /// Returns the first row that runs this command, so that another API can reuse it. In a
+    /// constant, a wrong name is a compile error.
+    pub const fn row(&self, command: &str) -> Operation {
+        let mut index = 0;
+        while index < self.operations.len() {
+            // `==` is not available in constants.
+            if let Action::Command(own) = self.operations[index].action
+                && own.eq_ignore_ascii_case(command)
+            {
+                return self.operations[index];
+            }
+            index += 1;
+        }
+        panic!("the category has no row for this command");
     }
 }
 

@@ -67,13 +67,26 @@ impl Execution {
         if identity.caller.is_none() && (!operation.is_query() || fields.iter().any(is_category)) {
             return Err(RequestError::NoCredentials);
         }
-        let categories = fields.iter_mut().filter(|field| is_category(field));
-        let selections = categories.flat_map(|category| &mut category.selections);
+        let user = identity
+            .caller
+            .as_ref()
+            .and_then(|caller| caller.account.as_ref());
         let mut operations = 0;
-        for field in selections.flat_map(|(_, fields)| fields) {
-            operations += usize::from(field.name() != "__typename");
-            if let Some(arguments) = field.arguments.as_object_mut() {
-                arguments.extend(identity.implicit_arguments.clone());
+        for category in fields.iter_mut().filter(|field| is_category(field)) {
+            let name = category.name().to_owned();
+            for field in category
+                .selections
+                .iter_mut()
+                .flat_map(|(_, fields)| fields)
+            {
+                operations += usize::from(field.name() != "__typename");
+                if let Some(user) = user
+                    && let Some((_, row)) = endpoint.api.find(&name, field.name())
+                    && let Some(key) = row.user_argument
+                    && let Some(arguments) = field.arguments.as_object_mut()
+                {
+                    arguments.entry(key).or_insert_with(|| user.as_str().into());
+                }
             }
         }
         plan::check(operations, MAX_OPERATIONS, "operations")?;

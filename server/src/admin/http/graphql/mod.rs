@@ -1,7 +1,8 @@
 //! MongooseIM's GraphQL API, at `/api/graphql`.
 //!
 //! This module is the engine, which serves any [`Api`]: a schema in text, and a row for each
-//! operation that names a command. `admin` is the API for admins and domain admins.
+//! operation that names a command. `admin` is the API for admins and domain admins, and `user` is
+//! that for the users of accounts.
 //!
 //! ```text
 //! request -> document (parse, validate) -> plan (fragments, arguments, limits) -> execute -> response
@@ -22,6 +23,7 @@ mod request;
 mod response;
 mod scalar;
 mod subscription;
+pub mod user;
 
 use std::sync::Arc;
 

@@ -14,6 +14,7 @@ type FromArguments = fn(&Value) -> Value;
 pub struct Operation {
     name: Option<&'static str>,
     pub(super) action: Action,
+    pub(super) user_argument: Option<&'static str>,
     bare: &'static [&'static str],
     arguments: Option<FromArguments>,
     pub(super) then: Option<(&'static str, FromArguments)>,
@@ -75,6 +76,7 @@ impl Operation {
         Operation {
             name: None,
             action,
+            user_argument: None,
             bare: &[],
             arguments: None,
             then: None,
@@ -89,6 +91,12 @@ impl Operation {
     /// Sets the name in the schema, if it is not that of the command.
     pub const fn named(mut self, name: &'static str) -> Operation {
         self.name = Some(name);
+        self
+    }
+
+    /// Gives this argument the JID of the calling user, unless the request has a value for it.
+    pub const fn user_as(mut self, argument: &'static str) -> Operation {
+        self.user_argument = Some(argument);
         self
     }
 

@@ -5,7 +5,7 @@ use meerkat_base::future::Fut;
 use meerkat_config::AdminRole;
 use meerkat_services::domains;
 use meerkat_transport::http::client_address;
-use serde_json::{Map, json};
+use serde_json::json;
 use xmpp_core::BareJid;
 
 use crate::admin::http::AdminSite;
@@ -72,6 +72,7 @@ async fn by_domain_password(
         address: Some(address),
         role: AdminRole::Manage,
         domains: Some(vec![domain.to_owned()]),
+        account: None,
     })
 }
 
@@ -114,9 +115,5 @@ fn identity(caller: Option<Caller>) -> Identity {
             "domain": domains.first().filter(|_| domains.len() == 1),
         }),
     };
-    Identity {
-        caller,
-        auth_info,
-        implicit_arguments: Map::new(),
-    }
+    Identity { caller, auth_info }
 }

@@ -6,7 +6,8 @@
 //! example. The schema has MongooseIM's names and types, without its directives, and adds the
 //! category to the root types with `extend type AdminQuery` and `extend type AdminMutation`.
 //! `tests/interop/admin/graphql_api/test_schema_files.py` compares the files with MongooseIM's
-//! names and types, and needs no server.
+//! names and types, and needs no server. Types that the user API also has are in
+//! `priv/graphql/shared`.
 //!
 //! A row is an [`Operation`](super::operation::Operation). By default, the command gets the
 //! operation's arguments, and the response has the selected keys of its result:
@@ -42,21 +43,21 @@ mod broadcast;
 mod cets;
 mod domain;
 mod external_services;
-mod http_upload;
-mod inbox;
-mod last;
+pub(super) mod http_upload;
+pub(super) mod inbox;
+pub(super) mod last;
 mod mnesia;
-mod muc;
-mod muc_light;
+pub(super) mod muc;
+pub(super) mod muc_light;
 mod offline;
-mod private;
-mod roster;
+pub(super) mod private;
+pub(super) mod roster;
 mod server;
-mod session;
-mod stanza;
+pub(super) mod session;
+pub(super) mod stanza;
 mod stat;
-mod unsupported;
-mod vcard;
+pub(super) mod unsupported;
+pub(super) mod vcard;
 
 use super::api::{Api, Category};
 

@@ -54,7 +54,7 @@ fn address_error(refusal: &Refusal, arguments: &Value) -> Option<Value> {
         (Some(false), _) => "invalid_sender",
         (_, None) => "no_recipient",
         (_, Some(false)) => "invalid_recipient",
-        (None, _) => "no_sender",
+        (None, _) if arguments.get("from").is_none() => "no_sender",
         _ => return None,
     };
     Some(field_error(code, &refusal.message, Value::Null))
