@@ -6,22 +6,26 @@ from support.server import ADMIN, DOMAIN, OTHER_DOMAIN, SUBDOMAIN, Server
 ROLES = ["monitor", "manage", "admin"]
 # These lists repeat the rules on purpose, so that a rule cannot get weaker unnoticed.
 MONITOR_COMMANDS = """
-    account/countOnlineUsers account/countUsers certificate/list cluster/list cluster/status domain/details domain/list
-    events/status mnesia/running_db_nodes s2s/list s2s/status server/getLoglevel server/status server/version
-    session/countSessions session/countUsersWithStatus
-    blocklist/userCount cets/systemInfo domain/allDomains domain/domainDetails domain/domainsByHostType mnesia/systemInfo
-    server/hostTypes
+    account/countOnlineUsers account/countUsers blocklist/userCount certificate/list cets/systemInfo cluster/list
+    cluster/status domain/allDomains domain/details domain/domainDetails domain/domainsByHostType domain/list
+    events/status last/countActiveUsers mnesia/running_db_nodes mnesia/systemInfo s2s/list s2s/status server/counters
+    server/getLoglevel server/hostTypes server/status server/version session/countSessions session/countUsersWithStatus
+    stat/domainStats stat/globalStats
 """.split()
 ADMIN_CATEGORIES = {"audit", "certificate", "cluster", "domain", "server", "token"}
 MANAGE_EXCEPTIONS = {"cluster/sessions", "domain/setDomainPassword"}
 # Other tests run these with sufficient rights. Here, they would disturb the commands that follow.
 DISRUPTIVE = """
-    cluster/drain cluster/join cluster/leave domain/disable domain/remove server/doctor server/restart server/stop
-    server/setLoglevel stanza/subscribeForMessages
-    server/joinCluster server/leaveCluster
+    cluster/drain cluster/join cluster/leave domain/disable domain/disableDomain domain/remove domain/removeDomain
+    domain/requestRemoveDomain server/doctor server/joinCluster server/leaveCluster server/restart server/setLoglevel
+    server/stop stanza/subscribeForMessages
 """.split()
 # Arguments that a command needs, although its schema cannot say so.
-ALTERNATIVES = {"mam/purge": {"olderThanDays": 1}}
+ALTERNATIVES = {
+    "mam/purge": {"olderThanDays": 1},
+    "muc/changeRoomConfiguration": {"set": ["title=Hall"]},
+    "muc/listRooms": {"mucDomain": f"conference.{DOMAIN}"},
+}
 
 
 @pytest.fixture(scope="module")
@@ -39,15 +43,16 @@ def scopes(command):
     return {name: schema["x-meerkat-scope"] for name, schema in properties.items() if "x-meerkat-scope" in schema}
 
 
-def value(name, schema, domain, account):
+def value(command, name, schema, domain, account):
     """Returns a value that the argument accepts. An address is in `domain`."""
     jid = f"{account}@{domain}"
     by_name = {
         "domain": domain, "mucDomain": f"conference.{domain}", "room": f"hall@conference.{domain}", "level": "info",
-        "stanza": f"<message from='{jid}' to='{jid}'/>", "username": account, "set": ["title=Hall"],
+        "stanza": f"<message from='{jid}' to='{jid}'/>", "username": account, "timestamp": "2000-01-01T00:00:00Z",
     }
-    if schema.get("type") == "array":
-        return by_name[name] if name == "set" else [value(name, schema["items"], domain, account)]
+    if "type" not in schema:
+        contacts = [jid] if command == "roster/deleteContacts" else [{"jid": jid}]
+        return {"user": {"jid": jid}, "contacts": contacts, "ids": [1], "items": [], "vcard": {}}[name]
     if "enum" in schema:
         return schema["enum"][0]
     return by_name.get(name) or {"string": jid, "integer": 1, "boolean": False}[schema["type"]]
@@ -59,14 +64,16 @@ def arguments(command, subject=None, domain=DOMAIN, account="missing"):
     names = {*schema["required"], *filter(None, [subject])}
     if not names & scopes(command).keys():
         names.update(list(scopes(command))[:1])
-    chosen = {name: value(name, schema["properties"][name], *((domain, account) if name == subject else (DOMAIN, "missing")))
-              for name in names}
-    return {**chosen, **ALTERNATIVES.get(command, {})}
+    places = {name: (domain, account) if name == subject else (DOMAIN, "missing") for name in names}
+    chosen = {name: value(command, name, schema["properties"][name], *place) for name, place in places.items()}
+    return {**ALTERNATIVES.get(command, {}), **chosen}
 
 
 def is_forbidden(server, command, arguments, role, domain):
     response = server.post(command, arguments, server.tokens[role, domain])
-    assert response.status == 200 or not response.json["message"].startswith(("missing argument", "the argument ")), response.body
+    # The parser runs before the rights check, so its errors would prove nothing.
+    parser_errors = ("missing argument", "the argument ", "invalid value for")
+    assert response.status == 200 or not response.json["message"].startswith(parser_errors), response.body
     return response.status != 200 and response.json["code"] == "forbidden"
 
 
