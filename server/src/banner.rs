@@ -148,21 +148,15 @@ pub fn welcome(node: &Node, listening: &Listening, socket: &Path) -> String {
     let command = tool.command(socket, &meerkat_config::environment());
     let _ = writeln!(
         text,
-        "Create an account (you will be prompted for a password):"
+        "Create an account (you will be prompted for a password), then log in with any XMPP client:"
     );
     let _ = writeln!(
         text,
         "  {command} account registerUser --domain {domain} --username juliet"
     );
-    let stop = if std::io::stdout().is_terminal() {
-        " Ctrl-C stops the server."
-    } else {
-        ""
-    };
-    let _ = writeln!(
-        text,
-        "Then log in as juliet@{domain} with any XMPP client.{stop}"
-    );
+    if std::io::stdout().is_terminal() {
+        let _ = writeln!(text, "Ctrl-C stops the server.");
+    }
     if is_local {
         let _ = writeln!(
             text,

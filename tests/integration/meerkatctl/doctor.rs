@@ -131,6 +131,7 @@ fn healthy_deployment_passes() {
         // default ones.
         ("MEERKAT__LISTEN__S2S__1__PORT", "0".to_owned()),
         ("MEERKAT__LISTEN__COMPONENT__0__PORT", "0".to_owned()),
+        ("MEERKAT__LISTEN__ADMIN__0__PORT", "0".to_owned()),
         ("MEERKAT__LISTEN__HTTP__0__PORT", "0".to_owned()),
         ("MEERKAT__LISTEN__HTTP__1__PORT", "0".to_owned()),
         ("MEERKAT__LISTEN__METRICS__0__PORT", "0".to_owned()),
@@ -303,7 +304,7 @@ fn misconfigured_deployment_reports_every_problem() {
         &format!(
             "[general]\nhosts = [\"denied.test\", \"lost.test\", \"absent.test\"]\nname_servers = [\"{}\"]\n\
              [[listen.c2s]]\nip = \"127.0.0.1\"\nport = {port}\n\
-             [[listen.s2s]]\nport = {s2s}\n[[listen.component]]\nport = 0\n\
+             [[listen.s2s]]\nport = {s2s}\n[[listen.component]]\nport = 0\n[[listen.admin]]\nport = 0\n\
              [[listen.http]]\nport = 0\n[[listen.metrics]]\nip = \"127.0.0.1\"\nport = 0\n\
              [[tls.certificates]]\ncertificate = {expired:?}\nkey = {expired_key:?}\n\
              [[tls.certificates]]\ncertificate = {other:?}\nkey = {expired_key:?}\n\

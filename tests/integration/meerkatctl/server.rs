@@ -97,6 +97,7 @@ impl Server {
             ("MEERKAT__LISTEN__S2S__0__PORT", "0"),
             ("MEERKAT__LISTEN__S2S__1__PORT", "0"),
             ("MEERKAT__LISTEN__COMPONENT__0__PORT", "0"),
+            ("MEERKAT__LISTEN__ADMIN__0__PORT", "0"),
             ("MEERKAT__AUTH__SCRAM_ITERATIONS", "4096"),
         ];
         command.envs(usual).envs(variables.iter().copied());

@@ -193,9 +193,9 @@ fn histograms_are_cumulative_and_end_with_the_total() {
             assert!(single("_sum").is_some(), "{name}");
         }
     }
-    // Four server-wide histograms, one for each operation and each backend of the two in use, and
+    // Five server-wide histograms, one for each operation and each backend of the two in use, and
     // one for each kind of query on each kind of archive.
-    assert_eq!(histograms, 4 + (4 + 7) + 2 + 3 * 2);
+    assert_eq!(histograms, 5 + (4 + 7) + 2 + 3 * 2);
 }
 
 #[test]

@@ -33,6 +33,7 @@ connections = 500
 [listen]
 s2s = []
 component = []
+admin = []
 
 [[listen.c2s]]
 ip = "{address}"
