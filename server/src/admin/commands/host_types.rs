@@ -67,6 +67,7 @@ fn enabled_modules(config: &Config) -> Vec<EnabledModule> {
         ("mod_blocking", modules.blocking.enabled),
         ("mod_blocklist", true),
         ("mod_bosh", modules.bosh.enabled),
+        ("mod_broadcast", true),
         ("mod_caps", true),
         ("mod_carboncopy", modules.carbons.enabled),
         ("mod_csi", modules.csi.enabled),

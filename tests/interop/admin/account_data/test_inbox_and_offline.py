@@ -45,6 +45,18 @@ def test_bins_of_an_account_a_domain_and_a_host_type(server, log_in):
     assert box_of(romeo, of_romeo) is None
 
 
+@pytest.mark.long
+def test_a_host_type_selects_the_domains_with_that_label(start_server, log_in):
+    server = start_server()
+    server.call("domain/addDomain", domain="b.example.com", hostType="customers")
+    labeled, other = server.account("juliet", "b.example.com"), server.account("romeo")
+    sessions = [log_in(labeled), log_in(other)]
+    peers = [start_conversation(server, session, "bin") for session in sessions]
+    assert GraphQL(server).mutate("inbox.flushGlobalBin", hostType="customers").value == 1
+    assert list(map(box_of, sessions, peers)) == [None, "bin"]
+    assert server.call("inbox/flushGlobalBin") == 1
+
+
 def test_errors(server):
     api = GraphQL(server)
     assert api.mutate("inbox.flushUserBin", user=f"missing@{DOMAIN}").code == "user_does_not_exist"
