@@ -59,7 +59,8 @@ def run(api, kind, name, fields, arguments):
 
 def test_a_domain_admin_is_limited_to_its_domain(start_server):
     server = start_server({"modules": {"external_services": {"services": [{"kind": "stun", "host": "stun.example.com"}]}}})
-    api = GraphQL(server, http.bearer(server.create_token("manage", DOMAIN)))
+    server.call("domain/setDomainPassword", domain=DOMAIN, password="of the domain")
+    api = GraphQL(server, http.basic(ADMIN, "of the domain"), "graphql-domain")
     server.account("admin", is_exact=True)
     own, *_ = (server.account() for _ in range(5))
     others = [server.account(domain=OTHER_DOMAIN).jid, server.account(domain=SUBDOMAIN).jid, "juliet@unknown.example"]
