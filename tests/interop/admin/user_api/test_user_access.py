@@ -33,6 +33,7 @@ def test_check_auth(server):
     assert contacts(anonymous).rejection == (401, "no_permissions")
 
 
+@pytest.mark.long
 def test_the_credentials_of_users_and_operators_are_not_interchangeable(start_server):
     server = start_server()
     admin = server.account("admin", is_exact=True)

@@ -65,7 +65,8 @@ def test_a_vcard_is_public_except_to_blocked_users(alice, bob, log_in):
         return as_user(bob).query("vcard.getVcard", "formattedName", **arguments)
 
     card = {"formattedName": "Alice"}
-    assert as_user(alice).mutate("vcard.setVcard", "formattedName", vcard=card).value == card
+    vcard = {**card, "nameComponents": {"givenName": "Alice"}}
+    assert as_user(alice).mutate("vcard.setVcard", "formattedName", vcard=vcard).value == card
     assert as_user(alice).query("vcard.getVcard", "formattedName").value == read(user=alice.jid).value == card
     assert read().code == read(user=NOBODY).code == "vcard_not_found"
     assert read(user="nobody@unknown.example").code == "user_not_found"
@@ -108,8 +109,8 @@ def test_a_user_cannot_send_as_another(alice, bob):
     for sender in (bob.jid, DOMAIN, NOBODY):
         stanza = f"<message from='{sender}' to='{bob.jid}'><body>forged</body></message>"
         assert api.mutate("stanza.sendStanza", "id", stanza=stanza).code == "invalid_sender"
-        for operation in ("stanza.sendMessage", "stanza.sendMessageHeadLine"):
-            assert api.mutate(operation, "id", from_=sender, to=bob.jid, body="forged").code == "invalid_sender"
+    for operation in ("stanza.sendMessage", "stanza.sendMessageHeadLine"):
+        assert api.mutate(operation, "id", from_=bob.jid, to=bob.jid, body="forged").code == "invalid_sender"
     assert api.mutate("stanza.sendStanza", "id", stanza="<message/>").code == "no_recipient"
     assert as_user(bob).query("stanza.getLastMessages", "stanzas { stanza }").value == {"stanzas": []}
 

@@ -3,7 +3,7 @@ big_tests/tests/graphql_muc_SUITE.erl and graphql_muc_light_SUITE.erl. The codes
 mod_muc_light_api.erl."""
 import pytest
 from support.graphql import Enum, as_user
-from support.rooms import LIGHT_SERVICE, MUC_SERVICE, await_subject, await_text, full_jid, join, light_room, muc_room
+from support.rooms import LIGHT_SERVICE, MUC, MUC_SERVICE, await_subject, await_text, full_jid, join, light_room, muc_room
 from support.server import DOMAIN, SUBDOMAIN, unique
 
 MESSAGES = "stanzas { stanza }"
@@ -43,6 +43,7 @@ def test_create_configure_list_and_delete_without_a_session(server):
     assert api.query("muc.listRooms", "count", mucDomain="conference.unknown.example").code == "muc_server_not_found"
 
 
+@pytest.mark.long
 def test_occupants_have_the_rights_of_their_roles(server, people, log_in):
     alice, bob, eve = people
     room, owner, api = muc_room(server, alice), as_user(alice), as_user(bob)
@@ -106,6 +107,8 @@ def test_an_outsider_is_refused_by_a_muc_room(server, people, log_in):
         ("sendPrivateMessage", "", {"toNick": "ali", "body": "intruding"}, "bad_request"),
     ]:
         assert api.mutate(f"muc.{name}", fields, room=room, **arguments).code == code, name
+    grant = f"<query xmlns='{MUC}#admin'><item jid='{eve.jid}' affiliation='owner'/></query>"
+    assert api.mutate("stanza.sendStanza", "id", stanza=f"<iq type='set' id='1' to='{room}'>{grant}</iq>").value
     # MongooseIM reports success for these three, whatever the room does.
     assert api.mutate("muc.enterRoom", room=room, nick="eve", resource="tablet").value.startswith("No effect")
     assert api.mutate("muc.exitRoom", room=room, nick="ali", resource="tablet").value
