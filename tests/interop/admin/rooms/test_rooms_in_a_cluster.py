@@ -1,11 +1,13 @@
 """The room commands work on a node that has neither the room nor the user's session."""
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
+from dataclasses import replace
 
 import pytest
 from ports import free_port
+from support.graphql import as_user
 from support.rooms import await_subject, await_text, full_jid, light_room, muc_room
-from support.server import Server
+from support.server import SUBDOMAIN, Server, unique
 
 pytestmark = pytest.mark.long
 NODES = 3
@@ -72,3 +74,24 @@ def test_muc_light_commands(nodes, log_in):
         await_text(member, room, f'"none">{romeo.jid}<')
         api.call("muc_light/deleteRoom", room=room)
         await_text(owner, room, "#destroy")
+
+
+def test_the_user_api(nodes, log_in):
+    alice, bob = nodes[0].account("alice", SUBDOMAIN), nodes[0].account("bob", SUBDOMAIN)
+    owner, guest = as_user(alice), as_user(replace(bob, server=nodes[1]))
+    service, session = f"conference.{SUBDOMAIN}", log_in(bob, "phone", server=nodes[2])
+
+    def create():
+        assert owner.mutate("muc.createInstantRoom", "jid", room=f"{unique('hall')}@{service}", nick="ali").value
+
+    for room in room_of_each_node(nodes[0], service, create):
+        assert guest.mutate("muc.enterRoom", room=room, nick="bobby", resource="phone").value
+        await_subject(session, room)
+        assert guest.mutate("muc.sendMessageToRoom", room=room, body="hello").value
+        await_text(session, room, "hello")
+        assert guest.query("muc.listRoomUsers", "nick jid", room=room).value == [{"nick": "bobby", "jid": None}]
+        assert guest.mutate("muc.deleteRoom", room=room).code == "not_allowed"
+        assert owner.mutate("muc.deleteRoom", room=room).value
+    assert guest.query("session.countResources").value == 1
+    nodes[0].call("account/changeUserPassword", user=bob.jid, newPassword="another password")
+    assert guest.query("session.countResources").rejection == (401, "wrong_credentials")
