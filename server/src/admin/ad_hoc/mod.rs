@@ -173,7 +173,7 @@ fn field(argument: &Argument) -> Element {
         _ => ("text-single", &[][..]),
     };
     forms::field(type_, var(argument), argument.summary())
-        .children(argument.definition.is_required_set().then(forms::required))
+        .children(argument.is_required.then(forms::required))
         .children(options.iter().map(forms::option))
 }
 
