@@ -67,6 +67,30 @@ pub async fn update<R>(
     collection(router.store(), owner).update(name, change).await
 }
 
+/// Removes a domain from all tokens, and deletes those that have no other domain.
+pub async fn remove_domain(router: &Router, domain: &str) -> Result<(), StoreError> {
+    let remove = |stored: &mut Option<StoredToken>| {
+        let Some(domains) = stored.as_mut().and_then(|token| token.domains.as_mut()) else {
+            return;
+        };
+        domains.retain(|own| own != domain);
+        if domains.is_empty() {
+            *stored = None;
+        }
+    };
+    for (name, token) in read(router.store()).await? {
+        if token.domains.iter().flatten().any(|own| own == domain) {
+            update(router, &name, remove).await?;
+            tracing::info!(
+                name,
+                domain,
+                "revoked a token's rights for a removed domain"
+            );
+        }
+    }
+    Ok(())
+}
+
 fn collection(store: &dyn Store, owner: AccountNumber) -> Collection<'_> {
     Collection {
         store,

@@ -8,6 +8,7 @@ use meerkat_config::{Config, Domain};
 use meerkat_net::tls::{CertificateError, StoredIdentity};
 use meerkat_router::session::End;
 use meerkat_services::accounts::AccountError;
+use meerkat_services::admin_tokens;
 use meerkat_services::domains::{self as stored, DomainState, SealedPair, StoredDomains};
 use meerkat_storage::{AccountPager, StoreError};
 
@@ -240,6 +241,9 @@ impl Node {
                         .await
                         .map_err(failed)?;
                     stored::write_admin_secret(router, name, None)
+                        .await
+                        .map_err(failed)?;
+                    admin_tokens::remove_domain(router, name)
                         .await
                         .map_err(failed)?;
                     stored::write(router, name, None).await.map_err(failed)?;

@@ -8,6 +8,7 @@ use futures_util::TryFutureExt;
 use meerkat_config::Domain;
 use meerkat_net::tls::pem::{self, PemContent};
 use meerkat_router::federation::WIRE_VERSION;
+use meerkat_services::admin_tokens;
 use meerkat_services::domains::{self, DomainState, SealedPair, StoredDomain, StoredDomains};
 use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
@@ -320,8 +321,10 @@ pub(super) async fn add(
         .map(|(chain, key)| seal(node, name, &chain, &key))
         .transpose()?;
     if known.is_none() {
-        // The admin of an earlier domain with this name must not get the new one.
+        // The admin and the tokens of an earlier domain with this name must not get the new one.
         domains::write_admin_secret(&node.router, name, None).await?;
+        admin_tokens::remove_domain(&node.router, name).await?;
+        admin.tokens.invalidate().await;
     }
     let domain = StoredDomain {
         state,
