@@ -4,6 +4,7 @@ from urllib.parse import quote
 
 import pytest
 from support import http
+from support.rooms import full_jid, join, muc_room
 from support.server import BACKEND, DOMAIN, unique
 from support.waiting import eventually
 
@@ -233,6 +234,28 @@ def test_muc(server, rest, log_in):
     assert session.hears("Greetings!").type == "groupchat"
     assert [rest.status("DELETE", f"{rooms}/{name}/bobcat") for _ in range(2)] == [204, 204]
     session.sees_presence(f"{jid}/bobcat", "unavailable")
+
+
+def test_muc_message_needs_the_senders_rights(server, rest, log_in):
+    """src/muc/mod_muc_room.erl, `can_send_to_conference`: the room does not publish the text of a sender outside it."""
+    owner, offline = server.account(), server.account()
+    bob, absent, banned, muted = (log_in(server.account()) for _ in range(4))
+    room = muc_room(server, owner)
+    for session, nick in ((bob, "bob"), (banned, "banned"), (muted, "muted")):
+        join(session, room, nick)
+    server.call("muc/setUserAffiliation", room=room, user=banned.account.jid, affiliation="outcast")
+    server.call("muc/setUserRole", room=room, nick="muted", role="visitor")
+
+    def send(sender, body="Rejected", to=room):
+        return rest.status("POST", f"mucs/{DOMAIN}/{to.partition('@')[0]}/messages", {"from": sender, "body": body})
+
+    accounts = [offline.jid, NOBODY, *(session.account.jid for session in (absent, banned, muted))]
+    assert [send(jid) for jid in accounts] == [403] * 5
+    assert [send(full_jid(session)) for session in (absent, banned, muted)] == [400, 400, 403]
+    assert (send(f"{owner.jid}/gone"), send(owner.jid, to="missing")) == (404, 404)
+    assert [send(bob.account.jid, "Bare"), send(full_jid(bob), "Full"), send(owner.jid, "Owner")] == [204] * 3
+    assert [bob.hears(body).sender for body in ("Bare", "Full", "Owner")] == [f"{room}/bob", f"{room}/bob", room]
+    assert "Rejected" not in bob.bodies()
 
 
 def test_muc_light(server, rest, log_in):

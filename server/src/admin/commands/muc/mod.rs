@@ -117,7 +117,8 @@ pub enum MucCommand {
         /// The message body
         #[arg(long)]
         body: String,
-        /// Apply the sender's own rights: fail unless it is in the room and has voice
+        /// Apply the sender's own rights: fail unless it is in the room and has voice. The sender
+        /// may then be a bare JID, and an owner's bare JID need not be in the room
         #[arg(long, requires = "from")]
         #[serde(default)]
         as_user: bool,
@@ -422,11 +423,13 @@ async fn send_message(
         .with_child(&Element::new("body", ns::CLIENT).text(&body));
     let room = room.find(admin)?;
     match from {
-        Some(from) if as_user => {
-            let from = occupant::find_sender(&room, &from).await?;
-            room.send_as(from, room.jid.jid(), message).await?;
-            Ok(room.change("sent"))
-        }
+        Some(from) if as_user => match occupant::find_speaker(&room, &from).await? {
+            occupant::Speaker::Session(session) => {
+                room.send_as(session, room.jid.jid(), message).await?;
+                Ok(room.change("sent"))
+            }
+            occupant::Speaker::AbsentOwner => room.send(Some(from), message, "sent").await,
+        },
         _ => room.send(from, message, "sent").await,
     }
 }

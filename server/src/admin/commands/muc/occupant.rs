@@ -158,6 +158,33 @@ async fn password_for(room: &Target<'_>, user: &BareJid) -> Result<String, Refus
     }
 }
 
+/// The sender of a message to all occupants.
+pub(super) enum Speaker {
+    /// A session, whose rights the room checks.
+    Session(Jid),
+    /// An owner that has no session in the room.
+    AbsentOwner,
+}
+
+/// Like [`find_sender`], but an operator may omit the resource too. An owner then need not be in the
+/// room: MongooseIM's REST API creates a room by joining it with the owner's bare JID, and backends
+/// send from that JID afterwards.
+pub(super) async fn find_speaker(room: &Target<'_>, text: &str) -> Result<Speaker, Refusal> {
+    let jid = args::address(text)?;
+    if room.admin.user.is_some() || jid.is_full() {
+        return find_sender(room, text).await.map(Speaker::Session);
+    }
+    if let Some(session) = room.session_of(&jid.bare()).await? {
+        return Ok(Speaker::Session(session));
+    }
+    let owners = room.list("affiliation", "owner").await?;
+    if owners.iter().any(|owner| owner.jid == jid.as_str()) {
+        return Ok(Speaker::AbsentOwner);
+    }
+    let why = format!("{jid} is neither an occupant nor an owner of {}", room.jid);
+    Err(Refusal::new(Code::NotAllowed, why))
+}
+
 /// Like [`find_session`], but a user may omit the resource. Its session in the room is then
 /// preferred.
 pub(super) async fn find_sender(room: &Target<'_>, text: &str) -> Result<Jid, Refusal> {

@@ -40,6 +40,7 @@ pub async fn send(call: &Call) -> Answer {
         "room": room(call, call.segment("room")?)?,
         "from": call.text("from")?,
         "body": call.text("body")?,
+        "asUser": true,
     });
     Ok(call.perform("muc/sendMessageToRoom", arguments).await?)
 }
