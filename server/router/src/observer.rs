@@ -2,8 +2,8 @@
 //! account receives.
 //!
 //! An observer is in the session table, so other nodes forward the account's messages to its node.
-//! It never sends presence and acknowledges nothing. The offline queue and push notifications
-//! therefore work as if it did not exist (delivery: waits-until-acknowledged).
+//! It never sends presence, so it gets no backlog, and push notifications work as if it did not
+//! exist. Only a consuming observer acknowledges messages (delivery: waits-until-acknowledged).
 
 use std::net::{Ipv4Addr, SocketAddr};
 use std::sync::Arc;
@@ -19,13 +19,27 @@ use crate::session::{Addressing, ClientConnection, Delivery, End, MailboxBounds,
 
 /// The session table has no other field in which all nodes could recognize an observer.
 const RESOURCE_PREFIX: &str = "meerkat-observer-";
+/// The longer prefix of a consuming observer.
+const CONSUMER_PREFIX: &str = "meerkat-observer-consuming-";
 /// Maximum observers of one account, on all nodes.
 const MAX_PER_ACCOUNT: usize = 10;
 
+/// The effect of an observer on the account's offline queue.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ObserverMode {
+    /// Messages stay in the queue.
+    Watch,
+    /// A message leaves the queue with [`Observer::confirm`].
+    Consume,
+}
+
 /// The receiving end of an observer's session. Dropping it ends the session.
 pub struct Observer {
+    router: Arc<Router>,
     session: Arc<Session>,
     messages: mpsc::Receiver<Arc<Delivery>>,
+    /// The message that a consuming observer has returned last, until it is confirmed.
+    unconfirmed: Option<Arc<Delivery>>,
 }
 
 /// The reason why an observer could not be opened.
@@ -54,25 +68,38 @@ pub fn is_observer_jid(jid: &Jid) -> bool {
         .is_some_and(|resource| resource.starts_with(RESOURCE_PREFIX))
 }
 
+/// Returns whether a session is an observer that takes messages from the offline queue.
+pub fn is_consumer(entry: &Entry) -> bool {
+    entry.presence == Presence::None && is_consumer_jid(&entry.jid)
+}
+
+fn is_consumer_jid(jid: &Jid) -> bool {
+    jid.resource()
+        .is_some_and(|resource| resource.starts_with(CONSUMER_PREFIX))
+}
+
 impl Observer {
     /// Opens an observer of the account. A reader that falls behind by more than `bounds` ends it.
     pub async fn open(
         router: &Arc<Router>,
         account: &BareJid,
+        mode: ObserverMode,
         bounds: MailboxBounds,
     ) -> Result<Observer, ObserverError> {
         let (opened, result) = oneshot::channel();
         let (router, account) = (router.clone(), account.clone());
         // The task leaves the session table in order, also if the caller is cancelled.
         tokio::spawn(async move {
-            let session = match router.bind_observer(&account, bounds).await {
+            let session = match router.bind_observer(&account, mode, bounds).await {
                 Ok(session) => session,
                 Err(error) => return drop(opened.send(Err(error))),
             };
             let (sender, messages) = mpsc::channel(1);
             let observer = Observer {
+                router: router.clone(),
                 session: session.clone(),
                 messages,
+                unconfirmed: None,
             };
             drop(opened.send(Ok(observer)));
             let end = router.forward_messages(&session, sender).await;
@@ -91,12 +118,26 @@ impl Observer {
         let Some(delivery) = self.messages.recv().await else {
             return Err(self.session.ended().unwrap_or(End::Failed));
         };
+        self.unconfirmed = is_consumer_jid(&self.session.jid).then(|| delivery.clone());
         let stanza = delivery.stanza.clone();
         Ok(match delivery.addressing {
             Addressing::Unchanged => stanza,
             Addressing::FullJid => stanza.with_to(self.session.jid.clone()),
             Addressing::BareJid => stanza.with_to(self.session.jid.to_bare()),
         })
+    }
+
+    /// Reports that the subscriber has the last message. A consuming observer acknowledges it.
+    pub fn confirm(&mut self) {
+        let Some(delivery) = self.unconfirmed.take() else {
+            return;
+        };
+        delivery.acknowledge();
+        if let Some(id) = delivery.saved
+            && self.session.release(id)
+        {
+            self.router.store().acknowledged(self.session.account, id);
+        }
     }
 }
 
@@ -121,7 +162,9 @@ impl Router {
                 && let Some(session) = self.sessions.find(entry.session)
                 && !session.denies(delivered.stanza)
             {
-                let copy = Delivery::copy(delivered.stanza.clone(), delivered.time, None);
+                // As with a carbon, acknowledging a consumer's copy acknowledges the original.
+                let original = delivered.original.filter(|_| is_consumer(entry));
+                let copy = Delivery::copy(delivered.stanza.clone(), delivered.time, original);
                 session.put(Arc::new(copy));
             }
         }
@@ -130,6 +173,7 @@ impl Router {
     async fn bind_observer(
         self: &Arc<Self>,
         account: &BareJid,
+        mode: ObserverMode,
         bounds: MailboxBounds,
     ) -> Result<Arc<Session>, ObserverError> {
         let find_number = async || match self.accounts.find(account).get().await {
@@ -142,7 +186,11 @@ impl Router {
         if entries.iter().filter(|entry| is_observer(entry)).count() >= MAX_PER_ACCOUNT {
             return Err(ObserverError::TooMany);
         }
-        let resource = format!("{RESOURCE_PREFIX}{}", random_id());
+        let prefix = match mode {
+            ObserverMode::Watch => RESOURCE_PREFIX,
+            ObserverMode::Consume => CONSUMER_PREFIX,
+        };
+        let resource = format!("{prefix}{}", random_id());
         let jid = account.with_resource(&resource);
         let jid = jid.map_err(|_| ObserverError::NoAccount)?;
         let connection = ClientConnection {
@@ -199,7 +247,9 @@ impl Router {
                 continue;
             }
             // A saved message that an older node addressed to this session stays pending.
-            if delivery.saved.is_some_and(|id| session.release(id)) {
+            if !is_consumer_jid(&session.jid)
+                && delivery.saved.is_some_and(|id| session.release(id))
+            {
                 self.send_backlog_of(&account);
             }
             permit.send(delivery);
@@ -210,6 +260,10 @@ impl Router {
         session.end(end);
         let left = std::iter::from_fn(|| session.take()).collect();
         self.close_session(session, end, left).await;
+        // `left` lacks the messages that were passed on but not confirmed.
+        if !session.unacknowledged().is_empty() {
+            self.send_backlog_of(&session.jid.bare());
+        }
         session.control.finished();
     }
 }

@@ -14,6 +14,7 @@ use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
 use meerkat_router::hooks::{
     AnswerIq, Iq, IqResult, MaybeReady, OnReceived, RoutedStanza, Verdict,
 };
+use meerkat_router::observer::is_consumer;
 use meerkat_router::quota::OfflineQuota;
 use meerkat_router::storable::is_queued;
 use meerkat_router::{Router, retry_later_error};
@@ -77,7 +78,7 @@ impl OnReceived for Offline {
             |entry: &cluster::Entry| routed.stanza.to.as_ref().is_some_and(|to| *to == entry.jid);
         if entries
             .iter()
-            .any(|e| e.presence == Presence::Willing || addressed(e))
+            .any(|e| e.presence == Presence::Willing || addressed(e) || is_consumer(e))
         {
             MaybeReady::Now(Verdict::Pass)
         } else {

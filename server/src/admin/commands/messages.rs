@@ -1,10 +1,10 @@
-//! The commands of `meerkatctl stanza` that read an account's messages. Neither acknowledges a
-//! message, so the account's clients still receive all of them.
+//! The commands of `meerkatctl stanza` that read an account's messages. Only a subscription with
+//! `--consume` acknowledges them; otherwise the account's clients still receive all of them.
 
 use std::fmt;
 
 use meerkat_base::time::Millis;
-use meerkat_router::observer::{Observer, ObserverError};
+use meerkat_router::observer::{Observer, ObserverError, ObserverMode};
 use meerkat_router::session::{End, MailboxBounds};
 use meerkat_services::accounts::AccountError;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd, RemoteJidHash};
@@ -56,6 +56,10 @@ pub struct SubscribeForMessages {
     /// The account whose incoming messages are printed
     #[arg(long, value_name = "JID")]
     pub caller: String,
+    /// Remove each message from the offline queue once it is handed over; it stays in the archive
+    #[arg(long)]
+    #[serde(default)]
+    pub consume: bool,
 }
 
 /// A message that an account has sent or received.
@@ -184,7 +188,12 @@ pub(super) async fn subscribe(
         Refusal::new(Code::Limit, why)
     })?;
     let node = &admin.node;
-    let mut observer = observe(admin, &jid).await?;
+    let mode = if arguments.consume {
+        ObserverMode::Consume
+    } else {
+        ObserverMode::Watch
+    };
+    let mut observer = observe(admin, &jid, mode).await?;
     items.opened();
     loop {
         let message = tokio::select! {
@@ -195,17 +204,22 @@ pub(super) async fn subscribe(
         let message = message.map_err(ended)?;
         let message = describe(&message, &jid, node.router.now());
         items.send(message).await?;
+        observer.confirm();
     }
 }
 
 /// Opens a session of the account that has no client.
-pub(super) async fn observe(admin: &Admin, jid: &BareJid) -> Result<Observer, Refusal> {
+pub(super) async fn observe(
+    admin: &Admin,
+    jid: &BareJid,
+    mode: ObserverMode,
+) -> Result<Observer, Refusal> {
     let config = admin.node.config();
     let bounds = MailboxBounds::new(
         config.limits.mailbox_stanzas as usize,
         config.limits.mailbox_bytes as usize,
     );
-    let opened = Observer::open(&admin.node.router, jid, bounds).await;
+    let opened = Observer::open(&admin.node.router, jid, mode, bounds).await;
     opened.map_err(|error| match error {
         ObserverError::NoAccount => AccountError::Missing(jid.clone()).into(),
         ObserverError::TooMany => Refusal::new(Code::Limit, error.to_string()),

@@ -10,10 +10,10 @@ OBSERVER = "/meerkat-observer-"
 class MessageStream:
     """It is created once the subscription has started or failed. Use it in a `with` statement."""
 
-    def __init__(self, server, jid, token=None):
+    def __init__(self, server, jid, token=None, **options):
         self.connection = http.client.HTTPConnection("127.0.0.1", server.ports["api"], timeout=plain.TIMEOUT)
         headers = {**plain.bearer(token or server.token), "Content-Type": "application/json"}
-        self.connection.request("POST", "/v1/stanza/subscribeForMessages", json.dumps({"caller": jid}), headers)
+        self.connection.request("POST", "/v1/stanza/subscribeForMessages", json.dumps({"caller": jid, **options}), headers)
         self.response = self.connection.getresponse()
 
     def __enter__(self):

@@ -3,6 +3,7 @@
 use meerkat_config::MUC_LABEL;
 use meerkat_modules::muc::affiliation::Affiliation;
 use meerkat_modules::muc::{nick, operator};
+use meerkat_router::observer::ObserverMode;
 use serde::{Deserialize, Serialize};
 use xmpp_core::{BareJid, Element, Stanza, Type, forms, ns};
 
@@ -133,7 +134,7 @@ async fn create_as_user(
         return Err(Refusal::new(Code::Exists, why).about(Subject::Room));
     }
     // Only a session can join, and the user may have none.
-    let session = messages::observe(room.admin, user).await?;
+    let session = messages::observe(room.admin, user, ObserverMode::Watch).await?;
     occupant::join(room, session.jid().clone(), nick, None).await?;
     let persistent = forms::boolean_field("muc#roomconfig_persistentroom", "", true);
     let form = Element::new("x", ns::DATA_FORMS).attr("type", "submit");

@@ -26,7 +26,9 @@ pub const CATEGORY: Category = Category {
         Operation::command("stanza/sendStanza")
             .arguments(with_bounce)
             .recover(address_error),
-        Operation::command("stanza/subscribeForMessages").extensions(Value::clone),
+        Operation::command("stanza/subscribeForMessages")
+            .arguments(with_consume)
+            .extensions(Value::clone),
         Operation::not_supported(
             "subscribeForTraffic",
             "the server does not capture its traffic; use subscribeForMessages or tracing",
@@ -38,6 +40,13 @@ pub const CATEGORY: Category = Category {
 fn with_bounce(arguments: &Value) -> Value {
     let mut arguments = arguments.clone();
     arguments["bounce"] = true.into();
+    arguments
+}
+
+/// MongooseIM's subscription is a session, so its messages are not kept for other clients.
+fn with_consume(arguments: &Value) -> Value {
+    let mut arguments = arguments.clone();
+    arguments["consume"] = true.into();
     arguments
 }
 
