@@ -65,3 +65,21 @@ def test_subscription_sees_each_message_once(nodes, log_in):
             session.hears(body)
         nodes[2].call("session/kickUserSession", user=observers(nodes[2], juliet.jid)[0])
         assert stream.end() == "notAllowed"
+
+
+def test_subscription_consumes_messages_from_all_nodes(nodes, log_in):
+    bot = nodes[0].account("bot")
+
+    def say(node, body):
+        node.call("stanza/sendMessage", **{"from": DOMAIN, "to": bot.jid, "body": body})
+
+    with MessageStream(nodes[0], bot.jid, consume=True) as stream:
+        for node in nodes:
+            eventually(lambda node=node: observers(node, bot.jid), "the session table")
+            say(node, "Consumed")
+            assert stream.body() == "Consumed"
+    eventually(lambda: not observers(nodes[0], bot.jid), "the subscription to end")
+    say(nodes[0], "Queued")
+    session = log_in(bot)
+    session.hears("Queued")
+    assert session.bodies() == ["Queued"]
