@@ -59,7 +59,7 @@ function create(domains) {
       const { name, token } = await call("token/create", {
         name: value("name").trim(),
         role: value("role"),
-        domain: value("domain") ? [value("domain")] : [],
+        domain: value("domain") ? [value("domain")] : null,
         days: value("days") === "never" ? null : Number(value("days")),
       });
       return () => show(`Token ${name}`,

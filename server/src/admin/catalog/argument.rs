@@ -69,6 +69,11 @@ impl Argument {
         })
     }
 
+    /// Returns whether the argument is a list of domains.
+    pub(super) fn is_domain_list(&self) -> bool {
+        self.is_list && self.name == "domain"
+    }
+
     /// Returns the first sentence of the help text. Later sentences may apply only to the shell.
     pub fn summary(&self) -> &str {
         super::first_sentence(&self.description)

@@ -24,6 +24,12 @@ impl CatalogEntry {
         for argument in &self.arguments {
             match object.remove(&argument.name).unwrap_or_default() {
                 Value::Null => {}
+                // The parser would take it for a missing argument, which means all domains.
+                Value::Array(items) if items.is_empty() && argument.is_domain_list() => {
+                    let name = &argument.name;
+                    let why = format!("the argument {name} is empty; omit it for all domains");
+                    return Err(bad(why));
+                }
                 Value::Array(items) if argument.is_list => {
                     for item in items {
                         values.push((argument, text(argument, item)?));

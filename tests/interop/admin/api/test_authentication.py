@@ -65,3 +65,28 @@ def test_trusted_network_needs_no_password_except_from_a_browser(start_server, n
     assert status(port, {"X-Forwarded-For": "192.0.2.1", "Origin": "https://evil.example"}) == 401
     assert status(port, {"Sec-Fetch-Site": "same-origin"}) == 401
     assert status(port, http.bearer("wrong")) == 401
+
+
+@pytest.mark.long
+def test_a_proxy_does_not_lend_its_address_to_its_clients(start_server):
+    listed, unlisted = free_port(), free_port()
+    networks = {"without_password_from": ["127.0.0.1", "192.0.2.1"]}
+    start_server({"listen": {"admin": [
+        {"port": listed, "trusted_proxies": ["127.0.0.1"], **networks}, {"port": unlisted, **networks},
+    ]}})
+    assert status(listed, {"X-Forwarded-For": "192.0.2.1"}) == status(unlisted) == 200
+    for headers in (
+        {}, {"X-Forwarded-For": "192.0.2.9"}, {"X-Forwarded-For": "unknown"}, {"X-Forwarded-For": "127.0.0.1"},
+        {"X-Forwarded-For": "192.0.2.9", "Forwarded": "for=192.0.2.1"},
+    ):
+        assert status(listed, headers) == 401, headers
+    for headers in ({"X-Forwarded-For": "192.0.2.1"}, {"Forwarded": "for=192.0.2.1"}, {"X-Real-IP": "192.0.2.1"}):
+        assert status(unlisted, headers) == 401, headers
+        assert status(unlisted, headers | http.basic(*BACKEND)) == 200
+
+
+def test_an_empty_list_of_domains_does_not_mean_all_domains(server):
+    name = unique("empty")
+    response = server.post("token/create", {"name": name, "role": "manage", "domain": []})
+    assert (response.status, response.json["message"]) == (400, "the argument domain is empty; omit it for all domains")
+    assert name not in [token["name"] for token in server.call("token/list")]

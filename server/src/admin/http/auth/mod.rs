@@ -20,6 +20,9 @@ use super::AdminSite;
 use crate::admin::password::Password;
 use crate::admin::{Caller, Interface, Refusal};
 
+/// The headers that show that a request has passed a reverse proxy.
+const FORWARDING_HEADERS: [&str; 3] = ["forwarded", "x-forwarded-for", "x-real-ip"];
+
 /// The reason why a request has no caller.
 #[derive(Debug, thiserror::Error)]
 pub enum AuthFailure {
@@ -214,9 +217,29 @@ impl AdminSite {
     /// Returns whether a request needs no credentials. A web page could make a browser inside the
     /// trusted network send it, so a request with a browser's headers is never trusted.
     fn is_trusted(&self, address: IpAddr, request: &Parts) -> bool {
+        let has = |name: &str| request.headers.contains_key(name);
         let networks = &self.listener.without_password_from;
-        let is_browser =
-            request.headers.contains_key(ORIGIN) || request.headers.contains_key("sec-fetch-site");
-        !is_browser && networks.iter().any(|network| network.contains(address))
+        if has(ORIGIN.as_str()) || has("sec-fetch-site") {
+            return false;
+        }
+        // The address is a proxy's own if its headers are missing, invalid or contradictory, which
+        // any client of the proxy can cause.
+        if self.is_proxy(address) || !networks.iter().any(|network| network.contains(address)) {
+            return false;
+        }
+        // A proxy that is not listed would lend its address to all its clients.
+        !FORWARDING_HEADERS.into_iter().any(has) || self.is_proxy(peer_address(request))
     }
+
+    fn is_proxy(&self, address: IpAddr) -> bool {
+        let proxies = &self.listener.trusted_proxies;
+        proxies.iter().any(|network| network.contains(address))
+    }
+}
+
+/// Returns the address of the connection's peer, whatever the request's headers report.
+fn peer_address(request: &Parts) -> IpAddr {
+    let mut direct = request.clone();
+    direct.headers.clear();
+    client_address(&direct)
 }
