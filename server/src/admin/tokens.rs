@@ -16,8 +16,13 @@ const MAX_AGE: Duration = Duration::from_secs(5);
 #[derive(Default)]
 pub(super) struct TokenCache {
     current: ArcSwapOption<Snapshot>,
-    /// Held during a read, so that concurrent requests share it.
-    reading: tokio::sync::Mutex<()>,
+    /// Held during a read, so that concurrent requests share it. It has the last failed read.
+    reading: tokio::sync::Mutex<Option<FailedRead>>,
+}
+
+struct FailedRead {
+    ended: Instant,
+    error: StoreError,
 }
 
 struct Snapshot {
@@ -66,13 +71,24 @@ impl TokenCache {
         if let Some(snapshot) = recent() {
             return Ok(snapshot.by_hash.get(hash).cloned());
         }
-        let _reading = self.reading.lock().await;
+        let arrived = Instant::now();
+        let mut last_failure = self.reading.lock().await;
         let snapshot = match recent() {
             Some(snapshot) => snapshot,
             None => {
+                // If each queued request repeated a read that times out, their delays would add up.
+                if let Some(failure) = last_failure.as_ref().filter(|read| read.ended > arrived) {
+                    return Err(failure.error.clone());
+                }
                 let taken = Instant::now();
-                let tokens = admin_tokens::read(store).await?.into_iter();
+                let tokens = admin_tokens::read(store).await.inspect_err(|error| {
+                    *last_failure = Some(FailedRead {
+                        ended: Instant::now(),
+                        error: error.clone(),
+                    });
+                })?;
                 let by_hash = tokens
+                    .into_iter()
                     .map(|token| (token.1.hash.clone(), Arc::new(token)))
                     .collect();
                 let snapshot = Arc::new(Snapshot { taken, by_hash });
