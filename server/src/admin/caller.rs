@@ -21,6 +21,8 @@ pub struct Caller {
     pub domains: Option<Vec<String>>,
     /// The account of a user, who has only the rights of its XMPP client. `None` for an operator.
     pub account: Option<BareJid>,
+    /// Whether the caller has authenticated with the admin password of its domain.
+    pub is_domain_admin: bool,
 }
 
 string_enum! {
@@ -51,6 +53,7 @@ impl Caller {
             role: AdminRole::Admin,
             domains: None,
             account: None,
+            is_domain_admin: false,
         }
     }
 
@@ -65,6 +68,7 @@ impl Caller {
             role: AdminRole::Monitor,
             domains: Some(Vec::new()),
             account: Some(account),
+            is_domain_admin: false,
         }
     }
 

@@ -139,12 +139,13 @@ impl Admin {
         let call = Invocation::new(&command);
         let stops_server = command.stops_server();
         let record = PendingRecord::new(self, caller, &call);
-        let for_user = caller.account.as_ref().map(|account| Admin {
-            user: Some(account.clone()),
+        let restricted = (!caller.is_unrestricted()).then(|| Admin {
+            user: caller.account.clone(),
+            is_restricted: true,
             ..self.clone()
         });
         let runner = Runner {
-            admin: for_user.as_ref().unwrap_or(self),
+            admin: restricted.as_ref().unwrap_or(self),
             output,
         };
         let outcome = match self.admit(caller, &call).await {

@@ -54,6 +54,9 @@ pub struct Admin {
     /// The account whose user runs the current command, or `None` for an operator. Only
     /// [`Admin::run`] sets it. See `user_rules` for what it requires of a handler.
     user: Option<BareJid>,
+    /// Whether the caller of the current command lacks the role `admin` for all domains. Only
+    /// [`Admin::run`] sets it. See [`Admin::is_protected`].
+    is_restricted: bool,
     logging: Arc<Logging>,
     listening: Listening,
     /// The value of `--config`. The file is located again at each reload.
@@ -80,6 +83,7 @@ impl Admin {
             tokens: Arc::default(),
             user_limits: Arc::default(),
             user: None,
+            is_restricted: false,
             logging,
             listening,
             config_option,

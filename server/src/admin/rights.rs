@@ -23,7 +23,7 @@ impl Admin {
         if let Some(user) = &caller.account {
             return self.authorize_user(user, rule, call).await;
         }
-        if !caller.role.includes(rule.role) {
+        if !rule.accepts_role_of(caller) {
             return forbidden(format!("{name} requires the role {}", rule.role));
         }
         if caller.is_unrestricted() {
@@ -154,6 +154,12 @@ impl Admin {
             ));
         }
         Ok(())
+    }
+
+    /// Returns whether the current command must leave an account's data alone. A command that
+    /// deletes from all accounts of a domain calls this, because its arguments name none of them.
+    pub(super) fn is_protected(&self, account: &BareJid) -> bool {
+        self.is_restricted && self.node.config().general.admins.contains(account)
     }
 
     /// An invitee who may choose any name could register a missing account of `general.admins`.

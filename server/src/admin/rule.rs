@@ -22,6 +22,8 @@ pub struct Rule {
     pub is_ad_hoc: bool,
     /// Whether the command is a list that never ends, and sends each item when it occurs.
     pub is_stream: bool,
+    /// Whether a domain admin may run the command although it lacks `role`.
+    pub is_for_domain_admin: bool,
 }
 
 /// What a command does, which determines how it is audited.
@@ -102,6 +104,14 @@ impl Rule {
         }
     }
 
+    /// Lets a domain admin run the command for its domain, whatever the role.
+    pub const fn also_for_domain_admin(self) -> Rule {
+        Rule {
+            is_for_domain_admin: true,
+            ..self
+        }
+    }
+
     const fn new(
         command: &'static str,
         role: AdminRole,
@@ -115,12 +125,18 @@ impl Rule {
             targets,
             is_ad_hoc: true,
             is_stream: false,
+            is_for_domain_admin: false,
         }
+    }
+
+    /// Returns whether the caller's role is sufficient.
+    pub fn accepts_role_of(&self, caller: &Caller) -> bool {
+        caller.role.includes(self.role) || (self.is_for_domain_admin && caller.is_domain_admin)
     }
 
     /// Returns whether the caller can run the command with some arguments.
     pub fn is_available_to(&self, caller: &Caller) -> bool {
-        caller.role.includes(self.role) && (caller.domains.is_none() || self.has_scope())
+        self.accepts_role_of(caller) && (caller.domains.is_none() || self.has_scope())
     }
 
     /// Returns whether a caller that is limited to domains can run the command.

@@ -76,8 +76,8 @@ pub(super) const RULES: &[Rule] = &[
     Rule::monitor("domain/domainDetails", &[Scope("domain")]).ad_hoc(false),
     Rule::monitor("domain/allDomains", &[]).ad_hoc(false),
     Rule::monitor("domain/domainsByHostType", &[]).ad_hoc(false),
-    // A domain admin may change its own password, which grants no more than the role `manage`.
-    Rule::manage("domain/setDomainPassword", Change, &[Scope("domain")]).ad_hoc(false),
+    // The password outlives the credentials that set it, as a token does.
+    Rule::admin("domain/setDomainPassword", Change, &[Scope("domain")]).also_for_domain_admin(),
     Rule::admin("domain/deleteDomainPassword", Change, &[Scope("domain")]),
 ];
 
@@ -280,8 +280,20 @@ pub(super) async fn set_state(
         Some(domain) if domain.state == DomainState::Removing && state != domain.state => {
             Err(being_removed(&name))
         }
+        Some(_) if state != DomainState::Enabled && has_protected_account(admin, &name) => {
+            let why = format!(
+                "{name} has an account in general.admins, so this requires the role admin for all domains"
+            );
+            Err(Refusal::new(Code::Forbidden, why))
+        }
         Some(domain) => store(node, &name, StoredDomain { state, ..domain }, outcome).await,
     }
+}
+
+fn has_protected_account(admin: &Admin, domain: &str) -> bool {
+    let config = admin.node.config();
+    let mut accounts = config.general.admins.iter();
+    accounts.any(|account| account.domain() == domain && admin.is_protected(account))
 }
 
 /// Reads the domains that were added at run time, except those that are now in `general.hosts`.

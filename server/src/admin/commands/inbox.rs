@@ -124,7 +124,7 @@ async fn flush_domains(admin: &Admin, domains: &[String], before: Millis) -> Res
         }
         for (number, jid) in page {
             after = number;
-            if domains.iter().any(|domain| domain == jid.domain()) {
+            if domains.iter().any(|domain| domain == jid.domain()) && !admin.is_protected(&jid) {
                 deleted += flush_account(admin, &jid, before).await?;
             }
         }

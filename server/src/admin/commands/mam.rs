@@ -226,7 +226,9 @@ async fn purge(admin: &Admin, arguments: Purge) -> Result<PurgeResult, Refusal> 
             let mut accounts = AccountPager::new(store, &domain);
             let mut messages = 0;
             while let Some(account) = accounts.next().await? {
-                messages += purge_one(store, account.number, before, arguments.dry_run).await?;
+                if !admin.is_protected(&account.jid) {
+                    messages += purge_one(store, account.number, before, arguments.dry_run).await?;
+                }
             }
             (domain.clone(), messages)
         }

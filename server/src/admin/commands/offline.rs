@@ -105,7 +105,10 @@ async fn delete(
             .await?;
         let Some(last) = page.last() else { break };
         after = Some(last.jid.clone());
-        let owners: Vec<AccountNumber> = page.iter().map(|account| account.number).collect();
+        let accounts = page
+            .iter()
+            .filter(|account| !admin.is_protected(&account.jid));
+        let owners: Vec<AccountNumber> = accounts.map(|account| account.number).collect();
         let owners = store.expired_owners(EntryKind::Queued, &owners, before);
         for owner in owners.await? {
             delete_from_queue(store, owner, before, &is_selected, &mut deleted).await?;

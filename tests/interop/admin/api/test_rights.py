@@ -13,7 +13,7 @@ MONITOR_COMMANDS = """
     stat/domainStats stat/globalStats
 """.split()
 ADMIN_CATEGORIES = {"audit", "certificate", "cluster", "domain", "server", "token"}
-MANAGE_EXCEPTIONS = {"cluster/sessions", "domain/setDomainPassword"}
+MANAGE_EXCEPTIONS = {"cluster/sessions"}
 # Other tests run these with sufficient rights. Here, they would disturb the commands that follow.
 DISRUPTIVE = """
     cluster/drain cluster/join cluster/leave domain/disable domain/disableDomain domain/remove domain/removeDomain

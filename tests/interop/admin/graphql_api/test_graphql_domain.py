@@ -94,6 +94,15 @@ def test_a_domain_admin_manages_only_its_domain(server, api, added):
     assert auth_type(GraphQL(server, client.headers)) == "wrong_credentials"
 
 
+def test_the_role_manage_cannot_set_a_password(server, added):
+    domain = added["domain"]
+    token = server.create_token("manage", domain)
+    assert server.post("domain/setDomainPassword", {"domain": domain, "password": PASSWORD}, token).status == 403
+    client = GraphQL(server, http.bearer(token), "graphql-domain")
+    assert client.mutate("domain.setDomainPassword", domain=domain, password=PASSWORD).rejection == (401, "no_permissions")
+    assert auth_type(as_domain_admin(server, domain)) == "wrong_credentials"
+
+
 def test_a_password_ends_at_once(server, api, added):
     domain = added["domain"]
     first, second = as_domain_admin(server, domain), as_domain_admin(server, domain, "second")

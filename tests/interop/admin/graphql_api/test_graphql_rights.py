@@ -96,7 +96,7 @@ def assert_allowed(result):
 def least_role(operation):
     if operation in MONITOR_OPERATIONS:
         return "monitor"
-    return "admin" if operation.split(".")[0] in ADMIN_CATEGORIES and operation != "domain.setDomainPassword" else "manage"
+    return "admin" if operation.split(".")[0] in ADMIN_CATEGORIES else "manage"
 
 
 @pytest.mark.parametrize("operation", sorted(UNSUPPORTED))

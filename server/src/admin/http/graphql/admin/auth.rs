@@ -73,6 +73,7 @@ async fn by_domain_password(
         role: AdminRole::Manage,
         domains: Some(vec![domain.to_owned()]),
         account: None,
+        is_domain_admin: true,
     })
 }
 
