@@ -13,6 +13,7 @@ mod cluster;
 mod credentials;
 mod dns;
 mod features;
+mod filter;
 mod listeners;
 mod machine;
 mod probe_client;
@@ -137,7 +138,7 @@ async fn diagnose(subject: &Subject<'_>) -> Vec<Finding> {
             })
         });
     let events = node.and_then(|node| node.events.as_deref());
-    let (names, ports, services, cluster, collector, backends, features, admins, webhooks) = tokio::join!(
+    let (names, ports, services, cluster, collector, backends, features, admins, webhooks, filter) = tokio::join!(
         dns::diagnose(config),
         listeners::diagnose(config, *listening),
         join_all(services),
@@ -146,7 +147,8 @@ async fn diagnose(subject: &Subject<'_>) -> Vec<Finding> {
         Box::pin(authentication::diagnose(config)),
         Box::pin(features::diagnose(subject)),
         Box::pin(administrator::diagnose(config, *node)),
-        Box::pin(webhooks::diagnose(config, events))
+        Box::pin(webhooks::diagnose(config, events)),
+        Box::pin(filter::diagnose(&config.modules.filter))
     );
     let now = SystemTime::now()
         .duration_since(UNIX_EPOCH)
@@ -165,6 +167,7 @@ async fn diagnose(subject: &Subject<'_>) -> Vec<Finding> {
     findings.extend(admins);
     findings.extend(services.into_iter().flatten());
     findings.extend(webhooks);
+    findings.extend(filter);
     findings.extend(backends);
     findings.extend(cluster);
     findings.extend(collector);

@@ -1,30 +1,44 @@
 //! The circuit breaker, which keeps a failing filter service from delaying every message.
 //!
 //! ```text
-//!  closed --- five consecutive failures ---> open: one message at a time probes the service
-//!     ^----------------- any success ----------'
+//!  closed --- five consecutive failures of three senders ---> open: single messages are probes
+//!     ^----------------------------- any success ---------------'
 //! ```
+//!
+//! A user may find a message on which a healthy service fails. Such a user must be able neither to
+//! open the breaker for all others, nor to keep it open by taking every probe.
 
+use std::collections::VecDeque;
 use std::time::Duration;
 
 use tokio::time::Instant;
+use xmpp_core::BareJid;
 
 const FAILURES_TO_OPEN: u32 = 5;
+const SENDERS_TO_OPEN: usize = 3;
 /// The time between a failure and the next probe.
 const PROBE_INTERVAL: Duration = Duration::from_secs(1);
 
 #[derive(Default)]
 pub struct CircuitBreaker {
     consecutive_failures: u32,
+    /// The last distinct senders among those failures, at most `SENDERS_TO_OPEN`.
+    failed_senders: VecDeque<BareJid>,
     /// `None` while the breaker is closed.
-    next_probe: Option<Instant>,
+    next_probes: Option<NextProbes>,
+}
+
+/// The earliest times of the next probes.
+struct NextProbes {
+    of_failed_senders: Instant,
+    of_others: Instant,
 }
 
 impl CircuitBreaker {
     /// Returns whether a request that ends by `deadline` may be sent. A probe whose outcome is
     /// never recorded does not block later ones.
-    pub fn admit(&mut self, now: Instant, deadline: Instant) -> bool {
-        match &mut self.next_probe {
+    pub fn admit(&mut self, sender: &BareJid, now: Instant, deadline: Instant) -> bool {
+        match self.next_probe(sender) {
             None => true,
             Some(next_probe) if now < *next_probe => false,
             Some(next_probe) => {
@@ -38,14 +52,38 @@ impl CircuitBreaker {
         *self = CircuitBreaker::default();
     }
 
-    pub fn record_failure(&mut self, now: Instant) {
+    pub fn record_failure(&mut self, sender: &BareJid, now: Instant) {
+        let next = now + PROBE_INTERVAL;
+        if let Some(next_probe) = self.next_probe(sender) {
+            *next_probe = next;
+        }
         self.consecutive_failures = self.consecutive_failures.saturating_add(1);
-        if self.consecutive_failures >= FAILURES_TO_OPEN {
-            self.next_probe = Some(now + PROBE_INTERVAL);
+        if !self.failed_senders.contains(sender) {
+            if self.failed_senders.len() == SENDERS_TO_OPEN {
+                self.failed_senders.pop_front();
+            }
+            self.failed_senders.push_back(sender.clone());
+        }
+        if self.consecutive_failures >= FAILURES_TO_OPEN
+            && self.failed_senders.len() == SENDERS_TO_OPEN
+        {
+            self.next_probes.get_or_insert(NextProbes {
+                of_failed_senders: next,
+                of_others: next,
+            });
         }
     }
 
     pub fn is_open(&self) -> bool {
-        self.next_probe.is_some()
+        self.next_probes.is_some()
+    }
+
+    fn next_probe(&mut self, sender: &BareJid) -> Option<&mut Instant> {
+        let probes = self.next_probes.as_mut()?;
+        Some(if self.failed_senders.contains(sender) {
+            &mut probes.of_failed_senders
+        } else {
+            &mut probes.of_others
+        })
     }
 }

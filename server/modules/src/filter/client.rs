@@ -13,7 +13,7 @@ use meerkat_telemetry::filter::{FilterFailure, FilterMetrics};
 use parking_lot::Mutex;
 use tokio::sync::Semaphore;
 use tokio::time::{Instant, timeout_at};
-use xmpp_core::Stanza;
+use xmpp_core::{BareJid, Jid, Stanza};
 
 use super::breaker::CircuitBreaker;
 use super::content::MessageText;
@@ -74,7 +74,11 @@ impl FilterClient {
         let metrics = &router.metrics().filter;
         let started = Instant::now();
         let deadline = started + self.timeout;
-        if !self.breaker.lock().admit(started, deadline) {
+        // The session has set `from`. A message without it would only bypass the breaker.
+        let sender = message.from.as_ref().map(Jid::bare);
+        if let Some(sender) = &sender
+            && !self.breaker.lock().admit(sender, started, deadline)
+        {
             metrics.failures.of(FilterFailure::CircuitOpen).add(1);
             return None;
         }
@@ -89,7 +93,9 @@ impl FilterClient {
             metrics.failures.of(error.reason()).add(1);
             self.log(error, settings);
         }
-        self.update_breaker(&outcome, settings, metrics);
+        if let Some(sender) = &sender {
+            self.update_breaker(sender, &outcome, settings, metrics);
+        }
         outcome.ok()
     }
 
@@ -131,6 +137,7 @@ impl FilterClient {
 
     fn update_breaker(
         &self,
+        sender: &BareJid,
         outcome: &Result<Decision, RequestError>,
         settings: &Filter,
         metrics: &FilterMetrics,
@@ -139,7 +146,7 @@ impl FilterClient {
         let was_open = breaker.is_open();
         match outcome {
             Ok(_) => breaker.record_success(),
-            Err(error) if error.is_outage() => breaker.record_failure(Instant::now()),
+            Err(error) if error.is_outage() => breaker.record_failure(sender, Instant::now()),
             Err(_) => {}
         }
         if breaker.is_open() == was_open {
@@ -180,7 +187,7 @@ impl RequestError {
     }
 
     /// Returns whether the error counts towards opening the circuit breaker. A status that blames
-    /// the request does not, or one user could open the breaker for all with oversized messages.
+    /// the request does not, because it comes from a service that works.
     fn is_outage(&self) -> bool {
         match self {
             RequestError::Status(status) => !matches!(status.as_u16(), 400 | 413 | 422),

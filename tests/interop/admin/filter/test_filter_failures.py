@@ -89,9 +89,9 @@ def test_the_circuit_breaker_opens_after_five_failures_and_closes_after_a_probe(
         assert juliet.hears(body) if on_failure == "allow" else error_of(session, id) == UNAVAILABLE
 
     service.default = 503
-    for _ in range(5):
+    for session in (log_in(server.account()), log_in(server.account()), romeo, romeo, romeo):
         assert metric(server, CIRCUIT_OPEN) == 0
-        assert_on_failure_applies(romeo)
+        assert_on_failure_applies(session)
     assert metric(server, CIRCUIT_OPEN) == 1
     assert "message filter unavailable" in server.log_text()
 
@@ -123,6 +123,43 @@ def test_messages_that_the_service_refuses_to_read_do_not_open_the_circuit_break
         romeo.say(juliet.account.jid, "too large")
     assert error_of(romeo, romeo.say(juliet.account.jid, "spam"))[1] == "policy-violation"
     assert (failures(server, "status"), metric(server, CIRCUIT_OPEN)) == (6, 0)
+
+
+@pytest.mark.long
+def test_two_accounts_cannot_open_the_circuit_breaker(service, start, log_in):
+    server, romeo, juliet = start()
+    service.responses |= {"poison": 500, "spam": {"action": "reject"}}
+    for session in (romeo, log_in(romeo.account, "phone"), juliet) * 3:
+        session.say(juliet.account.jid, "poison")
+        session.sync()
+    assert (failures(server, "status"), metric(server, CIRCUIT_OPEN)) == (9, 0)
+    other = log_in(server.account())
+    assert error_of(other, other.say(juliet.account.jid, "spam"))[1] == "policy-violation"
+
+
+@pytest.mark.long
+def test_a_sender_whose_probes_fail_does_not_keep_the_circuit_breaker_open(service, start, log_in):
+    server, romeo, juliet = start()
+    other, service.default = log_in(server.account()), 503
+    for session in (log_in(server.account()), juliet, romeo, romeo, romeo):
+        session.say(juliet.account.jid, "outage")
+        session.sync()
+    assert metric(server, CIRCUIT_OPEN) == 1
+    service.default = Held(500)
+    service.responses["spam"] = {"action": "reject"}
+    eventually(lambda: romeo.say(juliet.account.jid, "poison") and service.requests_for("poison"), "a probe")
+    assert error_of(other, other.say(juliet.account.jid, "spam"))[1] == "policy-violation"
+    service.default.release()
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("is_running", [True, False])
+def test_doctor_probes_the_service(service, start_server, is_running):
+    url = service.url if is_running else f"http://127.0.0.1:{free_port()}/filter"
+    server = start_server(service.settings(url=f"{url}?key=hunter2", on_failure="reject"))
+    [finding] = [one for one in server.call("server/doctor")["findings"] if one["check"] == "message filter"]
+    assert ("responds" if is_running else "all messages are rejected") in str(finding)
+    assert "hunter2" not in str(finding) and service.requests == []
 
 
 @pytest.mark.long
