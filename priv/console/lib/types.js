@@ -131,7 +131,7 @@
  *
  * @typedef {{
  *   version: string, node: string, uptime: number, ready: boolean, conditions: string[], cluster: ClusterStatus,
- *   memory?: {usedBytes: number, budgetBytes: number, stage: string},
+ *   memory?: {usedBytes: number, budgetBytes: number, stage: string}, servers: unknown[],
  * }} Status
  *
  * @typedef {{

@@ -88,7 +88,8 @@ function sessionState({ connection, sleeping, priority }) {
 function devices(user) {
   const revoke = (/** @type {string} */ id, /** @type {string} */ name) => ask({
     title: "Log device out",
-    description: `${name} loses its login tokens and push notifications, and its sessions are closed.`,
+    description: `${name} loses its login tokens and push notifications, and its sessions are closed. `
+      + "It can log in again if it has the account's password.",
     submit: "Log out",
     isDestructive: true,
     run: () => call("device/revoke", { user, id }),

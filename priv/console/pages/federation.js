@@ -23,16 +23,28 @@ export function federationPage() {
       description: "Connections with other XMPP servers and with components.",
       actions: button("Look up domain", lookUp, { icon: "search" }),
     }),
-    loader(() => list("s2s/list"), (reports) => {
+    loader(() => Promise.all([list("s2s/list"), isFederating()]), ([reports, isEnabled]) => {
       // An entry without a direction stands for a node that did not respond.
       const streams = reports.filter(({ direction }) => direction);
       return [
         ...reports.filter(({ direction }) => !direction).map(({ error }) => notice("warning", error)),
-        ...(streams.length > 0 ? [summary(streams), card({}, streamTable(streams))] : [card({}, emptyState("federation",
-          "No connections", "Meerkat connects to another server when one of your users writes to an address there."))]),
+        ...(streams.length > 0 ? [summary(streams), card({}, streamTable(streams))] : [card({}, noStreams(isEnabled))]),
       ];
     }, { isLive: true }),
   ];
+}
+
+/** A caller that may not read the server's status gets the default. */
+async function isFederating() {
+  return !may("server/status") || (await call("server/status")).servers.length > 0;
+}
+
+/** @param {boolean} isEnabled */
+function noStreams(isEnabled) {
+  return isEnabled
+    ? emptyState("federation", "No connections",
+      "Meerkat connects to another server when one of your users writes to an address there.")
+    : emptyState("federation", "Federation is disabled", "This node has no listener in listen.s2s, and no component is connected.");
 }
 
 /** @type {import("./index.js").Render} */

@@ -123,6 +123,8 @@ function domainOverview() {
     return { ...domain, sessions: await count("session/countSessions"), online: await count("account/countOnlineUsers") };
   }));
   return loader(load, (domains) => [
+    ...domains.filter(({ state }) => state !== "enabled").map(({ domain, state }) =>
+      notice("warning", `${domain} is ${state === "removing" ? "being removed" : state}, so its users cannot log in.`)),
     tiles(
       tile("Accounts", number(sum(domains.map(({ accounts }) => accounts))), `in ${counted(domains.length, "domain")}`),
       tile("Online", number(sum(domains.map(({ online }) => online))), "accounts with a session"),

@@ -83,3 +83,16 @@ def test_domain_token_sees_only_its_domain(site, browser, log_in):
     browser.click("Dismiss: paris@example.org")
     browser.submit("Dismiss reports")
     assert [entry["text"] for entry in site.call("report/list", jid="paris@example.org")] == [f"reported in {DOMAIN}"]
+
+
+def test_disabled_domain_and_federation_are_shown_as_such(start_server, browser):
+    server = start_server()
+    server.call("domain/add", domain="shop.example")
+    token = server.create_token("manage", "shop.example")
+    server.call("domain/disable", domain="shop.example")
+    browser.sign_in(server, token)
+    browser.sees("shop.example is disabled")
+    browser.click("Sign out")
+    browser.sees("Sign in to Meerkat")
+    browser.sign_in(server, server.token)
+    assert "Federation is disabled" in browser.visit("federation")
