@@ -38,6 +38,9 @@ pub enum Subject {
     Occupant,
     /// A disabled module, for commands whose released code is not `Code::Disabled`.
     Module,
+    /// A resource of the server that is exhausted for now, so that the same request may succeed
+    /// later. Any other `Code::Limit` needs a change of the request or of stored data.
+    Capacity,
 }
 
 /// Error codes, for scripts.
@@ -151,7 +154,9 @@ impl From<StoreError> for Refusal {
             // These messages are about an account or a contact, and need not mention the store.
             StoreError::Conflict(why) => Refusal::new(Code::NotFound, why),
             StoreError::Full(limit) => Refusal::new(Code::Limit, limit.to_string()),
-            StoreError::OutOfSpace(space) => Refusal::new(Code::Limit, space.to_string()),
+            StoreError::OutOfSpace(space) => {
+                Refusal::new(Code::Limit, space.to_string()).about(Subject::Capacity)
+            }
             StoreError::Unavailable(_) | StoreError::Corrupt(_) | StoreError::InDoubt(_) => {
                 Refusal::new(Code::Unavailable, error.to_string())
             }

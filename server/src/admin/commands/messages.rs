@@ -15,7 +15,7 @@ use xmpp_core::{BareJid, Jid, Stanza, ns};
 
 use super::text::one_line;
 use super::{args, stanza};
-use crate::admin::{Admin, Code, ItemSender, Refusal};
+use crate::admin::{Admin, Code, ItemSender, Refusal, Subject};
 
 /// Number of messages read from the store per query.
 const CHUNK: usize = 50;
@@ -185,7 +185,7 @@ pub(super) async fn subscribe(
     };
     let _permit = permits.try_acquire().map_err(|_| {
         let why = format!("a node may have at most {MAX_SUBSCRIPTIONS} subscriptions to messages");
-        Refusal::new(Code::Limit, why)
+        Refusal::new(Code::Limit, why).about(Subject::Capacity)
     })?;
     let node = &admin.node;
     let mode = if arguments.consume {
@@ -222,7 +222,9 @@ pub(super) async fn observe(
     let opened = Observer::open(&admin.node.router, jid, mode, bounds).await;
     opened.map_err(|error| match error {
         ObserverError::NoAccount => AccountError::Missing(jid.clone()).into(),
-        ObserverError::TooMany => Refusal::new(Code::Limit, error.to_string()),
+        ObserverError::TooMany => {
+            Refusal::new(Code::Limit, error.to_string()).about(Subject::Capacity)
+        }
         ObserverError::Unavailable => Refusal::new(Code::Unavailable, error.to_string()),
     })
 }

@@ -4,7 +4,7 @@ use std::fmt;
 use std::net::SocketAddr;
 use std::path::PathBuf;
 
-use meerkat_config::{HttpTls, LogLevel};
+use meerkat_config::{Config, HttpTls, LogLevel};
 use meerkat_storage::Finish;
 use serde::{Deserialize, Serialize};
 
@@ -392,9 +392,22 @@ async fn restart(admin: &Admin) -> Result<String, Refusal> {
         Some(file.as_path()).filter(|file| file.exists()),
         &meerkat_config::environment(),
     );
-    loaded.map_err(|problems| Refusal::new(Code::BadConfiguration, problems.to_string()))?;
+    let config =
+        loaded.map_err(|problems| Refusal::new(Code::BadConfiguration, problems.to_string()))?;
+    check_files(&config)?;
     admin.node.request_restart();
     Ok("The server is restarting".to_owned())
+}
+
+/// Fails if the configuration names a file that the next start could not read. For `--check` that
+/// is only a warning, but this process has the same user and file system as its successor.
+fn check_files(config: &Config) -> Result<(), Refusal> {
+    let unreadable = meerkat_config::unreadable_files(config);
+    if unreadable.is_empty() {
+        return Ok(());
+    }
+    let reasons: Vec<String> = unreadable.iter().map(ToString::to_string).collect();
+    Err(Refusal::new(Code::BadConfiguration, reasons.join("\n")))
 }
 
 /// `Admin::run` stops the node after this command: see `stops_server`.

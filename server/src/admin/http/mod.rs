@@ -18,7 +18,7 @@ use std::sync::Arc;
 use axum::Router;
 use axum::extract::State;
 use axum::http::HeaderValue;
-use axum::http::header::{CACHE_CONTROL, X_CONTENT_TYPE_OPTIONS};
+use axum::http::header::{CACHE_CONTROL, CONTENT_TYPE, X_CONTENT_TYPE_OPTIONS};
 use axum::middleware::map_response_with_state;
 use axum::response::Response;
 use meerkat_config::{AdminListener, AdminService};
@@ -26,6 +26,9 @@ use tokio::sync::Semaphore;
 
 use self::auth::RememberedPasswords;
 use super::{Admin, Code, Refusal};
+
+/// The content types of responses that never end.
+const STREAM_TYPES: [&str; 2] = ["application/x-ndjson", "text/event-stream"];
 
 /// The maximum number of commands that one listener runs at a time. A command outlives the
 /// connection of a caller that disconnects, so the connection limit does not bound them.
@@ -92,6 +95,11 @@ async fn add_headers(State(site): State<Arc<AdminSite>>, mut response: Response)
     headers.insert(X_CONTENT_TYPE_OPTIONS, HeaderValue::from_static("nosniff"));
     let no_store = HeaderValue::from_static("no-store");
     headers.entry(CACHE_CONTROL).or_insert(no_store);
+    // By default, nginx holds a response back until its buffer is full.
+    let is_stream = |type_: &HeaderValue| STREAM_TYPES.iter().any(|stream| type_ == stream);
+    if headers.get(CONTENT_TYPE).is_some_and(is_stream) {
+        headers.insert("x-accel-buffering", HeaderValue::from_static("no"));
+    }
     response
 }
 

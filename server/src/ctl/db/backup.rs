@@ -79,8 +79,10 @@ pub async fn restore(
     } else {
         "Start the server."
     };
+    let warning = "Warning: API tokens that were revoked after the backup are valid again, as are \
+                   old passwords; check `meerkatctl token list` after the start.";
     let message = format!(
-        "Restored {} from {}. {next}",
+        "Restored {} from {}. {warning} {next}",
         data_dir.display(),
         name(folder)
     );

@@ -22,7 +22,7 @@ def test_oversized_list_changes_nothing(server):
     juliet = server.account("juliet").jid
     contacts = [{"jid": f"{number}@{DOMAIN}"} for number in range(1001)]
     assert refusal(server, "roster/addContacts", user=juliet, contacts=contacts) \
-        == (429, "limit", "contacts may have at most 1000 entries, but has 1001")
+        == (400, "limit", "contacts may have at most 1000 entries, but has 1001")
     assert "unknown field `nick`" in refusal(server, "roster/addContacts", user=juliet, contacts=[{"jid": "a", "nick": "b"}])[2]
     assert server.call("roster/listContacts", user=juliet) == []
 

@@ -20,7 +20,7 @@ use self::list::ListWriter;
 use super::AdminSite;
 use super::auth::AuthFailure;
 use super::body::{self, BodyError, json_response};
-use crate::admin::{Code, Interface, Refusal, catalog};
+use crate::admin::{Code, Interface, Refusal, Subject, catalog};
 
 const PREFIX: &str = "/v1/";
 const OPENAPI: &str = include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/../priv/openapi.json"));
@@ -120,7 +120,7 @@ impl IntoResponse for ApiError {
             }
             ApiError::Auth(failure) => (failure.status(), Code::Unavailable.name()),
             ApiError::Body(error) => (error.status(), Code::BadRequest.name()),
-            ApiError::Refused(refusal) => (status_of(refusal.code), refusal.code.name()),
+            ApiError::Refused(refusal) => (status_of(refusal), refusal.code.name()),
             ApiError::NotPost => (StatusCode::METHOD_NOT_ALLOWED, Code::BadRequest.name()),
         };
         let mut response = json_response(
@@ -143,8 +143,8 @@ impl IntoResponse for ApiError {
     }
 }
 
-fn status_of(code: Code) -> StatusCode {
-    match code {
+fn status_of(refusal: &Refusal) -> StatusCode {
+    match refusal.code {
         Code::BadRequest
         | Code::BadVersion
         | Code::BadAddress
@@ -155,7 +155,9 @@ fn status_of(code: Code) -> StatusCode {
         Code::Forbidden | Code::NotAllowed => StatusCode::FORBIDDEN,
         Code::NotServed | Code::NotFound => StatusCode::NOT_FOUND,
         Code::Exists => StatusCode::CONFLICT,
-        Code::Limit => StatusCode::TOO_MANY_REQUESTS,
+        Code::Limit if refusal.subject == Some(Subject::Capacity) => StatusCode::TOO_MANY_REQUESTS,
+        // HTTP clients repeat a request after 429, but one that is too large never succeeds.
+        Code::Limit => StatusCode::BAD_REQUEST,
         Code::Busy | Code::Unavailable => StatusCode::SERVICE_UNAVAILABLE,
     }
 }
