@@ -134,10 +134,40 @@ def test_an_invalid_argument_prevents_earlier_mutations(api):
     assert not exists(api, name)
 
 
-def test_a_failed_non_null_field_nulls_its_category(api):
-    response = api.post("{ server { getLoglevel globalInfo { internalDatabases } } checkAuth { authStatus } }").json
-    assert response["data"] == {"server": None, "checkAuth": {"authStatus": "AUTHORIZED"}}
-    assert [error["path"] for error in response["errors"]] == [["server", "globalInfo"]]
+@pytest.mark.parametrize("call", [
+    'account { registerUser(domain: "example.com", username, password: "x") { jid } }',
+    'last { removeOldUsers(domain, timestamp: "1971-01-01T00:00:00Z") { jid } }',
+    'roster { addContacts(user: "a@example.com", contacts: [{jid: "b@example.com", groups}]) }',
+    "__typename @skip(if: false, other)",
+])
+def test_an_argument_or_field_without_a_value_is_a_syntax_error(api, call):
+    """src/graphql_parser.yrl"""
+    response = api.post(f"mutation($domain: DomainName) {{\n{call} }}", {"domain": DOMAIN})
+    assert rejection(response) == (400, "parser_error")
+    assert [place["line"] for place in response.json["errors"][0]["locations"]] == [2]
+
+
+def test_members_of_a_union_may_have_different_types_under_one_name(api):
+    """src/graphql_validate.erl has no rule for merging fields."""
+    members = " ".join(f"... on Mnesia{kind}Response {{ result key }}" for kind in ("String", "List", "Int"))
+    response = api.post(f'{{ mnesia {{ systemInfo(keys: ["db_nodes"]) {{ {members} }} }} }}').json
+    [entry] = response["data"]["mnesia"]["systemInfo"]
+    assert (entry["key"], len(entry["result"])) == ("db_nodes", 1)
+    assert rejection(api.post("{ server { a: getLoglevel a: getCookie } }")) == (400, "validation_error")
+
+
+def test_a_variable_of_the_item_type_is_a_list_with_one_item(api):
+    """`sub_input_` in src/graphql_check.erl"""
+    query = "query($key: %s) { mnesia { systemInfo(keys: $key) { ... on MnesiaListResponse { key } } } }"
+    assert api.post(query % "String!", {"key": "db_nodes"}).json == {"data": {"mnesia": {"systemInfo": [{"key": "db_nodes"}]}}}
+    assert rejection(api.post(query % "Int!", {"key": 1})) == (400, "type_mismatch")
+
+
+def test_global_info_is_empty(api):
+    """The example in doc/graphql-api/Admin-GraphQL.md"""
+    response = api.post("{ server { hostTypes { name } globalInfo { services { name } internalDatabases } } }").json
+    assert "errors" not in response and {"name": DOMAIN} in response["data"]["server"]["hostTypes"]
+    assert response["data"]["server"]["globalInfo"] == {"services": [], "internalDatabases": []}
 
 
 @pytest.mark.parametrize("body, code", [

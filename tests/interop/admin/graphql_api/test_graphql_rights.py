@@ -22,8 +22,8 @@ ROLES = ["monitor", "manage", "admin"]
 # These lists repeat the rules on purpose, so that a rule cannot get weaker unnoticed.
 MONITOR_OPERATIONS = """
     account.countUsers blocklist.userCount cets.systemInfo domain.allDomains domain.domainDetails domain.domainsByHostType
-    last.countActiveUsers mnesia.systemInfo server.getLoglevel server.hostTypes server.status session.countSessions
-    session.countUsersWithStatus stat.domainStats stat.globalStats
+    last.countActiveUsers mnesia.systemInfo server.getLoglevel server.globalInfo server.hostTypes server.status
+    session.countSessions session.countUsersWithStatus stat.domainStats stat.globalStats
 """.split()
 ADMIN_CATEGORIES = {"domain", "server"}
 # Other tests run these with sufficient rights. Here, they would disturb the operations that follow.

@@ -3,10 +3,12 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use apollo_compiler::diagnostic::Diagnostic;
-use apollo_compiler::parser::Parser;
+use apollo_compiler::diagnostic::{Diagnostic, ToCliReport};
+use apollo_compiler::executable::{Argument, Field, Selection};
+use apollo_compiler::parser::{Parser, SourceSpan};
 use apollo_compiler::validation::{DiagnosticData, Valid};
 use apollo_compiler::{ExecutableDocument, Schema};
+use apollo_parser::cst::{self, CstNode};
 
 use super::error::RequestError;
 
@@ -29,12 +31,12 @@ impl DocumentCache {
     pub fn parse(&self, schema: &Valid<Schema>, text: String) -> Result<Document, RequestError> {
         // A document with a string literal is rarely repeated, and may contain a password.
         if text.len() > MAX_CACHED_BYTES || text.contains('"') {
-            return parse(schema, text);
+            return parse(schema, &text);
         }
         if let Some(document) = self.0.lock().get(&text) {
             return Ok(document.clone());
         }
-        let document = parse(schema, text.clone())?;
+        let document = parse(schema, &text)?;
         let mut documents = self.0.lock();
         if documents.len() >= MAX_CACHED_DOCUMENTS {
             documents.clear();
@@ -44,7 +46,7 @@ impl DocumentCache {
     }
 }
 
-fn parse(schema: &Valid<Schema>, text: String) -> Result<Document, RequestError> {
+fn parse(schema: &Valid<Schema>, text: &str) -> Result<Document, RequestError> {
     let mut parser = Parser::new()
         .token_limit(MAX_TOKENS)
         .recursion_limit(MAX_NESTING);
@@ -62,12 +64,25 @@ fn parse(schema: &Valid<Schema>, text: String) -> Result<Document, RequestError>
             return Err(first.unwrap_or(RequestError::NoQuery));
         }
     };
+    if let Some(offset) = find_missing_value(text) {
+        let sources = syntax.sources.values();
+        return Err(RequestError::Invalid {
+            code: "parser_error",
+            message: "syntax error: an argument or an object field has no value".to_owned(),
+            locations: Vec::from_iter(sources.filter_map(|file| file.get_line_column(offset))),
+        });
+    }
     let invalid = match syntax.to_executable_validate(schema) {
         Ok(document) => return Ok(Arc::new(document)),
         Err(invalid) => invalid,
     };
+    let wrapped = items_given_for_lists(&invalid.partial);
+    let is_wrapped = |error: &DiagnosticData| {
+        error.unstable_error_name() == Some("DisallowedVariableUsage")
+            && error.location().is_some_and(|span| wrapped.contains(&span))
+    };
     // An unknown field leaves its parent without a selection, which is reported too, and first.
-    let errors = invalid.errors.iter();
+    let errors = (invalid.errors.iter()).filter(|error| !is_wrapped(error.error));
     let errors = errors.filter_map(|error| Some((code(error.error)?, error)));
     let cause = errors.min_by_key(|(code, _)| *code == "fieldless_object");
     match cause.map(|(code, error)| describe(code, &error)) {
@@ -76,10 +91,58 @@ fn parse(schema: &Valid<Schema>, text: String) -> Result<Document, RequestError>
     }
 }
 
+/// Returns the offset of the first argument or object field without a value. apollo-compiler drops
+/// these without an error, so `removeOldUsers(domain, ...)` would apply to all domains.
+fn find_missing_value(text: &str) -> Option<usize> {
+    let parser = apollo_parser::Parser::new(text).recursion_limit(MAX_NESTING);
+    let document = parser.parse().document();
+    let node = document.syntax().descendants().find(|node| {
+        cst::Argument::cast(node.clone()).is_some_and(|argument| argument.value().is_none())
+            || cst::ObjectField::cast(node.clone()).is_some_and(|field| field.value().is_none())
+    })?;
+    Some(node.text_range().start().into())
+}
+
+/// Returns the list arguments whose value is a variable of the item type. The specification forbids
+/// these, but MongooseIM treats the value as a list with one item.
+fn items_given_for_lists(document: &ExecutableDocument) -> Vec<SourceSpan> {
+    let is_item = |field: &Field, argument: &Argument| {
+        let name = argument.value.as_variable()?;
+        let expected = &field.definition.argument_by_name(&argument.name)?.ty;
+        let variables = document.operations.iter().flat_map(|own| &own.variables);
+        let mut declared = variables.filter(|variable| variable.name == *name);
+        Some(declared.all(|variable| {
+            expected.is_list()
+                && !variable.ty.is_list()
+                && variable.ty.inner_named_type() == expected.inner_named_type()
+        }))
+    };
+    let mut sets = Vec::from_iter(document.operations.iter().map(|own| &own.selection_set));
+    sets.extend(document.fragments.values().map(|own| &own.selection_set));
+    let mut spans = Vec::new();
+    while let Some(set) = sets.pop() {
+        for selection in &set.selections {
+            match selection {
+                Selection::Field(field) => {
+                    let arguments = field.arguments.iter();
+                    let items = arguments.filter(|own| is_item(field, own) == Some(true));
+                    spans.extend(items.filter_map(|own| own.location()));
+                    sets.push(&field.selection_set);
+                }
+                Selection::InlineFragment(inline) => sets.push(&inline.selection_set),
+                Selection::FragmentSpread(_) => {}
+            }
+        }
+    }
+    spans
+}
+
 /// Returns MongooseIM's code for a validation error, or `None` if MongooseIM accepts the document.
 fn code(error: &DiagnosticData) -> Option<&'static str> {
     Some(match error.unstable_error_name().unwrap_or_default() {
         "UnusedVariable" | "UnusedFragment" => return None,
+        // Members of a union may have different types under one key, because each is planned alone.
+        "ConflictingFieldType" => return None,
         "UndefinedField" => "unknown_field",
         "UndefinedArgument" => "unknown_argument",
         "UndefinedDirective" => "unknown_directive",

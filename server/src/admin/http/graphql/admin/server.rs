@@ -17,10 +17,10 @@ pub const CATEGORY: Category = Category {
         Operation::command("server/getLoglevel"),
         Operation::command("server/hostTypes").result(without_module_options),
         Operation::not_supported("getCookie", "Meerkat has no Erlang cookie"),
-        Operation::not_supported(
-            "globalInfo",
-            "Meerkat has no services or internal databases; use status",
-        ),
+        // Meerkat has neither. The command only provides the check of the caller's rights.
+        Operation::command("server/hostTypes")
+            .named("globalInfo")
+            .result(|_, _| json!({ "services": [], "internalDatabases": [] })),
         Operation::command("server/joinCluster").extensions(Value::clone),
         Operation::command("server/leaveCluster"),
         Operation::command("server/removeFromCluster").extensions(Value::clone),
