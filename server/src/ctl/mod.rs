@@ -157,7 +157,7 @@ fn parse() -> Result<Arguments, clap::Error> {
 
 /// The entry point of `meerkatctl`.
 pub fn main() -> ExitCode {
-    let arguments = match parse() {
+    let mut arguments = match parse() {
         Ok(arguments) => arguments,
         Err(error) => {
             if error.use_stderr() && std::env::args_os().any(|argument| argument == "--json") {
@@ -167,6 +167,9 @@ pub fn main() -> ExitCode {
             error.exit()
         }
     };
+    let is_compatible = is_called_as_mongooseimctl();
+    arguments.json |= is_compatible && matches!(arguments.task, Task::Admin(_));
+    let ignores_answer = is_compatible && arguments.task.is_yes_or_no();
     let socket = arguments
         .socket
         .clone()
@@ -177,6 +180,7 @@ pub fn main() -> ExitCode {
     let outcome = perform(arguments.task, &socket, arguments.json, &mut out);
     let outcome = outcome.and_then(|code| out.flush().map(|()| code).map_err(Failure::Output));
     match outcome {
+        Ok(_) if ignores_answer => ExitCode::SUCCESS,
         Ok(code) => code,
         Err(failure) => {
             if arguments.json {
@@ -186,6 +190,13 @@ pub fn main() -> ExitCode {
             failure.report()
         }
     }
+}
+
+/// Returns whether the program was started through a link with the name of MongooseIM's tool, whose
+/// scripts read JSON and expect a negative answer to exit with 0.
+fn is_called_as_mongooseimctl() -> bool {
+    let program = std::env::args_os().next().unwrap_or_default();
+    Path::new(&program).ends_with("mongooseimctl")
 }
 
 fn perform(
@@ -366,6 +377,16 @@ fn run_command(
 }
 
 impl Task {
+    /// Returns whether the exit code is the answer to a question, rather than a failure.
+    fn is_yes_or_no(&self) -> bool {
+        matches!(
+            self,
+            Task::Admin(AdminCommand::Account(
+                AccountCommand::CheckUser { .. } | AccountCommand::CheckPassword { .. }
+            ))
+        )
+    }
+
     /// Returns the control socket that `--config` or `--data` implies.
     fn socket(&self) -> Option<PathBuf> {
         match self {
