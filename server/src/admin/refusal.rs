@@ -41,6 +41,8 @@ pub enum Subject {
     /// A resource of the server that is exhausted for now, so that the same request may succeed
     /// later. Any other `Code::Limit` needs a change of the request or of stored data.
     Capacity,
+    /// A policy of the server that rejected a stanza, such as a size limit or the message filter.
+    Policy,
 }
 
 /// Error codes, for scripts.

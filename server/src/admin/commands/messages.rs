@@ -7,12 +7,13 @@ use meerkat_base::time::Millis;
 use meerkat_router::observer::{Observer, ObserverError, ObserverMode};
 use meerkat_router::session::{End, MailboxBounds};
 use meerkat_services::accounts::AccountError;
-use meerkat_storage::archive::{ArchiveFilter, PageEnd, RemoteJidHash};
+use meerkat_storage::archive::{ArchiveFilter, RemoteJidHash};
 use serde::{Deserialize, Serialize};
 use tokio::sync::Semaphore;
 use xmpp_core::date::format_utc;
 use xmpp_core::{BareJid, Jid, Stanza, ns};
 
+use super::history::{self, History};
 use super::text::one_line;
 use super::{args, stanza};
 use crate::admin::{Admin, Code, ItemSender, Refusal, Subject};
@@ -117,9 +118,9 @@ pub(super) async fn last(
 ) -> Result<LastMessages, Refusal> {
     let jid = args::owner(&arguments.caller)?;
     let with = arguments.with.as_deref().map(args::address).transpose()?;
-    let mut filter = ArchiveFilter {
+    let until = history::upper_bound(arguments.before.as_deref())?;
+    let filter = ArchiveFilter {
         with: with.as_ref().map(|with| RemoteJidHash::of(&with.bare())),
-        end: arguments.before.as_deref().map(args::time).transpose()?,
         ..ArchiveFilter::default()
     };
     let router = &admin.node.router;
@@ -138,11 +139,10 @@ pub(super) async fn last(
         truncated: false,
     };
     let (mut bytes, mut scanned) = (0, 0);
+    let mut history = History::open(router.store(), owner, filter, until).await?;
     'reading: while result.stanzas.len() < limit as usize {
-        let store = router.store();
-        let page = store.archived(owner, &filter, PageEnd::Newest, CHUNK);
-        let page = page.await?;
-        for message in page.iter().rev() {
+        let page = history.previous_page(CHUNK).await?;
+        for (message, timestamp) in page.iter().rev() {
             if result.stanzas.len() == limit as usize {
                 break 'reading;
             }
@@ -151,7 +151,6 @@ pub(super) async fn last(
                 break 'reading;
             }
             scanned += 1;
-            filter.before = Some(message.id);
             let Ok(stanza) = Stanza::read(&message.stanza) else {
                 tracing::error!(%jid, id = message.id.0, "failed to parse an archived message");
                 continue;
@@ -160,6 +159,7 @@ pub(super) async fn last(
                 bytes += message.stanza.len();
                 result.stanzas.push(AccountMessage {
                     stanza_id: router.stanza_ids().encode(owner, message.id),
+                    timestamp: timestamp.to_string(),
                     ..describe(&stanza, &jid, message.time)
                 });
             }

@@ -4,14 +4,13 @@
 use std::fmt;
 
 use clap::ValueEnum;
-use meerkat_router::is_in_doubt;
 use meerkat_services::accounts::AccountError;
 use meerkat_telemetry::limit::LimitKind;
 use serde::{Deserialize, Serialize};
-use xmpp_core::{Condition, Element, ErrorType, Jid, Kind, Stanza, StreamError, Type, ns};
+use xmpp_core::{Condition, Element, Jid, Kind, Stanza, StreamError, Type, ns};
 
 use super::messages::{self, GetLastMessages, SubscribeForMessages};
-use super::{args, as_user, session};
+use super::{args, session, submission};
 use crate::admin::rule::Effect::{ReadPrivate, Send};
 use crate::admin::rule::Rule;
 use crate::admin::rule::Target::{Account, Recorded, StanzaSender};
@@ -285,30 +284,19 @@ pub(super) async fn send(
     };
     // A user must not learn from `check_recipient` which accounts exist.
     if options.bounce || admin.user.is_some() {
-        result.rejected = submit_or_bounce(admin, stanza).await?;
+        if let Some(error) = submission::submit(admin, &stanza).await? {
+            admin.node.router.bounce(&stanza, &error).await;
+            result.rejected = Some(error.condition.as_str().to_owned());
+        }
         return Ok(result);
     }
     check_recipient(admin, from, &to).await?;
     if stanza.kind == Kind::Iq && matches!(stanza.type_, Type::Get | Type::Set) {
         result.answer = Some(Box::pin(send_iq_request(admin, stanza, &to)).await?);
-    } else {
-        admin.node.router.submit_as_operator(stanza).await?;
+    } else if let Some(error) = submission::submit(admin, &stanza).await? {
+        return Err(error.into());
     }
     Ok(result)
-}
-
-/// Returns the condition of a permanent error, after sending that error to the stanza's sender.
-async fn submit_or_bounce(admin: &Admin, stanza: Stanza) -> Result<Option<String>, Refusal> {
-    let router = &admin.node.router;
-    match as_user::submit(admin, stanza.clone()).await {
-        Ok(()) => Ok(None),
-        // The caller must retry, so it must not take the stanza for handled.
-        Err(error) if error.type_ == ErrorType::Wait || is_in_doubt(&error) => Err(error.into()),
-        Err(error) => {
-            router.bounce(&stanza, &error).await;
-            Ok(Some(error.condition.as_str().to_owned()))
-        }
-    }
 }
 
 /// Sends an IQ request and returns the response. The request gets an ID by which any node

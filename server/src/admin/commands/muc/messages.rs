@@ -3,12 +3,11 @@
 use std::fmt;
 
 use meerkat_modules::muc::operator;
-use meerkat_storage::archive::{ArchiveFilter, PageEnd};
+use meerkat_storage::archive::ArchiveFilter;
 use serde::{Deserialize, Serialize};
-use xmpp_core::date::format_utc;
 
 use super::target::Target;
-use crate::admin::commands::args;
+use crate::admin::commands::history::{self, History};
 use crate::admin::commands::text::one_line;
 use crate::admin::{Code, Refusal, Subject};
 
@@ -73,17 +72,12 @@ pub(in crate::admin::commands) async fn read(
         return Err(Refusal::new(Code::Disabled, why).about(Subject::Room));
     }
     let limit = page.page_size.unwrap_or(MAX_PAGE_SIZE).min(MAX_PAGE_SIZE);
-    let filter = ArchiveFilter {
-        end: page.before.as_deref().map(args::time).transpose()?,
-        ..ArchiveFilter::default()
-    };
+    let until = history::upper_bound(page.before.as_deref())?;
     let sees_real_jids = room.check_archive_access().await?;
     let number = room.stored().await?.number;
-    let reading = room
-        .store()
-        .archived(number, &filter, PageEnd::Newest, limit as usize);
+    let mut history = History::open(room.store(), number, ArchiveFilter::default(), until).await?;
     let mut stanzas = Vec::new();
-    for saved in reading.await? {
+    for (saved, timestamp) in history.previous_page(limit as usize).await? {
         let stanza_id = node.router.stanza_ids().encode(number, saved.id);
         let stanza = operator::read_archived(&saved, sees_real_jids).map_err(|_| {
             let why = format!("the archived message {stanza_id} is damaged; run `mam verify`");
@@ -93,7 +87,7 @@ pub(in crate::admin::commands) async fn read(
         stanza.write(&mut xml);
         stanzas.push(RoomMessage {
             sender: stanza.from.unwrap_or_else(|| room.jid.jid()).to_string(),
-            timestamp: format_utc(saved.time),
+            timestamp: timestamp.to_string(),
             stanza_id,
             stanza: String::from_utf8_lossy(&xml).into_owned(),
         });

@@ -1,8 +1,9 @@
 //! Validates and normalizes the values of scalars, which `priv/graphql/common.graphql` declares.
 
 use serde_json::Value;
-use xmpp_core::date::{format_utc, parse_utc};
 use xmpp_core::{Element, Jid};
+
+use crate::admin::commands::history::Timestamp;
 
 /// The domain with which a local part or a resource is validated.
 const ANY_DOMAIN: &str = "example.com";
@@ -83,8 +84,8 @@ fn normalize(scalar: &str, text: &str) -> Result<Option<String>, ScalarError> {
         }
         "NodeName" => name("node_name", Some(text)),
         "NonEmptyString" if text.is_empty() => Err(ScalarError::Empty),
-        "DateTime" => match parse_utc(text) {
-            Some(millis) => Ok(Some(format_utc(millis))),
+        "DateTime" => match Timestamp::parse(text) {
+            Some(time) => Ok(Some(time.to_string())),
             None => Err(ScalarError::Malformed("datetime")),
         },
         "XmlElement" if Element::parse(text.as_bytes()).is_err() => {
@@ -104,8 +105,9 @@ pub fn write_output(scalar: &str, value: &Value, out: &mut Vec<u8>) -> Option<()
         ("String", Value::Object(result)) => result.get("message")?,
         // Backends parse MongooseIM's format, which has microseconds.
         ("DateTime", _) => {
-            let time = format_utc(parse_utc(value.as_str()?)?);
-            converted = Value::from(time.replace('Z', "000Z"));
+            let mut time = Timestamp::parse(value.as_str()?)?;
+            time.micros.get_or_insert(0);
+            converted = Value::from(time.to_string());
             &converted
         }
         ("String" | "ID", Value::Number(_) | Value::Bool(_)) => {

@@ -6,15 +6,20 @@ use xmpp_core::{Element, Jid};
 use super::schema_file;
 use crate::admin::Code::{BadStanza, NotFound, NotServed};
 use crate::admin::Refusal;
+use crate::admin::Subject::Policy;
 use crate::admin::http::graphql::api::Category;
 use crate::admin::http::graphql::error::field_error;
-use crate::admin::http::graphql::operation::{Operation, on};
+use crate::admin::http::graphql::operation::{Operation, about, on};
 
 pub const CATEGORY: Category = Category {
     name: "stanza",
     schema: schema_file!("stanza"),
     module: Some("mod_mam_pm"),
-    errors: &[on(NotFound, "unknown_user"), on(NotServed, "unknown_user")],
+    errors: &[
+        on(NotFound, "unknown_user"),
+        on(NotServed, "unknown_user"),
+        about(BadStanza, Policy, "policy_violation"),
+    ],
     operations: &[
         Operation::command("stanza/getLastMessages").extensions(|a| json!({ "user": a["caller"] })),
         Operation::command("stanza/sendMessage")

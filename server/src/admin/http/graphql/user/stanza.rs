@@ -44,11 +44,11 @@ fn with_default_sender(arguments: &Value) -> Value {
 }
 
 /// As in MongooseIM, a recipient's error goes only to the sender's sessions. A rejection by the
-/// message filter is also reported to the caller, who may have no session.
+/// federation policy is also reported to the caller, who may have no session.
 fn policy_error(sent: Value, _: &Value) -> Value {
     if sent["rejected"] != "policy-violation" {
         return sent;
     }
-    let why = "the stanza was rejected by a policy of the server, such as its message filter";
+    let why = "the stanza was rejected by the federation policy of the server";
     field_error("policy_violation", why, Value::Null)
 }

@@ -1,0 +1,38 @@
+"""Paging as MongooseIM's callers do, whose bound is inclusive and has microseconds (src/mam/mod_mam_utils.erl)."""
+from concurrent.futures import ThreadPoolExecutor
+from datetime import datetime, timedelta
+
+import pytest
+from support.rooms import muc_room
+from support.server import DOMAIN
+
+pytestmark = pytest.mark.long
+COUNT = 200
+
+
+def check_paging(send, read):
+    with ThreadPoolExecutor(16) as pool:
+        list(pool.map(send, map(str, range(COUNT))))
+    for limit in (1, 5, 50):
+        ids, before = [], None
+        while page := read(limit, before).value["stanzas"]:
+            ids += [message["stanza_id"] for message in page]
+            before = (datetime.fromisoformat(page[0]["timestamp"]) - timedelta(microseconds=1)).isoformat()
+            assert len(ids) <= COUNT
+        assert len(set(ids)) == COUNT, limit
+
+
+def test_an_accounts_messages_are_each_read_once(server, admin):
+    user = server.account().jid
+    check_paging(
+        lambda body: admin.mutate("stanza.sendMessage", "id", from_=user, to=f"nobody@{DOMAIN}", body=body).value,
+        lambda limit, before: admin.query(
+            "stanza.getLastMessages", "stanzas { stanza_id timestamp }", caller=user, limit=limit, before=before))
+
+
+def test_a_rooms_messages_are_each_read_once(server, admin):
+    room = muc_room(server, server.account())
+    check_paging(
+        lambda body: server.call("muc/sendMessageToRoom", room=room, body=body),
+        lambda limit, before: admin.query(
+            "muc.getRoomMessages", "stanzas { stanza_id timestamp }", room=room, pageSize=limit, before=before))
