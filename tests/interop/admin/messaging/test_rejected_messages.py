@@ -28,7 +28,7 @@ def test_a_full_offline_queue_fails_in_every_api(start_server, log_in):
 
     for bounce in (False, True):
         status, code, text = refusal(server, "stanza/sendMessage", bounce=bounce, **message)
-        assert (status, code) == (429, "limit") and cause in text
+        assert (status, code) == (400, "limit") and cause in text
     assert server.call("audit/list", limit=1)[0]["outcome"] == "limit"
     stanza = f"<message from='{juliet.jid}' to='{bot.jid}'><body>Hi</body></message>"
     for api in (GraphQL(server), as_user(juliet)):
