@@ -15,6 +15,8 @@ ALLOWED = {
 # MPL-2.0 binds the files of the crate itself and nothing of ours.
 ALLOWED_FOR = {"rxml": {"MIT"}, "rxml_validation": {"MIT"}} | dict.fromkeys(
     ["sasl", "option-ext", "tokio-xmpp", "xmpp-parsers", "minidom", "jid", "xso", "xso_proc"], {"MPL-2.0"})
+# These versions name no licence in their manifest, only a file. This is the licence in that file.
+IN_FILE = {"jsonpath-rust v0.3.5": "MIT"}
 FORBIDDEN = {
     "ring": "two TLS providers in one binary panic in libraries that ask for the default; we use aws-lc-rs",
     "openssl-sys": "TLS is rustls", "native-tls": "TLS is rustls", "webpki-roots": "roots are the system's",
@@ -75,7 +77,7 @@ def main():
     crates = sorted(tuple(line.split("|", 1)) for line in lines if "|" in line)
     wrong = []
     for package, licence in crates:
-        name = package.split()[0]
+        name, licence = package.split()[0], licence or IN_FILE.get(package, "")
         if name in FORBIDDEN and not is_excepted(name):
             wrong.append(f"{package} is forbidden: {FORBIDDEN[name]}")
         if not allowed(licence, ALLOWED | ALLOWED_FOR.get(name, set())):
