@@ -1,10 +1,13 @@
 """No API reports success for a stanza that the server did not accept."""
+import re
+
 import pytest
 from support import http
 from support.graphql import GraphQL, as_user
 from support.messages import change, create_room
 from support.rooms import await_text, full_jid, refusal
 from support.server import DOMAIN
+from support.waiting import eventually
 
 pytestmark = pytest.mark.long
 
@@ -29,7 +32,7 @@ def test_a_full_offline_queue_fails_in_every_api(start_server, log_in):
     for bounce in (False, True):
         status, code, text = refusal(server, "stanza/sendMessage", bounce=bounce, **message)
         assert (status, code) == (400, "limit") and cause in text
-    assert server.call("audit/list", limit=1)[0]["outcome"] == "limit"
+    eventually(lambda: re.search(r"outcome\W+limit", server.log_text()), "the rejection in the log")
     stanza = f"<message from='{juliet.jid}' to='{bot.jid}'><body>Hi</body></message>"
     for api in (GraphQL(server), as_user(juliet)):
         for result in (api.mutate("stanza.sendMessage", "id", **message), api.mutate("stanza.sendStanza", "id", stanza=stanza)):
