@@ -44,7 +44,8 @@ function noStreams(isEnabled) {
   return isEnabled
     ? emptyState("federation", "No connections",
       "Meerkat connects to another server when one of your users writes to an address there.")
-    : emptyState("federation", "Federation is disabled", "This node has no listener in listen.s2s, and no component is connected.");
+    : emptyState("federation", "Federation is disabled",
+      "This node has no listener in listen.s2s, and no component is connected.");
 }
 
 /** @type {import("./index.js").Render} */
