@@ -25,7 +25,7 @@ OF_PARTS = {
 }
 OF_LONG_PARTS = {
     "packaging": ["debhelper", "lintian", "debootstrap", "gdb", "iproute2"],
-    "admin": ["ejabberd"],
+    "admin": ["ejabberd", "chromium"],
     "docker": ["slirp4netns", "unbound", "openssl"],
     "federation": ["postgresql-15", "iptables", "biboumi", "ngircd", "ldnsutils", "slapd", "coturn", "nginx-light", "chromium",
                    "firefox-esr", "libmagic1", "dino-im", "xvfb", "xdotool", "dbus-daemon", "libglib2.0-bin"],
@@ -33,7 +33,7 @@ OF_LONG_PARTS = {
 # Where there are newer ones from elsewhere, Debian's would take their place.
 PROGRAMS = {
     "lint": {"npm": "npm"},
-    "admin": {"npm": "npm", "chromium": "chromium"},
+    "admin": {"npm": "npm"},
     "unit": {"java": "default-jre-headless", "mvn": "maven", "go": "golang"},
     "interop": {"npm": "npm", "profanity": "profanity-light", "go": "golang"},
     "federation": {"npm": "npm", "go": "golang"},

@@ -26,6 +26,7 @@ def create_pages_with(text, site, log_in):
     return {f"accounts/{quote(account.jid)}": 4, "rooms": 1, f"rooms/{room}": 3, "reports": 1, "audit": 1}
 
 
+@pytest.mark.long
 def test_every_page_loads_and_markup_stays_text(site, browser, log_in):
     with_markup = create_pages_with(MARKUP, site, log_in)
     browser.open(site.ctl("console"))
