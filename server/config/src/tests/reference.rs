@@ -109,6 +109,7 @@ fn resolved_toml_round_trips() {
     config.webhook.0.clear();
     config.modules.filter.secret = None;
     config.component.0[0].secret = Secret::new("***");
+    config.admin.users.0[0].password = Secret::new("***");
     assert_eq!(read(&resolved_toml(&config)), Ok(config.clone()));
     config.listen.metrics.0.clear();
     config.domain.0.clear();

@@ -12,7 +12,7 @@ def status(server, token, domain):
 def test_removal_takes_the_domain_out_of_tokens(server, command):
     domain = f"{unique('tenant')}.example"
     server.call("domain/add", domain=domain)
-    limits = {unique("only"): [domain, domain], unique("both"): [domain, DOMAIN], unique("all"): []}
+    limits = {unique("only"): [domain, domain], unique("both"): [domain, DOMAIN], unique("all"): None}
     only, both, everywhere = (server.call("token/create", name=name, role="manage", domain=limits[name]) for name in limits)
     server.call("domain/disable", domain=domain)
     server.call("domain/enable", domain=domain)
