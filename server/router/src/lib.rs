@@ -34,6 +34,7 @@ pub mod peers;
 mod presence;
 pub mod presence_broadcast;
 pub mod quota;
+mod rejection;
 mod rollback;
 mod server_iqs;
 mod service;
@@ -65,6 +66,7 @@ use hooks::{RoutedStanza, Sender, Verdict};
 pub use in_doubt::{RETRY_MAX_AGE, in_doubt, is_in_doubt, retry_fingerprint};
 pub use lookup::SessionLocation;
 use peers::{PeerInvalidation, PeerState, Peers};
+pub use rejection::{Rejection, too_large_error};
 pub use server_iqs::ExpectedAnswer;
 use server_iqs::ServerIqs;
 pub use service::Undecided;
@@ -303,30 +305,25 @@ impl Router {
     /// clients had sent it). Returns when the stanza is saved, forwarded or rejected
     /// (delivery: saved-first).
     pub async fn submit_as_operator(self: &Arc<Self>, stanza: Stanza) -> Result<(), StanzaError> {
-        match stanza
-            .from
-            .as_ref()
-            .filter(|from| from.local().is_some())
-            .map(Jid::bare)
-        {
-            Some(account) => {
-                until_handled(|sender| self.sent(self.begin(stanza, sender), &account)).await
-            }
-            None => self.send_as_operator(stanza).await,
-        }
+        let outcome = self.submit_from_api(None, stanza).await;
+        outcome.map_err(StanzaError::from)
     }
 
-    /// Like [`Router::submit_as_operator`], for a stanza that the account's own user sends through
-    /// an API. Its `from` must be a JID of `account`.
-    pub async fn submit_as_user(
+    /// Like [`Router::submit_as_operator`], but returns the cause of a rejection. `user` is set if
+    /// an account's own user sends the stanza, whose `from` must then be a JID of that account.
+    pub async fn submit_from_api(
         self: &Arc<Self>,
-        account: &BareJid,
+        user: Option<&BareJid>,
         stanza: Stanza,
-    ) -> Result<(), StanzaError> {
+    ) -> Result<(), Rejection> {
+        let from = stanza.from.as_ref().filter(|from| from.local().is_some());
+        let Some(account) = user.cloned().or_else(|| from.map(Jid::bare)) else {
+            return until_handled(|sender| self.receive(self.begin(stanza, sender))).await;
+        };
         until_handled(|sender| {
             let mut routed = self.begin(stanza, sender);
-            routed.is_from_user_api = true;
-            self.sent(routed, account)
+            routed.is_from_user_api = user.is_some();
+            self.sent(routed, &account)
         })
         .await
     }
@@ -334,7 +331,9 @@ impl Router {
     /// Like [`Router::submit_as_operator`], but skips the *sent* hooks, so the sender's archive
     /// gets no copy.
     pub async fn send_as_operator(self: &Arc<Self>, stanza: Stanza) -> Result<(), StanzaError> {
-        until_handled(|sender| self.receive(self.begin(stanza, sender))).await
+        until_handled(|sender| self.receive(self.begin(stanza, sender)))
+            .await
+            .map_err(StanzaError::from)
     }
 
     /// Wraps a newly arrived stanza and starts its trace. It is boxed because each stage of the
@@ -461,7 +460,7 @@ impl Router {
         span.fail(&error.condition.as_str());
         match sender {
             // The operator may have stopped waiting.
-            Sender::Operator(refuses) => _ = refuses.try_send(error.clone()),
+            Sender::Operator(refuses) => _ = refuses.try_send(Rejection::of(routed, error)),
             Sender::Session(session) if is_in_doubt(error) => self.abandon_session(session),
             Sender::Remote(receipt) if is_in_doubt(error) => receipt.abandon(),
             Sender::Remote(receipt) => self.federation().refuse(receipt, stanza, error),
@@ -486,7 +485,7 @@ impl Router {
 /// Routes a stanza, and waits until it is saved, forwarded or rejected.
 async fn until_handled<F: Future<Output = Handled>>(
     route: impl FnOnce(Sender) -> F,
-) -> Result<(), StanzaError> {
+) -> Result<(), Rejection> {
     let (refuses, mut refusal) = mpsc::channel(1);
     route(Sender::Operator(refuses)).await;
     refusal.recv().await.map_or(Ok(()), Err)

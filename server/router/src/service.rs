@@ -121,6 +121,7 @@ impl Router {
             self.receive(self.begin(stanza, sender))
         }))
         .await
+        .map_err(StanzaError::from)
     }
 
     /// Calls the *received* hooks and saves a message for a local account, leaving delivery to the

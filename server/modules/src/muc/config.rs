@@ -1,6 +1,7 @@
 //! Room configuration and its data form (XEP-0045 section 16.5.3).
 
 use meerkat_config::Muc;
+use meerkat_router::too_large_error;
 use serde::{Deserialize, Serialize};
 use xmpp_core::forms::{self, Submitted, boolean_field, field, option, text_field, value};
 use xmpp_core::{Element, StanzaError};
@@ -334,6 +335,6 @@ pub fn check_length(name: &str, text: String, max: usize) -> Result<String, Stan
     if text.len() <= max {
         Ok(text)
     } else {
-        Err(StanzaError::not_acceptable().with_text(format!("{name} must not exceed {max} bytes")))
+        Err(too_large_error(name, max as u64))
     }
 }

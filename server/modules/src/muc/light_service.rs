@@ -9,7 +9,7 @@ use meerkat_base::random::random_id;
 use meerkat_config::MUC_LABEL;
 use meerkat_router::hooks::RoutedStanza;
 use meerkat_router::hooks::registry::{Identity, info};
-use meerkat_router::{Router, in_doubt};
+use meerkat_router::{Router, in_doubt, too_large_error};
 use meerkat_services::archive::rsm::Page;
 use meerkat_storage::records::decode;
 use meerkat_storage::rooms::ROOM;
@@ -205,9 +205,7 @@ async fn block(owner: AccountNumber, query: &Element, router: &Router) -> Outcom
         .map(String::len)
         .sum();
     if bytes as u64 > BLOCKED_BYTES {
-        return Err(StanzaError::not_acceptable().with_text(format!(
-            "the block list must not exceed {BLOCKED_BYTES} bytes"
-        )));
+        return Err(too_large_error("the block list", BLOCKED_BYTES));
     }
     // Apply removals first, because they free up quota for the additions.
     let writes: Vec<Write> = allowed

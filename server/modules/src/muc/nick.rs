@@ -1,6 +1,7 @@
 //! Nick comparison and validation. Visually confusable nicks are treated as equal (XEP-0045
 //! section 14.6, RFC 8266, UTS 39).
 
+use meerkat_router::too_large_error;
 use unicode_normalization::UnicodeNormalization;
 use unicode_security::skeleton;
 use xmpp_core::jid::conform_resource;
@@ -50,8 +51,7 @@ pub fn key_of(address: &Jid) -> String {
 /// 210 (XEP-0045 section 7.2.2).
 pub fn address(room: &BareJid, nick: &str) -> Result<Jid, StanzaError> {
     if nick.len() > NICK_BYTES {
-        return Err(StanzaError::not_acceptable()
-            .with_text(format!("a nick must not exceed {NICK_BYTES} bytes")));
+        return Err(too_large_error("a nick", NICK_BYTES as u64));
     }
     let address = room
         .with_resource(&conform_resource(nick))

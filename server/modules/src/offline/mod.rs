@@ -108,6 +108,7 @@ impl Offline {
             }
             Ok(None) => {
                 router.metrics().limit_reached(LimitKind::OfflineMessages);
+                routed.is_offline_queue_full = true;
                 Verdict::Refuse(StanzaError::service_unavailable())
             }
             Err(_) => Verdict::Refuse(retry_later_error()),

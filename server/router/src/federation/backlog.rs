@@ -221,6 +221,7 @@ impl Federation<'_> {
         });
         !saved
             .await
+            .map_err(StanzaError::from)
             .is_err_and(|refusal| refusal.type_ == ErrorType::Wait)
     }
 

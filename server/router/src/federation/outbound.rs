@@ -249,7 +249,7 @@ impl Federation<'_> {
             self.route_stanza(self.router.begin(stanza.clone(), watcher), to)
         })
         .await;
-        if let (Err(error), Type::Subscribe) = (sent, stanza.type_)
+        if let (Err(error), Type::Subscribe) = (sent.map_err(StanzaError::from), stanza.type_)
             && !is_in_doubt(&error)
         {
             // This cannot deadlock: the caller holds an account lock, but routing an error takes

@@ -12,10 +12,10 @@ use tokio::time::Instant;
 use xmpp_core::{Jid, Stanza, StanzaError};
 
 use super::MaybeReady;
-use crate::Router;
 use crate::account_cache::AccountInfo;
 use crate::federation::Receipt;
 use crate::session::{Delivery, Session};
+use crate::{Rejection, Router};
 
 /// Called once per stanza from a local sender, on the node where the stanza entered.
 pub trait OnSent: Send + Sync {
@@ -69,7 +69,7 @@ pub enum Sender {
     Server,
     /// The operator, on behalf of `stanza.from`. The channel receives the error if the stanza is
     /// rejected, and closes when it is handled.
-    Operator(mpsc::Sender<StanzaError>),
+    Operator(mpsc::Sender<Rejection>),
     /// The stream of another server, or of a component.
     Remote(Receipt),
 }
@@ -99,6 +99,8 @@ pub struct RoutedStanza {
     /// The account's user sent the stanza through an API, so the policies for clients apply although
     /// it has no session.
     pub is_from_user_api: bool,
+    /// A hook found the recipient's offline queue full. The stanza error must not reveal this.
+    pub is_offline_queue_full: bool,
     /// The tracing span, which ends when the stanza is handled.
     pub span: Span,
 }
@@ -118,6 +120,7 @@ impl RoutedStanza {
             saved: None,
             is_privileged: false,
             is_from_user_api: false,
+            is_offline_queue_full: false,
             span: Span::default(),
         }
     }

@@ -1,6 +1,7 @@
 //! Sends the stanzas of a user's command (`Admin::user`). They pass the same hooks as a client's, and
 //! their recipient checks the user's rights.
 
+use meerkat_router::Rejection;
 use xmpp_core::{BareJid, Condition, Element, ErrorType, Stanza, StanzaError, Type, ns};
 
 use super::account_data::module_error;
@@ -12,19 +13,19 @@ pub(super) type IqResult = Result<Option<Element>, StanzaError>;
 
 /// Routes a stanza for the command's caller, who is an operator or the user in its `from`.
 pub(super) async fn submit(admin: &Admin, stanza: Stanza) -> Result<(), StanzaError> {
-    let router = &admin.node.router;
-    match &admin.user {
-        None => Box::pin(router.submit_as_operator(stanza)).await,
-        Some(user)
-            if stanza
-                .from
-                .as_ref()
-                .is_some_and(|from| from.bare() == *user) =>
-        {
-            Box::pin(router.submit_as_user(user, stanza)).await
-        }
-        Some(_) => Err(StanzaError::forbidden()),
+    let outcome = submit_with_cause(admin, stanza).await;
+    outcome.map_err(StanzaError::from)
+}
+
+/// Like [`submit`], but returns the cause of a rejection.
+pub(super) async fn submit_with_cause(admin: &Admin, stanza: Stanza) -> Result<(), Rejection> {
+    let user = admin.user.as_ref();
+    if let Some(user) = user
+        && stanza.from.as_ref().is_none_or(|from| from.bare() != *user)
+    {
+        return Err(StanzaError::forbidden().into());
     }
+    Box::pin(admin.node.router.submit_from_api(user, stanza)).await
 }
 
 /// Sends an IQ request that has `from` and `to`, and waits for the response.

@@ -18,7 +18,7 @@ use meerkat_config::Pubsub as Limits;
 use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::hooks::{Iq, IqResult, Target};
 use meerkat_router::session::Session;
-use meerkat_router::{Router, in_doubt, retry_later_error};
+use meerkat_router::{Router, in_doubt, retry_later_error, too_large_error};
 use meerkat_storage::StoreError;
 use meerkat_storage::pubsub::{NodeChange, NodeRef, Removal};
 use meerkat_storage::refusal::KEY_BYTES;
@@ -293,8 +293,7 @@ impl Request {
             Some(account.ok_or_else(refusal)?.number),
         );
         if name.len() > NAME_BYTES || name.len() + self.service.as_str().len() > KEY_BYTES {
-            return Err(StanzaError::not_acceptable()
-                .with_text(format!("a node name must not exceed {NAME_BYTES} bytes")));
+            return Err(too_large_error("a node name", NAME_BYTES as u64));
         }
         if let Some(moved) = found {
             self.commit(

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use meerkat_base::random::random_id;
 use meerkat_router::hooks::IqResult;
-use meerkat_router::retry_later_error;
+use meerkat_router::{retry_later_error, too_large_error};
 use meerkat_storage::pubsub::{ItemFilter, NodeChange, PubsubItem};
 use meerkat_telemetry::limit::LimitKind;
 use xmpp_core::{Condition, Element, StanzaError, forms, ns};
@@ -150,8 +150,7 @@ impl Request {
             _ => {}
         }
         if id.is_some_and(|id| id.len() > NAME_BYTES) {
-            return Err(StanzaError::not_acceptable()
-                .with_text(format!("an item id must not exceed {NAME_BYTES} bytes")));
+            return Err(too_large_error("an item id", NAME_BYTES as u64));
         }
         let item = self.new_item(id.map_or_else(random_id, str::to_owned), payload);
         let max = node

@@ -14,7 +14,7 @@ use meerkat_router::hooks::{
     RoomMessage, RoomReader,
 };
 use meerkat_router::session::{Delivery, Session};
-use meerkat_router::{Router, stanza_error};
+use meerkat_router::{Router, stanza_error, too_large_error};
 use meerkat_services::devices::push::change;
 use meerkat_storage::push::{Extensions, Notify, PushDevice, PushRecord, Registration, RoomRule};
 use meerkat_storage::{MessageId, StoreError};
@@ -301,7 +301,6 @@ fn check_bytes(bytes: usize, limit: usize) -> Result<(), StanzaError> {
     if bytes <= limit {
         Ok(())
     } else {
-        Err(StanzaError::not_acceptable()
-            .with_text(format!("a registration must not exceed {limit} bytes")))
+        Err(too_large_error("a registration", limit as u64))
     }
 }

@@ -1,0 +1,77 @@
+//! The cause of a rejection, for API callers that need more than the stanza error's condition.
+
+use xmpp_core::{Element, StanzaError, ns};
+
+use crate::hooks::RoutedStanza;
+use crate::message::{Targets, targets, unavailable};
+
+/// The application-specific condition for a size limit (XEP-0205).
+const TOO_BIG: &str = "stanza-too-big";
+/// The equivalent condition for a PubSub item (XEP-0060 section 7.1.3.4).
+const PAYLOAD_TOO_BIG: &str = "payload-too-big";
+
+/// The reason why a stanza was rejected. It converts to the error that an XMPP entity may see.
+#[derive(Debug)]
+pub enum Rejection {
+    /// The recipient's offline queue is full. The stanza error is that of a missing account
+    /// (XEP-0160 section 2).
+    OfflineQueueFull,
+    /// A part of the stanza exceeds a size limit of its recipient.
+    TooLarge(StanzaError),
+    /// Any other cause.
+    Other(StanzaError),
+}
+
+/// Returns the error for a part of a stanza that exceeds a size limit. The cause is a condition
+/// inside the error, so it is preserved when a room on another node returns it.
+pub fn too_large_error(part: &str, max_bytes: u64) -> StanzaError {
+    StanzaError::not_acceptable()
+        .with_text(format!("{part} must not exceed {max_bytes} bytes"))
+        .with_extra(Element::new(TOO_BIG, ns::ERRORS))
+}
+
+impl Rejection {
+    pub(crate) fn of(routed: &RoutedStanza, error: &StanzaError) -> Rejection {
+        // The queue is not the cause if saving the sender's copy failed afterwards, or if the
+        // message is for one session only.
+        if routed.is_offline_queue_full
+            && *error == unavailable()
+            && let Some(to) = &routed.stanza.to
+            && matches!(targets(&routed.stanza, to, &[]), Targets::NoSession)
+        {
+            return Rejection::OfflineQueueFull;
+        }
+        Rejection::from(error.clone())
+    }
+}
+
+impl From<StanzaError> for Rejection {
+    fn from(error: StanzaError) -> Rejection {
+        match error.extra.as_deref().map(Element::name) {
+            Some(TOO_BIG | PAYLOAD_TOO_BIG) => Rejection::TooLarge(error),
+            _ => Rejection::Other(error),
+        }
+    }
+}
+
+impl From<Rejection> for StanzaError {
+    fn from(rejection: Rejection) -> StanzaError {
+        match rejection {
+            Rejection::OfflineQueueFull => unavailable(),
+            Rejection::TooLarge(error) | Rejection::Other(error) => error,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Nodes exchange a stanza error as its element.
+    #[test]
+    fn size_limit_is_recognized_after_serialization() {
+        let element = too_large_error("a subject", 10).to_element();
+        let error = StanzaError::from_element(&element).unwrap();
+        assert!(matches!(Rejection::from(error), Rejection::TooLarge(_)));
+    }
+}
