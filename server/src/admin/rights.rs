@@ -2,6 +2,7 @@
 
 use xmpp_core::{BareJid, Jid};
 
+use super::commands::args;
 use super::invocation::Invocation;
 use super::rule::{Effect, Rule, Target};
 use super::user_rules::UserRule;
@@ -102,9 +103,9 @@ impl Admin {
             Target::AccountParts { username, domain } | Target::Invitee { username, domain } => {
                 if let Some(parts) = call.texts(username).zip(call.texts(domain)).next() {
                     // The domain comes first, so that a caller learns nothing about other domains.
-                    let domain = parse(parts.1)?;
+                    let domain = args::address(parts.1)?;
                     let account = self.node.directory.account_jid(parts.0, parts.1).ok();
-                    let account = account.map(|account| parse(account.as_str())).transpose()?;
+                    let account = account.map(|account| account.jid());
                     return Ok([domain].into_iter().chain(account).collect());
                 }
             }
@@ -116,7 +117,10 @@ impl Admin {
             }
             _ => {}
         }
-        call.values(target).iter().map(|text| parse(text)).collect()
+        call.values(target)
+            .iter()
+            .map(|text| args::address(text))
+            .collect()
     }
 
     fn check_domain(&self, caller: &Caller, jid: &Jid) -> Result<(), Refusal> {
@@ -179,13 +183,6 @@ impl Admin {
         }
         Ok(())
     }
-}
-
-fn parse(text: &str) -> Result<Jid, Refusal> {
-    Jid::parse(text).map_err(|error| {
-        let why = format!("{text} is not a valid JID: {error}");
-        Refusal::new(Code::BadAddress, why)
-    })
 }
 
 fn forbidden(why: String) -> Result<(), Refusal> {

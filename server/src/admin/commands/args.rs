@@ -46,7 +46,7 @@ pub(super) fn session(text: &str) -> Result<Jid, Refusal> {
 }
 
 /// Parses any JID.
-pub(super) fn address(text: &str) -> Result<Jid, Refusal> {
+pub(in crate::admin) fn address(text: &str) -> Result<Jid, Refusal> {
     Jid::parse(text).map_err(|error| bad(text, &format!("is not a valid JID: {error}")))
 }
 

@@ -3,7 +3,7 @@
 pub mod account;
 mod account_data;
 mod account_list;
-mod args;
+pub(super) mod args;
 mod as_user;
 pub mod audit;
 pub mod blocklist;
