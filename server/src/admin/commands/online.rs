@@ -8,7 +8,7 @@ use xmpp_core::{Element, Jid, Stanza, Type, ns};
 use super::account::ListUsers;
 use super::page::PageSender;
 use super::text::{counted, display_message};
-use super::{account_list, args, stanza};
+use super::{account_list, args, session, stanza};
 use crate::admin::{Admin, ItemSender, Refusal};
 
 /// Arguments of `announce`.
@@ -34,7 +34,7 @@ pub(super) struct Announcement {
 display_message!(Announcement);
 
 pub(super) async fn count(admin: &Admin, domain: String) -> Result<u64, Refusal> {
-    Ok(accounts(admin, &args::served_domain(admin, &domain)?).len() as u64)
+    Ok(accounts(admin, &domain)?.len() as u64)
 }
 
 pub(super) async fn list(
@@ -47,7 +47,7 @@ pub(super) async fn list(
     }: ListUsers,
     items: ItemSender<'_, String>,
 ) -> Result<(), Refusal> {
-    let accounts = accounts(admin, &args::served_domain(admin, &domain)?);
+    let accounts = accounts(admin, &domain)?;
     let after = page.after.as_deref().map(args::address).transpose()?;
     let prefix = account_list::prefix(prefix.as_deref())?;
     let is_wanted = |jid: &&Jid| Some(*jid) > after.as_ref() && jid.as_str().starts_with(&prefix);
@@ -66,7 +66,7 @@ pub(super) async fn announce(admin: &Admin, arguments: Announce) -> Result<Annou
         .with_from(args::address(&domain)?)
         .with_child(&Element::new("body", ns::CLIENT).text(&arguments.body));
     let headline = stanza::validated(&headline, admin)?;
-    let accounts = accounts(admin, &domain);
+    let accounts = accounts(admin, &domain)?;
     let recipients = accounts.len() as u64;
     for account in accounts {
         Box::pin(admin.node.router.send(headline.clone().with_to(account))).await;
@@ -78,12 +78,7 @@ pub(super) async fn announce(admin: &Admin, arguments: Announce) -> Result<Annou
 }
 
 /// Returns the accounts of a domain that have a session on any node.
-fn accounts(admin: &Admin, domain: &str) -> BTreeSet<Jid> {
-    let router = &admin.node.router;
-    let here = router.sessions().all().into_iter();
-    let elsewhere = router.peers().sessions_elsewhere().into_iter();
-    here.map(|session| session.jid.to_bare())
-        .chain(elsewhere.map(|entry| entry.jid.to_bare()))
-        .filter(|jid| jid.domain() == domain)
-        .collect()
+fn accounts(admin: &Admin, domain: &str) -> Result<BTreeSet<Jid>, Refusal> {
+    let sessions = session::all(admin, Some(domain))?;
+    Ok(sessions.iter().map(|found| found.jid.to_bare()).collect())
 }

@@ -7,8 +7,8 @@ use serde::{Deserialize, Serialize};
 
 use super::account::DomainArgs;
 use super::account_data::hosted_domains;
-use super::args;
 use super::text::duration;
+use super::{args, session};
 use crate::admin::rule::Rule;
 use crate::admin::rule::Target::Scope;
 use crate::admin::{Admin, Dispatcher, Refusal};
@@ -100,12 +100,11 @@ async fn global(admin: &Admin) -> Result<GlobalStats, Refusal> {
         all.filter(|report| report.direction == direction && report.state == "open")
             .count()
     };
-    let online_users_node = node.router.sessions().len();
     Ok(GlobalStats {
         uptime_seconds: node.started.elapsed().as_secs(),
         registered_users,
-        online_users_node,
-        online_users: online_users_node + node.router.peers().sessions_elsewhere().len(),
+        online_users_node: node.router.sessions().len(),
+        online_users: session::all(admin, None)?.len(),
         incoming_s2s: streams("in"),
         outgoing_s2s: streams("out"),
     })
@@ -114,13 +113,8 @@ async fn global(admin: &Admin) -> Result<GlobalStats, Refusal> {
 async fn of_domain(admin: &Admin, domain: String) -> Result<DomainStats, Refusal> {
     let domain = args::served_domain(admin, &domain)?;
     let registered_users = admin.node.directory.count(&domain).await?;
-    let router = &admin.node.router;
-    let here = router.sessions().all();
-    let elsewhere = router.peers().sessions_elsewhere();
-    let jids = here.iter().map(|session| &session.jid);
-    let jids = jids.chain(elsewhere.iter().map(|entry| &entry.jid));
     Ok(DomainStats {
         registered_users,
-        online_users: jids.filter(|jid| jid.domain() == domain).count(),
+        online_users: session::all(admin, Some(&domain))?.len(),
     })
 }
