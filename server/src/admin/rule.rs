@@ -14,7 +14,7 @@ pub struct Rule {
     pub command: &'static str,
     /// The lowest role that may run the command.
     pub role: AdminRole,
-    /// What the command does.
+    /// The command's effect.
     pub effect: Effect,
     /// The arguments that are checked or recorded.
     pub targets: &'static [Target],
@@ -26,7 +26,7 @@ pub struct Rule {
     pub is_for_domain_admin: bool,
 }
 
-/// What a command does, which determines how it is audited.
+/// The effect of a command, which determines how it is audited.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Effect {
     /// It reads lists, counts or states. It is not audited.

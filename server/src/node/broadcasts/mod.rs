@@ -43,7 +43,7 @@ pub struct BroadcastRunner {
     batches: RwLock<()>,
 }
 
-/// What this node knows about the running broadcasts, by ID.
+/// This node's observations of the running broadcasts, by ID.
 #[derive(Default)]
 struct Observations {
     workers: HashMap<i64, JoinHandle<()>>,
