@@ -171,6 +171,12 @@ pub trait Users: Send + Sync {
     /// Returns the time at which the account's last session ended, and its last status text
     /// (XEP-0012).
     fn last_logout<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Option<(Millis, String)>>;
+    /// Returns the times of [`Users::last_logout`] for many accounts in a single read, in any
+    /// order. Accounts without a logout are omitted. `owners` must have no duplicates.
+    fn logout_times<'a>(
+        &'a self,
+        owners: &'a [AccountNumber],
+    ) -> StoreFut<'a, Vec<(AccountNumber, Millis)>>;
     /// Returns a secret shared by all nodes, such as the key for fake salts, stanza ids or TLS
     /// tickets. If none exists yet, stores and returns `proposed`.
     fn shared_secret<'a>(&'a self, name: &'a str, proposed: Vec<u8>) -> StoreFut<'a, Vec<u8>>;
@@ -275,6 +281,19 @@ pub trait Items: Send + Sync {
         owner: AccountNumber,
         collection: &'a str,
     ) -> StoreFut<'a, Vec<(String, Bytes)>>;
+    /// Returns the values in a collection of many accounts in a single read, in any order. `owners`
+    /// must have no duplicates.
+    fn values_of<'a>(
+        &'a self,
+        owners: &'a [AccountNumber],
+        collection: &'a str,
+    ) -> StoreFut<'a, Vec<(AccountNumber, Bytes)>>;
+    /// Like [`Items::values_of`], but returns the number of items in each non-empty collection.
+    fn collection_lengths<'a>(
+        &'a self,
+        owners: &'a [AccountNumber],
+        collection: &'a str,
+    ) -> StoreFut<'a, Vec<(AccountNumber, u64)>>;
     /// Returns the names of the account's non-empty collections.
     fn collections<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Vec<String>>;
     /// Returns an item and the account's login data in a single read, or `None` if the account or

@@ -1,6 +1,8 @@
 //! Accounts, their SCRAM credentials, bans and last logout, and shared secrets.
 
-use meerkat_storage::{Account, Secrets, SmallTableWrite, StoreError, Write, WriteResult};
+use meerkat_storage::{
+    Account, AccountNumber, Secrets, SmallTableWrite, StoreError, Write, WriteResult,
+};
 use xmpp_core::sasl::{ScramHash, ScramSecret};
 
 use crate::fixture::{Fixture, bare, secret};
@@ -13,6 +15,7 @@ crate::on_every_store![
     ban_has_a_reason_and_can_be_lifted,
     accounts_are_listed_by_domain_in_pages,
     the_last_logout_is_remembered,
+    logout_times_are_read_for_many_accounts,
     a_shared_secret_is_the_first_one_proposed,
     writes_for_a_missing_account_are_rejected,
 ];
@@ -234,6 +237,29 @@ async fn the_last_logout_is_remembered(fixture: Fixture) {
             Ok(Some((time, "Good night".to_owned())))
         );
     }
+}
+
+async fn logout_times_are_read_for_many_accounts(fixture: Fixture) {
+    let romeo = fixture.create("romeo@example.com").await;
+    let nurse = fixture.create("nurse@example.com").await;
+    let juliet = fixture.create("juliet@example.com").await;
+    let tybalt = fixture.create("tybalt@example.com").await;
+    let time = 1_795_261_800_123;
+    for (owner, time) in [(romeo, time), (nurse, time), (juliet, time + 1)] {
+        let status = String::new();
+        fixture
+            .done(Write::SetLastLogout {
+                owner,
+                time,
+                status,
+            })
+            .await;
+    }
+    let owners = [tybalt, juliet, AccountNumber(1 << 40), romeo];
+    let mut times = fixture.store.logout_times(&owners).await.expect("reads");
+    times.sort();
+    assert_eq!(times, [(romeo, time), (juliet, time + 1)]);
+    assert_eq!(fixture.store.logout_times(&[]).await, Ok(vec![]));
 }
 
 async fn a_shared_secret_is_the_first_one_proposed(fixture: Fixture) {

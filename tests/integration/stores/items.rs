@@ -9,6 +9,7 @@ use crate::fixture::{Fixture, bare};
 
 crate::on_every_store![
     a_collection_keeps_its_values,
+    a_collection_is_read_for_many_accounts,
     a_collection_is_bounded_in_bytes,
     oldest_shared_value_is_evicted_first,
     shared_value_supports_compare_and_swap,
@@ -70,6 +71,38 @@ async fn a_collection_keeps_its_values(fixture: Fixture) {
         assert_eq!(
             fixture.store.item(romeo, "private", "prefs").await,
             Ok(None)
+        );
+    }
+}
+
+async fn a_collection_is_read_for_many_accounts(fixture: Fixture) {
+    let romeo = fixture.create("romeo@example.com").await;
+    let nurse = fixture.create("nurse@example.com").await;
+    let juliet = fixture.create("juliet@example.com").await;
+    let tybalt = fixture.create("tybalt@example.com").await;
+    for (owner, key) in [(romeo, "a"), (romeo, "b"), (nurse, "c"), (juliet, "d")] {
+        fixture.done(set(owner, key, key.as_bytes(), 1000)).await;
+    }
+    let store = &fixture.store;
+    let owners = [tybalt, juliet, AccountNumber(1 << 40), romeo];
+    let mut values = store.values_of(&owners, "private").await.expect("reads");
+    values.sort();
+    let expected = [(romeo, "a"), (romeo, "b"), (juliet, "d")];
+    assert_eq!(
+        values,
+        expected.map(|(owner, value)| (owner, Bytes::from(value)))
+    );
+    let mut lengths = store
+        .collection_lengths(&owners, "private")
+        .await
+        .expect("reads");
+    lengths.sort();
+    assert_eq!(lengths, [(romeo, 2), (juliet, 1)]);
+    for (owners, collection) in [(&owners[..], "vcard"), (&owners[..0], "private")] {
+        assert_eq!(store.values_of(owners, collection).await, Ok(vec![]));
+        assert_eq!(
+            store.collection_lengths(owners, collection).await,
+            Ok(vec![])
         );
     }
 }

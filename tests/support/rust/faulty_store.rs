@@ -105,6 +105,8 @@ impl Users for FaultyStore {
         fn secrets<'a>(jid: &'a BareJid) -> StoreFut<'a, Option<Secrets>>;
         fn accounts<'a>(domain: &'a str, after: Option<&'a BareJid>, limit: usize) -> StoreFut<'a, Vec<Account>>;
         fn count_accounts<'a>(domain: &'a str) -> StoreFut<'a, u64>;
+        fn logout_times<'a>(owners: &'a [AccountNumber])
+            -> StoreFut<'a, Vec<(AccountNumber, Millis)>>;
         fn last_logout<'a>(owner: AccountNumber) -> StoreFut<'a, Option<(Millis, String)>>;
     }
 
@@ -149,6 +151,10 @@ impl Items for FaultyStore {
     forward! { reading;
         fn item<'a>(owner: AccountNumber, collection: &'a str, key: &'a str) -> StoreFut<'a, Option<Bytes>>;
         fn items<'a>(owner: AccountNumber, collection: &'a str) -> StoreFut<'a, Vec<(String, Bytes)>>;
+        fn values_of<'a>(owners: &'a [AccountNumber], collection: &'a str)
+            -> StoreFut<'a, Vec<(AccountNumber, Bytes)>>;
+        fn collection_lengths<'a>(owners: &'a [AccountNumber], collection: &'a str)
+            -> StoreFut<'a, Vec<(AccountNumber, u64)>>;
         fn collections<'a>(owner: AccountNumber) -> StoreFut<'a, Vec<String>>;
         fn login_item<'a>(jid: &'a BareJid, collection: &'a str, key: &'a str) -> StoreFut<'a, Option<LoginItem>>;
         fn owners<'a>(collection: &'a str, after: AccountNumber, limit: usize)

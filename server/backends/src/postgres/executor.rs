@@ -16,6 +16,9 @@ use crate::sql::value::{InvalidRow, SqlRow, SqlValue};
 const DIALECT: Dialect = Dialect {
     one_of: |array| format!("= ANY (ARRAY(SELECT json_array_elements_text({array}::json)))"),
     table_of: |array| format!("json_array_elements_text({array}::json)"),
+    one_of_numbers: |array| {
+        format!("= ANY (ARRAY(SELECT json_array_elements_text({array}::json)::bigint))")
+    },
     to_time: |millis| format!("'epoch'::timestamptz + {millis} * interval '1 millisecond'"),
     from_time: |column| format!("(extract(epoch FROM {column}) * 1000)::bigint"),
     is_false: |column| format!("NOT {column}"),

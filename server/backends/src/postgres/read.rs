@@ -122,6 +122,13 @@ impl Users for Postgres {
         })
     }
 
+    fn logout_times<'a>(
+        &'a self,
+        owners: &'a [AccountNumber],
+    ) -> StoreFut<'a, Vec<(AccountNumber, Millis)>> {
+        self.sql.logout_times(owners)
+    }
+
     fn shared_secret<'a>(&'a self, name: &'a str, proposed: Vec<u8>) -> StoreFut<'a, Vec<u8>> {
         Box::pin(async move {
             // The first committed value wins, whichever node proposed it.

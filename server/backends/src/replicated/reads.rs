@@ -34,6 +34,7 @@ impl Users for ReplicatedStore {
         fn secrets<'a>(jid: &'a BareJid) -> Option<Secrets>;
         fn accounts<'a>(domain: &'a str, after: Option<&'a BareJid>, limit: usize) -> Vec<Account>;
         fn count_accounts<'a>(domain: &'a str) -> u64;
+        fn logout_times<'a>(owners: &'a [AccountNumber]) -> Vec<(AccountNumber, Millis)>;
         fn last_logout<'a>(owner: AccountNumber) -> Option<(Millis, String)>;
     }
 
@@ -63,6 +64,8 @@ impl Items for ReplicatedStore {
     after_barrier! { whole, Awaited::Changes;
         fn item<'a>(owner: AccountNumber, collection: &'a str, key: &'a str) -> Option<Bytes>;
         fn items<'a>(owner: AccountNumber, collection: &'a str) -> Vec<(String, Bytes)>;
+        fn values_of<'a>(owners: &'a [AccountNumber], collection: &'a str) -> Vec<(AccountNumber, Bytes)>;
+        fn collection_lengths<'a>(owners: &'a [AccountNumber], collection: &'a str) -> Vec<(AccountNumber, u64)>;
         fn collections<'a>(owner: AccountNumber) -> Vec<String>;
         fn login_item<'a>(jid: &'a BareJid, collection: &'a str, key: &'a str) -> Option<LoginItem>;
         fn owners<'a>(collection: &'a str, after: AccountNumber, limit: usize) -> Vec<(AccountNumber, BareJid)>;

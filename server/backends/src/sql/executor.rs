@@ -15,6 +15,8 @@ pub struct Dialect {
     pub one_of: fn(&str) -> String,
     /// Builds a table with the column `value` from that array.
     pub table_of: fn(&str) -> String,
+    /// Like `one_of`, for an integer and an array of integers.
+    pub one_of_numbers: fn(&str) -> String,
     /// Builds the value of a time column from a parameter that is a [`SqlValue::Time`].
     pub to_time: fn(&str) -> String,
     /// Builds the expression that selects a time column for [`SqlRow::time`].

@@ -9,7 +9,7 @@ use super::accounts;
 use super::executor::SqlTransaction;
 use super::tables::{Ownership, Table, Transfer, Type};
 use super::value::SqlValue::{self, Blob, Number};
-use super::value::{InvalidRow, SqlRow, text};
+use super::value::{InvalidRow, SqlRow, list, text};
 
 /// The tables of key-value data.
 pub const TABLES: &[Table] = &[
@@ -71,6 +71,35 @@ macro_rules! implement_items {
                 let values = [Number(owner.0), text(collection)];
                 self.sql
                     .all(sql, values, |row| Ok((row.text()?, row.blob()?)))
+            }
+
+            fn values_of<'a>(
+                &'a self,
+                owners: &'a [AccountNumber],
+                collection: &'a str,
+            ) -> StoreFut<'a, Vec<(AccountNumber, Bytes)>> {
+                let sql = format!(
+                    "SELECT owner, value FROM item WHERE owner {} AND collection = $2",
+                    (self.sql.dialect().one_of_numbers)("$1")
+                );
+                self.sql.all(sql, [list(owners), text(collection)], |row| {
+                    Ok((AccountNumber(row.number()?), row.blob()?))
+                })
+            }
+
+            fn collection_lengths<'a>(
+                &'a self,
+                owners: &'a [AccountNumber],
+                collection: &'a str,
+            ) -> StoreFut<'a, Vec<(AccountNumber, u64)>> {
+                let sql = format!(
+                    "SELECT owner, count(*) FROM item
+                    WHERE owner {} AND collection = $2 GROUP BY owner",
+                    (self.sql.dialect().one_of_numbers)("$1")
+                );
+                self.sql.all(sql, [list(owners), text(collection)], |row| {
+                    Ok((AccountNumber(row.number()?), row.number()?))
+                })
             }
 
             fn collections<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Vec<String>> {

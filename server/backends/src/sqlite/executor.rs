@@ -18,6 +18,7 @@ use crate::sql::value::{InvalidRow, SqlRow, SqlValue};
 const DIALECT: Dialect = Dialect {
     one_of: |array| format!("IN (SELECT value FROM json_each({array}))"),
     table_of: |array| format!("json_each({array})"),
+    one_of_numbers: |array| format!("IN (SELECT value FROM json_each({array}))"),
     to_time: str::to_owned,
     from_time: str::to_owned,
     is_false: |column| format!("{column} = 0"),

@@ -395,6 +395,7 @@ delegate_to_store!(Users {
     fn cached_secrets<'a>(&'a self, jid: &'a BareJid) -> StoreFut<'a, Option<Secrets>>;
     fn accounts<'a>(&'a self, domain: &'a str, after: Option<&'a BareJid>, limit: usize) -> StoreFut<'a, Vec<Account>>;
     fn count_accounts<'a>(&'a self, domain: &'a str) -> StoreFut<'a, u64>;
+    fn logout_times<'a>(&'a self, owners: &'a [AccountNumber]) -> StoreFut<'a, Vec<(AccountNumber, Millis)>>;
     fn last_logout<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Option<(Millis, String)>>;
     fn shared_secret<'a>(&'a self, name: &'a str, proposed: Vec<u8>) -> StoreFut<'a, Vec<u8>>;
 });
@@ -408,6 +409,8 @@ delegate_to_store!(Rosters {
 delegate_to_store!(Items {
     fn item<'a>(&'a self, owner: AccountNumber, collection: &'a str, key: &'a str) -> StoreFut<'a, Option<Bytes>>;
     fn items<'a>(&'a self, owner: AccountNumber, collection: &'a str) -> StoreFut<'a, Vec<(String, Bytes)>>;
+    fn values_of<'a>(&'a self, owners: &'a [AccountNumber], collection: &'a str) -> StoreFut<'a, Vec<(AccountNumber, Bytes)>>;
+    fn collection_lengths<'a>(&'a self, owners: &'a [AccountNumber], collection: &'a str) -> StoreFut<'a, Vec<(AccountNumber, u64)>>;
     fn collections<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Vec<String>>;
     fn login_item<'a>(&'a self, jid: &'a BareJid, collection: &'a str, key: &'a str) -> StoreFut<'a, Option<LoginItem>>;
     fn owners<'a>(&'a self, collection: &'a str, after: AccountNumber, limit: usize) -> StoreFut<'a, Vec<(AccountNumber, BareJid)>>;

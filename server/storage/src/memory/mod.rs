@@ -230,6 +230,19 @@ impl Users for MemoryStore {
         })
     }
 
+    fn logout_times<'a>(
+        &'a self,
+        owners: &'a [AccountNumber],
+    ) -> StoreFut<'a, Vec<(AccountNumber, Millis)>> {
+        self.read(|state| {
+            let times = owners.iter().filter_map(|&owner| {
+                let (time, _) = state.owned(owner)?.last_logout.as_ref()?;
+                Some((owner, *time))
+            });
+            Ok(times.collect())
+        })
+    }
+
     fn shared_secret<'a>(&'a self, name: &'a str, proposed: Vec<u8>) -> StoreFut<'a, Vec<u8>> {
         Box::pin(self.change(move |state| {
             Ok(state
@@ -392,6 +405,34 @@ impl Items for MemoryStore {
             Ok(items
                 .map(|(key, value)| (key.clone(), value.clone()))
                 .collect())
+        })
+    }
+
+    fn values_of<'a>(
+        &'a self,
+        owners: &'a [AccountNumber],
+        collection: &'a str,
+    ) -> StoreFut<'a, Vec<(AccountNumber, Bytes)>> {
+        self.read(|state| {
+            let values = owners.iter().filter_map(|&owner| {
+                let items = state.owned(owner)?.items.get(collection)?;
+                Some(items.values().map(move |value| (owner, value.clone())))
+            });
+            Ok(values.flatten().collect())
+        })
+    }
+
+    fn collection_lengths<'a>(
+        &'a self,
+        owners: &'a [AccountNumber],
+        collection: &'a str,
+    ) -> StoreFut<'a, Vec<(AccountNumber, u64)>> {
+        self.read(|state| {
+            let lengths = owners.iter().filter_map(|&owner| {
+                let items = state.owned(owner)?.items.get(collection)?;
+                (!items.is_empty()).then_some((owner, items.len() as u64))
+            });
+            Ok(lengths.collect())
         })
     }
 
