@@ -6,6 +6,7 @@
 pub mod push;
 mod record;
 
+use std::collections::BTreeSet;
 use std::sync::{Arc, Weak};
 
 use arc_swap::ArcSwap;
@@ -216,6 +217,24 @@ impl Devices {
         }
         all.sort_by_key(|(_, device)| device.first_seen);
         Ok(all)
+    }
+
+    /// Returns those of the accounts that have a device that was seen at or after `time`.
+    pub async fn seen_since(
+        &self,
+        owners: &[AccountNumber],
+        time: Millis,
+    ) -> Result<BTreeSet<AccountNumber>, StoreError> {
+        let router = self.router()?;
+        let mut seen = BTreeSet::new();
+        for page in owners.chunks(PAGE) {
+            for (owner, value) in router.store().values_of(page, COLLECTION).await? {
+                if decode::<Device>(&value)?.last_seen >= time {
+                    seen.insert(owner);
+                }
+            }
+        }
+        Ok(seen)
     }
 
     /// Revokes a device's tokens, removes its push registrations and closes its sessions. Returns

@@ -1,7 +1,9 @@
 //! The commands of `meerkatctl account` that list accounts, search them, and describe them.
 
+use std::collections::BTreeMap;
 use std::fmt;
 
+use meerkat_base::time::Millis;
 use meerkat_services::accounts::AccountError;
 use meerkat_storage::Account;
 use serde::{Deserialize, Serialize};
@@ -57,10 +59,12 @@ pub(super) async fn list(
 ) -> Result<(), Refusal> {
     let mut accounts = AccountCursor::new(admin, &arguments)?;
     let mut items = PageSender::new(&arguments.page, items).skipping(arguments.index);
-    while let Some(account) = accounts.next().await? {
-        let jid = account.jid.to_string();
-        if !items.send(jid.clone(), jid).await? {
-            break;
+    while let Some(batch) = accounts.next_batch().await? {
+        for account in batch {
+            let jid = account.jid.to_string();
+            if !items.send(jid.clone(), jid).await? {
+                return Ok(());
+            }
         }
     }
     Ok(())
@@ -73,10 +77,12 @@ pub(super) async fn list_details(
 ) -> Result<(), Refusal> {
     let mut accounts = AccountCursor::new(admin, &arguments)?;
     let mut items = PageSender::new(&arguments.page, items).skipping(arguments.index);
-    while let Some(account) = accounts.next().await? {
-        let details = describe(admin, account).await?;
-        if !items.send(details.jid.clone(), details).await? {
-            break;
+    while let Some(batch) = accounts.next_batch().await? {
+        for (account, logout) in with_logouts(admin, batch).await? {
+            let details = describe(admin, account, logout);
+            if !items.send(details.jid.clone(), details).await? {
+                return Ok(());
+            }
         }
     }
     Ok(())
@@ -85,20 +91,36 @@ pub(super) async fn list_details(
 pub(super) async fn details(admin: &Admin, user: String) -> Result<AccountDetails, Refusal> {
     let jid = args::account(&user)?;
     let account = admin.node.directory.find(&jid).await?;
-    describe(admin, account.ok_or(AccountError::Missing(jid))?).await
+    let account = account.ok_or(AccountError::Missing(jid))?;
+    let store = admin.node.router.store();
+    let logout = store.last_logout(account.number).await?;
+    Ok(describe(admin, account, logout.map(|(time, _)| time)))
 }
 
-async fn describe(admin: &Admin, account: Account) -> Result<AccountDetails, Refusal> {
+/// An account, and the time of its last logout if one is recorded.
+pub(super) type AccountLogout = (Account, Option<Millis>);
+
+/// Reads the logout times of a batch of accounts with one query.
+pub(super) async fn with_logouts(
+    admin: &Admin,
+    accounts: Vec<Account>,
+) -> Result<Vec<AccountLogout>, Refusal> {
+    let numbers: Vec<_> = accounts.iter().map(|account| account.number).collect();
+    let times = BTreeMap::from_iter(admin.node.router.store().logout_times(&numbers).await?);
+    let logouts = numbers.iter().map(|number| times.get(number).copied());
+    Ok(accounts.into_iter().zip(logouts).collect())
+}
+
+fn describe(admin: &Admin, account: Account, last_logout: Option<Millis>) -> AccountDetails {
     let router = &admin.node.router;
-    let last_logout = router.store().last_logout(account.number).await?;
-    Ok(AccountDetails {
+    AccountDetails {
         jid: account.jid.to_string(),
         created: format_utc(account.created),
         banned: account.banned.is_some(),
         ban_reason: account.banned,
         sessions: router.cluster().find(&account.jid).len(),
-        last_logout: last_logout.map(|(time, _)| format_utc(time)),
-    })
+        last_logout: last_logout.map(format_utc),
+    }
 }
 
 /// Normalizes the start of a username, so that it compares equal to that of a JID.
@@ -128,7 +150,6 @@ struct AccountCursor<'a> {
     domain: String,
     prefix: String,
     after: Option<BareJid>,
-    batch: std::vec::IntoIter<Account>,
     is_last_batch: bool,
 }
 
@@ -143,22 +164,21 @@ impl<'a> AccountCursor<'a> {
             domain: args::domain(&arguments.domain)?,
             prefix,
             after: bounds.max_by(|one, other| one.as_str().cmp(other.as_str())),
-            batch: Vec::new().into_iter(),
             is_last_batch: false,
         })
     }
 
-    async fn next(&mut self) -> Result<Option<Account>, Refusal> {
-        if self.batch.as_slice().is_empty() && !self.is_last_batch {
-            let directory = &self.admin.node.directory;
-            let batch = directory
-                .list(&self.domain, self.after.as_ref(), BATCH)
-                .await?;
-            self.is_last_batch = batch.len() < BATCH;
-            self.after = batch.last().map(|account| account.jid.clone());
-            self.batch = batch.into_iter();
+    async fn next_batch(&mut self) -> Result<Option<Vec<Account>>, Refusal> {
+        if self.is_last_batch {
+            return Ok(None);
         }
-        let next = self.batch.next();
-        Ok(next.filter(|account| account.jid.as_str().starts_with(&self.prefix)))
+        let directory = &self.admin.node.directory;
+        let mut batch = directory
+            .list(&self.domain, self.after.as_ref(), BATCH)
+            .await?;
+        batch.retain(|account| account.jid.as_str().starts_with(&self.prefix));
+        self.is_last_batch = batch.len() < BATCH;
+        self.after = batch.last().map(|account| account.jid.clone());
+        Ok(Some(batch))
     }
 }

@@ -5,7 +5,6 @@
 use std::fmt;
 use std::time::Duration;
 
-use futures_util::future::try_join_all;
 use meerkat_base::time::Millis;
 use meerkat_router::observer::is_observer;
 use meerkat_services::accounts::AccountError;
@@ -16,6 +15,7 @@ use xmpp_core::{BareJid, Element, ns};
 
 use super::account::User;
 use super::account_data::{check_xml_text, hosted_account, hosted_domains, require_feature};
+use super::account_list::{AccountLogout, with_logouts};
 use super::page::{PageArgs, PageSender};
 use super::text::one_line;
 use super::{args, as_user};
@@ -25,8 +25,6 @@ use crate::admin::{Admin, Code, Dispatcher, ItemSender, Refusal};
 
 /// Number of accounts read from the store per query.
 const PAGE: usize = 500;
-/// Number of logout times that are read at once. Clients need the store's other connections.
-const CONCURRENT_READS: usize = 4;
 /// The limit that also applies to the status text of a client.
 const MAX_STATUS_BYTES: usize = 1024;
 /// A session leaves the session table shortly before its logout time is stored. A removal waits
@@ -235,7 +233,7 @@ async fn count(admin: &Admin, arguments: CountActiveUsers) -> Result<u64, Refusa
     let mut active = 0;
     while let Some(page) = scan.next_page().await? {
         let times = page.iter().filter_map(|(_, logout)| *logout);
-        active += times.filter(|time| *time > since).count() as u64;
+        active += times.filter(|time| whole_seconds(*time) > since).count() as u64;
     }
     Ok(active)
 }
@@ -251,12 +249,10 @@ async fn list(
     let mut scan = LogoutScan::new(admin, arguments.domain.as_deref(), after.transpose()?)?;
     let mut items = PageSender::new(&arguments.page, items);
     while let Some(page) = scan.next_page().await? {
-        for (account, logout) in page {
-            if is_old(admin, &account, logout, before).await? {
-                let user = old_user(&account, logout);
-                if !items.send(user.jid.clone(), user).await? {
-                    return Ok(());
-                }
+        for (account, logout) in select_old(admin, page, before).await? {
+            let user = old_user(&account, logout);
+            if !items.send(user.jid.clone(), user).await? {
+                return Ok(());
             }
         }
     }
@@ -272,16 +268,11 @@ async fn remove(
     let before = whole_seconds(args::time(&arguments.timestamp)?);
     let mut scan = LogoutScan::new(admin, arguments.domain.as_deref(), None)?;
     while let Some(page) = scan.next_page().await? {
-        let mut candidates = Vec::new();
-        for (account, logout) in page {
-            if is_old(admin, &account, logout, before).await? {
-                candidates.push(account);
-            }
-        }
+        let candidates = select_old(admin, page, before).await?;
         if !candidates.is_empty() {
             tokio::time::sleep(LOGOUT_DELAY).await;
         }
-        for account in candidates {
+        for (account, _) in candidates {
             if let Some(removed) = remove_if_old(admin, &account.jid, before).await? {
                 items.send(removed).await?;
             }
@@ -299,10 +290,10 @@ async fn remove_if_old(
     let Some(account) = admin.node.directory.find(jid).await? else {
         return Ok(None);
     };
-    let logout = last_logout(admin, &account).await?;
-    if !is_old(admin, &account, logout, before).await? {
+    let current = with_logouts(admin, vec![account]).await?;
+    let Some((account, logout)) = select_old(admin, current, before).await?.pop() else {
         return Ok(None);
-    }
+    };
     if !admin.node.router.cluster().hears_leader() {
         let why = "this node has no quorum, so it cannot check which accounts are online";
         return Err(Refusal::new(Code::Unavailable, why));
@@ -314,25 +305,27 @@ async fn remove_if_old(
     }
 }
 
-/// Returns whether an account has been inactive since `before`, and may be removed.
-async fn is_old(
+/// Returns the accounts that have been inactive since `before`, and may be removed.
+async fn select_old(
     admin: &Admin,
-    account: &Account,
-    logout: Option<Millis>,
+    mut accounts: Vec<AccountLogout>,
     before: Millis,
-) -> Result<bool, Refusal> {
-    let is_inactive = match logout {
-        Some(time) => time < before,
-        None if account.created >= before => false,
-        // A session that ends with a crash records no logout, but its device records the login.
-        None => {
-            let devices = admin.node.devices.list(&account.jid, account.number);
-            let devices = devices.await?;
-            devices.iter().all(|(_, device)| device.last_seen < before)
-        }
-    };
-    let is_admin = admin.node.config().general.admins.contains(&account.jid);
-    Ok(is_inactive && !is_admin && !is_online(admin, account))
+) -> Result<Vec<AccountLogout>, Refusal> {
+    accounts.retain(|(account, logout)| logout.unwrap_or(account.created) < before);
+    // A session that ends with a crash records no logout, but its device records the login.
+    let without_logout: Vec<_> = accounts
+        .iter()
+        .filter(|(_, logout)| logout.is_none())
+        .map(|(account, _)| account.number)
+        .collect();
+    let devices = &admin.node.devices;
+    let seen = devices.seen_since(&without_logout, before).await?;
+    let config = admin.node.config();
+    accounts.retain(|(account, _)| {
+        let is_admin = config.general.admins.contains(&account.jid);
+        !seen.contains(&account.number) && !is_admin && !is_online(admin, account)
+    });
+    Ok(accounts)
 }
 
 /// Reads the accounts of one or all domains with their logout times, one page at a time.
@@ -363,7 +356,7 @@ impl<'a> LogoutScan<'a> {
         })
     }
 
-    async fn next_page(&mut self) -> Result<Option<Vec<(Account, Option<Millis>)>>, Refusal> {
+    async fn next_page(&mut self) -> Result<Option<Vec<AccountLogout>>, Refusal> {
         let Some(domain) = self.domains.last() else {
             return Ok(None);
         };
@@ -374,27 +367,12 @@ impl<'a> LogoutScan<'a> {
         if accounts.len() < PAGE {
             self.domains.pop();
         }
-        let mut logouts = Vec::with_capacity(accounts.len());
-        for group in accounts.chunks(CONCURRENT_READS) {
-            let reads = group.iter().map(|account| last_logout(self.admin, account));
-            logouts.extend(try_join_all(reads).await?);
-        }
-        Ok(Some(accounts.into_iter().zip(logouts).collect()))
+        with_logouts(self.admin, accounts).await.map(Some)
     }
 }
 
 fn require_module(admin: &Admin) -> Result<(), Refusal> {
     require_feature(admin, ns::LAST, "modules.last_activity.enabled")
-}
-
-async fn last_logout(admin: &Admin, account: &Account) -> Result<Option<Millis>, Refusal> {
-    let logout = admin
-        .node
-        .router
-        .store()
-        .last_logout(account.number)
-        .await?;
-    Ok(logout.map(|(time, _)| whole_seconds(time)))
 }
 
 fn is_online(admin: &Admin, account: &Account) -> bool {
@@ -428,6 +406,6 @@ fn activity(admin: &Admin, account: &Account, time: Millis, status: String) -> L
 fn old_user(account: &Account, logout: Option<Millis>) -> OldUser {
     OldUser {
         jid: account.jid.to_string(),
-        timestamp: logout.map(format_utc),
+        timestamp: logout.map(whole_seconds).map(format_utc),
     }
 }
