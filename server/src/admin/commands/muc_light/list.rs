@@ -1,12 +1,12 @@
 //! Lists and counts MUC Light rooms. The store is read in batches, so memory use is constant.
 
+use std::collections::BTreeMap;
 use std::fmt;
 
-use futures_util::future::try_join_all;
 use meerkat_config::MUC_LIGHT_LABEL;
 use meerkat_modules::muc::record::{RoomCursor, RoomRecord};
+use meerkat_storage::AccountNumber;
 use meerkat_storage::rooms::AFFILIATION;
-use meerkat_storage::{AccountNumber, Store};
 use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
 
@@ -20,9 +20,8 @@ use crate::admin::{Admin, ItemSender, Refusal};
 
 /// The number of an account's affiliations that one query reads.
 const AFFILIATIONS_PER_QUERY: usize = 1_000;
-/// The number of rooms whose members are counted at once, so that a page does not wait for one
-/// database round trip per room.
-const CONCURRENT_QUERIES: usize = 8;
+/// The number of rooms whose members one query counts.
+const ROOMS_PER_QUERY: usize = 200;
 
 /// The rooms that `listRooms` and `countRooms` select.
 #[derive(Serialize, Deserialize, clap::Args)]
@@ -77,35 +76,33 @@ pub(super) async fn of_service(
     let mut wanted = page.limit.map_or(usize::MAX, |limit| limit as usize + 1);
     loop {
         let mut batch = Vec::new();
-        while batch.len() < wanted.min(CONCURRENT_QUERIES)
+        while batch.len() < wanted.min(ROOMS_PER_QUERY)
             && let Some((number, jid, record)) = records.next().await?
         {
             if contains(&jid, &record, &text) {
-                batch.push(describe(store, number, jid, record));
+                batch.push((number, jid, record));
             }
         }
         if batch.is_empty() {
             return Ok(());
         }
         wanted -= batch.len();
-        for entry in try_join_all(batch).await? {
+        let numbers: Vec<_> = batch.iter().map(|(number, ..)| *number).collect();
+        let members = BTreeMap::from_iter(store.collection_lengths(&numbers, AFFILIATION).await?);
+        for (number, jid, record) in batch {
+            let entry = describe(&jid, record, members.get(&number).copied().unwrap_or(0));
             items.send(entry.jid.clone(), entry).await?;
         }
     }
 }
 
-async fn describe(
-    store: &dyn Store,
-    number: AccountNumber,
-    jid: BareJid,
-    mut record: RoomRecord,
-) -> Result<LightRoomEntry, Refusal> {
-    Ok(LightRoomEntry {
+fn describe(jid: &BareJid, mut record: RoomRecord, members: u64) -> LightRoomEntry {
+    LightRoomEntry {
         jid: jid.to_string(),
         name: record.fields.remove(NAME).unwrap_or_default(),
         subject: record.fields.remove(SUBJECT).unwrap_or_default(),
-        users_number: store.items(number, AFFILIATION).await?.len(),
-    })
+        users_number: members as usize,
+    }
 }
 
 pub(super) async fn count(admin: &Admin, rooms: RoomFilter) -> Result<u64, Refusal> {
