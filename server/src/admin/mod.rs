@@ -17,6 +17,8 @@ mod invocation;
 pub mod password;
 mod refusal;
 mod reload;
+#[cfg(test)]
+pub(crate) mod result_schemas;
 mod rights;
 pub mod rule;
 pub mod socket;

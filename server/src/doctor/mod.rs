@@ -43,10 +43,7 @@ const SERVICE_TIMEOUT: Duration = Duration::from_secs(30);
 #[derive(Debug, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Report {
-    #[cfg_attr(
-        test,
-        schemars(with = "Vec<serde_json::Map<String, serde_json::Value>>")
-    )]
+    #[cfg_attr(test, schemars(with = "Vec<crate::admin::result_schemas::Finding>"))]
     pub findings: Vec<Finding>,
     pub ok: usize,
     pub warnings: usize,

@@ -52,8 +52,7 @@ pub struct Renew {
 #[serde(rename_all = "camelCase", tag = "source")]
 pub enum CertificateReport {
     Acme(
-        #[cfg_attr(test, schemars(with = "serde_json::Map<String, serde_json::Value>"))]
-        OrderStatus,
+        #[cfg_attr(test, schemars(with = "crate::admin::result_schemas::OrderStatus"))] OrderStatus,
     ),
     File(InstalledCertificate),
     SelfSigned(InstalledCertificate),

@@ -46,7 +46,7 @@ pub struct Move {
 #[serde(rename_all = "camelCase")]
 struct MoveResult {
     #[serde(flatten)]
-    #[cfg_attr(test, schemars(with = "serde_json::Map<String, serde_json::Value>"))]
+    #[cfg_attr(test, schemars(with = "crate::admin::result_schemas::MoveReport"))]
     moved: MoveReport,
     before: String,
     dry_run: bool,

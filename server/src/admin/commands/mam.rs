@@ -124,7 +124,10 @@ display_message!(PurgeResult);
 #[serde(rename_all = "camelCase")]
 struct VerifyResult {
     #[serde(flatten)]
-    #[cfg_attr(test, schemars(with = "serde_json::Map<String, serde_json::Value>"))]
+    #[cfg_attr(
+        test,
+        schemars(with = "crate::admin::result_schemas::ArchiveCheckReport")
+    )]
     verified: ArchiveCheckReport,
     faults: u64,
     message: String,

@@ -39,7 +39,7 @@ pub(super) const RULES: &[Rule] = &[
 #[derive(Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 struct StreamSummary(
-    #[cfg_attr(test, schemars(with = "serde_json::Map<String, serde_json::Value>"))] StreamReport,
+    #[cfg_attr(test, schemars(with = "crate::admin::result_schemas::StreamReport"))] StreamReport,
 );
 
 impl fmt::Display for StreamSummary {
@@ -60,7 +60,7 @@ impl fmt::Display for StreamSummary {
 #[derive(Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 struct StreamDetails(
-    #[cfg_attr(test, schemars(with = "serde_json::Map<String, serde_json::Value>"))] StreamReport,
+    #[cfg_attr(test, schemars(with = "crate::admin::result_schemas::StreamReport"))] StreamReport,
 );
 
 impl fmt::Display for StreamDetails {

@@ -254,3 +254,38 @@ fn wrong_type(path: &str, expected: &'static str) -> VcardError {
         expected,
     }
 }
+
+/// The OpenAPI schema of the result of [`to_json`].
+#[cfg(test)]
+pub mod schema {
+    use schemars::{Schema, SchemaGenerator, json_schema};
+
+    use super::*;
+
+    pub fn of_card(_: &mut SchemaGenerator) -> Schema {
+        of_group(VCARD)
+    }
+
+    fn of_group(fields: &[Field]) -> Schema {
+        let entry = |field: &Field| (field.key().to_owned(), of_field(field).to_value());
+        let properties: Map<String, Value> = fields.iter().map(entry).collect();
+        json_schema!({ "type": "object", "properties": properties })
+    }
+
+    fn of_field(field: &Field) -> Schema {
+        let items = match field {
+            One(.., content) => return of_content(content),
+            Many(.., content) => of_content(content),
+            Tags(known) => json_schema!({ "type": "string", "enum": known }),
+        };
+        json_schema!({ "type": "array", "items": items })
+    }
+
+    fn of_content(content: &Content) -> Schema {
+        match content {
+            Text => json_schema!({ "type": "string" }),
+            Group(fields) => of_group(fields),
+            Card => json_schema!({ "$ref": "#/components/schemas/Vcard" }),
+        }
+    }
+}

@@ -48,7 +48,9 @@ pub struct SetVcard {
 /// A vCard, with keys such as `formattedName`, `nickname` and `email`. Empty fields are omitted.
 #[derive(Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
-struct Vcard(Map<String, Value>);
+struct Vcard(
+    #[cfg_attr(test, schemars(schema_with = "fields::schema::of_card"))] Map<String, Value>,
+);
 
 impl fmt::Display for Vcard {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -40,6 +40,21 @@ fn document_is_up_to_date() {
     assert_generated_file("priv/openapi.json", &text, "MEERKAT_WRITE_OPENAPI");
 }
 
+#[test]
+fn every_result_has_a_type() {
+    let document = document();
+    let mut untyped = Vec::new();
+    for (name, schema) in document["components"]["schemas"].as_object().unwrap() {
+        untyped.extend(results::untyped_parts(name, schema));
+    }
+    for entry in catalog::entries() {
+        let schema = results::schema(entry, &mut SchemaGenerator::default());
+        untyped.extend(results::untyped_parts(entry.rule.command, &schema));
+    }
+    // The shape of an exported value depends on its part, and includes stored records.
+    assert_eq!(untyped, ["ExportItem.value"]);
+}
+
 fn document() -> Value {
     let settings = SchemaSettings::draft2020_12().for_serialize();
     let mut generator = settings

@@ -12,6 +12,33 @@ pub fn schema(entry: &CatalogEntry, generator: &mut SchemaGenerator) -> Value {
     command.dispatch(SchemaReader(generator))
 }
 
+/// Returns the paths of the parts of a schema that accept any value, or any object.
+pub fn untyped_parts(path: &str, schema: &Value) -> Vec<String> {
+    const COMBINATORS: [&str; 3] = ["oneOf", "anyOf", "allOf"];
+    let has_any = |keys: &[&str]| keys.iter().any(|key| schema.get(*key).is_some());
+    let is_object = schema["type"] == "object" || schema["type"][0] == "object";
+    let content: &[&str] = if is_object {
+        &["properties", "additionalProperties", "$ref"]
+    } else {
+        &["type", "const", "enum", "$ref"]
+    };
+    if schema.as_bool() != Some(false) && !has_any(content) && !has_any(&COMBINATORS) {
+        return vec![path.to_owned()];
+    }
+    let mut untyped = Vec::new();
+    for (name, property) in schema["properties"].as_object().into_iter().flatten() {
+        untyped.extend(untyped_parts(&format!("{path}.{name}"), property));
+    }
+    let alternatives = COMBINATORS.iter().filter_map(|key| schema[*key].as_array());
+    let elements = ["items", "additionalProperties"]
+        .into_iter()
+        .filter_map(|key| schema.get(key));
+    for part in alternatives.flatten().chain(elements) {
+        untyped.extend(untyped_parts(path, part));
+    }
+    untyped
+}
+
 /// The dispatcher that returns the schema of the handler's result type.
 struct SchemaReader<'g>(&'g mut SchemaGenerator);
 
