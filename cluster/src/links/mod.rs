@@ -189,6 +189,11 @@ impl Links {
         Links::start_admitting(parts, |_| true)
     }
 
+    /// Checks the certificates and the key of a proof as [`Links::start`] does, but opens no port.
+    pub fn check_certificates(proof: &Proof) -> Result<(), LinksError> {
+        tls::tls(proof).map(drop)
+    }
+
     /// Like [`Links::start`], but refuses incoming connections with [`Reason::NotPrivate`] unless
     /// `is_admitted` returns true for their address.
     pub fn start_admitting(

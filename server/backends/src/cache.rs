@@ -34,3 +34,15 @@ pub fn open_cache(
         )),
     }
 }
+
+/// Fails if [`open_cache`] would, but does not connect.
+pub fn check_cache_settings(
+    config: &Config,
+    observer: Arc<dyn CacheObserver>,
+) -> Result<(), StoreError> {
+    #[cfg(feature = "redis")]
+    crate::redis::Options::configured(&config.storage.redis, "", observer)?;
+    #[cfg(not(feature = "redis"))]
+    open_cache(config, "", observer)?;
+    Ok(())
+}

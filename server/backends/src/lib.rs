@@ -39,7 +39,7 @@ pub mod sqlite;
 pub use auth::{AuthenticatorError, Authenticators, open_authenticators};
 pub use backend::{Backend, backend, choose_main_store, has_sqlite_data, resolve_paths};
 pub use blobs::{open_blobs, open_cold, open_replicated_uploads, uploads_dir};
-pub use cache::open_cache;
+pub use cache::{check_cache_settings, open_cache};
 pub use events::{EventStreamError, open_events, outbox_bounds};
 #[cfg(any(feature = "sqlite", feature = "postgres"))]
 pub use sql::tables;

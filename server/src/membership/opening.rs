@@ -1,5 +1,6 @@
 //! Starts a cluster node: determines its identity, and opens its links, Raft log and Raft thread.
 
+use std::net::SocketAddr;
 use std::path::Path;
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
@@ -419,6 +420,12 @@ impl NodeLinks {
 
 fn known_identity(marker: &NodeFile) -> Option<Bytes> {
     (!marker.identity.is_empty()).then(|| marker.identity.clone().into())
+}
+
+/// Checks that the links to other nodes could be started with the plan's certificates.
+pub fn check_credentials(plan: &ClusterPlan, listen: SocketAddr) -> Result<(), OpenError> {
+    Links::check_certificates(&proof(&plan.proof)?)
+        .map_err(|source| OpenError::Links { listen, source })
 }
 
 fn proof(proof: &Credentials) -> Result<links::Proof, OpenError> {

@@ -13,6 +13,7 @@ mod legacy_addresses;
 mod monitoring;
 mod overload;
 mod ports;
+pub(crate) mod preflight;
 mod settings;
 pub(crate) mod shared_directories;
 mod start_error;

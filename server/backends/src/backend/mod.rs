@@ -25,7 +25,7 @@ use crate::maintenance::status::{AcceptedDatabase, DatabaseStatus};
 /// A configured main store that has not been opened: its properties, and the operations that need
 /// no running server.
 ///
-/// The provided methods fail, which is correct for a store without persistent data.
+/// The provided operations fail, which is correct for a store without persistent data.
 pub trait Backend: Send + Sync {
     /// Returns whether the nodes of a cluster can share the store. The opened store must return the
     /// same from `Nodes::is_shared`.
@@ -42,6 +42,11 @@ pub trait Backend: Send + Sync {
 
     /// Returns a short name for the database, as in "waiting for the database file".
     fn description(&self) -> &'static str;
+
+    /// Checks the store's settings and the TLS files that they name, without connecting.
+    fn check_settings(&self) -> Result<(), StoreError> {
+        Ok(())
+    }
 
     /// Opens the store, and creates or migrates its schema. `observer` receives its metrics.
     fn open(&self, observer: Arc<dyn StoreObserver>) -> StoreFut<'_, Arc<dyn Store>>;

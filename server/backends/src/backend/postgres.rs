@@ -33,6 +33,10 @@ impl Backend for PostgresBackend<'_> {
         "the database of storage.postgres.url"
     }
 
+    fn check_settings(&self) -> Result<(), StoreError> {
+        self.options().map(drop)
+    }
+
     fn open(&self, observer: Arc<dyn StoreObserver>) -> StoreFut<'_, Arc<dyn Store>> {
         Box::pin(async move {
             let mut options = self.options()?;

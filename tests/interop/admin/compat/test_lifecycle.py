@@ -97,6 +97,31 @@ def test_failed_restart_is_reported(installation):
 
 
 @pytest.mark.long
+def test_restart_is_refused_if_a_file_has_invalid_contents(installation):
+    broken, url = str(installation.folder / "broken.pem"), f"https://127.0.0.1:{free_port()}/"
+    Path(broken).write_text("not PEM\n")
+    webhook = {"name": "crm", "url": url, "secret": "whsec_" + "QUJD" * 11, "events": ["account"], "ca": broken}
+    cases = {
+        "tls.certificates": {"tls": {"certificates": [{"certificate": broken, "key": broken}]}},
+        "s2s.ca": {"s2s": {"ca": broken}},
+        "cluster.ca": {"cluster": {"node": "node@127.0.0.1", "ca": broken, "certificate": broken, "key": broken}},
+        "tracing.ca": {"tracing": {"endpoint": url, "ca": broken}},
+        "webhook crm": {"webhook": [webhook]},
+        "modules.push.ca": {"modules": {"push": {"ca": broken}}},
+        "modules.push.fcm.service_account": {"modules": {"push": {"fcm": {"service_account": broken}}}},
+        "modules.filter.ca": {"modules": {"filter": {"url": url, "ca": broken}}},
+    }
+    assert installation.run("start").returncode == 0
+    for key, settings in cases.items():
+        installation.configure(settings)
+        refused = installation.run("restart")
+        assert refused.returncode == 1 and key in refused.stderr and broken in refused.stderr, refused.stderr
+        assert installation.run("status").returncode == 0, key
+    installation.configure()
+    assert installation.run("restart").returncode == 0
+
+
+@pytest.mark.long
 def test_start_follows_a_crash_or_a_stop_at_once(installation):
     assert installation.run("start").returncode == 0
     os.kill(installation.pid(), signal.SIGKILL)
