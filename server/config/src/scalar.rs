@@ -341,18 +341,27 @@ impl Scalar for Secret {
     }
 }
 
+/// Parses a string whose value must not appear in the error message.
+fn parse_secret<T: FromStr>(
+    node: &Node,
+    wanted: &'static str,
+    path: &str,
+    reader: &mut ConfigReader,
+) -> Option<T> {
+    let parsed = text(node, "a string", path, reader)?.parse().ok();
+    if parsed.is_none() {
+        reader.report(node, path, ConfigErrorKind::Malformed { wanted });
+    }
+    parsed
+}
+
 impl Scalar for WebhookSecret {
     fn type_name() -> String {
         WebhookSecret::FORMAT.to_owned()
     }
 
     fn from_node(node: &Node, _: &Key, path: &str, reader: &mut ConfigReader) -> Option<Self> {
-        let wanted = WebhookSecret::FORMAT;
-        let secret = text(node, "a string", path, reader)?.parse().ok();
-        if secret.is_none() {
-            reader.report(node, path, ConfigErrorKind::Malformed { wanted });
-        }
-        secret
+        parse_secret(node, WebhookSecret::FORMAT, path, reader)
     }
 
     fn to_toml(&self) -> Option<String> {
@@ -370,12 +379,7 @@ impl Scalar for WebhookUrl {
     }
 
     fn from_node(node: &Node, _: &Key, path: &str, reader: &mut ConfigReader) -> Option<Self> {
-        let wanted = WebhookUrl::FORMAT;
-        let url = text(node, "a string", path, reader)?.parse().ok();
-        if url.is_none() {
-            reader.report(node, path, ConfigErrorKind::Malformed { wanted });
-        }
-        url
+        parse_secret(node, WebhookUrl::FORMAT, path, reader)
     }
 
     fn to_toml(&self) -> Option<String> {
