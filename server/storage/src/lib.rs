@@ -288,6 +288,13 @@ pub trait Items: Send + Sync {
         owners: &'a [AccountNumber],
         collection: &'a str,
     ) -> StoreFut<'a, Vec<(AccountNumber, Bytes)>>;
+    /// Like [`Items::values_of`], but returns only the values with this key.
+    fn item_of_each<'a>(
+        &'a self,
+        owners: &'a [AccountNumber],
+        collection: &'a str,
+        key: &'a str,
+    ) -> StoreFut<'a, Vec<(AccountNumber, Bytes)>>;
     /// Like [`Items::values_of`], but returns the number of items in each non-empty collection.
     fn collection_lengths<'a>(
         &'a self,

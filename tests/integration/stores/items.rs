@@ -98,7 +98,15 @@ async fn a_collection_is_read_for_many_accounts(fixture: Fixture) {
         .expect("reads");
     lengths.sort();
     assert_eq!(lengths, [(romeo, 2), (juliet, 1)]);
+    assert_eq!(
+        store.item_of_each(&owners, "private", "b").await,
+        Ok(vec![(romeo, Bytes::from("b"))])
+    );
     for (owners, collection) in [(&owners[..], "vcard"), (&owners[..0], "private")] {
+        assert_eq!(
+            store.item_of_each(owners, collection, "b").await,
+            Ok(vec![])
+        );
         assert_eq!(store.values_of(owners, collection).await, Ok(vec![]));
         assert_eq!(
             store.collection_lengths(owners, collection).await,

@@ -153,6 +153,8 @@ impl Items for FaultyStore {
         fn items<'a>(owner: AccountNumber, collection: &'a str) -> StoreFut<'a, Vec<(String, Bytes)>>;
         fn values_of<'a>(owners: &'a [AccountNumber], collection: &'a str)
             -> StoreFut<'a, Vec<(AccountNumber, Bytes)>>;
+        fn item_of_each<'a>(owners: &'a [AccountNumber], collection: &'a str, key: &'a str)
+            -> StoreFut<'a, Vec<(AccountNumber, Bytes)>>;
         fn collection_lengths<'a>(owners: &'a [AccountNumber], collection: &'a str)
             -> StoreFut<'a, Vec<(AccountNumber, u64)>>;
         fn collections<'a>(owner: AccountNumber) -> StoreFut<'a, Vec<String>>;

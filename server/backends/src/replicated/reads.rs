@@ -65,6 +65,8 @@ impl Items for ReplicatedStore {
         fn item<'a>(owner: AccountNumber, collection: &'a str, key: &'a str) -> Option<Bytes>;
         fn items<'a>(owner: AccountNumber, collection: &'a str) -> Vec<(String, Bytes)>;
         fn values_of<'a>(owners: &'a [AccountNumber], collection: &'a str) -> Vec<(AccountNumber, Bytes)>;
+        fn item_of_each<'a>(owners: &'a [AccountNumber], collection: &'a str, key: &'a str)
+            -> Vec<(AccountNumber, Bytes)>;
         fn collection_lengths<'a>(owners: &'a [AccountNumber], collection: &'a str) -> Vec<(AccountNumber, u64)>;
         fn collections<'a>(owner: AccountNumber) -> Vec<String>;
         fn login_item<'a>(jid: &'a BareJid, collection: &'a str, key: &'a str) -> Option<LoginItem>;

@@ -87,6 +87,22 @@ macro_rules! implement_items {
                 })
             }
 
+            fn item_of_each<'a>(
+                &'a self,
+                owners: &'a [AccountNumber],
+                collection: &'a str,
+                key: &'a str,
+            ) -> StoreFut<'a, Vec<(AccountNumber, Bytes)>> {
+                let sql = format!(
+                    "SELECT owner, value FROM item WHERE owner {} AND collection = $2 AND key = $3",
+                    (self.sql.dialect().one_of_numbers)("$1")
+                );
+                let values = [list(owners), text(collection), text(key)];
+                self.sql.all(sql, values, |row| {
+                    Ok((AccountNumber(row.number()?), row.blob()?))
+                })
+            }
+
             fn collection_lengths<'a>(
                 &'a self,
                 owners: &'a [AccountNumber],

@@ -130,6 +130,17 @@ impl Rooms {
         rooms
     }
 
+    /// Returns whether it is certain, without loading a MUC room, that no local user occupies it.
+    /// Only a single node can know this, because each occupant needs a replica on its own node.
+    pub fn is_known_idle(&self, room: &BareJid, router: &Router) -> bool {
+        let is_alone = router
+            .cluster()
+            .nodes()
+            .iter()
+            .all(|node| *node == router.node());
+        is_alone && !is_light(room) && !self.replicas.lock().contains_key(room)
+    }
+
     fn shared(&self) -> Arc<Rooms> {
         self.this
             .upgrade()

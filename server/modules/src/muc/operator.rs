@@ -1,6 +1,8 @@
 //! Reads stored room data for the operator's commands, without loading a room. Changes go through
 //! [`Rooms::command`](super::Rooms::command) or the router instead.
 
+use std::collections::BTreeSet;
+
 use meerkat_config::Muc;
 use meerkat_storage::records::decode;
 use meerkat_storage::rooms::{AFFILIATION, ROOM};
@@ -64,6 +66,22 @@ impl StoredRoom {
         members.sort();
         Ok(members)
     }
+}
+
+/// Returns those of the rooms that list exactly this JID as an admin or an owner.
+pub async fn administered_by(
+    store: &dyn Store,
+    rooms: &[AccountNumber],
+    user: &BareJid,
+) -> Result<BTreeSet<AccountNumber>, StoreError> {
+    let reading = store.item_of_each(rooms, AFFILIATION, user.as_str());
+    let mut administered = BTreeSet::new();
+    for (room, value) in reading.await? {
+        if decode::<Member>(&value)?.affiliation >= Affiliation::Admin {
+            administered.insert(room);
+        }
+    }
+    Ok(administered)
 }
 
 /// Returns a message of a room's archive as a MAM query does. A moderator `sees_real_jids`.

@@ -410,6 +410,7 @@ delegate_to_store!(Items {
     fn item<'a>(&'a self, owner: AccountNumber, collection: &'a str, key: &'a str) -> StoreFut<'a, Option<Bytes>>;
     fn items<'a>(&'a self, owner: AccountNumber, collection: &'a str) -> StoreFut<'a, Vec<(String, Bytes)>>;
     fn values_of<'a>(&'a self, owners: &'a [AccountNumber], collection: &'a str) -> StoreFut<'a, Vec<(AccountNumber, Bytes)>>;
+    fn item_of_each<'a>(&'a self, owners: &'a [AccountNumber], collection: &'a str, key: &'a str) -> StoreFut<'a, Vec<(AccountNumber, Bytes)>>;
     fn collection_lengths<'a>(&'a self, owners: &'a [AccountNumber], collection: &'a str) -> StoreFut<'a, Vec<(AccountNumber, u64)>>;
     fn collections<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Vec<String>>;
     fn login_item<'a>(&'a self, jid: &'a BareJid, collection: &'a str, key: &'a str) -> StoreFut<'a, Option<LoginItem>>;

@@ -422,6 +422,21 @@ impl Items for MemoryStore {
         })
     }
 
+    fn item_of_each<'a>(
+        &'a self,
+        owners: &'a [AccountNumber],
+        collection: &'a str,
+        key: &'a str,
+    ) -> StoreFut<'a, Vec<(AccountNumber, Bytes)>> {
+        self.read(|state| {
+            let values = owners.iter().filter_map(|&owner| {
+                let items = state.owned(owner)?.items.get(collection)?;
+                Some((owner, items.get(key)?.clone()))
+            });
+            Ok(values.collect())
+        })
+    }
+
     fn collection_lengths<'a>(
         &'a self,
         owners: &'a [AccountNumber],

@@ -1,20 +1,25 @@
 //! Lists and counts rooms. Both read the store in batches, so their memory use is constant.
 
+use std::collections::BTreeSet;
 use std::fmt;
 
 use meerkat_config::MUC_LABEL;
-use meerkat_modules::muc::affiliation::Affiliation;
-use meerkat_modules::muc::operator::StoredRoom;
+use meerkat_modules::muc::operator::{StoredRoom, administered_by};
 use meerkat_modules::muc::record::RoomCursor;
+use meerkat_storage::AccountNumber;
+use meerkat_storage::rooms::GUEST;
 use serde::{Deserialize, Serialize};
 use xmpp_core::forms::Submitted;
-use xmpp_core::{BareJid, Element, Jid, ns};
+use xmpp_core::{BareJid, Element, ns};
 
 use super::target::{Target, check_service, room_jid};
 use crate::admin::commands::page::{PageArgs, PageSender};
 use crate::admin::commands::text::{attributes, field, flag, one_line};
 use crate::admin::commands::{args, as_user};
 use crate::admin::{Admin, Code, ItemSender, Refusal};
+
+/// The number of rooms whose affiliations or remote occupants one query reads.
+const ROOMS_PER_QUERY: usize = 200;
 
 /// Arguments of `listRooms`.
 #[derive(Serialize, Deserialize, clap::Args)]
@@ -84,40 +89,61 @@ pub(super) async fn list(
         if let Some(after) = after.take() {
             records = records.after(&after);
         }
-        while let Some((number, jid, record)) = records.next().await? {
-            if record.destroyed.is_some() {
-                continue;
-            }
-            if to_skip > 0 {
-                to_skip -= 1;
-                continue;
-            }
-            let owner = router.cluster().owner_node(&jid);
-            let node = names.iter().find(|(id, _)| *id == owner);
-            let title = record.fields.get("roomname").unwrap_or(&record.config.name);
-            let mut entry = RoomEntry {
-                jid: jid.to_string(),
-                title: title.to_owned(),
-                private: !record.config.public,
-                persistent: record.config.persistent,
-                node: node.map(|(_, name)| name.clone()),
-                users_number: None,
+        while let Some(batch) = next_batch(&mut records, &mut to_skip).await? {
+            let view = match &viewer {
+                Some(viewer) => Some(UserView::read(admin, viewer.bare(), &batch).await?),
+                None => None,
             };
-            if let Some(viewer) = &viewer {
-                let (room, stored) = (Target { admin, jid }, StoredRoom { number, record });
-                entry.users_number = count_occupants_for(viewer, &room, &stored).await?;
-            }
-            // A hidden room counts towards the limit, so that `index` can advance by `limit`.
-            let has_space = match (&viewer, entry.users_number) {
-                (Some(_), None) => items.advance(entry.jid),
-                _ => items.send(entry.jid.clone(), entry).await?,
-            };
-            if !has_space {
-                return Ok(());
+            for (jid, stored) in batch {
+                let record = &stored.record;
+                let owner = router.cluster().owner_node(&jid);
+                let node = names.iter().find(|(id, _)| *id == owner);
+                let title = record.fields.get("roomname").unwrap_or(&record.config.name);
+                let mut entry = RoomEntry {
+                    jid: jid.to_string(),
+                    title: title.to_owned(),
+                    private: !record.config.public,
+                    persistent: record.config.persistent,
+                    node: node.map(|(_, name)| name.clone()),
+                    users_number: None,
+                };
+                if let Some(view) = &view {
+                    let room = Target { admin, jid };
+                    entry.users_number = view.count_occupants(&room, &stored).await?;
+                }
+                // A hidden room counts towards the limit, so that `index` can advance by `limit`.
+                let has_space = match (&viewer, entry.users_number) {
+                    (Some(_), None) => items.advance(entry.jid),
+                    _ => items.send(entry.jid.clone(), entry).await?,
+                };
+                if !has_space {
+                    return Ok(());
+                }
             }
         }
     }
     Ok(())
+}
+
+/// Returns the next rooms that are neither destroyed nor skipped, or `None` after the last.
+async fn next_batch(
+    records: &mut RoomCursor<'_>,
+    to_skip: &mut u32,
+) -> Result<Option<Vec<(BareJid, StoredRoom)>>, Refusal> {
+    let mut batch = Vec::new();
+    while batch.len() < ROOMS_PER_QUERY
+        && let Some((number, jid, record)) = records.next().await?
+    {
+        if record.destroyed.is_some() {
+            continue;
+        }
+        if *to_skip > 0 {
+            *to_skip -= 1;
+            continue;
+        }
+        batch.push((jid, StoredRoom { number, record }));
+    }
+    Ok((!batch.is_empty()).then_some(batch))
 }
 
 pub(super) async fn count(admin: &Admin, domain: String) -> Result<u64, Refusal> {
@@ -223,22 +249,53 @@ fn services(
     }
 }
 
-/// Returns the number of occupants, or `None` if the room is hidden from the viewer. As in
-/// MongooseIM, a hidden room is shown to its admins, owners and occupants.
-async fn count_occupants_for(
-    viewer: &Jid,
-    room: &Target<'_>,
-    stored: &StoredRoom,
-) -> Result<Option<usize>, Refusal> {
-    let occupants = match room.occupants().await {
-        // The room was destroyed after its record was read.
-        Err(refusal) if refusal.code == Code::NotFound => return Ok(None),
-        other => other?,
-    };
-    let account = viewer.bare();
-    let mut jids = occupants.iter().map(|occupant| &occupant.jid);
-    let is_visible = stored.record.config.public
-        || jids.any(|jid| jid.split('/').next() == Some(account.as_str()))
-        || stored.affiliation_of(room.store(), &account).await? >= Affiliation::Admin;
-    Ok(is_visible.then_some(occupants.len()))
+/// The stored data that determines how a batch of rooms appears to one user.
+struct UserView {
+    user: BareJid,
+    administered: BTreeSet<AccountNumber>,
+    with_remote_occupants: BTreeSet<AccountNumber>,
+}
+
+impl UserView {
+    async fn read(
+        admin: &Admin,
+        user: BareJid,
+        rooms: &[(BareJid, StoredRoom)],
+    ) -> Result<UserView, Refusal> {
+        let store = admin.node.router.store();
+        let numbers: Vec<_> = rooms.iter().map(|(_, room)| room.number).collect();
+        let remote = store.collection_lengths(&numbers, GUEST).await?;
+        let administered = administered_by(store, &numbers, &user).await?;
+        Ok(UserView {
+            user,
+            administered,
+            with_remote_occupants: remote.into_iter().map(|(room, _)| room).collect(),
+        })
+    }
+
+    /// Returns the number of occupants, or `None` if the room is hidden from the user. As in
+    /// MongooseIM, a hidden room is shown to its admins, owners and occupants.
+    async fn count_occupants(
+        &self,
+        room: &Target<'_>,
+        stored: &StoredRoom,
+    ) -> Result<Option<usize>, Refusal> {
+        let (node, config) = (&room.admin.node, &stored.record.config);
+        let is_visible = config.public || self.administered.contains(&stored.number);
+        // Loading a room costs a write to the store.
+        if config.persistent
+            && !self.with_remote_occupants.contains(&stored.number)
+            && node.rooms.is_known_idle(&room.jid, &node.router)
+        {
+            return Ok(is_visible.then_some(0));
+        }
+        let occupants = match room.occupants().await {
+            // The room was destroyed after its record was read.
+            Err(refusal) if refusal.code == Code::NotFound => return Ok(None),
+            other => other?,
+        };
+        let mut jids = occupants.iter().map(|occupant| &occupant.jid);
+        let is_occupant = jids.any(|jid| jid.split('/').next() == Some(self.user.as_str()));
+        Ok((is_visible || is_occupant).then_some(occupants.len()))
+    }
 }
