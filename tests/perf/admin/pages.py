@@ -1,52 +1,51 @@
-"""The latency of a page of accounts, and the server's memory, with a million accounts."""
-import re
-import sqlite3
+"""The latency of a page, and the server's memory, with a million each of accounts, MUC rooms and MUC Light rooms."""
 import statistics
-import time
-from contextlib import closing
-from pathlib import Path
 
-from support import http
+from support.large_database import add_copies, copy_jid, resident_megabytes, timed_call
+from support.rooms import LIGHT_SERVICE, MUC_SERVICE, light_room, muc_room
 from support.server import DOMAIN, Server
 
-ACCOUNTS, PAGE, SAMPLES = 1_000_000, 100, 50
+COPIES, PAGE, SAMPLES = 1_000_000, 100, 50
 
 
 def measure(folder, options):
     server = Server(folder, prefix=["taskset", "-c", str(options.server_core)])
     with server:
-        template = server.account().jid
-    with closing(sqlite3.connect(server.data / "meerkat.db")) as database, database:
-        database.execute(
-            """WITH RECURSIVE counter(n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM counter WHERE n < ?)
-               INSERT INTO account (jid, domain, created, roster_epoch)
-               SELECT printf('a%07d@%s', n, domain), domain, created, roster_epoch FROM counter, account WHERE jid = ?""",
-            [ACCOUNTS, template],
-        )
+        owner = server.account()
+        templates = [owner.jid, muc_room(server, owner), light_room(server, owner, id="template")]
+    for jid in templates:
+        add_copies(server, jid, COPIES)
     with server:
         before = resident_megabytes(server)
         print("| Request | Median | Maximum |\n|---|---|---|")
         for name, command, arguments in [
-            ("A page of accounts", "account/listUsers", lambda start: {"after": f"a{start:07}@{DOMAIN}"}),
-            ("A page of accounts with details", "account/listUserDetails", lambda start: {"after": f"a{start:07}@{DOMAIN}"}),
-            ("A search by prefix", "account/listUserDetails", lambda start: {"prefix": f"a{start:07}"[:5]}),
+            ("A page of accounts", "account/listUsers", accounts_after),
+            ("A page of accounts with details", "account/listUserDetails", accounts_after),
+            ("A search by prefix", "account/listUserDetails", accounts_with_prefix),
+            ("A page of MUC rooms", "muc/listRooms", rooms_after),
+            ("A page of MUC rooms for a user", "muc/listRooms", lambda start: {**rooms_after(start), "from": owner.jid}),
+            ("A page of MUC Light rooms", "muc_light/listRooms", lambda start: rooms_after(start, LIGHT_SERVICE)),
         ]:
-            starts = range(0, ACCOUNTS, ACCOUNTS // SAMPLES)
+            starts = range(0, COPIES, COPIES // SAMPLES)
             durations = [timed(server, command, {**arguments(start), "limit": PAGE}, PAGE) for start in starts]
             print(f"| {name} | {statistics.median(durations):.1f} ms | {max(durations):.1f} ms |")
-        print(f"| The whole list | {timed(server, 'account/listUsers', {}, ACCOUNTS + 1):.0f} ms | |")
+        print(f"| All accounts | {timed(server, 'account/listUsers', {'domain': DOMAIN}, COPIES + 1):.0f} ms | |")
         print(f"\nThe server's memory grew from {before:.0f} to {resident_megabytes(server):.0f} MB.")
 
 
+def accounts_after(start):
+    return {"domain": DOMAIN, "after": copy_jid(start, DOMAIN)}
+
+
+def accounts_with_prefix(start):
+    return {"domain": DOMAIN, "prefix": copy_jid(start, DOMAIN)[:5]}
+
+
+def rooms_after(start, service=MUC_SERVICE):
+    return {"mucDomain": service, "after": copy_jid(start, service)}
+
+
 def timed(server, command, arguments, expected_items):
-    arguments = {"domain": DOMAIN, **arguments}
-    began = time.perf_counter()
-    response = http.request(server.ports["api"], "POST", f"/v1/{command}", arguments, http.bearer(server.token))
-    milliseconds = (time.perf_counter() - began) * 1000
-    assert len(response.json["items"]) == expected_items
+    milliseconds, result = timed_call(server, command, arguments)
+    assert len(result["items"]) == expected_items
     return milliseconds
-
-
-def resident_megabytes(server):
-    status = Path(f"/proc/{server.process.pid}/status").read_text()
-    return int(re.search(r"RssAnon:\s*(\d+)", status)[1]) / 1024
