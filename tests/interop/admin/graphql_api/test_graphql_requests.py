@@ -4,6 +4,8 @@ The statuses and codes are from MongooseIM's src/graphql/mongoose_graphql_{handl
 src/graphql_err.erl of its library graphql-erlang.
 """
 import json
+import sqlite3
+from contextlib import closing
 from pathlib import Path
 from urllib.parse import urlencode
 
@@ -132,6 +134,17 @@ def test_an_invalid_argument_prevents_earlier_mutations(api):
     response = api.post(f"mutation {{ account {{ {register(name, 'a')} {register('@', 'b')} }} }}")
     assert rejection(response) == (400, "input_coercion")
     assert not exists(api, name)
+
+
+def test_a_failed_non_null_field_nulls_its_category(start_server):
+    """`hostTypes` is non-null, and fails if the record of a domain is corrupt."""
+    server = start_server()
+    server.call("domain/add", domain="corrupt.example")
+    with closing(sqlite3.connect(server.data / "meerkat.db")) as database, database:
+        assert database.execute("UPDATE item SET value = ? WHERE collection = 'domain'", [b"{"]).rowcount == 1
+    response = GraphQL(server).post("{ server { getLoglevel hostTypes { name } } checkAuth { authStatus } }").json
+    assert response["data"] == {"server": None, "checkAuth": {"authStatus": "AUTHORIZED"}}
+    assert [error["path"] for error in response["errors"]] == [["server", "hostTypes"]]
 
 
 @pytest.mark.parametrize("call", [
