@@ -2,6 +2,7 @@
 //! holds one version's data files, database dump and command output. `tests/compat/write` recorded
 //! them with that version's own binaries.
 
+mod admin_data;
 mod app_data;
 mod log_filters;
 mod names;

@@ -77,8 +77,14 @@ pub fn address(server: &Server, port: &str) -> String {
 
 /// Sends a GET request and returns the response's head and body.
 pub fn get(address: &str, path: &str) -> (String, String) {
+    get_with_headers(address, path, "")
+}
+
+/// Like `get`, with further header lines, each of which ends with CRLF.
+pub fn get_with_headers(address: &str, path: &str, headers: &str) -> (String, String) {
     let mut stream = TcpStream::connect(address).expect("a connection");
-    let request = format!("GET {path} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n");
+    let request =
+        format!("GET {path} HTTP/1.1\r\nHost: localhost\r\n{headers}Connection: close\r\n\r\n");
     stream.write_all(request.as_bytes()).expect("sent");
     let mut answer = String::new();
     stream.read_to_string(&mut answer).expect("an answer");

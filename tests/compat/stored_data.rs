@@ -12,6 +12,7 @@ use sasl::client::mechanisms::Scram;
 use sasl::common::ChannelBinding;
 use sasl::common::scram::{Sha1, Sha256};
 
+use crate::admin_data::{self, WebhookReceiver};
 use crate::app_data;
 use crate::client::Client;
 use crate::recorded::{Kept, replay_commands, text, versions};
@@ -131,8 +132,15 @@ pub fn open(version: &Path, store: &str, variables: &[(&str, &str)]) -> Server {
 }
 
 fn finds_everything(version: &Path, store: &str, variables: &[(&str, &str)]) -> Server {
-    let server = open(version, store, variables);
+    let webhook = admin_data::is_recorded(version).then(WebhookReceiver::start);
+    let mut variables = variables.to_vec();
+    variables.extend(webhook.iter().flat_map(WebhookReceiver::variables));
+    let server = open(version, store, &variables);
     has_everything(&server, version, store);
+    if let Some(webhook) = &webhook {
+        admin_data::is_in_effect(&server, version, store);
+        webhook.receives_pending_events();
+    }
     server
 }
 
@@ -141,8 +149,7 @@ fn has_everything(server: &Server, version: &Path, store: &str) {
     let missing = replay_commands(server, version, &format!("{store}.txt"), Kept::Values);
     assert_eq!(missing, [""; 0], "{} with {store}", version.display());
     passwords_still_work(server);
-    let (head, file) = get(&address(server, "http"), &path_of_upload(server));
-    assert_eq!(file, "sonnet.txt", "{head}");
+    upload_is_served(server, "sonnet.txt");
     juliet_receives_offline_messages(server);
     // New data is stored alongside the old data.
     assert_eq!(
@@ -211,16 +218,20 @@ fn content(element: &str) -> Vec<u8> {
         .expect("base64")
 }
 
-fn path_of_upload(server: &Server) -> String {
+/// Downloads a file whose content is its name.
+pub fn upload_is_served(server: &Server, name: &str) {
+    let (head, file) = get(&address(server, "http"), &path_of_upload(server, name));
+    assert_eq!(file, name, "{head}");
+}
+
+fn path_of_upload(server: &Server, name: &str) -> String {
     let files = &server.json(&["upload", "list"])["upload"]["list"];
     let mut urls = files
         .as_array()
         .expect("a list")
         .iter()
         .filter_map(|file| file["url"].as_str());
-    let url = urls
-        .find(|url| url.ends_with("/sonnet.txt"))
-        .expect("a URL");
+    let url = urls.find(|url| url.ends_with(name)).expect("a URL");
     url.strip_prefix("https://files.example.com")
         .expect("the configured base URL")
         .to_owned()
