@@ -90,8 +90,11 @@ impl Users for Postgres {
         limit: usize,
     ) -> StoreFut<'a, Vec<Account>> {
         Box::pin(async move {
+            // Only the index `account_of_domain` has this order. With `domain = $1`, the generic
+            // plan may use the index of JIDs, and read the accounts of all other domains.
             let sql = "SELECT number, jid, (extract(epoch FROM created) * 1000)::bigint, banned
-                       FROM account WHERE domain = $1 AND jid > $2 ORDER BY jid LIMIT $3";
+                       FROM account WHERE (domain, jid) > ($1, $2) AND domain <= $1
+                       ORDER BY domain, jid LIMIT $3";
             let after = after.map_or("", |after| after.as_str());
             let limit = bounded(limit);
             let query = || sqlx::query_as(sql).bind(domain).bind(after).bind(limit);

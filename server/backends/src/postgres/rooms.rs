@@ -13,9 +13,10 @@ const CLAIM: &str = "SELECT room, address, claimed FROM meerkat_claim_rooms($1)"
 const CLAIMED: &str = "SELECT owner, collection, key, value,
         CASE collection WHEN 'room' THEN (SELECT id FROM archive WHERE archive.owner = item.owner ORDER BY id DESC LIMIT 1) END
     FROM item WHERE owner = ANY ($1) AND collection = ANY ($2)";
+/// The range and the order select the index `account_of_domain`, as in `Users::accounts`.
 const ROOMS: &str = "SELECT number, jid, value FROM account
     CROSS JOIN LATERAL (SELECT value FROM item WHERE owner = number AND collection = $2 AND key = '' OFFSET 0) AS item
-    WHERE domain = $1 AND jid > $3 ORDER BY jid LIMIT $4";
+    WHERE (domain, jid) > ($1, $3) AND domain <= $1 ORDER BY domain, jid LIMIT $4";
 const AFFILIATIONS: &str =
     "SELECT owner, (SELECT jid FROM account WHERE number = owner), value FROM item
     WHERE collection = 'affiliation' AND key = $1 AND owner > $2 ORDER BY owner LIMIT $3";
