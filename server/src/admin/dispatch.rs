@@ -142,6 +142,7 @@ impl Admin {
         let restricted = (!caller.is_unrestricted()).then(|| Admin {
             user: caller.account.clone(),
             is_restricted: true,
+            caller_domains: caller.domains.clone(),
             ..self.clone()
         });
         let runner = Runner {

@@ -59,6 +59,9 @@ pub struct Admin {
     /// Whether the caller of the current command lacks the role `admin` for all domains. Only
     /// [`Admin::run`] sets it. See [`Admin::is_protected`].
     is_restricted: bool,
+    /// The domains to which the caller of the current command is limited. Only [`Admin::run`] sets
+    /// them.
+    caller_domains: Option<Vec<String>>,
     logging: Arc<Logging>,
     listening: Listening,
     /// The value of `--config`. The file is located again at each reload.
@@ -86,6 +89,7 @@ impl Admin {
             user_limits: Arc::default(),
             user: None,
             is_restricted: false,
+            caller_domains: None,
             logging,
             listening,
             config_option,

@@ -75,7 +75,8 @@ pub enum Code {
     Unavailable,
     /// The caller lacks the rights for the command.
     Forbidden,
-    /// The account on whose behalf the command acts may not do this.
+    /// The account on whose behalf the command acts may not do this, or an external authentication
+    /// backend manages its password.
     NotAllowed,
     /// The command needs a module that is disabled.
     Disabled,
@@ -138,7 +139,7 @@ impl From<AccountError> for Refusal {
             AccountError::BadPassword => Code::BadPassword,
             AccountError::Exists(_) => Code::Exists,
             AccountError::Missing(_) => Code::NotFound,
-            AccountError::ExternallyManaged(_) => Code::Unavailable,
+            AccountError::ExternallyManaged(_) => Code::NotAllowed,
             AccountError::Busy => Code::Busy,
             AccountError::Store(error) => return error.clone().into(),
         };

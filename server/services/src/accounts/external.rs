@@ -1,7 +1,7 @@
 //! Accounts whose passwords are checked by an external authentication backend.
 //!
-//! Each gets a local row without credentials at its first login or message, so that bans, archives
-//! and offline messages work as for any other account.
+//! Each gets a local row without credentials at its first login, message or admin command, so that
+//! bans, archives and offline messages work as for any other account.
 
 use std::num::NonZeroUsize;
 use std::time::Duration;
@@ -25,6 +25,15 @@ const MAX_CONCURRENT_REQUESTS: usize = 64;
 /// not find.
 const NEGATIVE_CACHE: (NonZeroUsize, Duration) =
     (NonZeroUsize::new(4_096).unwrap(), Duration::from_secs(60));
+
+/// The treatment of a name whose backend cannot determine whether it exists, as with JWT.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum IfUnverifiable {
+    /// The account counts as missing.
+    Skip,
+    /// The account is created.
+    Create,
+}
 
 pub(super) struct ExternalBackend {
     kind: AuthBackend,
@@ -62,6 +71,11 @@ impl AccountManager {
     /// Returns true if this server stores the credentials of the domain's accounts.
     pub fn is_internal(&self, domain: &str) -> bool {
         self.config.load().auth_backend(domain) == AuthBackend::Internal
+    }
+
+    /// Returns true if an external backend authenticates the domain's accounts.
+    pub fn is_external(&self, domain: &str) -> bool {
+        self.external(domain).is_some()
     }
 
     /// Verifies a secret with the domain's backend, and creates the account's row if it is missing.
@@ -116,6 +130,24 @@ impl AccountManager {
         }
         external.unknown.lock().put(jid.clone(), Instant::now());
         Ok(())
+    }
+
+    /// Like `look_up`, for an operator, and returns whether the account exists. It bypasses the
+    /// negative cache, because the operator may have just added the user to the backend.
+    pub async fn provision(
+        &self,
+        jid: &BareJid,
+        unverifiable: IfUnverifiable,
+    ) -> Result<bool, AccountError> {
+        let Some(external) = self.external(jid.domain()).filter(|_| jid.is_strict()) else {
+            return Ok(false);
+        };
+        let verified = external.exists(jid).await?;
+        let exists = verified.unwrap_or(unverifiable == IfUnverifiable::Create);
+        if exists {
+            self.ensure_row(jid).await?;
+        }
+        Ok(exists)
     }
 
     async fn ensure_row(&self, jid: &BareJid) -> AccountResult {

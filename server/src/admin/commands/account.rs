@@ -11,7 +11,7 @@ use xmpp_core::BareJid;
 use super::export::export;
 use super::page::PageArgs;
 use super::text::display_message;
-use super::{account_list, args, as_user, online};
+use super::{account_list, account_lookup, args, as_user, online};
 use crate::admin::password::{Password, required};
 use crate::admin::rule::Effect::{Change, Read, ReadPrivate};
 use crate::admin::rule::Rule;
@@ -367,7 +367,11 @@ async fn change_password(
     let password = required(&arguments.new_password)?;
     match &admin.user {
         Some(user) => as_user::change_password(admin, user, password).await?,
-        None => admin.node.directory.change_password(&jid, password).await?,
+        None => {
+            // An external account without a row must not be reported as missing.
+            account_lookup::find(admin, &jid).await?;
+            admin.node.directory.change_password(&jid, password).await?;
+        }
     }
     account_result(&jid, format!("The password of {jid} was changed"))
 }
@@ -389,7 +393,7 @@ async fn check_password(admin: &Admin, arguments: CheckPassword) -> Result<Passw
 
 async fn check(admin: &Admin, user: String) -> Result<AccountCheck, Refusal> {
     let jid = args::account(&user)?;
-    let account = admin.node.directory.find(&jid).await?;
+    let account = account_lookup::find(admin, &jid).await?;
     let message = match &account {
         None => format!("The account {jid} does not exist"),
         Some(account) => match &account.banned {
@@ -409,12 +413,14 @@ async fn count(admin: &Admin, domain: String) -> Result<u64, Refusal> {
 
 async fn ban(admin: &Admin, arguments: BanUser) -> Result<AccountResult, Refusal> {
     let jid = args::account(&arguments.user)?;
+    account_lookup::provision(admin, &jid.jid()).await?;
     admin.node.directory.ban(&jid, &arguments.reason).await?;
     account_result(&jid, format!("The account {jid} was banned"))
 }
 
 async fn unban(admin: &Admin, user: String) -> Result<AccountResult, Refusal> {
     let jid = args::account(&user)?;
+    account_lookup::find(admin, &jid).await?;
     admin.node.directory.unban(&jid).await?;
     account_result(&jid, format!("The account {jid} is not banned"))
 }

@@ -4,7 +4,7 @@ use meerkat_services::accounts::AccountError;
 use meerkat_storage::Account;
 use xmpp_core::{Condition, Element, ErrorType, Stanza, StanzaError, Type};
 
-use super::{args, stanza};
+use super::{account_lookup, args, stanza};
 use crate::admin::{Admin, Code, Refusal};
 
 /// Fails unless the module with this disco feature is running. The configuration cannot tell,
@@ -27,8 +27,14 @@ pub(super) fn disabled(needs: &str) -> Refusal {
 pub(super) async fn hosted_account(admin: &Admin, user: &str) -> Result<Account, Refusal> {
     let jid = args::account(user)?;
     args::served_domain(admin, jid.domain())?;
-    let account = admin.node.directory.find(&jid).await?;
+    let account = account_lookup::find(admin, &jid).await?;
     account.ok_or_else(|| AccountError::Missing(jid).into())
+}
+
+/// Like [`hosted_account`], for a command that stores data. See [`account_lookup::provision`].
+pub(super) async fn provision_account(admin: &Admin, user: &str) -> Result<Account, Refusal> {
+    account_lookup::provision(admin, &args::account(user)?.jid()).await?;
+    hosted_account(admin, user).await
 }
 
 /// Returns the domains that this server hosts, sorted.

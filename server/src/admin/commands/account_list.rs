@@ -12,9 +12,9 @@ use xmpp_core::date::format_utc;
 use xmpp_core::jid::PART_MAX_BYTES;
 
 use super::account::ListUsers;
-use super::args;
 use super::page::PageSender;
 use super::text::{attributes, field, one_line};
+use super::{account_lookup, args};
 use crate::admin::{Admin, Code, ItemSender, Refusal};
 
 /// Number of accounts read from the store per query.
@@ -90,7 +90,7 @@ pub(super) async fn list_details(
 
 pub(super) async fn details(admin: &Admin, user: String) -> Result<AccountDetails, Refusal> {
     let jid = args::account(&user)?;
-    let account = admin.node.directory.find(&jid).await?;
+    let account = account_lookup::find(admin, &jid).await?;
     let account = account.ok_or(AccountError::Missing(jid))?;
     let store = admin.node.router.store();
     let logout = store.last_logout(account.number).await?;

@@ -6,6 +6,7 @@ use meerkat_storage::Account;
 use xmpp_core::date::parse_utc;
 use xmpp_core::{BareJid, Jid};
 
+use super::account_lookup;
 use crate::admin::{Admin, Code, Refusal};
 
 /// Parses the bare JID of an account.
@@ -86,7 +87,7 @@ pub(super) async fn find_account(admin: &Admin, user: &str) -> Result<Account, R
     let found = if router.has_rooms_at(jid.domain()) {
         router.store().account(&jid).await?
     } else {
-        admin.node.directory.find(&jid).await?
+        account_lookup::find(admin, &jid).await?
     };
     found.ok_or_else(|| AccountError::Missing(jid).into())
 }

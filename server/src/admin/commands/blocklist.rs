@@ -6,9 +6,9 @@ use meerkat_storage::{Account as StoredAccount, AccountPager};
 use serde::{Deserialize, Serialize};
 
 use super::account::{DomainArgs, User};
-use super::args;
 use super::page::{PageArgs, PageSender};
 use super::text::one_line;
+use super::{account_lookup, args};
 use crate::admin::rule::Effect::{Change, Read};
 use crate::admin::rule::Rule;
 use crate::admin::rule::Target::{Account, Scope};
@@ -97,6 +97,7 @@ async fn add(admin: &Admin, AddUser { user, reason }: AddUser) -> Result<bool, R
     let jid = args::account(&user)?;
     args::served_domain(admin, jid.domain())?;
     let reason = reason.unwrap_or_default();
+    account_lookup::provision(admin, &jid.jid()).await?;
     admin.node.directory.ban(&jid, &reason).await?;
     Ok(true)
 }

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
 
 use super::account::DomainArgs;
-use super::account_data::{check_xml_text, hosted_account};
+use super::account_data::{check_xml_text, provision_account};
 use super::json_arg::Json;
 use super::text::{counted, display_message, one_line};
 use super::{args, stanza};
@@ -238,7 +238,7 @@ async fn start(admin: &Admin, arguments: StartBroadcast) -> Result<BroadcastChan
         return Err(Refusal::new(Code::NotFound, why).about(Subject::Account));
     }
     let message = BroadcastMessage {
-        sender: hosted_account(admin, sender.as_str()).await?.jid,
+        sender: provision_account(admin, sender.as_str()).await?.jid,
         subject,
         body: arguments.message_body,
     };

@@ -14,7 +14,9 @@ use xmpp_core::date::format_utc;
 use xmpp_core::{BareJid, Element, ns};
 
 use super::account::User;
-use super::account_data::{check_xml_text, hosted_account, hosted_domains, require_feature};
+use super::account_data::{
+    check_xml_text, hosted_account, hosted_domains, provision_account, require_feature,
+};
 use super::account_list::{AccountLogout, with_logouts};
 use super::page::{PageArgs, PageSender};
 use super::text::one_line;
@@ -216,7 +218,7 @@ async fn set(admin: &Admin, arguments: SetLast) -> Result<LastActivity, Refusal>
         return Err(Refusal::new(Code::Limit, why));
     }
     check_xml_text("status", &status)?;
-    let account = hosted_account(admin, &arguments.user).await?;
+    let account = provision_account(admin, &arguments.user).await?;
     let write = meerkat_storage::Write::SetLastLogout {
         owner: account.number,
         time,

@@ -7,6 +7,7 @@ use meerkat_base::time::Millis;
 use meerkat_router::observer::{Observer, ObserverError, ObserverMode};
 use meerkat_router::session::{End, MailboxBounds};
 use meerkat_services::accounts::AccountError;
+use meerkat_services::accounts::external::IfUnverifiable;
 use meerkat_storage::archive::{ArchiveFilter, RemoteJidHash};
 use serde::{Deserialize, Serialize};
 use tokio::sync::Semaphore;
@@ -15,7 +16,7 @@ use xmpp_core::{BareJid, Jid, Stanza, ns};
 
 use super::history::{self, History};
 use super::text::one_line;
-use super::{args, stanza};
+use super::{account_lookup, args, stanza};
 use crate::admin::{Admin, Code, ItemSender, Refusal, Subject};
 
 /// Number of messages read from the store per query.
@@ -129,7 +130,7 @@ pub(super) async fn last(
         let why = "message archives are disabled by modules.mam.enabled";
         return Err(Refusal::new(Code::Disabled, why));
     }
-    let account = admin.node.directory.find(&jid).await?;
+    let account = account_lookup::find(admin, &jid).await?;
     let missing = || AccountError::Missing(jid.clone());
     let owner = account.ok_or_else(missing)?.number;
     let limit = (arguments.limit).min(admin.node.config().modules.mam.max_page);
@@ -178,7 +179,7 @@ pub(super) async fn subscribe(
     mut items: ItemSender<'_, AccountMessage>,
 ) -> Result<(), Refusal> {
     let jid = args::owner(&arguments.caller)?;
-    stanza::check_account(admin, &jid.jid()).await?;
+    stanza::check_account(admin, &jid.jid(), IfUnverifiable::Skip).await?;
     let permits = match admin.user {
         Some(_) => &USER_SUBSCRIPTIONS,
         None => &SUBSCRIPTIONS,

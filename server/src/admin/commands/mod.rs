@@ -3,6 +3,7 @@
 pub mod account;
 mod account_data;
 mod account_list;
+mod account_lookup;
 pub(super) mod args;
 mod as_user;
 pub mod audit;

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use xmpp_core::{Element, Type, ns};
 
-use super::account_data::{hosted_account, query_as, require_feature};
+use super::account_data::{hosted_account, provision_account, query_as, require_feature};
 use crate::admin::rule::Effect::{Change, ReadPrivate};
 use crate::admin::rule::Rule;
 use crate::admin::rule::Target::Account;
@@ -83,7 +83,7 @@ async fn set(admin: &Admin, arguments: SetPrivate) -> Result<String, Refusal> {
     })?;
     let xml = element.to_xml();
     let query = query(element)?;
-    let account = hosted_account(admin, &arguments.user).await?;
+    let account = provision_account(admin, &arguments.user).await?;
     query_as(admin, &account, Type::Set, &query).await?;
     Ok(xml)
 }

@@ -12,9 +12,9 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
 
 use super::account::User;
-use super::args;
 use super::contacts::{self, AddContacts, DeleteContacts, SubscribeAllToAll, SubscribeToAll};
 use super::subscriptions::{self, ChangeSubscription, SetMutualSubscription};
+use super::{account_lookup, args};
 use crate::admin::rule::Effect::{Change, Read};
 use crate::admin::rule::Rule;
 use crate::admin::rule::Target::{self, Recorded};
@@ -286,7 +286,8 @@ pub(super) async fn add(
     // A user must not learn which accounts exist (delivery: no-account-probing).
     if accounts_only && admin.user.is_none() {
         // An error about the owner takes precedence.
-        owner(admin, user).await?;
+        provision_owner(admin, user).await?;
+        account_lookup::provision(admin, &item.contact.jid()).await?;
         check_exists(admin, &item.contact).await?;
     }
     put(admin, user, item, subscription).await
@@ -299,7 +300,7 @@ pub(super) async fn put(
     item: RosterItem,
     subscription: Option<SubscriptionState>,
 ) -> Result<String, Refusal> {
-    let account = owner(admin, user).await?;
+    let account = provision_owner(admin, user).await?;
     if account.jid == item.contact {
         return Err(own_contact());
     }
@@ -356,7 +357,7 @@ pub(super) async fn delete(admin: &Admin, user: &str, contact: &str) -> Result<S
 /// Looks up the owner of a roster.
 pub(super) async fn owner(admin: &Admin, user: &str) -> Result<Account, Refusal> {
     let jid = args::owner(user)?;
-    if let Some(account) = admin.node.directory.find(&jid).await? {
+    if let Some(account) = account_lookup::find(admin, &jid).await? {
         return Ok(account);
     }
     let subject = if admin.node.router.is_served(jid.domain()) {
@@ -367,10 +368,16 @@ pub(super) async fn owner(admin: &Admin, user: &str) -> Result<Account, Refusal>
     Err(Refusal::from(AccountError::Missing(jid)).about(subject))
 }
 
+/// Like [`owner`], for a command that adds to the roster. See [`account_lookup::provision`].
+pub(super) async fn provision_owner(admin: &Admin, user: &str) -> Result<Account, Refusal> {
+    account_lookup::provision(admin, &args::owner(user)?.jid()).await?;
+    owner(admin, user).await
+}
+
 /// Checks that a contact is an account on this server.
 pub(super) async fn check_exists(admin: &Admin, jid: &BareJid) -> Result<(), Refusal> {
     let node = &admin.node;
-    if node.router.is_served(jid.domain()) && node.directory.find(jid).await?.is_some() {
+    if node.router.is_served(jid.domain()) && account_lookup::find(admin, jid).await?.is_some() {
         return Ok(());
     }
     Err(AccountError::Missing(jid.clone()).into())

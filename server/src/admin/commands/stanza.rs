@@ -5,12 +5,13 @@ use std::fmt;
 
 use clap::ValueEnum;
 use meerkat_services::accounts::AccountError;
+use meerkat_services::accounts::external::IfUnverifiable;
 use meerkat_telemetry::limit::LimitKind;
 use serde::{Deserialize, Serialize};
 use xmpp_core::{Condition, Element, Jid, Kind, Stanza, StreamError, Type, ns};
 
 use super::messages::{self, GetLastMessages, SubscribeForMessages};
-use super::{args, session, submission};
+use super::{account_lookup, args, session, submission};
 use crate::admin::rule::Effect::{ReadPrivate, Send};
 use crate::admin::rule::Rule;
 use crate::admin::rule::Target::{Account, Recorded, StanzaSender};
@@ -274,7 +275,7 @@ pub(super) async fn send(
     if options.allow_unknown_sender {
         check_served(admin, from)?;
     } else {
-        check_account(admin, from).await?;
+        check_account(admin, from, IfUnverifiable::Create).await?;
     }
     let to = stanza.to.clone().ok_or_else(|| lacks("to"))?;
     let mut result = SendResult {
@@ -284,6 +285,7 @@ pub(super) async fn send(
     };
     // A user must not learn from `check_recipient` which accounts exist.
     if options.bounce || admin.user.is_some() {
+        account_lookup::provision(admin, &to).await?;
         if let Some(error) = submission::submit(admin, &stanza).await? {
             admin.node.router.bounce(&stanza, &error).await;
             result.rejected = Some(error.condition.as_str().to_owned());
@@ -365,7 +367,7 @@ fn new_id() -> String {
 async fn check_recipient(admin: &Admin, from: &Jid, to: &Jid) -> Result<(), Refusal> {
     let (router, domain) = (&admin.node.router, to.domain());
     if router.is_served(domain) {
-        check_account(admin, to).await
+        check_account(admin, to, IfUnverifiable::Create).await
     } else if router.is_ours(domain) && !router.is_component(domain) {
         // A service, such as MUC, reports its own errors.
         Ok(())
@@ -390,7 +392,11 @@ pub(super) fn check_route(admin: &Admin, from: &str, to: &str) -> Result<(), Ref
 
 /// Checks that a JID belongs to a hosted domain or an existing account. It uses the account cache,
 /// so that sending a message needs no read from the store.
-pub(super) async fn check_account(admin: &Admin, jid: &Jid) -> Result<(), Refusal> {
+pub(super) async fn check_account(
+    admin: &Admin,
+    jid: &Jid,
+    unverifiable: IfUnverifiable,
+) -> Result<(), Refusal> {
     let router = &admin.node.router;
     check_served(admin, jid)?;
     if jid.local().is_none() {
@@ -401,6 +407,7 @@ pub(super) async fn check_account(admin: &Admin, jid: &Jid) -> Result<(), Refusa
     match found.get().await? {
         // An anonymous user exists while it has a session.
         Some(account) if !account.is_guest() || !router.cluster().find(&bare).is_empty() => Ok(()),
+        None if account_lookup::query_backend(admin, &bare, unverifiable).await? => Ok(()),
         _ => Err(AccountError::Missing(bare).into()),
     }
 }

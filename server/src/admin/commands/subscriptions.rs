@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::{BareJid, Condition, Stanza, Type};
 
 use super::roster::{self, ContactInput};
-use super::{args, as_user, stanza};
+use super::{account_lookup, args, as_user, stanza};
 use crate::admin::{Admin, Code, Refusal};
 
 /// Arguments of `subscription`.
@@ -69,13 +69,16 @@ pub(super) async fn change(
     arguments: ChangeSubscription,
 ) -> Result<String, Refusal> {
     let contact = args::address(&arguments.contact)?.bare();
-    let user = roster::owner(admin, &arguments.user).await?.jid;
+    let user = roster::provision_owner(admin, &arguments.user).await?.jid;
     let type_ = match arguments.action {
         SubscriptionAction::Invite => Type::Subscribe,
         SubscriptionAction::Accept => Type::Subscribed,
         SubscriptionAction::Decline => Type::Unsubscribed,
         SubscriptionAction::Cancel => Type::Unsubscribe,
     };
+    if type_ == Type::Subscribe {
+        account_lookup::provision(admin, &contact.jid()).await?;
+    }
     send(admin, &user, &contact, type_).await?;
     let type_ = type_.as_str().unwrap_or_default();
     Ok(format!("{user} sent `{type_}` to {contact}"))
@@ -113,7 +116,8 @@ pub(super) async fn connect(
 /// Looks up two different accounts.
 async fn accounts(admin: &Admin, one: &str, other: &str) -> Result<(BareJid, BareJid), Refusal> {
     let other = args::owner(other)?;
-    let one = roster::owner(admin, one).await?.jid;
+    let one = roster::provision_owner(admin, one).await?.jid;
+    account_lookup::provision(admin, &other.jid()).await?;
     roster::check_exists(admin, &other).await?;
     if one == other {
         return Err(roster::own_contact());

@@ -11,8 +11,8 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
 use xmpp_core::date::format_utc;
 
-use super::args;
 use super::text::display_message;
+use super::{account_lookup, args};
 use crate::admin::rule::Effect::{Change, Read};
 use crate::admin::rule::Rule;
 use crate::admin::rule::Target::{Account, Recorded};
@@ -359,7 +359,7 @@ async fn owner(
 ) -> Result<Option<(AccountNumber, BareJid)>, Refusal> {
     let Some(user) = user else { return Ok(None) };
     let jid = args::account(&user)?;
-    let account = admin.node.directory.find(&jid).await?;
+    let account = account_lookup::find(admin, &jid).await?;
     let account = account.ok_or_else(|| Refusal::from(AccountError::Missing(jid)))?;
     Ok(Some((account.number, account.jid)))
 }

@@ -12,7 +12,7 @@ use super::target::Target;
 use super::{Room, occupant};
 use crate::admin::commands::json_arg::Json;
 use crate::admin::commands::text::display_message;
-use crate::admin::commands::{args, messages, stanza};
+use crate::admin::commands::{account_lookup, args, messages, stanza};
 use crate::admin::{Admin, Code, Refusal, Subject};
 
 /// Arguments of `createInstantRoom`.
@@ -84,6 +84,7 @@ pub(super) async fn create(admin: &Admin, arguments: CreateRoom) -> Result<Creat
     if let Some(owner) = &owner
         && node.router.is_served(owner.domain())
     {
+        account_lookup::provision(admin, &owner.jid()).await?;
         args::find_account(admin, owner.as_str()).await?;
     }
     let entering = arguments.owner.as_deref().filter(|_| arguments.enter);

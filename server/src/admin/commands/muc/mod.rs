@@ -19,8 +19,8 @@ use xmpp_core::{Element, Stanza, Type, ns};
 
 use self::messages::MessagePage;
 use self::target::Target;
-use super::args;
 use super::text::{attributes, display_message, field, one_line};
+use super::{account_lookup, args};
 use crate::admin::rule::Effect::{Change, Read, ReadPrivate, Send};
 use crate::admin::rule::Rule;
 use crate::admin::rule::Target::{Account, Recorded, Scope};
@@ -406,9 +406,12 @@ async fn invite(
     let message =
         Stanza::message(Type::None).with_child(&Element::new("x", ns::MUC_USER).child(invite));
     let outcome = format!("{recipient} was invited");
-    room.find(admin)?
-        .send(Some(sender), message, &outcome)
-        .await
+    let room = room.find(admin)?;
+    // The room reports an invalid JID.
+    if let Ok(recipient) = args::address(&recipient) {
+        account_lookup::provision(admin, &recipient).await?;
+    }
+    room.send(Some(sender), message, &outcome).await
 }
 
 async fn send_message(

@@ -8,7 +8,7 @@ use meerkat_modules::muc::operator;
 use serde::{Deserialize, Serialize};
 use xmpp_core::Element;
 
-use super::{LightUser, check_service, find_user, namespace, set_request};
+use super::{LightUser, check_service, find_user, namespace, provision_user, set_request};
 use crate::admin::commands::json_arg::Json;
 use crate::admin::commands::text::display_message;
 use crate::admin::commands::{args, stanza};
@@ -103,7 +103,7 @@ pub(super) async fn list(
 }
 
 pub(super) async fn set(admin: &Admin, arguments: SetBlocking) -> Result<BlockingChange, Refusal> {
-    let account = find_user(admin, &arguments.user.user).await?.jid;
+    let account = provision_user(admin, &arguments.user.user).await?.jid;
     let service = args::address(&format!("{MUC_LIGHT_LABEL}.{}", account.domain()))?;
     check_service(admin, service.domain())?;
     let namespace = namespace("blocking");

@@ -7,10 +7,10 @@ use meerkat_modules::muc::affiliation::Affiliation;
 use serde::{Deserialize, Serialize};
 use xmpp_core::{BareJid, Element, Stanza, Type, ns};
 
-use super::{LightRoom, find_user, namespace, set_request};
-use crate::admin::commands::args;
+use super::{LightRoom, find_user, namespace, provision_user, set_request};
 use crate::admin::commands::muc::RoomChange;
 use crate::admin::commands::muc::target::Target;
+use crate::admin::commands::{account_lookup, args};
 use crate::admin::{Admin, Code, ItemSender, Refusal, Subject};
 
 /// Arguments of `inviteUser`.
@@ -89,12 +89,13 @@ pub(super) async fn list(
 }
 
 pub(super) async fn invite(admin: &Admin, arguments: Invitation) -> Result<RoomChange, Refusal> {
-    let sender = find_user(admin, &arguments.sender).await?.jid;
+    let sender = provision_user(admin, &arguments.sender).await?.jid;
     let room = arguments.room.find(admin)?;
     let recipient = args::account(args::address(&arguments.recipient)?.bare_str())?;
     if !is_member(&room, &sender).await? {
         return Err(not_a_member(Code::NotAllowed, &room, &sender));
     }
+    account_lookup::provision(admin, &recipient.jid()).await?;
     // The room would reject the request for a member, and would demote an owner.
     if is_member(&room, &recipient).await? {
         return Ok(room.change(&format!("{recipient} is already a member")));
@@ -133,7 +134,7 @@ pub(super) async fn send_message(
     admin: &Admin,
     arguments: RoomMessage,
 ) -> Result<RoomChange, Refusal> {
-    let sender = find_user(admin, &arguments.from).await?.jid;
+    let sender = provision_user(admin, &arguments.from).await?.jid;
     let room = arguments.room.find(admin)?;
     let message = Stanza::message(Type::Groupchat)
         .with_id(&random_id())

@@ -15,9 +15,9 @@ use meerkat_services::accounts::AccountError;
 use serde::{Deserialize, Serialize};
 use xmpp_core::{Element, Stanza, Type};
 
-use super::args;
 use super::muc::messages::{self, MessagePage};
 use super::muc::target::{Target, room_jid};
+use super::{account_lookup, args};
 use crate::admin::rule::Effect::{Change, Read, ReadPrivate, Send};
 use crate::admin::rule::Rule;
 use crate::admin::rule::Target::{Account, Recorded, Scope};
@@ -191,8 +191,15 @@ async fn find_user(admin: &Admin, text: &str) -> Result<meerkat_storage::Account
     check_enabled(admin)?;
     let jid = args::account(args::address(text)?.bare_str())?;
     args::served_domain(admin, jid.domain())?;
-    let found = admin.node.directory.find(&jid).await?;
+    let found = account_lookup::find(admin, &jid).await?;
     found.ok_or_else(|| AccountError::Missing(jid).into())
+}
+
+/// Like [`find_user`], for a command that stores data. See [`account_lookup::provision`].
+async fn provision_user(admin: &Admin, text: &str) -> Result<meerkat_storage::Account, Refusal> {
+    check_enabled(admin)?;
+    account_lookup::provision(admin, &args::address(text)?).await?;
+    find_user(admin, text).await
 }
 
 /// Returns the namespace of a kind of request, such as `create`.

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::{BareJid, Element};
 
 use super::members::{self, RoomMember};
-use super::{LightRoom, check_service, find_user, namespace, set_request};
+use super::{LightRoom, check_service, namespace, provision_user, set_request};
 use crate::admin::commands::args;
 use crate::admin::commands::json_arg::Json;
 use crate::admin::commands::muc::RoomChange;
@@ -102,7 +102,7 @@ pub(super) async fn create(
     admin: &Admin,
     arguments: CreateRoom,
 ) -> Result<LightRoomDetails, Refusal> {
-    let owner = find_user(admin, &arguments.owner).await?;
+    let owner = provision_user(admin, &arguments.owner).await?;
     let service = args::domain(&arguments.muc_domain)?;
     check_service(admin, &service)?;
     let id = arguments.id.unwrap_or_else(random_id);
@@ -126,7 +126,7 @@ pub(super) async fn configure(
     admin: &Admin,
     arguments: ChangeConfig,
 ) -> Result<LightRoomDetails, Refusal> {
-    let member = find_user(admin, &arguments.owner).await?;
+    let member = provision_user(admin, &arguments.owner).await?;
     let room = arguments.room.find(admin)?;
     let namespace = namespace("configuration");
     let fields = arguments.fields.into_elements(admin, &namespace)?;

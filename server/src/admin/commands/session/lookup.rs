@@ -8,7 +8,7 @@ use meerkat_router::session::Session;
 use meerkat_services::accounts::AccountError;
 use xmpp_core::{BareJid, Jid};
 
-use crate::admin::commands::args;
+use crate::admin::commands::{account_lookup, args};
 use crate::admin::{Admin, Code, Refusal, Subject};
 
 /// A local session, or a remote one from the session table.
@@ -61,7 +61,7 @@ pub(in crate::admin::commands) fn missing(jid: &Jid) -> Refusal {
 /// Returns the sessions of an account that exists. An anonymous user exists while it has a session.
 pub(super) async fn of_account(admin: &Admin, jid: &BareJid) -> Result<AccountSessions, Refusal> {
     let entries = admin.node.router.cluster().find(jid);
-    if entries.is_empty() && admin.node.directory.find(jid).await?.is_none() {
+    if entries.is_empty() && account_lookup::find(admin, jid).await?.is_none() {
         return Err(AccountError::Missing(jid.clone()).into());
     }
     Ok(entries)

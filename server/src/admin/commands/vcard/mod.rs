@@ -9,7 +9,7 @@ use serde_json::{Map, Value};
 use xmpp_core::{Element, Type, ns};
 
 use super::account::User;
-use super::account_data::{hosted_account, query_as, require_feature};
+use super::account_data::{hosted_account, provision_account, query_as, require_feature};
 use super::json_arg::Json;
 use super::text::one_line;
 use super::{args, as_user};
@@ -91,7 +91,7 @@ async fn set(admin: &Admin, SetVcard { user, vcard }: SetVcard) -> Result<Vcard,
     require_module(admin)?;
     let card = fields::to_xml(&vcard.0)
         .map_err(|error| Refusal::new(Code::BadRequest, error.to_string()))?;
-    let account = hosted_account(admin, &user).await?;
+    let account = provision_account(admin, &user).await?;
     query_as(admin, &account, Type::Set, &card).await?;
     let mut stored = read(admin, &account).await?;
     // The avatar (XEP-0398) survives a vCard without a photo, so that a backend which only sets

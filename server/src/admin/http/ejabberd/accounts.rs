@@ -76,11 +76,16 @@ pub async fn ban_account(call: &Call) -> Answer {
     let changed = if_found(
         call.run_for_user("account/changeUserPassword", password)
             .await,
-    )?;
-    if changed.is_some() {
+    );
+    // The sessions are also closed if an external backend manages the password.
+    let must_kick = match &changed {
+        Ok(account) => account.is_some(),
+        Err(refusal) => refusal.code == Code::NotAllowed,
+    };
+    if must_kick {
         if_found(call.run_for_user("session/kickUser", reason).await)?;
     }
-    result_code(changed.is_some())
+    result_code(changed?.is_some())
 }
 
 pub async fn unban_account(call: &Call) -> Answer {

@@ -216,11 +216,15 @@ impl Call<'_> {
 
     async fn run_commands(&self, admin: &Admin, command: &str) -> Result<Value, Refusal> {
         let translated = self.operation.command_arguments(self.arguments);
-        let result = admin.call(self.caller, command, translated).await?;
-        if let Some((command, translated)) = self.operation.second_command(self.arguments) {
-            admin.call(self.caller, command, translated).await?;
+        let outcome = admin.call(self.caller, command, translated).await;
+        let is_forbidden = matches!(&outcome, Err(refusal) if refusal.code == Code::Forbidden);
+        if !is_forbidden
+            && let Some((command, translated)) = self.operation.second_command(self.arguments)
+        {
+            let second = admin.call(self.caller, command, translated).await;
+            return outcome.and_then(|result| second.map(|_| result));
         }
-        Ok(result)
+        outcome
     }
 
     async fn with_extra_field(&self, admin: &Admin, mut value: Value) -> Value {

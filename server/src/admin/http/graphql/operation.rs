@@ -112,8 +112,8 @@ impl Operation {
         self
     }
 
-    /// Runs a second command if the first succeeds, and discards its result. `build` gets the
-    /// arguments after `bare`.
+    /// Runs a second command unless the first is forbidden, and discards its result. An error of
+    /// the first takes precedence. `build` gets the arguments after `bare`.
     pub const fn then(mut self, command: &'static str, build: FromArguments) -> Operation {
         self.then = Some((command, build));
         self

@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use super::schema_file;
-use crate::admin::Code::{BadAddress, BadPassword, Exists, Limit, NotFound, NotServed};
+use crate::admin::Code::{BadAddress, BadPassword, Exists, Limit, NotAllowed, NotFound, NotServed};
 use crate::admin::http::graphql::api::Category;
 use crate::admin::http::graphql::operation::{Operation, on};
 
@@ -35,6 +35,7 @@ pub const CATEGORY: Category = Category {
             .errors(&[
                 on(Exists, "exists"),
                 on(NotServed, "cannot_register"),
+                on(NotAllowed, "cannot_register"),
                 on(BadPassword, "cannot_register"),
                 on(Limit, "limit_per_domain_exceeded"),
             ])

@@ -1,0 +1,143 @@
+"""Commands for users of an external authentication backend who have not logged in yet."""
+import base64
+import hmac
+import json
+import threading
+import time
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from urllib.parse import parse_qs
+
+import pytest
+from support.graphql import GraphQL, as_user
+from support.rooms import light_room, refusal
+from support.server import DOMAIN, OTHER_DOMAIN, Account, Server, unique
+from support.waiting import eventually
+
+HTTP_DOMAIN, JWT_DOMAIN = DOMAIN, OTHER_DOMAIN
+JWT_SECRET = "the secret that signs the tokens of these tests"
+# The HTTP backend fails for this user.
+OUTAGE = "outage"
+both_backends = pytest.mark.parametrize("domain", [HTTP_DOMAIN, JWT_DOMAIN], ids=["http", "jwt"])
+
+
+class AuthHandler(BaseHTTPRequestHandler):
+    def do_POST(self):
+        form = parse_qs(self.rfile.read(int(self.headers["Content-Length"])).decode())
+        user = form["user"][0]
+        password = self.server.passwords.get(user)
+        body = json.dumps(password is not None if self.path.endswith("/user_exists") else form["pass"] == [password]).encode()
+        self.send_response(500 if user == OUTAGE else 200)
+        self.send_header("Content-Length", str(len(body)))
+        self.send_header("Connection", "close")
+        self.end_headers()
+        self.wfile.write(body)
+
+    def log_message(self, *_):
+        pass
+
+
+@pytest.fixture(scope="module")
+def own(tmp_path_factory):
+    with ThreadingHTTPServer(("127.0.0.1", 0), AuthHandler) as backend:
+        backend.passwords = {}
+        threading.Thread(target=backend.serve_forever, args=(0.05,), daemon=True).start()
+        url = f"http://127.0.0.1:{backend.server_port}"
+        settings = {
+            "general": {"admins": [f"admin@{JWT_DOMAIN}"]},
+            "auth": {"directory": "http", "http": {"url": url}, "jwt": {"secret": JWT_SECRET}},
+            "domain": [{"name": JWT_DOMAIN, "auth": {"directory": "jwt"}}],
+        }
+        with Server(tmp_path_factory.mktemp("external"), settings) as server:
+            server.passwords = backend.passwords
+            yield server
+            server.assert_no_secrets_in_log()
+        backend.shutdown()
+
+
+def sign(claims):
+    def encode(data):
+        return base64.urlsafe_b64encode(data).rstrip(b"=")
+
+    signed = b".".join(encode(json.dumps(part).encode()) for part in ({"alg": "HS256"}, claims))
+    return (signed + b"." + encode(hmac.digest(JWT_SECRET.encode(), signed, "sha256"))).decode()
+
+
+def new_user(server, domain):
+    """Returns a user that only the backend knows."""
+    name = unique("user")
+    if domain == JWT_DOMAIN:
+        return Account(server, f"{name}@{domain}", sign({"sub": name, "exp": int(time.time()) + 600}))
+    server.passwords[name] = f"secret of {name}"
+    return Account(server, f"{name}@{domain}", server.passwords[name])
+
+
+def message(sender, recipient):
+    return {"from": sender, "to": recipient, "body": "Hello"}
+
+
+def exists(server, jid):
+    return server.call("account/checkUser", user=jid)["exist"]
+
+
+@both_backends
+def test_messages_arrive_at_the_first_login(own, log_in, domain):
+    a, b, c, d = (new_user(own, domain) for _ in range(4))
+    own.call("stanza/sendMessage", **message(a.jid, b.jid))
+    assert GraphQL(own).mutate("stanza.sendMessage", "id", **message(c.jid, d.jid)).value
+    for recipient in (b, d):
+        log_in(recipient).hears("Hello")
+
+
+@both_backends
+def test_changes_create_the_accounts(own, domain):
+    a, b, c, d, e, f, g, h = users = [new_user(own, domain) for _ in range(8)]
+    room = light_room(own, a, b)
+    assert len(own.call("muc_light/listRoomUsers", room=room)) == 2
+    assert GraphQL(own).mutate("roster.addContact", user=c.jid, contact=d.jid).value
+    own.call("roster/setMutualSubscription", userA=e.jid, userB=f.jid, action="connect")
+    own.call("vcard/setVcard", user=g.jid, vcard={"formattedName": "Juliet"})
+    own.call("account/banUser", user=h.jid, reason="spam")
+    assert {user.jid for user in users} <= set(own.call("account/listUsers", domain=domain))
+
+
+def test_reads_query_the_http_backend(own):
+    for command in ("roster/listContacts", "session/listUserSessions", "device/list"):
+        assert own.call(command, user=new_user(own, HTTP_DOMAIN).jid) == []
+    late = f"late@{HTTP_DOMAIN}"
+    assert not exists(own, late)
+    assert refusal(own, "stanza/sendMessage", **message(HTTP_DOMAIN, late))[1] == "notFound"
+    own.passwords["late"] = "a new password"
+    assert exists(own, late)
+    assert not exists(own, "late@not-hosted.example")
+
+
+def test_an_outage_is_a_temporary_error(own):
+    sender, jid = new_user(own, HTTP_DOMAIN), f"{OUTAGE}@{HTTP_DOMAIN}"
+    assert refusal(own, "account/checkUser", user=jid)[:2] == (503, "unavailable")
+    assert refusal(own, "stanza/sendMessage", **message(jid, HTTP_DOMAIN))[:2] == (503, "unavailable")
+    assert GraphQL(own).mutate("stanza.sendMessage", "id", **message(sender.jid, jid)).code == "unavailable"
+
+
+def test_only_a_change_by_an_operator_of_the_domain_creates_a_jwt_account(own):
+    jid = new_user(own, JWT_DOMAIN).jid
+    for command in ("roster/listContacts", "vcard/getVcard", "account/removeUser"):
+        assert refusal(own, command, user=jid)[1] == "notFound"
+    assert as_user(new_user(own, JWT_DOMAIN)).mutate("stanza.sendMessage", "id", to=jid, body="Hello").value
+    assert own.post("stanza/sendMessage", message(HTTP_DOMAIN, jid), own.create_token("manage", HTTP_DOMAIN)).status == 404
+    token, admin = own.create_token("manage", JWT_DOMAIN), f"admin@{JWT_DOMAIN}"
+    assert own.post("stanza/sendMessage", message(admin, jid), token).status == 403
+    assert not exists(own, jid) and not exists(own, admin)
+    assert own.post("stanza/sendMessage", message(JWT_DOMAIN, jid), token).status == 200
+    assert exists(own, jid)
+
+
+@both_backends
+def test_passwords_cannot_be_set_but_a_ban_closes_the_sessions(own, log_in, domain):
+    api, user = GraphQL(own), new_user(own, domain)
+    registration = {"domain": domain, "username": unique("new"), "password": "a new password"}
+    assert refusal(own, "account/registerUser", **registration)[:2] == (403, "notAllowed")
+    assert api.mutate("account.registerUser", "jid", **registration).code == "cannot_register"
+    log_in(user)
+    assert api.mutate("account.changeUserPassword", "jid", user=user.jid, newPassword="a new password").code == "not_allowed"
+    assert api.mutate("account.banUser", "jid", user=user.jid, reason="spam").code == "not_allowed"
+    eventually(lambda: own.call("session/listUserSessions", user=user.jid) == [], "the session to end")
