@@ -56,7 +56,7 @@ impl Webhooks {
         self.gauges(page, name, help, unit, |of| &of.backlog_age_seconds)?;
         let help = "Events confirmed by the receiver.";
         self.counters(page, "meerkat_webhook_confirmed", help, |of| &of.confirmed)?;
-        let help = "Events dropped because the receiver responded with status 400, 413 or 422.";
+        let help = "Events dropped because the receiver rejected them.";
         self.counters(page, "meerkat_webhook_rejected", help, |of| &of.rejected)?;
         let help = "Best-effort events dropped before the receiver confirmed them.";
         self.counters(page, "meerkat_webhook_lost", help, |of| &of.lost)?;

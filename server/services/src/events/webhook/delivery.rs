@@ -17,16 +17,24 @@ use crate::events::relay::now;
 pub(super) const MAX_EVENTS: usize = 100;
 /// The maximum size of the events in a request. With the JSON around them, it is at most 1 MiB.
 pub(super) const MAX_EVENTS_BYTES: usize = (1 << 20) - 2 * MAX_EVENTS;
-const FIRST_RETRY_DELAY: Duration = Duration::from_secs(1);
-const MAX_RETRY_DELAY: Duration = Duration::from_secs(5 * 60);
+pub(super) const FIRST_RETRY_DELAY: Duration = Duration::from_secs(1);
+pub(super) const MAX_RETRY_DELAY: Duration = Duration::from_secs(5 * 60);
 /// The interval at which an unchanged error is logged again.
 const LOG_INTERVAL: Duration = Duration::from_secs(5 * 60);
 
 /// The final response to a request.
 pub(super) enum Outcome {
     Confirmed,
-    /// The receiver objects to the content, so a repetition would fail too.
+    /// The receiver objects to the content.
     Rejected(StatusCode),
+}
+
+/// Returns whether a status can only refer to the content of the request.
+pub(super) fn is_rejection(status: StatusCode) -> bool {
+    matches!(
+        status,
+        StatusCode::BAD_REQUEST | StatusCode::PAYLOAD_TOO_LARGE | StatusCode::UNPROCESSABLE_ENTITY
+    )
 }
 
 /// Returns the number of leading events that fit into one request, which is at least one.
@@ -51,7 +59,10 @@ impl Webhook {
         let mut parts = vec![events];
         while let Some(part) = parts.pop() {
             let request = WebhookRequest::batch(part.iter().map(|event| &event.payload[..]));
-            match self.post_with_retries(&request, progress).await {
+            match self
+                .post_with_retries(&request, progress, is_rejection)
+                .await
+            {
                 Outcome::Rejected(_) if part.len() > 1 => {
                     let (first, second) = part.split_at(part.len() / 2);
                     parts.extend([second, first]);
@@ -64,10 +75,12 @@ impl Webhook {
         }
     }
 
+    /// Repeats a request until it succeeds, or gets a status for which `is_final` is true.
     pub(super) async fn post_with_retries(
         &self,
         request: &WebhookRequest,
         progress: &Mutex<SinkProgress>,
+        is_final: fn(StatusCode) -> bool,
     ) -> Outcome {
         let mut delay = FIRST_RETRY_DELAY;
         loop {
@@ -78,20 +91,21 @@ impl Webhook {
                     }
                     return Outcome::Confirmed;
                 }
-                Ok(
-                    status @ (StatusCode::BAD_REQUEST
-                    | StatusCode::PAYLOAD_TOO_LARGE
-                    | StatusCode::UNPROCESSABLE_ENTITY),
-                ) => return Outcome::Rejected(status),
+                Ok(status) if is_final(status) => return Outcome::Rejected(status),
                 Ok(status) => HttpError::Status(status).to_string(),
                 Err(error) => error.to_string(),
             };
-            self.metrics.failed_requests.add(1);
-            if self.record_error(&error, progress) {
-                tracing::error!(webhook = self.name(), %error, "failed to deliver to a webhook");
-            }
+            self.record_failure(&error, progress);
             sleep(delay).await;
             delay = (delay * 2).min(MAX_RETRY_DELAY);
+        }
+    }
+
+    /// Records a failed request that will be repeated.
+    pub(super) fn record_failure(&self, error: &str, progress: &Mutex<SinkProgress>) {
+        self.metrics.failed_requests.add(1);
+        if self.record_error(error, progress) {
+            tracing::error!(webhook = self.name(), %error, "failed to deliver to a webhook");
         }
     }
 

@@ -6,6 +6,7 @@
 mod best_effort;
 mod delivery;
 mod endpoint;
+mod form_queue;
 mod mongooseim;
 mod relay;
 

@@ -4,16 +4,24 @@ use meerkat_config::WebhookFormat;
 use meerkat_storage::events::Event;
 use meerkat_storage::outbox::ShardSet;
 use meerkat_storage::{OutboxPosition, OutboxRow, StoreError};
-use tokio::time::sleep;
+use tokio::time::{sleep, timeout_at};
 
 use super::Webhook;
 use super::delivery::batch_len;
+use super::form_queue::FormQueue;
 use crate::events::Events;
 use crate::events::relay::{BATCH_BYTES, BATCH_ROWS, RETRY_DELAY};
 
 impl Events {
     /// Relays the outbox to one webhook. Only the main relay may call this.
     pub(in crate::events) async fn relay_to(&self, webhook: &Webhook) {
+        match webhook.settings.format {
+            WebhookFormat::Meerkat => self.relay_batches(webhook).await,
+            WebhookFormat::Mongooseim => self.relay_forms(webhook).await,
+        }
+    }
+
+    async fn relay_batches(&self, webhook: &Webhook) {
         let mut changes = self.settled.subscribe();
         loop {
             let settled = *changes.borrow_and_update();
@@ -34,9 +42,7 @@ impl Events {
         cursor: OutboxPosition,
         settled: OutboxPosition,
     ) -> Result<(), StoreError> {
-        let mut rows = self.store.outbox(cursor, BATCH_BYTES, BATCH_ROWS).await?;
-        let end = rows.last().map_or(settled, |row| row.position.min(settled));
-        rows.retain(|row| row.position <= end);
+        let (rows, end) = self.settled_rows(cursor, settled).await?;
         let (events, positions) = webhook.format_rows(rows);
         let mut done = 0;
         loop {
@@ -51,17 +57,62 @@ impl Events {
                 return Ok(());
             }
             let batch = &rest[..batch_len(rest)];
-            match webhook.settings.format {
-                WebhookFormat::Meerkat => {
-                    let progress = &webhook.durable;
-                    webhook.deliver_batch(batch, progress, &mut done).await;
+            let progress = &webhook.durable;
+            webhook.deliver_batch(batch, progress, &mut done).await;
+        }
+    }
+
+    /// Reads ahead of the cursor, which stays before the oldest undelivered form.
+    async fn relay_forms(&self, webhook: &Webhook) {
+        let mut changes = self.settled.subscribe();
+        let mut queue = FormQueue::new(webhook);
+        let mut read = OutboxPosition(0);
+        loop {
+            let settled = *changes.borrow_and_update();
+            if queue.first_position().is_none() {
+                read = OutboxPosition(self.webhook_progress(webhook).position);
+            }
+            if !queue.send_round().await {
+                if settled <= read || queue.is_full() {
+                    if let Some(retry) = queue.next_retry() {
+                        let _ = timeout_at(retry, changes.changed()).await;
+                    } else {
+                        let _ = changes.changed().await;
+                    }
+                    continue;
                 }
-                WebhookFormat::Mongooseim => {
-                    webhook.deliver_forms(batch).await;
-                    done += batch.len();
+                match self.settled_rows(read, settled).await {
+                    Ok((rows, end)) => {
+                        let (events, positions) = webhook.format_rows(rows);
+                        for (event, position) in events.into_iter().zip(positions) {
+                            queue.push(event, position);
+                        }
+                        read = end;
+                    }
+                    Err(error) => {
+                        let name = webhook.name();
+                        tracing::debug!(%error, webhook = name, "failed to read the outbox");
+                        sleep(RETRY_DELAY).await;
+                    }
                 }
             }
+            let passed = queue.first_position().map_or(read.0, |next| next.0 - 1);
+            webhook.durable.lock().position = passed;
+            self.progressed.notify_one();
+            tokio::task::yield_now().await;
         }
+    }
+
+    /// Returns the next rows, and the position up to which they cover the outbox.
+    async fn settled_rows(
+        &self,
+        after: OutboxPosition,
+        settled: OutboxPosition,
+    ) -> Result<(Vec<OutboxRow>, OutboxPosition), StoreError> {
+        let mut rows = self.store.outbox(after, BATCH_BYTES, BATCH_ROWS).await?;
+        let end = rows.last().map_or(settled, |row| row.position.min(settled));
+        rows.retain(|row| row.position <= end);
+        Ok((rows, end))
     }
 }
 
