@@ -17,6 +17,10 @@ pub use super::light_service::LIGHT;
 use super::log;
 use super::record::{Member, RoomRecord};
 
+/// The attribute of an operator's `<destroy/>` that suppresses the room's tombstone. Nodes of
+/// earlier versions ignore it.
+pub const NO_TOMBSTONE: &str = "no-tombstone";
+
 /// A room as the store has it. A room commits each change before it replies, so this includes all
 /// confirmed changes, whichever node owns the room.
 pub struct StoredRoom {

@@ -99,6 +99,13 @@ def test_a_session_joins_the_room_that_it_creates(api, alice):
     assert api.query("muc.listRoomUsers", "nick role", room=room).value == [{"nick": "Ali", "role": "MODERATOR"}]
 
 
+def test_any_user_can_recreate_a_deleted_room(api, server, people, bob):
+    """mod_muc_api:delete_room/2 leaves no tombstone."""
+    room = muc_room(server, people[0])
+    assert api.mutate("muc.deleteRoom", room=room).value
+    join(bob, room, "Bob")
+
+
 def test_room_config(api, server):
     """admin_get_room_config, admin_change_room_config"""
     room = muc_room(server)

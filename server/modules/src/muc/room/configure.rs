@@ -11,6 +11,7 @@ use super::{Actor, Room, child_named, parse_jid, reason_in};
 use crate::muc::affiliation::Affiliation;
 use crate::muc::config::{TEXT_BYTES, check_length, var};
 use crate::muc::occupant::{Occupant, PresenceDetails, status_message};
+use crate::muc::operator::NO_TOMBSTONE;
 use crate::muc::record::{RoomRecord, RoomTombstone};
 use crate::muc::wire::{Audience, Entry, RoomState};
 
@@ -42,9 +43,9 @@ impl Room {
         actor.require(Affiliation::Owner)?;
         let was_locked = self.record.locked_until > 0;
         let form = match (child_named(query, "destroy"), Submitted::within(query)) {
-            (Some(destroy), _) => return self.destroy(destroy).await,
+            (Some(destroy), _) => return self.destroy(actor, destroy).await,
             (_, Some(form)) if !form.is_cancelled() => form,
-            (_, Some(_)) if was_locked => return self.destroy(query).await,
+            (_, Some(_)) if was_locked => return self.destroy(actor, query).await,
             (_, Some(_)) => return Ok(()),
             (None, None) => {
                 return Err(StanzaError::bad_request().with_text("a form or <destroy/> is missing"));
@@ -139,7 +140,7 @@ impl Room {
             .collect())
     }
 
-    async fn destroy(&mut self, requested: &Element) -> Result<(), StanzaError> {
+    async fn destroy(&mut self, actor: &Actor, requested: &Element) -> Result<(), StanzaError> {
         let alternate = requested
             .attribute("jid")
             .filter(|jid| !jid.is_empty())
@@ -166,7 +167,8 @@ impl Room {
             extra_child: Some(destroy),
             ..PresenceDetails::default()
         });
-        if is_remembered {
+        let is_released = actor.is_operator && requested.attribute(NO_TOMBSTONE).is_some();
+        if is_remembered && !is_released {
             let destroyed = Some(RoomTombstone {
                 until: self.router.now() + TOMBSTONE_TTL,
                 owners,

@@ -14,6 +14,7 @@ use std::fmt;
 
 use meerkat_base::random::random_id;
 use meerkat_modules::muc::affiliation::{Affiliation, Role};
+use meerkat_modules::muc::operator::NO_TOMBSTONE;
 use serde::{Deserialize, Serialize};
 use xmpp_core::{Element, Stanza, Type, ns};
 
@@ -39,6 +40,10 @@ pub enum MucCommand {
         room: Room,
         #[command(flatten)]
         reason: Reason,
+        /// Let any user re-create the room by joining it, which otherwise fails for 30 days
+        #[arg(long)]
+        #[serde(default)]
+        release: bool,
     },
     /// List rooms, including hidden ones, with the cluster node that owns each
     ListRooms(list::ListRooms),
@@ -256,7 +261,11 @@ impl MucCommand {
             Self::CreateInstantRoom(arguments) => {
                 to.single(|admin| create::create(admin, arguments))
             }
-            Self::DeleteRoom { room, reason } => to.single(|admin| delete(admin, room, reason)),
+            Self::DeleteRoom {
+                room,
+                reason,
+                release,
+            } => to.single(move |admin| delete(admin, room, reason, release)),
             Self::ListRooms(arguments) => {
                 to.list(|admin, items| list::list(admin, arguments, items))
             }
@@ -312,8 +321,14 @@ impl MucCommand {
     }
 }
 
-async fn delete(admin: &Admin, room: Room, reason: Reason) -> Result<RoomChange, Refusal> {
+async fn delete(
+    admin: &Admin,
+    room: Room,
+    reason: Reason,
+    release: bool,
+) -> Result<RoomChange, Refusal> {
     let destroy = reason.append_to(Element::new("destroy", ns::MUC_OWNER));
+    let destroy = destroy.attr_opt(NO_TOMBSTONE, release.then_some("true"));
     room.find(admin)?.set(destroy, "destroyed").await
 }
 

@@ -27,7 +27,7 @@ pub async fn create_room_with_opts(call: &Call) -> Answer {
 }
 
 pub async fn destroy_room(call: &Call) -> Answer {
-    let room = json!({ "room": call.jid("room", "service")? });
+    let room = json!({ "room": call.jid("room", "service")?, "release": true });
     call.commands.run("muc/deleteRoom", room).await?;
     result_code(true)
 }

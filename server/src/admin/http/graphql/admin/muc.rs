@@ -43,7 +43,9 @@ pub const CATEGORY: Category = Category {
                 on(BadRequest, "could_not_create_room"),
             ])
             .extensions(|a| json!({ "room": a["room"], "owner": a["owner"] })),
-        Operation::command("muc/deleteRoom").extensions(room),
+        Operation::command("muc/deleteRoom")
+            .arguments(|a| with_flag(a, "release"))
+            .extensions(room),
         Operation::command("muc/changeRoomConfiguration").extensions(room),
         Operation::command("muc/inviteUser")
             .arguments(|a| with_flag(a, "direct"))
