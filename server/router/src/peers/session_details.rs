@@ -183,9 +183,14 @@ impl Peers<'_> {
 
     /// Ends a session on any node for an operator, and waits until it has ended.
     pub async fn kick(self, session: SessionId, reason: Option<&str>) -> KickResult {
+        self.kick_with(session, End::Kicked, reason).await
+    }
+
+    /// Like [`Self::kick`], but the client gets the stream error for `why`.
+    pub async fn kick_with(self, session: SessionId, why: End, reason: Option<&str>) -> KickResult {
         match self.router.locate(session) {
             SessionLocation::Local(session) => {
-                session.kick(reason);
+                session.end_with(why, reason);
                 // After the timeout the session still ends, only later.
                 match tokio::time::timeout(PEER_REQUEST_TIMEOUT, session.control.until_finished())
                     .await
@@ -198,7 +203,7 @@ impl Peers<'_> {
                 let reason = reason.map(str::to_owned);
                 let ask = PeerRequest::EndSession {
                     session: session.number,
-                    why: End::Kicked,
+                    why,
                     reason,
                 };
                 match self.request_from(session.node, ask, KICK_TIMEOUT).await {

@@ -135,7 +135,7 @@ pub enum End {
     Closed,
     /// The connection broke, and the session was not resumed in time.
     Lost,
-    /// Another session took the full JID.
+    /// Another session took the full JID, or an operator requested the same stream error.
     Replaced,
     /// An operator ended the session.
     Kicked,
@@ -519,24 +519,22 @@ impl Session {
 
     /// Ends the session for an operator. The client is sent `reason`.
     pub fn kick(&self, reason: Option<&str>) -> bool {
+        self.end_with(End::Kicked, reason)
+    }
+
+    /// Ends the session with this cause. The client is sent `reason` only for `End::Kicked` and
+    /// `End::Replaced`.
+    pub fn end_with(&self, end: End, reason: Option<&str>) -> bool {
         {
             let mut state = self.state.lock();
             if state.end.is_none() {
                 state.end_reason = reason.map(|reason| Box::new(reason.to_owned()));
             }
         }
-        self.end(End::Kicked)
+        self.end(end)
     }
 
-    /// Ends the session with this cause. `reason` is used only for `End::Kicked`.
-    pub fn end_with(&self, end: End, reason: Option<&str>) -> bool {
-        match end {
-            End::Kicked => self.kick(reason),
-            end => self.end(end),
-        }
-    }
-
-    /// Returns the reason that was passed to `kick`.
+    /// Returns the reason that was passed to `kick` or `end_with`.
     pub fn end_reason(&self) -> Option<String> {
         self.state.lock().end_reason.as_deref().cloned()
     }

@@ -262,10 +262,13 @@ fn is_temporary_error(stanza: &Stanza) -> bool {
 fn stream_error(end: End, reason: Option<String>) -> Option<StreamError> {
     match end {
         End::Closed | End::Failed | End::Lost => None,
-        End::Replaced => Some(
-            StreamError::new(StreamCondition::Conflict)
-                .with_text("replaced by a new session with the same resource"),
-        ),
+        End::Replaced => {
+            let text = reason.map_or(
+                Cow::Borrowed("replaced by a new session with the same resource"),
+                Cow::Owned,
+            );
+            Some(StreamError::new(StreamCondition::Conflict).with_text(text))
+        }
         End::Kicked => {
             let error = StreamError::new(StreamCondition::PolicyViolation);
             let text = reason.map_or(

@@ -38,6 +38,17 @@ def test_sessions_of_a_user(server, api, log_in):
     assert api.query("session.listUserSessions", "user", user=juliet.jid).value == []
 
 
+@pytest.mark.parametrize("operation", ["session.kickUser", "session.kickUserSession", "account.banUser"])
+def test_kicked_client_gets_conflict(server, admin, log_in, operation):
+    """From handle_cast/3 in src/c2s/mongoose_c2s.erl."""
+    session, errors = log_in(server.account()), []
+    session.xmpp.add_event_handler("stream_error", lambda error: errors.append((error["condition"], error["text"])))
+    user = session.jid if operation == "session.kickUserSession" else session.account.jid
+    assert admin.mutate(operation, "jid", user=user, reason="Logged out").value
+    session.experiences("disconnected")
+    assert errors == [("conflict", "Logged out")]
+
+
 def test_missing_user(api):
     assert api.query("session.listUserSessions", "user", user=MISSING).extensions == {"code": "user_not_found", "user": MISSING}
     assert api.query("session.countUserResources", user=MISSING).extensions == {"code": "user_not_found", "jid": MISSING}

@@ -4,7 +4,9 @@ use std::fmt;
 
 use cluster::Entry;
 use futures_util::future::join_all;
+use meerkat_router::observer::is_observer;
 use meerkat_router::peers::KickResult;
+use meerkat_router::session::End;
 use serde::{Deserialize, Serialize};
 
 use super::lookup::{find, node_name, of_account};
@@ -25,6 +27,10 @@ pub struct Kick {
     /// The reason, which is sent to the client and logged
     #[arg(long)]
     pub reason: Option<String>,
+    /// Send the stream error `conflict`, as MongooseIM does, instead of `policy-violation`
+    #[arg(long)]
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub conflict: bool,
 }
 
 /// Arguments of `kickUserSession`.
@@ -37,6 +43,10 @@ pub struct KickSession {
     /// The reason, which is sent to the client and logged
     #[arg(long)]
     pub reason: Option<String>,
+    /// Send the stream error `conflict`, as MongooseIM does, instead of `policy-violation`
+    #[arg(long)]
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub conflict: bool,
 }
 
 /// The result of `kickUserSession`.
@@ -88,7 +98,7 @@ pub(super) async fn kick_user(admin: &Admin, arguments: Kick) -> Result<KickedSe
     }
     let kicks = entries
         .iter()
-        .map(|entry| kick(admin, entry, reason.as_deref()));
+        .map(|entry| kick(admin, entry, reason.as_deref(), arguments.conflict));
     Ok(KickedSessions(join_all(kicks).await))
 }
 
@@ -98,7 +108,8 @@ pub(super) async fn kick_session(
 ) -> Result<KickedSession, Refusal> {
     let jid = args::session(&arguments.user)?;
     let reason = validate_reason(arguments.reason)?;
-    Ok(kick(admin, &find(admin, &jid).await?, reason.as_deref()).await)
+    let entry = find(admin, &jid).await?;
+    Ok(kick(admin, &entry, reason.as_deref(), arguments.conflict).await)
 }
 
 /// Checks that a reason is short enough for the final stream error.
@@ -113,10 +124,17 @@ fn validate_reason(reason: Option<String>) -> Result<Option<String>, Refusal> {
 }
 
 /// Closes a session on any node, and waits until it is gone.
-async fn kick(admin: &Admin, entry: &Entry, reason: Option<&str>) -> KickedSession {
+async fn kick(admin: &Admin, entry: &Entry, reason: Option<&str>, conflict: bool) -> KickedSession {
     let jid = &entry.jid;
     tracing::info!(%jid, node = entry.session.node.0, reason, "closing a session at an operator's request");
-    let ended = admin.node.router.peers().kick(entry.session, reason).await;
+    let peers = admin.node.router.peers();
+    let ended = if conflict && !is_observer(entry) {
+        // Nodes of all versions send `conflict` for this cause. Earlier ones ignore the reason.
+        let reason = reason.or(Some("the session was ended by an operator"));
+        peers.kick_with(entry.session, End::Replaced, reason).await
+    } else {
+        peers.kick(entry.session, reason).await
+    };
     let message = match ended {
         KickResult::Ended => format!("The session {jid} was closed"),
         KickResult::StillEnding => format!("The session {jid} is still closing"),

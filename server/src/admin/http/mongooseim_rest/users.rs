@@ -54,7 +54,7 @@ pub async fn list_sessions(call: &Call) -> Answer {
 
 pub async fn kick_session(call: &Call) -> Answer {
     let session = format!("{}/{}", call.jid("user")?, call.segment("resource")?);
-    let arguments = json!({ "user": session, "reason": "kicked" });
+    let arguments = json!({ "user": session, "reason": "kicked", "conflict": true });
     let result = call
         .commands
         .run("session/kickUserSession", arguments)

@@ -50,7 +50,7 @@ pub const CATEGORY: Category = Category {
             .named("banUser")
             .bare(&["user"])
             .arguments(|a| json!({ "user": a["user"], "newPassword": random_password() }))
-            .then("session/kickUser", Value::clone)
+            .then("session/kickUser", super::session::with_conflict)
             .result(|changed, _| {
                 let message = "The account was banned until its password is changed";
                 json!({ "jid": changed["jid"], "message": message })

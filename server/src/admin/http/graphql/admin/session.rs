@@ -28,9 +28,11 @@ pub const CATEGORY: Category = Category {
         Operation::command("session/listUsersWithStatus").extensions(Value::clone),
         Operation::command("session/countUsersWithStatus").extensions(Value::clone),
         Operation::command("session/kickUserSession")
+            .arguments(with_conflict)
             .result(|kicked, _| with_code(kicked))
             .extensions(jid_and_reason),
         Operation::command("session/kickUser")
+            .arguments(with_conflict)
             .result(|all, _| {
                 let all = all.as_array().into_iter().flatten();
                 all.cloned().map(with_code).collect()
@@ -43,6 +45,11 @@ pub const CATEGORY: Category = Category {
             .extensions(jid),
     ],
 };
+
+/// Returns the arguments of a kick with MongooseIM's stream error.
+pub fn with_conflict(arguments: &Value) -> Value {
+    json!({ "user": arguments["user"], "reason": arguments["reason"], "conflict": true })
+}
 
 fn with_code(mut kick: Value) -> Value {
     if kick["kicked"] == false {
