@@ -10,6 +10,7 @@ from support.waiting import eventually
 
 ROOMS = f"conference.{DOMAIN}"
 NOWHERE = "nowhere.invalid"
+MICROSECONDS = r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{6}Z"
 YES, NO = (200, 0), (200, 1)
 MUC_OWNER = "http://jabber.org/protocol/muc#owner"
 
@@ -93,6 +94,7 @@ def test_account_that_does_not_exist(api, user, host):
     assert api("get_roster", **name) == ((200, []) if user == "nobody" else BAD_REQUEST)
     if host == DOMAIN:
         assert api("get_last", **name) == (200, {"timestamp": Text(), "status": "NOT FOUND"})
+        assert re.fullmatch(MICROSECONDS, api("get_last", **name)[1]["timestamp"])
 
 
 @pytest.mark.parametrize("change", [{"user": "not valid"}, {"host": NOWHERE}, {"password": ""}])
@@ -140,11 +142,12 @@ def test_sessions(api, log_in):
     status, count = api("connected_users_number")
     assert (status, list(count), count["num_sessions"] >= 2) == (200, ["num_sessions"], True)
     assert api("get_last", **user) == (200, {"timestamp": Text(), "status": "ONLINE"})
+    assert re.fullmatch(MICROSECONDS, api("get_last", **user)[1]["timestamp"])
     assert api("kick_user", **user) == (200, {"num_resources": 2})
     for session in sessions:
         session.experiences("disconnected")
     eventually(lambda: api("get_last", **user)[1]["status"] not in ("ONLINE", "NOT FOUND"))
-    logout = datetime.fromisoformat(api("get_last", **user)[1]["timestamp"])
+    logout = datetime.strptime(api("get_last", **user)[1]["timestamp"], "%Y-%m-%dT%H:%M:%S%z")
     assert abs(logout.timestamp() - datetime.now().timestamp()) < 120
 
 

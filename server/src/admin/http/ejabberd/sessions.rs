@@ -47,13 +47,17 @@ pub async fn kick_user(call: &Call) -> Answer {
 }
 
 pub async fn get_last(call: &Call) -> Answer {
-    let now = format_utc(call.commands.admin.node.router.now());
+    // ejabberd gives the current time in microseconds, and a logout in whole seconds.
+    let now = format_utc(call.commands.admin.node.router.now()).replace('Z', "000Z");
     if !resources(call).await?.is_empty() {
         return Ok(json!({ "timestamp": now, "status": "ONLINE" }));
     }
     Ok(
         match if_found(call.run_for_user("last/getLast", json!({})).await)? {
-            Some(last) => json!({ "timestamp": last["timestamp"], "status": last["status"] }),
+            Some(last) => {
+                let logout = string(&last["timestamp"]).replace(".000Z", "Z");
+                json!({ "timestamp": logout, "status": last["status"] })
+            }
             None => json!({ "timestamp": now, "status": "NOT FOUND" }),
         },
     )
