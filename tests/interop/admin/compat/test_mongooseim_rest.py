@@ -221,6 +221,7 @@ def test_muc(server, rest, log_in):
     path = f"{rooms}/{name}/participants"
     rest.assert_each_is_required("POST", path, invitation)
     assert rest.statuses("POST", path, invitation, {"sender": "@bad"}, {"recipient": "@bad"}, {}) == [400, 400, 204]
+    assert rest.status("POST", path, invitation | {"recipient": NOBODY}) == 204
     assert rest.status("POST", f"mucs/{NOWHERE}/{name}/participants", invitation) == 404
     direct = "{jabber:x:conference}x"
     invited = session.sees(lambda stanza: stanza.xml.find(direct) is not None, "the invitation")

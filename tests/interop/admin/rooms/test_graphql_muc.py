@@ -124,6 +124,12 @@ def test_room_config(api, server):
     assert change(moderated=True, membersByDefault=True)["membersByDefault"] is True
 
 
+def test_inviting_a_missing_user_succeeds(api, server, people):
+    """mod_muc_api:invite_to_room/4 only routes the invitation."""
+    room = muc_room(server, people[0])
+    assert api.mutate("muc.inviteUser", room=room, sender=people[0].jid, recipient=f"missing@{DOMAIN}").value
+
+
 def test_invite_user(api, server, people, bob):
     """admin_invite_user, admin_invite_user_with_password"""
     for password in (None, "secret & more"):

@@ -111,6 +111,10 @@ pub enum MucCommand {
         #[arg(long)]
         #[serde(default)]
         direct: bool,
+        /// If a direct invitation is rejected, send the error to the inviter instead of failing
+        #[arg(long)]
+        #[serde(default)]
+        bounce: bool,
     },
     /// Send a message to a room
     SendMessageToRoom {
@@ -291,6 +295,7 @@ impl MucCommand {
                 recipient,
                 reason,
                 direct: false,
+                ..
             } => to.single(|admin| invite(admin, room, sender, recipient, reason)),
             Self::InviteUser {
                 room,
@@ -298,7 +303,10 @@ impl MucCommand {
                 recipient,
                 reason,
                 direct: true,
-            } => to.single(|admin| occupant::invite(admin, room, sender, recipient, reason)),
+                bounce,
+            } => to.single(move |admin| {
+                occupant::invite(admin, room, sender, recipient, reason, bounce)
+            }),
             Self::SendMessageToRoom {
                 room,
                 from,

@@ -118,6 +118,7 @@ pub(super) async fn invite(
     sender: String,
     recipient: String,
     reason: Reason,
+    bounce: bool,
 ) -> Result<RoomChange, Refusal> {
     let room = room.find(admin)?;
     let (sender, recipient) = (args::address(&sender)?, args::address(&recipient)?);
@@ -135,7 +136,11 @@ pub(super) async fn invite(
         .with_to(recipient)
         .with_child(&invitation);
     let message = stanza::validated(&message, admin)?;
-    stanza::send(admin, message, stanza::SendOptions::default()).await?;
+    let options = stanza::SendOptions {
+        bounce,
+        ..Default::default()
+    };
+    stanza::send(admin, message, options).await?;
     Ok(room.change(&outcome))
 }
 

@@ -31,6 +31,7 @@ pub async fn invite(call: &Call) -> Answer {
         "recipient": call.text("recipient")?,
         "reason": call.text("reason")?,
         "direct": true,
+        "bounce": true,
     });
     Ok(call.perform("muc/inviteUser", arguments).await?)
 }

@@ -48,7 +48,7 @@ pub const CATEGORY: Category = Category {
             .extensions(room),
         Operation::command("muc/changeRoomConfiguration").extensions(room),
         Operation::command("muc/inviteUser")
-            .arguments(|a| with_flag(a, "direct"))
+            .arguments(|a| with_flag(&with_flag(a, "direct"), "bounce"))
             .extensions(|a| json!({ "room": a["room"], "sender": a["sender"] })),
         Operation::command("muc/kickUser")
             .recover(|refusal, _| no_effect(refusal, refusal.subject == Some(Occupant)))
