@@ -105,6 +105,11 @@ pub(super) async fn connect(
     one: &ContactInput,
     other: &ContactInput,
 ) -> Result<String, Refusal> {
+    // Backends pass all members of a group as the contacts of each member.
+    if args::owner(&one.jid)? == args::owner(&other.jid)? {
+        let user = roster::owner(admin, &one.jid).await?.jid;
+        return Ok(format!("{user} needs no subscription to itself"));
+    }
     let (a, b) = accounts(admin, &one.jid, &other.jid).await?;
     // Neither roster is changed if a name or a group is invalid.
     let (item_a, item_b) = (one.item(admin, a.clone())?, other.item(admin, b.clone())?);

@@ -135,9 +135,9 @@ def test_mutual_subscription(server, api, log_in):
 def test_subscribe_to_all(server, api):
     juliet, romeo, nurse = (server.account(name) for name in ("juliet", "romeo", "nurse"))
     mutual = {"subscription": "BOTH", "ask": "NONE"}
-    contacts = [contact(romeo, None), contact(MISSING), contact(nurse)]
+    contacts = [contact(romeo, None), contact(MISSING), contact(nurse), contact(juliet)]
     result = api.mutate("roster.subscribeToAll", user=contact(juliet), contacts=contacts)
-    assert failures(result) == ([True, False, True], [(1, "user_not_exist")])
+    assert failures(result) == ([True, False, True, True], [(1, "user_not_exist")])
     assert roster(api, juliet) == [{**contact(nurse), **mutual}, {**contact(romeo, []), **mutual}]
     assert roster(api, romeo) == roster(api, nurse) == [{**contact(juliet), **mutual}]
 
