@@ -264,7 +264,7 @@ pub(super) async fn send(
     stanza: Stanza,
     options: SendOptions,
 ) -> Result<SendResult, Refusal> {
-    let stanza = with_id(stanza);
+    let stanza = with_id(stanza, options.bounce || admin.user.is_some());
     let lacks = |name| {
         Refusal::new(
             Code::BadStanza,
@@ -350,10 +350,12 @@ pub(in crate::admin) fn parse(xml: &[u8]) -> Result<Stanza, StreamError> {
     })
 }
 
-/// Adds an `id` to a message that has none, so that it can be identified.
-fn with_id(stanza: Stanza) -> Stanza {
+/// Adds an `id` to a message that has none, so that it can be identified. Callers of MongooseIM's
+/// APIs expect one for presence too.
+fn with_id(stanza: Stanza, includes_presence: bool) -> Stanza {
     match (stanza.kind, &stanza.id) {
         (Kind::Message, None) => stanza.with_id(&new_id()),
+        (Kind::Presence, None) if includes_presence => stanza.with_id(&new_id()),
         _ => stanza,
     }
 }

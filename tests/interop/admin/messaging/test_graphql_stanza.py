@@ -121,3 +121,9 @@ def test_domain_admin_is_refused_outside_its_domain(domain_admin):
     with domain_admin.subscribe("stanza.subscribeForMessages", MAP, caller=other) as stream:
         results.append(stream.failure)
     assert {result.rejection for result in results} == {(401, "no_permissions")}
+
+
+def test_presence_gets_an_id(server, admin):
+    """mongoose_stanza_api:ensure_id/1"""
+    jid = server.account().jid
+    assert admin.mutate("stanza.sendStanza", "id", stanza=f"<presence from='{jid}/a' to='{DOMAIN}'/>").value["id"]

@@ -94,7 +94,8 @@ def test_create_and_delete_room(api, people):
 def test_a_session_joins_the_room_that_it_creates(api, alice):
     """mod_muc_api:create_room/2 sends the owner's presence."""
     room = f"{unique('hall')}@{MUC_SERVICE}"
-    assert api.mutate("muc.createInstantRoom", "jid", room=room, owner=full_jid(alice), nick="Ali").value == {"jid": room}
+    created = api.mutate("muc.createInstantRoom", "jid usersNumber", room=room, owner=full_jid(alice), nick="Ali")
+    assert created.value == {"jid": room, "usersNumber": 0}
     await_subject(alice, room)
     assert api.query("muc.listRoomUsers", "nick role", room=room).value == [{"nick": "Ali", "role": "MODERATOR"}]
 

@@ -37,6 +37,11 @@ pub const CATEGORY: Category = Category {
             .extensions(room),
         Operation::command("muc/createInstantRoom")
             .arguments(|a| with_flag(a, "enter"))
+            // MongooseIM does not count the owner who has just entered.
+            .result(|mut created, _| {
+                created["usersNumber"] = 0.into();
+                created
+            })
             .recover(existing_room)
             .errors(&[
                 about(NotServed, RoomService, "could_not_create_room"),
