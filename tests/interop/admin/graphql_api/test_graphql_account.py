@@ -100,6 +100,12 @@ def test_a_ban_lasts_until_the_password_is_changed(server, api, log_in):
     log_in(juliet)
 
 
+def test_an_offline_user_can_be_banned(server, api):
+    juliet = server.account()
+    assert api.mutate("account.banUser", "jid", user=juliet.jid, reason="spam").value == {"jid": juliet.jid}
+    assert not is_password(api, juliet, juliet.password)
+
+
 def test_blocked_accounts_are_listed_with_their_reason(server, api, crowd):
     a, b, c = (account.jid for account in crowd)
     domain = crowd[0].domain

@@ -220,9 +220,10 @@ impl Call<'_> {
         let is_forbidden = matches!(&outcome, Err(refusal) if refusal.code == Code::Forbidden);
         if !is_forbidden
             && let Some((command, translated)) = self.operation.second_command(self.arguments)
+            && let Err(refusal) = admin.call(self.caller, command, translated).await
+            && refusal.code != Code::NotFound
         {
-            let second = admin.call(self.caller, command, translated).await;
-            return outcome.and_then(|result| second.map(|_| result));
+            return outcome.and(Err(refusal));
         }
         outcome
     }

@@ -112,8 +112,9 @@ impl Operation {
         self
     }
 
-    /// Runs a second command unless the first is forbidden, and discards its result. An error of
-    /// the first takes precedence. `build` gets the arguments after `bare`.
+    /// Runs a second command unless the first is forbidden, and discards its result. It may find
+    /// nothing to act on, and an error of the first takes precedence. `build` gets the arguments
+    /// after `bare`.
     pub const fn then(mut self, command: &'static str, build: FromArguments) -> Operation {
         self.then = Some((command, build));
         self
