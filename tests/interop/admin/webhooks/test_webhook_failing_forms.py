@@ -13,6 +13,21 @@ def messages(requests, account):
     return [request.form["message"] for request in list(requests) if request.form["author"] == account.user]
 
 
+def test_failing_message_holds_back_only_its_conversation(start_server, start_receiver):
+    legacy = start_receiver("legacy", lambda request: 500 if request.form["message"] == "bad" else 200)
+    server = start_server({"webhook": [legacy.settings(format="mongooseim")]})
+    romeo, juliet = server.account(), server.account()
+    send(server, romeo, "bad", "good")
+    eventually(lambda: legacy.requests, "the first attempt")
+    send(server, juliet, "other")
+    eventually(lambda: messages(legacy.confirmed(), juliet), "the other conversation")
+    assert set(messages(legacy.requests, romeo)) == {"bad"}
+    legacy.respond = lambda _: 200
+    wait_until_drained(server)
+    assert messages(legacy.confirmed(), romeo) == ["bad", "good"]
+
+
+@pytest.mark.long
 def test_failing_message_is_dropped_while_others_are_accepted(start_server, start_receiver):
     legacy = start_receiver("legacy", lambda request: 500 if request.form["message"].startswith("bad") else 200)
     server = start_server({"webhook": [legacy.settings(format="mongooseim")]})
@@ -24,8 +39,8 @@ def test_failing_message_is_dropped_while_others_are_accepted(start_server, star
         send(server, juliet, "other")
         return messages(legacy.confirmed(), romeo)
 
-    assert eventually(chat_and_check, "the message after the failing ones") == ["good"]
-    assert messages(legacy.requests, romeo).count("bad") >= 5
+    assert eventually(chat_and_check, "the message after the failing ones", timeout=120) == ["good"]
+    assert messages(legacy.requests, romeo).count("bad") >= 60
     wait_until_drained(server)
     assert sink(server, "legacy")["rejected"] == 2
 

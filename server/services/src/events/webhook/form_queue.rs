@@ -19,8 +19,9 @@ use super::endpoint::WebhookRequest;
 
 /// The maximum number of concurrent requests.
 const LANES: usize = 16;
-/// The number of failures before a message may be dropped.
-const MIN_ATTEMPTS: u32 = 5;
+/// The number of failures before a message may be dropped. It is high, so that a receiver that fails
+/// at random, such as a pool with a broken member, loses nothing.
+const MIN_ATTEMPTS: u32 = 60;
 /// The limits at which no more rows are read from the outbox.
 const MAX_FORMS: usize = 10_000;
 const MAX_BYTES: usize = 16 << 20;
