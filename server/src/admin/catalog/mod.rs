@@ -28,8 +28,11 @@ pub struct CatalogEntry {
     pub description: String,
     /// The arguments that a remote caller can set.
     pub arguments: Vec<Argument>,
-    /// The command line of `meerkatctl` with only this command, which is cheap to clone.
+    /// The command line of `meerkatctl` with only this command.
     parser: clap::Command,
+    /// Copies of `parser` for reuse, because parsing needs exclusive access and a copy is expensive.
+    /// There is at most one for each thread.
+    idle_parsers: parking_lot::Mutex<Vec<clap::Command>>,
 }
 
 #[derive(Default)]
@@ -102,6 +105,7 @@ impl CatalogEntry {
             description: description.unwrap_or_default(),
             arguments,
             parser,
+            idle_parsers: parking_lot::Mutex::default(),
         }
     }
 

@@ -63,7 +63,10 @@ impl CatalogEntry {
             }
         }
         words.append(&mut positional);
-        let matches = self.parser.clone().try_get_matches_from(words);
+        let idle = self.idle_parsers.lock().pop();
+        let mut parser = idle.unwrap_or_else(|| self.parser.clone());
+        let matches = parser.try_get_matches_from_mut(words);
+        self.idle_parsers.lock().push(parser);
         matches
             .and_then(|mut matches| AdminCommand::from_arg_matches_mut(&mut matches))
             .map_err(|error| bad(self.describe(&error)))
