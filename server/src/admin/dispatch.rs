@@ -44,18 +44,22 @@ pub trait CheckResult: ResultType {
 }
 
 /// Receives the handler of one command.
-pub trait Dispatcher<'a>: Sized {
+///
+/// The lifetime is a parameter of the methods, not of the trait. With a lifetime in a function's
+/// bounds, rustc does not cache its proofs that the handlers' futures are `Send`, which doubles the
+/// time to check this crate.
+pub trait Dispatcher: Sized {
     /// The value that `dispatch` returns.
-    type Return;
+    type Return<'a>;
 
     /// Receives a handler that returns one result.
-    fn single<R, F>(self, handler: impl FnOnce(&'a Admin) -> F) -> Self::Return
+    fn single<'a, R, F>(self, handler: impl FnOnce(&'a Admin) -> F + 'a) -> Self::Return<'a>
     where
         R: ResultType,
         F: Future<Output = Result<R, Refusal>> + Send + 'a;
 
     /// Receives a handler that returns one result, which can be negative.
-    fn check<R, F>(self, handler: impl FnOnce(&'a Admin) -> F) -> Self::Return
+    fn check<'a, R, F>(self, handler: impl FnOnce(&'a Admin) -> F + 'a) -> Self::Return<'a>
     where
         R: CheckResult,
         F: Future<Output = Result<R, Refusal>> + Send + 'a,
@@ -64,7 +68,10 @@ pub trait Dispatcher<'a>: Sized {
     }
 
     /// Receives a handler that sends a list item by item, so that the list can have any length.
-    fn list<R, F>(self, handler: impl FnOnce(&'a Admin, ItemSender<'a, R>) -> F) -> Self::Return
+    fn list<'a, R, F>(
+        self,
+        handler: impl FnOnce(&'a Admin, ItemSender<'a, R>) -> F + 'a,
+    ) -> Self::Return<'a>
     where
         R: ResultType,
         F: Future<Output = Result<(), Refusal>> + Send + 'a;
@@ -145,14 +152,12 @@ impl Admin {
             caller_domains: caller.domains.clone(),
             ..self.clone()
         });
-        let runner = Runner {
-            admin: restricted.as_ref().unwrap_or(self),
-            output,
-        };
+        let admin = restricted.as_ref().unwrap_or(self);
         let outcome = match self.admit(caller, &call).await {
             Ok(_permit) => {
                 record.start();
-                command.dispatch(runner).await
+                let running = command.dispatch(Runner)(admin, output);
+                running.await
             }
             Err(refusal) => Err(refusal),
         };
@@ -202,34 +207,39 @@ impl Admin {
     }
 }
 
-/// The dispatcher that calls the handler.
-struct Runner<'a> {
-    admin: &'a Admin,
-    output: &'a mut dyn Output,
-}
+/// The dispatcher that returns a function to call the handler.
+struct Runner;
 
-impl<'a> Dispatcher<'a> for Runner<'a> {
-    type Return = Fut<'a, Result<Completion, Refusal>>;
+type RunningCommand<'a> = Fut<'a, Result<Completion, Refusal>>;
 
-    fn single<R, F>(self, handler: impl FnOnce(&'a Admin) -> F) -> Self::Return
+impl Dispatcher for Runner {
+    type Return<'a> = Box<dyn FnOnce(&'a Admin, &'a mut dyn Output) -> RunningCommand<'a> + 'a>;
+
+    fn single<'a, R, F>(self, handler: impl FnOnce(&'a Admin) -> F + 'a) -> Self::Return<'a>
     where
         R: ResultType,
         F: Future<Output = Result<R, Refusal>> + Send + 'a,
     {
-        let running = handler(self.admin);
-        Box::pin(running.map(|result| to_json(result?).map(Completion::Single)))
+        Box::new(|admin, _| {
+            Box::pin(handler(admin).map(|result| to_json(result?).map(Completion::Single)))
+        })
     }
 
-    fn list<R, F>(self, handler: impl FnOnce(&'a Admin, ItemSender<'a, R>) -> F) -> Self::Return
+    fn list<'a, R, F>(
+        self,
+        handler: impl FnOnce(&'a Admin, ItemSender<'a, R>) -> F + 'a,
+    ) -> Self::Return<'a>
     where
         R: ResultType,
         F: Future<Output = Result<(), Refusal>> + Send + 'a,
     {
-        let items = ItemSender {
-            output: self.output,
-            item_type: PhantomData,
-        };
-        Box::pin(handler(self.admin, items).map_ok(|()| Completion::List))
+        Box::new(|admin, output| {
+            let items = ItemSender {
+                output,
+                item_type: PhantomData,
+            };
+            Box::pin(handler(admin, items).map_ok(|()| Completion::List))
+        })
     }
 }
 

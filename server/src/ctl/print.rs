@@ -24,26 +24,29 @@ pub fn presenter(command: AdminCommand) -> Presenter {
 /// The dispatcher that ignores the handler, and uses only its result type.
 struct ByResultType;
 
-impl<'a> Dispatcher<'a> for ByResultType {
-    type Return = Presenter;
+impl Dispatcher for ByResultType {
+    type Return<'a> = Presenter;
 
-    fn single<R, F>(self, _: impl FnOnce(&'a Admin) -> F) -> Presenter
+    fn single<'a, R, F>(self, _: impl FnOnce(&'a Admin) -> F + 'a) -> Self::Return<'a>
     where
         R: ResultType,
-        F: Future<Output = Result<R, Refusal>>,
+        F: Future<Output = Result<R, Refusal>> + 'a,
     {
         present::<R>
     }
 
-    fn check<R, F>(self, _: impl FnOnce(&'a Admin) -> F) -> Presenter
+    fn check<'a, R, F>(self, _: impl FnOnce(&'a Admin) -> F + 'a) -> Self::Return<'a>
     where
         R: CheckResult,
-        F: Future<Output = Result<R, Refusal>>,
+        F: Future<Output = Result<R, Refusal>> + 'a,
     {
         present_check::<R>
     }
 
-    fn list<R, F>(self, _: impl FnOnce(&'a Admin, ItemSender<'a, R>) -> F) -> Presenter
+    fn list<'a, R, F>(
+        self,
+        _: impl FnOnce(&'a Admin, ItemSender<'a, R>) -> F + 'a,
+    ) -> Self::Return<'a>
     where
         R: ResultType,
     {

@@ -301,7 +301,7 @@ pub struct RefusedRow {
 }
 
 impl AccountCommand {
-    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
+    pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
         match self {
             Self::RegisterUser(arguments) => to.single(|admin| register(admin, arguments)),
             Self::RemoveUser(User { user }) => to.single(|admin| remove(admin, user)),

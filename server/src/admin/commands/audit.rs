@@ -57,7 +57,7 @@ impl fmt::Display for AuditEntry {
 }
 
 impl AuditCommand {
-    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
+    pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
         match self {
             Self::List { limit, after } => {
                 to.list(move |admin, items| list(admin, limit, after, items))

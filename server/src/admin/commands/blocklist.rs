@@ -81,7 +81,7 @@ impl fmt::Display for BlockedUser {
 }
 
 impl BlocklistCommand {
-    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
+    pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
         match self {
             Self::AddUser(arguments) => to.single(|admin| add(admin, arguments)),
             Self::RemoveUser(User { user }) => to.single(|admin| remove(admin, user)),

@@ -204,7 +204,7 @@ struct BroadcastChange {
 display_message!(BroadcastChange);
 
 impl BroadcastCommand {
-    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
+    pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
         match self {
             Self::StartBroadcast(arguments) => to.single(|admin| start(admin, arguments)),
             Self::GetBroadcast(arguments) => to.single(|admin| get(admin, arguments)),

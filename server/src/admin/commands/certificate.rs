@@ -105,7 +105,7 @@ struct RenewResult {
 display_message!(RenewResult);
 
 impl CertificateCommand {
-    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
+    pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
         match self {
             Self::List {} => to.list(list),
             Self::Renew(arguments) => to.single(|admin| renew(admin, arguments)),

@@ -319,7 +319,7 @@ fn versions(version: u8, members: &[MemberReport]) -> String {
 }
 
 impl MnesiaCommand {
-    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
+    pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
         match self {
             Self::RunningDbNodes {} => to.single(running_nodes),
             Self::SystemInfo(keys) => {
@@ -330,7 +330,7 @@ impl MnesiaCommand {
 }
 
 impl ClusterCommand {
-    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
+    pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
         match self {
             Self::List {} => to.list(list),
             Self::Status {} => to.single(status),
@@ -345,10 +345,12 @@ impl ClusterCommand {
             Self::TransferLeader(TransferLeader { node }) => {
                 to.single(|admin| transfer_leader(admin, node))
             }
-            Self::Drain(DrainNode { leave, .. }) => to.single(|admin| drain(admin, leave)),
+            Self::Drain(DrainNode { leave, .. }) => to.single(move |admin| drain(admin, leave)),
             Self::Upgrade {} => to.single(upgrade),
             Self::Snapshot {} => to.single(snapshot),
-            Self::Bootstrap(Bootstrap { force, .. }) => to.single(|admin| bootstrap(admin, force)),
+            Self::Bootstrap(Bootstrap { force, .. }) => {
+                to.single(move |admin| bootstrap(admin, force))
+            }
             Self::Certificate(_) => to.single(|_| refuse_certificate()),
         }
     }

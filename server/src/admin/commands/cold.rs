@@ -96,7 +96,7 @@ impl CheckResult for ColdVerifyResult {
 }
 
 impl ColdCommand {
-    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
+    pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
         match self {
             Self::Move(arguments) => to.single(|admin| move_now(admin, arguments)),
             Self::Verify {} => to.check(verify),

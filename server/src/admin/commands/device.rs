@@ -81,7 +81,7 @@ struct RevokedDevice {
 display_message!(RevokedDevice);
 
 impl DeviceCommand {
-    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
+    pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
         match self {
             Self::List(User { user }) => to.list(|admin, items| list(admin, user, items)),
             Self::Revoke { user, id } => to.single(|admin| revoke(admin, user, id)),

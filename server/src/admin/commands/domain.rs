@@ -195,7 +195,7 @@ impl DomainArg {
 }
 
 impl DomainCommand {
-    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
+    pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
         match self {
             Self::Add(arguments) => {
                 to.single(|admin| add(admin, arguments, None).map_ok(|change| change.result))

@@ -179,7 +179,7 @@ impl fmt::Display for EventsStatus {
 }
 
 impl EventsCommand {
-    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
+    pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
         match self {
             Self::Status {} => to.single(status),
         }

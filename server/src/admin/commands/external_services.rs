@@ -75,7 +75,7 @@ impl fmt::Display for ExternalService {
 }
 
 impl ExternalServicesCommand {
-    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
+    pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
         match self {
             Self::GetServices(arguments) => to.list(|admin, items| list(admin, arguments, items)),
         }

@@ -75,7 +75,7 @@ impl fmt::Display for FileUrls {
 }
 
 impl HttpUploadCommand {
-    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
+    pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
         match self {
             Self::GetUrl(arguments) => to.single(|admin| grant(admin, arguments)),
         }

@@ -73,7 +73,7 @@ pub struct FlushGlobalBin {
 }
 
 impl InboxCommand {
-    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
+    pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
         match self {
             Self::FlushUserBin(arguments) => to.single(|admin| flush_user(admin, arguments)),
             Self::FlushDomainBin(arguments) => to.single(|admin| flush_domain(admin, arguments)),

@@ -126,14 +126,14 @@ struct RevokedInvite {
 display_message!(RevokedInvite);
 
 impl InviteCommand {
-    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
+    pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
         match self {
             Self::Create {
                 domain,
                 username,
                 uses,
                 qr,
-            } => to.single(|admin| create(admin, domain, username, uses, qr)),
+            } => to.single(move |admin| create(admin, domain, username, uses, qr)),
             Self::List { domain } => to.list(|admin, items| list(admin, domain, items)),
             Self::Revoke { id, domain } => to.single(|admin| revoke(admin, id, domain)),
         }

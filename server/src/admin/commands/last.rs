@@ -162,7 +162,7 @@ impl fmt::Display for OldUser {
 }
 
 impl LastCommand {
-    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
+    pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
         match self {
             Self::GetLast(User { user }) => to.single(|admin| get(admin, user)),
             Self::SetLast(arguments) => to.single(|admin| set(admin, arguments)),

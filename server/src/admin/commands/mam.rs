@@ -177,7 +177,7 @@ impl CheckResult for VerifyResult {
 }
 
 impl MamCommand {
-    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
+    pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
         match self {
             Self::Verify {} => to.check(verify),
             Self::Purge(arguments) => to.single(|admin| purge(admin, arguments)),

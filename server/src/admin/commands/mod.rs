@@ -205,7 +205,7 @@ pub fn rules() -> impl Iterator<Item = &'static Rule> {
 
 impl AdminCommand {
     /// Passes the command's handler to a dispatcher.
-    pub fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
+    pub fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
         match self {
             AdminCommand::Account(command) => command.dispatch(to),
             AdminCommand::Blocklist(command) => command.dispatch(to),

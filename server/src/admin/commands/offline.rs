@@ -53,7 +53,7 @@ pub struct DeleteOldMessages {
 }
 
 impl OfflineCommand {
-    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
+    pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
         match self {
             Self::DeleteExpiredMessages(DomainArgs { domain }) => {
                 to.single(|admin| delete_expired(admin, domain))

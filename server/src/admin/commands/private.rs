@@ -53,7 +53,7 @@ pub struct SetPrivate {
 }
 
 impl PrivateCommand {
-    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
+    pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
         match self {
             Self::GetPrivate(arguments) => to.single(|admin| get(admin, arguments)),
             Self::SetPrivate(arguments) => to.single(|admin| set(admin, arguments)),

@@ -130,7 +130,7 @@ struct NodeChange {
 display_message!(NodeChange);
 
 impl PubsubCommand {
-    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
+    pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
         match self {
             Self::Nodes(service) => to.list(|admin, items| list_nodes(admin, service, items)),
             Self::Items(name) => to.list(|admin, items| list_items(admin, name, items)),

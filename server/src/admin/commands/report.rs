@@ -91,10 +91,10 @@ struct DeletedReports {
 display_message!(DeletedReports);
 
 impl ReportCommand {
-    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
+    pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
         match self {
             Self::List { jid, domain, limit } => {
-                to.list(|admin, items| list(admin, jid, domain, limit, items))
+                to.list(move |admin, items| list(admin, jid, domain, limit, items))
             }
             Self::Delete { jid, domain } => to.single(|admin| delete(admin, jid, domain)),
         }

@@ -216,7 +216,7 @@ impl fmt::Display for ContactEntry {
 }
 
 impl RosterCommand {
-    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
+    pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
         match self {
             Self::ListContacts(User { user }) => to.list(|admin, items| list(admin, user, items)),
             Self::GetContact(arguments) => to.single(|admin| get(admin, arguments)),

@@ -139,7 +139,7 @@ struct ClosedStreams {
 display_message!(ClosedStreams);
 
 impl S2sCommand {
-    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
+    pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
         match self {
             Self::List {} => to.list(list),
             Self::Status(named) => to.list(|admin, items| status(admin, named, items)),

@@ -188,7 +188,7 @@ impl fmt::Display for SendResult {
 }
 
 impl StanzaCommand {
-    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
+    pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
         match self {
             Self::SendMessage(arguments) => to.single(|admin| send_message(admin, arguments)),
             Self::SendMessageHeadLine(arguments) => {

@@ -79,7 +79,7 @@ impl fmt::Display for DomainStats {
 }
 
 impl StatCommand {
-    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
+    pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
         match self {
             Self::GlobalStats {} => to.single(global),
             Self::DomainStats(DomainArgs { domain }) => to.single(|admin| of_domain(admin, domain)),

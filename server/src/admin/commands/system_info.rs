@@ -84,7 +84,7 @@ impl fmt::Display for NodesByState {
 }
 
 impl CetsCommand {
-    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
+    pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
         match self {
             Self::SystemInfo {} => to.single(nodes_by_state),
         }

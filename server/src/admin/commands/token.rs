@@ -127,7 +127,7 @@ struct RevokedToken {
 display_message!(RevokedToken);
 
 impl TokenCommand {
-    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
+    pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
         match self {
             Self::Create(arguments) => to.single(|admin| create(admin, arguments)),
             Self::List {} => to.list(list),

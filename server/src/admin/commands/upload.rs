@@ -151,7 +151,7 @@ struct UploadTestResult {
 display_message!(UploadTestResult);
 
 impl UploadCommand {
-    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
+    pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
         match self {
             Self::Test {} => to.single(test),
             Self::List(UserFilter { user }) => to.list(|admin, items| list(admin, user, items)),

@@ -260,7 +260,7 @@ pub(super) struct RoomChange {
 display_message!(RoomChange);
 
 impl MucCommand {
-    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
+    pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
         match self {
             Self::CreateInstantRoom(arguments) => {
                 to.single(|admin| create::create(admin, arguments))
@@ -276,15 +276,15 @@ impl MucCommand {
             Self::CountRooms { muc_domain } => to.single(|admin| list::count(admin, muc_domain)),
             Self::ListRoomUsers(room) => to.list(|admin, items| list_occupants(admin, room, items)),
             Self::ListRoomAffiliations { room, affiliation } => {
-                to.list(|admin, items| list_affiliations(admin, room, affiliation, items))
+                to.list(move |admin, items| list_affiliations(admin, room, affiliation, items))
             }
             Self::SetUserAffiliation {
                 room,
                 user,
                 affiliation,
-            } => to.single(|admin| set_affiliation(admin, room, user, affiliation)),
+            } => to.single(move |admin| set_affiliation(admin, room, user, affiliation)),
             Self::SetUserRole { room, nick, role } => {
-                to.single(|admin| set_role(admin, room, nick, role))
+                to.single(move |admin| set_role(admin, room, nick, role))
             }
             Self::KickUser { room, nick, reason } => {
                 to.single(|admin| kick(admin, room, nick, reason))

@@ -125,7 +125,7 @@ pub struct LightUser {
 }
 
 impl MucLightCommand {
-    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
+    pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
         match self {
             Self::CreateRoom(arguments) => to.single(|admin| room::create(admin, arguments)),
             Self::ChangeRoomConfiguration(arguments) => {

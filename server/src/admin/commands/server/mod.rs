@@ -91,13 +91,13 @@ pub struct NodeOption {
 }
 
 impl ServerCommand {
-    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
+    pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
         match self {
             Self::Status {} => to.single(status::status),
             Self::Version {} => to.single(|_| status::version()),
             Self::GetLoglevel {} => to.single(log_level),
             Self::SetLoglevel(SetLoglevel { level }) => {
-                to.single(|admin| set_log_level(admin, level))
+                to.single(move |admin| set_log_level(admin, level))
             }
             Self::Reload {} => to.check(reload::reload),
             Self::Doctor {} => to.single(diagnose),

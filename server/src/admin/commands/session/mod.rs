@@ -58,7 +58,7 @@ pub(super) const RULES: &[Rule] = &[
 ];
 
 impl SessionCommand {
-    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
+    pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
         match self {
             Self::ListSessions(arguments) => to.list(|admin, items| list(admin, arguments, items)),
             Self::CountSessions(DomainFilter { domain }) => to.single(|admin| count(admin, domain)),

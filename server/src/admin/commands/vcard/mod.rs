@@ -64,7 +64,7 @@ impl fmt::Display for Vcard {
 }
 
 impl VcardCommand {
-    pub(super) fn dispatch<'a, D: Dispatcher<'a>>(self, to: D) -> D::Return {
+    pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
         match self {
             Self::GetVcard(User { user }) => to.single(|admin| get(admin, user)),
             Self::SetVcard(arguments) => to.single(|admin| set(admin, arguments)),

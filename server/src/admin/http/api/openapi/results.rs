@@ -42,10 +42,10 @@ pub fn untyped_parts(path: &str, schema: &Value) -> Vec<String> {
 /// The dispatcher that returns the schema of the handler's result type.
 struct SchemaReader<'g>(&'g mut SchemaGenerator);
 
-impl<'a> Dispatcher<'a> for SchemaReader<'_> {
-    type Return = Value;
+impl Dispatcher for SchemaReader<'_> {
+    type Return<'a> = Value;
 
-    fn single<R, F>(self, _: impl FnOnce(&'a Admin) -> F) -> Value
+    fn single<'a, R, F>(self, _: impl FnOnce(&'a Admin) -> F + 'a) -> Self::Return<'a>
     where
         R: ResultType,
         F: Future<Output = Result<R, Refusal>> + Send + 'a,
@@ -53,7 +53,10 @@ impl<'a> Dispatcher<'a> for SchemaReader<'_> {
         self.0.subschema_for::<R>().to_value()
     }
 
-    fn list<R, F>(self, _: impl FnOnce(&'a Admin, ItemSender<'a, R>) -> F) -> Value
+    fn list<'a, R, F>(
+        self,
+        _: impl FnOnce(&'a Admin, ItemSender<'a, R>) -> F + 'a,
+    ) -> Self::Return<'a>
     where
         R: ResultType,
         F: Future<Output = Result<(), Refusal>> + Send + 'a,
