@@ -100,6 +100,13 @@ def test_a_ban_lasts_until_the_password_is_changed(server, api, log_in):
     log_in(juliet)
 
 
+def test_a_ban_with_a_long_reason_closes_the_sessions(server, api, log_in):
+    juliet = server.account()
+    log_in(juliet)
+    assert api.mutate("account.banUser", "jid", user=juliet.jid, reason="€" * 400).value == {"jid": juliet.jid}
+    eventually(lambda: not has_session(server, juliet), "the session to end")
+
+
 def test_an_offline_user_can_be_banned(server, api):
     juliet = server.account()
     assert api.mutate("account.banUser", "jid", user=juliet.jid, reason="spam").value == {"jid": juliet.jid}

@@ -15,7 +15,7 @@ use crate::admin::commands::text::display_message;
 use crate::admin::{Admin, CheckResult, Code, Refusal, Subject};
 
 /// Maximum length of the reason for a kick.
-const MAX_REASON_BYTES: usize = 1024;
+pub const MAX_REASON_BYTES: usize = 1024;
 
 /// Arguments of `kickUser`.
 #[derive(Serialize, Deserialize, clap::Args)]

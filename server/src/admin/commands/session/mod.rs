@@ -11,6 +11,8 @@ use crate::admin::Dispatcher;
 use crate::admin::rule::Effect::{Change, Read};
 use crate::admin::rule::Rule;
 use crate::admin::rule::Target::{Account, Scope};
+#[cfg(feature = "graphql")]
+pub use kick::MAX_REASON_BYTES;
 pub use kick::{Kick, KickSession};
 use kick::{kick_session, kick_user};
 pub use listing::{DomainFilter, GetUserResource, ListSessions, SessionOwner};

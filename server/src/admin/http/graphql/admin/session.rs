@@ -5,6 +5,7 @@ use serde_json::{Value, json};
 use super::schema_file;
 use crate::admin::Code::{BadAddress, NotFound, NotServed};
 use crate::admin::Subject::{Account, Session};
+use crate::admin::commands::session::MAX_REASON_BYTES;
 use crate::admin::http::graphql::api::Category;
 use crate::admin::http::graphql::operation::{Operation, about, on};
 
@@ -48,7 +49,16 @@ pub const CATEGORY: Category = Category {
 
 /// Returns the arguments of a kick with MongooseIM's stream error.
 pub fn with_conflict(arguments: &Value) -> Value {
-    json!({ "user": arguments["user"], "reason": arguments["reason"], "conflict": true })
+    let reason = arguments["reason"].as_str().map(truncate_reason);
+    json!({ "user": arguments["user"], "reason": reason, "conflict": true })
+}
+
+/// MongooseIM accepts a reason of any length, and a refusal would leave a banned user connected.
+fn truncate_reason(reason: &str) -> &str {
+    let longest = (0..=MAX_REASON_BYTES)
+        .rev()
+        .find_map(|end| reason.get(..end));
+    longest.unwrap_or_default()
 }
 
 fn with_code(mut kick: Value) -> Value {
