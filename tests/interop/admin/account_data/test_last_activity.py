@@ -96,3 +96,9 @@ def test_scans_cover_every_page(start_server):
     assert old == jids[1:500] + jids[501:-1]
     assert [user["jid"] for user in server.call("last/removeOldUsers", timestamp=from_now(minutes=5))] == old
     assert server.call("account/countUsers", domain=SUBDOMAIN) == 3
+
+
+@pytest.mark.parametrize("timestamp", ["2020-02-03 05:05:06+01:00", "2020-02-03t04:05:06z"])
+def test_a_time_may_have_any_form_of_rfc_3339(server, timestamp):
+    result = GraphQL(server).mutate("last.setLast", "timestamp", user=server.account().jid, timestamp=timestamp, status="")
+    assert result.value == {"timestamp": OLD}

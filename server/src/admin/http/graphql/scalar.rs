@@ -84,7 +84,8 @@ fn normalize(scalar: &str, text: &str) -> Result<Option<String>, ScalarError> {
         }
         "NodeName" => name("node_name", Some(text)),
         "NonEmptyString" if text.is_empty() => Err(ScalarError::Empty),
-        "DateTime" => match Timestamp::parse(text) {
+        // RFC 3339 section 5.6 allows lower case and a space, unlike XEP-0082.
+        "DateTime" => match Timestamp::parse(&text.to_ascii_uppercase().replacen(' ', "T", 1)) {
             Some(time) => Ok(Some(time.to_string())),
             None => Err(ScalarError::Malformed("datetime")),
         },
