@@ -127,3 +127,10 @@ def test_presence_gets_an_id(server, admin):
     """mongoose_stanza_api:ensure_id/1"""
     jid = server.account().jid
     assert admin.mutate("stanza.sendStanza", "id", stanza=f"<presence from='{jid}/a' to='{DOMAIN}'/>").value["id"]
+
+
+def test_a_stanza_may_have_an_xml_declaration(server, api, log_in):
+    juliet = log_in(server.account("juliet"))
+    message = ET.Element("message", {"from": server.account("romeo").jid, "to": juliet.jid})
+    stanza = ET.tostring(message, "utf-8", xml_declaration=True).decode()
+    received(juliet, api.mutate("stanza.sendStanza", "id", stanza=stanza).value["id"])

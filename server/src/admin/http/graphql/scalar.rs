@@ -89,11 +89,21 @@ fn normalize(scalar: &str, text: &str) -> Result<Option<String>, ScalarError> {
             Some(time) => Ok(Some(time.to_string())),
             None => Err(ScalarError::Malformed("datetime")),
         },
-        "XmlElement" if Element::parse(text.as_bytes()).is_err() => {
-            Err(ScalarError::Malformed("xml"))
+        "XmlElement" => {
+            let stripped = strip_xml_declaration(text);
+            match Element::parse(stripped.unwrap_or(text).as_bytes()) {
+                Ok(_) => Ok(stripped.map(str::to_owned)),
+                Err(_) => Err(ScalarError::Malformed("xml")),
+            }
         }
         _ => Ok(None),
     }
+}
+
+/// Returns the text after an XML declaration, which many libraries write and MongooseIM ignores.
+fn strip_xml_declaration(text: &str) -> Option<&str> {
+    let (_, rest) = text.trim_start().strip_prefix("<?xml ")?.split_once("?>")?;
+    Some(rest.trim_start())
 }
 
 /// Writes a value of a result, which is not null. Returns `None` if it does not fit the scalar.
