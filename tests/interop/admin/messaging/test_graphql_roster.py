@@ -174,3 +174,11 @@ def test_domain_admin_is_refused_outside_its_domain(domain_admin):
         domain_admin.mutate("roster.subscribeAllToAll", contacts=[contact(own), contact(other)]),
     ]
     assert {result.rejection for result in results} == {(401, "no_permissions")}
+
+
+def test_a_list_of_contacts_may_have_full_jids(server, api):
+    juliet, romeo = server.account("juliet"), server.account("romeo")
+    assert api.mutate("roster.addContacts", user=juliet.jid, contacts=[contact(f"{romeo.jid}/desk")]).value
+    assert [item["jid"] for item in roster(api, juliet)] == [romeo.jid]
+    assert api.mutate("roster.deleteContacts", user=juliet.jid, contacts=[f"{romeo.jid}/desk"]).value
+    assert roster(api, juliet) == []

@@ -182,8 +182,8 @@ impl Operation {
     fn without_resources(&self, arguments: &Value) -> Value {
         let mut adjusted = arguments.clone();
         for name in self.bare {
-            if let Some(Value::String(jid)) = adjusted.get_mut(*name) {
-                jid.truncate(jid.find('/').unwrap_or(jid.len()));
+            if let Some(argument) = adjusted.get_mut(*name) {
+                remove_resources(argument);
             }
         }
         adjusted
@@ -223,6 +223,19 @@ impl Operation {
         };
         let extensions = self.extensions.map(|build| build(arguments));
         field_error(&code, &refusal.message, extensions.unwrap_or_default())
+    }
+}
+
+/// Removes the resource from a JID, from an object's `jid`, or from each item of a list.
+fn remove_resources(argument: &mut Value) {
+    match argument {
+        Value::String(jid) => jid.truncate(jid.find('/').unwrap_or(jid.len())),
+        Value::Array(items) => items.iter_mut().for_each(remove_resources),
+        other => {
+            if let Some(jid) = other.get_mut("jid") {
+                remove_resources(jid);
+            }
+        }
     }
 }
 

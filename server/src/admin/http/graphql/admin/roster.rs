@@ -43,6 +43,7 @@ pub const CATEGORY: Category = Category {
             })
             .extensions(user_and_contact),
         Operation::command("roster/addContacts")
+            .bare(&["contacts"])
             .arguments(
                 |a| json!({ "user": a["user"], "contacts": a["contacts"], "accountsOnly": true }),
             )
@@ -53,6 +54,7 @@ pub const CATEGORY: Category = Category {
             .errors(LOOKUP_ERRORS)
             .extensions(user_and_contact),
         Operation::command("roster/deleteContacts")
+            .bare(&["contacts"])
             .result(|changes, _| outcomes(&changes, "contact_not_found")),
         Operation::command("roster/setMutualSubscription")
             .recover(|refusal, a| {
