@@ -9,7 +9,7 @@ use meerkat_services::accounts::AccountError;
 use meerkat_storage::{Account, RosterItem, StoreError, Subscription, Write};
 use meerkat_telemetry::limit::LimitKind;
 use serde::{Deserialize, Serialize};
-use xmpp_core::BareJid;
+use xmpp_core::{BareJid, Type};
 
 use super::account::User;
 use super::contacts::{self, AddContacts, DeleteContacts, SubscribeAllToAll, SubscribeToAll};
@@ -349,9 +349,29 @@ pub(super) async fn delete(admin: &Admin, user: &str, contact: &str) -> Result<S
     };
     match admin.node.router.change_rosters(&accounts, write).await {
         Ok(_) => Ok(message),
-        Err(error @ StoreError::Conflict(_)) => Err(Refusal::from(error).about(Subject::Contact)),
+        Err(error @ StoreError::Conflict(_)) => {
+            // A pending request is not a roster item, but `listContacts` lists it as one.
+            let [owner, contact] = &accounts;
+            if !has_request(admin, owner, contact).await? {
+                return Err(Refusal::from(error).about(Subject::Contact));
+            }
+            subscriptions::send(admin, owner, contact, Type::Unsubscribed).await?;
+            Ok(message)
+        }
         Err(error) => Err(error.into()),
     }
+}
+
+/// Returns whether `user` has a pending subscription request from `contact`.
+pub(super) async fn has_request(
+    admin: &Admin,
+    user: &BareJid,
+    contact: &BareJid,
+) -> Result<bool, Refusal> {
+    let owner = owner(admin, user.as_str()).await?;
+    let roster = admin.node.router.store().roster(owner.number).await?;
+    let item = roster.items.iter().find(|item| item.contact == *contact);
+    Ok(item.is_some_and(|item| item.request.is_some()))
 }
 
 /// Looks up the owner of a roster.

@@ -92,6 +92,12 @@ pub(super) async fn set_mutual(
     if arguments.action == MutualAction::Connect {
         return subscribe_both(admin, &a, &b).await;
     }
+    // The requester's item is deleted last, because that withdraws its request.
+    let (a, b) = if roster::has_request(admin, &b, &a).await? {
+        (b, a)
+    } else {
+        (a, b)
+    };
     // Both deletions are attempted, so that a retry completes an interrupted call.
     let first = roster::delete(admin, a.as_str(), b.as_str()).await;
     let second = roster::delete(admin, b.as_str(), a.as_str()).await;
@@ -149,7 +155,12 @@ async fn subscribe_both(admin: &Admin, a: &BareJid, b: &BareJid) -> Result<Strin
     Ok(format!("{a} and {b} are subscribed to each other"))
 }
 
-async fn send(admin: &Admin, from: &BareJid, to: &BareJid, type_: Type) -> Result<(), Refusal> {
+pub(super) async fn send(
+    admin: &Admin,
+    from: &BareJid,
+    to: &BareJid,
+    type_: Type,
+) -> Result<(), Refusal> {
     let presence = Stanza::presence(type_)
         .with_from(from.jid())
         .with_to(to.jid());

@@ -182,3 +182,16 @@ def test_a_list_of_contacts_may_have_full_jids(server, api):
     assert [item["jid"] for item in roster(api, juliet)] == [romeo.jid]
     assert api.mutate("roster.deleteContacts", user=juliet.jid, contacts=[f"{romeo.jid}/desk"]).value
     assert roster(api, juliet) == []
+
+
+def test_a_pending_request_can_be_deleted(server, api):
+    juliet, romeo = server.account("juliet"), server.account("romeo")
+    for operation, arguments in [
+        ("deleteContact", {"user": juliet.jid, "contact": romeo.jid}),
+        ("setMutualSubscription", {"userA": juliet.jid, "userB": romeo.jid, "action": DISCONNECT}),
+        ("setMutualSubscription", {"userA": romeo.jid, "userB": juliet.jid, "action": DISCONNECT}),
+    ]:
+        assert api.mutate("roster.subscription", user=romeo.jid, contact=juliet.jid, action=Enum("INVITE")).value
+        assert state(api, juliet, romeo) == ("NONE", "IN")
+        assert api.mutate(f"roster.{operation}", **arguments).value
+        assert roster(api, juliet) == []
