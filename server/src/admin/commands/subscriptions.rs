@@ -69,12 +69,16 @@ pub(super) async fn change(
     arguments: ChangeSubscription,
 ) -> Result<String, Refusal> {
     let contact = args::address(&arguments.contact)?.bare();
-    let user = roster::provision_owner(admin, &arguments.user).await?.jid;
     let type_ = match arguments.action {
         SubscriptionAction::Invite => Type::Subscribe,
         SubscriptionAction::Accept => Type::Subscribed,
         SubscriptionAction::Decline => Type::Unsubscribed,
         SubscriptionAction::Cancel => Type::Unsubscribe,
+    };
+    let user = if matches!(type_, Type::Subscribe | Type::Subscribed) {
+        roster::provision_owner(admin, &arguments.user).await?.jid
+    } else {
+        roster::owner(admin, &arguments.user).await?.jid
     };
     if type_ == Type::Subscribe {
         account_lookup::provision(admin, &contact.jid()).await?;
@@ -88,10 +92,11 @@ pub(super) async fn set_mutual(
     admin: &Admin,
     arguments: SetMutualSubscription,
 ) -> Result<String, Refusal> {
-    let (a, b) = accounts(admin, &arguments.user_a, &arguments.user_b).await?;
     if arguments.action == MutualAction::Connect {
+        let (a, b) = provision_accounts(admin, &arguments.user_a, &arguments.user_b).await?;
         return subscribe_both(admin, &a, &b).await;
     }
+    let (a, b) = accounts(admin, &arguments.user_a, &arguments.user_b).await?;
     // The requester's item is deleted last, because that withdraws its request.
     let (a, b) = if roster::has_request(admin, &b, &a).await? {
         (b, a)
@@ -116,7 +121,7 @@ pub(super) async fn connect(
         let user = roster::owner(admin, &one.jid).await?.jid;
         return Ok(format!("{user} needs no subscription to itself"));
     }
-    let (a, b) = accounts(admin, &one.jid, &other.jid).await?;
+    let (a, b) = provision_accounts(admin, &one.jid, &other.jid).await?;
     // Neither roster is changed if a name or a group is invalid.
     let (item_a, item_b) = (one.item(admin, a.clone())?, other.item(admin, b.clone())?);
     roster::put(admin, a.as_str(), item_b, None).await?;
@@ -127,13 +132,24 @@ pub(super) async fn connect(
 /// Looks up two different accounts.
 async fn accounts(admin: &Admin, one: &str, other: &str) -> Result<(BareJid, BareJid), Refusal> {
     let other = args::owner(other)?;
-    let one = roster::provision_owner(admin, one).await?.jid;
-    account_lookup::provision(admin, &other.jid()).await?;
+    let one = roster::owner(admin, one).await?.jid;
     roster::check_exists(admin, &other).await?;
     if one == other {
         return Err(roster::own_contact());
     }
     Ok((one, other))
+}
+
+/// Like [`accounts`], for a command that adds to both rosters. See [`account_lookup::provision`].
+async fn provision_accounts(
+    admin: &Admin,
+    one: &str,
+    other: &str,
+) -> Result<(BareJid, BareJid), Refusal> {
+    for jid in [args::owner(other)?, args::owner(one)?] {
+        account_lookup::provision(admin, &jid.jid()).await?;
+    }
+    accounts(admin, one, other).await
 }
 
 async fn subscribe_both(admin: &Admin, a: &BareJid, b: &BareJid) -> Result<String, Refusal> {

@@ -141,3 +141,12 @@ def test_passwords_cannot_be_set_but_a_ban_closes_the_sessions(own, log_in, doma
     assert api.mutate("account.changeUserPassword", "jid", user=user.jid, newPassword="a new password").code == "not_allowed"
     assert api.mutate("account.banUser", "jid", user=user.jid, reason="spam").code == "not_allowed"
     eventually(lambda: own.call("session/listUserSessions", user=user.jid) == [], "the session to end")
+
+
+def test_ending_a_subscription_creates_no_jwt_account(own):
+    a, b = (new_user(own, JWT_DOMAIN).jid for _ in range(2))
+    assert refusal(own, "roster/setMutualSubscription", userA=a, userB=b, action="disconnect")[1] == "notFound"
+    assert not exists(own, a) and not exists(own, b)
+    for action in ("cancel", "decline"):
+        assert refusal(own, "roster/subscription", user=a, contact=b, action=action)[1] == "notFound"
+    assert not exists(own, a)
