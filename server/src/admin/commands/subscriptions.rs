@@ -118,7 +118,7 @@ pub(super) async fn connect(
 ) -> Result<String, Refusal> {
     // Backends pass all members of a group as the contacts of each member.
     if args::owner(&one.jid)? == args::owner(&other.jid)? {
-        let user = roster::owner(admin, &one.jid).await?.jid;
+        let user = roster::provision_owner(admin, &one.jid).await?.jid;
         return Ok(format!("{user} needs no subscription to itself"));
     }
     let (a, b) = provision_accounts(admin, &one.jid, &other.jid).await?;

@@ -150,3 +150,10 @@ def test_ending_a_subscription_creates_no_jwt_account(own):
     for action in ("cancel", "decline"):
         assert refusal(own, "roster/subscription", user=a, contact=b, action=action)[1] == "notFound"
     assert not exists(own, a)
+
+
+@both_backends
+def test_a_new_user_can_be_the_first_of_its_own_contacts(own, domain):
+    members = [{"jid": new_user(own, domain).jid} for _ in range(2)]
+    results = own.call("roster/subscribeToAll", user=members[0], contacts=members)
+    assert [result["code"] for result in results] == [None, None]
