@@ -354,7 +354,11 @@ async fn remove(admin: &Admin, user: String) -> Result<AccountResult, Refusal> {
     let jid = args::account(&user)?;
     match &admin.user {
         Some(user) => as_user::unregister(admin, user).await?,
-        None => admin.node.directory.remove(&jid).await?,
+        None => {
+            // The result must not depend on whether an earlier read has created the row.
+            account_lookup::find(admin, &jid).await?;
+            admin.node.directory.remove(&jid).await?;
+        }
     }
     account_result(&jid, format!("The account {jid} was removed"))
 }

@@ -157,3 +157,10 @@ def test_a_new_user_can_be_the_first_of_its_own_contacts(own, domain):
     members = [{"jid": new_user(own, domain).jid} for _ in range(2)]
     results = own.call("roster/subscribeToAll", user=members[0], contacts=members)
     assert [result["code"] for result in results] == [None, None]
+
+
+def test_removal_queries_the_http_backend(own):
+    jid = new_user(own, HTTP_DOMAIN).jid
+    own.call("account/removeUser", user=jid)
+    assert jid not in own.call("account/listUsers", domain=HTTP_DOMAIN)
+    assert refusal(own, "account/removeUser", user=f"unknown@{HTTP_DOMAIN}")[1] == "notFound"
