@@ -3,6 +3,7 @@
 use std::net::IpAddr;
 
 use serde::{Deserialize, Serialize};
+use xmpp_core::Jid;
 use xmpp_core::date::format_utc;
 
 use crate::admin::invocation::Invocation;
@@ -102,10 +103,7 @@ impl<'a> PendingRecord<'a> {
             interface: self.caller.interface.to_string(),
             address: self.caller.address,
             command: self.call.name.clone(),
-            targets: targets
-                .take(MAX_TARGETS)
-                .map(|target| target.chars().take(MAX_TARGET_CHARS).collect())
-                .collect(),
+            targets: targets.take(MAX_TARGETS).map(recorded_form).collect(),
             outcome: match self.outcome {
                 Some(Ok(())) => "ok".to_owned(),
                 Some(Err(code)) => code.name(),
@@ -133,4 +131,18 @@ impl Drop for PendingRecord<'_> {
             self.admin.audit.enqueue(record);
         }
     }
+}
+
+/// Normalizes an account's or a room's JID, so that a search finds each spelling of it, and
+/// truncates a long target.
+fn recorded_form(mut target: String) -> String {
+    if let Ok(jid) = Jid::parse(&target)
+        && jid.local().is_some()
+    {
+        jid.as_str().clone_into(&mut target);
+    }
+    if let Some((end, _)) = target.char_indices().nth(MAX_TARGET_CHARS) {
+        target.truncate(end);
+    }
+    target
 }

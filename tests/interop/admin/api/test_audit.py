@@ -13,7 +13,7 @@ def test_changes_private_reads_and_refusals_are_recorded(server):
     juliet = server.account("juliet")
     server.call("account/checkUser", user=juliet.jid)
     server.call("stanza/sendMessage", **{"from": juliet.jid, "to": juliet.jid, "body": "only logged"})
-    server.call("account/checkPassword", user=juliet.jid, password=juliet.password)
+    server.call("account/checkPassword", user=juliet.jid.upper(), password=juliet.password)
     server.post("account/checkUser", {"user": juliet.jid}, server.create_token("manage", OTHER_DOMAIN))
     server.ctl("account", "removeUser", "--user", juliet.jid)
     server.post("account/removeUser", {"user": juliet.jid})
