@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::path::PathBuf;
 
-use meerkat_services::accounts::ListPart;
+use meerkat_services::accounts::{AccountError, ListPart};
 use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
 
@@ -371,11 +371,13 @@ async fn change_password(
     let password = required(&arguments.new_password)?;
     match &admin.user {
         Some(user) => as_user::change_password(admin, user, password).await?,
-        None => {
-            // An external account without a row must not be reported as missing.
-            account_lookup::find(admin, &jid).await?;
-            admin.node.directory.change_password(&jid, password).await?;
+        // An external account without a row must not be reported as missing.
+        None if admin.node.router.is_served(jid.domain())
+            && admin.node.directory.is_external(jid.domain()) =>
+        {
+            return Err(AccountError::ExternallyManaged(jid.domain().to_owned()).into());
         }
+        None => admin.node.directory.change_password(&jid, password).await?,
     }
     account_result(&jid, format!("The password of {jid} was changed"))
 }

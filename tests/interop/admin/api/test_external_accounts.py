@@ -137,6 +137,7 @@ def test_passwords_cannot_be_set_but_a_ban_closes_the_sessions(own, log_in, doma
     registration = {"domain": domain, "username": unique("new"), "password": "a new password"}
     assert refusal(own, "account/registerUser", **registration)[:2] == (403, "notAllowed")
     assert api.mutate("account.registerUser", "jid", **registration).code == "cannot_register"
+    assert refusal(own, "account/changeUserPassword", user=user.jid, newPassword="a new password")[:2] == (403, "notAllowed")
     log_in(user)
     assert api.mutate("account.changeUserPassword", "jid", user=user.jid, newPassword="a new password").code == "not_allowed"
     assert api.mutate("account.banUser", "jid", user=user.jid, reason="spam").code == "not_allowed"
