@@ -131,6 +131,12 @@ def test_inviting_a_missing_user_succeeds(api, server, people):
     assert api.mutate("muc.inviteUser", room=room, sender=people[0].jid, recipient=f"missing@{DOMAIN}").value
 
 
+def test_a_stranger_cannot_pass_on_the_password(api, server, people):
+    """mod_muc_api:verify_room/2"""
+    room = muc_room(server, people[0], set=["roomsecret=secret"])
+    assert api.mutate("muc.inviteUser", room=room, sender=people[1].jid, recipient=people[1].jid).code == "internal"
+
+
 def test_invite_user(api, server, people, bob):
     """admin_invite_user, admin_invite_user_with_password"""
     for password in (None, "secret & more"):

@@ -99,7 +99,7 @@ def test_an_outsider_is_refused_by_a_muc_room(server, people, log_in):
     for name, fields, arguments, code in [
         ("deleteRoom", "", {}, "not_allowed"),
         ("changeRoomConfiguration", "title", {"config": {"membersOnly": False}}, "not_allowed"),
-        ("inviteUser", "", {"recipient": eve.jid}, "not_allowed"),
+        ("inviteUser", "", {"recipient": eve.jid}, "internal"),
         ("kickUser", "", {"nick": "ali"}, "moderator_not_found"),
         ("setUserRole", "", {"nick": "ali", "role": Enum("VISITOR")}, "not_allowed"),
         ("setUserAffiliation", "", {"user": eve.jid, "affiliation": Enum("OWNER")}, "not_allowed"),

@@ -122,10 +122,8 @@ pub(super) async fn invite(
 ) -> Result<RoomChange, Refusal> {
     let room = room.find(admin)?;
     let (sender, recipient) = (args::address(&sender)?, args::address(&recipient)?);
-    let password = match &admin.user {
-        Some(user) => password_for(&room, user).await?,
-        None => room.stored().await?.record.config.password,
-    };
+    let inviter = admin.user.clone().unwrap_or_else(|| sender.bare());
+    let password = password_for(admin, &room, &inviter).await?;
     let invitation = Element::new("x", ns::CONFERENCE)
         .attr("jid", room.jid.as_str())
         .attr_opt("password", Some(password).filter(|text| !text.is_empty()))
@@ -144,23 +142,31 @@ pub(super) async fn invite(
     Ok(room.change(&outcome))
 }
 
-/// Returns the password for a user's invitation. It is empty unless the user is an owner, because
-/// only owners can read it. As in MongooseIM, the user must have access to the room.
-async fn password_for(room: &Target<'_>, user: &BareJid) -> Result<String, Refusal> {
+/// Returns the password for an invitation. As in MongooseIM, the sender must have access to the
+/// room. In the user API it is empty unless the user is an owner, because only owners can read it.
+async fn password_for(
+    admin: &Admin,
+    room: &Target<'_>,
+    sender: &BareJid,
+) -> Result<String, Refusal> {
     let stored = room.stored().await?;
-    let affiliation = stored.affiliation_of(room.store(), user).await?;
+    let affiliation = stored.affiliation_of(room.store(), sender).await?;
     let config = stored.record.config;
     let is_open = !config.members_only && config.password.is_empty();
-    match affiliation {
-        Affiliation::Owner => Ok(config.password),
-        Affiliation::Admin | Affiliation::Member => Ok(String::new()),
-        Affiliation::None if is_open => Ok(String::new()),
-        _ if room.session_of(user).await?.is_some() => Ok(String::new()),
-        _ => {
-            let why = format!("{user} has no access to {}", room.jid);
-            Err(Refusal::new(Code::NotAllowed, why))
-        }
+    let is_server_admin = admin.node.config().general.admins.contains(sender);
+    let has_access = match affiliation {
+        Affiliation::Owner | Affiliation::Admin | Affiliation::Member => true,
+        Affiliation::None if is_open => true,
+        _ => is_server_admin || room.session_of(sender).await?.is_some(),
+    };
+    if !has_access {
+        let why = format!("{sender} has no access to {}", room.jid);
+        return Err(Refusal::new(Code::NotAllowed, why).about(Subject::Occupant));
     }
+    if admin.user.is_some() && affiliation != Affiliation::Owner {
+        return Ok(String::new());
+    }
+    Ok(config.password)
 }
 
 /// The sender of a message to all occupants.

@@ -54,6 +54,7 @@ pub const CATEGORY: Category = Category {
         Operation::command("muc/changeRoomConfiguration").extensions(room),
         Operation::command("muc/inviteUser")
             .arguments(|a| with_flag(&with_flag(a, "direct"), "bounce"))
+            .errors(&[about(NotAllowed, Occupant, "internal")])
             .extensions(|a| json!({ "room": a["room"], "sender": a["sender"] })),
         Operation::command("muc/kickUser")
             .recover(|refusal, _| no_effect(refusal, refusal.subject == Some(Occupant)))
