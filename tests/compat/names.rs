@@ -1,6 +1,6 @@
 //! Commands, options, configuration keys, and the fields of events.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::process::Command;
 
 use serde_json::Value;
@@ -10,6 +10,8 @@ use crate::server::{Server, binaries, run};
 
 #[test]
 fn commands_and_their_options_still_exist() {
+    // Most commands are in every version, so each one's help is requested only once.
+    let mut current_help = BTreeMap::new();
     for version in versions() {
         let help = text(&version, "help.txt");
         let commands: Vec<(&str, &str)> = help
@@ -22,17 +24,13 @@ fn commands_and_their_options_still_exist() {
             .collect();
         assert!(commands.len() > 50, "{} commands", commands.len());
         for (command, then) in commands {
-            let mut words = command.split(' ');
-            let program = words.next().expect("a program");
-            let mut now = Command::new(binaries().server.with_file_name(program));
-            now.args(words).arg("--help");
-            let now = run(now, "").done();
-            let missing: Vec<String> = options(then).difference(&options(&now)).cloned().collect();
+            let now: &String = current_help
+                .entry(command.to_owned())
+                .or_insert_with(|| help_of(command));
+            let missing: Vec<String> = options(then).difference(&options(now)).cloned().collect();
             assert_eq!(missing, [""; 0], "{command} of {}", version.display());
-            let demanded: Vec<String> = demanded(&now)
-                .difference(&demanded(then))
-                .cloned()
-                .collect();
+            let demanded: Vec<String> =
+                demanded(now).difference(&demanded(then)).cloned().collect();
             assert_eq!(
                 demanded,
                 [""; 0],
@@ -41,6 +39,14 @@ fn commands_and_their_options_still_exist() {
             );
         }
     }
+}
+
+fn help_of(command: &str) -> String {
+    let mut words = command.split(' ');
+    let program = words.next().expect("a program");
+    let mut process = Command::new(binaries().server.with_file_name(program));
+    process.args(words).arg("--help");
+    run(process, "").done()
 }
 
 /// Extracts from clap's help text each option and whether it takes a value, plus possible values,

@@ -42,11 +42,12 @@ LONG = {"MEERKAT_OUTAGE_SECONDS": "60"}
 # What takes longest, in the order in which it begins, with how many processors it keeps busy, databases included. Everything
 # else takes one, for seconds. With more at a time all of it takes as long, and time limits are reached.
 LONGEST = {
-    "server": 1, "meerkat_modules": 1, "meerkat_backends": 1,
+    # A job that needs more than one core must be first, or it finds room only at the end, and runs alone.
+    "federation": 1.5, "server": 1, "meerkat_modules": 1, "meerkat_backends": 1,
     "interop": 0.5, "admin": 1, "kafka": 0.5, "cluster": 0.5, "outages": 0.5, "stores": 1, "postgres": 1, "scenarios": 1,
     "scenarios-replicas": 1, "scenarios-replica": 1, "chaos-sqlite": 1.5,
-    "helm": 1, "docker-guides": 1, "guides": 1, "federation": 1.5, "failover": 1, "chaos": 1, **{f"upgrade-{commit}": 1 for commit in RELEASES},
-    "meerkatctl": 1, "cold": 1, "count": 1, "redis": 1,
+    "helm": 1, "docker-guides": 1, "guides": 1, "failover": 1, "chaos": 1, **{f"upgrade-{commit}": 1 for commit in RELEASES},
+    "meerkatctl": 1, "compat": 1, "chart": 1, "cold": 1, "count": 1, "redis": 1,
     "docker": 0.5, "uploads": 0.5, "timely": 0.5, "monitoring": 0.5, "links": 0.5, "diagnostics": 0.5,
 }
 # Rust tests that only the long form runs, by program. Each test or module takes 20 seconds or more.
