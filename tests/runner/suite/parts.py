@@ -210,7 +210,9 @@ def interop(source, _programs, _binaries, _is_long):
 
 
 def admin(source, _programs, _binaries, is_long):
-    return [job("admin", ["tests/interop/admin/run", *["--long"] * is_long], folder=source, limit=3600)]
+    command = ["tests/interop/admin/run", *["--long"] * is_long]
+    # Each of its servers has eight listeners.
+    return [job("admin", command, folder=source, limit=3600, port_shares=8 if is_long else 2)]
 
 
 def kill(_source, _programs, binaries, is_long):
