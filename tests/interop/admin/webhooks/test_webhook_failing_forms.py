@@ -30,7 +30,7 @@ def test_failing_message_holds_back_only_its_conversation(start_server, start_re
 @pytest.mark.long
 def test_failing_message_is_dropped_while_others_are_accepted(start_server, start_receiver):
     legacy = start_receiver("legacy", lambda request: 500 if request.form["message"].startswith("bad") else 200)
-    server = start_server({"webhook": [legacy.settings(format="mongooseim")]})
+    server = start_server({"webhook": [legacy.settings(format="mongooseim")], "limits": {"offline_messages": 10_000}})
     romeo, juliet = server.account(), server.account()
     send(server, romeo, "bad", "bad too", "good")
     eventually(lambda: legacy.requests, "the first attempt")
