@@ -177,6 +177,9 @@ def former_chart(folder):
     about.write_text(re.sub("^appVersion:.*", "appVersion: released", about.read_text(), flags=re.MULTILINE))
     pods = folder / "templates/statefulset.yaml"
     pods.write_text(pods.read_text().replace("[meerkatctl, cluster, drain, --kubernetes]", '[sleep, "5"]'))
+    # That release has no admin listener.
+    environment = folder / "templates/_environment.tpl"
+    environment.write_text(re.sub(".*MEERKAT__LISTEN__ADMIN__.*\n", "", environment.read_text()))
     return str(folder)
 
 
