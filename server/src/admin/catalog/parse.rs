@@ -4,9 +4,11 @@ use std::error::Error;
 
 use clap::FromArgMatches;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
+use serde::Deserialize;
 use serde_json::Value;
 
 use super::{Argument, ArgumentType, CatalogEntry, PROGRAM};
+use crate::admin::commands::stanza::StanzaCommand;
 use crate::admin::{AdminCommand, Code, Refusal};
 
 /// The number of characters of an unknown name that an error quotes.
@@ -15,6 +17,32 @@ const MAX_QUOTED_CHARS: usize = 64;
 impl CatalogEntry {
     /// Builds the command from a JSON object. A null value is the same as a missing key.
     pub fn parse_json(&self, arguments: Value) -> Result<AdminCommand, Refusal> {
+        match self.deserialize_send(&arguments) {
+            Some(command) => Ok(AdminCommand::Stanza(command)),
+            None => self.parse_as_command_line(arguments),
+        }
+    }
+
+    /// A shortcut for the commands that backends call thousands of times per second, for which the
+    /// command-line parser is a fifth of the work. That parser still describes every error.
+    pub(super) fn deserialize_send(&self, arguments: &Value) -> Option<StanzaCommand> {
+        // Serde also takes an array for a struct, and an object for an enum.
+        if arguments.as_object()?.values().any(Value::is_object) {
+            return None;
+        }
+        let command = match self.rule.command {
+            "stanza/sendMessage" => {
+                Deserialize::deserialize(arguments).map(StanzaCommand::SendMessage)
+            }
+            "stanza/sendStanza" => {
+                Deserialize::deserialize(arguments).map(StanzaCommand::SendStanza)
+            }
+            _ => return None,
+        };
+        command.ok()
+    }
+
+    pub(super) fn parse_as_command_line(&self, arguments: Value) -> Result<AdminCommand, Refusal> {
         let mut object = match arguments {
             Value::Object(object) => object,
             Value::Null => serde_json::Map::new(),

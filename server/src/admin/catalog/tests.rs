@@ -162,3 +162,36 @@ fn errors_name_the_argument() {
         assert_eq!(parse(command, arguments), Err(expected.to_owned()));
     }
 }
+
+#[test]
+fn the_shortcut_for_sending_agrees_with_the_command_line_parser() {
+    let cases = [
+        (
+            "stanza/sendMessage",
+            json!({ "from": "a@b", "to": "c@d", "body": "hello" }),
+        ),
+        ("stanza/sendStanza", json!({ "stanza": "<message/>" })),
+    ];
+    let values = json!([null, true, false, 1, "", "--x", "CHAT", "chat", [], { "CHAT": null }]);
+    let describe = |outcome: Result<AdminCommand, Refusal>| {
+        outcome
+            .map(|command| json!(command))
+            .map_err(|refusal| refusal.message)
+    };
+    for (name, valid) in cases {
+        let entry = find(name).unwrap();
+        assert!(entry.deserialize_send(&valid).is_some(), "{name}");
+        let keys = entry.arguments.iter().map(|argument| &*argument.name);
+        for key in keys.chain(["unknown", "options"]) {
+            for value in values.as_array().unwrap() {
+                let mut arguments = valid.clone();
+                arguments[key] = value.clone();
+                assert_eq!(
+                    describe(entry.parse_json(arguments.clone())),
+                    describe(entry.parse_as_command_line(arguments)),
+                    "{name}: {key} = {value}"
+                );
+            }
+        }
+    }
+}

@@ -213,16 +213,19 @@ async fn send_message(admin: &Admin, arguments: SendMessage) -> Result<SendResul
     let message = message(type_, arguments.subject, Some(arguments.body))
         .with_from(args::address(&arguments.from)?)
         .with_to(args::address(&arguments.to)?);
-    send(admin, validated(&message, admin)?, arguments.options).await
+    check_size(&serialize(&message), admin)?;
+    send(admin, message, arguments.options).await
 }
 
 async fn send_headline(admin: &Admin, arguments: SendHeadline) -> Result<SendResult, Refusal> {
     let message = message(Type::Headline, arguments.subject, arguments.body)
         .with_from(args::address(&arguments.from)?)
         .with_to(args::address(&arguments.to)?);
-    send(admin, validated(&message, admin)?, arguments.options).await
+    check_size(&serialize(&message), admin)?;
+    send(admin, message, arguments.options).await
 }
 
+/// Builds a message that is valid for any text, because the writer replaces forbidden characters.
 fn message(type_: Type, subject: Option<String>, body: Option<String>) -> Stanza {
     let mut message = Stanza::message(type_);
     for (name, text) in [("subject", subject), ("body", body)] {
@@ -236,15 +239,17 @@ fn message(type_: Type, subject: Option<String>, body: Option<String>) -> Stanza
 /// Checks a stanza that was built from arguments, which may be too long or contain characters that
 /// are invalid in XML.
 pub(super) fn validated(stanza: &Stanza, admin: &Admin) -> Result<Stanza, Refusal> {
-    let mut xml = Vec::new();
-    stanza.write(&mut xml);
-    read(&xml, admin)
+    read(&serialize(stanza), admin)
 }
 
 pub(super) fn xml(stanza: &Stanza) -> String {
+    String::from_utf8_lossy(&serialize(stanza)).into_owned()
+}
+
+fn serialize(stanza: &Stanza) -> Vec<u8> {
     let mut xml = Vec::new();
     stanza.write(&mut xml);
-    String::from_utf8_lossy(&xml).into_owned()
+    xml
 }
 
 async fn send_xml(admin: &Admin, arguments: SendStanza) -> Result<SendResult, Refusal> {
@@ -319,8 +324,7 @@ async fn send_iq_request(admin: &Admin, iq: Stanza, to: &Jid) -> Result<String, 
     Ok(xml(&answer.ok_or_else(silent)?.with_id(&id)))
 }
 
-/// Parses a stanza with the same validation as a client's stanza.
-fn read(xml: &[u8], admin: &Admin) -> Result<Stanza, Refusal> {
+fn check_size(xml: &[u8], admin: &Admin) -> Result<(), Refusal> {
     let most = admin.node.config().limits.stanza_bytes;
     if xml.len() as u64 > u64::from(most) {
         admin.node.metrics.limit_reached(LimitKind::StanzaBytes);
@@ -329,6 +333,12 @@ fn read(xml: &[u8], admin: &Admin) -> Result<Stanza, Refusal> {
             format!("a stanza must be at most {most} bytes"),
         ));
     }
+    Ok(())
+}
+
+/// Parses a stanza with the same validation as a client's stanza.
+fn read(xml: &[u8], admin: &Admin) -> Result<Stanza, Refusal> {
+    check_size(xml, admin)?;
     parse(xml).map_err(|error| {
         let condition = error.condition.as_str();
         let why = error.text.map_or_else(

@@ -6,9 +6,9 @@ use serde_json::json;
 use super::call::{Answer, Call, result_code};
 
 pub async fn send_message(call: &Call) -> Answer {
-    let type_ = call.text("type")?;
+    let type_ = call.text("type")?.to_ascii_uppercase();
     let arguments = json!({
-        "type": if type_.is_empty() { "normal" } else { type_ },
+        "type": if type_.is_empty() { "NORMAL" } else { &type_ },
         "from": call.text("from")?,
         "to": call.text("to")?,
         "subject": Some(call.text("subject")?).filter(|subject| !subject.is_empty()),
