@@ -1216,5 +1216,15 @@ $$;
 -- Only nodes of earlier releases call these.
 DROP FUNCTION meerkat_loosen_part, meerkat_drop_part;
 
-INSERT INTO meerkat_schema (one, version, prepared, changed) VALUES (true, 17, 17, now());
+-- Finds an imported message by the archive id that it had on the former server (server/storage/src/import.rs).
+CREATE TABLE former_id (
+    owner bigint NOT NULL REFERENCES account (number) ON DELETE CASCADE,
+    id bigint NOT NULL,
+    hash bigint NOT NULL,
+    PRIMARY KEY (owner, id)
+);
+
+CREATE INDEX former_id_by_hash ON former_id (owner, hash, id);
+
+INSERT INTO meerkat_schema (one, version, prepared, changed) VALUES (true, 18, 18, now());
 COMMIT;

@@ -305,7 +305,16 @@ CREATE TABLE pubsub_usage (
 -- No changes: an SQLite file has no failover.
 -- No changes.
 -- No changes.
+-- Finds an imported message by the archive id that it had on the former server (server/storage/src/import.rs).
+CREATE TABLE former_id (
+    owner INTEGER NOT NULL REFERENCES account (number) ON DELETE CASCADE,
+    id INTEGER NOT NULL,
+    hash INTEGER NOT NULL,
+    PRIMARY KEY (owner, id)
+) STRICT;
 
-UPDATE meerkat_schema SET prepared = 17, knows = 17;
-PRAGMA application_id = 1298875458; PRAGMA user_version = 17;
+CREATE INDEX former_id_by_hash ON former_id (owner, hash, id);
+
+UPDATE meerkat_schema SET prepared = 18, knows = 18;
+PRAGMA application_id = 1298875458; PRAGMA user_version = 18;
 COMMIT;

@@ -20,6 +20,7 @@ mod error;
 pub mod events;
 mod failover;
 mod files;
+pub mod import;
 pub mod in_doubt;
 pub mod inbox;
 pub mod invites;

@@ -1,5 +1,5 @@
 //! Tables that need only a few reads and writes, and therefore no module of their own: so far, the
-//! block lists.
+//! block lists and the former ids of imported messages.
 //!
 //! Every store passes [`SmallTables`] and [`SmallTableWrite`] on as a whole, so a new table here
 //! changes no wrapper and no dispatch. See `docs/development/adding-a-table.md`.
@@ -8,12 +8,22 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use xmpp_core::Jid;
 
-use crate::{AccountNumber, StoreError, StoreFut};
+use crate::import::FormerIdHash;
+use crate::{AccountNumber, MessageId, StoreError, StoreFut};
 
 /// Read access to the small tables.
 pub trait SmallTables: Send + Sync {
     /// Returns the block list (XEP-0191), ordered by JID.
     fn blocked(&self, owner: AccountNumber) -> StoreFut<'_, Vec<Jid>>;
+    /// Returns the first 16 messages of the owner's archive that were imported with this former id.
+    /// A store that supports no import has none.
+    fn former_ids(
+        &self,
+        _owner: AccountNumber,
+        _hash: FormerIdHash,
+    ) -> StoreFut<'_, Vec<MessageId>> {
+        Box::pin(std::future::ready(Ok(Vec::new())))
+    }
 }
 
 /// A change to one of the small tables.

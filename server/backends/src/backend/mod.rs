@@ -17,6 +17,7 @@ use std::sync::Arc;
 use meerkat_base::finding::Finding;
 use meerkat_base::future::Fut;
 use meerkat_config::{Config, MainStore};
+use meerkat_storage::import::ImportTarget;
 use meerkat_storage::{SchemaStatus, Store, StoreError, StoreFut, StoreObserver};
 
 use crate::maintenance::backup::{Backup, BackupError};
@@ -54,6 +55,12 @@ pub trait Backend: Send + Sync {
     /// Opens the store as one copy of a cluster's. The result has a `Store::replica`.
     fn open_replica(&self, _observer: Arc<dyn StoreObserver>) -> StoreFut<'_, Arc<dyn Store>> {
         unsupported("only SQLite can be replicated (storage.main)")
+    }
+
+    /// Opens the store for a pass of an import, and marks the import as unfinished. Fails if a
+    /// server or another import is using it, or if it has data other than an unfinished import.
+    fn open_for_import(&self) -> StoreFut<'_, ImportTarget> {
+        unsupported(NOT_PERSISTENT)
     }
 
     /// Runs the store's checks for `meerkatctl doctor`.

@@ -7,6 +7,7 @@ use std::time::Duration;
 use meerkat_base::finding::Finding;
 use meerkat_base::future::Fut;
 use meerkat_config::Config;
+use meerkat_storage::import::ImportTarget;
 use meerkat_storage::{SchemaStatus, Store, StoreError, StoreFut, StoreObserver};
 
 use super::Backend;
@@ -44,6 +45,10 @@ impl Backend for PostgresBackend<'_> {
             let store: Arc<dyn Store> = Arc::new(Postgres::open(options).await?);
             Ok(store)
         })
+    }
+
+    fn open_for_import(&self) -> StoreFut<'_, ImportTarget> {
+        Box::pin(async move { Postgres::open_for_import(self.options()?).await })
     }
 
     fn diagnose(&self) -> Fut<'_, Vec<Finding>> {

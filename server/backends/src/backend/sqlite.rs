@@ -8,6 +8,7 @@ use futures_util::future::LocalBoxFuture;
 use meerkat_base::finding::Finding;
 use meerkat_base::future::Fut;
 use meerkat_config::Config;
+use meerkat_storage::import::ImportTarget;
 use meerkat_storage::{SchemaStatus, Store, StoreFut, StoreObserver};
 
 use super::Backend;
@@ -62,6 +63,10 @@ impl Backend for SqliteBackend<'_> {
             let store: Arc<dyn Store> = ReplicatedStore::open(options).await?;
             Ok(store)
         })
+    }
+
+    fn open_for_import(&self) -> StoreFut<'_, ImportTarget> {
+        Sqlite::open_for_import(self.options())
     }
 
     fn diagnose(&self) -> Fut<'_, Vec<Finding>> {

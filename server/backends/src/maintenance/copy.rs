@@ -110,7 +110,7 @@ pub async fn copy(
     let last_account = export.last_assigned("account").await?;
     let last_event = export.last_assigned("outbox").await?;
     // Numbers and ids may have gaps, but they increase, which is enough for a progress bar.
-    let done = |part: u64, all: u64| part.saturating_mul(500) / all.max(1);
+    let done = |part: u64, all: u64| (u128::from(part) * 500 / u128::from(all.max(1))) as u64;
     while let Some(page) = export.accounts(progress.account).await? {
         progress.account = page.last;
         import.accounts(page).await?;
@@ -119,10 +119,13 @@ pub async fn copy(
     if !progress.shared {
         import.shared(&export.shared().await?).await?;
     }
+    // After an import, ids start far above zero.
+    let mut first = None;
     while let Some(page) = export.messages(progress.message).await? {
+        let first = *first.get_or_insert(page.last);
         progress.message = page.last;
         import.messages(page).await?;
-        tell(500 + done(progress.message, export.last_message));
+        tell(500 + done(progress.message - first, export.last_message - first));
     }
     // Rows from an earlier attempt are skipped.
     let mut told = 0;

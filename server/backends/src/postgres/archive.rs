@@ -211,8 +211,15 @@ impl Postgres {
     /// Returns two ids. Messages below the first are earlier than `time`; messages from the second
     /// on are at `time` or later.
     pub(super) async fn ids_around(&self, time: Millis) -> Result<(i64, i64), StoreError> {
+        // This is inexact by seconds, far less than the tolerance that callers add.
+        if let Some(id) = self
+            .import_border
+            .and_then(|border| border.first_id_at(time))
+        {
+            return Ok((signed(id.0), signed(id.0)));
+        }
         let time = millis(time);
-        // Ids encode times, so try this span first. Imported ids and ids assigned under a wrong
+        // Ids encode times, so try this span first. Ids from SQLite and ids assigned under a wrong
         // clock need the full search.
         let id = time.min(i64::MAX >> 20) << 20;
         let spans = self

@@ -213,7 +213,6 @@ impl Batch {
     }
 
     /// Writes the messages with their existing ids. All their owners must exist.
-    #[cfg(feature = "sqlite")]
     pub async fn copy(
         &self,
         connection: &mut PgConnection,

@@ -155,6 +155,10 @@ pub async fn open(options: &Options, host: usize) -> Result<Session, OpenError> 
                 .await
                 .map_err(failed)?;
         check_supported(version, &encoding, named)?;
+        if !options.is_durable {
+            let set = sqlx::query("SET synchronous_commit = off");
+            set.execute(&mut connection).await.map_err(failed)?;
+        }
         let server = Server::identify(&mut connection).await.map_err(failed)?;
         Ok(Session {
             connection,

@@ -60,7 +60,7 @@ impl Import {
         if !schema::is_copy_unfinished(&mut self.connection).await? {
             let is_empty: bool = sqlx::query_scalar(
                 "SELECT NOT EXISTS (SELECT FROM account) AND NOT EXISTS (SELECT FROM message)
-                 AND NOT EXISTS (SELECT FROM shared_secret)",
+                 AND NOT EXISTS (SELECT FROM shared_secret) AND to_regclass('meerkat_import') IS NULL",
             )
             .fetch_one(&mut self.connection)
             .await?;

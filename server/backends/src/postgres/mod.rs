@@ -21,6 +21,7 @@ mod failure;
 mod hosts;
 #[cfg(feature = "sqlite")]
 pub(crate) mod import;
+mod importer;
 mod in_doubt_commit;
 mod leases;
 mod locks;
@@ -58,6 +59,7 @@ use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore, mpsc, oneshot};
 use tokio::time::Instant;
 
 use crate::sql::executor::SqlReads;
+use crate::sql::import::ImportBorder;
 use crate::sql::logouts::Logout;
 use apply::Changes;
 use connect::OpenError;
@@ -96,6 +98,14 @@ pub struct Postgres {
     spans: Spans,
     /// Whether full-text search of archives is enabled.
     full_text: bool,
+    import_border: Option<ImportBorder>,
+}
+
+/// The reason for which the store is opened.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Purpose {
+    Serve,
+    Import,
 }
 
 impl Postgres {
@@ -109,7 +119,7 @@ impl Postgres {
         let mut pause = Duration::from_millis(200);
         loop {
             // Boxed because the future is large and is needed only at startup.
-            match Box::pin(Postgres::open_now(options.clone())).await {
+            match Box::pin(Postgres::open_now(options.clone(), Purpose::Serve)).await {
                 Err(OpenError::Unavailable(error) | OpenError::Busy(error)) => {
                     tracing::warn!(%error, retry_in = ?pause, "waiting for the database to become available");
                     tokio::time::sleep(pause).await;
@@ -121,9 +131,9 @@ impl Postgres {
         }
     }
 
-    async fn open_now(options: Options) -> Result<Postgres, OpenError> {
+    async fn open_now(options: Options, purpose: Purpose) -> Result<Postgres, OpenError> {
         let options = Arc::new(options);
-        let (primary, monitors) = open_primary(&options).await?;
+        let (primary, monitors) = open_primary(&options, purpose).await?;
         let (mut connection, backend) = primary.connect().await?;
         let pool = Arc::new(Pool::new(primary.clone()));
         let write_state = Arc::new(WriteState::default());
@@ -133,6 +143,8 @@ impl Postgres {
         let boot = connect::new_boot();
         let registered = upgrade::register(&mut connection, boot).await;
         registered.map_err(|error| OpenError::of(error, &options.context))?;
+        // An import may have begun before this node registered.
+        let import_border = importer::check(&mut connection, &options.context, purpose).await?;
         let full_text = options.full_text;
         let of_text = text::set_up(&mut connection, full_text).await;
         of_text.map_err(|error| OpenError::of(error, &options.context))?;
@@ -166,6 +178,7 @@ impl Postgres {
             due,
             spans,
             full_text,
+            import_border,
         })
     }
 
@@ -230,6 +243,7 @@ impl Postgres {
 /// Finds the primary, checks that it is the right database, and migrates its schema.
 async fn open_primary(
     options: &Arc<Options>,
+    purpose: Purpose,
 ) -> Result<(Arc<Primary>, primary::Monitors), OpenError> {
     let named = &options.context;
     let state = State::load(options).map_err(OpenError::Permanent)?;
@@ -238,6 +252,7 @@ async fn open_primary(
         .map_err(OpenError::Unavailable)?;
     session.connection = schema::migrate(session.connection, named).await?;
     schema::refuse_unfinished_copy(&mut session.connection, named).await?;
+    importer::check(&mut session.connection, named, purpose).await?;
     Primary::start(options.clone(), state, session).await
 }
 

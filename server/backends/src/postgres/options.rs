@@ -49,6 +49,8 @@ pub struct Options {
     pub outbox: Option<Arc<OutboxGate>>,
     /// Whether archives have full-text search.
     pub full_text: bool,
+    /// Whether commits wait for the disk. Only an import turns this off.
+    pub is_durable: bool,
     /// Records which database this node used, so that it recognises an old primary or a rollback
     /// after a restart.
     pub state_file: Option<PathBuf>,
@@ -102,6 +104,7 @@ impl Options {
             partition_bytes: 256 << 30,
             outbox: None,
             full_text: false,
+            is_durable: true,
             state_file: None,
         })
     }

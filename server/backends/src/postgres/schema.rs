@@ -93,6 +93,9 @@ pub async fn migrate(
 ) -> Result<PgConnection, OpenError> {
     let error = |error: sqlx::Error| OpenError::of(error, named);
     let mut schema = read_status(&mut connection).await.map_err(error)?;
+    if schema.version == 0 {
+        refuse_other_server(&mut connection, named).await?;
+    }
     if schema.version < RELEASED {
         schema = create(&mut connection)
             .await
@@ -105,6 +108,24 @@ pub async fn migrate(
     }
     refuse_newer(schema, &named.place).map_err(OpenError::Permanent)?;
     Ok(connection)
+}
+
+/// Rejects the database of MongooseIM, ejabberd or Prosody, which an import must leave unchanged.
+async fn refuse_other_server(
+    connection: &mut PgConnection,
+    named: &ErrorContext,
+) -> Result<(), OpenError> {
+    let find = "SELECT relname::text FROM pg_class
+        WHERE relname IN ('rosterusers', 'prosody') AND pg_table_is_visible(oid)";
+    let table = sqlx::query_scalar::<_, String>(find).fetch_optional(connection);
+    let Some(table) = table.await.map_err(|error| OpenError::of(error, named))? else {
+        return Ok(());
+    };
+    Err(OpenError::Permanent(StoreError::Unavailable(format!(
+        "{} belongs to another XMPP server (it has the table {table}): set storage.postgres.url to an empty \
+         database, and move the data there with `meerkatctl import`",
+        named.place
+    ))))
 }
 
 /// Starts a transaction that holds the schema lock, and reads the schema versions.

@@ -99,6 +99,7 @@ impl PubsubStore for ReplicatedStore {
 impl SmallTables for ReplicatedStore {
     after_barrier! { Store::small_tables, Awaited::Changes;
         fn blocked<'a>(owner: AccountNumber) -> Vec<Jid>;
+        fn former_ids<'a>(owner: AccountNumber, hash: import::FormerIdHash) -> Vec<MessageId>;
     }
 }
 

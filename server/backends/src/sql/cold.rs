@@ -231,6 +231,11 @@ fn contents(file: &ColdFile) -> Vec<SqlValue> {
 }
 
 pub(super) async fn remove<T: SqlTransaction>(sql: &mut T, number: u64) -> Result<(), T::Failure> {
+    let forget =
+        "DELETE FROM former_id WHERE owner IN (SELECT owner FROM cold_part WHERE file = $1)
+        AND id >= (SELECT first FROM cold_file WHERE number = $1)
+        AND id <= (SELECT last FROM cold_file WHERE number = $1)";
+    sql.run(forget, &[Number(number)]).await?;
     let remove = "DELETE FROM cold_file WHERE number = $1 RETURNING place";
     let row = sql.rows(remove, &[Number(number)]).await?.pop();
     match row {
@@ -251,6 +256,8 @@ pub(super) async fn trim_part<T: SqlTransaction>(
         WHERE file = $1 AND owner = $2 AND first < $3";
     let values = [number, owner.0, first.0, entries].map(Number);
     if sql.run(trim, &values).await? > 0 {
+        let forget = "DELETE FROM former_id WHERE owner = $1 AND id < $2";
+        sql.run(forget, &[owner.0, first.0].map(Number)).await?;
         mark_stale(sql, number).await?;
     }
     Ok(())
@@ -262,6 +269,9 @@ pub(super) async fn remove_part<T: SqlTransaction>(
     owner: AccountNumber,
 ) -> Result<(), T::Failure> {
     lock(sql, owner).await?;
+    let forget = "DELETE FROM former_id
+        WHERE owner = $2 AND id <= (SELECT last FROM cold_part WHERE file = $1 AND owner = $2)";
+    sql.run(forget, &[number, owner.0].map(Number)).await?;
     let remove = "DELETE FROM cold_part WHERE file = $1 AND owner = $2";
     if sql.run(remove, &[number, owner.0].map(Number)).await? > 0 {
         mark_stale(sql, number).await?;

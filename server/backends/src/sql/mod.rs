@@ -11,6 +11,7 @@ pub mod cold;
 pub mod credentials;
 pub mod executor;
 mod files;
+pub mod import;
 mod items;
 pub mod logouts;
 pub mod migrations;

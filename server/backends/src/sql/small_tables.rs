@@ -2,9 +2,10 @@
 
 use std::collections::BTreeSet;
 
+use meerkat_storage::import::FormerIdHash;
 use meerkat_storage::refusal::check_key;
 use meerkat_storage::{
-    AccountNumber, SmallTableWrite, SmallTables, StoreError, StoreFut, WriteResult,
+    AccountNumber, MessageId, SmallTableWrite, SmallTables, StoreError, StoreFut, WriteResult,
 };
 use xmpp_core::Jid;
 
@@ -15,19 +16,40 @@ use super::value::SqlValue::Number;
 use super::value::{SqlRow, list};
 
 /// The small tables.
-pub const TABLES: &[Table] = &[Table::new(
-    "blocked",
-    Ownership::Cascade("owner"),
-    Transfer::WithAccounts,
-    &[("owner", Type::Integer), ("jid", Type::Text)],
-)
-.with_long_key("jid")];
+pub const TABLES: &[Table] = &[
+    Table::new(
+        "blocked",
+        Ownership::Cascade("owner"),
+        Transfer::WithAccounts,
+        &[("owner", Type::Integer), ("jid", Type::Text)],
+    )
+    .with_long_key("jid"),
+    Table::new(
+        "former_id",
+        Ownership::Cascade("owner"),
+        Transfer::ByRowid,
+        &[
+            ("owner", Type::Integer),
+            ("id", Type::Integer),
+            ("hash", Type::Integer),
+        ],
+    ),
+];
 
 const BLOCKED: &str = "SELECT jid FROM blocked WHERE owner = $1 ORDER BY jid";
 
 impl<S: SqlReader> SmallTables for SqlReads<S> {
     fn blocked(&self, owner: AccountNumber) -> StoreFut<'_, Vec<Jid>> {
         self.all(BLOCKED, [Number(owner.0)], SqlRow::jid)
+    }
+
+    fn former_ids(&self, owner: AccountNumber, hash: FormerIdHash) -> StoreFut<'_, Vec<MessageId>> {
+        // `id + 0` keeps the planner from scanning the owner's rows in the order of the primary key.
+        let sql =
+            "SELECT id FROM former_id WHERE owner = $1 AND hash = $2 ORDER BY id + 0 LIMIT 16";
+        self.all(sql, [owner.0, hash.0].map(Number), |row| {
+            row.number().map(MessageId)
+        })
     }
 }
 

@@ -302,6 +302,12 @@ impl Sqlite {
     }
 
     async fn first_at(&self, time: Millis) -> Result<u64, StoreError> {
+        if let Some(id) = self
+            .import_border
+            .and_then(|border| border.first_id_at(time))
+        {
+            return Ok(id.0);
+        }
         let row: Option<(i64,)> = self
             .one(sqlx::query_as(FIRST_AT).bind(format_utc(time)))
             .await?;

@@ -84,6 +84,8 @@ pub async fn purge(
         .bind(i64::from(limit))
         .bind(format_utc(before));
     let found: String = read.fetch_one(&mut *connection).await?;
+    let forget = sqlx::query(FROM_FORMER_ID).bind(&found);
+    forget.execute(&mut *connection).await?;
     delete_oldest(connection, found).await
 }
 
@@ -180,6 +182,7 @@ pub const FROM_WAITING: &str =
     "DELETE FROM waiting WHERE (owner, id) IN (SELECT value ->> 0, value ->> 1 FROM json_each(?))";
 pub const FROM_ARCHIVE: &str =
     "DELETE FROM archive WHERE (owner, id) IN (SELECT value ->> 0, value ->> 1 FROM json_each(?))";
+const FROM_FORMER_ID: &str = "DELETE FROM former_id WHERE (owner, id) IN (SELECT value ->> 0, value ->> 1 FROM json_each(?))";
 pub const FROM_MESSAGE: &str = "DELETE FROM message WHERE id IN (SELECT value FROM json_each(?))";
 pub const OWNERS_OF: &str = "SELECT json_group_array(json_array(id, hex(owners)))
     FROM message WHERE id IN (SELECT value FROM json_each(?))";

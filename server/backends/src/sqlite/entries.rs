@@ -95,6 +95,19 @@ pub struct Inserts<Row: 'static, const COLUMNS: usize> {
 }
 
 impl<Row: Copy, const COLUMNS: usize> Inserts<Row, COLUMNS> {
+    /// Inserts all rows, in batches of the largest size.
+    pub async fn insert_all(
+        &'static self,
+        connection: &mut SqliteConnection,
+        rows: &[Row],
+    ) -> Result<(), sqlx::Error> {
+        for rows in rows.chunks(*SLICE_ROWS.end()) {
+            self.insert_batch(connection, rows, &mut 0, rows.len())
+                .await?;
+        }
+        Ok(())
+    }
+
     /// Inserts up to `at_most` rows after the first `made`, and advances `made`. Returns false if
     /// no rows were left.
     pub async fn insert_batch(

@@ -51,6 +51,7 @@ impl Export {
         }
         let lock = open::lock_for_tool(&options.path)?;
         let mut connection = open::open(options, &named).await?;
+        super::importer::refuse_unfinished(&mut connection, options, &named).await?;
         super::replica::state::check_complete(&mut connection, &options.path, &named).await?;
         let start = load::load(&mut connection, &named).await?;
         let last_message = start.next.0 - 1;

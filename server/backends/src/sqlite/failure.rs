@@ -54,6 +54,14 @@ impl ErrorContext {
         self.counted(self.classify(error))
     }
 
+    pub fn failure(&self, failure: WriteFailure) -> StoreError {
+        match failure {
+            WriteFailure::Refused(error) => error,
+            WriteFailure::Damaged(row) => self.damaged(row),
+            WriteFailure::Broken(error) => self.error(&error),
+        }
+    }
+
     pub fn damaged(&self, why: impl std::fmt::Display) -> StoreError {
         self.counted(self.damage(why))
     }

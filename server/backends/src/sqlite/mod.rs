@@ -22,6 +22,7 @@ mod expiry;
 #[cfg(feature = "postgres")]
 pub(crate) mod export;
 mod failure;
+mod importer;
 mod load;
 mod logouts;
 mod maintenance;
@@ -61,6 +62,7 @@ use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore, mpsc, oneshot};
 
 use crate::sql::executor::SqlReads;
+use crate::sql::import::{ImportBorder, status};
 use apply::Change;
 use credentials::RecentCredentials;
 use executor::PooledReader;
@@ -103,6 +105,7 @@ pub struct Sqlite {
     gate: Option<Arc<OutboxGate>>,
     leases: LocalLeases,
     nodes: LocalNodes,
+    import_border: Option<ImportBorder>,
 }
 
 impl Sqlite {
@@ -115,9 +118,22 @@ impl Sqlite {
         let named = ErrorContext::new(&options.path, options.watch.clone());
         let lock = open::lock(&options.path)?;
         let mut connection = open::open(&options, &named).await?;
+        importer::refuse_unfinished(&mut connection, &options, &named).await?;
         if !options.is_replica {
             replica::state::leave_cluster(&mut connection, &options.path, &named).await?;
         }
+        Sqlite::start(options, named, lock, connection).await
+    }
+
+    /// Loads the state of an open file, and starts the writer on `connection`.
+    async fn start(
+        options: Options,
+        named: ErrorContext,
+        lock: open::Lock,
+        mut connection: sqlx::SqliteConnection,
+    ) -> Result<Sqlite, StoreError> {
+        let import_border = status::read_border(&mut connection).await;
+        let import_border = import_border.map_err(|failure| named.failure(failure))?;
         let replica = replica::state::read(&mut connection).await;
         let replica = Arc::new(Mutex::new(replica.map_err(|error| named.error(&error))?));
         let start = load::load(&mut connection, &named).await?;
@@ -175,6 +191,7 @@ impl Sqlite {
             leases: LocalLeases::default(),
             nodes: LocalNodes::default(),
             gate,
+            import_border,
         })
     }
 

@@ -185,6 +185,7 @@ fn lock_or_advise(path: &Path, advice: &str) -> Result<Lock, StoreError> {
 pub async fn open(options: &Options, named: &ErrorContext) -> Result<SqliteConnection, StoreError> {
     let path = &options.path;
     check_disk(options)?;
+    refuse_foreign_untouched(options).await?;
     make_private(path).map_err(|error| {
         StoreError::Unavailable(format!(
             "{} cannot be opened for writing: {error}",
@@ -256,25 +257,51 @@ fn make_private(path: &Path) -> std::io::Result<()> {
     file.sync_all()
 }
 
+/// Rejects another program's database before its permissions and journal mode are changed. Errors are
+/// left for [`check`] to report.
+async fn refuse_foreign_untouched(options: &Options) -> Result<(), StoreError> {
+    // The application id is at offset 68 (https://www.sqlite.org/fileformat.html).
+    let mut header = [0; 72];
+    let read = File::open(&options.path).and_then(|mut file| file.read_exact(&mut header));
+    if read.is_err() || header.ends_with(&(APPLICATION_ID as u32).to_be_bytes()) {
+        return Ok(());
+    }
+    // The current header of a new database may still be in its WAL.
+    let Ok(mut connection) = options.connect_to_read().await else {
+        return Ok(());
+    };
+    let found = is_foreign(&mut connection).await;
+    let _ = sqlx::Connection::close(connection).await;
+    match found {
+        Ok(true) => Err(foreign_database(&options.path)),
+        Ok(false) | Err(_) => Ok(()),
+    }
+}
+
+async fn is_foreign(connection: &mut SqliteConnection) -> Result<bool, sqlx::Error> {
+    let sql = "SELECT application_id <> ? AND EXISTS (SELECT 1 FROM sqlite_schema) FROM pragma_application_id";
+    sqlx::query_scalar(sql)
+        .bind(APPLICATION_ID)
+        .fetch_one(connection)
+        .await
+}
+
+fn foreign_database(path: &Path) -> StoreError {
+    StoreError::Unavailable(format!(
+        "{} is a database of another program: set storage.sqlite.path to another file; `meerkatctl import` can \
+         move the data of another XMPP server there",
+        path.display()
+    ))
+}
+
 async fn check(
     connection: &mut SqliteConnection,
     path: &Path,
     named: &ErrorContext,
 ) -> Result<(), StoreError> {
     let error = |error: sqlx::Error| named.error(&error);
-    let application: i64 = sqlx::query_scalar("PRAGMA application_id")
-        .fetch_one(&mut *connection)
-        .await
-        .map_err(error)?;
-    let tables: i64 = sqlx::query_scalar("SELECT count(*) FROM sqlite_schema")
-        .fetch_one(&mut *connection)
-        .await
-        .map_err(error)?;
-    if application != APPLICATION_ID && tables > 0 {
-        let path = path.display();
-        return Err(StoreError::Unavailable(format!(
-            "{path} is a database of another program: set storage.sqlite.path to another file"
-        )));
+    if is_foreign(connection).await.map_err(error)? {
+        return Err(foreign_database(path));
     }
     // On a file system without shared memory, SQLite silently stays in its previous journal mode.
     let mode: String = sqlx::query_scalar("PRAGMA journal_mode")

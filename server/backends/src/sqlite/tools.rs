@@ -141,6 +141,11 @@ pub async fn check(options: &Options) -> Result<Vec<String>, StoreError> {
             findings.push(format!("{count} {what}"));
         }
     }
+    // The messages of an interrupted import count as missing while they are staged.
+    if !findings.is_empty() {
+        let checked = super::importer::refuse_unfinished(&mut connection, options, &named).await;
+        findings.extend(checked.err().map(|error| error.reason()));
+    }
     Ok(findings)
 }
 

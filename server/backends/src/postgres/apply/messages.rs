@@ -60,6 +60,7 @@ pub async fn purge(
         "SELECT FROM message WHERE id = ANY ($2) AND $1 IS NOT NULL ORDER BY id FOR UPDATE",
         "UPDATE waiting SET bond = 1 WHERE owner = $1 AND id = ANY ($2) AND bond = 2",
         "DELETE FROM archive WHERE owner = $1 AND id = ANY ($2)",
+        "DELETE FROM former_id WHERE owner = $1 AND id = ANY ($2)",
         "SELECT meerkat_sweep($2) WHERE $1 IS NOT NULL",
     ] {
         sqlx::query(sql)

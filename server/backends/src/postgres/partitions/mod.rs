@@ -16,6 +16,7 @@
 mod ddl;
 mod dropping;
 mod missed;
+pub mod past;
 mod splitting;
 
 use std::time::Duration;
@@ -96,9 +97,9 @@ pub async fn maintain(
                 .bind(partition.first)
                 .bind(partition.upper_bound)
         };
-        if !is_expired(pool, &partition, keep).await?
-            && pool.one(unarchived).await? != Some((true,))
-        {
+        if is_expired(pool, &partition, keep).await? {
+            past::forget_former_ids(pool, partition.upper_bound).await?;
+        } else if pool.one(unarchived).await? != Some((true,)) {
             break;
         }
         report.still_queued += drop_partition(pool, &partition, lease).await?;

@@ -1,0 +1,219 @@
+//! The [`Importer`] of both databases (docs/development/design/import.md). It has a connection of
+//! its own, beside those of the open store.
+
+mod append;
+mod numbering;
+mod owners;
+pub mod status;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use meerkat_base::future::Fut;
+use meerkat_storage::import::{
+    Appended, ImportBatch, ImportCounts, ImportTarget, ImportedMessage, ImportedOwner, Importer,
+};
+use meerkat_storage::{AccountNumber, Finish, MessageId, RosterItem, Store, StoreError, StoreFut};
+use tokio::sync::Mutex;
+use tokio::time::timeout;
+
+use super::executor::SqlTransaction;
+use super::value::{InvalidRow, SqlRow, SqlValue};
+pub use numbering::ImportBorder;
+
+/// The time limit for one transaction, which may count or delete millions of rows.
+pub const TRANSACTION_TIMEOUT: Duration = Duration::from_secs(30 * 60);
+const CLOSE_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// The future of some statements on a connection.
+pub type Statements<'a, C, T> = Fut<'a, Result<T, <C as SqlTransaction>::Failure>>;
+
+/// The parts of an import that differ between the databases.
+pub trait ImportConnection: SqlTransaction + Sized + 'static {
+    /// Names the database in errors.
+    type Context: Send + Sync;
+
+    /// Starts a transaction that writes.
+    const BEGIN: &'static str;
+    /// Selects whether the table `meerkat_import` exists.
+    const IS_UNFINISHED: &'static str;
+    /// Prepares an empty database, and creates `import_archive (owner, last, checkpoint)`.
+    const SET_UP: &'static [&'static str];
+    /// Makes the ids of saved messages continue after `$1`.
+    const RESERVE_IDS: &'static str;
+    /// Inserts a JSON array of `[owner, id, hash]`.
+    const INSERT_FORMER_IDS: &'static str;
+    /// Inserts a JSON array of roster rows, whose requests are in hexadecimal.
+    const INSERT_CONTACTS: &'static str;
+    /// Deletes the archive of `$1` from the tables that only this database has.
+    const CLEAR_ARCHIVE: &'static [&'static str];
+    /// Runs at the end of the import.
+    const FINISH: &'static str;
+
+    /// Converts a failure to an error for the operator.
+    fn error(context: &Self::Context, failure: Self::Failure) -> StoreError;
+    /// Prepares the tables for ids from `lowest` on.
+    fn prepare_ids(&mut self, _lowest: MessageId) -> Statements<'_, Self, ()> {
+        Box::pin(async { Ok(()) })
+    }
+    /// Inserts messages, which are sorted by owner and id, and their entries.
+    fn insert_messages(
+        &mut self,
+        rows: Vec<(MessageId, ImportedMessage)>,
+    ) -> Statements<'_, Self, ()>;
+    /// Returns ascending ids that divide the staged messages into transactions.
+    fn staged_bounds(&mut self) -> Statements<'_, Self, Vec<MessageId>> {
+        Box::pin(async { Ok(Vec::new()) })
+    }
+    /// Moves the staged messages up to an id into `message`.
+    fn move_staged(&mut self, _up_to: MessageId) -> Statements<'_, Self, ()> {
+        Box::pin(async { Ok(()) })
+    }
+    /// Closes the connection.
+    fn disconnect(self) -> Fut<'static, ()>;
+}
+
+/// Combines an open store with the connection on which [`status::begin`] has run.
+pub async fn target<C: ImportConnection>(
+    store: Arc<dyn Store>,
+    connection: C,
+    context: C::Context,
+    border: ImportBorder,
+) -> Result<ImportTarget, StoreError> {
+    // Earlier releases would neither notice an unfinished import nor understand former ids.
+    store.finish_schema(Finish::Now).await?;
+    let importer = Box::new(SqlImporter {
+        store: store.clone(),
+        connection: Mutex::new(Some(connection)),
+        context,
+        border,
+    });
+    Ok(ImportTarget { store, importer })
+}
+
+struct SqlImporter<C: ImportConnection> {
+    store: Arc<dyn Store>,
+    /// A transaction takes the connection out, so that cancelling it closes the connection. It is
+    /// never reopened, because in PostgreSQL it holds the lock that excludes other imports.
+    connection: Mutex<Option<C>>,
+    context: C::Context,
+    border: ImportBorder,
+}
+
+impl<C: ImportConnection> SqlImporter<C> {
+    fn transaction<T: Send + 'static>(
+        &self,
+        body: impl for<'c> FnOnce(&'c mut C) -> Statements<'c, C, T> + Send + 'static,
+    ) -> StoreFut<'_, T> {
+        Box::pin(async move {
+            let mut slot = self.connection.lock().await;
+            let mut sql = slot.take().ok_or_else(StoreError::closed)?;
+            let statements = async {
+                sql.run(C::BEGIN, &[]).await?;
+                let outcome = body(&mut sql).await;
+                let end = if outcome.is_ok() {
+                    "COMMIT"
+                } else {
+                    "ROLLBACK"
+                };
+                let ended = sql.run(end, &[]).await;
+                outcome.and_then(|value| ended.map(|_| value))
+            };
+            let Ok(outcome) = timeout(TRANSACTION_TIMEOUT, statements).await else {
+                let seconds = TRANSACTION_TIMEOUT.as_secs();
+                let why = format!("the target database did not answer within {seconds} s");
+                return Err(StoreError::Unavailable(why));
+            };
+            *slot = Some(sql);
+            outcome.map_err(|failure| C::error(&self.context, failure))
+        })
+    }
+}
+
+impl<C: ImportConnection> Importer for SqlImporter<C> {
+    fn border(&self) -> MessageId {
+        self.border.0
+    }
+
+    fn append(&self, batch: ImportBatch) -> StoreFut<'_, Appended> {
+        let border = self.border;
+        let oldest = batch.messages.iter().map(|message| message.time).min();
+        Box::pin(async move {
+            if let Some(oldest) = oldest {
+                let lowest = border.next_id(None, oldest, 0);
+                self.transaction(move |sql| sql.prepare_ids(lowest)).await?;
+            }
+            self.transaction(move |sql| Box::pin(append::append(sql, border, batch)))
+                .await
+        })
+    }
+
+    fn flush(&self) -> StoreFut<'_, ()> {
+        Box::pin(async {
+            let bounds = self.transaction(C::staged_bounds).await?;
+            for bound in bounds {
+                self.transaction(move |sql| sql.move_staged(bound)).await?;
+            }
+            Ok(())
+        })
+    }
+
+    fn put_contacts(&self, contacts: Vec<(AccountNumber, RosterItem)>) -> StoreFut<'_, ()> {
+        self.transaction(move |sql| Box::pin(owners::put_contacts(sql, contacts)))
+    }
+
+    fn owners(&self, after: AccountNumber, limit: usize) -> StoreFut<'_, Vec<ImportedOwner>> {
+        self.transaction(move |sql| Box::pin(owners::page(sql, after, limit)))
+    }
+
+    fn clear_archive(&self, owner: AccountNumber) -> StoreFut<'_, ()> {
+        self.transaction(move |sql| Box::pin(owners::clear_archive(sql, owner)))
+    }
+
+    fn clear_state(&self) -> StoreFut<'_, ()> {
+        Box::pin(async {
+            // Queued messages may still be staged.
+            self.flush().await?;
+            self.transaction(|sql| Box::pin(owners::clear_state(sql)))
+                .await
+        })
+    }
+
+    fn counts(&self) -> StoreFut<'_, ImportCounts> {
+        self.transaction(|sql| Box::pin(owners::counts(sql)))
+    }
+
+    fn finish(&self) -> StoreFut<'_, ()> {
+        Box::pin(async {
+            self.flush().await?;
+            self.transaction(|sql| Box::pin(status::finish(sql))).await
+        })
+    }
+
+    fn close(&self) -> Fut<'_, ()> {
+        Box::pin(async {
+            let connection = self.connection.lock().await.take();
+            if let Some(connection) = connection {
+                // Everything is committed, so a connection that hangs can be dropped.
+                let _ = timeout(CLOSE_TIMEOUT, connection.disconnect()).await;
+            }
+            self.store.close().await;
+        })
+    }
+}
+
+async fn one_row<C: SqlTransaction>(
+    sql: &mut C,
+    statement: &str,
+    values: &[SqlValue],
+) -> Result<SqlRow, C::Failure> {
+    let row = sql.rows(statement, values).await?.pop();
+    Ok(row.ok_or(InvalidRow::Missing)?)
+}
+
+async fn run_all<C: SqlTransaction>(sql: &mut C, statements: &[&str]) -> Result<(), C::Failure> {
+    for statement in statements {
+        sql.run(statement, &[]).await?;
+    }
+    Ok(())
+}

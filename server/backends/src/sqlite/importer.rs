@@ -1,0 +1,237 @@
+//! SQLite's part of an import from another server (`sql/import`).
+//!
+//! Messages arrive by owner, but `message` is ordered by time, so inserting them directly would
+//! rewrite a page for each. They are *staged* in `import_message` instead, in sorted batches, which
+//! a flush merges. The merge reuses the pages that it frees, so the file does not double.
+
+use std::sync::Arc;
+
+use meerkat_base::future::Fut;
+use meerkat_storage::import::{ImportTarget, ImportedMessage};
+use meerkat_storage::{MessageId, StoreError, StoreFut};
+use sqlx::{AssertSqlSafe, Connection, SqliteConnection};
+use xmpp_core::date::format_utc;
+
+use super::delete::secure_delete_on;
+use super::entries::{INTO_ARCHIVE, INTO_RUNS, INTO_WAITING, runs_of};
+use super::failure::{ErrorContext, WriteFailure};
+use super::packed::pack_owners;
+use super::unindexed_tail::Entry;
+use super::{Options, Sqlite, open, replica, writer};
+use crate::sql::import::{self, ImportBorder, ImportConnection, Statements, status};
+
+/// The number of messages that one statement stages.
+const INSERT_ROWS: usize = 256;
+/// A flush samples one staged message in this many, and moves this many samples' worth at a time.
+const SAMPLING: usize = 256;
+
+/// The *segment* of an id: 32,768 consecutive serial numbers. Appends change only the end of an
+/// index that starts with it.
+macro_rules! segment {
+    () => {
+        "(id & 4294967295) >> 15"
+    };
+}
+
+/// Selects the staged messages up to the id ?1, with one seek for each segment.
+macro_rules! staged {
+    () => {
+        "WITH RECURSIVE segments (number) AS (
+            SELECT min(segment) FROM import_message
+            UNION ALL SELECT number + 1 FROM segments WHERE number < (SELECT max(segment) FROM import_message)
+        ), staged AS MATERIALIZED (
+            SELECT place FROM import_message WHERE segment IN segments AND id <= ?1 ORDER BY id LIMIT -1
+        ) "
+    };
+}
+
+/// The messages of accounts that were removed meanwhile are dropped. `OR FAIL` spares a statement
+/// journal; an error rolls back the whole transaction anyway.
+const MOVE: [&str; 2] = [
+    concat!(
+        staged!(),
+        "INSERT OR FAIL INTO message (id, time, owners, stanza)
+         SELECT id, time, owners, stanza FROM staged CROSS JOIN import_message USING (place)
+         CROSS JOIN account ON account.number = owner"
+    ),
+    concat!(
+        staged!(),
+        "DELETE FROM import_message WHERE place IN staged"
+    ),
+];
+
+impl Sqlite {
+    /// Opens the database for a pass of an import. See `Backend::open_for_import`.
+    pub fn open_for_import(options: Options) -> StoreFut<'static, ImportTarget> {
+        Box::pin(open_target(Options {
+            outbox: None,
+            // The index advances by id, so the server builds it after the import.
+            full_text: false,
+            // The store's writer and the importer wait for each other.
+            busy_timeout: import::TRANSACTION_TIMEOUT,
+            ..options
+        }))
+    }
+}
+
+async fn open_target(options: Options) -> Result<ImportTarget, StoreError> {
+    let named = ErrorContext::new(&options.path, options.watch.clone());
+    let lock = open::lock_for_tool(&options.path)?;
+    let mut connection = open::open(&options, &named).await?;
+    let begun = begin(&mut connection, &options, &named).await;
+    let border = begun.map_err(|failure| named.failure(failure))?;
+    let second = options.connect().await;
+    let second = second.map_err(|error| named.error(&error))?;
+    let store = Sqlite::start(options, named.clone(), lock, second).await?;
+    import::target(Arc::new(store), connection, named, border).await
+}
+
+async fn begin(
+    connection: &mut SqliteConnection,
+    options: &Options,
+    named: &ErrorContext,
+) -> Result<ImportBorder, WriteFailure> {
+    // No copy of a message may remain in a freed page, where removing its account would miss it.
+    secure_delete_on(connection).await?;
+    let place = options.path.display().to_string();
+    let mut transaction = connection.begin_with("BEGIN IMMEDIATE").await?;
+    let border = status::begin(&mut *transaction, &place, writer::time()).await?;
+    replica::state::leave_cluster(&mut transaction, &options.path, named).await?;
+    transaction.commit().await?;
+    Ok(border)
+}
+
+/// Rejects a file with an unfinished import.
+pub async fn refuse_unfinished(
+    connection: &mut SqliteConnection,
+    options: &Options,
+    named: &ErrorContext,
+) -> Result<(), StoreError> {
+    let place = options.path.display().to_string();
+    let checked = status::refuse_unfinished(connection, &place).await;
+    checked.map_err(|failure| named.failure(failure))
+}
+
+impl ImportConnection for SqliteConnection {
+    type Context = ErrorContext;
+
+    const BEGIN: &'static str = "BEGIN IMMEDIATE";
+    const IS_UNFINISHED: &'static str =
+        "SELECT EXISTS (SELECT 1 FROM sqlite_schema WHERE name = 'meerkat_import')";
+    const SET_UP: &'static [&'static str] = &[
+        "CREATE TABLE import_archive (owner INTEGER PRIMARY KEY, last INTEGER, checkpoint BLOB) STRICT",
+        concat!(
+            "CREATE TABLE import_message (
+                place INTEGER PRIMARY KEY, id INTEGER, segment INTEGER AS (",
+            segment!(),
+            ") STORED, owner INTEGER, time TEXT, owners BLOB, stanza BLOB) STRICT"
+        ),
+        "CREATE INDEX import_message_by_id ON import_message (segment, id)",
+    ];
+    const RESERVE_IDS: &'static str = "UPDATE progress SET indexed = max(indexed, $1), dead = x''";
+    const INSERT_FORMER_IDS: &'static str = "INSERT INTO former_id (owner, id, hash)
+        SELECT value ->> 0, value ->> 1, value ->> 2 FROM json_each($1)";
+    const INSERT_CONTACTS: &'static str =
+        "INSERT INTO roster (owner, contact, name, groups, subscription, ask, approved, request, listed, changed)
+         SELECT value ->> 0, value ->> 1, value ->> 2, value ->> 3, value ->> 4, value ->> 5, value ->> 6,
+             unhex(value ->> 7), value ->> 8, 0
+         FROM json_each($1) WHERE true ON CONFLICT DO NOTHING";
+    const CLEAR_ARCHIVE: &'static [&'static str] = &[
+        concat!(
+            "DELETE FROM import_message WHERE place IN (SELECT place FROM (SELECT id, ",
+            segment!(),
+            " AS segment FROM archive WHERE owner = $1) CROSS JOIN import_message USING (segment, id))"
+        ),
+        "DELETE FROM run WHERE owner = $1",
+    ];
+    const FINISH: &'static str = "DROP TABLE import_message";
+
+    fn error(context: &ErrorContext, failure: WriteFailure) -> StoreError {
+        context.failure(failure)
+    }
+
+    fn insert_messages(
+        &mut self,
+        mut rows: Vec<(MessageId, ImportedMessage)>,
+    ) -> Statements<'_, Self, ()> {
+        Box::pin(async move {
+            insert_entries(self, &rows).await?;
+            rows.sort_unstable_by_key(|row| row.0);
+            for rows in rows.chunks(INSERT_ROWS) {
+                stage(self, rows).await?;
+            }
+            Ok(())
+        })
+    }
+
+    fn staged_bounds(&mut self) -> Statements<'_, Self, Vec<MessageId>> {
+        Box::pin(async move {
+            let sample =
+                "SELECT id FROM import_message INDEXED BY import_message_by_id WHERE place % ? = 0";
+            let sample = sqlx::query_scalar(sample).bind(SAMPLING as i64);
+            let mut ids: Vec<i64> = sample.fetch_all(self).await?;
+            ids.sort_unstable();
+            let bounds = ids.into_iter().step_by(SAMPLING).chain([i64::MAX]);
+            Ok(bounds.map(|id| MessageId(id as u64)).collect())
+        })
+    }
+
+    fn move_staged(&mut self, up_to: MessageId) -> Statements<'_, Self, ()> {
+        Box::pin(async move {
+            for sql in MOVE {
+                let statement = sqlx::query(sql).bind(up_to.0 as i64);
+                statement.execute(&mut *self).await?;
+            }
+            Ok(())
+        })
+    }
+
+    fn disconnect(self) -> Fut<'static, ()> {
+        Box::pin(async move { drop(self.close().await) })
+    }
+}
+
+async fn insert_entries(
+    connection: &mut SqliteConnection,
+    rows: &[(MessageId, ImportedMessage)],
+) -> Result<(), sqlx::Error> {
+    let mut archived = Vec::new();
+    let mut queued = Vec::new();
+    for (id, ImportedMessage { owner, .. }) in rows {
+        let entry = |flag| Entry {
+            owner: owner.account,
+            id: *id,
+            flag,
+            peer: owner.peer,
+        };
+        if owner.role.archived {
+            archived.push(entry(owner.role.sent));
+        } else {
+            queued.push(entry(true));
+        }
+    }
+    INTO_WAITING.insert_all(connection, &queued).await?;
+    INTO_ARCHIVE.insert_all(connection, &archived).await?;
+    INTO_RUNS.insert_all(connection, &runs_of(&archived)).await
+}
+
+async fn stage(
+    connection: &mut SqliteConnection,
+    rows: &[(MessageId, ImportedMessage)],
+) -> Result<(), sqlx::Error> {
+    let values = vec!["(?,?,?,?,?)"; rows.len()].join(",");
+    let sql =
+        format!("INSERT INTO import_message (id, owner, time, owners, stanza) VALUES {values}");
+    let mut insert = sqlx::query(AssertSqlSafe(sql)).persistent(rows.len() == INSERT_ROWS);
+    for (id, message) in rows {
+        let mut owners = Vec::new();
+        pack_owners(&[message.owner], &mut owners);
+        insert = insert
+            .bind(id.0 as i64)
+            .bind(message.owner.account.0 as i64)
+            .bind(format_utc(message.time))
+            .bind(owners)
+            .bind(&*message.stanza);
+    }
+    insert.execute(connection).await.map(drop)
+}
