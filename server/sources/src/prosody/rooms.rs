@@ -1,0 +1,162 @@
+//! MUC rooms. A room's document has its settings in `_data`, which omits the defaults.
+
+use std::collections::HashMap;
+
+use super::field::Field;
+use super::storage::{Document, Host};
+use crate::lua::Value;
+use crate::record::{FormFields, Record, Room, RoomMember, RoomProtocol, RoomSubject};
+use crate::{RecordSink, RowError, SourceError};
+
+/// Prosody's name and the form's name of each text.
+const TEXTS: [(&str, &str); 4] = [
+    ("name", "roomname"),
+    ("description", "roomdesc"),
+    ("language", "lang"),
+    ("password", "roomsecret"),
+];
+/// The same for the switches that are off by default.
+const SWITCHES: [(&str, &str); 6] = [
+    ("persistent", "persistentroom"),
+    ("members_only", "membersonly"),
+    ("moderated", "moderatedroom"),
+    ("changesubject", "changesubject"),
+    ("allow_member_invites", "allowinvites"),
+    ("password", "passwordprotectedroom"),
+];
+const ROLES: [&str; 3] = ["moderator", "participant", "visitor"];
+
+pub fn read(host: &Host, sink: &mut dyn RecordSink) -> Result<(), SourceError> {
+    host.read_documents("config", "rooms", sink, |document| {
+        let data = document.root.get("_data");
+        if data.get("destroyed").is_true() || data.get("locked").is_true() {
+            return document.skip(
+                "rooms",
+                "the room was destroyed, or its creation was not completed",
+            );
+        }
+        if matches!(data.get("allow_pm").text(), Ok("affiliated" | "members")) {
+            let reason = "private messages are restricted to moderators instead of members";
+            document.lose("room settings", reason)?;
+        }
+        let members = members(document)?;
+        let room = config(data).and_then(|config| {
+            Ok(Record::Room(Box::new(Room {
+                jid: document.owner.clone(),
+                protocol: RoomProtocol::Muc(config),
+                subject: subject(data)?,
+                members,
+                vcard: None,
+            })))
+        });
+        document.emit(room)
+    })
+}
+
+fn config(data: Field) -> Result<FormFields, RowError> {
+    // The defaults would open a room whose settings are damaged.
+    if !matches!(data.value, Value::Table(_)) {
+        return Err(data.unexpected("a table"));
+    }
+    let mut fields = FormFields::new();
+    let mut set = |name: &str, values: &[&str]| {
+        let values = values.iter().map(|value| (*value).to_owned());
+        fields.insert(format!("muc#roomconfig_{name}"), values.collect());
+    };
+    let switch = |is_on| if is_on { ["1"] } else { ["0"] };
+    for (key, name) in TEXTS {
+        set(
+            name,
+            &[data.get(key).optional(Field::text)?.unwrap_or_default()],
+        );
+    }
+    for (key, name) in SWITCHES {
+        set(
+            name,
+            &switch(data.get(key).is_true() && !data.get(key).is("")),
+        );
+    }
+    set("publicroom", &switch(!data.get("hidden").is_true()));
+    if let Value::Boolean(is_on) = data.get("archiving").value {
+        set("enablearchiving", &switch(*is_on));
+    }
+    set(
+        "whois",
+        &[data
+            .get("whois")
+            .optional(Field::text)?
+            .unwrap_or("moderators")],
+    );
+    set("allowpm", &[private_message_senders(data)?]);
+    // Prosody grants the member list by affiliation, and never by role.
+    set("getmemberlist", &[]);
+    let broadcast = data.get("presence_broadcast");
+    let is_broadcast = |role: &&str| !broadcast.is_true() || broadcast.get(role).is_true();
+    set(
+        "presencebroadcast",
+        &Vec::from_iter(ROLES.into_iter().filter(is_broadcast)),
+    );
+    Ok(fields)
+}
+
+fn private_message_senders(data: Field) -> Result<&'static str, RowError> {
+    Ok(match data.get("allow_pm").optional(Field::text)? {
+        None | Some("visitor" | "everyone") => "anyone",
+        Some("participant" | "participants") => "participants",
+        Some("none") => "none",
+        Some(_) => "moderators",
+    })
+}
+
+fn subject(data: Field) -> Result<Option<RoomSubject>, RowError> {
+    let author = data.get("subject_from").optional(Field::text)?;
+    let text = data.get("subject").optional(Field::string)?;
+    Ok(text.map(|text| RoomSubject {
+        text,
+        nick: author.and_then(|jid| Some(jid.split_once('/')?.1.to_owned())),
+        time: data.get("subject_time").time().ok(),
+    }))
+}
+
+/// The affiliations are beside `_data`, or in `_affiliations` if Prosody 0.10 saved the room.
+fn members(document: &mut Document) -> Result<Vec<RoomMember>, SourceError> {
+    let root = document.root;
+    let details = document.convert_entries(
+        "reserved nicks",
+        root.get("_affiliation_data"),
+        |jid, data| Ok((jid.text()?, data)),
+    )?;
+    for _ in details
+        .iter()
+        .filter(|(_, data)| data.get("hats").is_true())
+    {
+        document.lose(
+            "hats",
+            "hats (XEP-0317) are not imported; assign them again",
+        )?;
+    }
+    let details: HashMap<_, _> = details.into_iter().collect();
+    let table = Some(root.get("_affiliations"))
+        .filter(|old| old.is_true())
+        .unwrap_or(root);
+    let members = document.convert_entries("room affiliations", table, |jid, affiliation| {
+        let key = jid.text()?;
+        let is_setting = key.starts_with('_') && !key.contains('@');
+        let is_occupant = key.contains('/');
+        if is_setting || is_occupant || affiliation.is("none") {
+            return Ok(None);
+        }
+        let detail = |name| {
+            details
+                .get(key)
+                .map_or(Ok(None), |data| data.get(name).optional(Field::string))
+        };
+        Ok(Some(RoomMember {
+            jid: jid.bare_jid()?,
+            affiliation: affiliation.string()?,
+            nick: detail("reserved_nickname")?,
+            reason: detail("reason")?,
+        }))
+    })?;
+    Ok(members.into_iter().flatten().collect())
+}
