@@ -103,6 +103,20 @@ impl Element {
         }
     }
 
+    /// Removes an attribute without prefix.
+    pub fn remove_attribute(&mut self, name: &str) {
+        self.attributes
+            .retain(|attribute| attribute.namespace.is_some() || *attribute.name != *name);
+    }
+
+    /// Removes the child elements for which `keep` returns false.
+    pub fn retain(&mut self, mut keep: impl FnMut(&Element) -> bool) {
+        self.nodes.retain(|node| match node {
+            Node::Element(element) => keep(element),
+            Node::Text(_) => true,
+        });
+    }
+
     /// Appends a child element in place.
     pub fn push(&mut self, child: Element) {
         self.nodes.push(Node::Element(child));
@@ -119,8 +133,7 @@ impl Element {
 
     /// Removes all children of that name.
     pub fn remove(&mut self, name: &str, ns: &str) {
-        self.nodes
-            .retain(|node| !matches!(node, Node::Element(element) if element.is(name, ns)));
+        self.retain(|element| !element.is(name, ns));
     }
 }
 
@@ -215,7 +228,12 @@ impl Element {
     /// Parses one standalone element, which may be surrounded by white space. Applies the same
     /// checks as a stream's scanner, except for the size.
     pub fn parse(xml: &[u8]) -> Result<Element, StreamError> {
-        Element::parse_in(super::read::standalone_text(xml)?, "")
+        Element::parse_with_default(xml, "")
+    }
+
+    /// Like [`Element::parse`], but an element without `xmlns` is in the namespace `default_ns`.
+    pub fn parse_with_default(xml: &[u8], default_ns: &str) -> Result<Element, StreamError> {
+        Element::parse_in(super::read::standalone_text(xml)?, default_ns)
     }
 
     /// Like `parse`, with `parent_ns` as the default namespace.
