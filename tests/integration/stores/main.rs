@@ -6,6 +6,7 @@ mod equivalence;
 mod expiry;
 mod files;
 mod fixture;
+mod import;
 mod items;
 mod leases;
 mod messages;
