@@ -1,0 +1,60 @@
+//! Brings an archived message into the form in which ejabberd returns it.
+
+use xmpp_core::{Element, Jid, ns};
+
+use crate::record::{ArchiveKind, ArchiveSummary, ArchivedMessage};
+use crate::{RowError, value};
+
+pub const ARCHIVED_MESSAGES: &str = "archived messages";
+
+/// A row of an archive.
+pub struct StoredMessage<'a> {
+    pub id: String,
+    pub microseconds: u64,
+    pub stanza: Element,
+    /// The other party or, in a room, the real sender. It may be empty.
+    pub peer: &'a str,
+    /// The sender's nick in a room. It is empty if the room itself sent the message.
+    pub nick: &'a str,
+}
+
+impl StoredMessage<'_> {
+    pub fn into_archived(mut self, archive: &ArchiveSummary) -> Result<ArchivedMessage, RowError> {
+        if !self.stanza.is("message", ns::CLIENT) {
+            return Err(RowError::unexpected("stanza", "a message"));
+        }
+        let mut real_sender = None;
+        match archive.kind {
+            ArchiveKind::Account => self.complete_addresses(archive.owner.as_str()),
+            ArchiveKind::Room => {
+                self.hide_sender(archive.owner.as_str())?;
+                real_sender = Jid::parse(self.peer).ok().filter(|_| !self.nick.is_empty());
+            }
+        }
+        Ok(ArchivedMessage {
+            id: self.id,
+            time: self.microseconds / 1000,
+            stanza: self.stanza,
+            real_sender,
+        })
+    }
+
+    /// An absent address stands for the account (RFC 6120 section 8.1).
+    fn complete_addresses(&mut self, account: &str) {
+        for name in ["from", "to"] {
+            if self.stanza.attribute(name).is_none() {
+                self.stanza.set_attribute(name, account);
+            }
+        }
+    }
+
+    /// The stored stanza is from the sender's real JID, which an anonymous room must not reveal.
+    fn hide_sender(&mut self, room: &str) -> Result<(), RowError> {
+        let separator = if self.nick.is_empty() { "" } else { "/" };
+        let occupant = value::jid(&[room, separator, self.nick].concat())?;
+        self.stanza.set_attribute("from", occupant.as_str());
+        self.stanza.remove_attribute("to");
+        self.stanza.remove("x", ns::MUC_USER);
+        Ok(())
+    }
+}
