@@ -1,0 +1,167 @@
+//! Connects with the right driver, and runs queries with time limits.
+
+use std::time::{Duration, Instant};
+
+use futures_util::TryStreamExt;
+use futures_util::stream::BoxStream;
+use sqlx::query::Query;
+use sqlx::{AssertSqlSafe, ConnectOptions, Encode, Type};
+use tokio::time::timeout;
+
+use super::error::SqlError;
+#[cfg(feature = "mysql")]
+use super::mysql;
+#[cfg(feature = "postgres")]
+use super::postgres;
+use super::spool::{CellReader, Spool};
+use super::{Parameter, sqlite};
+
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(15);
+/// While a query is silent, a second connection checks at this interval that the server is alive.
+const PROBE_INTERVAL: Duration = Duration::from_secs(15);
+/// The longest wait for a row from a live server. Counting a large archive takes minutes.
+const ROW_TIMEOUT: Duration = Duration::from_secs(30 * 60);
+
+pub enum Endpoint {
+    Sqlite(Box<sqlx::sqlite::SqliteConnectOptions>),
+    #[cfg(feature = "postgres")]
+    Postgres(Box<sqlx::postgres::PgConnectOptions>),
+    #[cfg(feature = "mysql")]
+    MySql(Box<sqlx::mysql::MySqlConnectOptions>),
+}
+
+pub enum Connection {
+    Sqlite(sqlx::SqliteConnection),
+    #[cfg(feature = "postgres")]
+    Postgres(sqlx::PgConnection),
+    #[cfg(feature = "mysql")]
+    MySql(sqlx::MySqlConnection),
+}
+
+/// Removes the user, the password and the parameters from a URL.
+pub fn without_credentials(url: &str) -> Result<String, SqlError> {
+    let (scheme, rest) = url.split_once("://").ok_or(SqlError::Url)?;
+    let (user, address) = rest.rsplit_once('@').unwrap_or(("", rest));
+    // With one of these, a part of the password would be taken for the host or the database.
+    if user.contains(['/', '?', '#']) {
+        return Err(SqlError::Url);
+    }
+    let address = address.split(['?', '#']).next().unwrap_or_default();
+    Ok(format!("{scheme}://{address}"))
+}
+
+impl Endpoint {
+    pub fn from_url(url: &str) -> Result<Endpoint, SqlError> {
+        let feature = match url.split_once("://") {
+            Some(("postgres" | "postgresql", _)) => "postgres",
+            Some(("mysql" | "mariadb", _)) => "mysql",
+            _ => return Err(SqlError::Scheme),
+        };
+        #[cfg(feature = "postgres")]
+        if feature == "postgres" {
+            return Ok(Endpoint::Postgres(Box::new(postgres::options(url)?)));
+        }
+        #[cfg(feature = "mysql")]
+        if feature == "mysql" {
+            return Ok(Endpoint::MySql(Box::new(mysql::options(url)?)));
+        }
+        Err(SqlError::NotBuilt(feature))
+    }
+
+    /// Returns a query for each table (`relation`) with each of its columns (`attribute`).
+    pub fn columns_query(&self) -> &'static str {
+        match self {
+            Endpoint::Sqlite(_) => sqlite::COLUMNS,
+            #[cfg(feature = "postgres")]
+            Endpoint::Postgres(_) => postgres::COLUMNS,
+            #[cfg(feature = "mysql")]
+            Endpoint::MySql(_) => mysql::COLUMNS,
+        }
+    }
+
+    pub async fn connect(&self) -> Result<Connection, SqlError> {
+        let connecting = Box::pin(async {
+            match self {
+                Endpoint::Sqlite(options) => {
+                    let opened = options.connect().await;
+                    opened.map(Connection::Sqlite).map_err(SqlError::Connect)
+                }
+                #[cfg(feature = "postgres")]
+                Endpoint::Postgres(options) => {
+                    postgres::connect(options).await.map(Connection::Postgres)
+                }
+                #[cfg(feature = "mysql")]
+                Endpoint::MySql(options) => mysql::connect(options).await.map(Connection::MySql),
+            }
+        });
+        let connected = timeout(CONNECT_TIMEOUT, connecting).await;
+        connected.map_err(|_| SqlError::Timeout(CONNECT_TIMEOUT.as_secs()))?
+    }
+
+    pub async fn fetch(
+        &self,
+        connection: &mut Connection,
+        sql: &str,
+        parameters: &[Parameter],
+        spool: Spool,
+    ) -> Result<Spool, SqlError> {
+        match connection {
+            Connection::Sqlite(connection) => {
+                let rows = bind::<sqlx::Sqlite>(sql, parameters).fetch(connection);
+                self.receive(rows, sqlite::cell, spool).await
+            }
+            #[cfg(feature = "postgres")]
+            Connection::Postgres(connection) => {
+                let sql = postgres::number_parameters(sql, parameters.len());
+                let rows = bind::<sqlx::Postgres>(&sql, parameters).fetch(connection);
+                self.receive(rows, postgres::cell, spool).await
+            }
+            #[cfg(feature = "mysql")]
+            Connection::MySql(connection) => {
+                let rows = bind::<sqlx::MySql>(sql, parameters).fetch(connection);
+                self.receive(rows, mysql::cell, spool).await
+            }
+        }
+    }
+
+    async fn receive<R: sqlx::Row>(
+        &self,
+        mut rows: BoxStream<'_, sqlx::Result<R>>,
+        read: CellReader<R>,
+        mut spool: Spool,
+    ) -> Result<Spool, SqlError> {
+        let mut last_row = Instant::now();
+        loop {
+            let Ok(next) = timeout(PROBE_INTERVAL, rows.try_next()).await else {
+                self.check_alive(last_row).await?;
+                continue;
+            };
+            let Some(row) = next? else { return Ok(spool) };
+            spool.push(&row, read)?;
+            last_row = Instant::now();
+        }
+    }
+
+    async fn check_alive(&self, last_row: Instant) -> Result<(), SqlError> {
+        if last_row.elapsed() > ROW_TIMEOUT {
+            return Err(SqlError::Timeout(ROW_TIMEOUT.as_secs()));
+        }
+        match self.connect().await {
+            // A refusal such as "too many connections" also comes from a live server.
+            Ok(_) | Err(SqlError::Connect(sqlx::Error::Database(_))) => Ok(()),
+            Err(error) => Err(error),
+        }
+    }
+}
+
+fn bind<'q, D: sqlx::Database>(sql: &str, parameters: &'q [Parameter]) -> Query<'q, D, D::Arguments>
+where
+    i64: Encode<'q, D> + Type<D>,
+    &'q str: Encode<'q, D> + Type<D>,
+{
+    let query = sqlx::query(AssertSqlSafe(sql));
+    parameters.iter().fold(query, |query, value| match value {
+        Parameter::Integer(number) => query.bind(*number),
+        Parameter::Text(text) => query.bind(text.as_str()),
+    })
+}

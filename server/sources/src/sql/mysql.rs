@@ -1,0 +1,56 @@
+//! MySQL and MariaDB.
+
+use sqlx::mysql::{MySqlConnectOptions, MySqlConnection, MySqlRow};
+use sqlx::{ConnectOptions, Executor, Row, TypeInfo, ValueRef};
+
+use super::error::SqlError;
+use super::spool::Cell;
+
+pub const COLUMNS: &str = "SELECT table_name AS relation, column_name AS attribute \
+    FROM information_schema.columns WHERE table_schema = DATABASE()";
+
+const SETUP: &str = "SET SESSION sql_mode = 'ANSI_QUOTES,PIPES_AS_CONCAT'; \
+    SET SESSION TRANSACTION READ ONLY";
+
+pub fn options(url: &str) -> Result<MySqlConnectOptions, SqlError> {
+    let options = url.parse::<MySqlConnectOptions>().ok();
+    let options = options.filter(|options| options.get_database().is_some());
+    options.ok_or(SqlError::Url)
+}
+
+pub async fn connect(options: &MySqlConnectOptions) -> Result<MySqlConnection, SqlError> {
+    let mut connection = options.connect().await.map_err(|error| match error {
+        // Without TLS, `caching_sha2_password` needs RSA encryption, which is not built in.
+        sqlx::Error::Configuration(cause) if cause.to_string().contains("RSA") => {
+            SqlError::TlsRequired
+        }
+        error => SqlError::Connect(error),
+    })?;
+    connection.execute(SETUP).await?;
+    Ok(connection)
+}
+
+pub fn cell(row: &MySqlRow, index: usize) -> sqlx::Result<Cell<'_>> {
+    let value = row.try_get_raw(index)?;
+    if value.is_null() {
+        return Ok(None);
+    }
+    let bytes: &[u8] = row.try_get_unchecked(index)?;
+    let text = match value.type_info().name() {
+        "TIMESTAMP" | "DATETIME" => timestamp(bytes),
+        name if name == "BOOLEAN" || name.ends_with("INT") => {
+            row.try_get_unchecked::<i64, _>(index)?.to_string()
+        }
+        name if name.ends_with("UNSIGNED") => row.try_get_unchecked::<u64, _>(index)?.to_string(),
+        _ => return Ok(Some(bytes.into())),
+    };
+    Ok(Some(text.into_bytes().into()))
+}
+
+/// The bytes are a length, two for the year, and one for each other field. Midnight is omitted.
+fn timestamp(bytes: &[u8]) -> String {
+    let [_, low, high, month, day, hour, minute, second] =
+        std::array::from_fn(|index| bytes.get(index).copied().unwrap_or(0));
+    let year = u16::from_le_bytes([low, high]);
+    format!("{year:04}-{month:02}-{day:02}T{hour:02}:{minute:02}:{second:02}Z")
+}
