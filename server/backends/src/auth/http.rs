@@ -51,6 +51,13 @@ impl HttpAuth {
         })
     }
 
+    async fn user_exists(&self, user: &str, domain: &str) -> Result<Reply, StoreError> {
+        let mut fields = vec![("user", user), ("server", domain)];
+        // MongooseIM always sends `pass`, so a service written for it may require the field.
+        fields.extend((self.settings.method == HttpAuthMethod::Get).then_some(("pass", "")));
+        self.request(USER_EXISTS, &fields).await
+    }
+
     async fn request(&self, path: &str, fields: &[(&str, &str)]) -> Result<Reply, StoreError> {
         let base = self.settings.url.as_ref().map_or("", |url| url.base());
         let fields = form(fields);
@@ -120,21 +127,12 @@ impl Authenticator for HttpAuth {
     }
 
     fn exists<'a>(&'a self, user: &'a str, domain: &'a str) -> StoreFut<'a, Option<bool>> {
-        Box::pin(async move {
-            Ok(Some(
-                self.request(USER_EXISTS, &[("user", user), ("server", domain)])
-                    .await?
-                    == Reply::Yes,
-            ))
-        })
+        Box::pin(async move { Ok(Some(self.user_exists(user, domain).await? == Reply::Yes)) })
     }
 
     fn is_deleted_or_disabled<'a>(&'a self, user: &'a str, domain: &'a str) -> StoreFut<'a, bool> {
         Box::pin(async move {
-            match self
-                .request(USER_EXISTS, &[("user", user), ("server", domain)])
-                .await?
-            {
+            match self.user_exists(user, domain).await? {
                 // A reverse proxy returns 404 during a deployment, which must not revoke every
                 // device's token.
                 Reply::NotFound => Err(unavailable(

@@ -27,8 +27,8 @@ use hashing::{HashingPool, HashingQueueFull};
 use import::ImportThreads;
 pub use import::rows::ListParts;
 pub use import::table::{AccountList, TableError, normalize_account_list};
-pub use import::{ImportReport, ListPart, RejectedRow, RowError};
-use secrets::KeyPolicy;
+pub use import::{ImportReport, ListPart, RejectedRow, RowError, credentials};
+pub use secrets::{KeyPolicy, derive_all};
 
 /// The account manager, for both internal accounts and those of external authentication backends.
 pub struct AccountManager {
@@ -135,7 +135,8 @@ impl AccountManager {
     /// login.
     ///
     /// These are the credentials for the SASLprep form of the password, and for hashes that the
-    /// domain did not offer when the password was set or that an import did not include.
+    /// domain did not offer when the password was set or that an import did not include. Imported
+    /// credentials with too few iterations are replaced.
     pub async fn complete_secrets(&self, jid: &BareJid, password: &str) -> AccountResult {
         let router = self.router()?;
         let policy = self.policy(jid)?;

@@ -5,6 +5,8 @@ use meerkat_config::Config;
 use rand::RngCore;
 use xmpp_core::sasl::{Mechanism, PreparedPassword, SALT_BYTES, ScramHash, ScramSecret};
 
+use super::credentials::is_weak;
+
 /// The set of SCRAM credentials that is stored for the passwords of a domain.
 #[derive(Clone)]
 pub struct KeyPolicy {
@@ -16,6 +18,7 @@ pub struct KeyPolicy {
 }
 
 impl KeyPolicy {
+    /// Returns the policy of a served domain.
     pub fn of(config: &Config, domain: &str) -> KeyPolicy {
         let mechanisms = config.mechanisms(domain);
         let mechanisms: Vec<Mechanism> = mechanisms
@@ -49,16 +52,18 @@ impl KeyPolicy {
     }
 
     /// Returns true if these credentials support every offered mechanism, with both forms of the
-    /// password.
+    /// password, and none is weak.
     pub fn is_complete(&self, secrets: &[ScramSecret], password: &PreparedPassword) -> bool {
         self.hashes
             .iter()
             .all(|hash| secrets.iter().any(|secret| secret.hash == *hash))
-            && secrets.iter().all(|secret| has_all_forms(secret, password))
+            && secrets
+                .iter()
+                .all(|secret| self.is_adequate(secret, password))
     }
 
     /// Returns the StoredKey of an existing credential, and `secrets` with the missing credentials
-    /// added. Returns `None` if they do not match `password`.
+    /// added and the weak ones replaced. Returns `None` if they do not match `password`.
     pub fn complete(
         &self,
         secrets: Vec<ScramSecret>,
@@ -78,11 +83,17 @@ impl KeyPolicy {
         let mut completed: Vec<ScramSecret> = secrets
             .into_iter()
             .map(|secret| {
-                if has_all_forms(&secret, password) {
+                if self.is_adequate(&secret, password) {
                     return secret;
                 }
-                // Keep the salt, because clients may cache keys that they derived with it.
-                ScramSecret::derive_prepared(secret.hash, password, &secret.salt, secret.iterations)
+                // Keep the salt, because FAST tokens are valid only while it exists, and clients
+                // may cache keys that they derived with it.
+                ScramSecret::derive_prepared(
+                    secret.hash,
+                    password,
+                    &secret.salt,
+                    self.iterations_for(&secret),
+                )
             })
             .collect();
         completed.extend(
@@ -102,6 +113,19 @@ impl KeyPolicy {
             .copied()
             .filter(|hash| secrets.iter().all(|secret| secret.hash != *hash))
             .collect()
+    }
+
+    fn is_adequate(&self, secret: &ScramSecret, password: &PreparedPassword) -> bool {
+        has_all_forms(secret, password) && secret.iterations >= self.iterations_for(secret)
+    }
+
+    /// Returns the iteration count that an existing credential should have.
+    fn iterations_for(&self, secret: &ScramSecret) -> u32 {
+        if is_weak(secret) {
+            self.iterations
+        } else {
+            secret.iterations
+        }
     }
 }
 

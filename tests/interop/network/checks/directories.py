@@ -178,7 +178,7 @@ async def a_service_for_mongooseim_is_queried_by_get():
 
     async def answer(request):
         asked = request.query
-        if request.method != "GET" or not is_deployed or asked["user"] == "nobody":
+        if request.method != "GET" or "pass" not in asked or not is_deployed or asked["user"] == "nobody":
             return web.Response(status=404)
         if "meerkat" not in request.headers.get("User-Agent", ""):
             return web.Response(status=403)

@@ -206,3 +206,25 @@ async def xmpp_js_keeps_its_token_across_nodes():
     await lab.until(is_back, "a login by the same token")
     await lab.until(lambda: two.ctl(f"device revoke --user {phone.jid} --id {first['jid'][-12:]}", code=None), "a revocation")
     has((await log_in(f"xmpp://{one.address}:5222", token=second["token"]))["failure"], EXPIRED)
+
+
+@short
+async def a_plain_login_strengthens_weak_credentials_and_keeps_tokens():
+    server = await Meerkat().start()
+    salted = hashlib.pbkdf2_hmac("sha1", b"secret", b"salt", 64)
+    stored_key = encode(hashlib.sha1(hmac.digest(salted, b"Client Key", "sha1")).digest())
+    server_key = encode(hmac.digest(salted, b"Server Key", "sha1"))
+    phone, laptop, accounts = Device(server, "romeo"), Device(server, "romeo"), server.folder / "accounts.csv"
+    accounts.write_text(f"jid,keys\n{phone.jid},SCRAM-SHA-1$64:{encode('salt')}${stored_key}:{server_key}\n")
+    await server.ctl(f"account importUsers --filename {accounts}")
+    has(await laptop.by_password("wrong"), "<failure")
+    has(await phone.by_scram(1, inline=f"{BIND}<request-token {FAST} mechanism='{phone.mechanism}'/>"), "<bound", "<token")
+    assert phone.challenge["i"] == "64"
+
+    has(await laptop.by_password(), "<bound")
+    has(await phone.ask("<ping xmlns='urn:xmpp:ping'/>", server.domain, "get"), "type='result'")
+    for known in (phone, laptop):
+        has(await known.by_token(), "<bound")
+    for bits in (1, 256, 512):
+        has(await phone.by_scram(bits), "<bound")
+        assert int(phone.challenge["i"]) >= 4096

@@ -12,11 +12,11 @@ use std::ops::RangeInclusive;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD as BASE64;
-use xmpp_core::sasl::{ScramHash, ScramSecret};
+use xmpp_core::sasl::{MIN_ITERATIONS, ScramHash, ScramSecret};
 
-/// The accepted PBKDF2 iteration counts, the same as for `auth.scram_iterations`. The server
-/// computes all iterations for each PLAIN login.
-const ITERATIONS: RangeInclusive<u32> = 4_096..=10_000_000;
+/// The accepted PBKDF2 iteration counts. MongooseIM's chart sets only 64. The maximum is that of
+/// `auth.scram_iterations`, because the server computes all iterations for each PLAIN login.
+const ITERATIONS: RangeInclusive<u32> = 1..=10_000_000;
 const SALT_MAX_BYTES: usize = 1024;
 
 /// The reason why credentials are unusable. The error never contains the credentials.
@@ -28,7 +28,7 @@ pub enum CredentialsError {
          SCRAM-SHA-256$ROUNDS:SALT$STOREDKEY:SERVERKEY"
     )]
     Malformed,
-    /// The iteration count is too low to be safe or too high to verify.
+    /// The iteration count is zero or too high to verify.
     #[error(
         "the SCRAM iteration count must be between {} and {}",
         ITERATIONS.start(),
@@ -62,6 +62,12 @@ pub fn parse(text: &str) -> Result<Vec<ScramSecret>, CredentialsError> {
     } else {
         Ok(secrets)
     }
+}
+
+/// Returns whether a credential has fewer iterations than RFC 5802 section 5.1 recommends. The next
+/// PLAIN login strengthens it.
+pub fn is_weak(secret: &ScramSecret) -> bool {
+    secret.iterations < MIN_ITERATIONS
 }
 
 /// Combines the columns StoredKey, ServerKey, salt and iteration count into the RFC 5803 format.
@@ -277,7 +283,7 @@ mod tests {
                 RFC_7677.replace("4096", "many"),
                 CredentialsError::Malformed,
             ),
-            (RFC_7677.replace("4096", "1"), CredentialsError::Iterations),
+            (RFC_7677.replace("4096", "0"), CredentialsError::Iterations),
             (
                 RFC_7677.replace("4096", "4000000000"),
                 CredentialsError::Iterations,
