@@ -1,9 +1,9 @@
 //! Key-by-key comparison of two configurations, for reloads.
 
-use crate::Config;
 use crate::read::join;
 use crate::schema::{Applies, Reload, Section, SettingView};
 use crate::values::Tables;
+use crate::{Config, DomainSettings};
 
 /// A key whose value has changed.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -34,23 +34,24 @@ pub(crate) fn differences(old: &dyn Section, new: &dyn Section) -> Vec<Change> {
 pub fn reloaded(running: &Config, new: &Config) -> Config {
     let mut config = new.clone();
     config.keep_until_restart(running);
-    // List entries are matched by position. A domain's authentication backend is matched by domain
-    // name instead, so that it survives moving or removing entries.
-    let removed = running.domain.iter().filter(|old| {
-        old.auth.directory.is_some() && new.domain.iter().all(|new| new.name != old.name)
-    });
-    config
+    // List entries are matched by position. Domains are matched by name instead, so that their
+    // authentication backends and service domains survive moving or removing entries.
+    for domain in &mut config.domain.0 {
+        domain.keep_until_restart(&running.domain(&domain.name));
+    }
+    let removed = running
         .domain
-        .0
-        .extend(removed.map(|old| crate::DomainSettings {
+        .iter()
+        .filter(|old| new.domain.iter().all(|new| new.name != old.name));
+    for old in removed {
+        let blank = DomainSettings {
             name: old.name.clone(),
             ..Default::default()
-        }));
-    config
-        .domain
-        .0
-        .iter_mut()
-        .for_each(|domain| domain.auth.directory = running.domain(&domain.name).auth.directory);
+        };
+        let mut kept = blank.clone();
+        kept.keep_until_restart(old);
+        config.domain.0.extend((kept != blank).then_some(kept));
+    }
     config
 }
 

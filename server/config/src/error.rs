@@ -96,9 +96,12 @@ pub enum ConfigErrorKind {
         /// The parser's message.
         reason: String,
     },
-    /// The key does not exist.
+    /// The key does not exist, and no known key is similar.
+    #[error("unknown key")]
+    UnknownKey,
+    /// The key does not exist, but a similar one does.
     #[error("unknown key; the nearest known key is {nearest}")]
-    UnknownKey {
+    MisspelledKey {
         /// The most similar known key.
         nearest: String,
     },
@@ -163,6 +166,14 @@ pub enum ConfigErrorKind {
         name: String,
         /// The key of its first occurrence.
         first: String,
+    },
+    /// A domain or a URL path has another purpose.
+    #[error("\"{name}\" is already used by {by}")]
+    InUse {
+        /// The domain or the path.
+        name: String,
+        /// A description of its other user.
+        by: String,
     },
     /// Two listeners use the same port.
     #[error("port {port} is given twice, first at {first}")]

@@ -1,8 +1,9 @@
 //! `[modules]`: one section per configurable module.
 
 use crate::{
-    Bosh, ColdArchive, Devices, ExternalServices, Filter, Inbox, Invites, Limit, Muc, MucLight,
-    Pep, Proxy, Pubsub, Push, Uri, WebClient, Websocket, words,
+    Bosh, ColdArchive, Devices, ExternalServices, Filter, HostedService, Inbox, Invites, Limit,
+    Muc, MucLight, Pep, Proxy, Pubsub, Push, ServiceDomain, Uri, UrlPath, WebClient, Websocket,
+    words,
 };
 
 settings! {
@@ -17,17 +18,16 @@ settings! {
         section offline: Offline = Offline::default();
         /// Message Archive Management (MAM, XEP-0313).
         section mam: Mam = Mam::default();
-        /// Multi-User Chat (MUC, XEP-0045) at conference.DOMAIN.
+        /// Multi-User Chat (MUC, XEP-0045).
         section muc: Muc = Muc::default();
-        /// MUC Light at muclight.DOMAIN: group chat without presence, for apps written for
-        /// MongooseIM.
+        /// MUC Light: group chat without presence, for apps written for MongooseIM.
         section muc_light: MucLight = MucLight::default();
         /// Inbox (XEP-0430 and MongooseIM's protocol): the list of an account's conversations.
         section inbox: Inbox = Inbox::default();
         /// Personal Eventing Protocol (PEP, XEP-0163): per-account PubSub nodes for encryption
         /// keys, avatars and bookmarks.
         section pep: Pep = Pep::default();
-        /// Publish-Subscribe (XEP-0060) at pubsub.DOMAIN. Its limits also apply to PEP.
+        /// Publish-Subscribe (XEP-0060). Its limits also apply to PEP.
         section pubsub: Pubsub = Pubsub::default();
         /// HTTP File Upload (XEP-0363).
         section upload: Upload = Upload::default();
@@ -47,7 +47,7 @@ settings! {
         /// External Service Discovery (XEP-0215): the STUN and TURN servers that clients use for
         /// calls.
         section external_services: ExternalServices = ExternalServices::default();
-        /// A SOCKS5 Bytestreams proxy (XEP-0065) at proxy.DOMAIN, for file transfers between
+        /// A SOCKS5 Bytestreams proxy (XEP-0065) for file transfers between
         /// clients that cannot connect directly.
         section proxy: Proxy = Proxy::default();
         /// Message Carbons (XEP-0280): copies of messages to an account's other sessions.
@@ -189,11 +189,17 @@ settings! {
     pub struct Upload {
         /// Enable file uploads. Requires a listener in `listen.http`, or `base_url`.
         restart enabled: bool = true;
+        /// The domain of the service. In "PREFIX.@HOST@", @HOST@ stands for each served domain. A
+        /// full name applies only to the first of `general.hosts`.
+        restart domain: ServiceDomain = HostedService::Upload.default_domain();
         /// The storage for new uploads: "disk" (`storage.disk`) or "s3" (`storage.s3`). Existing
         /// files are served from the storage that they were uploaded to.
         restart store: UploadStore = UploadStore::Disk;
         /// The public base URL for uploads. Overrides `general.http_url`.
         now base_url: Option<Uri> = None, like "\"https://files.example.com\"";
+        /// The URL paths below which a previous server offered the files that `meerkatctl import`
+        /// has copied, such as "/file_share" or "/upload".
+        now former_paths: Vec<UrlPath> = vec![];
         /// The maximum size of a file.
         now max_file_bytes: u64 = 100 << 20, in 1..=1 << 40;
         /// The maximum number of upload slots that an account may request in 24 hours.

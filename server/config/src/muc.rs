@@ -1,18 +1,16 @@
 //! `[modules.muc]`, `[modules.muc_light]` and `[modules.inbox]`.
 
-use crate::{Config, Limit};
-
-/// The subdomain of the MUC service.
-pub const MUC_LABEL: &str = "conference";
-/// The subdomain of the MUC Light service.
-pub const MUC_LIGHT_LABEL: &str = "muclight";
+use crate::{HostedService, Limit, ServiceDomain};
 
 settings! {
-    /// Multi-User Chat (MUC, XEP-0045) at conference.DOMAIN.
+    /// Multi-User Chat (MUC, XEP-0045).
     pub struct Muc {
-        /// Enable the MUC service. A served domain or a component with the same name takes
+        /// Enable the MUC service. A served domain or a component with the default name takes
         /// precedence.
         restart enabled: bool = true;
+        /// The domain of the service. In "PREFIX.@HOST@", @HOST@ stands for each served domain. A
+        /// full name applies only to the first of `general.hosts`.
+        restart domain: ServiceDomain = HostedService::Muc.default_domain();
         /// Archive the messages of new rooms. Requires `modules.mam`.
         now archive: bool = true;
         /// Make new rooms persistent, so that they remain after the last occupant leaves. A room
@@ -53,10 +51,13 @@ settings! {
 }
 
 settings! {
-    /// MUC Light at muclight.DOMAIN: group chat without presence, for apps written for MongooseIM.
+    /// MUC Light: group chat without presence, for apps written for MongooseIM.
     pub struct MucLight {
         /// Enable the MUC Light service. The limits of `modules.muc` also apply to it.
         restart enabled: bool = true;
+        /// The domain of the service. In "PREFIX.@HOST@", @HOST@ stands for each served domain. A
+        /// full name applies only to the first of `general.hosts`.
+        restart domain: ServiceDomain = HostedService::MucLight.default_domain();
         /// Let all members add other users.
         now all_can_invite: bool = false;
         /// Let all members change the room configuration, not only the subject.
@@ -73,27 +74,5 @@ settings! {
         restart enabled: bool = true;
         /// Boxes in addition to "inbox", "archive" and "bin".
         now boxes: Vec<String> = vec![];
-    }
-}
-
-impl Config {
-    /// Returns the domains of the enabled MUC and MUC Light services of a served domain.
-    pub fn room_domains(&self, host: &str) -> Vec<String> {
-        let services = [
-            (MUC_LABEL, self.modules.muc.enabled),
-            (MUC_LIGHT_LABEL, self.modules.muc_light.enabled),
-        ];
-        let domains = services
-            .iter()
-            .filter(|(_, enabled)| *enabled)
-            .map(|(label, _)| format!("{label}.{host}"));
-        domains
-            .filter(|domain| {
-                self.general
-                    .hosts
-                    .iter()
-                    .all(|host| host.as_str() != domain)
-            })
-            .collect()
     }
 }

@@ -1,9 +1,6 @@
 //! `[modules.pep]` and `[modules.pubsub]`.
 
-use crate::Limit;
-
-/// The subdomain of the PubSub service.
-pub const PUBSUB_LABEL: &str = "pubsub";
+use crate::{HostedService, Limit, ServiceDomain};
 
 settings! {
     /// Personal Eventing Protocol (PEP, XEP-0163): per-account PubSub nodes for encryption keys,
@@ -16,11 +13,14 @@ settings! {
 }
 
 settings! {
-    /// Publish-Subscribe (XEP-0060) at pubsub.DOMAIN. Its limits also apply to PEP.
+    /// Publish-Subscribe (XEP-0060). Its limits also apply to PEP.
     pub struct Pubsub {
-        /// Enable the PubSub service. A served domain or a component with the same name takes
+        /// Enable the PubSub service. A served domain or a component with the default name takes
         /// precedence.
         restart enabled: bool = true;
+        /// The domain of the service. In "PREFIX.@HOST@", @HOST@ stands for each served domain. A
+        /// full name applies only to the first of `general.hosts`.
+        restart domain: ServiceDomain = HostedService::Pubsub.default_domain();
         /// The maximum number of PubSub nodes per account: its PEP nodes and the nodes that it has
         /// created on the service.
         now nodes_per_account: u32 = 10_000, in 1..=1_000_000;

@@ -2,16 +2,20 @@
 
 use std::path::PathBuf;
 
-use crate::{Uri, words};
-
-/// The subdomain of the push gateway.
-pub const PUSH_LABEL: &str = "push";
+use crate::{HostedService, ServiceDomain, Uri, words};
 
 settings! {
     /// Push notifications (XEP-0357) for offline devices. See docs/features/push.md.
     pub struct Push {
-        /// Enable push notifications and the gateway at push.DOMAIN.
+        /// Enable push notifications and the built-in gateway.
         restart enabled: bool = true;
+        /// The domain of the service. In "PREFIX.@HOST@", @HOST@ stands for each served domain. A
+        /// full name applies only to the first of `general.hosts`.
+        restart domain: ServiceDomain = HostedService::Push.default_domain();
+        /// Further names at which apps written for MongoosePush enable push notifications, as in
+        /// MongooseIM's `virtual_pubsub_hosts`. The served domain and the domains of its push and
+        /// PubSub services are always accepted.
+        now aliases: Vec<ServiceDomain> = vec![];
         /// The content of a notification: "count" (the number of messages), "sender" (also the
         /// sender) or "body" (also the message body).
         now content: PushContent = PushContent::Count;
@@ -69,6 +73,9 @@ settings! {
         restart topic: Option<String> = None, like "\"com.example.chat\"";
         /// The URL of APNs. Default: Apple's production service.
         restart url: Option<Uri> = None, like "\"https://api.sandbox.push.apple.com\"";
+        /// The URL of APNs for MongoosePush registrations with the `mode` "dev". Default: `url` if
+        /// it is set, otherwise Apple's sandbox.
+        restart development_url: Option<Uri> = None, like "\"https://api.sandbox.push.apple.com\"";
     }
 }
 

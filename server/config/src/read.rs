@@ -87,8 +87,13 @@ impl ConfigReader {
     }
 
     fn unknown(&mut self, node: &Node, path: &str) {
-        let nearest = nearest_key(&without_indices(path), &self.known).to_owned();
-        self.report(node, path, ConfigErrorKind::UnknownKey { nearest });
+        let kind = match nearest_key(&without_indices(path), &self.known) {
+            Some(nearest) => ConfigErrorKind::MisspelledKey {
+                nearest: nearest.to_owned(),
+            },
+            None => ConfigErrorKind::UnknownKey,
+        };
+        self.report(node, path, kind);
     }
 
     /// Reads a new entry of a list of tables, and reports missing required keys.

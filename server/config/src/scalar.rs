@@ -14,7 +14,9 @@ use crate::limits::MemoryBudget;
 use crate::read::ConfigReader;
 use crate::s2s::DomainPattern;
 use crate::schema::{Key, Setting, SettingView, Toml};
+use crate::service_domains::ServiceDomain;
 use crate::source::{Content, Node, parse_value};
+use crate::url_path::UrlPath;
 use crate::values::{Domain, Limit, LogFilter, Network, Secret, Uri};
 use crate::webhook::WebhookUrl;
 use crate::webhook_secret::WebhookSecret;
@@ -442,6 +444,8 @@ from_text! {
     SocketAddr: "an IP address with a port, such as \"192.0.2.53:53\"",
     Network: "an IP address, or a network such as \"10.0.0.0/8\"",
     Domain: "a domain name",
+    ServiceDomain: "a domain name, or a pattern such as \"muc.@HOST@\"",
+    UrlPath: "a URL path (letters, digits, '/', '.', '_', '-', '~'), such as \"/xmpp\"",
     BareJid: "a bare JID, such as \"juliet@example.com\"",
     DomainPattern: "a domain name, or \"*.\" followed by a domain name",
     DelegatedNamespace: "a namespace, optionally followed by attribute names",

@@ -4,8 +4,8 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
 use crate::{
-    Acme, AdminSettings, AnonymousSettings, AuthBackend, Cluster, Component, Domain, Fast,
-    HttpAuthSettings, JwtSettings, LdapSettings, Limit, Limits, Listen, LogFilter, Modules,
+    Acme, AdminSettings, AnonymousSettings, AuthBackend, Cluster, Component, Domain, DomainModules,
+    Fast, HttpAuthSettings, JwtSettings, LdapSettings, Limit, Limits, Listen, LogFilter, Modules,
     OutboxSettings, S2s, Secret, Storage, Tables, Tracing, Uri, Webhook, words,
 };
 
@@ -366,22 +366,6 @@ settings! {
         section auth: DomainAuth = DomainAuth::default();
         /// Module settings for this domain.
         section modules: DomainModules = DomainModules::default();
-    }
-}
-
-settings! {
-    /// Module settings for one domain.
-    pub struct DomainModules {
-        /// Message Archive Management (MAM, XEP-0313) for this domain.
-        section mam: DomainMam = DomainMam::default();
-    }
-}
-
-settings! {
-    /// Archive settings for one domain.
-    pub struct DomainMam {
-        /// Overrides `modules.mam.retention_days`.
-        now retention_days: Option<Limit> = None, like "365";
     }
 }
 

@@ -4,13 +4,20 @@ use std::net::IpAddr;
 use std::path::PathBuf;
 
 use crate::values::ALL_ADDRESSES;
-use crate::{Limit, Secret, Tables, words};
+use crate::{HostedService, Limit, Secret, ServiceDomain, Tables, UrlPath, words};
+
+/// The path of the WebSocket endpoint that the server advertises.
+pub const WEBSOCKET_PATH: &str = "/ws-xmpp";
+/// The path of the BOSH endpoint that the server advertises.
+pub const BOSH_PATH: &str = "/http-bind";
 
 settings! {
     /// XMPP over WebSocket (RFC 7395), at /ws-xmpp on the HTTP listeners.
     pub struct Websocket {
         /// Enable WebSocket connections.
         restart enabled: bool = true;
+        /// Paths in addition to /ws-xmpp. The defaults are those of Prosody and ejabberd.
+        restart extra_paths: Vec<UrlPath> = UrlPath::list(&["/xmpp-websocket", "/ws", "/websocket"]);
         /// The interval between WebSocket pings. Proxies close idle connections, often after 60
         /// seconds.
         new ping_seconds: u32 = 45, in 1..=3_600;
@@ -28,6 +35,8 @@ settings! {
     pub struct Bosh {
         /// Enable BOSH.
         restart enabled: bool = true;
+        /// Paths in addition to /http-bind. The default is that of ejabberd.
+        restart extra_paths: Vec<UrlPath> = UrlPath::list(&["/bosh"]);
         /// The maximum number of BOSH sessions per node.
         now sessions: u32 = 10_000, in 1..=10_000_000;
         /// The maximum time for which a request is held open. Keep it below the response timeout of
@@ -134,11 +143,14 @@ words! {
 }
 
 settings! {
-    /// A SOCKS5 Bytestreams proxy (XEP-0065) at proxy.DOMAIN, for file transfers between clients
+    /// A SOCKS5 Bytestreams proxy (XEP-0065) for file transfers between clients
     /// that cannot connect directly.
     pub struct Proxy {
         /// Enable the proxy, which listens on its own port.
         restart enabled: bool = false;
+        /// The domain of the service. In "PREFIX.@HOST@", @HOST@ stands for each served domain. A
+        /// full name applies only to the first of `general.hosts`.
+        restart domain: ServiceDomain = HostedService::Proxy.default_domain();
         /// The IP address to listen on. "::" means all IPv6 and IPv4 addresses.
         restart ip: IpAddr = ALL_ADDRESSES;
         /// The TCP port. 0 selects a free port.

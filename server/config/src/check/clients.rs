@@ -107,6 +107,11 @@ impl Check<'_> {
             );
         }
         self.url("modules.push.apns.url", &push.apns.url, WEB);
+        self.url(
+            "modules.push.apns.development_url",
+            &push.apns.development_url,
+            WEB,
+        );
         self.url("modules.push.fcm.url", &push.fcm.url, WEB);
         for (at, origin) in config.modules.websocket.origins.iter().enumerate() {
             if origin != "*"

@@ -4,6 +4,7 @@ mod acme;
 mod admin;
 mod clients;
 mod filter;
+mod names;
 mod s3;
 mod service_logins;
 mod webhooks;
@@ -25,6 +26,8 @@ pub(crate) fn check(config: &Config, tree: &Node) -> Vec<ConfigError> {
     };
     check.hosts(config);
     check.remotes(config);
+    check.service_domains(config);
+    check.http_paths(config);
     check.ports(config);
     check.acme(config);
     check.admin(config);

@@ -59,6 +59,17 @@ enabled = true
 }
 
 #[test]
+fn a_key_that_resembles_none_gets_no_suggestion() {
+    assert_eq!(
+        error_lines("[general]\nlanguage = \"en\"\n[shaper]\n", &[]),
+        [
+            "m.toml:2: general.language: unknown key",
+            "m.toml:3: shaper: unknown key"
+        ]
+    );
+}
+
+#[test]
 fn the_nearest_key_may_be_in_another_section() {
     let toml = "resume_seconds = 5\n[limts]\n[modules.registr]\nenabled = true\n[[listen.c2s]]\nprot = 1\n";
     assert_eq!(

@@ -2,6 +2,7 @@
 
 mod environment;
 mod errors;
+mod names;
 mod reference;
 mod reload;
 mod secrets;
