@@ -16,6 +16,7 @@ use serde::Serialize;
 use xmpp_core::{BareJid, Condition, Element, ErrorType, Jid, Stanza, Type, forms, ns};
 
 use super::filter::Filter;
+use super::gateway::mongoose_push::MongooseDevice;
 use super::pending::Unacknowledged;
 use super::summary::{Notification, Priority, Topic, truncated};
 use super::{Push, session_of, tigase};
@@ -116,13 +117,19 @@ impl Push {
         else {
             return Ok(());
         };
-        let outcome = match record
+        let node = record
             .endpoints
             .iter()
-            .find(|known| Some(&known.node) == registration.node.as_ref())
-        {
-            Some(node) => self.gateway.send(node, &summary, jid.domain()).await,
-            None => {
+            .find(|known| Some(&known.node) == registration.node.as_ref());
+        let device = MongooseDevice::of(registration, jid.domain(), &self.config.load());
+        let outcome = match (node, device) {
+            (Some(node), _) => self.gateway.send(node, &summary, jid.domain()).await,
+            (None, Some(device)) => {
+                self.gateway
+                    .send_as_mongoose_push(&device, &visible, &summary)
+                    .await
+            }
+            (None, None) => {
                 let content =
                     tigase::elements(&extensions, &visible, summary.count, summary.to_form());
                 publish(registration, content, jid, router).await

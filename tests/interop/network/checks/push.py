@@ -23,7 +23,12 @@ class Services:
         self.script = lab.Script("push_services", address=address, host=self.host, pem=lab.certificate(self.host), apple=apple, google=google)
         self.keys = await self.script.expect()
         self.settings = f"""modules.push.ca = "{lab.CA}"
-modules.push.apns = {{ key = "{apple}", key_id = "KEY", team_id = "TEAM", topic = "example.app", url = "https://{self.host}" }}
+modules.push.apns.key = "{apple}"
+modules.push.apns.key_id = "KEY"
+modules.push.apns.team_id = "TEAM"
+modules.push.apns.topic = "example.app"
+modules.push.apns.url = "https://{self.host}"
+modules.push.apns.development_url = "https://{self.host}/sandbox"
 modules.push.fcm = {{ service_account = "{account}", url = "https://{self.host}" }}
 """
         return self

@@ -23,7 +23,7 @@ function claims(token, key) {
 
 function read({ url, headers: { authorization }, httpVersion }, body) {
   const device = url.split("/").pop();
-  if (url.startsWith("/3/device/")) {
+  if (url.includes("/3/device/")) {
     assert.deepEqual([httpVersion, claims(authorization.slice("bearer ".length), { key: readFileSync(apple) }).iss], ["2.0", "TEAM"]);
     return { device, ...JSON.parse(body).aps.alert };
   }
@@ -50,5 +50,7 @@ createSecureServer({ cert: readFileSync(pem), key: readFileSync(pem), allowHTTP1
   tried.add(told.device);
   if (status === 401) accessToken += "+";
   response.writeHead(status, status === 429 ? { "retry-after": "16" } : {}).end();
-  tell({ ...told, status, connections, at: Date.now() / 1000 });
+  const { "apns-topic": topic, "apns-push-type": type, "apns-priority": priority } = request.headers;
+  const payload = request.headers["content-encoding"] ? undefined : JSON.parse(body);
+  tell({ ...told, url: request.url, topic, type, priority, payload, status, connections, at: Date.now() / 1000 });
 }).on("connection", () => connections++).listen(443, address, () => tell({ p256dh: privateKey.generateKeys("base64url"), auth: authSecret }));

@@ -76,8 +76,17 @@ impl Fcm {
             "high"
         };
         let android = json!({ "priority": priority, "ttl": format!("{}s", summary.lifetime()) });
-        let body =
-            json!({ "message": { "token": device, "data": data, "android": android } }).to_string();
+        let message = json!({ "token": device, "data": data, "android": android });
+        self.send_message(sender, message, now).await
+    }
+
+    pub(super) async fn send_message(
+        &self,
+        sender: &Sender,
+        message: Value,
+        now: u64,
+    ) -> Result<(), Outcome> {
+        let body = json!({ "message": message }).to_string();
         let mut sent = self.post(sender, &body, now).await;
         // Google can revoke a token before it expires. The notification is sent again with a new
         // one.

@@ -4,6 +4,7 @@
 mod apns;
 mod error;
 mod fcm;
+pub(super) mod mongoose_push;
 mod retry_after;
 pub mod webpush;
 
@@ -130,13 +131,9 @@ impl Gateway {
                 fcm.send(&self.vendor_sender, token, node, summary, now)
                     .await
             }
-            _ => Err(Outcome::new(
-                NotificationResult::Refused,
-                "no key for the device's push service is configured on this node",
-            )),
+            _ => Err(missing_key()),
         };
-        sent.err()
-            .unwrap_or_else(|| Outcome::new(NotificationResult::Sent, ""))
+        outcome_of(sent)
     }
 }
 
@@ -212,6 +209,18 @@ impl Summary {
             86_400
         }
     }
+}
+
+fn outcome_of(sent: Result<(), Outcome>) -> Outcome {
+    sent.err()
+        .unwrap_or_else(|| Outcome::new(NotificationResult::Sent, ""))
+}
+
+fn missing_key() -> Outcome {
+    Outcome::new(
+        NotificationResult::Refused,
+        "no key for the device's push service is configured on this node",
+    )
 }
 
 fn failed(reason: impl ToString) -> Outcome {

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use arc_swap::ArcSwap;
 use cluster::LostSession;
-use meerkat_config::{Config, PUSH_LABEL};
+use meerkat_config::{Config, HostedService};
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
 use meerkat_router::hooks::{
     AnswerIq, Delivered, Iq, IqResult, MaybeReady, OnDelivered, OnSession, OwnCopies, RoomBatch,
@@ -22,6 +22,7 @@ use xmpp_core::forms::Submitted;
 use xmpp_core::{BareJid, Element, Jid, Stanza, StanzaError, ns};
 
 use crate::muc::record::rooms_of;
+use crate::push::gateway::mongoose_push::MongooseDevice;
 use crate::push::{Push, tigase};
 
 /// Maximum size of the stored part of a request.
@@ -45,7 +46,10 @@ impl Module for PushModule {
         for feature in tigase::FEATURES {
             registry.feature(feature, Scope::Account);
         }
-        registry.service(PUSH_LABEL, gateway::service(PushModule::clone(&self)));
+        registry.service(
+            HostedService::Push,
+            gateway::service(PushModule::clone(&self)),
+        );
         registry.on_delivered(self.clone());
         registry.on_session(self.clone());
         registry.answer_iq(ns::PUSH, Scope::Account, self);
@@ -177,13 +181,6 @@ impl PushModule {
     async fn enable(&self, iq: &Iq<'_>, service: Jid, router: &Arc<Router>) -> IqResult {
         check_bytes(iq.stanza.payload.len_bytes(), FILTERED_REQUEST_BYTES)?;
         let mut extensions = tigase::read_extensions(&iq.query)?;
-        // Notifications are published from the domain's JID, which an account must not be able to
-        // use against local entities.
-        if service.is_bare() && router.is_served(service.domain()) {
-            return Err(
-                StanzaError::not_acceptable().with_text(format!("{service} is not a push service"))
-            );
-        }
         let account = iq.own(StanzaError::forbidden())?;
         if let Some(rules) = &mut extensions.rooms {
             mute_unlisted(rules, &account.jid, router)
@@ -207,6 +204,7 @@ impl PushModule {
             woken: Default::default(),
             rejected_since: None,
         };
+        self.check_service(&new, account.jid.domain(), router)?;
         let is_same = |known: &Registration| known.service == new.service && known.node == new.node;
         let stored = PushRecord::read(router.store(), account.number)
             .await
@@ -234,6 +232,23 @@ impl PushModule {
             .await
             .map(|()| None)
             .map_err(|error| stanza_error(&error))
+    }
+
+    /// Rejects local entities as push services. Notifications are published from the domain's JID,
+    /// which an account must not be able to use against them.
+    fn check_service(
+        &self,
+        registration: &Registration,
+        host: &str,
+        router: &Router,
+    ) -> Result<(), StanzaError> {
+        let service = &registration.service;
+        let is_published = MongooseDevice::of(registration, host, &self.live.load()).is_none();
+        if is_published && service.is_bare() && router.is_served(service.domain()) {
+            let text = format!("{service} is not a push service");
+            return Err(StanzaError::not_acceptable().with_text(text));
+        }
+        Ok(())
     }
 
     /// Adds or replaces an entry. Beyond the limit the oldest entry is evicted, because uninstalled
