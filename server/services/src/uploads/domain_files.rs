@@ -28,7 +28,7 @@ impl Uploads {
             slot_seconds,
             ..SlotLimits::of(&self.config.load().modules.upload)
         };
-        let owner = router.reserved_account(&owner_jid(domain)).await;
+        let owner = router.reserved_account(&domain_owner_jid(domain)).await;
         self.grant_with_limits(owner.map_err(SlotError::Store)?, domain, request, terms)
             .await
     }
@@ -38,7 +38,7 @@ impl Uploads {
         &self,
         domain: &str,
     ) -> Result<Option<AccountNumber>, StoreError> {
-        let account = self.store.account(&owner_jid(domain)).await?;
+        let account = self.store.account(&domain_owner_jid(domain)).await?;
         Ok(account.map(|account| account.number))
     }
 
@@ -59,8 +59,9 @@ impl Uploads {
     }
 }
 
-/// The domain is hashed, because not every domain name is a valid local part.
-fn owner_jid(domain: &str) -> BareJid {
+/// Returns the internal account that owns a domain's files. The domain is hashed, because not every
+/// domain name is a valid local part.
+pub fn domain_owner_jid(domain: &str) -> BareJid {
     let name = format!("domain-uploads-{}", hex::encode(Sha256::digest(domain)));
     BareJid::new(Some(&name), cluster::RESERVED_DOMAIN).expect("hexadecimal digits are valid")
 }

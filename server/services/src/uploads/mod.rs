@@ -17,6 +17,7 @@ mod cleanup;
 mod direct_uploads;
 mod domain_files;
 mod file_names;
+mod former_files;
 mod probe_token;
 mod profile;
 mod public_url;
@@ -40,7 +41,9 @@ use tokio::sync::Notify;
 
 pub use blob_stores::BlobStores;
 use direct_uploads::FINALIZE_LOCKS;
+pub use domain_files::domain_owner_jid;
 pub use file_names::{disposition, is_media_type};
+pub use former_files::{FileImportError, FormerFile, former_file_name, import_file};
 pub use public_url::PublicUrl;
 pub use request::{SlotError, SlotLimits, SlotRequest};
 

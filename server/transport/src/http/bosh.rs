@@ -19,7 +19,7 @@ use crate::admission::pacing::RefusalSlot;
 use crate::c2s::C2s;
 use crate::c2s::bosh::{TRY_AGAIN, terminate};
 
-pub const PATH: &str = "/http-bind";
+pub const PATH: &str = meerkat_config::BOSH_PATH;
 /// Timeout for receiving a request body.
 const BODY_TIMEOUT: Duration = Duration::from_secs(60);
 /// The largest request body that is accepted in the critical stage of an overload.

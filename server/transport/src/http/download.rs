@@ -2,7 +2,8 @@
 //! the viewer from its content.
 
 use axum::body::Body;
-use axum::http::{HeaderMap, Response, StatusCode, header};
+use axum::http::request::Parts;
+use axum::http::{HeaderMap, Method, Response, StatusCode, header};
 use meerkat_base::time::Millis;
 use meerkat_services::uploads::{Uploads, disposition};
 use meerkat_storage::{StoreError, UploadedFile};
@@ -13,15 +14,15 @@ use super::response::{empty, plain_text, set, store_error, text, with};
 /// The longest cache lifetime: one year, as in RFC 2616 section 14.21.
 const CACHE_SECONDS: Millis = 365 * 24 * 60 * 60;
 
+/// Responds to a request with the result of looking up its file.
 pub async fn download(
     uploads: &Uploads,
-    name: &str,
-    title: &str,
-    is_head: bool,
-    headers: &HeaderMap,
+    found: Result<Option<UploadedFile>, StoreError>,
+    request: &Parts,
 ) -> Response<Body> {
-    match uploads.find(name, title).await {
-        Ok(Some(file)) => match answer(uploads, &file, is_head, headers).await {
+    let is_head = request.method == Method::HEAD;
+    match found {
+        Ok(Some(file)) => match answer(uploads, &file, is_head, &request.headers).await {
             Ok(answer) => answer,
             Err(error) => store_error(&error),
         },

@@ -20,19 +20,20 @@ mod response;
 mod upload;
 mod websocket;
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
 use arc_swap::ArcSwap;
 use axum::Router;
 use axum::http::uri::Authority;
-use axum::routing::{any, get};
+use axum::routing::{MethodRouter, any, get};
 use hyper::Request;
 use hyper::body::Incoming;
 use hyper::service::{Service, service_fn};
 use hyper_util::rt::{TokioIo, TokioTimer};
 use hyper_util::service::TowerToHyperService;
-use meerkat_config::{Config, HttpListener, HttpTls};
+use meerkat_config::{Config, HttpListener, HttpTls, UrlPath};
 use meerkat_net::socket::Socket;
 use meerkat_services::acme::Acme;
 use meerkat_services::uploads::Uploads;
@@ -93,19 +94,20 @@ impl Http {
             .merge(pages::router(config))
             .merge(probe::router());
         let on = &config.modules;
-        for (enabled, path, handler) in [
-            (
-                on.websocket.enabled,
+        if on.websocket.enabled {
+            let handler = get(websocket::upgrade);
+            router = router.merge(endpoint(
                 websocket::PATH,
-                get(websocket::upgrade),
-            ),
-            (on.bosh.enabled, bosh::PATH, any(bosh::answer)),
-        ] {
-            if enabled {
-                router = router
-                    .route(&format!("{path}/"), handler.clone())
-                    .route(path, handler);
-            }
+                &on.websocket.extra_paths,
+                handler,
+            ));
+        }
+        if on.bosh.enabled {
+            router = router.merge(endpoint(
+                bosh::PATH,
+                &on.bosh.extra_paths,
+                any(bosh::answer),
+            ));
         }
         let site = Arc::new(Site {
             acme,
@@ -284,6 +286,24 @@ impl Http {
             _ = cut.wait_for(|cut| *cut) => Ok(()),
         }
     }
+}
+
+/// Routes each path to `handler`, with and without a final slash.
+fn endpoint(
+    path: &str,
+    extra_paths: &[UrlPath],
+    handler: MethodRouter<Arc<Site>>,
+) -> Router<Arc<Site>> {
+    let paths: BTreeSet<&str> = extra_paths
+        .iter()
+        .map(UrlPath::as_str)
+        .chain([path])
+        .collect();
+    paths.into_iter().fold(Router::new(), |router, path| {
+        router
+            .route(path, handler.clone())
+            .route(&format!("{path}/"), handler.clone())
+    })
 }
 
 /// Returns the served domain that equals `host` or is its closest parent, or else the first

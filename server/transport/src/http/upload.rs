@@ -7,7 +7,9 @@ use std::time::Duration;
 use axum::Router;
 use axum::body::Body;
 use axum::extract::{Path, RawQuery, State};
+use axum::http::request::Parts;
 use axum::http::{HeaderMap, Method, Request, Response, StatusCode, header};
+use axum::response::IntoResponse;
 use axum::routing::any;
 use futures_util::StreamExt;
 use meerkat_services::uploads::{PutRequest, UploadError, Uploads};
@@ -23,7 +25,10 @@ const DRAIN_BYTES: u64 = 16 << 20;
 const DRAIN_TIMEOUT: Duration = Duration::from_secs(10);
 
 pub fn router(uploads: Arc<Uploads>) -> Router {
-    Router::new().route("/upload/{name}/{title}", any(answer).with_state(uploads))
+    Router::new()
+        .route("/upload/{name}/{title}", any(answer))
+        .fallback(answer_former)
+        .with_state(uploads)
 }
 
 async fn answer(
@@ -32,13 +37,17 @@ async fn answer(
     RawQuery(query): RawQuery,
     request: Request<Body>,
 ) -> Response<Body> {
-    match *request.method() {
+    let (head, body) = request.into_parts();
+    match head.method {
         Method::GET | Method::HEAD => {
-            let is_head = request.method() == Method::HEAD;
-            download(&uploads, &name, &title, is_head, request.headers()).await
+            let found = match uploads.find(&name, &title).await {
+                // The URLs of a previous server may have the same form as ours.
+                Ok(None) => uploads.find_former(head.uri.path()).await,
+                found => found,
+            };
+            download(&uploads, found, &head).await
         }
         Method::PUT => {
-            let (head, body) = request.into_parts();
             let query = query.unwrap_or_default();
             match put(&uploads, &name, &title, &query, &head.headers, body).await {
                 Ok(()) => plain_text(StatusCode::CREATED, "Upload complete"),
@@ -48,16 +57,7 @@ async fn answer(
                 }
             }
         }
-        // XEP-0363 section 8: CORS preflight for web clients.
-        Method::OPTIONS => {
-            let mut answer = empty(StatusCode::NO_CONTENT);
-            set(&mut answer, header::ALLOW, METHODS);
-            set(&mut answer, header::ACCESS_CONTROL_ALLOW_METHODS, METHODS);
-            let headers = "Authorization, Content-Type, Range, If-None-Match, If-Range";
-            set(&mut answer, header::ACCESS_CONTROL_ALLOW_HEADERS, headers);
-            set(&mut answer, header::ACCESS_CONTROL_MAX_AGE, "7200");
-            answer
-        }
+        Method::OPTIONS => preflight(),
         _ => {
             let mut answer = plain_text(
                 StatusCode::METHOD_NOT_ALLOWED,
@@ -67,6 +67,30 @@ async fn answer(
             answer
         }
     }
+}
+
+/// Serves imported files at their former URLs. It receives the requests that match no route.
+async fn answer_former(State(uploads): State<Arc<Uploads>>, head: Parts) -> Response<Body> {
+    let path = head.uri.path();
+    match head.method {
+        _ if !uploads.is_former_path(path) => StatusCode::NOT_FOUND.into_response(),
+        Method::GET | Method::HEAD => {
+            download(&uploads, uploads.find_former(path).await, &head).await
+        }
+        Method::OPTIONS => preflight(),
+        _ => plain_text(StatusCode::NOT_FOUND, "There is no upload slot at this URL"),
+    }
+}
+
+/// Answers the CORS preflight of a web client (XEP-0363 section 8).
+fn preflight() -> Response<Body> {
+    let mut answer = empty(StatusCode::NO_CONTENT);
+    set(&mut answer, header::ALLOW, METHODS);
+    set(&mut answer, header::ACCESS_CONTROL_ALLOW_METHODS, METHODS);
+    let headers = "Authorization, Content-Type, Range, If-None-Match, If-Range";
+    set(&mut answer, header::ACCESS_CONTROL_ALLOW_HEADERS, headers);
+    set(&mut answer, header::ACCESS_CONTROL_MAX_AGE, "7200");
+    answer
 }
 
 type Refusal = (Response<Body>, Option<Body>);

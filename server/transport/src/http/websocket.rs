@@ -15,7 +15,7 @@ use super::caller::Caller;
 use super::response::{plain_text, text};
 use crate::overload::refuse_login;
 
-pub const PATH: &str = "/ws-xmpp";
+pub const PATH: &str = meerkat_config::WEBSOCKET_PATH;
 const GUID: &str = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
 
 pub async fn upgrade(
