@@ -7,12 +7,15 @@ import { caller } from "./session.js";
 
 /** @type {string[] | null} */
 let names = null;
+/** @type {Domain[] | null} */
+let loaded = null;
 
 /** @returns {Promise<Domain[]>} */
 export async function loadDomains() {
   const own = caller().domains;
   const domains = await (own ? Promise.all(own.map((domain) => call("domain/details", { domain }))) : list("domain/list"));
   names = domains.filter(({ state }) => state === "enabled").map(({ domain }) => domain);
+  loaded = domains;
   return domains;
 }
 
@@ -24,7 +27,13 @@ export async function domainNames() {
   return names ?? [];
 }
 
+/** Returns the domains with the names of their services, from the same cache. */
+export async function cachedDomains() {
+  return loaded ?? loadDomains();
+}
+
 export function forgetDomains() {
+  loaded = null;
   names = null;
 }
 

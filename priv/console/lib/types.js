@@ -100,7 +100,7 @@
  *
  * @typedef {{
  *   domain: string, state: "enabled" | "disabled" | "removing", configured: boolean, accounts: number,
- *   changed: string | null, certificate: string | null,
+ *   changed: string | null, certificate: string | null, mucDomain: string, mucLightDomain: string,
  * }} Domain
  *
  * @typedef {{bytes: number, maxBytes: number, whenFull: string, dropped: number, sinks: Sink[]}} EventsStatus

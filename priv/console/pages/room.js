@@ -2,9 +2,9 @@
 
 import { call, fallback, list } from "../lib/api.js";
 import { fill, h } from "../lib/dom.js";
-import { domainNames, splitJid } from "../lib/domains.js";
+import { cachedDomains, domainNames } from "../lib/domains.js";
 import { label } from "../lib/format.js";
-import { navigate } from "../lib/router.js";
+import { href, navigate } from "../lib/router.js";
 import { ask } from "../ui/dialog.js";
 import { selectField, textField } from "../ui/fields.js";
 import { accountLink } from "../ui/links.js";
@@ -12,7 +12,7 @@ import { emptyLine, emptyState, loader } from "../ui/loader.js";
 import { avatar, badge, button, card, facts, pageHeader, twoLines, withAvatar } from "../ui/parts.js";
 import { table } from "../ui/table.js";
 import { settingsCard } from "./room-settings.js";
-import { isLight, listLink } from "./rooms.js";
+import { locateRoom } from "./rooms.js";
 
 /** @import { Child } from "../lib/dom.js" */
 /** @import { Choice } from "../ui/fields.js" */
@@ -22,20 +22,25 @@ const AFFILIATIONS = [["member", "Member"], ["admin", "Admin"], ["owner", "Owner
 
 /** @type {import("./index.js").Render} */
 export function roomPage({ subject: room }) {
-  const isLightRoom = isLight(splitJid(room).domain);
   const [description, actions] = [h("span", {}, "\u00a0"), h("div", { class: "actions" })];
-  const find = isLightRoom ? loadLightRoom : loadRoom;
-  const load = () => Promise.all([find(room).catch(fallback(null, "notFound")), domainNames()]);
-  const content = loader(load, ([found, domains]) => {
+  const header = pageHeader(room, { back: ["Rooms", href("rooms")], picture: avatar("#"), description, actions });
+  const load = async () => {
+    const { isLightRoom, listLink } = locateRoom(room, await cachedDomains());
+    header.querySelector(".back")?.setAttribute("href", listLink);
+    const found = await (isLightRoom ? loadLightRoom : loadRoom)(room).catch(fallback(null, "notFound"));
+    return { found, isLightRoom, listLink, domains: await domainNames() };
+  };
+  const content = loader(load, ({ found, isLightRoom, listLink, domains }) => {
     if (!found) {
       fill(actions);
       return card({}, emptyState("search", "No such room", `${room} does not exist, or was deleted.`));
     }
     fill(description, found.name || (isLightRoom ? "MUC Light room" : "MUC room"));
-    if (!actions.hasChildNodes()) actions.append(button("Delete", () => deleteRoom(room, isLightRoom), { kind: "danger" }));
+    const remove = () => deleteRoom(room, isLightRoom, listLink);
+    if (!actions.hasChildNodes()) actions.append(button("Delete", remove, { kind: "danger" }));
     return found.render(domains);
   });
-  return [pageHeader(room, { back: ["Rooms", listLink(room)], picture: avatar("#"), description, actions }), content];
+  return [header, content];
 }
 
 /**
@@ -148,8 +153,9 @@ function removeMember(room, user) {
 /**
  * @param {string} room
  * @param {boolean} isLightRoom
+ * @param {string} listLink
  */
-function deleteRoom(room, isLightRoom) {
+function deleteRoom(room, isLightRoom, listLink) {
   ask({
     title: "Delete room",
     description: "The room is deleted with its message archive. This cannot be undone.",
@@ -158,7 +164,7 @@ function deleteRoom(room, isLightRoom) {
     isDestructive: true,
     async run() {
       await call(isLightRoom ? "muc_light/deleteRoom" : "muc/deleteRoom", { room });
-      navigate(listLink(room));
+      navigate(listLink);
       return `The room ${room} was deleted`;
     },
   });

@@ -2,7 +2,7 @@
 
 import { call, fallback, page } from "../lib/api.js";
 import { fill, h } from "../lib/dom.js";
-import { domainNames, splitJid } from "../lib/domains.js";
+import { cachedDomains, splitJid } from "../lib/domains.js";
 import { number } from "../lib/format.js";
 import { href, navigate, rememberQuery } from "../lib/router.js";
 import { ask } from "../ui/dialog.js";
@@ -12,20 +12,24 @@ import { badge, button, card, muted, pageHeader, twoLines, withAvatar } from "..
 import { pagedTable } from "../ui/table.js";
 
 /** @import { Choice } from "../ui/fields.js" */
+/** @import { Domain } from "../lib/types.js" */
 
-/** @type {Choice[]} The kinds of rooms, by the first label of their service. */
+/** @type {Choice[]} The kinds of rooms. */
 const KINDS = [["conference", "MUC rooms"], ["muclight", "MUC Light rooms"]];
 
 /** @type {import("./index.js").Render} */
 export function roomsPage({ query }) {
   const actions = h("div", { class: "actions" });
-  const content = loader(domainNames, (domains) => {
+  const content = loader(cachedDomains, (all) => {
+    const domains = all.filter(({ state }) => state === "enabled").map(({ domain }) => domain);
     const chosen = {
       domain: query.get("domain") ?? domains[0] ?? "",
       kind: query.get("kind") ?? "conference",
       search: query.get("search") ?? "",
     };
-    const service = () => `${chosen.kind}.${chosen.domain}`;
+    const isLight = () => chosen.kind === "muclight";
+    const service = () =>
+      all.find(({ domain }) => domain === chosen.domain)?.[isLight() ? "mucLightDomain" : "mucDomain"] ?? chosen.domain;
     const results = h("div");
     const choose = (/** @type {keyof typeof chosen} */ key) => (/** @type {string} */ value) => {
       chosen[key] = value;
@@ -36,11 +40,11 @@ export function roomsPage({ query }) {
     const open = button("Open by address", () => openRoom(service()), { icon: "search" });
     const update = () => {
       // Only the MUC Light service can search.
-      box.hidden = !isLight(service());
-      fill(results, isLight(service()) ? lightRoomTable(service(), chosen.search) : roomTable(service()));
+      box.hidden = !isLight();
+      fill(results, isLight() ? lightRoomTable(service(), chosen.search) : roomTable(service()));
     };
     update();
-    fill(actions, open, button("New room", () => createRoom(service()), { kind: "primary", icon: "add" }));
+    fill(actions, open, button("New room", () => createRoom(service(), isLight()), { kind: "primary", icon: "add" }));
     return [
       h("div", { class: "toolbar" }, filter("Kind of room", KINDS, chosen.kind, choose("kind")),
         domains.length > 1 && filter("Domain", domains, chosen.domain, choose("domain")), box),
@@ -50,18 +54,17 @@ export function roomsPage({ query }) {
   return [pageHeader("Rooms", { description: "Group chats, including the hidden ones.", actions }), card({}, content)];
 }
 
-/** @param {string} service */
-export function isLight(service) {
-  return service.startsWith("muclight.");
-}
-
 /**
- * Returns the link to the list that contains a room.
+ * Returns the kind of a room, and the link to the list that contains it.
  * @param {string} room
+ * @param {Domain[]} domains
  */
-export function listLink(room) {
-  const [kind = "", ...labels] = splitJid(room).domain.split(".");
-  return href("rooms", "", { kind, domain: labels.join(".") });
+export function locateRoom(room, domains) {
+  const service = splitJid(room).domain.toLowerCase();
+  const host = domains.find(({ mucDomain, mucLightDomain }) => service === mucDomain || service === mucLightDomain);
+  const isLightRoom = service === host?.mucLightDomain;
+  const kind = isLightRoom ? "muclight" : "conference";
+  return { isLightRoom, listLink: host ? href("rooms", "", { kind, domain: host.domain }) : href("rooms") };
 }
 
 /** @param {string} mucDomain */
@@ -134,8 +137,11 @@ function openRoom(service) {
   });
 }
 
-/** @param {string} service */
-function createRoom(service) {
+/**
+ * @param {string} service
+ * @param {boolean} isLight
+ */
+function createRoom(service, isLight) {
   ask({
     title: "New room",
     fields: [
@@ -145,7 +151,7 @@ function createRoom(service) {
     submit: "Create room",
     async run(value) {
       const [id, owner] = [value("id").trim(), value("owner").trim()];
-      const { jid } = await (isLight(service)
+      const { jid } = await (isLight
         ? call("muc_light/createRoom", { mucDomain: service, id, name: id, owner })
         : call("muc/createInstantRoom", { room: roomJid(id, service), owner }));
       navigate(href("rooms", jid));

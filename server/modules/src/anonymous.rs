@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use arc_swap::ArcSwap;
-use meerkat_config::{Config, MUC_LABEL};
+use meerkat_config::{Config, HostedService};
 use meerkat_router::Router;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder};
 use meerkat_router::hooks::{MaybeReady, OnSent, RoutedStanza, Verdict};
@@ -29,13 +29,13 @@ impl OnSent for AnonymousUsers {
     fn on_sent<'a>(
         &'a self,
         routed: &'a mut RoutedStanza,
-        _: &'a Arc<Router>,
+        router: &'a Arc<Router>,
     ) -> MaybeReady<'a, Verdict> {
         let user = routed
             .sender_account
             .as_ref()
             .filter(|account| account.is_guest());
-        let refusal = user.and_then(|user| self.refusal(&routed.stanza, user.jid.domain()));
+        let refusal = user.and_then(|user| self.refusal(&routed.stanza, user.jid.domain(), router));
         MaybeReady::Now(refusal.map_or(Verdict::Pass, |reason| {
             Verdict::Refuse(StanzaError::not_allowed().with_text(reason))
         }))
@@ -43,7 +43,7 @@ impl OnSent for AnonymousUsers {
 }
 
 impl AnonymousUsers {
-    fn refusal(&self, stanza: &Stanza, own: &str) -> Option<&'static str> {
+    fn refusal(&self, stanza: &Stanza, own: &str, router: &Router) -> Option<&'static str> {
         let to = stanza.to.as_ref().map_or(own, |to| to.domain());
         let is_for_server = to == own
             && stanza
@@ -52,7 +52,9 @@ impl AnonymousUsers {
                 .is_none_or(|to| to.is_bare() && stanza.kind == Kind::Iq);
         let may_reach = match &self.live.load().auth.anonymous.may_reach {
             Some(domains) => domains.iter().any(|pattern| pattern.matches(to)),
-            None => to == own || to.split_once('.') == Some((MUC_LABEL, own)),
+            None => {
+                to == own || router.service_domains().find(to) == Some((HostedService::Muc, own))
+            }
         };
         match (stanza.type_, stanza.payload.first().map(|query| query.ns)) {
             (Type::Subscribe | Type::Subscribed | Type::Unsubscribe | Type::Unsubscribed, _) => {

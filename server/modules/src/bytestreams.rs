@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use meerkat_config::HostedService;
 use meerkat_router::hooks::registry::{Identity, Module, RegistryBuilder, Service, info};
 use meerkat_router::hooks::{AnswerIq, Iq, IqResult, MaybeReady};
 use meerkat_router::peers::{NodeCommand, PEER_REQUEST_TIMEOUT};
@@ -26,7 +27,7 @@ impl Module for Bytestreams {
             .map(|namespace| (namespace, self.clone() as _))
             .into();
         registry.service(
-            "proxy",
+            HostedService::Proxy,
             Service {
                 name: NAME,
                 iq,

@@ -85,13 +85,16 @@ impl Router {
 
     /// Returns the address and name of each service and component of a served domain.
     pub fn services(&self, domain: &str) -> Vec<(String, Option<&'static str>)> {
-        let services = self.modules().services.iter();
-        let mut services: Vec<_> = services
-            .map(|(label, service)| (format!("{label}.{domain}"), Some(service.name)))
-            .collect();
-        // Omit a service whose address is itself a served domain or a component.
-        services.retain(|(address, _)| self.service(address).is_some());
         let config = self.routes.config();
+        let mut services = Vec::new();
+        for (kind, service) in &self.modules().services {
+            let address = config.service_domain(*kind, domain);
+            // The address may be that of a served domain, a component or another domain's service.
+            let is_own = self.service_domains.find(&address) == Some((*kind, domain));
+            if is_own && self.service(&address).is_some() {
+                services.push((address, Some(service.name)));
+            }
+        }
         services.extend(
             config
                 .components_of(domain)

@@ -125,7 +125,7 @@ impl Router {
         let registry = self.modules();
         let service = self.service(to.domain());
         let target = match (to.local(), &routed.recipient) {
-            (None, _) => match service {
+            (None, _) => match service.and_then(|_| self.service_domains.find(to.domain())) {
                 Some((_, domain)) => Target::Service(domain.to_owned()),
                 None => Target::Server(to.domain().to_owned()),
             },
@@ -139,7 +139,7 @@ impl Router {
             (Some(_), None) => Target::NoAccount(to.bare()),
         };
         let hook = match (&target, service) {
-            (_, Some((service, _))) => service.iq.get(child.ns),
+            (_, Some(service)) => service.iq.get(child.ns),
             (Target::Server(_), None) => registry.server_iq.get(child.ns).map(|(_, hook)| hook),
             _ => registry.account_iq.get(child.ns).map(|(_, hook)| hook),
         };

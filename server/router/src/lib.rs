@@ -49,6 +49,7 @@ use cluster::{Cluster, NodeId};
 use meerkat_base::future::MaybeReady;
 use meerkat_base::memory_pressure::MemoryPressure;
 use meerkat_base::time::{Clock, Millis};
+use meerkat_config::ServiceDomains;
 use meerkat_storage::{Store, StoreError};
 use meerkat_telemetry::metrics::Metrics;
 use meerkat_telemetry::tasks::Tasks;
@@ -96,6 +97,8 @@ pub struct Router {
     tracer: Tracer,
     /// The served domains and their routing settings. Replaced on reload.
     domains: ArcSwap<Domains>,
+    /// The domain names of the services.
+    service_domains: ServiceDomains,
     /// Encodes and decodes the opaque stanza IDs of saved messages.
     stanza_ids: StanzaIds,
     /// IQs sent by the server itself that await a reply.
@@ -130,6 +133,8 @@ pub struct RouterParts {
     pub tracer: Tracer,
     /// The domains that are served at first.
     pub domains: Domains,
+    /// The domain names of the services.
+    pub service_domains: ServiceDomains,
     /// Encodes and decodes the opaque stanza IDs of saved messages.
     pub stanza_ids: StanzaIds,
     /// The account cache.
@@ -156,6 +161,7 @@ impl Router {
             metrics,
             tracer,
             domains,
+            service_domains,
             stanza_ids,
             accounts,
         } = parts;
@@ -172,6 +178,7 @@ impl Router {
             metrics,
             tracer,
             domains: ArcSwap::from_pointee(domains),
+            service_domains,
             stanza_ids,
             server_iqs: Arc::default(),
             routes: Routes::default(),
@@ -403,7 +410,7 @@ impl Router {
         // The other paths are boxed, to keep the future of a local message small.
         if !self.is_served(to.domain()) {
             return match self.service(to.domain()) {
-                Some((service, _)) => Box::pin(self.to_service(service, routed, to)).await,
+                Some(service) => Box::pin(self.to_service(service, routed, to)).await,
                 None => Box::pin(self.federation().route_stanza(routed, to)).await,
             };
         }

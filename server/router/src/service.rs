@@ -1,7 +1,8 @@
-//! Services at `LABEL.DOMAIN`, and the router's support for those that handle whole stanzas.
+//! Services with their own domains, and the router's support for those that handle whole stanzas.
 
 use std::sync::Arc;
 
+use meerkat_config::{HostedService, ServiceDomains};
 use meerkat_storage::in_doubt::Outcome;
 use meerkat_storage::{MessageId, StoreError};
 use xmpp_core::{Jid, Kind, Stanza, StanzaError};
@@ -49,19 +50,29 @@ impl Undecided {
 }
 
 impl Router {
-    /// Returns the service at this domain name, and its parent domain.
-    pub(crate) fn service<'a>(&self, name: &'a str) -> Option<(&Service, &'a str)> {
-        let (label, domain) = name.split_once('.')?;
-        let service = self.modules().services.get(label)?;
+    /// Returns the configured domain names of the services.
+    pub fn service_domains(&self) -> &ServiceDomains {
+        &self.service_domains
+    }
+
+    /// Returns whether this server provides a service of this kind at the domain.
+    pub fn has_service_at(&self, domain: &str, kind: HostedService) -> bool {
+        self.service_domains.is(domain, kind) && self.service(domain).is_some()
+    }
+
+    /// Returns the service at this domain name.
+    pub(crate) fn service(&self, name: &str) -> Option<&Service> {
+        let (kind, domain) = self.service_domains.find(name)?;
+        let service = self.modules().services.get(&kind)?;
         // A served domain or a component with the same name overrides the service.
         (self.is_served(domain) && !self.is_served(name) && !self.is_component(name))
-            .then_some((service, domain))
+            .then_some(service)
     }
 
     /// Returns whether the domain is a MUC service of this server.
     pub fn has_rooms_at(&self, domain: &str) -> bool {
         self.service(domain)
-            .is_some_and(|(service, _)| service.has_rooms)
+            .is_some_and(|service| service.has_rooms)
     }
 
     pub(crate) async fn to_service(

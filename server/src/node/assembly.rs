@@ -10,7 +10,7 @@ use meerkat_base::time::Clock;
 use meerkat_config::Config;
 use meerkat_modules::ModuleDependencies;
 use meerkat_modules::filter::MessageFilter;
-use meerkat_modules::muc::Rooms;
+use meerkat_modules::muc::{OccupantIds, Rooms};
 use meerkat_modules::pubsub::Pubsub;
 use meerkat_net::tls::{Tls, TrustStore};
 use meerkat_router::account_cache::Accounts;
@@ -21,10 +21,10 @@ use meerkat_services::bytestreams::Proxy;
 use meerkat_services::events::Events;
 use meerkat_services::invites::Invites;
 use meerkat_services::uploads::Uploads;
-use meerkat_storage::Store;
 use meerkat_storage::cold_archive::TieredStore;
 use meerkat_storage::jobs::expiry_clock::ExpiryClock;
 use meerkat_storage::jobs::lease;
+use meerkat_storage::{MessageId, Store, import};
 use meerkat_telemetry::metrics::Metrics;
 use meerkat_telemetry::traces::Tracer;
 use meerkat_transport::admission::Admission;
@@ -61,6 +61,7 @@ struct Storage {
     ticket_key: [u8; 32],
     fake_salt_key: [u8; 32],
     stanza_id_key: [u8; 16],
+    import_border: Option<MessageId>,
 }
 
 /// The services that the modules and the node's jobs use.
@@ -184,6 +185,7 @@ impl<'a> Assembly<'a> {
             ticket_key: shared_key(&*store, "tls.tickets").await?,
             fake_salt_key: shared_key(&*store, "auth.fake_salts").await?,
             stanza_id_key: shared_key(&*store, "router.stanza_ids").await?,
+            import_border: import::border(&*store).await?,
             cache: SharedCache::open(&self.config, &store, &self.metrics).await?,
             store,
             cold,
@@ -215,7 +217,9 @@ impl<'a> Assembly<'a> {
             tracer: Tracer::start(&config.tracing, node_name, metrics)
                 .map_err(StartError::Tracing)?,
             domains: wiring::domains(config),
-            stanza_ids: StanzaIds::new(&storage.stanza_id_key),
+            service_domains: meerkat_config::ServiceDomains::new(config),
+            stanza_ids: StanzaIds::new(&storage.stanza_id_key)
+                .with_import_border(storage.import_border),
             accounts,
         };
         let router = Router::new(parts, &cluster.monitoring.tasks);
@@ -257,9 +261,9 @@ impl<'a> Assembly<'a> {
         services: &Services,
     ) -> Result<ModuleDependencies, StartError> {
         let live = &self.live;
-        let occupant_id_key = shared_key::<32>(router.store(), "muc.occupant_ids").await?;
+        let occupant_ids = OccupantIds::load(router.store()).await?;
         let modules = ModuleDependencies {
-            rooms: Rooms::start(router, live.clone(), &occupant_id_key),
+            rooms: Rooms::start(router, live.clone(), occupant_ids),
             pubsub: Pubsub::start(router, live.clone()),
             devices: wiring::devices(router, &services.directory, live, self.data_dir).await?,
             invites: Arc::new(Invites::new(router, live.clone(), services.uploads.clone())),

@@ -2,7 +2,7 @@
 
 use std::net::IpAddr;
 
-use meerkat_config::{HttpTls, MUC_LABEL, PUBSUB_LABEL, S2sTls, TlsMode};
+use meerkat_config::{HostedService, HttpTls, S2sTls, TlsMode};
 use meerkat_net::dns::Zone;
 use meerkat_net::tls::ascii;
 
@@ -43,12 +43,9 @@ pub fn records(plan: &Plan, addresses: &Addresses) -> Vec<Record> {
             data: Data::Address(address),
         })
         .collect();
-    for (label, is_enabled) in [
-        (MUC_LABEL, config.modules.muc.enabled),
-        (PUBSUB_LABEL, config.modules.pubsub.enabled),
-    ] {
-        let name = format!("{label}.{domain}");
-        if is_enabled && name != *host {
+    for service in [HostedService::Muc, HostedService::Pubsub] {
+        let name = ascii(&config.service_domain(service, &plan.domain)).into_owned();
+        if config.is_enabled(service) && name != *host {
             records.push(Record {
                 name,
                 data: Data::Alias(host.clone()),

@@ -20,7 +20,7 @@ use super::link::EstimateSize;
 use super::occupant::{OccupantSession, delivery, unavailable_presence};
 use super::replica::Waiter;
 use super::wire::{Action, Outcome, Reply, Request};
-use super::{Rooms, discovery, is_light, log, temporary_error};
+use super::{Rooms, discovery, log, temporary_error};
 
 /// Maximum size of an occupant's presence, which every replica keeps in memory.
 pub(super) const PRESENCE_BYTES: usize = 8 << 10;
@@ -50,7 +50,8 @@ impl OnSent for Rooms {
     ) -> MaybeReady<'a, Verdict> {
         let invitation = routed.stanza.payload.get("x", ns::CONFERENCE);
         let room = invitation.and_then(|x| BareJid::parse(x.attribute("jid")?.trim()).ok());
-        let room = room.filter(|room| !is_light(room) && self.replicas.lock().contains_key(room));
+        let room =
+            room.filter(|room| self.replicas.lock().contains_key(room) && !self.is_light(room));
         let (Some(room), Some(inviter)) = (room, routed.stanza.from.clone()) else {
             return MaybeReady::Now(Verdict::Pass);
         };
@@ -102,7 +103,7 @@ impl Rooms {
                 return self.message(routed, room, occupant_session, router).await;
             }
             (Kind::Presence, Type::None | Type::Unavailable | Type::Error)
-                if (!is_for_service && !is_light(&room)) || is_join(stanza) =>
+                if (!is_for_service && !self.is_light(&room)) || is_join(stanza) =>
             {
                 Box::pin(self.presence(routed, room, occupant_session, router)).await
             }
@@ -180,8 +181,8 @@ impl Rooms {
         let stanza = &routed.stanza;
         let max = self.config.load().modules.muc.rooms_per_session;
         let action = Action::Stanza(stanza.clone());
-        let outcome = if is_light(&room) {
-            Err(join_refusal(&room, router))
+        let outcome = if self.is_light(&room) {
+            Err(join_refusal(&room, &self.config.load(), router))
         } else if room.is_domain() {
             Err(StanzaError::jid_malformed()
                 .with_text(format!("the room's name is missing: join NAME@{room}/NICK")))
@@ -247,7 +248,7 @@ impl Rooms {
         let is_set = stanza.type_ == Type::Set;
         let outcome = match room.local() {
             None if query.ns() == ns::PING => Ok(Reply::Done),
-            None if is_light(&room) => {
+            None if self.is_light(&room) => {
                 self.answer_light(&routed, &room, &query, occupant_session, router)
                     .await
             }

@@ -1,4 +1,4 @@
-//! Requests to the `muclight.DOMAIN` service itself: listing an account's rooms, its MUC Light
+//! Requests to the MUC Light service itself: listing an account's rooms, its MUC Light
 //! block list, and creating a room with a server-generated name.
 
 use std::collections::BTreeMap;
@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use meerkat_base::random::random_id;
-use meerkat_config::MUC_LABEL;
+use meerkat_config::{Config, HostedService};
 use meerkat_router::hooks::RoutedStanza;
 use meerkat_router::hooks::registry::{Identity, info};
 use meerkat_router::{Router, in_doubt, too_large_error};
@@ -105,11 +105,12 @@ impl Rooms {
 }
 
 /// Returns the error for a XEP-0045 join, which names the service that the client should use.
-pub fn join_refusal(room: &BareJid, router: &Router) -> StanzaError {
+pub fn join_refusal(room: &BareJid, config: &Config, router: &Router) -> StanzaError {
     let service = room.domain();
-    let muc = service
-        .split_once('.')
-        .map(|(_, host)| format!("{MUC_LABEL}.{host}"));
+    let muc = router
+        .service_domains()
+        .find(service)
+        .map(|(_, host)| config.service_domain(HostedService::Muc, host));
     let hint = muc
         .filter(|muc| router.has_rooms_at(muc))
         .map(|muc| format!("; use {muc}"))

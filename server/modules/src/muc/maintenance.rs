@@ -17,7 +17,7 @@ use super::link::boot_of;
 use super::occupant::OccupantSession;
 use super::record::RoomCursor;
 use super::wire::Action;
-use super::{IDLE_TIMEOUT, Rooms, is_light};
+use super::{IDLE_TIMEOUT, Rooms};
 
 const WATCH_INTERVAL: Duration = Duration::from_millis(100);
 /// Time that rooms get to notify their occupants of a shutdown.
@@ -136,7 +136,7 @@ impl Rooms {
                 let is_unloaded_locally = router.cluster().owner_node(&room) == router.node()
                     && !self.owned.lock().contains_key(&room);
                 if is_unloaded_locally
-                    && !is_light(&room)
+                    && !self.is_light(&room)
                     && !router.store().items(number, GUEST).await?.is_empty()
                 {
                     let _ = self
@@ -158,8 +158,8 @@ impl Rooms {
     async fn shut_down_where(&self, is_host: impl Fn(&str) -> bool, router: &Arc<Router>) -> bool {
         let mut rooms: Vec<BareJid> = self.owned.lock().keys().cloned().collect();
         rooms.retain(|room| {
-            room.domain()
-                .split_once('.')
+            self.service_domains
+                .find(room.domain())
                 .is_some_and(|(_, host)| is_host(host))
         });
         let requests = rooms.iter().map(|room| {

@@ -11,6 +11,8 @@
 pub mod affiliation;
 mod config;
 mod discovery;
+pub mod import;
+mod imported_message;
 mod inbound;
 mod light_service;
 mod link;
@@ -18,6 +20,7 @@ pub(crate) mod log;
 mod maintenance;
 pub mod nick;
 mod occupant;
+mod occupant_id;
 pub mod operator;
 pub mod record;
 mod relay;
@@ -34,11 +37,10 @@ use std::time::Duration;
 
 use ahash::{HashMap, HashSet};
 use arc_swap::ArcSwap;
-use aws_lc_rs::hmac;
 use cluster::{NodeId, SessionId};
 use meerkat_base::rate_limit::window::RateLimit;
 use meerkat_base::topic::Topic;
-use meerkat_config::{Config, MUC_LIGHT_LABEL};
+use meerkat_config::{Config, HostedService, ServiceDomains};
 use meerkat_router::federation::WIRE_VERSION;
 use meerkat_router::{Router, retry_later_error};
 use meerkat_services::archive::ArchiveQueries;
@@ -47,9 +49,11 @@ use tokio::sync::{Notify, Semaphore, oneshot};
 use tokio::time::Instant;
 use xmpp_core::{BareJid, StanzaError, ns};
 
+pub use imported_message::ImportedRoom;
 use link::Inbox;
 use maintenance::ClusterLayout;
 use occupant::OccupantSession;
+pub use occupant_id::OccupantIds;
 use remote_rooms::RemoteRooms;
 use replica::{Event, ReplicaHandle, Waiter};
 use room::Claims;
@@ -70,8 +74,9 @@ type RoomInbox = Inbox<(NodeId, ToOwner)>;
 pub struct Rooms {
     this: Weak<Rooms>,
     config: Arc<ArcSwap<Config>>,
-    /// The key for occupant IDs (XEP-0421), shared by all nodes.
-    key: hmac::Key,
+    /// Distinguishes MUC rooms from MUC Light rooms.
+    service_domains: ServiceDomains,
+    occupant_ids: OccupantIds,
     /// Inboxes of the rooms that this node owns. Here and in `replicas`, messages are enqueued
     /// while the map is locked, so that none is left with a task that has exited.
     owned: Mutex<HashMap<BareJid, Arc<RoomInbox>>>,
@@ -100,13 +105,18 @@ pub struct Rooms {
 }
 
 impl Rooms {
-    /// Creates the MUC state of this node and starts its background tasks. `key` is the
-    /// cluster-wide secret for occupant IDs (XEP-0421).
-    pub fn start(router: &Arc<Router>, config: Arc<ArcSwap<Config>>, key: &[u8]) -> Arc<Rooms> {
+    /// Creates the MUC state of this node and starts its background tasks.
+    pub fn start(
+        router: &Arc<Router>,
+        config: Arc<ArcSwap<Config>>,
+        occupant_ids: OccupantIds,
+    ) -> Arc<Rooms> {
+        let service_domains = ServiceDomains::new(&config.load());
         let rooms = Arc::new_cyclic(|this| Rooms {
             this: this.clone(),
+            service_domains,
             config,
-            key: hmac::Key::new(hmac::HMAC_SHA256, key),
+            occupant_ids,
             owned: Mutex::default(),
             replicas: Mutex::default(),
             followed: Mutex::default(),
@@ -138,7 +148,17 @@ impl Rooms {
             .nodes()
             .iter()
             .all(|node| *node == router.node());
-        is_alone && !is_light(room) && !self.replicas.lock().contains_key(room)
+        is_alone && !self.is_light(room) && !self.replicas.lock().contains_key(room)
+    }
+
+    fn is_light(&self, room: &BareJid) -> bool {
+        if let Some((service, _)) = self.service_domains.find(room.domain()) {
+            return service == HostedService::MucLight;
+        }
+        // The removal of an account also loads its rooms at a disabled service.
+        let config = self.config.load();
+        let mut hosts = config.general.hosts.iter();
+        hosts.any(|host| config.service_domain(HostedService::MucLight, host) == room.domain())
     }
 
     fn shared(&self) -> Arc<Rooms> {
@@ -319,10 +339,6 @@ impl Rooms {
 /// learns that it was declared down. They are not accepted until it is up again.
 fn is_up(node: NodeId, router: &Router) -> bool {
     router.cluster().nodes().contains(&node)
-}
-
-fn is_light(room: &BareJid) -> bool {
-    room.domain().split('.').next() == Some(MUC_LIGHT_LABEL)
 }
 
 /// Returns the MAM features. Clients look for them on the service as well as on each room, and

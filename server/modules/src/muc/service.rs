@@ -1,8 +1,8 @@
-//! Registers the `conference.DOMAIN` (XEP-0045) and `muclight.DOMAIN` services and their hooks.
+//! Registers the MUC (XEP-0045) and MUC Light services and their hooks.
 
 use std::sync::Arc;
 
-use meerkat_config::{Config, MUC_LABEL, MUC_LIGHT_LABEL};
+use meerkat_config::{Config, HostedService};
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Service};
 
 use crate::muc::Rooms;
@@ -26,14 +26,13 @@ impl Module for Muc {
         registry.on_avatar(self.rooms.clone());
         registry.on_sent_normal(self.rooms.clone());
         registry.on_remote(self.rooms.clone());
-        let on = &self.config.modules;
-        for (enabled, label, name) in [
-            (on.muc.enabled, MUC_LABEL, "Rooms"),
-            (on.muc_light.enabled, MUC_LIGHT_LABEL, "MUC Light"),
+        for (kind, name) in [
+            (HostedService::Muc, "Rooms"),
+            (HostedService::MucLight, "MUC Light"),
         ] {
-            if enabled {
+            if self.config.is_enabled(kind) {
                 registry.service(
-                    label,
+                    kind,
                     Service {
                         name,
                         has_rooms: true,

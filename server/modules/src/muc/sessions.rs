@@ -10,9 +10,9 @@ use meerkat_router::hooks::{MaybeReady, OnAvatar, OnRemote, OnSession};
 use meerkat_router::session::Session;
 use xmpp_core::{BareJid, Stanza};
 
+use super::Rooms;
 use super::occupant::OccupantSession;
 use super::replica::{Event, Replica, TransferredFollower};
-use super::{Rooms, is_light};
 
 /// Maximum size of the room state in a session transfer. The session is removed from the rooms that
 /// do not fit.
@@ -132,7 +132,7 @@ impl Rooms {
         rooms
             .into_iter()
             .flatten()
-            .filter(|other| *other != room && !is_light(other))
+            .filter(|other| *other != room && !self.is_light(other))
             .count()
     }
 

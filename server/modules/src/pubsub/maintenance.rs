@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use meerkat_base::time::Millis;
-use meerkat_config::PUBSUB_LABEL;
+use meerkat_config::HostedService;
 use meerkat_router::Router;
 use meerkat_router::hooks::{OnAccountRemoval, OnPubsub};
 use meerkat_storage::pubsub::{ItemFilter, NodeChange, NodeFilter, Removal};
@@ -108,7 +108,16 @@ impl Pubsub {
 
     /// Removes the service's nodes of a domain that is no longer served.
     pub async fn remove_all_of(self: &Arc<Self>, host: &str, router: &Arc<Router>) -> Done {
-        let Ok(service) = BareJid::new(None, &format!("{PUBSUB_LABEL}.{host}")) else {
+        let name = self
+            .config
+            .load()
+            .service_domain(HostedService::Pubsub, host);
+        // The configuration may have given this name to another domain's service.
+        let owner = router.service_domains().find(&name);
+        if owner.is_some_and(|(_, owner)| owner != host) {
+            return Ok(());
+        }
+        let Ok(service) = BareJid::new(None, &name) else {
             return Ok(());
         };
         let mut nodes = NodeCursor::of(router.store(), NodeFilter::OfService(&service));

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use cluster::LostSession;
-use meerkat_config::PUBSUB_LABEL;
+use meerkat_config::HostedService;
 use meerkat_router::Router;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Service};
 use meerkat_router::hooks::{
@@ -40,7 +40,7 @@ impl Module for PubsubService {
             ]
             .map(|namespace| (namespace, self.clone() as _));
             registry.service(
-                PUBSUB_LABEL,
+                HostedService::Pubsub,
                 Service {
                     name: "PubSub",
                     iq: iq.into_iter().collect(),

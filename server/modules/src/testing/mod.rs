@@ -110,6 +110,7 @@ impl TestServer {
             metrics: Arc::new(Metrics::default()),
             tracer: Default::default(),
             domains,
+            service_domains: meerkat_config::ServiceDomains::new(&config),
             stanza_ids: StanzaIds::new(&[7; 16]),
             accounts: Accounts::new(store.clone(), 1000, None),
         };
@@ -149,7 +150,11 @@ impl TestServer {
             store: store.clone(),
             directory: directory.clone(),
             uploads,
-            rooms: crate::muc::Rooms::start(&router, live.clone(), &[7; 32]),
+            rooms: crate::muc::Rooms::start(
+                &router,
+                live.clone(),
+                crate::muc::OccupantIds::new(&[7; 32]),
+            ),
             pubsub: crate::pubsub::Pubsub::start(&router, live.clone()),
             events: None,
             filter: None,

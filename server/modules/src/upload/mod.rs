@@ -6,7 +6,7 @@ mod request;
 use std::sync::Arc;
 
 use arc_swap::ArcSwap;
-use meerkat_config::Config;
+use meerkat_config::{Config, HostedService};
 use meerkat_router::hooks::registry::{Identity, Module, RegistryBuilder, Service, info};
 use meerkat_router::hooks::{AnswerIq, Iq, IqResult, MaybeReady, Target};
 use meerkat_router::{Router, stanza_error};
@@ -39,7 +39,7 @@ impl Module for Upload {
             .map(|ns| (ns, self.clone() as Arc<dyn AnswerIq>))
             .into();
         registry.service(
-            "upload",
+            HostedService::Upload,
             Service {
                 name: NAME,
                 iq,

@@ -4,6 +4,7 @@
 use std::collections::HashMap;
 use std::sync::{Arc, OnceLock};
 
+use meerkat_config::HostedService;
 use xmpp_core::{Element, Kind, ns};
 
 use crate::hooks::ad_hoc::Commands;
@@ -45,13 +46,13 @@ pub enum ModuleConflict {
         /// The namespace.
         ns: &'static str,
     },
-    /// Both provide a service on one subdomain.
-    #[error("two modules serve {label}.DOMAIN; one is {module}")]
+    /// Both provide the same service.
+    #[error("two modules provide the service {kind}; one is {module}")]
     Service {
         /// The module that was installed second.
         module: &'static str,
-        /// The first label of the subdomain.
-        label: &'static str,
+        /// The service.
+        kind: HostedService,
     },
     /// Both handle in-band registration.
     #[error("the modules {first} and {second} both register accounts")]
@@ -106,8 +107,8 @@ pub struct ModuleRegistry {
     pub server_features: Vec<&'static str>,
     /// The disco features of an account, sorted and without duplicates.
     pub account_features: Vec<&'static str>,
-    /// The services on subdomains, by the first label of their domain.
-    pub services: HashMap<&'static str, Service>,
+    /// The services that have their own domains.
+    pub services: HashMap<HostedService, Service>,
     /// The operator's ad-hoc commands. Set together with the control socket, after the node is
     /// built.
     pub operator_commands: OnceLock<Arc<dyn Commands>>,
@@ -131,7 +132,7 @@ pub struct Identity {
     pub name: Option<&'static str>,
 }
 
-/// A service at `LABEL.DOMAIN` of each served domain. It needs DNS records only for federation.
+/// A service of each served domain, at its own name. It needs DNS records only for federation.
 #[derive(Default)]
 pub struct Service {
     /// The name shown in disco.
@@ -290,12 +291,12 @@ impl RegistryBuilder {
         self.registry.server_nodes.push(Box::new(node));
     }
 
-    /// Registers a service at `label.DOMAIN` of each domain.
-    pub fn service(&mut self, label: &'static str, service: Service) {
-        if self.registry.services.insert(label, service).is_some() {
+    /// Registers a service of each served domain.
+    pub fn service(&mut self, kind: HostedService, service: Service) {
+        if self.registry.services.insert(kind, service).is_some() {
             self.conflicts.push(ModuleConflict::Service {
                 module: self.module,
-                label,
+                kind,
             });
         }
     }

@@ -1,7 +1,7 @@
 //! The names that each certificate should have.
 
 use hyper::Uri;
-use meerkat_config::{Config, Domain, MUC_LIGHT_LABEL, PUBSUB_LABEL, Secret};
+use meerkat_config::{Config, Domain, HostedService, Secret};
 use meerkat_net::tls::{ascii, is_public_name};
 use sha2::{Digest, Sha256};
 
@@ -19,13 +19,15 @@ pub struct Wanted {
     /// The names of the MUC and PubSub services, components and HTTP hosts. A name that fails
     /// validation is omitted.
     pub services: Vec<String>,
+    /// The name of the MUC Light service.
+    muc_light: String,
 }
 
 impl Wanted {
     /// Returns true if a missing `service` should be reported. This is false for MUC Light, which
     /// few operators publish in DNS.
     pub fn is_expected(&self, service: &str) -> bool {
-        service != format!("{MUC_LIGHT_LABEL}.{}", self.required)
+        service != self.muc_light
     }
 
     /// Returns a hash of the settings that changes whenever an order could have a different result.
@@ -87,7 +89,7 @@ fn for_domain(config: &Config, domain: &Domain) -> Wanted {
             .modules
             .pubsub
             .enabled
-            .then(|| format!("{PUBSUB_LABEL}.{domain}")),
+            .then(|| config.service_domain(HostedService::Pubsub, domain)),
     );
     services.extend(
         config
@@ -97,6 +99,7 @@ fn for_domain(config: &Config, domain: &Domain) -> Wanted {
     Wanted {
         domain: domain.to_string(),
         required: ascii(domain).into_owned(),
+        muc_light: ascii(&config.service_domain(HostedService::MucLight, domain)).into_owned(),
         services: services
             .iter()
             .map(|name| ascii(name).into_owned())

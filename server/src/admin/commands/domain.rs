@@ -5,7 +5,7 @@ use std::fs::File;
 use std::io::{self, Read};
 
 use futures_util::TryFutureExt;
-use meerkat_config::Domain;
+use meerkat_config::{Domain, HostedService};
 use meerkat_net::tls::pem::{self, PemContent};
 use meerkat_router::federation::WIRE_VERSION;
 use meerkat_services::admin_tokens;
@@ -117,6 +117,12 @@ struct DomainReport {
     changed: Option<String>,
     /// A description of the certificate stored with the domain.
     certificate: Option<String>,
+    /// The domain of the MUC service, also if it is disabled.
+    #[serde(default)]
+    muc_domain: String,
+    /// The domain of the MUC Light service, also if it is disabled.
+    #[serde(default)]
+    muc_light_domain: String,
 }
 
 impl fmt::Display for DomainReport {
@@ -428,6 +434,8 @@ async fn report(
             )
         });
     Ok(DomainReport {
+        muc_domain: node.config().service_domain(HostedService::Muc, name),
+        muc_light_domain: node.config().service_domain(HostedService::MucLight, name),
         domain: name.to_owned(),
         state: stored.map_or(DomainState::Enabled, |domain| domain.state),
         configured: stored.is_none(),

@@ -84,7 +84,12 @@ impl HttpUploadCommand {
 
 async fn grant(admin: &Admin, arguments: GetUrl) -> Result<FileUrls, Refusal> {
     let node = &admin.node;
-    if !node.router.modules().services.contains_key("upload") {
+    if !node
+        .router
+        .modules()
+        .services
+        .contains_key(&meerkat_config::HostedService::Upload)
+    {
         return Err(disabled("modules.upload.enabled and an HTTP listener"));
     }
     let domain = args::served_domain(admin, &arguments.domain)?;

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-use meerkat_config::PUBSUB_LABEL;
+use meerkat_config::HostedService;
 use meerkat_modules::pubsub::Request;
 use meerkat_modules::pubsub::node::{Node, NodeCursor};
 use meerkat_storage::pubsub::{ItemFilter, NodeFilter};
@@ -167,14 +167,25 @@ async fn list_items(
 impl ServiceArg {
     async fn find(&self, admin: &Admin) -> Result<BareJid, Refusal> {
         let jid = args::address(&self.service)?.bare();
-        match jid.domain().split_once('.') {
-            _ if !jid.is_domain() => Ok(args::find_account(admin, &self.service).await?.jid),
-            Some((PUBSUB_LABEL, host)) if admin.node.router.is_served(host) => Ok(jid),
-            _ => Err(Refusal::new(
-                Code::BadAddress,
-                format!("{jid} is neither an account nor pubsub.DOMAIN of a served domain"),
-            )),
+        if !jid.is_domain() {
+            return Ok(args::find_account(admin, &self.service).await?.jid);
         }
+        // The nodes of a disabled service can still be inspected and deleted.
+        let config = admin.node.config();
+        let is_service_of =
+            |host: &String| config.service_domain(HostedService::Pubsub, host) == jid.domain();
+        if admin
+            .node
+            .router
+            .domains()
+            .by_name
+            .keys()
+            .any(is_service_of)
+        {
+            return Ok(jid);
+        }
+        let why = format!("{jid} is neither an account nor the PubSub service of a served domain");
+        Err(Refusal::new(Code::BadAddress, why))
     }
 }
 

@@ -1,6 +1,6 @@
 //! Routes the stanza of a `stanza` command, and decides which errors its caller must see.
 
-use meerkat_config::MUC_LABEL;
+use meerkat_config::HostedService;
 use meerkat_router::{Rejection, is_in_doubt};
 use xmpp_core::{BareJid, Condition, ErrorType, Jid, Kind, Stanza, StanzaError, Type};
 
@@ -59,8 +59,10 @@ fn service_message(admin: &Admin, stanza: &Stanza) -> Option<(Jid, BareJid)> {
         && from.is_bare()
         && to.is_bare()
         && to.local().is_some()
-        && to.domain().split('.').next() == Some(MUC_LABEL)
-        && admin.node.router.has_rooms_at(to.domain())
+        && admin
+            .node
+            .router
+            .has_service_at(to.domain(), HostedService::Muc)
         && admin.node.config().general.admins.contains(&from.bare());
     is_service_message.then(|| (from.clone(), to.bare()))
 }

@@ -5,7 +5,7 @@ use std::net::SocketAddr;
 
 use futures_util::future::join_all;
 use meerkat_base::finding::{Finding, Level};
-use meerkat_config::{MUC_LABEL, Network, PUBSUB_LABEL, S2sTls, TlsMode};
+use meerkat_config::{HostedService, Network, S2sTls, TlsMode};
 use meerkat_net::tls::{TrustStore, ascii};
 
 use super::names::Endpoint;
@@ -15,7 +15,6 @@ use crate::doctor::listeners::local_address;
 use crate::doctor::probe_client::{self, Chain, Peer};
 
 pub async fn diagnose(context: &Context<'_>, domain: &str) -> Vec<Finding> {
-    let modules = &context.config.modules;
     // The `s2s` check reports an unusable `s2s.ca`.
     let partners = context
         .config
@@ -26,21 +25,13 @@ pub async fn diagnose(context: &Context<'_>, domain: &str) -> Vec<Finding> {
     let trust = partners.as_ref().unwrap_or(&context.trust);
     let (chat, rooms, pubsub, federation) = tokio::join!(
         Box::pin(chat(context, domain)),
-        Box::pin(service(
-            context,
-            trust,
-            domain,
-            "rooms",
-            MUC_LABEL,
-            modules.muc.enabled
-        )),
+        Box::pin(service(context, trust, domain, "rooms", HostedService::Muc)),
         Box::pin(service(
             context,
             trust,
             domain,
             "pubsub",
-            PUBSUB_LABEL,
-            modules.pubsub.enabled
+            HostedService::Pubsub
         )),
         Box::pin(federation(context, trust, domain)),
     );
@@ -79,18 +70,17 @@ async fn federation(context: &Context<'_>, trust: &TrustStore, domain: &str) -> 
     findings(&check, as_warnings(problems), success_text)
 }
 
-/// Checks a service on a subdomain. Local users need neither DNS records nor a certificate for it.
+/// Checks a service's domain. Local users need neither DNS records nor a certificate for it.
 async fn service(
     context: &Context<'_>,
     trust: &TrustStore,
     domain: &str,
     kind: &str,
-    label: &str,
-    is_enabled: bool,
+    service: HostedService,
 ) -> Vec<Finding> {
     let check = format!("{kind} {domain}");
-    let name = format!("{label}.{domain}");
-    if !is_enabled || context.config.host(&name).is_some() {
+    let name = context.config.service_domain(service, domain);
+    if !context.config.is_enabled(service) || context.config.host(&name).is_some() {
         return vec![Finding::ok(check, "disabled")];
     }
     if let Some(reason) = federation_disabled_reason(context, domain) {

@@ -10,7 +10,7 @@ use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post};
 use axum::{Extension, Router};
-use meerkat_config::Config;
+use meerkat_config::{Config, HostedService};
 use serde_json::json;
 use xmpp_core::date::format_utc;
 
@@ -106,6 +106,7 @@ async fn settings(
         "bosh": on.bosh.enabled.then_some(bosh::PATH),
         "guests": config.allows_anonymous(domain),
         "registration": on.register.enabled && on.register.open,
+        "rooms": config.service_domain(HostedService::Muc, domain),
         "push": on.push.enabled,
         "uploads": on.upload.base_url.as_ref().map(ToString::to_string).or_else(|| site.uploads.http_url(domain)),
     });

@@ -128,6 +128,18 @@ def test_muc_light_room_is_created_found_and_loses_a_member(site, console):
     assert [member["jid"] for member in site.call("muc_light/listRoomUsers", room=room)] == [owner.jid]
 
 
+def test_rooms_are_found_at_configured_service_domains(start_server, name_server, browser):
+    modules = {"muc": {"domain": "rooms.example"}, "muc_light": {"domain": "groups.@HOST@"}}
+    site = start_server({"general": {"name_servers": [name_server.address]}, "modules": modules})
+    browser.sign_in(site)
+    for kind, service, section in (("conference", "rooms.example", "Occupants"), ("muclight", f"groups.{DOMAIN}", "Members")):
+        browser.visit(f"rooms?kind={kind}")
+        browser.click("New room")
+        browser.submit("Create room", {"Address": "hall", "Owner": site.account().jid})
+        browser.sees(f"hall@{service}", within="h1")
+        browser.sees(section)
+
+
 def test_domain_is_added_disabled_and_deleted(site, console):
     domain = f"{unique('tenant')}.{DOMAIN}"
     console.visit("domains")

@@ -57,6 +57,20 @@ async def guests_of_each_peer():
     await asyncio.gather(*(visit(server, peer) for peer in peers))
 
 
+@long
+async def rooms_federate_at_a_name_outside_their_domain():
+    service = "rooms.elsewhere.example"
+    server = Meerkat(f'{OPEN}modules.muc.domain = "{service}"', domain="chat.elsewhere.example", names="DNS:*.elsewhere.example")
+    lab.publish(f"_xmpp-server._tcp.{service}. SRV 5 1 5269 {server.name}.")
+    server, peer = await asyncio.gather(server.start(), Prosody().start())
+    host, guest, room = await client(server), await client(peer), f"hall@{service}"
+    for party in (host, guest):
+        await join(party, room)
+    say(guest, room, "hello")
+    for party in (host, guest):
+        await party.expect("<body>hello")
+
+
 @short
 async def a_bounced_invitation_grants_no_membership():
     server, peer = await asyncio.gather(Meerkat(OPEN).start(), Prosody().start())

@@ -352,7 +352,7 @@ impl Replica {
         let before = self.view.position();
         let mut joined = HashMap::default();
         let mut unconfirmed = Vec::new();
-        self.view = ReplicaView::new(self.view.room.clone());
+        self.view = ReplicaView::new(self.view.room.clone(), self.view.is_light);
         self.view.log = Log::starting_after(floor);
         for entry in self.snapshot.take().unwrap_or_default() {
             match entry {

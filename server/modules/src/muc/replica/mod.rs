@@ -26,7 +26,7 @@ use super::link::{EstimateSize, Inbox, Link, RETRY};
 use super::log::RequestId;
 use super::occupant::{Occupant, OccupantSession, avatar_update};
 use super::wire::{Action, Entry, Item, Outcome, Request, RoomPeerMessage, ToOwner, ToReplica};
-use super::{IDLE_TIMEOUT, Rooms, is_light, temporary_error};
+use super::{IDLE_TIMEOUT, Rooms, temporary_error};
 use catch_up::CatchUp;
 use follower::Follower;
 pub use transfer::TransferredFollower;
@@ -92,7 +92,8 @@ pub struct Replica {
 }
 
 pub fn spawn(rooms: Arc<Rooms>, router: Arc<Router>, room: BareJid) -> Arc<ReplicaHandle> {
-    let view = ReplicaView::new(room);
+    let is_light = rooms.is_light(&room);
+    let view = ReplicaView::new(room, is_light);
     let now = Instant::now();
     let replica = Replica {
         rooms,
@@ -483,7 +484,7 @@ impl Replica {
             return;
         };
         match session.ended() {
-            _ if is_light(&self.view.room) => self.remove_session(session),
+            _ if self.view.is_light => self.remove_session(session),
             // The client will reconnect, and should find a temporary room unchanged.
             Some(End::Shutdown) => self.request(occupant_session, Action::Drop),
             _ => self.request(

@@ -8,7 +8,6 @@ use meerkat_router::session::{Addressing, Delivery};
 use xmpp_core::{BareJid, Jid, Stanza};
 
 use crate::muc::affiliation::Role;
-use crate::muc::is_light;
 use crate::muc::log::Log;
 use crate::muc::occupant::Occupant;
 use crate::muc::wire::{Position, RoomState};
@@ -39,9 +38,9 @@ pub struct Changes {
 }
 
 impl ReplicaView {
-    pub fn new(room: BareJid) -> ReplicaView {
+    pub fn new(room: BareJid, is_light: bool) -> ReplicaView {
         ReplicaView {
-            is_light: is_light(&room),
+            is_light,
             room,
             state: None,
             is_missing: false,

@@ -11,10 +11,10 @@ use xmpp_core::{BareJid, Element, StanzaError, Type, ns};
 use super::stored::MemberChanges;
 use super::{Actor, Room, child_named, parse_jid, reason_in};
 use crate::muc::affiliation::{Affiliation, Role, check_affiliation, check_role};
+use crate::muc::nick;
 use crate::muc::occupant::{Occupant, PresenceDetails};
 use crate::muc::record::{Member, RoomRecord};
 use crate::muc::wire::{Audience, Entry, Request};
-use crate::muc::{is_light, nick};
 
 /// Maximum number of items in one reply. Clients page through longer lists (XEP-0059).
 const PAGE: usize = 2_000;
@@ -380,7 +380,7 @@ impl Room {
     ) -> Result<(), StanzaError> {
         match self.members.get(&account).map(|member| member.affiliation) {
             None | Some(Affiliation::Outcast) => Ok(()),
-            Some(_) if is_light(&self.jid) => {
+            Some(_) if self.is_light => {
                 self.change_light_members([(account, Affiliation::None)].into(), request)
                     .await
             }

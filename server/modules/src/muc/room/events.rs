@@ -8,7 +8,6 @@ use xmpp_core::{BareJid, Element, Jid};
 
 use super::Room;
 use crate::muc::affiliation::Affiliation;
-use crate::muc::is_light;
 use crate::muc::record::{Member, RoomRecord};
 use crate::muc::wire::{Action, Request};
 
@@ -99,7 +98,7 @@ impl Room {
     /// Returns the fields of a MUC Light room, or those of the configuration form under the names
     /// that `meerkatctl muc getRoomConfig` prints.
     fn settings(&self, record: &RoomRecord) -> RoomSettings {
-        if is_light(&self.jid) {
+        if self.is_light {
             let field = |(name, text): (&String, &String)| (name.clone(), text.as_str().into());
             return record.fields.iter().map(field).collect();
         }

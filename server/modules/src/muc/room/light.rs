@@ -14,8 +14,8 @@ use crate::muc::config::{RoomConfig, TEXT_BYTES, check_length};
 use crate::muc::light_service::{CREATE, LIGHT, may_be_added};
 use crate::muc::occupant::{Occupant, OccupantSession};
 use crate::muc::record::RoomRecord;
+use crate::muc::store_unavailable;
 use crate::muc::wire::{Action, Direct, Entry, Outcome, Reply, Request};
-use crate::muc::{is_light, store_unavailable};
 
 const CONFIGURATION: &str = "urn:xmpp:muclight:0#configuration";
 const AFFILIATIONS: &str = "urn:xmpp:muclight:0#affiliations";
@@ -114,7 +114,7 @@ impl Room {
             self.jid
                 .with_resource(account.as_str())
                 .ok()
-                .filter(|_| is_light(&self.jid))?,
+                .filter(|_| self.is_light)?,
             account,
         );
         member.sessions.push((
@@ -127,7 +127,7 @@ impl Room {
     pub(super) fn light_members(&self) -> impl Iterator<Item = Arc<Occupant>> {
         self.members
             .keys()
-            .take_while(|_| is_light(&self.jid))
+            .take_while(|_| self.is_light)
             .filter_map(|account| self.light_member(account))
     }
 
@@ -204,15 +204,8 @@ impl Room {
             return Err(StanzaError::bad_request()
                 .with_text("the creator must not be listed among the occupants"));
         }
-        let config = RoomConfig {
-            persistent: true,
-            members_only: true,
-            non_anonymous: true,
-            archived: config.modules.muc.archive,
-            ..RoomConfig::default()
-        };
         let record = RoomRecord {
-            config,
+            config: RoomConfig::light(&config.modules.muc),
             fields,
             version: 1,
             ..RoomRecord::default()

@@ -13,8 +13,8 @@ use xmpp_core::{BareJid, ChildRef, Element, Jid, Stanza, Type, ns};
 use super::Room;
 use crate::muc::affiliation::Affiliation;
 use crate::muc::log::Message;
+use crate::muc::nick;
 use crate::muc::record::Member;
-use crate::muc::{is_light, nick};
 use crate::xmpp_uri;
 
 /// Maximum number of mentions processed per message.
@@ -78,7 +78,7 @@ impl Room {
         member.affiliation >= Affiliation::Member
             && member
                 .offline
-                .unwrap_or_else(|| self.record.config.members_only || is_light(&self.jid))
+                .unwrap_or(self.record.config.members_only || self.is_light)
     }
 
     fn members_to_notify(&self) -> RoomMembers {

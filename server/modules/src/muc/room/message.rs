@@ -13,7 +13,6 @@ use super::moderate::MODERATION_0;
 use super::{Actor, Origin, Room, Tenure};
 use crate::muc::affiliation::{Affiliation, Role};
 use crate::muc::config::{TEXT_BYTES, check_length};
-use crate::muc::is_light;
 use crate::muc::log::{self, Mark, Message};
 use crate::muc::wire::{Action, Audience, Entry, Reply, Request};
 
@@ -21,18 +20,14 @@ use crate::muc::wire::{Action, Audience, Entry, Reply, Request};
 pub const BATCH: usize = 512;
 
 /// Returns whether the request is a message that only appends to the log.
-pub fn is_plain(request: &Request) -> bool {
+pub fn is_plain(request: &Request, is_light: bool) -> bool {
     let (Action::Stanza(stanza) | Action::Command(stanza)) = &request.action else {
         return false;
     };
-    let Some(room) = stanza
-        .to
-        .as_ref()
-        .filter(|to| to.is_bare() && stanza.type_ == Type::Groupchat)
-    else {
-        return false;
-    };
-    !is_retraction(stanza) && (!is_subject(stanza) || is_light(&room.bare()))
+    stanza.type_ == Type::Groupchat
+        && stanza.to.as_ref().is_some_and(|to| to.is_bare())
+        && !is_retraction(stanza)
+        && (!is_subject(stanza) || is_light)
 }
 
 /// Returns whether the stanza is a retraction. This includes malformed ones, which `retract`
@@ -110,7 +105,7 @@ impl Room {
             Some(sender) => (sender.affiliation, sender.role),
             None => match self.affiliation_of(&message.sender.bare()) {
                 // MUC Light has no roles. MongooseIM derives them from the affiliation.
-                member if member >= Affiliation::Member && is_light(&self.jid) => {
+                member if member >= Affiliation::Member && self.is_light => {
                     (member, member.default_role(false))
                 }
                 other => (other, Role::None),
@@ -141,7 +136,7 @@ impl Room {
         self.check_exists(actor)?;
         let stanza = self.without_forged(stanza);
         let stanza = match &actor.occupant {
-            _ if is_light(&self.jid) => stanza.with_from(self.light_address(actor)?),
+            _ if self.is_light => stanza.with_from(self.light_address(actor)?),
             None if actor.is_operator => stanza.with_from(self.jid.jid()),
             _ if actor.role == Role::Visitor => {
                 return Err(StanzaError::forbidden()

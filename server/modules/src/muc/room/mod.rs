@@ -51,7 +51,8 @@ use super::log::{Log, Mark};
 use super::occupant::{Occupant, PresenceDetails};
 use super::record::{Member, RoomRecord};
 use super::wire::{Action, Outcome, Position, Reply, Request};
-use super::{RoomInbox, Rooms, is_light, nick, temporary_error};
+use super::{RoomInbox, Rooms, nick, temporary_error};
+pub use avatar::{photo_hashes, vcard_item};
 use invite::SentInvitation;
 use replicas::AttachedReplica;
 pub use stored::Claims;
@@ -62,6 +63,7 @@ struct Room {
     rooms: Arc<Rooms>,
     router: Arc<Router>,
     jid: BareJid,
+    is_light: bool,
     inbox: Arc<RoomInbox>,
     tenure: Tenure,
     /// This node's boot when the task started. If it has changed, another node may have owned the
@@ -142,7 +144,7 @@ impl Room {
         let from = &request.from;
         let actor = self.actor(request);
         match &request.action {
-            Action::Stanza(stanza) | Action::Command(stanza) if is_light(&self.jid) => {
+            Action::Stanza(stanza) | Action::Command(stanza) if self.is_light => {
                 return self.handle_light_stanza(&actor, stanza, request).await;
             }
             Action::Stanza(stanza) | Action::Command(stanza) => {
@@ -321,7 +323,7 @@ impl Room {
         };
         let of_domain = || {
             of(&BareJid::new(None, account.domain()).ok()?)
-                .filter(|found| *found <= Affiliation::Member && !is_light(&self.jid))
+                .filter(|found| *found <= Affiliation::Member && !self.is_light)
         };
         // A localpart that PRECIS rejects is not normalised, so a ban also covers its other
         // spellings. Such a localpart is never ASCII.

@@ -10,7 +10,6 @@ use tokio::time::{Instant, timeout_at};
 use xmpp_core::{Element, Jid, Stanza, Type, ns};
 
 use super::{Origin, Room, Tenure};
-use crate::muc::is_light;
 use crate::muc::link::{Link, Slice, boot_of};
 use crate::muc::log::{Log, Mark, Message};
 use crate::muc::occupant::{Occupant, OccupantSession, PresenceDetails};
@@ -112,7 +111,7 @@ impl Room {
         self.remove_replicas(|replica| !replica.link.is_intact(&router));
         let awaited: Vec<NodeId> = self.awaited_nodes.iter().map(|(node, _)| *node).collect();
         for node in awaited {
-            self.send_attach_request(node, is_light(&self.jid));
+            self.send_attach_request(node, self.is_light);
         }
     }
 
@@ -322,7 +321,7 @@ impl Room {
             self.send_attach_request(router.node(), true);
         }
         self.awaited_nodes
-            .extend((has_remote_occupants || is_light(&self.jid)).then_some((router.node(), None)));
+            .extend((has_remote_occupants || self.is_light).then_some((router.node(), None)));
         self.awaited_nodes
             .iter_mut()
             .for_each(|(_, begins_at)| begins_at.clone_from(&start));

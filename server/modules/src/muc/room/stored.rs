@@ -19,7 +19,7 @@ use crate::muc::affiliation::Affiliation;
 use crate::muc::log::{Log, Mark};
 use crate::muc::occupant::OccupantSession;
 use crate::muc::record::{Member, RemoteOccupant, RoomRecord};
-use crate::muc::{is_light, nick, store_unavailable, temporary_error};
+use crate::muc::{nick, store_unavailable, temporary_error};
 
 /// Maximum number of rooms claimed in one batch.
 const CLAIM_BATCH_SIZE: usize = 1_024;
@@ -109,7 +109,7 @@ impl Room {
                 .filter(|remote_occupant| !self.occupant_sessions.contains_key(remote_occupant))
                 .collect();
         }
-        if is_light(&self.jid) {
+        if self.is_light {
             self.attach_member_nodes(&[]).await;
         }
         self.receive();

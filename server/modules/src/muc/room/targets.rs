@@ -15,9 +15,9 @@ use tokio::time::Instant;
 use xmpp_core::BareJid;
 
 use super::Room;
+use crate::muc::IDLE_TIMEOUT;
 use crate::muc::log::Mark;
 use crate::muc::wire::Entry;
-use crate::muc::{IDLE_TIMEOUT, is_light};
 
 /// A message is not delivered late after this time. It is shorter than [`IDLE_TIMEOUT`], so the
 /// replica that delivered a message cannot be replaced by one that delivers it again.
@@ -39,7 +39,7 @@ impl Room {
     /// occupants.
     pub(super) fn nodes_to_report(&self) -> Vec<NodeId> {
         let is_known = self.router.peers().supports_targeting()
-            && (is_light(&self.jid) || self.rooms.are_replicas_attached(&self.router));
+            && (self.is_light || self.rooms.are_replicas_attached(&self.router));
         if is_known {
             vec![self.router.node()]
         } else {
@@ -94,7 +94,7 @@ impl Room {
     /// Remembers the position before a message that is about to be published.
     pub(super) fn note_unconfirmed_message(&mut self) {
         let peers = self.router.peers();
-        if !is_light(&self.jid) || !peers.supports_targeting() || peers.is_alone() {
+        if !self.is_light || !peers.supports_targeting() || peers.is_alone() {
             return;
         }
         let now = Instant::now();

@@ -17,7 +17,7 @@ use xmpp_core::BareJid;
 use super::{Room, Tenure, events, message};
 use crate::muc::link::{Inbox, RETRY, boot_of};
 use crate::muc::wire::{Entry, Request, RoomPeerMessage};
-use crate::muc::{IDLE_TIMEOUT, RoomInbox, Rooms, is_light, store_unavailable};
+use crate::muc::{IDLE_TIMEOUT, RoomInbox, Rooms, store_unavailable};
 
 const MAINTENANCE_INTERVAL: Duration = Duration::from_secs(30);
 /// Delay after a failed claim or a failed write of remote occupants, and between two postponed
@@ -32,6 +32,7 @@ pub fn spawn(rooms: Arc<Rooms>, router: Arc<Router>, jid: BareJid) -> Arc<RoomIn
     let room = Room {
         boot: boot_of(router.node(), &router),
         reloads: rooms.reloads(),
+        is_light: rooms.is_light(&jid),
         rooms,
         router,
         jid,
@@ -132,7 +133,7 @@ impl Room {
             return;
         }
         self.awaited_nodes.clear();
-        self.request_attach(&self.nodes_to_report(), is_light(&self.jid))
+        self.request_attach(&self.nodes_to_report(), self.is_light)
             .await;
         if self.check_tenure()
             && let Err(error) = self.claim().await
@@ -159,7 +160,7 @@ impl Room {
     }
 
     async fn decide_next(&mut self) {
-        if is_light(&self.jid) {
+        if self.is_light {
             // A busy room may never run out of requests.
             Box::pin(self.confirm_messages()).await;
             let needed = Box::pin(self.attach_member_nodes(&[])).await;
@@ -171,7 +172,8 @@ impl Room {
             .take(message::BATCH)
             .enumerate()
             .take_while(|(index, (_, request))| {
-                message::is_plain(request) && !self.may_repeat_earlier(*index, request)
+                message::is_plain(request, self.is_light)
+                    && !self.may_repeat_earlier(*index, request)
             })
             .count();
         if plain > 0 {

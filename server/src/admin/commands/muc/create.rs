@@ -1,6 +1,6 @@
 //! `muc createInstantRoom`.
 
-use meerkat_config::MUC_LABEL;
+use meerkat_config::HostedService;
 use meerkat_modules::muc::affiliation::Affiliation;
 use meerkat_modules::muc::{nick, operator};
 use meerkat_router::observer::ObserverMode;
@@ -72,7 +72,11 @@ pub(super) async fn create(admin: &Admin, arguments: CreateRoom) -> Result<Creat
     let room = arguments.room.find(admin)?;
     let owner = arguments.owner.as_deref().map(args::address).transpose()?;
     let owner = owner.map(|owner| owner.bare());
-    if !room.jid.domain().starts_with(MUC_LABEL) {
+    if !admin
+        .node
+        .router
+        .has_service_at(room.jid.domain(), HostedService::Muc)
+    {
         let why = "use `muc_light createRoom` to create a MUC Light room";
         return Err(Refusal::new(Code::BadAddress, why));
     }

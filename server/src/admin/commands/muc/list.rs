@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 use std::fmt;
 
-use meerkat_config::MUC_LABEL;
 use meerkat_modules::muc::operator::{StoredRoom, administered_by};
 use meerkat_modules::muc::record::RoomCursor;
 use meerkat_storage::AccountNumber;
@@ -81,7 +80,7 @@ pub(super) async fn list(
     let names = admin.node.membership.names();
     let viewer = arguments.from.as_deref().map(args::address).transpose()?;
     let after = arguments.page.after.as_deref();
-    let mut after = after.map(|text| room_jid(text, MUC_LABEL)).transpose()?;
+    let mut after = after.map(room_jid).transpose()?;
     let mut to_skip = arguments.index.unwrap_or(0);
     let mut items = PageSender::new(&arguments.page, items);
     for domain in services(admin, arguments.muc_domain.as_deref(), after.as_ref())? {
@@ -181,7 +180,7 @@ async fn list_public(
         .filter(|item| item.name() == "item")
         .collect();
     for item in rooms {
-        let jid = room_jid(item.attribute("jid").unwrap_or_default(), MUC_LABEL)?;
+        let jid = room_jid(item.attribute("jid").unwrap_or_default())?;
         let info =
             match as_user::get(admin, user, &jid, Element::new("query", ns::DISCO_INFO)).await {
                 Err(refusal) if refusal.is_temporary() => return Err(refusal),

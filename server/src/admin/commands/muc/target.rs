@@ -162,11 +162,11 @@ impl Target<'_> {
     }
 }
 
-/// Parses the JID of a room. `label` is the first label of the service that the error suggests.
-pub fn room_jid(text: &str, label: &str) -> Result<BareJid, Refusal> {
+/// Parses the JID of a room.
+pub fn room_jid(text: &str) -> Result<BareJid, Refusal> {
     let jid = BareJid::parse(text).ok().filter(|jid| !jid.is_domain());
     jid.ok_or_else(|| {
-        let why = format!("{text} is not a room JID (NAME@{label}.DOMAIN)");
+        let why = format!("{text} is not a room JID (NAME@SERVICE)");
         Refusal::new(Code::BadAddress, why)
     })
 }
@@ -175,7 +175,7 @@ pub(super) fn check_service(admin: &Admin, domain: &str) -> Result<(), Refusal> 
     if admin.node.router.has_rooms_at(domain) {
         return Ok(());
     }
-    let why = format!("this server has no MUC service at {domain}; rooms are at conference.DOMAIN");
+    let why = format!("this server has no MUC service at {domain}; see modules.muc.domain");
     let subject = if admin.node.config().modules.muc.enabled {
         Subject::RoomService
     } else {

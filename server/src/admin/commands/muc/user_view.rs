@@ -4,7 +4,7 @@
 use std::collections::HashSet;
 
 use meerkat_base::future::Fut;
-use meerkat_config::MUC_LABEL;
+use meerkat_config::HostedService;
 use meerkat_modules::muc::affiliation::Role;
 use xmpp_core::{BareJid, Element, Jid, Kind, Stanza, ns};
 
@@ -39,8 +39,9 @@ impl Target<'_> {
 
     /// Returns a session of the account that is in the room.
     pub(super) async fn session_of(&self, user: &BareJid) -> Result<Option<Jid>, Refusal> {
-        let has_occupants = self.jid.domain().split('.').next() == Some(MUC_LABEL);
-        if !has_occupants || self.admin.node.router.cluster().find(user).is_empty() {
+        let router = &self.admin.node.router;
+        let has_occupants = router.has_service_at(self.jid.domain(), HostedService::Muc);
+        if !has_occupants || router.cluster().find(user).is_empty() {
             return Ok(None);
         }
         let occupants = match self.all_occupants().await {

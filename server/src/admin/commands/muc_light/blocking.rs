@@ -3,7 +3,7 @@
 
 use std::fmt;
 
-use meerkat_config::MUC_LIGHT_LABEL;
+use meerkat_config::HostedService;
 use meerkat_modules::muc::operator;
 use serde::{Deserialize, Serialize};
 use xmpp_core::Element;
@@ -104,7 +104,8 @@ pub(super) async fn list(
 
 pub(super) async fn set(admin: &Admin, arguments: SetBlocking) -> Result<BlockingChange, Refusal> {
     let account = provision_user(admin, &arguments.user.user).await?.jid;
-    let service = args::address(&format!("{MUC_LIGHT_LABEL}.{}", account.domain()))?;
+    let config = admin.node.config();
+    let service = args::address(&config.service_domain(HostedService::MucLight, account.domain()))?;
     check_service(admin, service.domain())?;
     let namespace = namespace("blocking");
     let mut changes = Vec::new();

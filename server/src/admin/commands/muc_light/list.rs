@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-use meerkat_config::MUC_LIGHT_LABEL;
+use meerkat_config::HostedService;
 use meerkat_modules::muc::record::{RoomCursor, RoomRecord};
 use meerkat_storage::AccountNumber;
 use meerkat_storage::rooms::AFFILIATION;
@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
 
 use super::room::{NAME, SUBJECT};
-use super::{LightUser, check_service, find_user, is_light_service};
+use super::{LightUser, check_service, find_user};
 use crate::admin::commands::args;
 use crate::admin::commands::muc::target::room_jid;
 use crate::admin::commands::page::{PageArgs, PageSender};
@@ -69,7 +69,7 @@ pub(super) async fn of_service(
     let store = admin.node.router.store();
     let mut records = RoomCursor::of(store, &service);
     if let Some(after) = &page.after {
-        records = records.after(&room_jid(after, MUC_LIGHT_LABEL)?);
+        records = records.after(&room_jid(after)?);
     }
     let mut items = PageSender::new(&page, items);
     // One room after the page shows whether there is a next page.
@@ -127,13 +127,14 @@ pub(super) async fn of_user(
 ) -> Result<(), Refusal> {
     let account = find_user(admin, &user.user).await?.jid;
     let store = admin.node.router.store();
+    let services = admin.node.router.service_domains();
     let mut after = Some(AccountNumber(0));
     while let Some(last) = after {
         let reading = store.affiliations_of(&account, last, AFFILIATIONS_PER_QUERY);
         let rooms = reading.await?;
         after = rooms.get(AFFILIATIONS_PER_QUERY - 1).map(|room| room.0);
         for (_, room, _) in rooms {
-            if is_light_service(room.domain()) {
+            if services.is(room.domain(), HostedService::MucLight) {
                 items.send(room.to_string()).await?;
             }
         }

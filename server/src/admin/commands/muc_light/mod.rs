@@ -9,7 +9,7 @@ mod members;
 mod room;
 
 use meerkat_base::random::random_id;
-use meerkat_config::MUC_LIGHT_LABEL;
+use meerkat_config::HostedService;
 use meerkat_modules::muc::operator::LIGHT;
 use meerkat_services::accounts::AccountError;
 use serde::{Deserialize, Serialize};
@@ -157,7 +157,7 @@ impl MucLightCommand {
 
 impl LightRoom {
     fn find<'a>(&self, admin: &'a Admin) -> Result<Target<'a>, Refusal> {
-        let jid = room_jid(&self.room, MUC_LIGHT_LABEL)?;
+        let jid = room_jid(&self.room)?;
         check_service(admin, jid.domain())?;
         Ok(Target { admin, jid })
     }
@@ -173,17 +173,16 @@ fn check_enabled(admin: &Admin) -> Result<(), Refusal> {
 
 fn check_service(admin: &Admin, domain: &str) -> Result<(), Refusal> {
     check_enabled(admin)?;
-    if is_light_service(domain) && admin.node.router.has_rooms_at(domain) {
+    if admin
+        .node
+        .router
+        .has_service_at(domain, HostedService::MucLight)
+    {
         return Ok(());
     }
-    let why = format!(
-        "this server has no MUC Light service at {domain}; rooms are at {MUC_LIGHT_LABEL}.DOMAIN"
-    );
+    let why =
+        format!("this server has no MUC Light service at {domain}; see modules.muc_light.domain");
     Err(Refusal::new(Code::NotServed, why).about(Subject::RoomService))
-}
-
-fn is_light_service(domain: &str) -> bool {
-    domain.split('.').next() == Some(MUC_LIGHT_LABEL)
 }
 
 /// Looks up a user's account. The JID may have a resource, as MongooseIM allows.

@@ -1,6 +1,6 @@
 //! `/mucs`. The path names the hosted domain, not its MUC service.
 
-use meerkat_config::MUC_LABEL;
+use meerkat_config::HostedService;
 use serde_json::json;
 
 use super::call::{Answer, Call, Reply};
@@ -59,5 +59,7 @@ pub async fn kick(call: &Call) -> Answer {
 }
 
 fn room(call: &Call, name: &str) -> Result<String, Refusal> {
-    join_jid(name, &format!("{MUC_LABEL}.{}", call.segment("domain")?))
+    let host = call.segment("domain")?.to_lowercase();
+    let config = call.commands.admin.node.config();
+    join_jid(name, &config.service_domain(HostedService::Muc, &host))
 }

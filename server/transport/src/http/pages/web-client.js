@@ -10,7 +10,9 @@ const ownHosts = [location.hostname, new URL(server.uploads).hostname];
 // Enables push notifications for the time when this page is closed (docs/features/push.md).
 async function enablePush({ api }) {
   const { stx } = converse.env;
-  const gateway = `push.${api.connection.get().domain}`;
+  const services = await api.sendIQ(stx`
+    <iq xmlns="jabber:client" type="get" to="${api.connection.get().domain}"><query xmlns="http://jabber.org/protocol/disco#items"/></iq>`);
+  const gateway = services.querySelector('item[name="Push"]').getAttribute("jid");
   const field = (answer, name) => answer.querySelector(`field[var="${name}"] value`).textContent;
   const info = await api.sendIQ(stx`
     <iq xmlns="jabber:client" type="get" to="${gateway}"><query xmlns="http://jabber.org/protocol/disco#info"/></iq>`);
@@ -57,7 +59,7 @@ converse.initialize({
   bosh_service_url: hasWebsocket ? undefined : here(server.bosh),
   discover_connection_methods: false,
   default_domain: server.domain,
-  muc_domain: `conference.${server.domain}`,
+  muc_domain: server.rooms,
   muc_nickname_from_jid: !server.guests,
   allow_registration: server.registration,
   registration_domain: server.domain,
