@@ -1,0 +1,162 @@
+//! The configuration under construction, with its notes and errors.
+
+mod auth;
+mod common;
+mod hosts;
+mod render;
+mod validate;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
+
+use toml::{Table, Value};
+
+pub use self::auth::mechanisms;
+pub use self::common::split_url;
+use crate::tree::Node;
+use crate::{Conversion, ConvertError, Format, Note};
+
+/// Values by their full, dotted keys.
+type Settings = BTreeMap<String, Value>;
+
+#[derive(Default)]
+pub struct Draft {
+    settings: Settings,
+    /// Settings that stand in for access rules. They override `settings`.
+    restrictions: Settings,
+    notes: BTreeSet<Note>,
+    ignored: BTreeSet<String>,
+    errors: BTreeSet<Note>,
+}
+
+/// An entry of a list of tables, such as a listener.
+#[derive(Clone, Default)]
+pub struct Entry(Table);
+
+impl Entry {
+    pub fn with(mut self, key: &str, value: impl Into<Value>) -> Entry {
+        self.0.insert(key.to_owned(), value.into());
+        self
+    }
+
+    pub fn with_some(self, key: &str, value: Option<impl Into<Value>>) -> Entry {
+        match value {
+            Some(value) => self.with(key, value),
+            None => self,
+        }
+    }
+}
+
+impl From<Entry> for Value {
+    fn from(entry: Entry) -> Value {
+        Value::Table(entry.0)
+    }
+}
+
+impl Draft {
+    /// Starts without listeners, because a port that was closed must stay closed.
+    pub fn new(hosts: &[&str], file: &Path) -> Result<Draft, ConvertError> {
+        if hosts.is_empty() {
+            return Err(ConvertError::NoDomain(file.to_owned()));
+        }
+        let mut draft = Draft::default();
+        draft.set("general.hosts", hosts.to_vec());
+        for kind in ["c2s", "s2s", "component", "http"] {
+            draft.set(&format!("listen.{kind}"), Value::Array(Vec::new()));
+        }
+        Ok(draft)
+    }
+
+    pub fn set(&mut self, key: &str, value: impl Into<Value>) {
+        self.settings.insert(key.to_owned(), value.into());
+    }
+
+    pub fn set_some(&mut self, key: &str, value: Option<impl Into<Value>>) {
+        if let Some(value) = value {
+            self.set(key, value);
+        }
+    }
+
+    /// Sets a limit that the source has for each listener to the highest of its values.
+    pub fn raise(&mut self, key: &str, value: Option<i64>) {
+        let current = self.settings.get(key).and_then(Value::as_integer);
+        self.set_some(key, current.max(value));
+    }
+
+    /// Adds a value to a list, unless the list has it.
+    pub fn push(&mut self, key: &str, value: impl Into<Value>) {
+        let value = value.into();
+        if let Value::Array(list) = self
+            .settings
+            .entry(key.to_owned())
+            .or_insert(Value::Array(Vec::new()))
+            && !list.contains(&value)
+        {
+            list.push(value);
+        }
+    }
+
+    pub fn list(&self, key: &str) -> &[Value] {
+        self.settings
+            .get(key)
+            .and_then(Value::as_array)
+            .map_or(&[], Vec::as_slice)
+    }
+
+    /// Enables or disables a module, and returns `is_enabled`.
+    pub fn enable(&mut self, module: &str, is_enabled: bool) -> bool {
+        self.set(&format!("modules.{module}.enabled"), is_enabled);
+        is_enabled
+    }
+
+    /// Sets a value that no other domain can override.
+    pub fn restrict(&mut self, key: &str, value: impl Into<Value>) {
+        self.restrictions.insert(key.to_owned(), value.into());
+    }
+
+    /// Reports a source key, if it is set, as lost or changed. This covers its descendants.
+    pub fn note(&mut self, node: &Node, message: &str) {
+        node.consume();
+        self.notes.extend(node.is_set().then(|| node.note(message)));
+    }
+
+    /// Adds a note about one of Meerkat's keys.
+    pub fn note_setting(&mut self, key: &str, message: &str) {
+        self.notes.insert(Note::about_setting(key, message));
+    }
+
+    /// Lists a source key, if it is set, as having no meaning here.
+    pub fn ignore(&mut self, node: &Node) {
+        node.consume();
+        self.ignored
+            .extend(node.is_set().then(|| node.note("").key));
+    }
+
+    /// Fails the conversion. It still continues, so that all errors are reported at once.
+    pub fn refuse(&mut self, node: &Node, message: &str) {
+        node.consume();
+        self.errors.insert(node.note(message));
+    }
+
+    /// Fails the conversion for an access rule. `consequence` completes "remove it to".
+    pub fn refuse_rule(&mut self, node: &Node, consequence: &str) {
+        self.refuse(
+            node,
+            &format!("Meerkat cannot enforce this restriction: remove it to {consequence}"),
+        );
+    }
+
+    pub fn finish(mut self, format: Format, file: &Path) -> Result<Conversion, ConvertError> {
+        self.settings.append(&mut self.restrictions);
+        if self.errors.is_empty() {
+            self.validate();
+        }
+        if !self.errors.is_empty() {
+            return Err(ConvertError::Refused(self.errors.into_iter().collect()));
+        }
+        Ok(Conversion {
+            toml: self.render(format, file),
+            notes: self.notes.into_iter().collect(),
+        })
+    }
+}

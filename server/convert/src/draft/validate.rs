@@ -1,0 +1,79 @@
+//! Checks a draft with the server's own parser, and fits its numbers into the valid ranges.
+
+use std::path::Path;
+
+use meerkat_config::{ConfigError, ConfigErrorKind};
+use toml::Value;
+
+use super::{Draft, render};
+use crate::Note;
+
+impl Draft {
+    /// Whether this binary accepts a setting, which may need a Cargo feature.
+    pub fn is_supported(setting: &str) -> bool {
+        problems_of(setting).is_empty()
+    }
+
+    pub(super) fn validate(&mut self) {
+        for problem in self.problems() {
+            if let ConfigErrorKind::OutOfRange { min, max, .. } = problem.kind {
+                self.clamp(&problem.key, signed(min), signed(max));
+            }
+        }
+        // The queues must be able to hold a stanza of the converted size.
+        for problem in self.problems() {
+            if let ConfigErrorKind::LessThan { value, .. } = problem.kind {
+                self.set(&problem.key, signed(value));
+            }
+        }
+        for ConfigError { key, kind, .. } in self.problems() {
+            self.errors.insert(Note::about_setting(
+                &key,
+                &format!("invalid after the conversion: {kind}"),
+            ));
+        }
+    }
+
+    fn problems(&self) -> Vec<ConfigError> {
+        problems_of(&render::settings(&self.settings))
+    }
+
+    fn clamp(&mut self, key: &str, min: i64, max: i64) {
+        // The nearest port is not a substitute for an invalid one.
+        if !key.ends_with(".port")
+            && let Some(Value::Integer(number)) = self.value_mut(key)
+        {
+            let old = if *number == i64::MAX {
+                "unlimited".to_owned()
+            } else {
+                number.to_string()
+            };
+            *number = (*number).clamp(min, max);
+            let message = format!("changed: {old} is out of range, so the value is {number}");
+            self.note_setting(key, &message);
+        }
+    }
+
+    /// Finds a key such as `limits.stanza_bytes` or `listen.c2s[1].backlog`.
+    fn value_mut(&mut self, key: &str) -> Option<&mut Value> {
+        let Some((list, rest)) = key.split_once('[') else {
+            return self.settings.get_mut(key);
+        };
+        let (index, field) = rest.split_once("].")?;
+        self.settings
+            .get_mut(list)?
+            .get_mut(index.parse::<usize>().ok()?)?
+            .get_mut(field)
+    }
+}
+
+fn problems_of(text: &str) -> Vec<ConfigError> {
+    // The database is not part of a conversion, and this binary may lack the default one.
+    let environment = [("MEERKAT__STORAGE__MAIN".into(), "memory".into())];
+    let parsed = meerkat_config::parse(text, Path::new(""), &environment);
+    parsed.err().map_or_else(Vec::new, |problems| problems.0)
+}
+
+fn signed(number: u64) -> i64 {
+    number.try_into().unwrap_or(i64::MAX)
+}

@@ -1,0 +1,213 @@
+//! `listen`, with the components and the HTTP handlers.
+
+use super::{Host, pairs};
+use crate::draft::{Draft, Entry};
+use crate::tree::Node;
+
+pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
+    draft.enable("bosh", false);
+    draft.enable("websocket", false);
+    let mut components = Vec::new();
+    for listener in host.root.get("listen").items() {
+        draft.proxy_protocol(listener.get("use_proxy_protocol"));
+        let is_unix = listener
+            .get("port")
+            .scalar()
+            .is_some_and(|port| port.starts_with("unix:"));
+        match listener.get("module").text().unwrap_or_default() {
+            _ if is_unix => draft.note(listener, "lost: Unix sockets are not supported"),
+            "ejabberd_c2s" => convert_c2s(host, listener, draft),
+            "ejabberd_s2s_in" => convert_s2s(host, listener, draft),
+            "ejabberd_service" => components.push(listener),
+            "ejabberd_http" => convert_http(host, listener, draft),
+            "ejabberd_stun" => draft.note(
+                listener,
+                "lost: Meerkat has no STUN or TURN server; use coturn for calls",
+            ),
+            module => draft.note(listener, &format!("lost: {module} is not supported")),
+        }
+    }
+    // Their access rules depend on whether there is an s2s listener.
+    for listener in components {
+        convert_components(host, listener, draft);
+    }
+    for origin in host
+        .option("websocket_origin")
+        .texts()
+        .into_iter()
+        .filter(|origin| *origin != "ignore")
+    {
+        draft.push("modules.websocket.origins", origin);
+    }
+    draft.set_some(
+        "modules.websocket.ping_seconds",
+        host.option("websocket_ping_interval")
+            .seconds()
+            .filter(|seconds| *seconds > 0),
+    );
+}
+
+fn address(listener: &Node) -> Entry {
+    Entry::default()
+        .with("ip", listener.get("ip").text().unwrap_or("0.0.0.0"))
+        .with_some("port", listener.get("port").integer())
+}
+
+/// Returns the rate and the burst size of a listener's shaper.
+fn shaper(host: &Host<'_>, listener: &Node, draft: &mut Draft) -> (Option<i64>, Option<i64>) {
+    let name = host
+        .shaper_rule(
+            listener.get("shaper_rule").or(listener.get("shaper")),
+            "none",
+        )
+        .common_value(draft);
+    let shaper = host.entry("shaper", name.unwrap_or("none"));
+    let rate = shaper.get("rate").or(shaper).integer();
+    (
+        rate.filter(|rate| *rate != i64::MAX),
+        shaper.get("burst_size").integer(),
+    )
+}
+
+fn convert_c2s(host: &Host<'_>, listener: &Node, draft: &mut Draft) {
+    let mode = match ["tls", "starttls_required", "starttls"].map(|key| listener.get(key).flag()) {
+        [true, _, _] => "direct",
+        [_, true, _] => "starttls",
+        [_, _, true] => "starttls-optional",
+        _ => "none",
+    };
+    draft.unencrypted_logins(mode);
+    if listener.get("tls_verify").flag() {
+        draft.note(
+            listener.get("tls_verify"),
+            "lost: clients cannot log in with certificates",
+        );
+    }
+    let protocols = listener
+        .get("protocol_options")
+        .or(host.option("c2s_protocol_options"));
+    if protocols
+        .texts()
+        .iter()
+        .any(|option| option.contains("no_tlsv1_2"))
+    {
+        draft.set("tls.min_version", "1.3");
+    }
+    draft.raise(
+        "limits.stanza_bytes",
+        listener.get("max_stanza_size").integer(),
+    );
+    let (rate, burst) = shaper(host, listener, draft);
+    let entry = address(listener)
+        .with("tls", mode)
+        .with_some("bytes_per_second", rate)
+        .with_some("burst_bytes", burst)
+        .with_some("backlog", listener.get("backlog").integer());
+    draft.push("listen.c2s", entry);
+}
+
+fn convert_s2s(host: &Host<'_>, listener: &Node, draft: &mut Draft) {
+    let mode = if listener.get("tls").flag() {
+        "direct"
+    } else {
+        "starttls"
+    };
+    let (rate, burst) = shaper(host, listener, draft);
+    draft.push("listen.s2s", address(listener).with("tls", mode));
+    draft.raise(
+        "s2s.stanza_bytes",
+        listener.get("max_stanza_size").integer(),
+    );
+    draft.raise("s2s.bytes_per_second", rate);
+    draft.raise("s2s.burst_bytes", burst);
+}
+
+fn convert_components(host: &Host<'_>, listener: &Node, draft: &mut Draft) {
+    if listener.get("tls").flag() {
+        return draft.note(
+            listener,
+            "lost: component listeners have no TLS; use one on loopback behind a TLS proxy",
+        );
+    }
+    let (rate, _) = shaper(host, listener, draft);
+    draft.push(
+        "listen.component",
+        address(listener).with_some("bytes_per_second", rate),
+    );
+    host.access_rule(listener.get("access"), "all")
+        .require_everyone("reach the components", draft);
+    let components = pairs(listener.get("hosts"));
+    if components.is_empty() {
+        draft.note(
+            listener.get("password"),
+            "stricter: each component needs a [[component]] with its name and secret",
+        );
+    }
+    for component in components {
+        let secret = component
+            .get("password")
+            .or(listener.get("password"))
+            .text();
+        component.visit();
+        draft.push(
+            "component",
+            Entry::default()
+                .with("name", component.name.as_str())
+                .with_some("secret", secret),
+        );
+    }
+}
+
+fn convert_http(host: &Host<'_>, listener: &Node, draft: &mut Draft) {
+    let mut entry = address(listener).with(
+        "tls",
+        if listener.get("tls").flag() {
+            "direct"
+        } else {
+            "none"
+        },
+    );
+    let proxies = host.option("trusted_proxies");
+    if proxies.scalar() == Some("all") {
+        draft.note(
+            proxies,
+            "stricter: list the proxies in `trusted_proxies` of the HTTP listeners",
+        );
+    } else if proxies.is_set() {
+        entry = entry.with("trusted_proxies", proxies.texts());
+    }
+    if listener.get("tls_verify").flag() {
+        draft.refuse_rule(
+            listener.get("tls_verify"),
+            "accept clients without a certificate",
+        );
+    }
+    let mut serves_clients = false;
+    for handler in pairs(listener.get("request_handlers")) {
+        serves_clients |= convert_handler(handler, draft);
+    }
+    if serves_clients {
+        draft.push("listen.http", entry);
+    }
+}
+
+/// Returns whether the handler needs an HTTP listener.
+fn convert_handler(handler: &Node, draft: &mut Draft) -> bool {
+    match handler.text().unwrap_or_default() {
+        "mod_bosh" => draft.http_path("bosh", &handler.name, handler),
+        "ejabberd_http_ws" => draft.http_path("websocket", &handler.name, handler),
+        "mod_conversejs" => draft.note(handler, "changed: the web client is at /"),
+        "mod_http_upload" | "mod_host_meta" | "mod_invites" | "ejabberd_acme"
+        | "ejabberd_captcha" => {}
+        other => {
+            draft.note(handler, match other {
+                // `api_permissions` can limit callers by address and by command, which roles cannot.
+                "mod_http_api" => "stricter: to serve this API, add a [[listen.admin]] with `serves = [\"ejabberd\"]`",
+                "ejabberd_web_admin" => "changed: `meerkatctl console` opens the web console",
+                _ => "lost: this handler is not supported",
+            });
+            return false;
+        }
+    }
+    true
+}

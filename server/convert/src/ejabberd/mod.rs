@@ -1,0 +1,239 @@
+//! ejabberd's `ejabberd.yml`.
+
+mod auth;
+mod listeners;
+mod modules;
+mod preprocess;
+mod rules;
+mod services;
+mod yaml;
+
+use std::path::Path;
+
+use crate::ConvertError;
+use crate::access::Audience;
+use crate::draft::Draft;
+use crate::files::{directory_of, expand, read_text};
+use crate::tree::{ABSENT, Node};
+use crate::unread::UnreadKeys;
+
+const UNREAD: UnreadKeys = UnreadKeys {
+    irrelevant: "*db_type default_db default_ram_db *use_cache *cache_size *cache_missed *cache_life_time *queue_type \
+        queue_dir max_fsm_queue oom_* net_ticktime rpc_timeout log_rotate_* log_burst_* sql_* *_sql_schema redis_* *dhfile \
+        *ciphers *protocol_options iqdisc language versioning store_current_id assume_mam_usage resend_on_timeout \
+        custom_headers file_mode dir_mode s2s_use_starttls ca_file oauth_access",
+    restrictive: "ldap_dn_filter jwt_auth_only_rule mod_filter regexp_room_id",
+};
+
+pub fn convert(text: &str, file: &Path) -> Result<Draft, ConvertError> {
+    let root = preprocess::load(text, file)?;
+    let domains = root.get("hosts").texts();
+    let mut draft = Draft::new(&domains, file)?;
+    draft.log_level(root.get("loglevel").text().unwrap_or("info"));
+    let global = Host {
+        name: domains[0],
+        domains: &domains,
+        root: &root,
+        own: &ABSENT,
+        appended: &ABSENT,
+    };
+    listeners::convert(&global, &mut draft);
+    convert_certificates(&root, &directory_of(file), &mut draft);
+    global.convert_admins(&mut draft);
+    let drafts = domains.iter().map(|name| {
+        let section = |key| root.get(key).child(name);
+        let host = Host {
+            name,
+            own: section("host_config"),
+            appended: section("append_host_config"),
+            ..global
+        };
+        (Some(*name), host.convert(draft.for_host()))
+    });
+    draft.merge_hosts(drafts.collect());
+    draft.note(
+        root.get("api_permissions"),
+        "changed: the admin API accepts `general.admins` and tokens with roles",
+    );
+    UNREAD.report(&root, &mut draft);
+    Ok(draft)
+}
+
+/// Returns the entries of a mapping, which ejabberd also accepts as a list of mappings.
+fn pairs(node: &Node) -> Vec<&Node> {
+    let entries = node.items().iter().flat_map(|entry| {
+        if entry.name.is_empty() && entry.scalar().is_none() {
+            pairs(entry)
+        } else {
+            vec![entry]
+        }
+    });
+    entries.collect()
+}
+
+/// The configuration as one domain sees it.
+#[derive(Clone, Copy)]
+struct Host<'a> {
+    name: &'a str,
+    domains: &'a [&'a str],
+    root: &'a Node,
+    /// The domain's `host_config`, whose options replace the global ones.
+    own: &'a Node,
+    /// The domain's `append_host_config`, whose options extend them.
+    appended: &'a Node,
+}
+
+impl<'a> Host<'a> {
+    fn option(&self, name: &str) -> &'a Node {
+        self.appended
+            .child(name)
+            .or(self.own.child(name))
+            .or(self.root.child(name))
+    }
+
+    /// Returns the entries of a list or mapping, with the appended ones last.
+    fn entries(&self, option: &str) -> Vec<&'a Node> {
+        let base = self.own.child(option).or(self.root.child(option));
+        [pairs(base), pairs(self.appended.child(option))].concat()
+    }
+
+    fn entry(&self, option: &str, name: &str) -> &'a Node {
+        self.entries(option)
+            .into_iter()
+            .rfind(|entry| entry.name == name)
+            .unwrap_or(&ABSENT)
+    }
+
+    fn module(&self, name: &str) -> &'a Node {
+        self.entry("modules", name)
+    }
+
+    fn convert(&self, mut draft: Draft) -> Draft {
+        self.own.visit();
+        self.appended.visit();
+        for listener in self.root.get("listen").items() {
+            if listener.get("module").text() == Some("ejabberd_c2s") {
+                self.access_rule(listener.get("access"), "all")
+                    .require_local("log in", &mut draft);
+            }
+        }
+        draft.old_database(self.option("sql_type"));
+        auth::convert(self, &mut draft);
+        self.convert_federation(&mut draft);
+        modules::convert(self, &mut draft);
+        services::convert(self, &mut draft);
+        // A definition has an effect only through the keys that refer to it.
+        for scope in [self.root, self.own, self.appended] {
+            for name in ["acl", "access_rules", "shaper", "shaper_rules"] {
+                scope.child(name).consume();
+            }
+        }
+        draft
+    }
+
+    fn convert_federation(&self, draft: &mut Draft) {
+        let dialback = self.module("mod_s2s_dialback");
+        let is_unrestricted =
+            self.access_rule(dialback.get("access"), "all").allowed() == Audience::Everyone;
+        if !is_unrestricted {
+            draft.note(
+                dialback.get("access"),
+                "stricter: dialback is disabled; allow it for single domains in [[s2s.remote]]",
+            );
+        }
+        let allowed = if dialback.visit() && is_unrestricted {
+            "dialback"
+        } else {
+            "verified"
+        };
+        let rule = self.access_rule(self.option("s2s_access"), "all");
+        let mut default = "refuse";
+        let mut exceptions = Vec::new();
+        for (audience, value) in &rule.clauses {
+            let policy = if *value == "allow" { allowed } else { "refuse" };
+            match audience {
+                Audience::Everyone => {
+                    default = policy;
+                    break;
+                }
+                Audience::Domain(domain) => exceptions.push((domain.as_str(), policy)),
+                Audience::Nobody | Audience::Local => {}
+                _ => draft.refuse(
+                    rule.key,
+                    "Meerkat matches remote servers only by domain or as *.DOMAIN: rewrite the ACL",
+                ),
+            }
+        }
+        draft.federation(default, &exceptions);
+        draft.set_some("s2s.ca", self.option("s2s_cafile").text());
+        draft.set_some("s2s.idle_seconds", self.option("s2s_timeout").seconds());
+        draft.set_some(
+            "s2s.retry_seconds",
+            self.option("s2s_max_retry_delay").seconds(),
+        );
+    }
+}
+
+/// ejabberd pairs certificates and keys by their content. Here a key is paired with the
+/// certificate in its own file, or else with one of a conventional name.
+fn convert_certificates(root: &Node, directory: &Path, draft: &mut Draft) {
+    let mut certificates = Vec::new();
+    let mut keys = Vec::new();
+    for node in root.get("certfiles").items() {
+        let files = expand(&directory.join(node.text().unwrap_or_default())).unwrap_or_default();
+        let readable: Vec<_> = files
+            .iter()
+            .filter_map(|file| Some((file, read_text(file).ok()?)))
+            .collect();
+        if readable.len() < files.len().max(1) {
+            draft.note(
+                node,
+                "action needed: a file cannot be read; add its certificate to [[tls.certificates]]",
+            );
+        }
+        for (file, text) in readable {
+            match (
+                text.contains("CERTIFICATE-----"),
+                text.contains("PRIVATE KEY-----"),
+            ) {
+                (true, true) => draft.certificate(file, file),
+                (true, false) => certificates.push(file.clone()),
+                (false, true) => keys.push((file.clone(), node)),
+                (false, false) => {}
+            }
+        }
+    }
+    for (key, node) in &keys {
+        let mut candidates = vec![
+            key.with_extension("crt"),
+            key.with_extension("pem"),
+            key.with_file_name("fullchain.pem"),
+        ];
+        candidates.extend(
+            certificates
+                .first()
+                .filter(|_| certificates.len() == 1 && keys.len() == 1)
+                .cloned(),
+        );
+        match candidates.iter().find(|file| certificates.contains(file)) {
+            Some(certificate) => draft.certificate(certificate, key),
+            None => draft.note(
+                node,
+                "action needed: pair this key with its certificate in [[tls.certificates]]",
+            ),
+        }
+    }
+    // Enabling ACME accepts the CA's terms, which is the operator's decision.
+    let acme = root.get("acme");
+    draft.set_some("tls.acme.directory", acme.get("ca_url").text());
+    draft.set_some(
+        "tls.acme.contact",
+        acme.get("contact").items().first().and_then(Node::text),
+    );
+    if acme.get("auto").boolean().unwrap_or(true) && draft.list("tls.certificates").is_empty() {
+        draft.note_setting(
+            "tls.acme.enabled",
+            "action needed: enable it if ejabberd ordered your certificates",
+        );
+    }
+}

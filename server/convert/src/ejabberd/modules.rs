@@ -1,0 +1,253 @@
+//! The modules that serve accounts and sessions.
+
+use super::Host;
+use crate::access::convert_registration;
+use crate::draft::Draft;
+use crate::tree::ABSENT;
+
+/// Modules whose features Meerkat always has, or that a listener enables.
+const BUILT_IN: [&str; 18] = [
+    "mod_adhoc",
+    "mod_adhoc_api",
+    "mod_admin_extra",
+    "mod_avatar",
+    "mod_bosh",
+    "mod_caps",
+    "mod_configure",
+    "mod_disco",
+    "mod_fail2ban",
+    "mod_host_meta",
+    "mod_http_api",
+    "mod_muc_admin",
+    "mod_muc_occupantid",
+    "mod_push_keepalive",
+    "mod_roster",
+    "mod_scram_upgrade",
+    "mod_stun_disco",
+    "mod_vcard_xupdate",
+];
+const SWITCHES: [(&str, &str); 10] = [
+    ("mod_carboncopy", "carbons"),
+    ("mod_client_state", "csi"),
+    ("mod_conversejs", "web_client"),
+    ("mod_last", "last_activity"),
+    ("mod_offline", "offline"),
+    ("mod_ping", "ping"),
+    ("mod_private", "private"),
+    ("mod_time", "time"),
+    ("mod_vcard", "vcard"),
+    ("mod_version", "version"),
+];
+
+pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
+    for name in BUILT_IN {
+        host.module(name).visit();
+    }
+    for (name, module) in SWITCHES {
+        draft.enable(module, host.module(name).visit());
+    }
+    draft.enable(
+        "blocking",
+        host.module("mod_blocking").visit() | host.module("mod_privacy").visit(),
+    );
+    convert_options(host, draft);
+    convert_sessions(host, draft);
+    convert_register(host, draft);
+    convert_archive(host, draft);
+    convert_push(host, draft);
+    convert_discovery(host, draft);
+}
+
+fn convert_options(host: &Host<'_>, draft: &mut Draft) {
+    let option = |module, key| host.module(module).get(key);
+    host.shaper_rule(
+        option("mod_offline", "access_max_user_messages"),
+        "max_user_offline_messages",
+    )
+    .convert_limit("limits.offline_messages", draft);
+    host.access_rule(option("mod_roster", "access"), "all")
+        .require_local("edit their rosters", draft);
+    draft.set_some(
+        "modules.version.os_info",
+        option("mod_version", "show_os").boolean(),
+    );
+    draft.note(
+        option("mod_fail2ban", "access"),
+        "stricter: the limits on failed logins have no exceptions",
+    );
+    draft.note(
+        host.module("mod_shared_roster"),
+        "changed: the import turns shared groups into ordinary contacts",
+    );
+    draft.note(
+        host.module("mod_announce"),
+        "changed: send announcements with `meerkatctl broadcast`",
+    );
+    for name in ["mod_privilege", "mod_delegation"] {
+        draft.note(
+            host.module(name),
+            "stricter: grant `privileges` and `delegate` in each [[component]]",
+        );
+    }
+    if option("mod_vcard", "search").flag() {
+        draft.note(
+            option("mod_vcard", "search"),
+            "lost: the vCard search service (XEP-0055) is not supported",
+        );
+    }
+    if option("mod_vcard", "db_type").text() == Some("ldap") {
+        draft.note(
+            option("mod_vcard", "db_type"),
+            "lost: vCards are not read from LDAP",
+        );
+    }
+    if draft.enable("invites", host.module("mod_invites").visit()) {
+        let inviters = host
+            .access_rule(option("mod_invites", "access_create_account"), "none")
+            .allowed();
+        draft.set(
+            "modules.invites.who",
+            if inviters.includes_local() {
+                "everybody"
+            } else {
+                "admins"
+            },
+        );
+    }
+}
+
+fn convert_sessions(host: &Host<'_>, draft: &mut Draft) {
+    host.shaper_rule(&ABSENT, "max_user_sessions")
+        .convert_limit("limits.sessions_per_account", draft);
+    draft.set_some(
+        "limits.unauthenticated_seconds",
+        host.option("negotiation_timeout").seconds(),
+    );
+    draft.set_some(
+        "c2s.conflict",
+        host.option("resource_conflict")
+            .text()
+            .map(|action| match action {
+                "closenew" => "refuse",
+                "setresource" => "rename",
+                _ => "replace",
+            }),
+    );
+    let management = host.module("mod_stream_mgmt");
+    let default = if management.visit() { 300 } else { 0 };
+    draft.set(
+        "c2s.resume_seconds",
+        management
+            .get("resume_timeout")
+            .seconds()
+            .unwrap_or(default),
+    );
+    draft.set_some(
+        "limits.unacknowledged_stanzas",
+        management.get("max_ack_queue").integer(),
+    );
+    let ping = host.module("mod_ping");
+    if ping.get("send_pings").flag() {
+        draft.set(
+            "c2s.ping_after_seconds",
+            ping.get("ping_interval").seconds().unwrap_or(60),
+        );
+        draft.set_some(
+            "c2s.ping_timeout_seconds",
+            ping.get("ping_ack_timeout").seconds(),
+        );
+    }
+}
+
+fn convert_register(host: &Host<'_>, draft: &mut Draft) {
+    let module = host.module("mod_register");
+    let timeout = host.option("registration_timeout").seconds().unwrap_or(600);
+    let rule = |name| host.access_rule(module.get(name), "all");
+    let may_remove = rule("access_remove").allowed().includes_local();
+    draft.set(
+        "modules.register.self_service",
+        module.is_set() && may_remove,
+    );
+    if !draft.enable("register", module.visit()) {
+        return;
+    }
+    if !may_remove {
+        draft.note(
+            module.get("access_remove"),
+            "stricter: users can neither delete their accounts nor change their passwords",
+        );
+    }
+    convert_registration(&[rule("ip_access"), rule("access")], draft);
+    let allowed = module.get("allow_modules").texts_or(&["all"]);
+    if module.get("redirect_url").is_set()
+        || !allowed
+            .iter()
+            .any(|name| matches!(*name, "all" | "mod_register"))
+    {
+        draft.enable("register", false);
+    }
+    draft.note(
+        module.get("access_from"),
+        "lost: accounts cannot register other accounts",
+    );
+    draft.registration_rate(1, timeout);
+    draft.set(
+        "modules.register.captcha",
+        module.get("captcha_protected").flag(),
+    );
+    draft.set_some(
+        "modules.register.welcome_message",
+        module.get("welcome_message.body").text(),
+    );
+}
+
+fn convert_archive(host: &Host<'_>, draft: &mut Draft) {
+    let module = host.module("mod_mam");
+    draft.enable("inbox", false);
+    if !draft.enable("mam", module.visit()) {
+        return;
+    }
+    draft.set(
+        "modules.mam.default",
+        module.get("default").text().unwrap_or("never"),
+    );
+    draft.set("modules.mam.retention_days", "none");
+    host.access_rule(module.get("access_preferences"), "all")
+        .require_local("set their archiving preferences", draft);
+}
+
+fn convert_push(host: &Host<'_>, draft: &mut Draft) {
+    let module = host.module("mod_push");
+    if draft.enable("push", module.visit()) {
+        draft.push_content(
+            module.get("include_sender").flag(),
+            module.get("include_body").text() == Some("true"),
+        );
+        let timeout = host.module("mod_push_keepalive").get("resume_timeout");
+        draft.set_some("modules.push.hibernation_seconds", timeout.seconds());
+    }
+}
+
+fn convert_discovery(host: &Host<'_>, draft: &mut Draft) {
+    for info in host.module("mod_disco").get("server_info").items() {
+        draft.ignore(info.get("modules"));
+        draft.contact_addresses(
+            info.get("name").text().unwrap_or_default(),
+            info.get("urls"),
+        );
+    }
+    let module = host.module("mod_stun_disco");
+    host.access_rule(module.get("access"), "all")
+        .require_local("get TURN credentials", draft);
+    for service in module.get("services").items() {
+        let is_relay = service
+            .get("type")
+            .text()
+            .is_some_and(|kind| kind.starts_with("turn"));
+        let is_restricted = service.get("restricted").boolean().unwrap_or(is_relay);
+        draft.external_service(
+            service,
+            module.get("secret").text().filter(|_| is_restricted),
+        );
+    }
+}

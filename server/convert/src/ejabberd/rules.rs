@@ -1,0 +1,130 @@
+//! `acl`, `access_rules` and `shaper_rules`.
+
+use super::{Host, pairs};
+use crate::access::{Audience, Rule};
+use crate::draft::Draft;
+use crate::tree::Node;
+
+impl<'a> Host<'a> {
+    /// Resolves the access rule that a key names or contains.
+    pub(super) fn access_rule(&self, key: &'a Node, default: &'a str) -> Rule<'a> {
+        self.rule("access_rules", key, default)
+    }
+
+    /// Like `access_rule`, for a rule whose values are shapers or numbers.
+    pub(super) fn shaper_rule(&self, key: &'a Node, default: &'a str) -> Rule<'a> {
+        self.rule("shaper_rules", key, default)
+    }
+
+    fn rule(&self, option: &str, key: &'a Node, default: &'a str) -> Rule<'a> {
+        key.consume();
+        let name = key.scalar().unwrap_or(default);
+        let definition = match key.children() {
+            [] => self
+                .entry(option, name)
+                .or(self.root.child(option).child(name)),
+            _ => key,
+        };
+        let clauses = match definition.scalar() {
+            Some(value) => vec![(Audience::Everyone, value)],
+            None if name == "all" && !definition.is_set() => vec![(Audience::Everyone, "allow")],
+            None if option == "shaper_rules" && !definition.is_set() => {
+                vec![(Audience::Everyone, name)]
+            }
+            None => pairs(definition)
+                .into_iter()
+                .flat_map(|clause| self.clause(clause))
+                .collect(),
+        };
+        Rule {
+            key: key.or(definition),
+            clauses,
+        }
+    }
+
+    fn clause(&self, clause: &'a Node) -> Vec<(Audience, &'a str)> {
+        let audiences = match (clause.scalar(), pairs(clause).as_slice()) {
+            (Some(value), _) if clause.name.is_empty() => return vec![(Audience::Everyone, value)],
+            (Some(acl), _) => self.acl(acl),
+            (None, [condition]) if matches!(condition.name.as_str(), "" | "acl") => {
+                match condition.scalar() {
+                    Some(acl) => self.acl(acl),
+                    None => vec![Audience::Selected],
+                }
+            }
+            (None, [condition]) if condition.items().len() == 1 => self.audiences(condition),
+            // All of several conditions must match.
+            _ => vec![Audience::Selected],
+        };
+        audiences
+            .into_iter()
+            .map(|audience| (audience, clause.name.as_str()))
+            .collect()
+    }
+
+    fn acl_patterns(&self, name: &str) -> Vec<&'a Node> {
+        let acls = [self.root, self.own, self.appended]
+            .into_iter()
+            .flat_map(|scope| pairs(scope.child("acl")));
+        acls.filter(|acl| acl.name == name)
+            .flat_map(pairs)
+            .collect()
+    }
+
+    fn acl(&self, name: &str) -> Vec<Audience> {
+        if name == "all" {
+            return vec![Audience::Everyone];
+        }
+        self.acl_patterns(name)
+            .into_iter()
+            .flat_map(|pattern| self.audiences(pattern))
+            .collect()
+    }
+
+    fn audiences(&self, pattern: &Node) -> Vec<Audience> {
+        let audience = |value: &Node| match (pattern.name.as_str(), value.scalar()) {
+            // Debian's package writes an empty name if no administrator was chosen.
+            ("user", Some("")) => Audience::Nobody,
+            ("user_regexp", Some("" | ".*")) | ("user_glob", Some("*")) => Audience::Local,
+            ("ip", Some(network)) => Audience::of_network(network),
+            ("server", Some(domain)) if self.domains == [domain] => Audience::Local,
+            ("server" | "server_glob", Some(domain))
+                if !domain.trim_start_matches("*.").contains(['*', '?', '[']) =>
+            {
+                Audience::Domain(domain.to_owned())
+            }
+            _ => Audience::Selected,
+        };
+        pattern.items().iter().map(audience).collect()
+    }
+
+    /// Converts the users of the global ACL `admin`. Those of one domain would gain the others.
+    pub(super) fn convert_admins(&self, draft: &mut Draft) {
+        for pattern in self.acl_patterns("admin") {
+            if pattern.name != "user" {
+                draft.note(pattern, "stricter: `general.admins` takes only JIDs");
+                continue;
+            }
+            for user in pairs(pattern) {
+                match user.text().unwrap_or_default() {
+                    "" => {}
+                    domain if pattern.scalar().is_none() && !user.name.is_empty() => {
+                        draft.push("general.admins", format!("{}@{domain}", user.name));
+                    }
+                    jid if jid.contains('@') => draft.push("general.admins", jid),
+                    name => self.domains.iter().for_each(|domain| {
+                        draft.push("general.admins", format!("{name}@{domain}"))
+                    }),
+                }
+            }
+        }
+        for section in ["host_config", "append_host_config"].map(|key| self.root.get(key)) {
+            for host in section.items() {
+                draft.note(
+                    host.get("acl.admin"),
+                    "stricter: not converted, because `general.admins` administer all domains",
+                );
+            }
+        }
+    }
+}

@@ -1,0 +1,160 @@
+//! The modules that have domains of their own: MUC, PubSub, uploads and the proxy.
+
+use super::{Host, pairs};
+use crate::access::Audience;
+use crate::draft::{Draft, split_url};
+use crate::tree::Node;
+
+type Converter = fn(&Host<'_>, &Node, &mut Draft);
+
+/// ejabberd's module, ours, and the default domain.
+const SERVICES: [(&str, &str, &str, Converter); 4] = [
+    ("mod_muc", "muc", "conference.@HOST@", convert_muc),
+    ("mod_pubsub", "pubsub", "pubsub.@HOST@", convert_pubsub),
+    ("mod_http_upload", "upload", "upload.@HOST@", convert_upload),
+    ("mod_proxy65", "proxy", "proxy.@HOST@", convert_proxy),
+];
+
+pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
+    draft.enable("muc_light", false);
+    draft.enable(
+        "pep",
+        host.module("mod_pubsub")
+            .get("plugins")
+            .texts()
+            .contains(&"pep"),
+    );
+    for (theirs, ours, default, convert) in SERVICES {
+        let module = host.module(theirs);
+        if draft.enable(ours, module.visit()) {
+            let name = module
+                .get("hosts")
+                .items()
+                .first()
+                .unwrap_or(module.get("host"));
+            draft.service_domain(ours, name.text().unwrap_or(default), host.name);
+            convert(host, module, draft);
+        }
+    }
+}
+
+fn convert_muc(host: &Host<'_>, module: &Node, draft: &mut Draft) {
+    let [access, create, persistent, archive, nicks] = [
+        "access",
+        "access_create",
+        "access_persistent",
+        "access_mam",
+        "access_register",
+    ]
+    .map(|name| host.access_rule(module.get(name), "all"));
+    access.require_everyone("join rooms", draft);
+    create.convert_room_creation(draft);
+    if create.allowed().includes_local() {
+        persistent.require_local("create persistent rooms", draft);
+        archive.require_local("enable the archives of their rooms", draft);
+    }
+    nicks.require_local("register nicks", draft);
+    if host
+        .access_rule(module.get("access_admin"), "none")
+        .allowed()
+        != Audience::Nobody
+    {
+        draft.note(
+            module.get("access_admin"),
+            "lost: administer rooms with `meerkatctl muc`",
+        );
+    }
+    let defaults = module.get("default_room_options");
+    draft.room_options(module, defaults);
+    draft.set("modules.muc.archive", defaults.get("mam").flag());
+    draft.set("modules.muc.lock_new_rooms", false);
+    draft.set_some(
+        "modules.muc.visible_occupants",
+        module.get("max_users_presence").integer(),
+    );
+}
+
+fn convert_pubsub(host: &Host<'_>, module: &Node, draft: &mut Draft) {
+    let creation = host.access_rule(module.get("access_createnode"), "all");
+    if !creation.allowed().includes_local() {
+        draft.restrict_node_creation(creation.key);
+    }
+    draft.node_defaults(module.get("default_node_config"), "open");
+    for node in pairs(module.get("force_node_config")) {
+        let is_private_here = matches!(
+            node.name.as_str(),
+            "storage:bookmarks" | "urn:xmpp:bookmarks:1"
+        );
+        draft.node_defaults(
+            node,
+            if is_private_here {
+                "whitelist"
+            } else {
+                "presence"
+            },
+        );
+    }
+}
+
+fn convert_upload(host: &Host<'_>, module: &Node, draft: &mut Draft) {
+    host.access_rule(module.get("access"), "all")
+        .require_local("upload files", draft);
+    draft.set(
+        "modules.upload.max_file_bytes",
+        module.get("max_size").integer().unwrap_or(100 << 20),
+    );
+    draft.note(
+        module.get("docroot"),
+        "not used: give this directory to `meerkatctl import`",
+    );
+    let quota = host.module("mod_http_upload_quota");
+    draft.optional_limit(
+        "modules.upload.expire_after_days",
+        quota.get("max_days").integer().unwrap_or(i64::MAX),
+    );
+    for name in ["access_soft_quota", "access_hard_quota"] {
+        draft.note(
+            quota.get(name),
+            "changed: `modules.upload.bytes_per_day` limits uploads",
+        );
+    }
+    if module.get("external_secret").is_set() {
+        return draft.note(
+            module.get("external_secret"),
+            "changed: Meerkat stores and serves new files itself",
+        );
+    }
+    let put_url = module
+        .get("put_url")
+        .text()
+        .unwrap_or("https://@HOST@:5443/upload");
+    let get_url = module.get("get_url").text().unwrap_or(put_url);
+    let expand = |text: &str| {
+        text.replace("@HOST@", host.name)
+            .replace("@HOST_URL_ENCODE@", host.name)
+    };
+    let path = expand(split_url(get_url).1);
+    draft.push(
+        "modules.upload.former_paths",
+        if path.is_empty() { "/" } else { path.as_str() },
+    );
+    draft.set("modules.upload.base_url", expand(split_url(put_url).0));
+}
+
+fn convert_proxy(host: &Host<'_>, module: &Node, draft: &mut Draft) {
+    host.access_rule(module.get("access"), "all")
+        .require_local("use the proxy", draft);
+    draft.set_some("modules.proxy.ip", module.get("ip").text());
+    draft.set_some("modules.proxy.port", module.get("port").integer());
+    draft.set_some(
+        "modules.proxy.host",
+        module
+            .get("hostname")
+            .text()
+            .map(|name| name.replace("@HOST@", host.name)),
+    );
+    draft.set_some(
+        "modules.proxy.streams_per_account",
+        module.get("max_connections").integer(),
+    );
+}

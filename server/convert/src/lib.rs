@@ -1,0 +1,92 @@
+//! Converts the configuration of MongooseIM, ejabberd or Prosody into Meerkat's.
+//!
+//! Each syntax is parsed into one kind of tree, whose nodes record whether they were read. The
+//! module of a server maps its tree to a draft of our settings. Afterwards every unread node is
+//! reported, so a key cannot be dropped silently.
+
+#![warn(missing_docs)]
+
+mod access;
+mod draft;
+mod ejabberd;
+mod error;
+mod files;
+mod mongooseim;
+mod prosody;
+#[cfg(test)]
+mod tests;
+mod tree;
+mod unread;
+
+use std::fmt;
+use std::path::Path;
+
+pub use error::{ConvertError, Note, Position};
+pub use files::read_text;
+
+/// A server whose configuration can be converted.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Format {
+    /// `mongooseim.toml`.
+    Mongooseim,
+    /// `ejabberd.yml`.
+    Ejabberd,
+    /// `prosody.cfg.lua`.
+    Prosody,
+}
+
+/// A converted configuration.
+#[derive(Debug)]
+pub struct Conversion {
+    /// A valid configuration file, with the notes as comments.
+    pub toml: String,
+    /// The settings that are lost, or that behave differently.
+    pub notes: Vec<Note>,
+}
+
+impl Format {
+    /// Recognizes a configuration by its content. Returns `None` for Meerkat's own.
+    pub fn detect(text: &str) -> Option<Format> {
+        let (table, errors) = toml::de::DeTable::parse_recoverable(text);
+        let general = table.get_ref().get("general");
+        // MongooseIM requires this key, and Meerkat does not have it.
+        if general.is_some_and(|general| general.get_ref().get("default_server_domain").is_some()) {
+            return Some(Format::Mongooseim);
+        }
+        let has_line = |starts: &[&str]| {
+            text.lines().any(|line| {
+                starts
+                    .iter()
+                    .any(|start| line.trim_start().starts_with(start))
+            })
+        };
+        if errors.is_empty() || general.is_some() {
+            None
+        } else if has_line(&["VirtualHost", "modules_enabled", "Include"]) {
+            Some(Format::Prosody)
+        } else {
+            has_line(&["hosts:", "listen:", "include_config_file:"]).then_some(Format::Ejabberd)
+        }
+    }
+
+    /// Converts `text`, the content of `file`. Includes and certificates are found relative to
+    /// `file`.
+    pub fn convert(self, text: &str, file: &Path) -> Result<Conversion, ConvertError> {
+        let draft = match self {
+            Format::Mongooseim => mongooseim::convert(text, file),
+            Format::Ejabberd => ejabberd::convert(text, file),
+            Format::Prosody => prosody::convert(text, file),
+        };
+        draft?.finish(self, file)
+    }
+}
+
+impl fmt::Display for Format {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Format::Mongooseim => "MongooseIM",
+            Format::Ejabberd => "ejabberd",
+            Format::Prosody => "Prosody",
+        })
+    }
+}

@@ -1,0 +1,164 @@
+//! `[auth]`.
+
+use base64::prelude::{BASE64_STANDARD, Engine};
+
+use super::{Host, integrations};
+use crate::draft::{Draft, mechanisms};
+use crate::tree::{ABSENT, Node};
+
+/// Without `auth.methods`, MongooseIM tries the configured methods in this order.
+const METHODS: [&str; 10] = [
+    "anonymous",
+    "dummy",
+    "external",
+    "http",
+    "internal",
+    "jwt",
+    "ldap",
+    "pki",
+    "rdbms",
+    "riak",
+];
+
+pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
+    let auth = host.section("auth");
+    let configured: Vec<&str> = METHODS
+        .into_iter()
+        .filter(|name| auth.child(name).is_set())
+        .collect();
+    let names = auth.get("methods").texts_or(&configured);
+    let mut methods: Vec<_> = names
+        .iter()
+        .map(|name| (*name, auth.child(name).or(auth.get("methods"))))
+        .collect();
+    if methods.is_empty() {
+        methods.push(("internal", &ABSENT));
+    }
+    for (_, options) in &methods {
+        options.visit();
+    }
+    let backend = draft.auth_backend(&methods, &["internal", "rdbms"], &["http", "ldap", "jwt"]);
+    match backend {
+        Some("http") => convert_http(host, auth.get("http"), draft),
+        Some("ldap") => convert_ldap(host, auth.get("ldap"), draft),
+        Some("jwt") => convert_jwt(host, auth.get("jwt"), draft),
+        _ => {}
+    }
+    if backend != Some("anonymous") {
+        convert_mechanisms(auth, backend == Some("internal"), draft);
+    }
+    draft.set_some(
+        "auth.scram_iterations",
+        auth.get("password.scram_iterations")
+            .or(auth.get("scram_iterations"))
+            .integer(),
+    );
+    // MongooseIM has no XEP-0474, and some of its clients fail on the additional attribute.
+    draft.set("auth.downgrade_protection", false);
+    draft.set(
+        "auth.sasl2",
+        host.module("mod_sasl2").visit() | host.module("mod_bind2").visit(),
+    );
+    draft.set(
+        "auth.fast.enabled",
+        host.module("mod_fast_auth_token").visit(),
+    );
+}
+
+fn convert_mechanisms(auth: &Node, has_scram: bool, draft: &mut Draft) {
+    let is_plain = auth.get("password.format").text() == Some("plain");
+    let hashes = auth.get("password.hash").texts();
+    let is_stored = |hash: &str| {
+        is_plain
+            || hashes.is_empty()
+            || hashes.contains(&format!("sha{hash}").trim_end_matches('1'))
+    };
+    let mut offered = mechanisms(|hash| has_scram && is_stored(hash));
+    let listed = auth.get("sasl_mechanisms");
+    if listed.is_set() {
+        let available = std::mem::take(&mut offered);
+        for node in listed.items() {
+            let name = node
+                .text()
+                .unwrap_or_default()
+                .to_uppercase()
+                .replace("SHA", "SHA_")
+                .replace('_', "-");
+            if available.contains(&name) {
+                offered.push(name);
+            } else {
+                draft.note(node, "lost: this mechanism is not offered");
+            }
+        }
+    }
+    draft.set("auth.mechanisms", offered);
+}
+
+fn convert_http(host: &Host<'_>, http: &Node, draft: &mut Draft) {
+    let pool = host.pool("http", "auth");
+    draft.set_some("auth.http.url", integrations::pool_url(pool));
+    draft.set("auth.http.method", "get");
+    let credentials = http.get("basic_auth").text();
+    draft.set_some(
+        "auth.http.authorization",
+        credentials.map(|text| format!("Basic {}", BASE64_STANDARD.encode(text))),
+    );
+    host.convert_ca(pool.get("tls"), "auth.http.ca", draft);
+    draft.note_setting(
+        "auth.http",
+        "changed: only PLAIN is offered, and `check_password` gets the plain password",
+    );
+}
+
+fn convert_ldap(host: &Host<'_>, ldap: &Node, draft: &mut Draft) {
+    let pool = host.pool("ldap", ldap.get("pool_tag").text().unwrap_or("default"));
+    let has_tls = pool.get("tls").visit() | (pool.get("encrypt").text() == Some("tls"));
+    draft.ldap_servers(
+        &pool.get("servers").texts_or(&["localhost"]),
+        pool.get("port"),
+        has_tls,
+    );
+    draft.ldap_search(
+        ldap.get("base"),
+        pool.get("root_dn").or(pool.get("rootdn")),
+        pool.get("password"),
+        false,
+    );
+    host.convert_ca(pool.get("tls"), "auth.ldap.ca", draft);
+    let uid = ldap.get("uids").items().first().unwrap_or(&ABSENT);
+    draft.ldap_user(
+        uid.get("attr").text().unwrap_or("uid"),
+        uid.get("format").text().unwrap_or("%u"),
+        ldap.get("filter"),
+    );
+}
+
+fn convert_jwt(host: &Host<'_>, jwt: &Node, draft: &mut Draft) {
+    // A public key must never become an HMAC secret: anyone could sign with it.
+    if !jwt
+        .get("algorithm")
+        .text()
+        .is_some_and(|name| name.starts_with("HS"))
+    {
+        return draft.refuse(
+            jwt,
+            "Meerkat reads public keys only from `auth.jwt.jwks_url`: select the internal method, \
+                                  and set up JWT in the result",
+        );
+    }
+    draft.set_some("auth.jwt.claim", jwt.get("username_key").text());
+    let source = jwt.get("secret");
+    let secret = source
+        .get("value")
+        .text()
+        .map(str::to_owned)
+        .or_else(|| std::env::var(source.get("env").text()?).ok())
+        .or_else(|| crate::read_text(&host.path(source.get("file"))?).ok());
+    match secret {
+        Some(secret) => draft.set("auth.jwt.secret", secret),
+        None => draft.refuse(
+            source.or(jwt),
+            "the variable or the file with the secret cannot be read",
+        ),
+    }
+}

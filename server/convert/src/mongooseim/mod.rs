@@ -1,0 +1,255 @@
+//! MongooseIM's `mongooseim.toml`, versions 5 and 6.
+
+mod auth;
+mod integrations;
+mod listeners;
+mod modules;
+mod syntax;
+
+use std::path::{Path, PathBuf};
+
+use crate::ConvertError;
+use crate::access::{Audience, Rule};
+use crate::draft::Draft;
+use crate::files::directory_of;
+use crate::tree::{ABSENT, Node};
+use crate::unread::UnreadKeys;
+
+const UNREAD: UnreadKeys = UnreadKeys {
+    irrelevant: "backend *_backend iqdisc internal_databases num_acceptors workers wpool scope strategy call_timeout \
+        max_fsm_queue hibernate* cache cache_* mod_cache_users async_writer db_message_format user_prefs_store \
+        rdbms_server_type all_metrics_are_global users_number_estimate dhfile shared versioning store_current_id \
+        service_mongoose_system_metrics service_admin_extra service_bosh service_domain_db language transport \
+        users_can_see_hidden_services add_acl",
+    restrictive: "allowed_* dn_filter local_filter http_auth_pool handlers",
+};
+
+/// The directory of the release in MongooseIM's image, against which it resolves relative paths.
+const IMAGE_ROOT: &str = "/usr/lib/mongooseim";
+
+pub fn convert(text: &str, file: &Path) -> Result<Draft, ConvertError> {
+    let root = syntax::parse(text, file)?;
+    let mut domains = root.get("general.hosts").texts();
+    let default_domain = root.get("general.default_server_domain").text();
+    domains.sort_by_key(|domain| Some(*domain) != default_domain);
+    let fallback = if domains.is_empty() {
+        default_domain.as_slice()
+    } else {
+        &domains
+    };
+    let mut draft = Draft::new(fallback, file)?;
+    draft.log_level(root.get("general.loglevel").text().unwrap_or("warning"));
+
+    let directory = directory_of(file);
+    let global = Host {
+        name: "",
+        root: &root,
+        own: &ABSENT,
+        directory: &directory,
+    };
+    let types = root.get("general.host_types").texts();
+    let mut hosts: Vec<Host<'_>> = types
+        .iter()
+        .chain(&domains)
+        .map(|name| global.named(name))
+        .collect();
+    if hosts.is_empty() {
+        hosts.push(global);
+    }
+    listeners::convert(&global, &mut draft);
+    let drafts = hosts.iter().map(|host| {
+        let domain = domains.contains(&host.name).then_some(host.name);
+        (domain, host.convert(draft.for_host()))
+    });
+    draft.merge_hosts(drafts.collect());
+
+    root.get("services").visit();
+    draft.old_database(root.get("outgoing_pools.rdbms"));
+    draft.note(
+        root.get("instrumentation"),
+        "changed: Meerkat has its own Prometheus metrics",
+    );
+    UNREAD.report(&root, &mut draft);
+    Ok(draft)
+}
+
+/// The configuration as one domain or host type sees it.
+#[derive(Clone, Copy)]
+struct Host<'a> {
+    name: &'a str,
+    root: &'a Node,
+    /// The entry of `host_config`.
+    own: &'a Node,
+    directory: &'a Path,
+}
+
+impl<'a> Host<'a> {
+    fn named(&self, name: &'a str) -> Host<'a> {
+        let mut entries = self.root.get("host_config").items().iter();
+        let own =
+            entries.find(|entry| entry.get("host").or(entry.get("host_type")).text() == Some(name));
+        Host {
+            name,
+            own: own.unwrap_or(&ABSENT),
+            ..*self
+        }
+    }
+
+    fn convert(&self, mut draft: Draft) -> Draft {
+        for listener in self.root.get("listen.c2s").items() {
+            self.rule(listener.get("access"), "all")
+                .require_local("log in", &mut draft);
+        }
+        self.implicit_rule("max_user_sessions")
+            .convert_limit("limits.sessions_per_account", &mut draft);
+        auth::convert(self, &mut draft);
+        self.convert_federation(&mut draft);
+        modules::convert(self, &mut draft);
+        integrations::convert(self, &mut draft);
+        // A definition has an effect only through the keys that refer to it.
+        for scope in [self.root, self.own] {
+            scope.get("acl").consume();
+            scope.get("access").consume();
+            scope.get("shaper").consume();
+        }
+        draft
+    }
+
+    fn convert_federation(&self, draft: &mut Draft) {
+        let s2s = self.section("s2s");
+        // MongooseIM verifies certificates unless that is turned off, but only if TLS is used.
+        let outgoing = s2s.get("outgoing");
+        let verifies =
+            outgoing.get("tls").visit() && outgoing.get("tls.verify_mode").text() != Some("none");
+        let policy = |node: &Node| match node.text() {
+            None | Some("allow") if verifies => "verified",
+            None | Some("allow") => "dialback",
+            Some(_) => "refuse",
+        };
+        let exceptions: Vec<_> = s2s
+            .get("host_policy")
+            .items()
+            .iter()
+            .filter_map(|entry| Some((entry.get("host").text()?, policy(entry.get("policy")))))
+            .collect();
+        draft.federation(policy(s2s.get("default_policy")), &exceptions);
+        self.convert_ca(outgoing.get("tls"), "s2s.ca", draft);
+        listeners::convert_certificate(self, outgoing.get("tls"), draft);
+        draft.ignore(outgoing.get("tls.mode"));
+        draft.set_some(
+            "s2s.retry_seconds",
+            outgoing.get("max_retry_delay").integer(),
+        );
+        if outgoing.get("port").scalar() == Some("5269") {
+            outgoing.get("port").consume();
+        }
+        draft.note(
+            outgoing.get("address").or(s2s.get("address")),
+            "action needed: add these as `addresses` in [[s2s.remote]]",
+        );
+    }
+
+    /// Returns a section. One in `host_config` replaces the global one as a whole.
+    fn section(&self, name: &str) -> &'a Node {
+        let section = self.own.get(name).or(self.root.get(name));
+        section.visit();
+        section
+    }
+
+    fn module(&self, name: &str) -> &'a Node {
+        self.section("modules").child(name)
+    }
+
+    /// Returns the connection options of an outgoing pool.
+    fn pool(&self, kind: &str, tag: &str) -> &'a Node {
+        let find = |scope: &'a Node| {
+            scope
+                .get("outgoing_pools")
+                .child(kind)
+                .child(tag)
+                .get("connection")
+        };
+        find(self.own).or(find(self.root))
+    }
+
+    /// Resolves a path. Returns `None` for a relative one that exists only in MongooseIM's release.
+    fn path(&self, node: &Node) -> Option<PathBuf> {
+        let path = Path::new(node.text()?);
+        let roots = self
+            .directory
+            .ancestors()
+            .take(2)
+            .chain([Path::new(IMAGE_ROOT)]);
+        roots
+            .map(|root| root.join(path))
+            .find(|found| path.is_absolute() || found.exists())
+    }
+
+    fn convert_ca(&self, tls: &Node, key: &str, draft: &mut Draft) {
+        let node = tls.get("cacertfile");
+        match self.path(node) {
+            Some(path) => draft.set(key, path.display().to_string()),
+            None => draft.note(
+                node,
+                "lost: the file does not exist, so the system's CAs are trusted",
+            ),
+        }
+    }
+
+    /// Resolves the rule that a key names.
+    fn rule(&self, key: &'a Node, default: &str) -> Rule<'a> {
+        let rule = self.implicit_rule(key.text().unwrap_or(default));
+        Rule {
+            key: key.or(rule.key),
+            ..rule
+        }
+    }
+
+    fn implicit_rule(&self, name: &str) -> Rule<'a> {
+        let [global, own] = [self.root, self.own].map(|scope| scope.get("access").child(name));
+        let mut clauses = self.clauses(global);
+        // A host's clauses follow the global ones, but precede a final "allow all".
+        let allow_all = (Audience::Everyone, "allow");
+        let ends_open = clauses.pop_if(|last| *last == allow_all).is_some() || name == "all";
+        clauses.extend(self.clauses(own));
+        clauses.extend(ends_open.then_some(allow_all));
+        Rule {
+            key: own.or(global),
+            clauses,
+        }
+    }
+
+    fn clauses(&self, rule: &'a Node) -> Vec<(Audience, &'a str)> {
+        let mut clauses = Vec::new();
+        for clause in rule.items() {
+            let value = clause.get("value").text().unwrap_or("deny");
+            let acl = clause.get("acl").text().unwrap_or("none");
+            if acl == "all" {
+                clauses.push((Audience::Everyone, value));
+            }
+            for scope in [self.root, self.own] {
+                let patterns = scope.get("acl").child(acl).items();
+                clauses.extend(
+                    patterns
+                        .iter()
+                        .map(|pattern| (self.audience(pattern), value)),
+                );
+            }
+        }
+        clauses
+    }
+
+    fn audience(&self, pattern: &Node) -> Audience {
+        let is_trivial = |condition: &Node| match (condition.name.as_str(), condition.text()) {
+            ("match", _) | ("user_regexp", Some("" | ".*")) | ("user_glob", Some("*")) => true,
+            ("server", server) => server == Some(self.name),
+            _ => false,
+        };
+        match pattern.get("match").text() {
+            Some("none") => Audience::Nobody,
+            _ if !pattern.items().iter().all(is_trivial) => Audience::Selected,
+            Some("all") if !pattern.get("server").is_set() => Audience::Everyone,
+            _ => Audience::Local,
+        }
+    }
+}

@@ -1,0 +1,239 @@
+//! Ports, certificates, rate limits and federation.
+
+use std::path::Path;
+
+use super::Host;
+use crate::draft::{Draft, Entry};
+use crate::files::expand;
+
+const HTTP_MODULES: [&str; 6] = [
+    "http",
+    "bosh",
+    "websocket",
+    "conversejs",
+    "http_file_share",
+    "http_upload",
+];
+
+/// Prosody's service, its default port, and our listener with its TLS mode.
+const SERVICES: [(&str, Option<i64>, &str, Option<&str>); 8] = [
+    ("c2s", Some(5222), "c2s", Some("starttls")),
+    ("c2s_direct_tls", None, "c2s", Some("direct")),
+    ("legacy_ssl", None, "c2s", Some("direct")),
+    ("s2s", Some(5269), "s2s", Some("starttls")),
+    ("s2s_direct_tls", None, "s2s", Some("direct")),
+    ("component", Some(5347), "component", None),
+    ("http", Some(5280), "http", Some("none")),
+    ("https", Some(5281), "http", Some("direct")),
+];
+
+/// `all` has the hosts and the components.
+pub(super) fn convert(global: &Host<'_>, all: &[Host<'_>], directory: &Path, draft: &mut Draft) {
+    convert_listeners(global, all, draft);
+    convert_limits(global, draft);
+    for host in all.iter().chain([global]) {
+        convert_certificates(host, directory, draft);
+    }
+    if draft.list("tls.certificates").is_empty() {
+        draft.note_setting(
+            "tls.certificates",
+            "action needed: no certificate was found; the default is a self-signed one",
+        );
+    }
+    if global.has("http_openmetrics") {
+        draft.push("listen.metrics", Entry::default().with("ip", "127.0.0.1"));
+        draft.note_setting(
+            "listen.metrics",
+            "changed: Meerkat has its own metrics, on port 9100",
+        );
+    }
+}
+
+fn convert_listeners(global: &Host<'_>, all: &[Host<'_>], draft: &mut Draft) {
+    let hosts = || all.iter().filter(|host| !host.is_component());
+    let is_tls_optional = hosts().all(|host| {
+        host.option("c2s_require_encryption")
+            .or(host.option("require_encryption"))
+            .boolean()
+            == Some(false)
+    });
+    for (service, default_port, kind, mut tls) in SERVICES {
+        let is_used = match kind {
+            "component" => all.iter().any(|host| host.has("component")),
+            "http" => all.iter().any(|host| host.has_any(&HTTP_MODULES)),
+            _ => hosts().any(|host| !host.disables(kind)),
+        };
+        if service == "c2s" && is_tls_optional {
+            tls = Some("starttls-optional");
+        }
+        let proxies = (kind == "http").then(|| {
+            global
+                .option("trusted_proxies")
+                .texts_or(&["127.0.0.1", "::1"])
+        });
+        let entry = Entry::default()
+            .with_some("tls", tls)
+            .with_some("trusted_proxies", proxies);
+        for (ip, port) in addresses(global, service, default_port)
+            .into_iter()
+            .filter(|_| is_used)
+        {
+            draft.push(
+                &format!("listen.{kind}"),
+                entry.clone().with("ip", ip).with("port", port),
+            );
+        }
+    }
+}
+
+fn addresses<'a>(
+    global: &Host<'a>,
+    service: &str,
+    default_port: Option<i64>,
+) -> Vec<(&'a str, i64)> {
+    let option = |name: &str| global.option(&format!("{name}s")).or(global.option(name));
+    let has_ipv6 = global.option("use_ipv6").boolean().unwrap_or(true);
+    let (shared, default) = match service {
+        "component" | "http" => ("local_interface", "127.0.0.1"),
+        _ => ("interface", if has_ipv6 { "::" } else { "*" }),
+    };
+    let mut interfaces = option(&format!("{service}_interface"))
+        .or(option(shared))
+        .texts_or(&[default]);
+    // In Meerkat, "::" includes IPv4.
+    if interfaces.contains(&"::") {
+        interfaces = vec!["::"];
+    }
+    let listed = option(&format!("{service}_port"));
+    let ports = listed.items().iter().filter_map(|port| port.integer());
+    let mut addresses = Vec::new();
+    for port in ports.chain(default_port.filter(|_| !listed.is_set())) {
+        addresses.extend(interfaces.iter().map(|interface| match *interface {
+            "*" => ("0.0.0.0", port),
+            "localhost" => ("127.0.0.1", port),
+            ip => (ip, port),
+        }));
+    }
+    addresses
+}
+
+fn convert_limits(global: &Host<'_>, draft: &mut Draft) {
+    draft.set_some(
+        "limits.stanza_bytes",
+        global.option("c2s_stanza_size_limit").integer(),
+    );
+    draft.set_some(
+        "s2s.stanza_bytes",
+        global.option("s2s_stanza_size_limit").integer(),
+    );
+    draft.set_some(
+        "limits.unauthenticated_seconds",
+        global.option("c2s_timeout").seconds(),
+    );
+    if !global.has("limits") {
+        return draft.ignore(global.option("limits"));
+    }
+    for (theirs, ours) in [("c2s", "limits"), ("s2sin", "s2s")] {
+        let limit = global.option("limits").child(theirs);
+        if let Some(rate) = limit.get("rate").parse(parse_rate) {
+            let burst = limit
+                .get("burst")
+                .seconds()
+                .map(|seconds| seconds.saturating_mul(rate));
+            draft.set(&format!("{ours}.bytes_per_second"), rate);
+            draft.set_some(&format!("{ours}.burst_bytes"), burst);
+        }
+    }
+}
+
+/// Parses a rate such as "10kb/s" into bytes per second.
+fn parse_rate(text: &str) -> Option<i64> {
+    let (count, unit) = text.split_at(text.find(|char: char| !char.is_ascii_digit())?);
+    let exponent = "bkmgt".find(unit.trim().chars().next()?.to_ascii_lowercase())?;
+    count
+        .parse::<i64>()
+        .ok()?
+        .checked_mul(1000_i64.pow(exponent as u32))
+}
+
+fn convert_certificates(host: &Host<'_>, directory: &Path, draft: &mut Draft) {
+    for ssl in ["ssl", "c2s_ssl", "https_ssl"].map(|name| host.option(name)) {
+        if let (Some(certificate), Some(key)) =
+            (ssl.get("certificate").text(), ssl.get("key").text())
+        {
+            draft.certificate(&directory.join(certificate), &directory.join(key));
+        }
+        if ssl
+            .get("protocol")
+            .text()
+            .is_some_and(|name| name.starts_with("tlsv1_3"))
+        {
+            draft.set("tls.min_version", "1.3");
+        }
+        if ssl.get("verify").texts().contains(&"fail_if_no_peer_cert") {
+            draft.refuse_rule(ssl.get("verify"), "accept clients without a certificate");
+        }
+    }
+    let folder = directory.join(host.option("certificates").text().unwrap_or("certs"));
+    let mut files: Vec<_> = host
+        .option("certificate")
+        .text()
+        .map(|file| directory.join(file))
+        .into_iter()
+        .collect();
+    // The global section finds the certificates whose files are not named after a host.
+    let name = if host.own.is_set() { host.name() } else { "*" };
+    for pattern in [format!("{name}.crt"), format!("{name}/fullchain.pem")] {
+        files.extend(expand(&folder.join(pattern)).unwrap_or_default());
+    }
+    for file in files {
+        let key = if file.ends_with("fullchain.pem") {
+            file.with_file_name("privkey.pem")
+        } else {
+            file.with_extension("key")
+        };
+        if file.exists() && key.exists() {
+            draft.certificate(&file, &key);
+        }
+    }
+}
+
+pub(super) fn convert_federation(host: &Host<'_>, draft: &mut Draft) {
+    let weak = if host.has("dialback") {
+        "dialback"
+    } else {
+        "verified"
+    };
+    let mut default = if host.option("s2s_secure_auth").flag() {
+        "verified"
+    } else {
+        weak
+    };
+    let domains = |option, policy| {
+        host.option(option)
+            .texts()
+            .into_iter()
+            .map(move |domain| (domain, policy))
+    };
+    let has_denials = host.has("s2s_blacklist");
+    let mut exceptions: Vec<_> = domains("s2s_blacklist", "refuse")
+        .filter(|_| has_denials)
+        .chain(domains("s2s_secure_domains", "verified"))
+        .chain(domains("s2s_insecure_domains", weak))
+        .collect();
+    let allowed = host.option("s2s_whitelist").texts();
+    if host.has("s2s_whitelist") {
+        exceptions.retain(|(domain, _)| allowed.contains(domain));
+        exceptions.extend(domains("s2s_whitelist", default));
+        default = "refuse";
+    }
+    if host.option("disallow_s2s").flag() || host.disables("s2s") {
+        exceptions.clear();
+        default = "refuse";
+    }
+    // Anonymous users cannot reach other servers, whatever the policy is.
+    if host.option("authentication").text() != Some("anonymous") {
+        draft.federation(default, &exceptions);
+    }
+    draft.set_some("s2s.dane", host.option("use_dane").boolean());
+}

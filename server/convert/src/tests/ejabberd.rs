@@ -1,0 +1,112 @@
+use super::{assert_refused, convert, convert_files};
+
+pub const BASE: &str = "hosts: [a.example, b.example]
+define_macro: {PORT: 5322, ROOMS: rooms}
+listen:
+  - &clients {module: ejabberd_c2s, port: PORT, starttls_required: true, access: clients, shaper: slow}
+  - {<<: *clients, port: 5323, tls: true}
+  - {module: ejabberd_s2s_in, port: 5269}
+  - {module: ejabberd_http, port: 5280, request_handlers: {/socket: ejabberd_http_ws}}
+shaper: {slow: 2000}
+acl:
+  admin: {user: [nurse@a.example, friar: b.example]}
+  ours: {user_regexp: ''}
+access_rules:
+  clients: [deny: banned, allow]
+";
+
+fn with(more: &str) -> String {
+    format!("{BASE}{more}")
+}
+
+#[test]
+fn macros_aliases_and_old_defaults_are_resolved() {
+    let result = convert(&with(
+        "auth_password_format: scram
+modules:
+  mod_mam: {}
+  mod_muc: {host: '@ROOMS@.@HOST@', access_create: [allow: admin]}
+  mod_http_upload: {put_url: 'https://files.example/up/@HOST@'}",
+    ));
+    result.unwrap().assert_sets(
+        "general.admins = ['nurse@a.example', 'friar@b.example']
+         listen.c2s = [{port = 5322, tls = 'starttls'}, {port = 5323, tls = 'direct', bytes_per_second = 2000}]
+         auth.mechanisms = ['SCRAM-SHA-1-PLUS', 'SCRAM-SHA-1', 'PLAIN']
+         modules.websocket.extra_paths = ['/socket']
+         modules.mam.default = 'never'
+         modules.muc = {domain = 'rooms.@HOST@', rooms_per_day = 0}
+         modules.upload = {expire_after_days = 'none', former_paths = ['/up/a.example', '/up/b.example']}",
+    );
+}
+
+#[test]
+fn includes_and_host_config_are_applied() {
+    let main =
+        with("certfiles: ['*.pem']\ninclude_config_file: {more.yml: {disallow: [loglevel]}}");
+    let more = "loglevel: debug
+host_config: {b.example: {auth_method: anonymous}}
+append_host_config: {a.example: {modules: {mod_muc: {host: hall.example}, mod_odd: {}}}}";
+    let result = convert_files(&[
+        ("main.yml", &main),
+        ("more.yml", more),
+        ("fullchain.pem", "CERTIFICATE-----"),
+        ("privkey.pem", "PRIVATE KEY-----"),
+    ])
+    .unwrap();
+    result.assert_sets(
+        "general.log_level = 'info'
+         tls.certificates = [{}]
+         domain = [{modules.muc.domain = 'hall.example'}, {name = 'b.example', auth.directory = 'anonymous'}]",
+    );
+    result.assert_notes("more.yml:3: append_host_config.a.example.modules.mod_odd: lost");
+}
+
+#[test]
+fn first_matching_federation_clause_wins() {
+    let text = with(
+        "s2s_access: [deny: {server_glob: '*.bad'}, allow: {server: very.bad}, allow: {server: good}]",
+    );
+    convert(&text).unwrap().assert_sets(
+        "s2s.policy = 'refuse'
+         s2s.remote = [{domain = '*.bad', policy = 'refuse'}, {domain = 'good', policy = 'verified'}]",
+    );
+}
+
+#[test]
+fn restrictions_without_a_counterpart_are_errors() {
+    for (more, expected) in [
+        (
+            "host_config: {a.example: {acl: {banned: {user: tybalt}}}}\nhost_config: {a.example: {acl: {}}}",
+            "listen[0].access",
+        ),
+        ("acl: {banned: {user: tybalt}}", "listen[0].access"),
+        (
+            "s2s_access: [deny: {server_regexp: bad}, allow]",
+            "old:14: s2s_access",
+        ),
+        (
+            "modules: {mod_muc: {access: {allow: ours}}}",
+            "mod_muc.access",
+        ),
+        (
+            "modules: {mod_muc: {access_future: nobody}}",
+            "access_future",
+        ),
+        (
+            "modules: {mod_register: {access: [deny: admin, allow]}}",
+            "mod_register.access",
+        ),
+        (
+            "modules: {mod_register: [ip_access: {allow: {ip: 10.0.0.0/8}}]}",
+            "ip_access",
+        ),
+        ("modules: {mod_block_strangers: {}}", "mod_block_strangers"),
+        ("auth_method: [pam, anonymous]", "auth_method[0]"),
+        (
+            "auth_method: ldap\nldap_base: o=a\nhost_config: {b.example: {ldap_base: o=b}}",
+            "auth.ldap.base: differs",
+        ),
+    ] {
+        assert_refused(&with(more), expected);
+    }
+}

@@ -1,0 +1,143 @@
+use super::{assert_refused, convert};
+
+pub const BASE: &str = r#"[general]
+hosts = ["a.example", "b.example"]
+default_server_domain = "b.example"
+[[listen.c2s]]
+port = 5222
+access = "clients"
+max_stanza_size = 2_000_000
+tls = { certfile = "priv/ssl/missing.pem", verify_mode = "none" }
+[[listen.s2s]]
+port = 5269
+[access]
+clients = [{acl = "banned", value = "deny"}, {acl = "all", value = "allow"}]
+staff = [{acl = "staff", value = "allow"}]
+[acl]
+staff = [{user = "nurse"}]
+"#;
+
+fn with(more: &str) -> String {
+    format!("{BASE}{more}")
+}
+
+#[test]
+fn old_defaults_are_written_out() {
+    let result = convert(&with(
+        "[auth.password]\nhash = ['sha256', 'sha384']\nscram_iterations = 64",
+    ))
+    .unwrap();
+    result.assert_sets(
+        "general.hosts = ['b.example', 'a.example']
+         listen = {c2s = [{port = 5222, tls = 'starttls-optional'}], http = []}
+         auth.mechanisms = ['SCRAM-SHA-256-PLUS', 'SCRAM-SHA-256', 'PLAIN']
+         auth.scram_iterations = 4096
+         limits.mailbox_bytes = 2_000_000
+         modules = {mam.enabled = false, register.self_service = false}",
+    );
+    result.assert_notes("auth.scram_iterations: changed: 64");
+    result.assert_notes("tls.certificates: lost: priv/ssl/missing.pem");
+}
+
+#[test]
+fn unread_keys_are_named_and_the_database_is_not_taken_over() {
+    let result = convert(&with(
+        "[modules.mod_muc]\nflavour = 'HIDDEN'\nbackend = 'rdbms'\n[modules.\"odd\\nname\"]
+         [outgoing_pools.rdbms.default.connection]\ndriver = 'pgsql'\npassword = 'HIDDEN'",
+    ))
+    .unwrap();
+    result.assert_notes("old:17: modules.mod_muc.flavour: lost");
+    result.assert_notes("outgoing_pools.rdbms: not used");
+    result.assert_sets("modules.muc.enabled = true");
+    assert!(result.toml.contains("modules.mod_muc.backend"));
+    assert!(!result.toml.contains("HIDDEN") && !result.toml.contains("postgres"));
+}
+
+#[test]
+fn registration_is_open_only_without_restrictions() {
+    let limited_to = |network: &str| {
+        with(&format!(
+            "[modules.mod_register]
+             ip_access = [{{address = '{network}', policy = 'allow'}}, {{address = '0.0.0.0/0', policy = 'deny'}}]"
+        ))
+    };
+    convert(&with("[modules.mod_register]"))
+        .unwrap()
+        .assert_sets("modules.register.enabled = true");
+    convert(&limited_to("127.0.0.1"))
+        .unwrap()
+        .assert_sets("modules.register = {enabled = false, self_service = true}");
+    assert_refused(
+        &limited_to("10.0.0.0/8"),
+        "mod_register.ip_access: Meerkat cannot",
+    );
+    let one_host = with("[[host_config]]\nhost = 'b.example'\nmodules.mod_register = {}");
+    convert(&one_host)
+        .unwrap()
+        .assert_sets("modules.register.enabled = false");
+}
+
+#[test]
+fn restrictions_without_a_counterpart_are_errors() {
+    for (more, expected) in [
+        (
+            "banned = [{user = 'tybalt'}]",
+            "old:6: listen.c2s[0].access",
+        ),
+        (
+            "[[host_config]]\nhost = 'a.example'\nacl.banned = [{}]",
+            "listen.c2s[0].access",
+        ),
+        ("[modules.mod_muc]\naccess = 'staff'", "mod_muc.access"),
+        (
+            "[modules.mod_muc]\nhttp_auth_pool = 'rooms'",
+            "http_auth_pool",
+        ),
+        ("[modules.mod_domain_isolation]", "mod_domain_isolation"),
+        ("[auth.pki]", "auth.pki"),
+        (
+            "[auth.jwt]\nalgorithm = 'RS256'\nsecret.value = 'public'",
+            "jwks_url",
+        ),
+        (
+            "[[listen.c2s]]\nport = 1\ntls.verify_mode = 'peer'",
+            "client certificates",
+        ),
+        (
+            "[[host_config]]\nhost = 'a.example'\ns2s.default_policy = 'deny'",
+            "s2s.policy: differs",
+        ),
+    ] {
+        assert_refused(&with(more), expected);
+    }
+}
+
+#[test]
+fn exposed_admin_api_needs_real_credentials() {
+    let result = convert(&with(
+        "[[listen.http]]\nport = 8088\nhandlers.mongoose_admin_api = [{path = '/api'}]
+         [[listen.http]]\nport = 5551\nip_address = '127.0.0.1'
+         handlers.mongoose_graphql_handler = [{schema_endpoint = 'admin', username = 'admin', password = 'secret'}]",
+    ))
+    .unwrap();
+    result.assert_sets(
+        "listen.admin = [{without_password_from = ['127.0.0.0/8', '::1']}, {ip = '127.0.0.1'}]",
+    );
+    assert!(!result.toml.contains("admin.users"));
+}
+
+#[test]
+fn pools_become_urls() {
+    let result = convert(&with(
+        "[outgoing_pools.http.auth.connection]\nhost = 'https://app.example'\npath_prefix = '/xmpp/'
+         [auth.http]\nbasic_auth = 'a:b'
+         [modules.mod_event_pusher]
+         http.handlers = [{pool_name = 'auth', path = '/said'}]
+         push.virtual_pubsub_hosts = ['wake.@HOST@']",
+    ));
+    result.unwrap().assert_sets(
+        "auth.http = {url = 'https://app.example/xmpp', method = 'get', authorization = 'Basic YTpi'}
+         webhook = [{url = 'https://app.example/xmpp/said', format = 'mongooseim'}]
+         modules.push.aliases = ['wake.@HOST@']",
+    );
+}

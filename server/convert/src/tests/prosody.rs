@@ -1,0 +1,117 @@
+use super::{assert_refused, convert, convert_files};
+
+pub const BASE: &str = r#"local domain = "a.example"
+modules_enabled = { "mam"; "register", --[[ "pep" ]] "motd" }
+motd_text = Lua.io.open("motd"):read "*a" or function() if x then end end
+VirtualHost(domain)
+  admins = { "nurse@" .. domain }
+"#;
+
+fn with(more: &str) -> String {
+    format!("{BASE}{more}")
+}
+
+#[test]
+fn expressions_components_and_old_defaults_are_resolved() {
+    let result = convert(&with(
+        r#"Component("rooms." .. domain) "muc"
+           Component "files.example" "http_file_share" { http_file_share_size_limit = 2 * 2^10 + 1 }
+           c2s_ports = { 5322 }
+           Component "irc.a.example"
+             component_secret = [[long enough]]"#,
+    ))
+    .unwrap();
+    result.assert_sets(
+        "general.admins = ['nurse@a.example']
+         listen = {c2s = [{port = 5322}], http = [{ip = '127.0.0.1'}, {port = 5281}]}
+         auth.mechanisms = ['SCRAM-SHA-1-PLUS', 'SCRAM-SHA-1', 'PLAIN']
+         modules = {mam.retention_days = 7, pep.enabled = false}
+         modules.muc = {domain = 'rooms.@HOST@', public = false, archive = false}
+         modules.upload = {max_file_bytes = 2049, expire_after_days = 7, former_paths = ['/file_share']}
+         domain = [{modules.upload.domain = 'files.example'}]
+         component = [{name = 'irc.a.example', secret = 'long enough'}]",
+    );
+    result.assert_notes("old:2: modules_enabled.motd: lost");
+    result.assert_notes("old:3: motd_text: lost");
+}
+
+#[test]
+fn included_files_start_in_the_global_section() {
+    let result = convert_files(&[
+        ("main.lua", &with("Include 'conf.d/*.lua'")),
+        (
+            "conf.d/b.lua",
+            "s2s_ports = {}\nVirtualHost 'b.example'\narchive_expires_after = 'never'",
+        ),
+        ("certs/b.example.crt", ""),
+        ("certs/b.example.key", ""),
+    ]);
+    result.unwrap().assert_sets(
+        "listen.s2s = []
+         general.admins = []
+         tls.certificates = [{}]
+         domain = [{name = 'b.example', modules.mam.retention_days = 'none'}]",
+    );
+}
+
+#[test]
+fn implicit_restrictions_are_kept() {
+    for (more, expected) in [
+        ("", "modules.register.enabled = true"),
+        (
+            "modules_enabled:append {'invites_register'}",
+            "modules.register.enabled = false",
+        ),
+        (
+            "whitelist_registration_only = true",
+            "modules.register.enabled = false",
+        ),
+        (
+            "Component 'news.a.example' 'pubsub'",
+            "modules.pubsub.enabled = false",
+        ),
+    ] {
+        convert(&with(&format!("allow_registration = true\n{more}")))
+            .unwrap()
+            .assert_sets(expected);
+    }
+}
+
+#[test]
+fn ldap_filter_is_split() {
+    let text = with(
+        "authentication = 'ldap'; ldap_base = 'o=a'; ldap_filter = '(&(mail=$user@$host)(ou=chat))'",
+    );
+    convert(&text).unwrap().assert_sets(
+        "auth.ldap = {attribute = 'mail', attribute_value = '{user}@{domain}', filter = '(&(mail=*)(ou=chat))'}",
+    );
+}
+
+#[test]
+fn code_and_restrictions_are_errors() {
+    for (more, expected) in [
+        (
+            "if x then allow_registration = false end",
+            "old:6: Lua code",
+        ),
+        ("print('hello')", "old:6: Lua code"),
+        (
+            "authentication = ENV_AUTH or 'ldap'",
+            "authentication: Lua code",
+        ),
+        (
+            "modules_enabled = { ENV_MODULE }",
+            "modules_enabled[0]: Lua code",
+        ),
+        (
+            "modules_enabled = { 'firewall' }",
+            "firewall: Meerkat cannot",
+        ),
+        (
+            "allow_registration = true; registration_blocklist = { '192.0.2.1' }",
+            "registration_blocklist",
+        ),
+    ] {
+        assert_refused(&with(more), expected);
+    }
+}
