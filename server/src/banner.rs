@@ -275,8 +275,8 @@ impl CtlCommand {
             .cloned()
             .collect();
         let file = meerkat_config::config_file(None, None, &others);
-        let config =
-            meerkat_config::load(file.as_deref(), &others).unwrap_or_else(|_| Config::default());
+        let config = crate::config_file::load(file.as_deref(), &others)
+            .unwrap_or_else(|_| Config::default());
         let found = meerkat_config::data_dir(None, &others, &config).join(SOCKET_NAME);
         if found == socket && (self.only_here || socket.is_absolute()) {
             return self.program.clone();

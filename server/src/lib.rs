@@ -5,6 +5,7 @@
 mod admin;
 pub mod allocator;
 mod banner;
+mod config_file;
 pub mod ctl;
 pub mod daemon;
 mod data_lock;

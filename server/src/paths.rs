@@ -45,7 +45,7 @@ impl ConfigArgs {
                 self.data.as_deref(),
                 &environment,
             );
-            meerkat_config::load(file.as_deref(), &environment).unwrap_or_default()
+            crate::config_file::load(file.as_deref(), &environment).unwrap_or_default()
         };
         named.then(|| self.data_dir(&config()).join(SOCKET_NAME))
     }

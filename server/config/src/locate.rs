@@ -10,6 +10,8 @@ use crate::Config;
 const CONFIG_VARIABLE: &str = "MEERKAT_CONFIG";
 const DATA_VARIABLE: &str = "MEERKAT_DATA";
 const CONFIG_FILES: &[&str] = &["/member/meerkat.toml", "/etc/meerkat/meerkat.toml"];
+/// The configuration in MongooseIM's image, which the server converts when it reads it.
+const MONGOOSEIM_FILE: &str = "/member/mongooseim.toml";
 const SYSTEM_DATA_DIR: &str = "/var/lib/meerkat";
 const FALLBACK_DATA_DIR: &str = "./meerkat-data";
 
@@ -33,6 +35,7 @@ pub fn config_file(
                 .find(|file| file.exists())
         })
         .or_else(generated)
+        .or_else(|| Some(PathBuf::from(MONGOOSEIM_FILE)).filter(|file| file.exists()))
 }
 
 /// Returns the path that `meerkatctl setup` writes if no other file exists. It is in the data

@@ -4,6 +4,7 @@ use meerkat_config::{Applies, Change, ConfigErrors};
 
 use super::Admin;
 use super::commands::server::{ChangedSetting, ReloadResult};
+use crate::config_file;
 
 impl Admin {
     /// Reloads the configuration, applies the changes that need no restart, and logs each change.
@@ -23,12 +24,13 @@ impl Admin {
             self.data_option.as_deref(),
             &environment,
         );
-        let mut new =
-            meerkat_config::load(file.as_deref(), &environment).inspect_err(|problems| {
+        let (mut new, notes) = config_file::load_with_notes(file.as_deref(), &environment)
+            .inspect_err(|problems| {
                 for problem in &problems.0 {
                     tracing::error!("failed to reload the configuration: {problem}");
                 }
             })?;
+        config_file::log_notes(&notes);
         let data_dir = meerkat_config::data_dir(self.data_option.as_deref(), &environment, &new);
         meerkat_backends::resolve_paths(&mut new, data_dir);
         let level = self.logging.level();

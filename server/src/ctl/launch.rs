@@ -246,7 +246,7 @@ fn free_data_dir(place: &ConfigArgs, socket: &Path) -> Result<PathBuf, Failure> 
     let environment = meerkat_config::environment();
     let file =
         meerkat_config::config_file(place.config_option(), place.data_option(), &environment);
-    let config = meerkat_config::load(file.as_deref(), &environment).map_err(|problems| {
+    let config = crate::config_file::load(file.as_deref(), &environment).map_err(|problems| {
         Failure::Refused(Refusal::new(Code::BadConfiguration, problems.to_string()))
     })?;
     let data_dir = place.data_dir(&config);

@@ -13,8 +13,8 @@ pub fn socket() -> PathBuf {
     let file = meerkat_config::config_file(None, None, &environment);
     // Use the defaults if the configuration is invalid or unreadable for this user. The server may
     // still be running.
-    let config =
-        meerkat_config::load(file.as_deref(), &environment).unwrap_or_else(|_| Config::default());
+    let config = crate::config_file::load(file.as_deref(), &environment)
+        .unwrap_or_else(|_| Config::default());
     let socket = meerkat_config::data_dir(None, &environment, &config).join(SOCKET_NAME);
     if socket.exists() {
         return socket;

@@ -4,15 +4,22 @@ use std::io::{self, IsTerminal, Write};
 use std::path::Path;
 
 use meerkat_config::{Change, Config};
+use meerkat_convert::Note;
 
 /// Prints the changed settings on a terminal. Otherwise prints every key as TOML, with the warnings
 /// and the verdict as comments. Warnings do not affect the exit code, because the check may run as
 /// another user or on another machine than the server.
-pub fn report(config: &Config, file: Option<&Path>, data_dir: &Path) -> io::Result<()> {
+pub fn report(
+    config: &Config,
+    conversion_notes: &[Note],
+    file: Option<&Path>,
+    data_dir: &Path,
+) -> io::Result<()> {
     let mut warnings: Vec<String> = meerkat_config::unreadable_files(config)
         .iter()
         .map(ToString::to_string)
         .collect();
+    warnings.extend(conversion_notes.iter().map(ToString::to_string));
     warnings.extend(
         config
             .storage

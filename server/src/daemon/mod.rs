@@ -5,6 +5,7 @@
 
 mod check;
 mod disk_recovery;
+mod mongooseim_image;
 
 use std::io::{ErrorKind, Write};
 use std::path::{Path, PathBuf};
@@ -23,10 +24,10 @@ use tokio::sync::oneshot;
 use self::disk_recovery::Recovery;
 use crate::admin::socket::{ControlSocket, SocketError};
 use crate::admin::{Admin, http};
-use crate::banner;
 use crate::data_lock::DataLock;
 use crate::node::{Node, StartError};
 use crate::paths::SOCKET_NAME;
+use crate::{banner, config_file};
 
 /// An XMPP server that saves every message before delivering it. Without arguments, it serves
 /// `localhost`.
@@ -61,8 +62,8 @@ pub fn main() -> ExitCode {
         arguments.data.as_deref(),
         &environment,
     );
-    let mut config = match meerkat_config::load(file.as_deref(), &environment) {
-        Ok(config) => config,
+    let (mut config, notes) = match config_file::load_with_notes(file.as_deref(), &environment) {
+        Ok(loaded) => loaded,
         Err(problems) => {
             eprintln!("{problems}");
             return ExitCode::FAILURE;
@@ -71,7 +72,7 @@ pub fn main() -> ExitCode {
     let data_dir = meerkat_config::data_dir(arguments.data.as_deref(), &environment, &config);
     meerkat_backends::choose_main_store(&mut config, &data_dir);
     if arguments.check {
-        return match check::report(&config, file.as_deref(), &data_dir) {
+        return match check::report(&config, &notes, file.as_deref(), &data_dir) {
             Err(error) if error.kind() != ErrorKind::BrokenPipe => {
                 eprintln!("meerkat: failed to print the configuration: {error}");
                 ExitCode::FAILURE
@@ -84,6 +85,10 @@ pub fn main() -> ExitCode {
         print!("{}", meerkat_config::resolved_toml(&config));
     }
     let logging = Arc::new(logging::init(&config.general));
+    config_file::log_notes(&notes);
+    for warning in mongooseim_image::warnings(file.as_deref(), &environment) {
+        tracing::warn!("{warning}");
+    }
     let _in_use = DataLock::for_server(&data_dir);
     log_store(&config, &data_dir);
     open_files::raise();

@@ -236,6 +236,6 @@ fn read(
 ) {
     let environment = meerkat_config::environment();
     let file = meerkat_config::config_file(option, data_option, &environment);
-    let config = meerkat_config::load(file.as_deref(), &environment);
+    let config = crate::config_file::load(file.as_deref(), &environment);
     (file, config)
 }

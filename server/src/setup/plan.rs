@@ -81,8 +81,8 @@ impl Plan {
                 None => Ok(Plan::of(domain, admin, file, Some(text), generated)),
             };
         }
-        let config =
-            meerkat_config::load(Some(&file), &environment).map_err(SetupError::Configuration)?;
+        let config = crate::config_file::load(Some(&file), &environment)
+            .map_err(SetupError::Configuration)?;
         if !config.general.hosts.contains(&domain) || !config.tls.acme.enabled {
             let hook = options.dns_hook.as_deref().filter(|hook| !hook.is_empty());
             let settings = hook.map_or_else(

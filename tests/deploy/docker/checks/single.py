@@ -3,6 +3,7 @@ import time
 
 from harness.client import Client
 from harness.docker import docker
+from harness.images import REPOSITORY
 from harness.lab import DATABASE, PASSWORD
 from health_check import check_control_d
 
@@ -39,6 +40,19 @@ def configuration_by_volume(lab):
         file = lab.file(f"{folder.replace('/', '-')}.toml", f'[general]\nhosts = ["{folder[1:].replace("/", "-")}.example"]\n')
         server = lab.server("meerkat-1", "--volume", f"{file}:{folder}/meerkat.toml:ro")
         server.wait_for_log(f"^Meerkat .* serves {folder[1:].replace('/', '-')}.example$")
+
+
+@check
+def mongooseim_configuration(lab):
+    """The files of MongooseIM's image in /member start a server, which logs the settings that have no effect."""
+    files = {"mongooseim.toml": (REPOSITORY / "tests/deploy/mongooseim.toml").read_text(), "vm.args": "+P 1000\n"}
+    volumes = [f"--volume={lab.file(name, text)}:/member/{name}:ro" for name, text in files.items()]
+    server = lab.server("mongooseim-1", *volumes, BOOTSTRAP_ENABLED="true").wait_until_healthy()
+    for line in ("modules.mod_amp: lost", "/member/vm.args has no effect", "BOOTSTRAP_ENABLED has no effect"):
+        server.wait_for_log(line)
+    assert "verona.example" in server.run("/usr/lib/mongooseim/bin/mongooseimctl", "status")
+    server.run("mongooseimctl", "account", "registerUser", "--domain", "localhost", "--username", "juliet", "--password", "b")
+    Client(server.address, "juliet", "b")
 
 
 @check

@@ -9,7 +9,7 @@ use crate::node::preflight;
 
 pub(super) async fn restart(admin: &Admin) -> Result<String, Refusal> {
     let file = config_file(admin);
-    let loaded = meerkat_config::load(
+    let loaded = crate::config_file::load(
         Some(file.as_path()).filter(|file| file.exists()),
         &meerkat_config::environment(),
     );
