@@ -10,10 +10,20 @@ hosts: []
 # A configuration file, best given with `--set-file config=meerkat.toml`; config/meerkat.toml in the repository lists all keys. It
 # may contain templates, such as {{ .Release.Namespace }}. Other values override it. A change restarts the pods one at a time.
 config: ""
-# An alias of `config`, as MongooseIM's chart names it.
+# An alias of `config`, as MongooseIM's chart names it. Either takes a mongooseim.toml, which the nodes convert
+# (docs/migrate/mongooseim-configuration.md).
 mimConfig: ""
 # Accepted and ignored: there is no Erlang VM to configure.
 vmConfig: ""
+# Accepted and ignored, like `vmConfig`.
+appConfig: ""
+# Accepted and ignored: the nodes need neither Mnesia nor CETS.
+volatileDatabase: ""
+# For values of MongooseIM's chart. With mnesia, `rdbms.host` is ignored. With rdbms, `rdbms.tls.required` verifies the certificate
+# only if `caSecret` is set.
+persistentDatabase: ""
+# Any text. A change restarts the pods one at a time.
+rolloutId: ""
 
 # The prefix of each node name, before the @.
 nodeName: meerkat
@@ -36,6 +46,11 @@ imagePullSecrets: []
 # A Secret of type kubernetes.io/tls with the certificate of the domains. A renewed certificate is used without a restart.
 # Empty: each node uses a self-signed certificate, which clients do not trust.
 tlsCertSecret: ""
+certs:
+  # The key of the certificate chain in `tlsCertSecret`. Empty: tls.crt, or the file in priv/ssl that a mongooseim.toml names.
+  fullChain: ""
+  # The key of the private key in `tlsCertSecret`. Empty: tls.key, or the file in priv/ssl that a mongooseim.toml names.
+  privKey: ""
 certManager:
   # A cert-manager issuer that issues the certificate for `hosts`, into `tlsCertSecret` if that is set.
   issuer: ""
@@ -48,10 +63,15 @@ certManager:
   extraNames: []
 
 service:
+  # Accepted and ignored, as in MongooseIM's chart.
+  type: ""
+  # Accepted and ignored, as in MongooseIM's chart.
+  port: 0
   lb:
     # Create the LoadBalancer Service NAME-lb, to which clients connect.
     enabled: true
     # The exposed ports: any of 5222 (STARTTLS), 5223 (direct TLS), 5269 and 5270 (federation), 5280 (HTTP) and 5443 (HTTPS).
+    # A mongooseim.toml may also listen on 5285 (HTTPS), 5541 and 5561 (GraphQL).
     ports: [5222]
     # Local preserves the clients' addresses, to which several limits apply. Cluster replaces them with Kubernetes node addresses.
     externalTrafficPolicy: Local
@@ -120,6 +140,8 @@ sqlite:
 
 # The database that all nodes use.
 rdbms:
+  # The kind of database, as MongooseIM's chart names it. Only pgsql is supported.
+  driver: pgsql
   # An external PostgreSQL, such as db.example.com:5432. Separate several hosts with commas.
   host: ""
   # The database's name. The bundled PostgreSQL creates it at its first start only.

@@ -25,11 +25,14 @@ meerkat postgres password passwd secret changeme change-me admin root test minio
 {{- $errors = append $errors "replicaCount: a cluster requires sqlite.replicated=true, or PostgreSQL (rdbms.host or postgresql.enabled=true)" -}}
 {{- end -}}
 {{- end -}}
+{{- if and (ne (.rdbms.driver | default "pgsql") "pgsql") (ne (toString .persistentDatabase) "mnesia") -}}
+{{- $errors = append $errors (printf "rdbms.driver: %s is not supported: name a new PostgreSQL database with rdbms.driver=pgsql, and move the data with `meerkatctl import` (docs/migrate/mongooseim.md)" .rdbms.driver) -}}
+{{- end -}}
 {{- if .rdbms.existingSecret -}}
-{{- if .rdbms.host -}}
+{{- if include "meerkat.databaseHost" $ -}}
 {{- $errors = append $errors "rdbms.host: the URL in rdbms.existingSecret already contains the host: set only one of them" -}}
 {{- end -}}
-{{- else if and .rdbms.host (not .rdbms.password) -}}
+{{- else if and (include "meerkat.databaseHost" $) (not .rdbms.password) -}}
 {{- $errors = append $errors "rdbms.password: required with rdbms.host: set it, or put the whole URL in rdbms.existingSecret" -}}
 {{- end -}}
 {{- range $value, $password := dict "rdbms.password" .rdbms.password "s3.secretKey" .s3.secretKey -}}
@@ -76,7 +79,7 @@ meerkat postgres password passwd secret changeme change-me admin root test minio
 {{- end -}}
 {{- if and .postgresql.existingSecret (ne (include "meerkat.database" $) "bundled") -}}
 {{- $errors = append $errors "postgresql.existingSecret: applies only to the bundled PostgreSQL: use rdbms.existingSecret for an external one" -}}
-{{- else if and .postgresql.existingSecret .rdbms.password -}}
+{{- else if and .postgresql.existingSecret (include "meerkat.givenDatabasePassword" $) -}}
 {{- $errors = append $errors "rdbms.password: postgresql.existingSecret already contains the password: set only one of them" -}}
 {{- end -}}
 {{- range .extraVolumes -}}

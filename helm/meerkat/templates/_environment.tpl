@@ -27,10 +27,14 @@
 {{- end }}
 - { name: MEERKAT__GENERAL__DRAIN_SECONDS, value: {{ .Values.drainSeconds | quote }} }
 {{- $ping := include "meerkat.pingSeconds" . }}
-{{- if and (ne $ping "0") (not (regexMatch "(?m)^[^#\n]*ping_after_seconds" (or .Values.config .Values.mimConfig ""))) }}
+{{- if and (ne $ping "0") (not (regexMatch "(?m)^[^#\n]*(ping_after_seconds|send_pings *= *true)" (or .Values.config .Values.mimConfig ""))) }}
 - { name: MEERKAT__C2S__PING_AFTER_SECONDS, value: {{ quote $ping }} }
 {{- end }}
-{{- if and (include "meerkat.hasAdminService" .) (not (regexMatch "(?m)^[^#\n]*(listen\\.admin|\\badmin *= *\\[)" (or .Values.config .Values.mimConfig ""))) }}
+{{- $isMongooseim := include "meerkat.hasMongooseimConfig" . }}
+{{- if $isMongooseim }}
+# The probes need this listener. The admin listeners keep their addresses, because they may have no password.
+- { name: MEERKAT__LISTEN__METRICS__0__IP, value: "::" }
+{{- else if and (include "meerkat.hasAdminService" .) (not (regexMatch "(?m)^[^#\n]*(listen\\.admin|\\badmin *= *\\[)" (or .Values.config .Values.mimConfig ""))) }}
 - { name: MEERKAT__LISTEN__ADMIN__0__IP, value: "::" }
 {{- end }}
 {{- with .Values.hosts }}
@@ -94,6 +98,9 @@
 {{- end }}
 {{- end }}{{ end }}
 {{- with .Values.s3 }}{{ if .bucket }}
+{{- if $isMongooseim }}
+- { name: MEERKAT__MODULES__UPLOAD__ENABLED, value: "true" }
+{{- end }}
 - { name: MEERKAT__MODULES__UPLOAD__STORE, value: s3 }
 - { name: MEERKAT__STORAGE__S3__BUCKET, value: {{ .bucket | quote }} }
 - { name: MEERKAT__STORAGE__S3__REGION, value: {{ .region | quote }} }
@@ -107,12 +114,12 @@
 {{- with $ca }}
 - { name: MEERKAT__STORAGE__S3__CA, value: {{ . }} }
 {{- end }}
-{{- else if include "meerkat.database" $ }}
+{{- else if and (include "meerkat.database" $) (not $isMongooseim) }}
 # A node cannot serve files from another node's disk.
 - { name: MEERKAT__MODULES__UPLOAD__ENABLED, value: "false" }
 {{- end }}{{ end }}
 {{- if .Values.ingress.enabled }}
-{{- $url := printf "https://%s" (first .Values.ingress.hosts) }}
+{{- $url := printf "https://%s" (include "meerkat.ingressHosts" . | fromJsonArray | first) }}
 - { name: MEERKAT__MODULES__UPLOAD__BASE_URL, value: {{ quote $url }} }
 - { name: MEERKAT__GENERAL__HTTP_URL, value: {{ quote $url }} }
 {{- with .Values.ingress.trustedProxies }}

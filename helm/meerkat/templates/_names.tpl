@@ -29,7 +29,11 @@ helm.sh/chart: {{ printf "%s-%s" $root.Chart.Name $root.Chart.Version | replace 
 {{- end }}
 
 {{- define "meerkat.image" -}}
+{{- if include "meerkat.hasMongooseimImage" . -}}
+meerkat:{{ .Chart.AppVersion }}
+{{- else -}}
 {{- printf "%s:%s" .Values.image.repository (default .Chart.AppVersion .Values.image.tag) -}}
+{{- end -}}
 {{- end }}
 
 {{- define "meerkat.serviceAccount" -}}

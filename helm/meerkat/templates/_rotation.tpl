@@ -37,7 +37,7 @@
 
 {{/* An error if nodes with the old and the new cookie would run together: they refuse each other, and the rollout hangs. */}}
 {{- define "meerkat.cookieError" -}}
-{{- $given := .Values.nodeCookie -}}
+{{- $given := include "meerkat.givenCookie" . -}}
 {{- with .Values.nodeCookieSecret }}{{ $given = include "meerkat.storedSecret" (list $ . "cookie") }}{{ end -}}
 {{- $installed := include "meerkat.storedSecret" (list . (include "meerkat.installedCookieSecret" .) "cookie") -}}
 {{- if include "meerkat.secretsDiffer" (list $given $installed) -}}
@@ -58,7 +58,7 @@
 {{- if eq (include "meerkat.database" .) "bundled" -}}
 {{- $name := printf "%s-postgresql" (include "meerkat.fullname" .) -}}
 {{- $existing := .Values.postgresql.existingSecret -}}
-{{- $given := .Values.rdbms.password -}}
+{{- $given := include "meerkat.givenDatabasePassword" . -}}
 {{- with $existing }}{{ $given = include "meerkat.storedSecret" (list $ . "password") }}{{ end -}}
 {{- $secret := include "meerkat.installedPasswordSecret" . -}}
 {{- if and $existing (hasSuffix "\n" $given) -}}

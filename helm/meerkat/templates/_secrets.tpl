@@ -11,14 +11,14 @@
 
 {{/* The database that the nodes use: "bundled", "external", or nothing for SQLite. */}}
 {{- define "meerkat.database" -}}
-{{- if or .Values.rdbms.host .Values.rdbms.existingSecret -}}external
+{{- if or (include "meerkat.databaseHost" .) .Values.rdbms.existingSecret -}}external
 {{- else if .Values.postgresql.enabled -}}bundled
 {{- end -}}
 {{- end }}
 
 {{/* The database password. For an external database, it is always `rdbms.password`. */}}
 {{- define "meerkat.databasePassword" -}}
-{{- include "meerkat.keptSecret" (list . (include "meerkat.installedPasswordSecret" .) "password" .Values.rdbms.password) -}}
+{{- include "meerkat.keptSecret" (list . (include "meerkat.installedPasswordSecret" .) "password" (include "meerkat.givenDatabasePassword" .)) -}}
 {{- end }}
 
 {{/* The operator's Secret with the password of the bundled PostgreSQL, or nothing. */}}
@@ -28,24 +28,28 @@
 
 {{/* The database URL. `urlquery` encodes a space as +, which is valid only in a query string, so + is replaced with %20. */}}
 {{- define "meerkat.databaseUrl" -}}
-{{- $host := default (printf "%s-postgresql" (include "meerkat.fullname" .)) .Values.rdbms.host -}}
+{{- $host := default (printf "%s-postgresql" (include "meerkat.fullname" .)) (include "meerkat.databaseHost" .) -}}
 {{- $login := .Values.rdbms.username | urlquery -}}
 {{- if not (include "meerkat.existingPasswordSecret" .) -}}
 {{- $login = printf "%s:%s" $login (include "meerkat.databasePassword" . | urlquery) -}}
 {{- end -}}
 postgres://{{ replace "+" "%20" $login }}@{{ $host }}/{{ .Values.rdbms.database }}
-{{- if .Values.rdbms.tls.required -}}
+{{- $requiresTls := eq (toString .Values.rdbms.tls.required) "true" -}}
+{{- if and .Values.persistentDatabase (not (and .Values.caSecret (include "meerkat.databaseHost" .))) -}}
+{{- /* MongooseIM's chart does not verify the certificate. */ -}}
+{{- if and $requiresTls (include "meerkat.databaseHost" .) }}?sslmode=require{{ end -}}
+{{- else if $requiresTls -}}
 ?sslmode=verify-full{{ if .Values.caSecret }}&sslrootcert=/etc/meerkat/tls/ca.crt{{ end }}
 {{- end -}}
 {{- end }}
 
 {{/* The data of the release's own Secret. It omits values that come from existing Secrets. */}}
 {{- define "meerkat.secretData" -}}
-{{- with .Values.config | default .Values.mimConfig }}
-meerkat.toml: {{ tpl . $ | b64enc | quote }}
+{{- if or .Values.config .Values.mimConfig }}
+meerkat.toml: {{ include "meerkat.config" . | b64enc | quote }}
 {{- end }}
 {{- if not .Values.nodeCookieSecret }}
-cookie: {{ include "meerkat.keptSecret" (list . (include "meerkat.installedCookieSecret" .) "cookie" .Values.nodeCookie) | b64enc | quote }}
+cookie: {{ include "meerkat.keptSecret" (list . (include "meerkat.installedCookieSecret" .) "cookie" (include "meerkat.givenCookie" .)) | b64enc | quote }}
 {{- end }}
 {{- if and (include "meerkat.database" .) (not .Values.rdbms.existingSecret) }}
 postgres-url: {{ include "meerkat.databaseUrl" . | b64enc | quote }}
@@ -97,7 +101,8 @@ s3-secret-key: {{ .secretKey | b64enc | quote }}
     items: [{ key: accessKey, path: secrets/s3-access-key }, { key: secretKey, path: secrets/s3-secret-key }]
 {{- end }}
 {{- with include "meerkat.tlsSecret" . }}
-- secret: { name: {{ . }}, items: [{ key: tls.crt, path: tls/tls.crt }, { key: tls.key, path: tls/tls.key }] }
+{{- $keys := include "meerkat.tlsKeys" $ | fromJson }}
+- secret: { name: {{ . }}, items: [{ key: {{ quote $keys.certfile }}, path: tls/tls.crt }, { key: {{ quote $keys.keyfile }}, path: tls/tls.key }] }
 {{- end }}
 {{- with .Values.caSecret }}
 - secret: { name: {{ . }}, items: [{ key: ca.crt, path: tls/ca.crt }] }

@@ -27,7 +27,7 @@ spec:
   tls: {{- toYaml . | nindent 4 }}
   {{- end }}
   rules:
-    {{- range .Values.ingress.hosts }}
+    {{- range include "meerkat.ingressHosts" . | fromJsonArray }}
     - host: {{ . | quote }}
       http:
         paths:

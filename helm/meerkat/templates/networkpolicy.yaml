@@ -13,6 +13,10 @@ spec:
   ingress:
     # Clients and federated servers may connect from any address.
     - ports: [{ port: c2s }, { port: c2s-tls }, { port: s2s }, { port: s2s-tls }, { port: http }, { port: https }]
+    {{- if include "meerkat.hasMongooseimConfig" . }}
+    # MongooseIM's ports for HTTPS, and for the GraphQL APIs of domain admins and users.
+    - ports: [{ port: 5285 }, { port: 5541 }, { port: 5561 }]
+    {{- end }}
     - ports: [{ port: metrics }, { port: admin }]
       from: [{ namespaceSelector: {} }]
     - ports: [{ port: cluster }]

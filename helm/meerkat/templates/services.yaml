@@ -40,7 +40,8 @@ spec:
   selector: {{- include "meerkat.selector" (list . "server") | nindent 4 }}
   ports:
     {{- range .Values.service.lb.ports }}
-    - { name: {{ get (dict "5222" "c2s" "5223" "c2s-tls" "5269" "s2s" "5270" "s2s-tls" "5280" "http" "5443" "https") (toString .) }}, port: {{ . }} }
+    - { name: {{ get (dict "5222" "c2s" "5223" "c2s-tls" "5269" "s2s" "5270" "s2s-tls" "5280" "http" "5443" "https"
+          "5285" "bosh-wss" "5541" "gql-dom-admin" "5561" "gql-user") (toString .) }}, port: {{ . }} }
     {{- end }}
 {{- end }}
 {{- if include "meerkat.hasAdminService" . }}

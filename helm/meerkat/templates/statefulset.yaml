@@ -1,4 +1,5 @@
 {{- include "meerkat.checkValues" . -}}
+{{- $hasPrivSsl := and .Values.tlsCertSecret (include "meerkat.hasMongooseimConfig" .) -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -28,6 +29,9 @@ spec:
         {{- if (.Values.sqlite).replicated }}
         # Records for the next upgrade where the data is.
         meerkat/sqlite: replicated
+        {{- end }}
+        {{- with .Values.rolloutId }}
+        rollout: {{ quote . }}
         {{- end }}
         {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
     spec:
@@ -104,6 +108,9 @@ spec:
             - { name: data, mountPath: /var/lib/meerkat }
             - { name: config, mountPath: /etc/meerkat, readOnly: true }
             - { name: tmp, mountPath: /tmp }
+            {{- if $hasPrivSsl }}
+            - { name: mongooseim-tls, mountPath: /usr/lib/mongooseim/priv/ssl, readOnly: true }
+            {{- end }}
             {{- with .Values.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
       volumes:
         - name: config
@@ -111,6 +118,9 @@ spec:
             defaultMode: 0440
             sources: {{- include "meerkat.files" . | nindent 14 }}
         - { name: tmp, emptyDir: {} }
+        {{- if $hasPrivSsl }}
+        - { name: mongooseim-tls, secret: { secretName: {{ .Values.tlsCertSecret }}, defaultMode: 0440 } }
+        {{- end }}
         {{- if not .Values.persistence.enabled }}
         - { name: data, emptyDir: {} }
         {{- end }}

@@ -1,6 +1,7 @@
 """The tests. Each yields its faults."""
 import functools
 import re
+import tomllib
 
 import kubernetes_validate as kubernetes
 
@@ -120,6 +121,28 @@ def server_takes_the_configuration():
         good, output = server.check(render(*arguments))
         if not good:
             yield f"{' '.join(arguments) or 'the defaults'}:\n{output}"
+
+
+@test
+def server_takes_mongooseim_toml():
+    """a mongooseim.toml gets the chart's database and probes, and its admin API stays on loopback"""
+    good, output = server.check(render("--set-file", "mimConfig=tests/deploy/mongooseim.toml"))
+    assert good, output
+    config = tomllib.loads(output)
+    assert config["general"]["hosts"] == ["localhost", "verona.example"]
+    assert "@meerkat-postgresql/" in config["storage"]["postgres"]["url"]
+    assert config["listen"]["metrics"][0]["ip"] == "::" and config["listen"]["metrics"][0].get("port", 9100) == 9100
+    yield from (f"the admin API listens on {entry['ip']}" for entry in config["listen"]["admin"] if entry["ip"] != "127.0.0.1")
+
+
+@test
+def mongooseim_samples_are_ignored():
+    """the published cookie and the sample database in the values of MongooseIM's chart are not used"""
+    samples = "persistentDatabase=mnesia,nodeCookie=mongooseim,rdbms.host=sample,rdbms.password=sample,rdbms.tls.required=true"
+    secret = decoded(render("--set", samples)["Secret/meerkat"])
+    is_bundled = re.fullmatch(r"postgres://meerkat:\w{40}@meerkat-postgresql/meerkat", secret["postgres-url"])
+    if len(secret["cookie"]) < 40 or not is_bundled:
+        yield secret
 
 
 @test

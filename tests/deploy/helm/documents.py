@@ -18,9 +18,18 @@ KEY = re.compile(r"( *)([A-Za-z0-9]+):")
 CHOICES = {
     "image.pullPolicy": ["Always", "IfNotPresent", "Never"],
     "certManager.kind": ["ClusterIssuer", "Issuer"],
-    "service.lb.ports": [5222, 5223, 5269, 5270, 5280, 5443],
+    "service.lb.ports": [5222, 5223, 5269, 5270, 5280, 5443, 5285, 5541, 5561],
+    "persistentDatabase": ["", "mnesia", "rdbms"],
+    "volatileDatabase": ["", "mnesia", "cets"],
     "service.lb.externalTrafficPolicy": ["Local", "Cluster"],
     "kafka.sasl": ["", "PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER", "AWS_MSK_IAM"],
+}
+# Values that MongooseIM's chart writes with another type.
+MIXED_TYPES = {
+    "rolloutId": {"type": ["string", "integer"]},
+    "tlsCertSecret": {"type": ["string", "object"], "maxProperties": 0},
+    "rdbms.tls.required": {"enum": [True, False, "true", "false"]},
+    "ingress.hosts": {"type": "array", "items": {"type": ["string", "object"], "required": ["host"]}},
 }
 LISTS_OF_OBJECTS = {"imagePullSecrets", "ingress.tls", "tolerations", "extraEnv", "extraEnvFrom", "extraVolumes",
                     "extraVolumeMounts"}
@@ -111,6 +120,8 @@ def section():
 
 
 def type_of(value):
+    if value.path in MIXED_TYPES:
+        return MIXED_TYPES[value.path]
     choices = {"enum": CHOICES[value.path]} if value.path in CHOICES else {}
     match value.default:
         case bool():

@@ -1,0 +1,105 @@
+{{/* Compatibility with MongooseIM's chart (docs/migrate/mongooseim-configuration.md). */}}
+
+{{/* Non-empty if the configuration file is a mongooseim.toml, which the server converts. */}}
+{{- define "meerkat.hasMongooseimConfig" -}}
+{{- if regexMatch `(?m)^[^#\n]*\bdefault_server_domain["']?\s*=` (or .Values.config .Values.mimConfig "") }}yes{{ end -}}
+{{- end }}
+
+{{/* The configuration file with its templates rendered. Those of a mongooseim.toml expect the defaults of its chart. */}}
+{{- define "meerkat.config" -}}
+{{- $text := or .Values.config .Values.mimConfig "" -}}
+{{- if regexMatch `\{\{[{#^]` $text -}}
+{{- /* The error of `tpl` would print the whole file, with its passwords. */ -}}
+{{- fail "invalid values:\n- config or mimConfig: this is the Mustache template from MongooseIM's sources: use etc/mongooseim.toml of an installation" -}}
+{{- end -}}
+{{- $defaults := dict "volatileDatabase" "mnesia" "persistentDatabase" "mnesia"
+      "certs" (dict "fullChain" "fake_cert.pem" "privKey" "fake_key.pem") -}}
+{{- if include "meerkat.hasMongooseimConfig" . -}}
+{{- tpl $text (set (omit . "Values") "Values" (merge (deepCopy .Values.AsMap) $defaults)) -}}
+{{- else if $text -}}
+{{- tpl $text . -}}
+{{- end -}}
+{{- end }}
+
+{{/* `rdbms.host`. With Mnesia, MongooseIM's chart ignores `rdbms`, for which it has sample values. */}}
+{{- define "meerkat.databaseHost" -}}
+{{- if ne (toString .Values.persistentDatabase) "mnesia" }}{{ .Values.rdbms.host | default "" }}{{ end -}}
+{{- end }}
+
+{{/* `rdbms.password`, unless it belongs to an ignored `rdbms.host`. */}}
+{{- define "meerkat.givenDatabasePassword" -}}
+{{- if or (not .Values.rdbms.host) (include "meerkat.databaseHost" .) }}{{ .Values.rdbms.password | default "" }}{{ end -}}
+{{- end }}
+
+{{/* `nodeCookie`, unless it is the published default from the values of MongooseIM's chart. */}}
+{{- define "meerkat.givenCookie" -}}
+{{- $cookie := .Values.nodeCookie | default "" -}}
+{{- if not (and .Values.persistentDatabase (eq $cookie "mongooseim")) }}{{ $cookie }}{{ end -}}
+{{- end }}
+
+{{- define "meerkat.hasMongooseimImage" -}}
+{{- if regexMatch `(^|/)(erlangsolutions|mongooseim)/mongooseim$` .Values.image.repository }}yes{{ end -}}
+{{- end }}
+
+{{/* `ingress.hosts` as a JSON list of names. MongooseIM's chart has an object for each. */}}
+{{- define "meerkat.ingressHosts" -}}
+{{- $names := list -}}
+{{- range .Values.ingress.hosts -}}
+{{- if kindIs "map" . }}{{ $names = append $names .host }}{{ else }}{{ $names = append $names . }}{{ end -}}
+{{- end -}}
+{{- toJson $names -}}
+{{- end }}
+
+{{/* The keys of the certificate and the private key in the TLS Secret, as JSON: `certs`, or else the first files of priv/ssl that a
+     mongooseim.toml names, other than MongooseIM's samples. */}}
+{{- define "meerkat.tlsKeys" -}}
+{{- $keys := dict "certfile" "tls.crt" "keyfile" "tls.key" -}}
+{{- if not .Values.certManager.issuer -}}
+{{- $config := include "meerkat.config" . -}}
+{{- range $option := list "certfile" "keyfile" -}}
+{{- $path := regexFind (printf `(?m)^[^#\n]*\b%s\s*=\s*["'](/usr/lib/mongooseim/)?priv/ssl/[\w.-]+` $option) $config -}}
+{{- if and $path (not (hasPrefix "fake_" (base $path))) -}}
+{{- /* Without a `keyfile`, the key is in the `certfile`. */ -}}
+{{- $_ := set (set $keys $option (base $path)) "keyfile" (base $path) -}}
+{{- end -}}
+{{- end -}}
+{{- with (.Values.certs).fullChain }}{{ $_ := set $keys "certfile" . }}{{ end -}}
+{{- with (.Values.certs).privKey }}{{ $_ := set $keys "keyfile" . }}{{ end -}}
+{{- end -}}
+{{- toJson $keys -}}
+{{- end }}
+
+{{- define "meerkat.mongooseimWarnings" -}}
+{{- $name := include "meerkat.fullname" . -}}
+{{- range $value := list "vmConfig" "appConfig" }}{{ if get $.Values $value }}
+
+WARNING: {{ $value }} is ignored: there is no Erlang VM to configure.
+{{- end }}{{ end }}
+{{- if .Values.volatileDatabase }}
+
+WARNING: volatileDatabase is ignored: the nodes replicate their sessions themselves.
+{{- end }}
+{{- if or .Values.service.type .Values.service.port }}
+
+WARNING: service.type and service.port are ignored, as in MongooseIM's chart: use service.lb.
+{{- end }}
+{{- if include "meerkat.hasMongooseimImage" . }}
+
+WARNING: image.repository and image.tag are ignored, because they name MongooseIM's image.
+{{- end }}
+{{- if and .Values.nodeCookie (not (include "meerkat.givenCookie" .)) }}
+
+WARNING: nodeCookie is ignored, because it is MongooseIM's published default: the nodes use a random cookie.
+{{- end }}
+{{- if and .Values.rdbms.host (not (include "meerkat.databaseHost" .)) }}
+
+WARNING: rdbms.host is ignored with persistentDatabase=mnesia.
+{{- else if and .Values.persistentDatabase .Values.rdbms.host }}
+
+WARNING: the nodes refuse a database with MongooseIM's tables: rdbms.database must be a new one (docs/migrate/mongooseim.md).
+{{- end }}
+{{- if include "meerkat.hasMongooseimConfig" . }}
+
+WARNING: the nodes convert this mongooseim.toml, but do not use its database. Review the result: kubectl -n {{ .Release.Namespace }} exec {{ $name }}-0 -- meerkatctl config convert /etc/meerkat/meerkat.toml
+{{- end }}
+{{- end }}
