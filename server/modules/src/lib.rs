@@ -67,12 +67,31 @@ use meerkat_services::invites::Invites;
 use meerkat_services::uploads::Uploads;
 use meerkat_storage::Store;
 
+pub use blocking::read_privacy_rule;
 pub use external_services::service_elements;
 use filter::MessageFilter;
 pub use inbox::flush_bin;
 use muc::Rooms;
+pub use private_xml::{COLLECTION as PRIVATE_XML_COLLECTION, key_of as private_xml_key};
 use pubsub::Pubsub;
 use push::Push;
+pub use vcard::{COLLECTION as VCARD_COLLECTION, KEY as VCARD_KEY};
+
+/// Builds the stored form of messages and inbox entries from another server.
+pub mod imported {
+    pub use meerkat_services::archive::former_ids::needs_index;
+
+    pub use crate::inbox::imported::InboxState;
+    pub use crate::mam::imported::{archived_message, offline_message};
+    pub use crate::muc::{ImportedRoom, OccupantIds};
+}
+
+/// Reads an account's data in its XML form, for an export.
+pub mod exported {
+    pub use crate::blocking::privacy_query;
+    pub use crate::private_xml::read_all as private_xml;
+    pub use crate::vcard::read_stored as vcard;
+}
 
 /// The dependencies from which the modules are built.
 pub struct ModuleDependencies {

@@ -4,9 +4,9 @@
 
 use std::sync::Arc;
 
-use meerkat_router::Router;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
 use meerkat_router::hooks::{MaybeReady, OnReceived, OnSent, RoutedStanza, Verdict};
+use meerkat_router::{Router, StanzaIds};
 use xmpp_core::{BareJid, Jid, Kind, Stanza, ns};
 
 pub struct StanzaId;
@@ -68,15 +68,7 @@ fn has_id(stanza: &Stanza) -> bool {
 /// Removes the ids that claim to be from `account` (XEP-0359 section 5, second rule). Other
 /// entities' ids and `<origin-id/>` are kept.
 fn remove_forged(stanza: &mut Stanza, account: &BareJid) {
-    stanza.payload.retain(|child| {
-        let by = || {
-            child
-                .element()
-                .attribute("by")
-                .and_then(|by| Jid::parse(by).ok())
-        };
-        !(child.is("stanza-id", ns::STANZA_ID) && by().is_some_and(|by| by == *account))
-    });
+    StanzaIds::replace(stanza, account, None);
 }
 
 #[cfg(test)]

@@ -14,6 +14,7 @@ use crate::message::{Targets, targets};
 use crate::peers::{Audience, PeerMessage, RemoteSessions};
 use crate::session::{Delivery, PutResult, Session};
 use crate::session_end::first_willing;
+use crate::stanza_id::StanzaIds;
 use crate::{Router, SessionLocation};
 
 type DeliveredSessions = SmallVec<[DeliveredSession; 4]>;
@@ -239,7 +240,8 @@ impl Router {
         archived || !self.modules().has_archives
     }
 
-    /// Returns a copy of the message with the account's `<stanza-id/>`.
+    /// Returns a copy of the message with the account's `<stanza-id/>`. An imported message keeps
+    /// the one that it has.
     pub fn with_stanza_id(
         &self,
         stanza: &Stanza,
@@ -248,6 +250,9 @@ impl Router {
         id: MessageId,
     ) -> Stanza {
         let mut stanza = stanza.clone();
+        if self.stanza_ids.is_imported(id) && StanzaIds::find(&stanza, by).is_some() {
+            return stanza;
+        }
         stanza
             .payload
             .push_raw(&self.stanza_ids.element(by, owner, id));

@@ -10,6 +10,7 @@ use std::sync::Arc;
 use meerkat_base::time::Millis;
 use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::{Router, retry_later_error, stanza_error};
+use meerkat_services::archive::former_ids::IdLookup;
 use meerkat_services::archive::reference::Reference;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::inbox::{CONVERSATION_SETTINGS, ConversationSettings, ReadMark};
@@ -30,7 +31,7 @@ pub const BIN: &str = "bin";
 pub const DELETED: &str = "";
 
 const SUMMARY: &str = "inbox";
-const COLLECTION_BYTES: u64 = 16 << 20;
+pub const COLLECTION_BYTES: u64 = 16 << 20;
 /// Maximum number of one-to-one conversations in a summary. The oldest are evicted.
 const CONVERSATIONS: usize = 5_000;
 /// Messages per archive page, and the maximum number of pages per request.
@@ -84,6 +85,7 @@ struct Activity {
 
 /// The end of a conversation in an archive.
 struct Tail<'a> {
+    owner: &'a BareJid,
     archive: AccountNumber,
     filter: ArchiveFilter,
     pages: &'a [usize],
@@ -231,12 +233,12 @@ impl Conversations<'_> {
                 .unwrap_or_default()
         };
         let synchronized = DisplayedMarks::read(store, &self.account.jid).await?;
-        let ids = self.router.stanza_ids();
         let mut all = Vec::new();
         for (peer, mut activity) in summary.peers {
             if is_wanted(&peer) {
                 let settings = settings_of(&peer);
-                let position = synchronized.position(&peer, own, settings.read, ids);
+                let archive = self.lookup(&self.account.jid, own);
+                let position = synchronized.position(&peer, archive, settings.read).await?;
                 activity.unread = self
                     .unread_in_chat(&peer, &activity, position, summary.through)
                     .await?;
@@ -246,12 +248,23 @@ impl Conversations<'_> {
         for (number, room, member) in rooms_of(store, &self.account.jid).await? {
             if is_wanted(&room) {
                 let settings = settings_of(&room);
-                let position = synchronized.position(&room, number, settings.read, ids);
-                let activity = self.activity_in(number, member.since, position).await?;
+                let archive = self.lookup(&room, number);
+                let position = synchronized.position(&room, archive, settings.read).await?;
+                let activity = self
+                    .activity_in(&room, number, member.since, position)
+                    .await?;
                 all.extend(activity.into_conversation(room, number, member.since, settings));
             }
         }
         Ok(all)
+    }
+
+    fn lookup<'a>(&'a self, owner: &'a BareJid, number: AccountNumber) -> IdLookup<'a> {
+        IdLookup {
+            owner,
+            number,
+            router: self.router,
+        }
     }
 
     /// Updates and returns the summary. Returns `None` if there are more new messages than one
@@ -373,7 +386,7 @@ impl Conversations<'_> {
         Event::of(saved.id, saved.time, &stanza, author, is_own)
     }
 
-    fn chat_tail(&self, peer: &BareJid, through: MessageId, read_to: MessageId) -> Tail<'static> {
+    fn chat_tail(&self, peer: &BareJid, through: MessageId, read_to: MessageId) -> Tail<'_> {
         let before = Some(MessageId(through.0 + 1));
         let filter = ArchiveFilter {
             with: Some(RemoteJidHash::of(peer)),
@@ -381,6 +394,7 @@ impl Conversations<'_> {
             ..ArchiveFilter::default()
         };
         Tail {
+            owner: &self.account.jid,
             archive: self.account.number,
             filter,
             pages: &CHAT_PAGES,
@@ -392,11 +406,14 @@ impl Conversations<'_> {
     /// the pages end first.
     async fn replay(&self, tail: Tail<'_>) -> Result<(Replay, bool), StoreError> {
         let Tail {
+            owner,
             archive,
             mut filter,
             pages,
             read_to,
         } = tail;
+        let ids = self.router.stanza_ids();
+        let mut former_ids = BTreeMap::new();
         let mut events = Vec::new();
         let mut replay = Replay::default();
         let mut is_complete = false;
@@ -414,9 +431,13 @@ impl Conversations<'_> {
                 }
             };
             events.splice(..0, page.iter().filter_map(event));
+            for saved in &page {
+                former_ids.extend(ids.former_id(owner, saved).map(|former| (former, saved.id)));
+            }
             let is_intact = page.len() < limit;
             replay = Replay::of(&events, is_intact, |id| {
-                self.router.stanza_ids().decode(archive, id)
+                ids.decode(archive, id)
+                    .or_else(|| former_ids.get(id).copied())
             });
             filter.before = page.first().map(|oldest| oldest.id);
             let is_past_unread = filter.before <= Some(read_to.max(replay.read_to));
@@ -460,6 +481,7 @@ impl Conversations<'_> {
 
     async fn activity_in(
         &self,
+        owner: &BareJid,
         room: AccountNumber,
         since: MessageId,
         position: ReadPosition,
@@ -467,6 +489,7 @@ impl Conversations<'_> {
         // The replay may cancel an "unread" mark, so it must not stop at one.
         let read_to = since.max(position.as_of(Millis::MAX).counted_to());
         let tail = Tail {
+            owner,
             archive: room,
             filter: ArchiveFilter::default(),
             pages: &ROOM_PAGES,
@@ -490,10 +513,11 @@ impl Conversations<'_> {
         })
     }
 
+    /// Returns the stanza ID and the stanza of the message that the inbox shows.
     pub async fn last_message(
         &self,
         conversation: &Conversation,
-    ) -> Result<Option<Stanza>, StanzaError> {
+    ) -> Result<Option<(String, Stanza)>, StanzaError> {
         let filter = ArchiveFilter {
             ids: Some(vec![conversation.shown]),
             ..ArchiveFilter::default()
@@ -501,8 +525,14 @@ impl Conversations<'_> {
         let Some(saved) = self.oldest(conversation.archive, &filter).await? else {
             return Ok(None);
         };
+        let id = |owner| {
+            self.router
+                .stanza_ids()
+                .of(owner, conversation.archive, &saved)
+        };
         if conversation.archive == self.account.number {
-            return Ok(Stanza::read(&saved.stanza).ok());
+            let stanza = Stanza::read(&saved.stanza).ok();
+            return Ok(stanza.map(|stanza| (id(&self.account.jid), stanza)));
         }
         let Some(message) = Message::read(&saved, conversation.archive, self.router) else {
             return Ok(None);
@@ -521,7 +551,7 @@ impl Conversations<'_> {
                 keep_own_affiliation(&mut stanza, &self.account.jid);
             }
         }
-        Ok(Some(stanza))
+        Ok(Some((id(&conversation.peer), stanza)))
     }
 
     async fn oldest(

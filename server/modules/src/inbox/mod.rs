@@ -6,6 +6,7 @@
 
 mod bin;
 mod conversations;
+pub mod imported;
 mod mongooseim;
 mod read_position;
 mod replay;
@@ -92,11 +93,7 @@ async fn list(iq: &Iq<'_>, conversations: &Conversations<'_>) -> IqResult {
         .attr("unread", unread)
         .attr("all-unread", all_unread)
         .child(set);
-    let entry = |conversation: &Conversation, last: Element| {
-        let id = conversations
-            .router
-            .stanza_ids()
-            .encode(conversation.archive, conversation.shown);
+    let entry = |conversation: &Conversation, id: String, last: Element| {
         let entry = Element::new("entry", INBOX)
             .attr("unread", conversation.unread.to_string())
             .attr("jid", conversation.peer.as_str())
@@ -141,19 +138,19 @@ fn paginate(
 }
 
 /// Sends one message per conversation, followed by the IQ result. `entry` builds the children of
-/// each message from its `<forwarded/>` element.
+/// each message from its stanza ID and its `<forwarded/>` element.
 async fn send(
     iq: &Iq<'_>,
     conversations: &Conversations<'_>,
     page: &[Conversation],
-    entry: impl Fn(&Conversation, Element) -> Vec<Element>,
+    entry: impl Fn(&Conversation, String, Element) -> Vec<Element>,
     fin: Element,
 ) -> IqResult {
     let session = iq.session.ok_or_else(StanzaError::service_unavailable)?;
     let mut results = Vec::new();
     let mut bytes = 0;
     for conversation in page {
-        let Some(last) = conversations.last_message(conversation).await? else {
+        let Some((id, last)) = conversations.last_message(conversation).await? else {
             continue;
         };
         bytes += last.payload.len_bytes();
@@ -169,6 +166,7 @@ async fn send(
             .with_id(&random_id());
         let message = entry(
             conversation,
+            id,
             forwarded::with_delay(&last, conversation.time),
         )
         .iter()

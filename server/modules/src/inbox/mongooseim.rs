@@ -104,7 +104,7 @@ async fn list(iq: &Iq<'_>, conversations: &Conversations<'_>, boxes: &[&str]) ->
     let fin = Element::new("fin", INBOX)
         .child(set)
         .children(counts.map(|(name, count)| Element::new(name, INBOX).text(&count)));
-    let entry = |one: &Conversation, last| {
+    let entry = |one: &Conversation, _, last| {
         let result = Element::new("result", INBOX)
             .attr("unread", one.unread.to_string())
             .attr_opt("queryid", query_id(iq));
@@ -137,7 +137,8 @@ async fn show(
         _ => None,
     };
     let query = Element::new("query", CONVERSATION).attr("jid", conversation.peer.as_str());
-    let query = query.children(last.map(|last| forwarded::with_delay(&last, conversation.time)));
+    let query =
+        query.children(last.map(|(_, last)| forwarded::with_delay(&last, conversation.time)));
     Ok(Some(query.children(properties(
         CONVERSATION,
         &conversation,

@@ -4,10 +4,10 @@
 use std::collections::HashMap;
 
 use meerkat_base::time::Millis;
-use meerkat_router::StanzaIds;
+use meerkat_services::archive::former_ids::IdLookup;
 use meerkat_storage::inbox::ReadMark;
 use meerkat_storage::pubsub::{ItemFilter, NodeFilter};
-use meerkat_storage::{AccountNumber, MessageId, Store, StoreError};
+use meerkat_storage::{MessageId, Store, StoreError};
 use xmpp_core::{BareJid, Element, ns};
 
 /// Maximum number of items read from the PEP node, newest first.
@@ -61,23 +61,22 @@ impl DisplayedMarks {
 
     /// Returns the read position of a conversation. `archive` contains it: the account's own, or a
     /// room's.
-    pub fn position(
+    pub async fn position(
         &self,
         peer: &BareJid,
-        archive: AccountNumber,
+        archive: IdLookup<'_>,
         mark: Option<ReadMark>,
-        ids: &StanzaIds,
-    ) -> ReadPosition {
-        let item = self
-            .0
-            .get(peer.as_str())
-            .and_then(|(id, time)| Some((ids.decode(archive, id)?, *time)));
+    ) -> Result<ReadPosition, StoreError> {
+        let item = match self.0.get(peer.as_str()) {
+            Some((id, time)) => archive.find(id).await?.map(|id| (id, *time)),
+            None => None,
+        };
         let (displayed, displayed_at) = item.unwrap_or_default();
-        ReadPosition {
+        Ok(ReadPosition {
             mark,
             displayed,
             displayed_at,
-        }
+        })
     }
 }
 

@@ -1,6 +1,7 @@
 //! Message Archive Management (XEP-0313) with preferences (XEP-0441): archives the messages that an
 //! account sends and receives, and serves paged queries.
 
+pub mod imported;
 mod preferences;
 mod resent;
 mod retraction;

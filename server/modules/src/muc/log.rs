@@ -7,6 +7,9 @@
 //! <x xmlns='…muc#user'><item affiliation='…' role='…' jid='JID'/></x>
 //! <request xmlns='urn:meerkat:room' id='NODE-NUMBER'/>
 //! ```
+//!
+//! An imported message also contains its former `<stanza-id/>`. It lacks the first element if the
+//! former server did not record the sender.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -47,7 +50,7 @@ pub struct Mark {
 pub struct Message {
     pub mark: Mark,
     pub request: RequestId,
-    /// The sender's real JID.
+    /// The sender's real JID, or its occupant JID in an imported message that lacks one.
     pub sender: Jid,
     pub time: Millis,
     /// The stanza as delivered to occupants, without `to`.
@@ -79,6 +82,10 @@ impl Mark {
 }
 
 impl Message {
+    pub(super) fn has_real_sender(&self) -> bool {
+        self.sender.is_bare() || self.stanza.from.as_ref() != Some(&self.sender)
+    }
+
     pub(super) fn to_draft(
         &self,
         room: AccountNumber,
@@ -89,10 +96,12 @@ impl Message {
             to: self.stanza.from.as_ref().map(Jid::to_bare),
             ..self.stanza.clone()
         };
-        let item = occupant::item(affiliation, role).attr("jid", self.sender.as_str());
-        stanza
-            .payload
-            .push(&Element::new("x", ns::MUC_USER).child(item));
+        if self.has_real_sender() {
+            let item = occupant::item(affiliation, role).attr("jid", self.sender.as_str());
+            stanza
+                .payload
+                .push(&Element::new("x", ns::MUC_USER).child(item));
+        }
         stanza.payload.push(
             &Element::new("request", STORED)
                 .attr("id", format!("{}-{}", self.request.0, self.request.1)),
@@ -118,15 +127,10 @@ impl Message {
     /// Restores an archived message to the form in which it was sent.
     pub fn read(saved: &StoredMessage, room: AccountNumber, router: &Router) -> Option<Message> {
         let mut stanza = Stanza::read(&saved.stanza).ok()?;
-        let sender = Jid::parse(
-            stanza
-                .payload
-                .get("x", ns::MUC_USER)?
-                .elements()
-                .next()?
-                .attribute("jid")?,
-        )
-        .ok()?;
+        let sender = match stanza.payload.get("x", ns::MUC_USER) {
+            Some(user) => Jid::parse(user.elements().next()?.attribute("jid")?).ok()?,
+            None => stanza.from.clone()?,
+        };
         let request = stanza.payload.get("request", STORED)?;
         let (node, number) = request.attribute("id")?.split_once('-')?;
         strip(&mut stanza, false);

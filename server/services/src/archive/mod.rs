@@ -1,5 +1,6 @@
 //! Queries on the MAM archive (XEP-0313) of an account or a MUC room.
 
+pub mod former_ids;
 mod page;
 mod queries;
 mod query;
@@ -110,7 +111,7 @@ pub async fn metadata(source: &ArchiveSource, router: &Router) -> Result<Element
         let Some(message) = page.map_err(|error| stanza_error(&error))?.pop() else {
             break;
         };
-        let id = router.stanza_ids().encode(source.number, message.id);
+        let id = router.stanza_ids().of(&source.jid, source.number, &message);
         let edge = Element::new(name, ns::MAM).attr("id", id);
         metadata.push(edge.attr("timestamp", date::format_utc(message.time)));
     }

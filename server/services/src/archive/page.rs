@@ -5,11 +5,12 @@ use std::sync::Arc;
 
 use meerkat_config::Mam;
 use meerkat_router::session::Delivery;
-use meerkat_router::{Router, stanza_error};
+use meerkat_router::{Router, StanzaIds, stanza_error};
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{AccountNumber, MessageId, StoredMessage};
 use xmpp_core::{Element, Jid, Payload, Stanza, StanzaError, Type, date, ns};
 
+use super::former_ids::IdLookup;
 use super::query::{Page, Query, is_with};
 use super::rsm::set;
 use super::{ArchiveSource, QueryResponse};
@@ -30,18 +31,24 @@ struct Found {
     /// True if there are no further matches.
     complete: bool,
     /// The last message that was scanned.
-    last: Option<MessageId>,
+    last: Option<StoredMessage>,
 }
 
 pub async fn query(
     source: &ArchiveSource,
     namespace: &str,
-    query: Query,
+    mut query: Query,
     requester: &Jid,
     settings: &Mam,
     router: &Router,
 ) -> QueryResponse {
     let owner = source.number;
+    let lookup = IdLookup {
+        owner: &source.jid,
+        number: owner,
+        router,
+    };
+    query.resolve_former_ids(&lookup).await?;
     if !all_archived(owner, &query.referenced_ids, router).await? {
         return Err(StanzaError::item_not_found());
     }
@@ -62,17 +69,11 @@ pub async fn query(
     if query.page.end() == PageEnd::Newest {
         found.messages.reverse();
     }
-    let id = |message: &(StoredMessage, Stanza)| router.stanza_ids().encode(owner, message.0.id);
-    let edges = found
-        .messages
-        .first()
-        .map(id)
-        .zip(found.messages.last().map(id));
+    let id = |message: &StoredMessage| router.stanza_ids().of(&source.jid, owner, message);
+    let edges = found.messages.first().zip(found.messages.last());
+    let edges = edges.map(|(first, last)| (id(&first.0), id(&last.0)));
     // If no scanned message matches, the client continues from the last one scanned.
-    let stopped = found
-        .last
-        .filter(|_| !found.complete)
-        .map(|id| router.stanza_ids().encode(owner, id));
+    let stopped = found.last.as_ref().filter(|_| !found.complete).map(id);
     let edges = edges.or_else(|| stopped.clone().zip(stopped));
     let whole =
         found.complete && query.page.after.is_none() && query.page.before.flatten().is_none();
@@ -168,7 +169,7 @@ async fn read(
             if found.messages.len() == max || bytes >= PAGE_BYTES {
                 return Ok(found);
             }
-            found.last = Some(message.id);
+            found.last = Some(message.clone());
             let stanza = match Stanza::read(&message.stanza) {
                 Ok(stanza) => stanza,
                 Err(error) => {
@@ -189,9 +190,10 @@ async fn read(
         if scanned >= MAX_SCANNED {
             return Ok(found);
         }
+        let last = found.last.as_ref().map(|message| message.id);
         match end {
-            PageEnd::Oldest => filter.after = found.last,
-            PageEnd::Newest => filter.before = found.last,
+            PageEnd::Oldest => filter.after = last,
+            PageEnd::Newest => filter.before = last,
         }
     }
 }
@@ -218,7 +220,10 @@ async fn results(
             .room
             .iter()
             .for_each(|room| (room.strip)(&mut stanza, room.sees_real_jids));
-        let id = router.stanza_ids().encode(source.number, message.id);
+        let id = router.stanza_ids().of(&source.jid, source.number, &message);
+        if router.stanza_ids().is_imported(message.id) {
+            StanzaIds::replace(&mut stanza, &source.jid, None);
+        }
         let result = Stanza::message(Type::None)
             .with_from(source.jid.jid())
             .with_to(requester.clone());

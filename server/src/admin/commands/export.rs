@@ -282,19 +282,10 @@ impl Export<'_> {
         Ok(())
     }
 
-    fn message(
-        &self,
-        StoredMessage {
-            id, time, stanza, ..
-        }: StoredMessage,
-    ) -> Value {
-        let id = self
-            .admin
-            .node
-            .router
-            .stanza_ids()
-            .encode(self.account.number, id);
-        json!({ "id": id, "time": format_utc(time), "stanza": text(&stanza) })
+    fn message(&self, message: StoredMessage) -> Value {
+        let ids = self.admin.node.router.stanza_ids();
+        let id = ids.of(&self.account.jid, self.account.number, &message);
+        json!({ "id": id, "time": format_utc(message.time), "stanza": text(&message.stanza) })
     }
 }
 

@@ -159,7 +159,7 @@ pub(super) async fn last(
             if with.as_ref().is_none_or(|with| is_with(&stanza, with)) {
                 bytes += message.stanza.len();
                 result.stanzas.push(AccountMessage {
-                    stanza_id: router.stanza_ids().encode(owner, message.id),
+                    stanza_id: router.stanza_ids().of(&jid, owner, message),
                     timestamp: timestamp.to_string(),
                     ..describe(&stanza, &jid, message.time)
                 });

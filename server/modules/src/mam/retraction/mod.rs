@@ -2,7 +2,7 @@
 //! corrections.
 //!
 //! The two archives and the offline queue share one stored copy of a message, so one write replaces
-//! it in all of them.
+//! it in all of them. Only an imported message has a copy in each.
 
 mod search;
 
@@ -19,7 +19,7 @@ use tokio::sync::Semaphore;
 use tokio::time::{sleep, timeout};
 use xmpp_core::{Element, Kind, Type, date, ns};
 
-use search::{Candidate, Search};
+use search::{Candidate, MessagePlace, Search};
 
 pub const TOMBSTONES: &str = "urn:xmpp:message-retract:1#tombstone";
 
@@ -128,14 +128,15 @@ impl Retractions {
         {
             return Ok(());
         }
-        let mut search = Search::new(retraction, from.bare(), target, &self.deep_search, router);
+        let mut places = Vec::new();
         if let Some(sender) = &routed.sender_account {
-            search.read_archive(sender.number, &to).await?;
+            places.push(MessagePlace::Archive(sender.number, to));
         }
         if let Some(recipient) = recipient {
-            search.read_archive(recipient.number, &from.bare()).await?;
-            search.read_offline_queue(recipient.number).await?;
+            places.push(MessagePlace::Archive(recipient.number, from.bare()));
+            places.push(MessagePlace::OfflineQueue(recipient.number));
         }
+        let search = Search::new(retraction, from.bare(), target, &self.deep_search, router);
         let retracted = Element::new("retracted", ns::RETRACTION)
             .attr_opt("id", retraction.id.as_deref())
             .attr("stamp", date::format_utc(routed.time));
@@ -144,7 +145,7 @@ impl Retractions {
             Candidate {
                 remainder, owners, ..
             },
-        ) in search.into_versions()
+        ) in search.find_versions(&places).await?
         {
             let Some(remainder) = remainder else { continue };
             let mut bytes = Vec::new();

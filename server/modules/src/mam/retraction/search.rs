@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, HashSet};
 use std::time::Duration;
 
-use meerkat_router::Router;
+use meerkat_router::{Router, StanzaIds};
 use meerkat_services::archive::reference::{CORRECTION, Reference, is_tombstone, sender_ids};
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{AccountNumber, MessageId, RemoteJidHash, StoreError, StoredMessage};
@@ -32,6 +32,13 @@ pub struct Candidate {
     /// The part that its tombstone keeps. `None` if it is a tombstone already.
     pub remainder: Option<Stanza>,
     pub owners: Vec<AccountNumber>,
+}
+
+/// A place that may store the retracted message.
+pub enum MessagePlace {
+    /// The owner's archived conversation with this JID.
+    Archive(AccountNumber, BareJid),
+    OfflineQueue(AccountNumber),
 }
 
 pub struct Search<'a> {
@@ -65,8 +72,38 @@ impl<'a> Search<'a> {
         }
     }
 
+    /// Returns the original and all of its corrections. The corrections are found even if the
+    /// original has expired.
+    pub async fn find_versions(
+        mut self,
+        places: &[MessagePlace],
+    ) -> Result<BTreeMap<MessageId, Candidate>, StoreError> {
+        for place in places {
+            self.read(place).await?;
+        }
+        let mut versions = self.take_versions();
+        // An import stores a separate copy in each place, and a search finds only one original.
+        let ids = self.router.stanza_ids();
+        if versions.keys().any(|id| ids.is_imported(*id)) {
+            for place in places {
+                self.read(place).await?;
+                for (id, version) in self.take_versions() {
+                    versions.entry(id).or_insert(version);
+                }
+            }
+        }
+        Ok(versions)
+    }
+
+    async fn read(&mut self, place: &MessagePlace) -> Result<(), StoreError> {
+        match place {
+            MessagePlace::Archive(owner, peer) => self.read_archive(*owner, peer).await,
+            MessagePlace::OfflineQueue(owner) => self.read_offline_queue(*owner).await,
+        }
+    }
+
     /// Reads the conversation backwards until the original is found. Its corrections are all newer.
-    pub async fn read_archive(
+    async fn read_archive(
         &mut self,
         owner: AccountNumber,
         peer: &BareJid,
@@ -113,7 +150,7 @@ impl<'a> Search<'a> {
 
     /// Searches the offline queue, which also holds unarchived messages. If the original is known,
     /// only newer messages are read.
-    pub async fn read_offline_queue(&mut self, owner: AccountNumber) -> Result<(), StoreError> {
+    async fn read_offline_queue(&mut self, owner: AccountNumber) -> Result<(), StoreError> {
         let mut after = self.original().unwrap_or_default();
         for _ in 0..RECENT_MESSAGES / PAGE {
             let page = self.router.store().waiting(owner, after, PAGE).await?;
@@ -126,12 +163,13 @@ impl<'a> Search<'a> {
         Ok(())
     }
 
-    /// Returns the original and all of its corrections. The corrections are found even if the
-    /// original has expired.
-    pub fn into_versions(mut self) -> Vec<(MessageId, Candidate)> {
-        self.versions()
+    /// Returns the versions found so far, and forgets all candidates.
+    fn take_versions(&mut self) -> BTreeMap<MessageId, Candidate> {
+        let versions = self.versions();
+        let mut candidates = std::mem::take(&mut self.candidates);
+        versions
             .iter()
-            .filter_map(|id| self.candidates.remove_entry(id))
+            .filter_map(|id| candidates.remove_entry(id))
             .collect()
     }
 
@@ -202,7 +240,10 @@ impl<'a> Search<'a> {
             Some(_) => return,
         };
         let ids = sender_ids(&stanza);
-        let remainder = remainder(&stanza);
+        let mut remainder = remainder(&stanza);
+        if self.router.stanza_ids().is_imported(saved.id) {
+            former_ids(&stanza).for_each(|id| remainder.push(&id));
+        }
         if remainder.len_bytes() + ids.iter().map(String::len).sum::<usize>() > TOMBSTONE_MAX_BYTES
         {
             return;
@@ -268,6 +309,16 @@ impl<'a> Search<'a> {
             .filter(|(_, oldest)| oldest.corrects.is_none())
             .map(|(id, _)| id)
     }
+}
+
+/// Returns the stanza IDs by either party, one of which owns the imported message.
+fn former_ids(stanza: &Stanza) -> impl Iterator<Item = Element> {
+    let parties = [&stanza.from, &stanza.to].into_iter().flatten();
+    let parties: HashSet<BareJid> = parties.map(Jid::bare).collect();
+    parties.into_iter().filter_map(|by| {
+        let element = Element::new("stanza-id", ns::STANZA_ID).attr("by", by.as_str());
+        Some(element.attr("id", StanzaIds::find(stanza, &by)?))
+    })
 }
 
 /// Returns the payload of a tombstone: only the elements that identify the message (section 4).

@@ -43,6 +43,7 @@ impl Room {
     pub(super) async fn versions_of(&self, message: Message) -> Result<Vec<Version>, StanzaError> {
         let mark = message.mark;
         let sender = message.sender.bare();
+        let occupant = (!message.has_real_sender()).then(|| message.sender.clone());
         let mut candidates = self.candidates_in_memory(&sender);
         candidates.insert(mark, Version::of(message));
         let sender_filter = ArchiveFilter {
@@ -74,6 +75,10 @@ impl Room {
             {
                 break;
             }
+        }
+        // All unknown senders have the room's bare JID, so only the nick distinguishes them.
+        if let Some(occupant) = occupant {
+            candidates.retain(|_, version| version.emptied.sender == occupant);
         }
         Ok(linked_versions(candidates, mark))
     }

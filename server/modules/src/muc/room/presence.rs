@@ -2,9 +2,6 @@
 
 use std::sync::Arc;
 
-use aws_lc_rs::hmac;
-use base64::Engine;
-use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use tokio::time::Instant;
 use xmpp_core::{BareJid, Condition, Jid, Kind, Stanza, StanzaError};
 
@@ -64,11 +61,7 @@ impl Room {
     /// Returns an account's occupant ID (XEP-0421). It is stable for the lifetime of the room, and
     /// differs between rooms.
     pub(super) fn occupant_id(&self, account: &BareJid) -> String {
-        let tag = hmac::sign(
-            &self.rooms.key,
-            format!("{} {account}", self.number().0).as_bytes(),
-        );
-        URL_SAFE_NO_PAD.encode(&tag.as_ref()[..18])
+        self.rooms.occupant_ids.of(self.number(), account)
     }
 
     pub(super) fn should_broadcast_presence(&self, role: Role, was_visible: bool) -> bool {

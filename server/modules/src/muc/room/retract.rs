@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use meerkat_router::StanzaIds;
+use meerkat_services::archive::former_ids::IdLookup;
 use meerkat_services::archive::reference::Reference;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{MessageId, RoomWrite};
@@ -74,10 +76,15 @@ impl Room {
         &self,
         naming: &Element,
     ) -> Result<Option<Message>, StanzaError> {
-        match naming
-            .attribute("id")
-            .and_then(|id| self.router.stanza_ids().decode(self.number(), id))
-        {
+        let Some(text) = naming.attribute("id") else {
+            return Ok(None);
+        };
+        let lookup = IdLookup {
+            owner: &self.jid,
+            number: self.number(),
+            router: &self.router,
+        };
+        match lookup.find(text).await.map_err(store_unavailable)? {
             Some(id) => self.message_with_id(id).await,
             None => Ok(None),
         }
@@ -141,6 +148,12 @@ impl Room {
     ) -> Result<(), StanzaError> {
         message.stanza.payload.push(retracted);
         let id = message.mark.id();
+        if self.router.stanza_ids().is_imported(id)
+            && let Some(whole) = self.message_with_id(id).await?
+        {
+            let former_id = StanzaIds::find(&whole.stanza, &self.jid);
+            StanzaIds::replace(&mut message.stanza, &self.jid, former_id.as_deref());
+        }
         let tombstone = self.draft(&message).stanza;
         if message.mark.unsaved == 0 {
             self.write(|fence| RoomWrite::Retract {

@@ -1,11 +1,14 @@
 //! Parses a MAM query: its data form (XEP-0313 section 4.1) and its paging (XEP-0059).
 
+mod ids;
+
 use meerkat_router::StanzaIds;
 use meerkat_storage::MessageId;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd, RemoteJidHash, search_terms};
 use xmpp_core::forms::{Submitted, unreadable};
 use xmpp_core::{BareJid, Element, Jid, StanzaError, date, ns};
 
+use self::ids::IdField;
 use super::ArchiveSource;
 
 /// The form field for full-text search (XEP-0431).
@@ -22,6 +25,8 @@ pub struct Query {
     pub with: Option<Jid>,
     /// The decoded ids that the query refers to. It is an error if one is not in the archive.
     pub referenced_ids: Vec<MessageId>,
+    /// The ids that cannot be decoded, until [`Query::resolve_former_ids`] has looked them up.
+    former_ids: Vec<(IdField, String)>,
     pub page: Page,
     /// True if the page's results are sent newest first.
     pub flipped: bool,
@@ -133,20 +138,13 @@ impl QueryParser<'_> {
                     query.filter.end =
                         Some(date::parse_utc(&value()?).ok_or_else(|| unreadable(var))?)
                 }
-                "after-id" | "after_id" => query.filter.after = Some(self.id(&value()?, query)?),
-                "before-id" | "before_id" => query.filter.before = Some(self.id(&value()?, query)?),
+                "after-id" | "after_id" => self.read_id(IdField::AfterId, &value()?, query)?,
+                "before-id" | "before_id" => self.read_id(IdField::BeforeId, &value()?, query)?,
+                "from-id" | "from_id" => self.read_id(IdField::FromId, &value()?, query)?,
+                "to-id" | "to_id" => self.read_id(IdField::ToId, &value()?, query)?,
                 "ids" => self.read_ids(field, query)?,
                 FULL_TEXT | "full-text-search" | "fulltext" if self.full_text => {
                     query.filter.text = Some(read_text(value()?)?)
-                }
-                // MongooseIM's inclusive limits.
-                "from-id" | "from_id" => {
-                    query.filter.after =
-                        Some(MessageId(self.id(&value()?, query)?.0.saturating_sub(1)))
-                }
-                "to-id" | "to_id" => {
-                    query.filter.before =
-                        Some(MessageId(self.id(&value()?, query)?.0.saturating_add(1)))
                 }
                 // MongooseIM's hints that the count is not needed.
                 "simple" | "opt_count" => {}
@@ -179,21 +177,22 @@ impl QueryParser<'_> {
     }
 
     fn read_ids(&self, field: &Element, query: &mut Query) -> Result<(), StanzaError> {
-        let values = field
+        let values: Vec<_> = field
             .elements()
-            .filter(|element| element.is("value", ns::DATA_FORMS));
-        let ids = values
-            .map(|value| self.id(&value.content(), query))
-            .collect::<Result<Vec<_>, _>>()?;
-        if ids.len() > ArchiveFilter::MAX_IDS {
+            .filter(|element| element.is("value", ns::DATA_FORMS))
+            .collect();
+        if values.len() > ArchiveFilter::MAX_IDS {
             let text = format!(
                 "at most {} ids may be requested at a time",
                 ArchiveFilter::MAX_IDS
             );
             return Err(StanzaError::not_acceptable().with_text(text));
         }
-        query.filter.ids = Some(ids);
-        Ok(())
+        query.filter.ids = Some(Vec::new());
+        query.former_ids.retain(|(field, _)| *field != IdField::Ids);
+        values
+            .iter()
+            .try_for_each(|value| self.read_id(IdField::Ids, &value.content(), query))
     }
 
     /// Parses the paging element (XEP-0059). Rejects a `max` that is not a non-negative integer.
@@ -212,29 +211,35 @@ impl QueryParser<'_> {
             query.page.max = Some(max as usize);
         }
         if let Some(after) = text("after").filter(|after| !after.is_empty()) {
-            query.page.after = Some(self.id(&after, query)?);
+            self.read_id(IdField::PageAfter, &after, query)?;
         }
-        if let Some(before) = text("before") {
-            let before = if before.is_empty() {
-                None
-            } else {
-                Some(self.id(&before, query)?)
-            };
-            query.page.before = Some(before);
+        match text("before").as_deref() {
+            None => {}
+            Some("") => query.page.before = Some(None),
+            Some(before) => self.read_id(IdField::PageBefore, before, query)?,
         }
         Ok(())
     }
 
     /// Decodes a stanza id. An id from another archive yields `item-not-found` (section 4.1.3).
-    fn id(&self, text: &str, query: &mut Query) -> Result<MessageId, StanzaError> {
-        let id = self
-            .ids
-            .decode(self.source.number, text.trim())
-            .ok_or_else(StanzaError::item_not_found)?;
-        if !query.referenced_ids.contains(&id) {
-            query.referenced_ids.push(id);
+    fn read_id(&self, field: IdField, text: &str, query: &mut Query) -> Result<(), StanzaError> {
+        // A repeated field replaces the earlier one, which also limits the number of lookups.
+        if field != IdField::Ids {
+            query.former_ids.retain(|(earlier, _)| *earlier != field);
         }
-        Ok(id)
+        match self.ids.decode(self.source.number, text.trim()) {
+            Some(id) => {
+                query.apply_id(field, id);
+                if !query.referenced_ids.contains(&id) {
+                    query.referenced_ids.push(id);
+                }
+            }
+            None if self.ids.has_former_ids() => {
+                query.former_ids.push((field, text.trim().to_owned()))
+            }
+            None => return Err(StanzaError::item_not_found()),
+        }
+        Ok(())
     }
 }
 

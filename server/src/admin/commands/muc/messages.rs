@@ -78,7 +78,7 @@ pub(in crate::admin::commands) async fn read(
     let mut history = History::open(room.store(), number, ArchiveFilter::default(), until).await?;
     let mut stanzas = Vec::new();
     for (saved, timestamp) in history.previous_page(limit as usize).await? {
-        let stanza_id = node.router.stanza_ids().encode(number, saved.id);
+        let stanza_id = node.router.stanza_ids().of(&room.jid, number, &saved);
         let stanza = operator::read_archived(&saved, sees_real_jids).map_err(|_| {
             let why = format!("the archived message {stanza_id} is damaged; run `mam verify`");
             Refusal::new(Code::Unavailable, why)

@@ -1,0 +1,52 @@
+//! The state of a conversation in MongooseIM's inbox. By default, MongooseIM archives no markers,
+//! so the imported archive alone would show a read conversation as unread.
+
+use meerkat_base::time::Millis;
+use meerkat_storage::inbox::{CONVERSATION_SETTINGS, ConversationSettings, ReadMark};
+use meerkat_storage::records::encode;
+use meerkat_storage::{AccountNumber, MessageId, Write};
+use xmpp_core::BareJid;
+
+use super::conversations::{COLLECTION_BYTES, DELETED, INBOX};
+
+/// The state of one conversation on the former server.
+pub struct InboxState<'a> {
+    /// The number of unread messages.
+    pub unread: u64,
+    /// `inbox`, `archive`, `bin`, or a custom box.
+    pub box_name: &'a str,
+    /// The end of the muting, or 0.
+    pub muted_until: Millis,
+}
+
+impl InboxState<'_> {
+    /// Returns the write that stores the state, as if the user had set it at `now`. `border` is the
+    /// import border.
+    pub fn to_write(
+        &self,
+        owner: AccountNumber,
+        peer: &BareJid,
+        border: MessageId,
+        now: Millis,
+    ) -> Write {
+        let is_moved = ![INBOX, DELETED].contains(&self.box_name);
+        let settings = ConversationSettings {
+            moved_to: is_moved.then(|| (self.box_name.to_owned(), border)),
+            read: Some(ReadMark {
+                time: now,
+                last: border,
+                // This only limits the estimate for more new messages than a replay reads.
+                received: 0,
+                unread: self.unread,
+            }),
+            muted_until: self.muted_until,
+        };
+        Write::SetItem {
+            owner,
+            collection: CONVERSATION_SETTINGS.to_owned(),
+            key: peer.to_string(),
+            value: encode(&settings),
+            limit_bytes: COLLECTION_BYTES,
+        }
+    }
+}
