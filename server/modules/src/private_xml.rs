@@ -7,6 +7,7 @@ use std::sync::Arc;
 use arc_swap::ArcSwap;
 use bytes::Bytes;
 use meerkat_config::Config;
+use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
 use meerkat_router::hooks::{AnswerIq, Iq, IqResult, MaybeReady};
 use meerkat_router::{Router, retry_later_error, stanza_error};
@@ -17,7 +18,8 @@ use xmpp_core::{Element, StanzaError, ns};
 
 use crate::pubsub::{Pubsub, Request};
 
-const COLLECTION: &str = "private";
+/// The collection that stores an account's private XML.
+pub const COLLECTION: &str = "private";
 
 pub struct PrivateXml {
     pub live: Arc<ArcSwap<Config>>,
@@ -135,6 +137,19 @@ impl PrivateXml {
     }
 }
 
+/// Returns all stored elements. They lack the bookmarks that PEP stores.
+pub async fn read_all(account: &AccountInfo, router: &Router) -> Result<Vec<Element>, StoreError> {
+    let mut elements = Vec::new();
+    for (key, value) in router.store().items(account.number, COLLECTION).await? {
+        // One key may hold several elements.
+        let all = Element::parse(&[b"<all>", &*value, b"</all>"].concat()).map_err(|_| {
+            StoreError::Corrupt(format!("failed to parse {key} of {}", account.jid))
+        })?;
+        elements.extend(all.elements().cloned());
+    }
+    Ok(elements)
+}
+
 async fn read(owner: AccountNumber, query: &Element, router: &Router) -> IqResult {
     // Section 2.3: one namespace at a time.
     let mut wanted = query.elements();
@@ -213,7 +228,7 @@ fn by_key(query: &Element) -> Result<BTreeMap<String, StoredValue>, StanzaError>
 
 /// Returns the storage key: name and namespace. Each element must have its own namespace
 /// (section 2.3).
-fn key_of(element: &Element) -> Result<String, StanzaError> {
+pub fn key_of(element: &Element) -> Result<String, StanzaError> {
     match element.ns() {
         "" | ns::PRIVATE => Err(StanzaError::not_acceptable()),
         namespace => Ok(format!("{} {namespace}", element.name())),

@@ -16,9 +16,10 @@ use xmpp_core::{Element, StanzaError, ns};
 
 use crate::pubsub::{Pubsub, Request};
 
-const COLLECTION: &str = "vcard";
+/// The collection that stores an account's vCard.
+pub const COLLECTION: &str = "vcard";
 /// The key of the only item in the collection.
-const KEY: &str = "vCard";
+pub const KEY: &str = "vCard";
 
 pub struct Vcard {
     pub live: Arc<ArcSwap<Config>>,
@@ -117,6 +118,11 @@ impl Vcard {
             Err(error) => Err(stanza_error(&error)),
         }
     }
+}
+
+/// Returns the stored vCard, which has no photo if PEP stores that.
+pub async fn read_stored(account: &AccountInfo, router: &Router) -> IqResult {
+    read(account, router, Ok(None)).await
 }
 
 async fn read(account: &AccountInfo, router: &Router, absent: IqResult) -> IqResult {

@@ -23,6 +23,8 @@ use meerkat_router::session::{Session, Wants};
 use xmpp_core::{Jid, StanzaError, ns};
 
 pub use privacy::PrivacyModule;
+pub use privacy::xml::list as privacy_query;
+pub use privacy::xml::read_rule as read_privacy_rule;
 
 pub struct Blocking {
     live: Arc<ArcSwap<Config>>,

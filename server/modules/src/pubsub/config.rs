@@ -344,6 +344,17 @@ impl NodeConfig {
         forms::form("result", FORM_TYPE).children(fields.map(|field| self.field(*field)))
     }
 
+    /// Returns the form for an export. It includes the defaults, which differ between servers.
+    pub fn exported_form(&self) -> Element {
+        let has_value = |field: &Field| match (field, self.text(*field)) {
+            // The registry does not define `max` for this field.
+            (Field::MaxPayloadSize, MAX) => false,
+            (_, text) => !text.is_empty(),
+        };
+        let fields = Field::ALL.iter().copied().filter(has_value);
+        forms::form("submit", FORM_TYPE).children(fields.map(|field| self.field(field)))
+    }
+
     pub fn field(&self, field: Field) -> Element {
         let (syntax, _, label) = field.definition();
         let text = self.text(field);

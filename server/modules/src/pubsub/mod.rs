@@ -9,6 +9,8 @@ mod access;
 mod cache;
 mod config;
 mod events;
+mod exported;
+pub mod import;
 mod maintenance;
 pub mod node;
 pub(crate) mod pep;

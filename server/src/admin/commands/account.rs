@@ -11,7 +11,7 @@ use xmpp_core::BareJid;
 use super::export::export;
 use super::page::PageArgs;
 use super::text::display_message;
-use super::{account_list, account_lookup, args, as_user, online};
+use super::{account_list, account_lookup, args, as_user, online, portable};
 use crate::admin::password::{Password, required};
 use crate::admin::rule::Effect::{Change, Read, ReadPrivate};
 use crate::admin::rule::Rule;
@@ -56,6 +56,9 @@ pub enum AccountCommand {
     ImportUsers(ImportUsers),
     /// Export all data of an account as JSON
     ExportData(ExportData),
+    /// The request of `meerkatctl export`
+    #[command(skip)]
+    ExportDomain(portable::ExportDomain),
 }
 
 pub(super) const RULES: &[Rule] = &[
@@ -330,6 +333,9 @@ impl AccountCommand {
             Self::BanUser(arguments) => to.single(|admin| ban(admin, arguments)),
             Self::UnbanUser(User { user }) => to.single(|admin| unban(admin, user)),
             Self::ImportUsers(arguments) => to.single(|admin| import(admin, arguments)),
+            Self::ExportDomain(arguments) => {
+                to.list(|admin, events| portable::export(admin, arguments, events))
+            }
             Self::ExportData(ExportData { user, .. }) => {
                 to.list(|admin, items| export(admin, user, items))
             }

@@ -36,6 +36,7 @@ pub mod muc_light;
 pub mod offline;
 mod online;
 mod page;
+pub mod portable;
 mod presence;
 pub mod private;
 pub mod pubsub;

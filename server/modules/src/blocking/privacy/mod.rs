@@ -2,7 +2,7 @@
 //! `router/src/account_cache/privacy.rs`.
 
 mod update;
-mod xml;
+pub mod xml;
 
 use std::sync::Arc;
 

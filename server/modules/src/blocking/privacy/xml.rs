@@ -68,6 +68,7 @@ pub fn names(lists: &PrivacyLists, resource: Option<&str>) -> Element {
         .children(lists.lists.keys().map(|name| named("list", name)))
 }
 
+/// Returns a `<query/>` that contains one privacy list (XEP-0016).
 pub fn list(name: &str, rules: &[Rule]) -> Element {
     let list = Element::new("list", PRIVACY)
         .attr("name", name)
@@ -120,7 +121,8 @@ fn read_rules(list: &Element) -> Result<Vec<Rule>, StanzaError> {
     }
 }
 
-fn read_rule(item: &Element) -> Result<Rule, StanzaError> {
+/// Parses an `<item/>` of a privacy list.
+pub fn read_rule(item: &Element) -> Result<Rule, StanzaError> {
     if !item.is("item", PRIVACY) {
         return Err(bad("a list can contain only items"));
     }
