@@ -109,7 +109,10 @@ impl Installation {
         if path.is_dir() {
             self.directories.push(path.to_owned());
         } else {
-            let unknown = || SourceError::at(Location::file(path), OpenError::UnknownFormat);
+            let unknown = || match path.metadata() {
+                Ok(_) => SourceError::at(Location::file(path), OpenError::UnknownFormat),
+                Err(cause) => SourceError::file(path, cause),
+            };
             self.databases
                 .push(Database::open(location, options)?.ok_or_else(unknown)?);
         }

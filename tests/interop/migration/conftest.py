@@ -1,0 +1,62 @@
+"""The fixtures that all tests share."""
+import pytest
+
+pytest.register_assert_rewrite("moving")
+
+from moving.client import Clients  # noqa: E402
+from moving.target import Target  # noqa: E402
+
+
+def pytest_addoption(parser):
+    parser.addoption("--long", action="store_true", help="also run the tests that are marked `long`")
+
+
+def pytest_collection_modifyitems(config, items):
+    if not config.getoption("--long"):
+        items[:] = [item for item in items if not item.get_closest_marker("long")]
+
+
+def pytest_terminal_summary(terminalreporter):
+    """Prints the totals in the form that tests/run reads."""
+    passed, failed, errors = (len(terminalreporter.stats.get(kind, [])) for kind in ("passed", "failed", "error"))
+    terminalreporter.write_line(f"migration: {passed} passed, {failed + errors} failed")
+
+
+@pytest.fixture(scope="session")
+def postgres():
+    """A PostgreSQL server that all tests share. Each test creates its own databases."""
+    from moving.databases import PostgresServer
+    with PostgresServer() as server:
+        yield server
+
+
+@pytest.fixture(scope="session")
+def mariadb():
+    """A MariaDB server that all tests share. Each test creates its own databases."""
+    from moving.databases import MariaDbServer
+    with MariaDbServer() as server:
+        yield server
+
+
+@pytest.fixture
+def new_target(request, tmp_path):
+    """Configures a Meerkat with an empty store, "sqlite" or "postgres", and does not start it. It stops with the test."""
+    targets = []
+
+    def create(settings=None, store="sqlite"):
+        url = request.getfixturevalue("postgres").create_database().url if store == "postgres" else None
+        targets.append(Target(tmp_path / f"target-{len(targets)}", settings, url))
+        return targets[-1]
+
+    yield create
+    for target in targets:
+        target.stop()
+    for target in targets:
+        target.assert_no_secrets_in_log()
+
+
+@pytest.fixture
+def log_in():
+    """Logs an account in with slixmpp: `log_in(server, jid, password)`. The sessions end with the test."""
+    with Clients() as clients:
+        yield clients.log_in

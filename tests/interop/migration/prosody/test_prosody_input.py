@@ -1,0 +1,155 @@
+"""Damaged data, unusual combinations of sources, and the formats that Debian's Prosody does not write."""
+import sqlite3
+from contextlib import closing
+
+import pytest
+from moving.client import MUC, StanzaError, form_values
+from support.server import DOMAIN
+
+pytestmark = pytest.mark.long
+
+HOST, ROOMS, UPLOADS = "example%2ecom", "conference%2eexample%2ecom", "upload%2eexample%2ecom"
+ROMEO, JULIET = f"romeo@{DOMAIN}", f"juliet@{DOMAIN}"
+ACCOUNT = 'return { password = "confidential" };'
+
+
+def message(key, body="confidential"):
+    return (f'item({{ name = "message"; attr = {{ from = "{JULIET}/x"; type = "chat" }};\n'
+            f'\t{{ "{body}"; name = "body"; attr = {{}} }}; key = "{key}"; when = 1700000000.25 }});\n')
+
+
+@pytest.fixture
+def data(tmp_path):
+    """Writes files into a data directory that has Romeo's account, and returns the directory."""
+    def write(files):
+        for name, text in {f"{HOST}/accounts/romeo.dat": ACCOUNT, **files}.items():
+            path = tmp_path / "prosody" / name
+            path.parent.mkdir(parents=True, exist_ok=True)
+            path.write_text(text)
+        return tmp_path / "prosody"
+    return write
+
+
+def write_database(path, documents=(), items=()):
+    with closing(sqlite3.connect(path)) as database, database:
+        database.execute("CREATE TABLE prosody (host, user, store, key, type, value)")
+        database.execute('CREATE TABLE prosodyarchive (sort_id, host, user, store, key, "when", "with", type, value)')
+        database.executemany("INSERT INTO prosody VALUES (?, ?, ?, ?, ?, ?)", documents)
+        database.executemany("INSERT INTO prosodyarchive VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)", items)
+    return path
+
+
+def losses(report):
+    assert "confidential" not in str(report)
+    return [f"{location}: {loss['reason']}" for loss in report["losses"] for location in loss["locations"]]
+
+
+DAMAGE = {
+    "truncated": (f"{HOST}/accounts/a.dat", 'return {\n password = "confidential', ":2: unexpected end"),
+    "empty": (f"{HOST}/accounts/a.dat", "", "truncated"),
+    "code": (f"{HOST}/accounts/a.dat", "return { password = os.date() };", "not executed"),
+    "incomplete keys": (f"{HOST}/accounts/a.dat", 'return { salt = "confidential" };', "`stored_key` is missing"),
+    "rejected name": (f"{HOST}/accounts/a%20b.dat", ACCOUNT, "not a valid JID"),
+    "name not in UTF-8": (f"{HOST}/accounts/%ff.dat", ACCOUNT, "the name is not"),
+    "copy": (f"{HOST}/accounts/romeo.old.dat", ACCOUNT, "the name is not"),
+    "deep": (f"{HOST}/private/romeo.dat", "return " + "{" * 100_000, "nested"),
+    "contact": (f"{HOST}/roster/romeo.dat", 'return { ["a@b"] = { subscription = "?" } };', "key a@b: `subscription`"),
+    "text not in UTF-8": (f"{HOST}/offline/romeo.list", message("a", r"confidential \255"), "not valid UTF-8"),
+    "markup in a name": (f"{HOST}/vcard/romeo.dat", 'return { name = "a><b/" };', "an XML name"),
+    "unknown store": (f"{HOST}/polls/romeo.dat", "return { 1 };", "does not know"),
+    "role": (f"{HOST}/account_roles/romeo.dat", 'return { _default = "prosody:admin" };', "general.admins"),
+    "invitation": (f"{HOST}/invite_token.dat", "return { confidential = { expires = 9e9 } };", "create new ones"),
+    "room without settings": (f"{ROOMS}/config/a.dat", f'return {{ ["{ROMEO}"] = "owner" }};', "`_data` is missing"),
+    "node without settings": (f"{HOST}/pep/romeo.dat", "return { a = {} };", "`config` is missing"),
+    "items without a node": (f"{HOST}/pep_a/romeo.list", message("a"), "the node is missing"),
+    "file without a slot": (f"{UPLOADS}/http_file_share/a.bin", "", "upload slot"),
+    "file elsewhere": (f"{HOST}/http_upload/romeo.list", 'item({ dir = ".."; filename = "a"; time = 1 });', "a path inside"),
+}
+
+
+@pytest.mark.parametrize("name, text, cause", DAMAGE.values(), ids=DAMAGE)
+def test_a_loss_names_its_place_and_cause(data, new_target, name, text, cause):
+    report = new_target().import_from("prosody", data({name: text}), "--dry-run", status=1)
+    [loss] = losses(report)
+    assert name.removesuffix("/romeo.dat") in loss and cause in loss
+    assert report["counts"][DOMAIN]["accounts"] == 1
+
+
+def test_a_damaged_item_costs_only_itself(data, new_target, log_in):
+    items = message("a") + message("b")[:40] + "\n   " + message("c") + message("d")[:-9]
+    source, target = data({f"{HOST}/archive/romeo.list": items, f"{HOST}/archive/romeo.lidx": "\0"}), new_target()
+    refused = target.import_from("prosody", source, "--finish", status=1)
+    assert not refused["finished"] and len(losses(refused)) == 2
+    target.import_from("prosody", source, "--finish", "--accept-losses")
+    archive = log_in(target.start(), ROMEO, "confidential").mam()
+    assert [(found.id, found.time.timestamp()) for found in archive.messages] == [("a", 1700000000.25), ("c", 1700000000.25)]
+
+
+def test_messages_that_expire_between_passes_are_removed(data, new_target, log_in):
+    target = new_target()
+    target.import_from("prosody", data({f"{HOST}/archive/romeo.list": "".join(map(message, "abc"))}))
+    target.import_from("prosody", data({f"{HOST}/archive/romeo.list": "".join(map(message, "cdef"))}), "--finish")
+    assert log_in(target.start(), ROMEO, "confidential").mam().ids == list("cdef")
+
+
+def test_a_database_overrides_the_files_that_a_migration_left(data, new_target, log_in):
+    source, target = data({f"{HOST}/accounts/deleted.dat": ACCOUNT}), new_target()
+    write_database(source / "prosody.sqlite", [(DOMAIN, "romeo", "accounts", "password", "string", "current")])
+    write_database(source / "backup.db", [(DOMAIN, "older", "accounts", "password", "string", "confidential")])
+    report = target.import_from("prosody", source, source / "prosody.sqlite", "--finish", "--accept-losses")
+    assert {loss["subject"] for loss in report["losses"]} == {"duplicate stores", "databases"}
+    assert report["counts"][DOMAIN]["accounts"] == 1
+    log_in(target.start(), ROMEO, "current")
+
+
+def test_unusable_rows_are_named(tmp_path, new_target):
+    documents = [(DOMAIN, "romeo", "accounts", "password", "string", "confidential"),
+                 (DOMAIN, "romeo", "roster", "a@b", "json", '{"subscription":"none"}'),
+                 (DOMAIN, "romeo", "roster", "c@d", "json", '{"confidential')]
+    items = [(1, DOMAIN, "romeo", "archive", "a", 1700000000.25, JULIET, "xml", f"<message from='{JULIET}'/>"),
+             (2, DOMAIN, "romeo", "archive", "b", 1700000001, JULIET, "xml", "<message>confidential"),
+             (3, f"upload.{DOMAIN}", "", "uploads", "c", 1700000002, ROMEO, "xml", "<request filename='a'/>")]
+    report = new_target().import_from("prosody", write_database(tmp_path / "db", documents, items), "--dry-run", status=1)
+    contact, archived, upload = sorted(losses(report))
+    assert "user=romeo key=c@d" in contact and "sort_id=2: invalid XML" in archived and "data directory" in upload
+    assert report["counts"][DOMAIN] == {"accounts": 1, "contacts": 1, "archivedMessages": 1}
+
+
+def test_unusable_sources_are_errors(data, tmp_path, new_target):
+    source, target = data({"prosody.sqlite": "overwritten"}), new_target()
+    with closing(sqlite3.connect(tmp_path / "other.db")) as database:
+        database.execute("CREATE TABLE prosody (host)")
+    for path, cause in ((tmp_path / "absent", "No such file"), (source / HOST / "accounts", "no Prosody data"),
+                        (source / HOST, "one host"), (source, "prosody.sqlite: neither"), (tmp_path / "other.db", "schema")):
+        done = target.run_import("prosody", path, "--finish")
+        assert done.returncode == 1 and str(path) in done.stderr and cause in done.stderr
+
+
+def test_formats_of_other_releases(data, new_target, log_in):
+    room = f"old@conference.{DOMAIN}"
+    target = new_target()
+    target.import_from("prosody", "--finish", data({
+        f"{HOST}/accounts/juliet.dat": ACCOUNT,
+        f"{HOST}/accounts/tybalt.dat": 'return { password = "x"; disabled = true; disabled_meta = { reason = "duelling" } };',
+        f"{HOST}/account_roles/romeo.dat": 'return { _default = "prosody:member" };',
+        f"{HOST}/roster/romeo.dat": f'return {{ pending = {{ ["{JULIET}"] = true }} }};',
+        f"{HOST}/archive2/romeo.list": message("a"),
+        f"{HOST}/offline/romeo.list": message("b", "old").replace("when", "unused").replace(
+            "type =", 'stamp = "2023-01-02T03:04:05Z"; ["http://www.w3.org/XML/1998/namespace|lang"] = "it"; type ='),
+        f"{HOST}/pep/romeo.dat": 'return { ["urn:xmpp:vcard4"] = true };',
+        f"{HOST}/pep_urn%3axmpp%3avcard4/romeo.list": """item({ name = "vcard"; key = "current"; when = 1700000000;
+            attr = { xmlns = "urn:ietf:params:xml:ns:vcard-4.0" }; { name = "fn"; { "Romeo"; name = "text" } } });""",
+        f"{ROOMS}/config/old.dat": f"""return {{ jid = "{room}"; _affiliations = {{ ["{ROMEO}"] = "owner" }};
+            _data = {{ persistent = true; allow_pm = "moderator"; presence_broadcast = {{ moderator = true }} }} }};""",
+    }))
+    romeo = log_in(target.start(), ROMEO, "confidential")
+    romeo.sees_presence(JULIET, "subscribe")
+    assert romeo.hears("old").delay[0].startswith("2023-01-02T03:04:05")
+    assert romeo.mam().ids == ["a"]
+    assert "duelling" in str(target.call("account/getUserDetails", user=f"tybalt@{DOMAIN}"))
+    config = form_values(romeo.get(f"<query xmlns='{MUC}#owner'/>", room))
+    assert (config["muc#roomconfig_allowpm"], config["muc#roomconfig_presencebroadcast"]) == (["moderators"], ["moderator"])
+    # Only contacts could read this profile.
+    assert len(romeo.items(ROMEO, "urn:xmpp:vcard4")) == 1
+    with pytest.raises(StanzaError):
+        log_in(target, JULIET, "confidential").get("<vCard xmlns='vcard-temp'/>", ROMEO)
