@@ -58,7 +58,10 @@ class OldServer:
     def stop(self):
         if self.process and self.process.poll() is None:
             self.process.terminate()
-            self.process.wait(TIMEOUT)
+            try:
+                self.process.wait(TIMEOUT)
+            finally:
+                self.process.kill()
 
     def is_ready(self):
         assert self.process.poll() is None, f"{self.kind} exited:\n{self.log.read_text(errors='replace')}"
