@@ -14,9 +14,10 @@ use xmpp_core::sasl::ScramSecret;
 
 use crate::sealed::Sealed;
 
-const COLLECTION: &str = "domain";
+/// The collection of the [`StoredDomain`] records, by name.
+pub const COLLECTION: &str = "domain";
 /// The credentials of domain admins. They are separate because configured domains have them too.
-const ADMIN_SECRETS: &str = "domain admin";
+pub const ADMIN_SECRETS: &str = "domain admin";
 /// The maximum total size of all stored domains, including their certificates.
 const MAX_BYTES: u64 = 256 << 20;
 
@@ -135,7 +136,8 @@ fn admin_secrets(store: &dyn Store, owner: AccountNumber) -> Collection<'_> {
     }
 }
 
-fn account() -> BareJid {
+/// Returns the internal account that owns the domains' items.
+pub fn account() -> BareJid {
     BareJid::new(Some("domains"), cluster::RESERVED_DOMAIN).expect("the constant JID is valid")
 }
 

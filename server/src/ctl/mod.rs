@@ -3,6 +3,7 @@
 
 mod cluster;
 mod connection;
+mod convert;
 pub(crate) mod db;
 mod doctor;
 mod export;
@@ -14,7 +15,9 @@ mod launch;
 mod lifecycle;
 mod locate;
 mod manual;
+mod migrate;
 mod password;
+mod portable;
 mod print;
 mod progress_bar;
 mod setup;
@@ -74,6 +77,14 @@ enum Task {
     /// The database, without a running server: status, migrate, check, copy, backup, restore
     #[command(subcommand)]
     Db(DatabaseCommand),
+    /// Convert the configuration of another server
+    #[command(subcommand)]
+    Config(convert::ConfigCommand),
+    /// Import a whole installation from MongooseIM, ejabberd, Prosody or XEP-0227 into an empty
+    /// database, without a running server
+    Import(migrate::ImportArgs),
+    /// Export the accounts of a domain in the portable format of XEP-0227
+    Export(portable::ExportArgs),
     /// Check the installation and suggest fixes: configuration, DNS, certificates, ports, services
     /// and system limits
     Doctor(ConfigArgs),
@@ -294,6 +305,9 @@ fn perform(
         }
         Task::Setup(options) => setup::run(&options, socket, json, &path, out),
         Task::Db(command) => db::output::run(command, socket, json, &path, out),
+        Task::Config(command) => convert::run(&command, json, &path, out),
+        Task::Import(arguments) => migrate::run(&arguments, json, &path, out),
+        Task::Export(arguments) => portable::run(&arguments, socket, json, &path, out),
         Task::Doctor(place) => doctor::run(&place, socket, json, &path, out),
         Task::Completions { shell, program } => {
             let mut command = match program {
@@ -411,6 +425,9 @@ impl Task {
         match self {
             Task::Admin(command) => json::path(command),
             Task::Db(command) => ResultPath::new("db", command.name()),
+            Task::Config(_) => ResultPath::new("config", "convert"),
+            Task::Import(_) => ResultPath::new("server", "import"),
+            Task::Export(_) => ResultPath::new("server", "export"),
             Task::Doctor(_) => ResultPath::new("server", "doctor"),
             Task::Console => ResultPath::new("server", "console"),
             Task::Setup(_) => ResultPath::new("server", "setup"),

@@ -41,7 +41,8 @@ impl Drop for Bar {
     }
 }
 
-fn line(done: usize, all: usize, elapsed: Duration, what: &str) -> String {
+/// Formats a bar with its estimate.
+pub fn line(done: usize, all: usize, elapsed: Duration, what: &str) -> String {
     let done = done.min(all);
     let all = all.max(1);
     let full = WIDTH * done / all;

@@ -96,6 +96,11 @@ pub trait Backend: Send + Sync {
         unsupported(NOT_PERSISTENT)
     }
 
+    /// Like [`Backend::check`], but without findings about the settings of a database server.
+    fn check_data(&self) -> StoreFut<'_, Vec<String>> {
+        self.check()
+    }
+
     /// Records that the database intentionally replaces the previous one. Only a store that
     /// implements `Failover` needs this.
     fn accept(&self) -> StoreFut<'_, AcceptedDatabase> {

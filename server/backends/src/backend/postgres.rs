@@ -88,6 +88,10 @@ impl Backend for PostgresBackend<'_> {
         Box::pin(async move { tools::check(&self.options()?).await })
     }
 
+    fn check_data(&self) -> StoreFut<'_, Vec<String>> {
+        Box::pin(async move { tools::check_data(&self.options()?).await })
+    }
+
     fn accept(&self) -> StoreFut<'_, AcceptedDatabase> {
         Box::pin(async move { tools::accept(&self.options()?).await })
     }

@@ -162,6 +162,7 @@ pub async fn check(options: &Options) -> Result<Vec<String>, StoreError> {
         .map(|(seen, advice)| format!("{seen}: {advice}"));
     match find(&mut connection).await {
         Ok(mut findings) => {
+            findings.extend(unsafe_settings(&mut connection).await.map_err(error)?);
             findings.extend(locks);
             Ok(findings)
         }
@@ -169,6 +170,27 @@ pub async fn check(options: &Options) -> Result<Vec<String>, StoreError> {
         Err(found) if is_out_of_locks(&found) && locks.is_some() => Ok(locks.into_iter().collect()),
         Err(found) => Err(error(found)),
     }
+}
+
+/// Like [`check`], but ignores the schema version and the database server's settings.
+pub async fn check_data(options: &Options) -> Result<Vec<String>, StoreError> {
+    let mut connection = connect::connect(options).await.map_err(OpenError::error)?;
+    let findings = find(&mut connection).await;
+    findings.map_err(|error| options.context.error(&error))
+}
+
+async fn unsafe_settings(connection: &mut PgConnection) -> Result<Vec<String>, sqlx::Error> {
+    let mut findings = Vec::new();
+    for (setting, why) in SETTINGS {
+        let value: String = sqlx::query_scalar("SELECT current_setting($1)")
+            .bind(setting)
+            .fetch_one(&mut *connection)
+            .await?;
+        if value == "off" {
+            findings.push(format!("{setting} is off: {why}"));
+        }
+    }
+    Ok(findings)
 }
 
 async fn find(connection: &mut PgConnection) -> Result<Vec<String>, sqlx::Error> {
@@ -182,15 +204,6 @@ async fn find(connection: &mut PgConnection) -> Result<Vec<String>, sqlx::Error>
         let count: i64 = sqlx::query_scalar(sql).fetch_one(&mut *reading).await?;
         if count > 0 {
             findings.push(format!("{count} {what}"));
-        }
-    }
-    for (setting, why) in SETTINGS {
-        let value: String = sqlx::query_scalar("SELECT current_setting($1)")
-            .bind(setting)
-            .fetch_one(&mut *reading)
-            .await?;
-        if value == "off" {
-            findings.push(format!("{setting} is off: {why}"));
         }
     }
     reading.rollback().await?;

@@ -145,6 +145,17 @@ impl RoomConfig {
         }
     }
 
+    /// Returns the configuration that every MUC Light room has.
+    pub fn light(settings: &Muc) -> RoomConfig {
+        RoomConfig {
+            persistent: true,
+            members_only: true,
+            non_anonymous: true,
+            archived: settings.archive,
+            ..RoomConfig::default()
+        }
+    }
+
     fn is_logged(&self) -> bool {
         self.logged.unwrap_or(self.archived)
     }

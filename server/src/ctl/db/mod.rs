@@ -152,11 +152,11 @@ fn is_stream(folder: &Path) -> bool {
 impl ConfigArgs {
     /// Returns the configuration, with the main store that a server would choose, and the data
     /// directory.
-    fn read(&self) -> Result<(Config, PathBuf), ConfigErrors> {
+    pub(super) fn read(&self) -> Result<(Config, PathBuf), ConfigErrors> {
         let environment = meerkat_config::environment();
         let file =
             meerkat_config::config_file(self.config_option(), self.data_option(), &environment);
-        let mut config = meerkat_config::load(file.as_deref(), &environment)?;
+        let mut config = crate::config_file::load(file.as_deref(), &environment)?;
         let data_dir = self.data_dir(&config);
         meerkat_backends::choose_main_store(&mut config, &data_dir);
         Ok((config, data_dir))

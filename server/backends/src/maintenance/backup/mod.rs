@@ -11,6 +11,7 @@
 mod error;
 #[cfg(feature = "sqlite")]
 mod local;
+mod ownership;
 
 use std::io::{Read, Write};
 use std::path::Path;
@@ -21,6 +22,7 @@ use serde::Serialize;
 pub use error::{ArchiveError, BackupError, CopyError};
 #[cfg(feature = "sqlite")]
 pub(crate) use local::LocalData;
+pub use ownership::chown_like;
 
 const DATABASE: &str = "meerkat.db";
 const UPLOADS: &str = "uploads";

@@ -43,23 +43,8 @@ impl Room {
             card.to_xml(),
             self.config().limits.vcard_bytes as usize,
         )?;
-        let photos = card
-            .elements()
-            .filter(|photo| photo.name() == "PHOTO")
-            .filter_map(|photo| child_named(photo, "BINVAL"));
-        let photos = photos
-            .map(|data| data.content().split_whitespace().collect::<String>())
-            .filter(|data| !data.is_empty());
-        let hashes: Result<_, _> = photos
-            .take(PHOTOS)
-            .map(|data| {
-                STANDARD
-                    .decode(data)
-                    .map(|image| hex::encode(Sha1::digest(image)))
-            })
-            .collect();
-        let avatar_hashes: Vec<String> =
-            hashes.map_err(|_| StanzaError::bad_request().with_text("BINVAL is not base64"))?;
+        let avatar_hashes = photo_hashes(card)
+            .map_err(|_| StanzaError::bad_request().with_text("BINVAL is not base64"))?;
         let before = self.state();
         let is_new_avatar = avatar_hashes.first() != self.record.avatar_hashes.first();
         let record = RoomRecord {
@@ -67,12 +52,7 @@ impl Room {
             config_version: self.record.config_version + 1,
             ..self.record.clone()
         };
-        self.commit(
-            record,
-            &[],
-            Some(ItemChange::new(COLLECTION, KEY, Some(xml.into()))),
-        )
-        .await?;
+        self.commit(record, &[], Some(vcard_item(xml))).await?;
         self.announce_change(before.as_deref(), self.is_logged());
         if is_new_avatar {
             self.send_to_all(&self.avatar_presence());
@@ -131,4 +111,20 @@ impl Room {
                 .or_insert_with(|| presence.clone());
         }
     }
+}
+
+/// Returns the hex SHA-1 hashes of the photos in a vCard.
+pub fn photo_hashes(card: &Element) -> Result<Vec<String>, base64::DecodeError> {
+    card.elements()
+        .filter(|photo| photo.name() == "PHOTO")
+        .filter_map(|photo| child_named(photo, "BINVAL"))
+        .map(|data| data.content().split_whitespace().collect::<String>())
+        .filter(|data| !data.is_empty())
+        .take(PHOTOS)
+        .map(|data| Ok(hex::encode(Sha1::digest(STANDARD.decode(data)?))))
+        .collect()
+}
+
+pub fn vcard_item(xml: String) -> ItemChange {
+    ItemChange::new(COLLECTION, KEY, Some(xml.into()))
 }

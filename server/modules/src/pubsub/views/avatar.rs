@@ -7,11 +7,13 @@ use std::time::Duration;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use meerkat_base::random::random_id;
+use meerkat_base::time::Millis;
 use meerkat_router::Router;
 use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::hooks::{MaybeReady, Verdict};
 use meerkat_router::session::OwnPresence;
 use meerkat_storage::pubsub::{ItemFilter, NodeChange, PubsubItem};
+use meerkat_storage::records::Collection;
 use sha1::{Digest, Sha1};
 use xmpp_core::{BareJid, Element, Stanza, StanzaError, ns};
 
@@ -24,6 +26,10 @@ use crate::pubsub::request::store_error;
 use crate::pubsub::{Pubsub, Request};
 
 pub const LEGACY_LOCATION: LegacyLocation = ("vcard", "vCard");
+/// The collection and key of an item with the time, as JSON, at which an account was imported with
+/// both an avatar and a vCard photo. The two may differ in image and audience, so each is served as
+/// it was until the account changes one of them.
+pub const AVATAR_IMPORT_TIME: (&str, &str) = ("imported", "avatar");
 /// How long presence waits for the store before it is sent without a hash.
 const STORE_TIMEOUT: Duration = Duration::from_millis(500);
 
@@ -36,7 +42,7 @@ impl Request {
             .await
             .map_err(store_error)?
         {
-            if is_converted {
+            if is_converted || has_photo(&stored) && self.has_new_avatar_since_import().await? {
                 stored.remove("PHOTO", ns::VCARD);
             } else if has_photo(&stored) {
                 // Serve the photo from its legacy location, even if the conversion fails.
@@ -85,7 +91,35 @@ impl Request {
         self.write_vcard(card).await
     }
 
-    pub(super) async fn write_vcard(&mut self, card: &Element) -> Result<(), StanzaError> {
+    /// Publishes the photo of a stored vCard, unless that would replace an imported avatar.
+    pub(super) async fn convert_vcard(&mut self, card: &Element) -> Result<(), StanzaError> {
+        match self.avatar_import_time().await? {
+            Some(_) => Ok(()),
+            None => self.write_vcard(card).await,
+        }
+    }
+
+    async fn avatar_import_time(&self) -> Result<Option<Millis>, StanzaError> {
+        let (name, key) = AVATAR_IMPORT_TIME;
+        let (store, owner) = (self.router.store(), self.account());
+        let collection = Collection { store, owner, name };
+        collection.read(key).await.map_err(store_error)
+    }
+
+    /// Returns whether an imported avatar has been replaced or removed.
+    async fn has_new_avatar_since_import(&self) -> Result<bool, StanzaError> {
+        let Some(imported) = self.avatar_import_time().await? else {
+            return Ok(false);
+        };
+        let Some(node) = self.find(ns::AVATAR_METADATA).await? else {
+            return Ok(true);
+        };
+        let last = node.last_item(self.time, self.router.store()).await;
+        let last = last.map_err(store_error)?;
+        Ok(last.is_none_or(|item| item.published > imported))
+    }
+
+    async fn write_vcard(&mut self, card: &Element) -> Result<(), StanzaError> {
         let photo = photo_in(card);
         let mut rest = card.clone();
         loop {

@@ -266,7 +266,8 @@ pub fn has_rooms(list: &Element) -> bool {
     list.elements().any(|entry| room_of(entry).is_some())
 }
 
-fn room_of(entry: &Element) -> Option<BareJid> {
+/// Returns the room of an entry in a XEP-0048 list, or `None` for another kind of entry.
+pub fn room_of(entry: &Element) -> Option<BareJid> {
     BareJid::parse(entry.attribute("jid")?).ok().filter(|room| {
         entry.is("conference", ns::BOOKMARKS_LEGACY) && room.as_str().len() <= NAME_BYTES
     })

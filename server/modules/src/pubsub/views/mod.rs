@@ -19,6 +19,8 @@ use xmpp_core::{Element, ErrorType, StanzaError, ns};
 
 use super::Request;
 use super::request::{node_not_found, store_error};
+pub use avatar::AVATAR_IMPORT_TIME;
+pub use bookmarks::room_of as bookmarked_room;
 
 /// A legacy location: a collection and key among an account's items.
 type LegacyLocation = (&'static str, &'static str);
@@ -72,7 +74,7 @@ impl Request {
             bookmarks::LEGACY_BOOKMARKS if bookmarks::has_rooms(&old) => {
                 own.write_bookmarks(&old).await
             }
-            avatar::LEGACY_LOCATION if avatar::has_photo(&old) => own.write_vcard(&old).await,
+            avatar::LEGACY_LOCATION if avatar::has_photo(&old) => own.convert_vcard(&old).await,
             _ => Ok(()),
         };
         own.send_notifications().await;

@@ -2,9 +2,11 @@
 
 use std::fs::{self, DirBuilder, File, OpenOptions, Permissions, TryLockError};
 use std::io::{self, Read};
-use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt, PermissionsExt, lchown};
+use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
+use crate::maintenance::backup::ownership::entries;
+pub use crate::maintenance::backup::ownership::{at, chown_like};
 use crate::maintenance::backup::{CopyError, FileTotals};
 use crate::sqlite::backup::SYNC_BYTES;
 use crate::sqlite::suffixed;
@@ -221,44 +223,4 @@ pub fn files_below(folder: &Path) -> Result<Vec<PathBuf>, CopyError> {
         }
     }
     Ok(files)
-}
-
-/// When running as root, recursively changes the ownership of restored files to the owner of the
-/// data directory, which is the user that the server runs as.
-pub fn chown_like(data_dir: &Path, path: &Path) -> Result<(), CopyError> {
-    // Only root may change a file's owner. In Kubernetes the directory belongs to root, and the
-    // server has group write access.
-    if !rustix::process::geteuid().is_root() {
-        return Ok(());
-    }
-    let (Ok(made), Ok(owner)) = (path.symlink_metadata(), data_dir.metadata()) else {
-        return Ok(());
-    };
-    if (made.uid(), made.gid()) != (owner.uid(), owner.gid()) {
-        lchown(path, Some(owner.uid()), Some(owner.gid())).map_err(at(path))?;
-    }
-    let inner = if made.is_dir() {
-        entries(path)?
-    } else {
-        Vec::new()
-    };
-    inner.iter().try_for_each(|path| chown_like(data_dir, path))
-}
-
-/// Lists a directory. A missing directory counts as empty.
-fn entries(folder: &Path) -> Result<Vec<PathBuf>, CopyError> {
-    let entries = match fs::read_dir(folder) {
-        Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Vec::new()),
-        entries => entries.map_err(at(folder))?,
-    };
-    entries
-        .map(|entry| Ok(entry.map_err(at(folder))?.path()))
-        .collect()
-}
-
-pub fn at(path: &Path) -> impl Fn(io::Error) -> CopyError {
-    |error| CopyError::File {
-        path: path.to_owned(),
-        error,
-    }
 }
