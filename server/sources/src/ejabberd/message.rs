@@ -3,9 +3,22 @@
 use xmpp_core::{Element, Jid, ns};
 
 use crate::record::{ArchiveKind, ArchiveSummary, ArchivedMessage};
-use crate::{RowError, value};
+use crate::{Loss, RecordSink, RowError, SourceError, value};
 
 pub const ARCHIVED_MESSAGES: &str = "archived messages";
+
+/// Removes the archives in which `send_message` stores the sender's copy if the sender is a domain.
+pub fn without_domain_archives(
+    mut archives: Vec<ArchiveSummary>,
+    sink: &mut dyn RecordSink,
+) -> Result<Vec<ArchiveSummary>, SourceError> {
+    for archive in archives.extract_if(.., |archive| archive.owner.is_domain()) {
+        let subject = "the server's copies of its own messages";
+        let loss = Loss::new(subject, "no client can query them", archive.location);
+        sink.transient(loss.times(archive.messages))?;
+    }
+    Ok(archives)
+}
 
 /// A row of an archive.
 pub struct StoredMessage<'a> {

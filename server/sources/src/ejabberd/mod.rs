@@ -1,6 +1,6 @@
 //! Reads ejabberd's data: an SQL database, a Mnesia dump, or the directory of uploads.
 //!
-//! Each of ejabberd's modules selects its own storage, so a source may have any subset of the tables.
+//! Each ejabberd module selects its own storage, so a source may have any subset of the tables.
 
 mod account;
 mod message;

@@ -1,4 +1,4 @@
-//! The encodings that ejabberd and MongooseIM share, because MongooseIM began as a fork of ejabberd.
+//! The encodings that ejabberd shares with MongooseIM, which began as its fork.
 
 pub mod node;
 pub mod privacy;

@@ -1,6 +1,6 @@
 //! The table `archive_msg`, which holds the archives of accounts and of rooms.
 
-use crate::ejabberd::message::{ARCHIVED_MESSAGES, StoredMessage};
+use crate::ejabberd::message::{ARCHIVED_MESSAGES, StoredMessage, without_domain_archives};
 use crate::ejabberd::unlisted;
 use crate::erlang::{Dump, DumpIndex, DumpRow, Field};
 use crate::record::{ArchiveKind, ArchiveSummary, ArchivedMessage};
@@ -50,7 +50,7 @@ impl ArchiveIndex {
                 }
             }
         }
-        Ok(summaries)
+        without_domain_archives(summaries, sink)
     }
 
     pub fn read(

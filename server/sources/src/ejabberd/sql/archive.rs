@@ -1,7 +1,7 @@
 //! The table `archive`. The ID that clients know is the column `timestamp`, and not `id`.
 
 use super::schema::{Schema, locate};
-use crate::ejabberd::message::{ARCHIVED_MESSAGES, StoredMessage};
+use crate::ejabberd::message::{ARCHIVED_MESSAGES, StoredMessage, without_domain_archives};
 use crate::ejabberd::{EjabberdError, unlisted};
 use crate::record::{ArchiveKind, ArchiveSummary, ArchivedMessage};
 use crate::sql::{ArchiveQuery, Parameter, Row};
@@ -39,7 +39,7 @@ impl ArchiveList {
             }
             Ok(())
         })?;
-        Ok(summaries)
+        without_domain_archives(summaries, sink)
     }
 
     pub fn read(
