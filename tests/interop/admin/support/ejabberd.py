@@ -62,6 +62,18 @@ class Ejabberd:
         (folder / "ejabberd.yml").write_text(json.dumps(_merge(defaults, settings or {}), indent=2))
 
     def start(self):
+        user, domain = ADMIN.split("@")
+        register = f'ejabberd_auth:try_register(<<"{user}">>, <<"{domain}">>, <<"{ADMIN_PASSWORD}">>)'
+        self.launch(register)
+        try:
+            eventually(self._is_ready, "ejabberd to start", START_TIMEOUT)
+        except BaseException:
+            self.stop()
+            raise
+        return self
+
+    def launch(self, expression):
+        """Starts the node, which evaluates the Erlang `expression` once ejabberd runs."""
         installed = glob.glob("/usr/lib/*/ejabberd-*")
         assert installed, "install the Debian package ejabberd"
         environment = {
@@ -70,21 +82,13 @@ class Ejabberd:
             "ERL_LIBS": str(Path(installed[0]).parent),
             "ERL_CRASH_DUMP_BYTES": "0",
         }
-        user, domain = ADMIN.split("@")
-        register = f'ejabberd_auth:try_register(<<"{user}">>, <<"{domain}">>, <<"{ADMIN_PASSWORD}">>)'
         # Busy waiting would count as work in a benchmark.
         erlang = "erl -noinput +sbwt none +sbwtdcpu none +sbwtdio none".split()
-        command = [*self.prefix, *erlang, "-mnesia", "dir", f'"{self.folder}/data"', "-s", "ejabberd", "-eval", register]
+        command = [*self.prefix, *erlang, "-mnesia", "dir", f'"{self.folder}/data"', "-s", "ejabberd", "-eval", expression]
         with open(self.log, "ab") as log:
             self.process = subprocess.Popen(
                 command, env=os.environ | environment, cwd=self.folder, stdin=subprocess.DEVNULL, stdout=log, stderr=log
             )
-        try:
-            eventually(self._is_ready, "ejabberd to start", START_TIMEOUT)
-        except BaseException:
-            self.stop()
-            raise
-        return self
 
     def stop(self):
         if self.process and self.process.poll() is None:
