@@ -15,7 +15,14 @@ const SETUP: &str = "SET SESSION sql_mode = 'ANSI_QUOTES,PIPES_AS_CONCAT'; \
 pub fn options(url: &str) -> Result<MySqlConnectOptions, SqlError> {
     let options = url.parse::<MySqlConnectOptions>().ok();
     let options = options.filter(|options| options.get_database().is_some());
-    options.ok_or(SqlError::Url)
+    let options = options.ok_or(SqlError::Url)?;
+    // The first colon ends the scheme.
+    let user = url.rsplit_once('@').map_or("", |(user, _)| user);
+    let has_password = user.matches(':').count() > 1;
+    Ok(match std::env::var("MYSQL_PWD") {
+        Ok(password) if !has_password => options.password(&password),
+        _ => options,
+    })
 }
 
 pub async fn connect(options: &MySqlConnectOptions) -> Result<MySqlConnection, SqlError> {
