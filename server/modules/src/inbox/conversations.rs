@@ -29,6 +29,8 @@ pub const ARCHIVE: &str = "archive";
 pub const BIN: &str = "bin";
 /// The box of a conversation that was deleted from the bin.
 pub const DELETED: &str = "";
+/// The key of the settings for conversations that have none of their own. Only an import sets it.
+pub const OTHER_PEERS: &str = "";
 
 const SUMMARY: &str = "inbox";
 pub const COLLECTION_BYTES: u64 = 16 << 20;
@@ -229,6 +231,7 @@ impl Conversations<'_> {
         let settings_of = |peer: &BareJid| {
             settings
                 .get(peer.as_str())
+                .or_else(|| settings.get(OTHER_PEERS))
                 .and_then(|value| decode::<ConversationSettings>(value).ok())
                 .unwrap_or_default()
         };

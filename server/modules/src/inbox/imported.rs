@@ -7,7 +7,7 @@ use meerkat_storage::records::encode;
 use meerkat_storage::{AccountNumber, MessageId, Write};
 use xmpp_core::BareJid;
 
-use super::conversations::{COLLECTION_BYTES, DELETED, INBOX};
+use super::conversations::{COLLECTION_BYTES, DELETED, INBOX, OTHER_PEERS};
 
 /// The state of one conversation on the former server.
 pub struct InboxState<'a> {
@@ -29,7 +29,22 @@ impl InboxState<'_> {
         border: MessageId,
         now: Millis,
     ) -> Write {
-        let is_moved = ![INBOX, DELETED].contains(&self.box_name);
+        self.write_at(owner, peer.as_str(), border, now)
+    }
+
+    /// Returns the write that hides each conversation without a state until its next message. The
+    /// archives would otherwise bring back those that the user had deleted, as unread.
+    pub fn hide_others(owner: AccountNumber, border: MessageId, now: Millis) -> Write {
+        let deleted = InboxState {
+            unread: 0,
+            box_name: DELETED,
+            muted_until: 0,
+        };
+        deleted.write_at(owner, OTHER_PEERS, border, now)
+    }
+
+    fn write_at(&self, owner: AccountNumber, key: &str, border: MessageId, now: Millis) -> Write {
+        let is_moved = self.box_name != INBOX;
         let settings = ConversationSettings {
             moved_to: is_moved.then(|| (self.box_name.to_owned(), border)),
             read: Some(ReadMark {
@@ -44,7 +59,7 @@ impl InboxState<'_> {
         Write::SetItem {
             owner,
             collection: CONVERSATION_SETTINGS.to_owned(),
-            key: peer.to_string(),
+            key: key.to_owned(),
             value: encode(&settings),
             limit_bytes: COLLECTION_BYTES,
         }

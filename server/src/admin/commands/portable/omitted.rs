@@ -16,7 +16,9 @@ impl Exporter<'_> {
     pub(super) async fn count_omitted_of(&mut self, account: &AccountInfo) -> Result<(), Refusal> {
         let (store, owner) = (self.admin.node.router.store(), account.number);
         let uploads = store.file_usage(Some(owner)).await?;
-        let conversations = store.items(owner, CONVERSATION_SETTINGS).await?;
+        let mut conversations = store.items(owner, CONVERSATION_SETTINGS).await?;
+        // An import stores defaults under the empty key.
+        conversations.retain(|(peer, _)| !peer.is_empty());
         let (archive_mode, ..) = account.archive.parts();
         self.omit("uploaded files", uploads.count);
         self.omit("inbox settings", conversations.len() as u64);
