@@ -1,0 +1,110 @@
+"""Damaged, unknown and unreachable MongooseIM sources."""
+import subprocess
+from dataclasses import replace
+
+import pytest
+from moving.mongooseim import content as c
+from moving.mongooseim import erlang, mnesia, sql
+from support.server import DOMAIN
+from support.waiting import TIMEOUT, eventually
+
+pytestmark = pytest.mark.long
+
+
+@pytest.fixture(params=["postgres", "mariadb"])
+def database(request):
+    return sql.create(request.getfixturevalue(request.param), sql.tables())
+
+
+def failure(target, source):
+    done = target.run_import("mongooseim", source, "--finish")
+    assert done.returncode == 1
+    return done.stdout + done.stderr
+
+
+def test_each_corrupt_row_is_reported_with_its_place(database, new_target, log_in):
+    corrupt = [b"", b"\x83\x50\0\0\1\0confidential", b"<message><body>confidential \xff</body></message>"]
+    sql.insert(database, {
+        "mam_message": [sql.MAM_COLUMNS, *(sql.from_romeo(10 + n, data) for n, data in enumerate(corrupt)),
+                        (c.row_id(1), 99, "I", "", "", "", b"<message/>", False)],
+        "users": ["username server password", ("two words", DOMAIN, "confidential")],
+        "vcard": ["server username vcard", (DOMAIN, "romeo", "<vCard")],
+        "muc_room_aff": ["room_id luser lserver resource aff", (1, "ghost", DOMAIN, "", 9)],
+        "pubsub_items": ["nidx itemid payload", (99, "orphan", "<item/>")],
+    })
+    database.execute("CREATE TABLE custom (n INT); CREATE TABLE unused (n INT); INSERT INTO custom VALUES (1)")
+    target = new_target(c.SETTINGS)
+    report = target.import_from("mongooseim", database.url, "--dry-run", status=1)
+    places = ["table custom", "user_id=99", "two words", "table vcard", "luser=ghost", "table pubsub_items",
+              *(f"id={c.row_id(10 + n)}" for n in range(len(corrupt)))]
+    assert [place for place in places if place not in str(report["losses"])] == []
+    assert sum(loss["count"] for loss in report["losses"]) == len(places)
+    assert "confidential" not in str(report)
+
+    target.import_from("mongooseim", database.url, "--finish", "--accept-losses")
+    juliet = log_in(target.start(), c.JULIET, c.PASSWORD)
+    assert juliet.mam(max=6).bodies[-1] == "last"
+    juliet.join(c.BALL, "Jule", "mask")
+
+
+def test_unknown_schema(database, new_target):
+    target = new_target(c.SETTINGS)
+    assert "not a MongooseIM" in failure(target, database.server.create_database().url)
+    database.execute("ALTER TABLE mam_message RENAME COLUMN message TO stanza")
+    assert "the table mam_message has no column message" in failure(target, database.url)
+
+
+@pytest.mark.parametrize(("password", "cause"), [("confidential", "failed to connect"), ("1/confidential", "percent-encoded")])
+def test_errors_omit_the_password(database, new_target, password, cause):
+    output = failure(new_target(), replace(database, password=password).url)
+    assert cause in output
+    assert "confidential" not in output
+
+
+def test_password_from_the_environment(database, new_target, monkeypatch):
+    target, url = new_target(c.SETTINGS), database.url.replace(f":{database.password}@", "@")
+    assert "failed to connect" in failure(target, url)
+    monkeypatch.setenv({"postgres": "PGPASSWORD", "mysql": "MYSQL_PWD"}[database.server.scheme], database.password)
+    target.import_from("mongooseim", url, "--dry-run")
+
+
+def test_table_that_the_user_may_not_read(postgres, new_target):
+    database = sql.create(postgres, sql.accounts())
+    url = database.read_only_url()
+    database.execute("CREATE TABLE vcard (username TEXT, server TEXT, vcard TEXT)")
+    assert "permission denied for table vcard" in failure(new_target(), url)
+
+
+def test_source_stops_midway(database, new_target, log_in):
+    server, target = database.server, new_target(c.SETTINGS)
+    lock, sessions = {
+        "postgres": ("BEGIN; LOCK offline_message; SELECT pg_sleep(60)", "SELECT query FROM pg_stat_activity"),
+        "mysql": ("LOCK TABLES offline_message WRITE; SELECT sleep(60)", "SHOW FULL PROCESSLIST"),
+    }[server.scheme]
+    with subprocess.Popen(server.client(database.name), stdin=subprocess.PIPE, text=True) as locker:
+        locker.stdin.write(lock)
+        locker.stdin.close()
+        eventually(lambda: "sleep(60)" in server.execute(sessions), "the lock")
+        command = target.import_command("mongooseim", database.url, "--finish")
+        with subprocess.Popen(command, stderr=subprocess.PIPE, text=True) as importer:
+            eventually(lambda: "offline_message" in server.execute(sessions), "the import to wait for the lock")
+            server.stop()
+            _, errors = importer.communicate(timeout=TIMEOUT)
+    server.start()
+    assert importer.returncode == 1
+    assert f"{database.name}, table " in errors
+
+    target.import_from("mongooseim", database.url, "--finish")
+    assert log_in(target.start(), c.ROMEO, c.PASSWORD).mam().ids == [c.archive_id(2)]
+
+
+def test_damaged_dump(tmp_path, new_target):
+    tables = mnesia.tables() | {"custom": ["key value", (1, 2)]}
+    tables["passwd"] += [((b"\xff", DOMAIN), "confidential"), (("odd", DOMAIN), 17)]
+    dump, target = erlang.dump(tmp_path / "dump", tables), new_target(c.SETTINGS)
+    losses = target.import_from("mongooseim", dump, "--dry-run", status=1)["losses"]
+    assert sum(loss["count"] for loss in losses) == 3
+    assert all(str(dump) in location for loss in losses for location in loss["locations"])
+
+    dump.write_bytes(dump.read_bytes()[:-20])
+    assert f"{dump}:" in failure(target, dump)
