@@ -1,6 +1,8 @@
 //! `[modules.muc]`, `[modules.muc_light]` and `[modules.inbox]`.
 
-use crate::{HostedService, Limit, ServiceDomain};
+use xmpp_core::BareJid;
+
+use crate::{General, HostedService, Limit, ServiceDomain, words};
 
 settings! {
     /// Multi-User Chat (MUC, XEP-0045).
@@ -22,6 +24,9 @@ settings! {
         /// Lock a new room until its owner configures it, sends a message to it or invites a user,
         /// for at most five minutes.
         now lock_new_rooms: bool = true;
+        /// The local accounts that may create rooms: "everybody" or "admins" (`general.admins`).
+        /// This key does not apply to MUC Light.
+        now creators: Creators = Creators::Everybody;
         /// The maximum number of rooms that an account may create per day, counted on each node.
         /// With 0, only the operator can create rooms.
         now rooms_per_day: u32 = 1_000, in 0..=10_000_000;
@@ -47,6 +52,21 @@ settings! {
         /// The rate limit for invitations, voice requests and membership requests of one account in
         /// one room. It is ten times as high for room admins and owners.
         now invitations_per_minute: u32 = 20, in 1..=100_000;
+    }
+}
+
+words! {
+    /// The local accounts that may create rooms or PubSub nodes.
+    pub enum Creators {
+        Everybody = "everybody",
+        Admins = "admins",
+    }
+}
+
+impl Creators {
+    /// Whether a local account is among them.
+    pub fn includes(self, account: &BareJid, general: &General) -> bool {
+        self == Creators::Everybody || general.admins.contains(account)
     }
 }
 

@@ -1,6 +1,6 @@
 //! `[modules.pep]` and `[modules.pubsub]`.
 
-use crate::{HostedService, Limit, ServiceDomain};
+use crate::{Creators, HostedService, Limit, ServiceDomain};
 
 settings! {
     /// Personal Eventing Protocol (PEP, XEP-0163): per-account PubSub nodes for encryption keys,
@@ -21,6 +21,9 @@ settings! {
         /// The domain of the service. In "PREFIX.@HOST@", @HOST@ stands for each served domain. A
         /// full name applies only to the first of `general.hosts`.
         restart domain: ServiceDomain = HostedService::Pubsub.default_domain();
+        /// The local accounts that may create nodes on the service: "everybody" or "admins"
+        /// (`general.admins`). This key does not apply to PEP.
+        now creators: Creators = Creators::Everybody;
         /// The maximum number of PubSub nodes per account: its PEP nodes and the nodes that it has
         /// created on the service.
         now nodes_per_account: u32 = 10_000, in 1..=1_000_000;

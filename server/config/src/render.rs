@@ -33,8 +33,9 @@ const REFERENCE_HEAD: &str = "\
 # Meerkat's configuration: every key with its default. Without a file, the server uses these values.
 #
 # The server reads the first of: `--config FILE`, MEERKAT_CONFIG, /member/meerkat.toml,
-# /etc/meerkat/meerkat.toml, and meerkat.toml in the data directory (which `meerkatctl setup` writes in a
-# container). Run `meerkat --check` to validate the configuration and print the effective values.
+# /etc/meerkat/meerkat.toml, meerkat.toml in the data directory (which `meerkatctl setup` writes in a
+# container), and /member/mongooseim.toml (which the server converts). Run `meerkat --check` to validate
+# the configuration and print the effective values.
 #
 # Environment variables override the file. MEERKAT__STORAGE__SQLITE__PATH sets storage.sqlite.path,
 # MEERKAT__STORAGE__SQLITE__PATH_FILE names a file that contains the value, and MEERKAT__LISTEN__C2S__0__PORT

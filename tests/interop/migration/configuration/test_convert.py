@@ -6,6 +6,7 @@ import tomllib
 from pathlib import Path
 
 import pytest
+from moving.client import PUBSUB, StanzaError
 from moving.target import MEERKATCTL
 
 MONGOOSEIM = """
@@ -75,3 +76,25 @@ def test_refused_conversion_prints_no_configuration(tmp_path):
         assert (done.returncode, done.stdout) == (1, "")
         assert f"{file}:2: modules.mod_domain_isolation" in done.stderr
     assert json.loads(run(MEERKATCTL, "config", "convert", "--json", file).stdout)["errors"]
+
+
+def test_only_admins_create_rooms_and_service_nodes(new_target, log_in):
+    restricted = {"creators": "admins"}
+    server = new_target({"general": {"admins": ["nurse@example.com"]}, "modules": {"muc": restricted, "pubsub": restricted}})
+    server.start()
+    for name in ("nurse", "juliet"):
+        server.ctl("account", "registerUser", "--domain", "example.com", "--username", name, "--password", "balcony")
+    nurse, juliet = (log_in(server, f"{name}@example.com", "balcony") for name in ("nurse", "juliet"))
+
+    for action in ("<create node='a'/>", "<publish node='b'><item><note xmlns='urn:example'/></item></publish>"):
+        request = f"<pubsub xmlns='{PUBSUB}'>{action}</pubsub>"
+        with pytest.raises(StanzaError):
+            juliet.set(request, "pubsub.example.com")
+        nurse.set(request, "pubsub.example.com")
+        juliet.set(request)
+    assert juliet.items("pubsub.example.com", "b")
+
+    with pytest.raises(StanzaError, match="not-allowed"):
+        juliet.join("hall@conference.example.com", "juliet")
+    nurse.join("hall@conference.example.com", "nurse")
+    juliet.set("<query xmlns='urn:xmpp:muclight:0#create'/>", "coven@muclight.example.com")

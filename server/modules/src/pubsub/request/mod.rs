@@ -276,9 +276,11 @@ impl Request {
         if let Some(node) = found.as_ref().filter(|node| node.exists()) {
             return Ok(node.clone());
         }
+        let creators = self.limits.creators;
+        let is_permitted = creators.includes(&creator, &self.pubsub.config.load().general);
         let account = match &self.owner {
             Some(owner) => Some(owner.clone()).filter(|owner| owner.jid == creator),
-            None if self.router.is_served(creator.domain()) => self
+            None if self.router.is_served(creator.domain()) && is_permitted => self
                 .router
                 .accounts()
                 .find(&creator)
