@@ -102,9 +102,11 @@ impl<'a> Rule<'a> {
         }
     }
 
-    pub fn convert_room_creation(&self, draft: &mut Draft) {
+    /// Converts a rule for creating the rooms or nodes of a module.
+    pub fn convert_creation(&self, module: &str, draft: &mut Draft) {
         if !self.allowed().includes_local() {
-            draft.restrict_room_creation(self.key);
+            draft.restrict_creation(module);
+            draft.note(self.key, &format!("changed: only `general.admins` have this right; see `modules.{module}.creators`"));
         }
     }
 }

@@ -158,6 +158,11 @@ impl Node {
         self.parse(Some)
     }
 
+    /// Reads one of `words`, for a key where a misspelling must not select a weaker default.
+    pub fn word(&self, words: &[&str]) -> Option<&str> {
+        self.parse(|text| words.contains(&text).then_some(text))
+    }
+
     /// Reads a number. `i64::MAX` stands for "unlimited".
     pub fn integer(&self) -> Option<i64> {
         self.parse(parse_integer)

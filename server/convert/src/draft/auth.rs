@@ -40,7 +40,7 @@ impl Draft {
                                    and set up `auth.directory` in the result",
                 );
             } else if backend(name) != chosen {
-                self.note(node, "lost: a domain has only one authentication backend");
+                self.note(node, "lost: a domain has only one authentication backend, so logins with this method fail");
             }
         }
         self.set_some("auth.directory", chosen);

@@ -59,6 +59,15 @@ impl Draft {
         }
     }
 
+    /// They also offer it over unencrypted WebSocket and BOSH, where a proxy often terminates TLS.
+    pub fn unencrypted_web_logins(&mut self) {
+        self.note_setting(
+            "listen.http",
+            "stricter: PLAIN needs TLS; a proxy that terminates it must be in `trusted_proxies`, \
+             and send X-Forwarded-Proto",
+        );
+    }
+
     pub fn proxy_protocol(&mut self, node: &Node) {
         if node.flag() {
             self.note(
@@ -135,16 +144,9 @@ impl Draft {
         );
     }
 
-    pub fn restrict_room_creation(&mut self, node: &Node) {
-        self.restrict("modules.muc.rooms_per_day", 0);
-        self.note(node, "stricter: room creation cannot be limited to some accounts, so only `meerkatctl` and the \
-                         admin API create rooms; remove `modules.muc.rooms_per_day` to let all accounts do so");
-    }
-
-    pub fn restrict_node_creation(&mut self, node: &Node) {
-        self.restrict("modules.pubsub.enabled", false);
-        self.note(node, "stricter: the creation of PubSub nodes cannot be limited to some accounts, so the service is \
-                         disabled (PEP is not); set `modules.pubsub.enabled` if all accounts may create nodes");
+    /// Lets only administrators create the rooms or nodes of a module.
+    pub fn restrict_creation(&mut self, module: &str) {
+        self.restrict(&format!("modules.{module}.creators"), "admins");
     }
 
     /// Checks that new PubSub nodes were no more restricted than with the access model `ours`.
@@ -208,18 +210,21 @@ impl Draft {
         }
     }
 
-    /// Converts a STUN or TURN server (XEP-0215) of MongooseIM or ejabberd.
-    pub fn external_service(&mut self, service: &Node, secret: Option<&str>) {
+    /// Converts a STUN or TURN server (XEP-0215). Its own host and port override `defaults`.
+    pub fn external_service(&mut self, service: &Node, defaults: Entry) {
         let kind = service.get("type").text().unwrap_or("stun");
         if !matches!(kind, "stun" | "stuns" | "turn" | "turns") {
             return self.note(service, "lost: only STUN and TURN services are supported");
         }
-        let entry = Entry::default()
+        self.note(
+            service.get("password"),
+            "action needed: static TURN credentials are not supported; set the service's `secret`",
+        );
+        let entry = defaults
             .with("kind", kind)
             .with_some("host", service.get("host").text())
             .with_some("port", service.get("port").integer())
-            .with_some("transport", service.get("transport").text())
-            .with_some("secret", secret);
+            .with_some("transport", service.get("transport").text());
         self.push("modules.external_services.services", entry);
     }
 

@@ -13,6 +13,8 @@ use crate::unread::is_listed;
 const PER_DOMAIN: &str = "auth.directory auth.mechanisms auth.downgrade_protection modules.mam.retention_days modules.*.domain";
 /// Keys for which one domain's value could grant access to another domain.
 const MUST_AGREE: &str = "auth.directory auth.ldap.* auth.http.* auth.jwt.* s2s.policy s2s.remote modules.filter.url webhook";
+/// Keys for which a lower value would delete data earlier, or reject what a domain's users could do.
+const TAKE_HIGHEST: &str = "limits.* c2s.resume_seconds modules.upload.* modules.muc.occupants";
 
 /// The values of one key, with their domains.
 type HostValues<'a> = Vec<(Option<&'a str>, Value)>;
@@ -71,6 +73,12 @@ impl Draft {
             self.refuse_difference(key);
         } else if values.len() > 1 && !is_listed("tls.certificates *_paths *.aliases", key) {
             let preferred = Some(preferred_value(key)).filter(|value| values.contains(value));
+            let highest = values
+                .iter()
+                .filter_map(Value::as_integer)
+                .max()
+                .filter(|_| is_listed(TAKE_HIGHEST, key));
+            let preferred = preferred.or(highest.map(Value::from));
             values = vec![preferred.unwrap_or_else(|| values[0].clone())];
             self.note_setting(
                 key,

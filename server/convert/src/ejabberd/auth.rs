@@ -58,7 +58,11 @@ fn password_types<'a>(host: &Host<'a>) -> Vec<&'a str> {
 
 fn convert_ldap(host: &Host<'_>, draft: &mut Draft) {
     let option = |name: &str| host.option(&format!("ldap_{name}"));
-    let encryption = option("encrypt").text();
+    let encryption = option("encrypt").word(&["none", "tls", "starttls"]);
+    let verifies = matches!(option("tls_verify").text(), Some("hard" | "true"));
+    if matches!(encryption, Some("tls" | "starttls")) && !verifies {
+        draft.note_setting("auth.ldap.ca", "stricter: logins fail unless the LDAP server's certificate is trusted and matches its name");
+    }
     let servers = [
         option("servers").texts_or(&["localhost"]),
         option("backups").texts(),

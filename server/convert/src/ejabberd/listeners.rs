@@ -7,6 +7,8 @@ use crate::tree::Node;
 pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
     draft.enable("bosh", false);
     draft.enable("websocket", false);
+    // Meerkat serves both on every HTTP listener, also on one that was only for ACME or uploads.
+    draft.set("modules.websocket.require_tls", true);
     let mut components = Vec::new();
     for listener in host.root.get("listen").items() {
         draft.proxy_protocol(listener.get("use_proxy_protocol"));
@@ -182,9 +184,18 @@ fn convert_http(host: &Host<'_>, listener: &Node, draft: &mut Draft) {
             "accept clients without a certificate",
         );
     }
-    let mut serves_clients = false;
+    let mut has_sessions = listener.get("http_bind").flag() && draft.enable("bosh", true);
+    let mut serves_clients = has_sessions;
     for handler in pairs(listener.get("request_handlers")) {
         serves_clients |= convert_handler(handler, draft);
+        has_sessions |= matches!(
+            handler.text(),
+            Some("mod_bosh" | "mod_http_bind" | "ejabberd_http_ws")
+        );
+    }
+    if has_sessions && !listener.get("tls").flag() {
+        draft.set("modules.websocket.require_tls", false);
+        draft.unencrypted_web_logins();
     }
     if serves_clients {
         draft.push("listen.http", entry);
@@ -194,7 +205,7 @@ fn convert_http(host: &Host<'_>, listener: &Node, draft: &mut Draft) {
 /// Returns whether the handler needs an HTTP listener.
 fn convert_handler(handler: &Node, draft: &mut Draft) -> bool {
     match handler.text().unwrap_or_default() {
-        "mod_bosh" => draft.http_path("bosh", &handler.name, handler),
+        "mod_bosh" | "mod_http_bind" => draft.http_path("bosh", &handler.name, handler),
         "ejabberd_http_ws" => draft.http_path("websocket", &handler.name, handler),
         "mod_conversejs" => draft.note(handler, "changed: the web client is at /"),
         "mod_http_upload" | "mod_host_meta" | "mod_invites" | "ejabberd_acme"

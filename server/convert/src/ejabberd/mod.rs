@@ -21,7 +21,7 @@ const UNREAD: UnreadKeys = UnreadKeys {
     irrelevant: "*db_type default_db default_ram_db *use_cache *cache_size *cache_missed *cache_life_time *queue_type \
         queue_dir max_fsm_queue oom_* net_ticktime rpc_timeout log_rotate_* log_burst_* sql_* *_sql_schema redis_* *dhfile \
         *ciphers *protocol_options iqdisc language versioning store_current_id assume_mam_usage resend_on_timeout \
-        custom_headers file_mode dir_mode s2s_use_starttls ca_file oauth_access",
+        custom_headers file_mode dir_mode ca_file oauth_access",
     restrictive: "ldap_dn_filter jwt_auth_only_rule mod_filter regexp_room_id",
 };
 
@@ -141,7 +141,9 @@ impl<'a> Host<'a> {
                 "stricter: dialback is disabled; allow it for single domains in [[s2s.remote]]",
             );
         }
-        let allowed = if dialback.visit() && is_unrestricted {
+        // With this deprecated value, ejabberd unloads the dialback module.
+        let needs_certificate = self.option("s2s_use_starttls").text() == Some("required_trusted");
+        let allowed = if dialback.visit() && is_unrestricted && !needs_certificate {
             "dialback"
         } else {
             "verified"

@@ -2,11 +2,11 @@
 
 use super::Host;
 use crate::access::convert_registration;
-use crate::draft::Draft;
+use crate::draft::{Draft, Entry};
 use crate::tree::ABSENT;
 
 /// Modules whose features Meerkat always has, or that a listener enables.
-const BUILT_IN: [&str; 18] = [
+const BUILT_IN: [&str; 19] = [
     "mod_adhoc",
     "mod_adhoc_api",
     "mod_admin_extra",
@@ -22,6 +22,7 @@ const BUILT_IN: [&str; 18] = [
     "mod_muc_occupantid",
     "mod_push_keepalive",
     "mod_roster",
+    "mod_s2s_bidi",
     "mod_scram_upgrade",
     "mod_stun_disco",
     "mod_vcard_xupdate",
@@ -245,9 +246,7 @@ fn convert_discovery(host: &Host<'_>, draft: &mut Draft) {
             .text()
             .is_some_and(|kind| kind.starts_with("turn"));
         let is_restricted = service.get("restricted").boolean().unwrap_or(is_relay);
-        draft.external_service(
-            service,
-            module.get("secret").text().filter(|_| is_restricted),
-        );
+        let secret = module.get("secret").text().filter(|_| is_restricted);
+        draft.external_service(service, Entry::default().with_some("secret", secret));
     }
 }

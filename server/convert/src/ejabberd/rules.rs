@@ -75,10 +75,15 @@ impl<'a> Host<'a> {
         if name == "all" {
             return vec![Audience::Everyone];
         }
-        self.acl_patterns(name)
-            .into_iter()
+        let patterns = self.acl_patterns(name).into_iter();
+        let mut audiences: Vec<_> = patterns
             .flat_map(|pattern| self.audiences(pattern))
-            .collect()
+            .collect();
+        let is_named = |domain: &&str| audiences.contains(&Audience::Domain((*domain).to_owned()));
+        if self.domains.iter().all(is_named) {
+            audiences.push(Audience::Local);
+        }
+        audiences
     }
 
     fn audiences(&self, pattern: &Node) -> Vec<Audience> {

@@ -48,7 +48,7 @@ fn convert_muc(host: &Host<'_>, module: &Node, draft: &mut Draft) {
     ]
     .map(|name| host.access_rule(module.get(name), "all"));
     access.require_everyone("join rooms", draft);
-    create.convert_room_creation(draft);
+    create.convert_creation("muc", draft);
     if create.allowed().includes_local() {
         persistent.require_local("create persistent rooms", draft);
         archive.require_local("enable the archives of their rooms", draft);
@@ -75,10 +75,8 @@ fn convert_muc(host: &Host<'_>, module: &Node, draft: &mut Draft) {
 }
 
 fn convert_pubsub(host: &Host<'_>, module: &Node, draft: &mut Draft) {
-    let creation = host.access_rule(module.get("access_createnode"), "all");
-    if !creation.allowed().includes_local() {
-        draft.restrict_node_creation(creation.key);
-    }
+    host.access_rule(module.get("access_createnode"), "all")
+        .convert_creation("pubsub", draft);
     draft.node_defaults(module.get("default_node_config"), "open");
     for node in pairs(module.get("force_node_config")) {
         let is_private_here = matches!(

@@ -2,20 +2,22 @@
 //! ejabberd accepts, and expand aliases without a limit.
 
 use std::collections::HashMap;
+use std::ops::Range;
 use std::path::Path;
 use std::str::Chars;
 use std::sync::Arc;
 
 use yaml_rust2::parser::{Event, Parser};
-use yaml_rust2::scanner::TScalarStyle;
+use yaml_rust2::scanner::{Scanner, TScalarStyle};
 
 use crate::tree::{Budget, Content, Node};
 use crate::{ConvertError, Position};
 
 /// Returns the top-level options.
 pub fn parse(text: &str, file: &Path, budget: &mut Budget) -> Result<Vec<Node>, ConvertError> {
+    let text = indent_quoted_scalars(text, file, budget)?;
     let mut builder = TreeBuilder {
-        parser: Parser::new_from_str(text),
+        parser: Parser::new_from_str(&text),
         file: file.into(),
         anchors: HashMap::new(),
         budget,
@@ -32,6 +34,66 @@ pub fn parse(text: &str, file: &Path, budget: &mut Budget) -> Result<Vec<Node>, 
         }
     }
     Ok(options)
+}
+
+/// ejabberd's parser accepts a quoted scalar whose further lines are not indented, as is common for
+/// welcome messages. Indenting them does not change the value (YAML 1.2 section 6.5).
+fn indent_quoted_scalars(
+    text: &str,
+    file: &Path,
+    budget: &mut Budget,
+) -> Result<String, ConvertError> {
+    let mut text = text.to_owned();
+    loop {
+        let mut scanner = Scanner::new(text.chars());
+        scanner.by_ref().for_each(drop);
+        let error = scanner
+            .get_error()
+            .filter(|error| error.info() == "invalid indentation in quoted scalar");
+        let Some(start) = error.map(|error| *error.marker()) else {
+            return Ok(text);
+        };
+        let Some(range) = quoted_range(&text, start.line(), start.col()) else {
+            return Ok(text);
+        };
+        let line_break = format!("\n{}", " ".repeat(start.col() + 1));
+        let scalar = &text[range.clone()];
+        let added = scalar.lines().count().saturating_mul(line_break.len());
+        // Charging each pass for the whole text also limits their number.
+        let at = Position {
+            file: file.into(),
+            line: start.line(),
+        };
+        budget.charge(text.len().saturating_add(added), 0, &at)?;
+        let indented = scalar.replace('\n', &line_break);
+        text.replace_range(range, &indented);
+    }
+}
+
+/// Returns the bytes of the quoted scalar that starts at a position, if it has several lines.
+fn quoted_range(text: &str, line: usize, column: usize) -> Option<Range<usize>> {
+    let offset: usize = text
+        .split_inclusive('\n')
+        .take(line.saturating_sub(1))
+        .map(str::len)
+        .sum();
+    let mut chars = text[offset..].char_indices().skip(column).peekable();
+    let (start, quote) = chars
+        .next()
+        .filter(|(_, char)| matches!(char, '"' | '\''))?;
+    loop {
+        let (end, char) = chars.next()?;
+        let is_escape = match quote {
+            '"' => char == '\\',
+            _ => char == quote && chars.peek().is_some_and(|(_, next)| *next == quote),
+        };
+        if is_escape {
+            chars.next();
+        } else if char == quote {
+            let range = offset + start..offset + end;
+            return text[range.clone()].contains('\n').then_some(range);
+        }
+    }
 }
 
 struct TreeBuilder<'a> {

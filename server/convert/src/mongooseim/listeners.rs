@@ -1,5 +1,7 @@
 //! `[listen]`, with the certificates and the HTTP handlers.
 
+use std::collections::HashMap;
+
 use super::Host;
 use crate::access::Audience;
 use crate::draft::{Draft, Entry};
@@ -20,7 +22,8 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
             "starttls"
         };
         convert_certificate(host, tls, draft);
-        draft.ignore(tls.get("verify_mode"));
+        // It selects the federation policy.
+        tls.get("verify_mode").consume();
         draft.push("listen.s2s", address(listener).with("tls", mode));
         draft.raise(
             "s2s.stanza_bytes",
@@ -110,16 +113,21 @@ fn max_connections(options: &Node) -> Option<i64> {
         .filter(|count| *count != i64::MAX)
 }
 
+/// The default mode is "peer" since version 5.1. A file does not show its version, so a CA is taken
+/// as the sign that certificates are expected.
+pub(super) fn verifies_peers(tls: &Node) -> bool {
+    let mode = tls.get("verify_mode").text();
+    mode.map_or(tls.get("cacertfile").is_set(), |mode| mode != "none")
+        || tls.get("verify_peer").flag()
+}
+
 fn convert_tls(host: &Host<'_>, tls: &Node, draft: &mut Draft) {
     convert_certificate(host, tls, draft);
-    // The default is "peer" since version 5.1, but it cannot accept anyone without a CA.
     let mode = tls.get("verify_mode");
-    let verifies = mode
-        .text()
-        .map_or(tls.get("cacertfile").is_set(), |mode| mode != "none");
-    if tls.get("disconnect_on_failure").boolean().unwrap_or(true)
-        && (verifies || tls.get("verify_peer").flag())
-    {
+    if tls.is_set() && !mode.is_set() {
+        draft.note_setting("listen", "changed: client certificates are not verified, although `verify_mode` defaults to \"peer\"");
+    }
+    if tls.get("disconnect_on_failure").boolean().unwrap_or(true) && verifies_peers(tls) {
         draft.refuse(
             mode.or(tls),
             "Meerkat cannot require client certificates: set `verify_mode` to \"none\", \
@@ -203,6 +211,9 @@ fn convert_http(host: &Host<'_>, listener: &Node, draft: &mut Draft) {
                     handler,
                 );
             }
+        }
+        if !listener.get("tls").is_set() {
+            draft.unencrypted_web_logins();
         }
         draft.push("listen.http", entry);
         [apis, metrics].concat()
@@ -291,13 +302,18 @@ fn convert_admin_users(listeners: &[Node], draft: &mut Draft) {
     let has_exposed_api = listeners.iter().any(|listener| {
         is_exposed(listener) && api_handlers(listener).into_iter().any(is_global_admin)
     });
-    for handler in listeners.iter().flat_map(api_handlers) {
+    let mut passwords = HashMap::new();
+    // MongooseIM ignores the credentials of the other endpoints.
+    let apis = listeners.iter().flat_map(api_handlers);
+    for handler in apis.filter(|handler| is_global_admin(handler)) {
         let node = handler.get("password");
         let (Some(name), Some(password)) = (handler.get("username").text(), node.text()) else {
             continue;
         };
         if has_exposed_api && meerkat_config::is_well_known(password) {
             draft.note(node, "stricter: a well-known password is not accepted for an exposed admin API; change it");
+        } else if *passwords.entry(name).or_insert(password) != password {
+            draft.note(node, "action needed: an admin user has one password on all listeners; give this one another `username`");
         } else {
             draft.push(
                 "admin.users",

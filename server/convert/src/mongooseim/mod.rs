@@ -121,6 +121,11 @@ impl<'a> Host<'a> {
         let outgoing = s2s.get("outgoing");
         let verifies =
             outgoing.get("tls").visit() && outgoing.get("tls.verify_mode").text() != Some("none");
+        let listeners = self.root.get("listen.s2s").items().iter();
+        let mut incoming = listeners.map(|listener| listener.get("tls"));
+        let verifying = incoming.find(|tls| listeners::verifies_peers(tls));
+        self.convert_ca(verifying.unwrap_or(&ABSENT), "s2s.ca", draft);
+        let verifies = verifies || verifying.is_some();
         let policy = |node: &Node| match node.text() {
             None | Some("allow") if verifies => "verified",
             None | Some("allow") => "dialback",

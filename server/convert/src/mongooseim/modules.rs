@@ -2,7 +2,7 @@
 
 use super::Host;
 use crate::access::{Audience, Rule, convert_registration};
-use crate::draft::Draft;
+use crate::draft::{Draft, Entry};
 use crate::tree::ABSENT;
 
 /// Modules whose features Meerkat always has.
@@ -108,7 +108,8 @@ fn convert_options(host: &Host<'_>, draft: &mut Draft) {
         );
     }
     for service in option("mod_extdisco.service").items() {
-        draft.external_service(service, service.get("secret").text());
+        let secret = service.get("secret").text();
+        draft.external_service(service, Entry::default().with_some("secret", secret));
     }
 }
 
@@ -211,7 +212,7 @@ fn convert_muc(host: &Host<'_>, draft: &mut Draft) {
     );
     let rule = |name| host.rule(module.get(name), "all");
     rule("access").require_everyone("join rooms", draft);
-    rule("access_create").convert_room_creation(draft);
+    rule("access_create").convert_creation("muc", draft);
     if rule("access_create").allowed().includes_local() {
         rule("access_persistent").require_local("create persistent rooms", draft);
     }
@@ -290,8 +291,6 @@ fn convert_pubsub(host: &Host<'_>, draft: &mut Draft) {
         host.name,
     );
     draft.node_defaults(old.get("default_node_config"), "open");
-    let creation = host.rule(old.get("access_createnode"), "all");
-    if !creation.allowed().includes_local() {
-        draft.restrict_node_creation(creation.key);
-    }
+    host.rule(old.get("access_createnode"), "all")
+        .convert_creation("pubsub", draft);
 }

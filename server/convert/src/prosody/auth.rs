@@ -116,6 +116,9 @@ fn convert_register(host: &Host<'_>, draft: &mut Draft) {
     if draft.enable("register", is_allowed && !is_invite_only && !is_redirected) {
         convert_registration(&[networks], draft);
     }
+    if host.has("block_registrations") {
+        convert_reserved_names(host, is_allowed || has_invites, draft);
+    }
     let period = host
         .option("registration_throttle_period")
         .or(host.option("min_seconds_between_registrations"));
@@ -136,6 +139,20 @@ fn convert_register(host: &Host<'_>, draft: &mut Draft) {
                 "lost: variables are not supported",
             ),
         }
+    }
+}
+
+/// Reserved names restrict nothing while no user can register.
+fn convert_reserved_names(host: &Host<'_>, can_register: bool, draft: &mut Draft) {
+    for name in ["users", "matching", "require"] {
+        draft.ignore(host.option(&format!("block_registrations_{name}")));
+    }
+    if can_register {
+        let path = "modules_enabled.block_registrations";
+        draft.refuse_rule(
+            host.own.get(path).or(host.root.get(path)),
+            "let users register any name",
+        );
     }
 }
 

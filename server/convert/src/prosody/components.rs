@@ -81,15 +81,22 @@ pub(super) fn convert_services(
 
 fn convert_muc(host: &Host<'_>, muc: &Host<'_>, draft: &mut Draft) {
     let creation = muc.option("restrict_room_creation");
-    if !matches!(creation.text(), None | Some("false" | "local")) {
-        draft.restrict_room_creation(creation);
+    let is_restricted = !matches!(creation.text(), None | Some("false" | "local"));
+    if is_restricted {
+        draft.restrict_creation("muc");
     }
     for name in ["muc_room_allow_public", "muc_room_allow_persistent"] {
-        if muc.option(name).boolean() == Some(false) {
-            draft.refuse_rule(muc.option(name), "let room owners choose");
+        let option = muc.option(name);
+        match option.boolean() {
+            Some(false) if is_restricted => draft.note(
+                option,
+                "changed: the owners whom an admin appoints can also choose this",
+            ),
+            Some(false) => draft.refuse_rule(option, "let room owners choose"),
+            _ => {}
         }
     }
-    muc.has("vcard_muc");
+    muc.has_any(&["vcard_muc", "muc_moderation"]);
     draft.closed_room_default(muc.option("muc_room_default_members_only"));
     draft.set(
         "modules.muc.public",
@@ -133,13 +140,8 @@ fn convert_room_archive(host: &Host<'_>, mut days: i64, draft: &mut Draft) {
 }
 
 /// Prosody lets only administrators create nodes.
-fn convert_pubsub(_: &Host<'_>, pubsub: &Host<'_>, draft: &mut Draft) {
-    draft.restrict_node_creation(
-        pubsub
-            .own
-            .get("component_module")
-            .or(pubsub.option("modules_enabled").child("pubsub")),
-    );
+fn convert_pubsub(_: &Host<'_>, _: &Host<'_>, draft: &mut Draft) {
+    draft.restrict_creation("pubsub");
 }
 
 fn convert_upload(host: &Host<'_>, upload: &Host<'_>, draft: &mut Draft) {

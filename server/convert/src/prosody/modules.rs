@@ -4,7 +4,7 @@ use super::Host;
 use crate::draft::{Draft, Entry};
 
 /// Modules whose features Meerkat always has.
-const BUILT_IN: [&str; 16] = [
+const BUILT_IN: [&str; 17] = [
     "account_activity",
     "adhoc",
     "admin_adhoc",
@@ -17,6 +17,7 @@ const BUILT_IN: [&str; 16] = [
     "offline",
     "roster",
     "s2s",
+    "s2s_bidi",
     "saslauth",
     "server_contact_info",
     "tls",
@@ -70,8 +71,13 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
     }
     convert_archive(host, draft);
     convert_web(host, draft);
-    if host.has("turn_external") {
-        convert_turn(host, draft);
+    for module in ["turn_external", "turncredentials"] {
+        if host.has(module) {
+            convert_turn(host, module, draft);
+        }
+    }
+    if host.has_any(&["external_services", "turn_external"]) {
+        convert_external_services(host, draft);
     }
 }
 
@@ -135,11 +141,28 @@ fn convert_web(host: &Host<'_>, draft: &mut Draft) {
     );
 }
 
-fn convert_turn(host: &Host<'_>, draft: &mut Draft) {
-    let option = |name: &str| host.option(&format!("turn_external_{name}"));
+fn convert_external_services(host: &Host<'_>, draft: &mut Draft) {
+    let option = |name: &str| host.option(&format!("external_service_{name}"));
+    for service in host.option("external_services").items() {
+        let secret = match service.get("secret").text() {
+            Some("true") => option("secret").text(),
+            Some("false") => None,
+            own => own,
+        };
+        let defaults = Entry::default()
+            .with("host", option("host").text().unwrap_or(host.name()))
+            .with_some("port", option("port").integer())
+            .with_some("secret", secret);
+        draft.ignore(service.get("algorithm"));
+        draft.external_service(service, defaults);
+    }
+}
+
+fn convert_turn(host: &Host<'_>, module: &str, draft: &mut Draft) {
+    let option = |name: &str| host.option(&format!("{module}_{name}"));
     let port = option("port").integer().unwrap_or(3478);
     let mut services = vec![("stun", "udp", port), ("turn", "udp", port)];
-    if option("tcp").flag() {
+    if option("tcp").flag() || module == "turncredentials" {
         services.extend([("stun", "tcp", port), ("turn", "tcp", port)]);
     }
     services.extend(

@@ -57,6 +57,14 @@ fn convert_listeners(global: &Host<'_>, all: &[Host<'_>], draft: &mut Draft) {
             .boolean()
             == Some(false)
     });
+    let is_behind_proxy = hosts().any(|host| {
+        host.option("consider_bosh_secure").flag()
+            || host.option("consider_websocket_secure").flag()
+    });
+    draft.set(
+        "modules.websocket.require_tls",
+        !is_tls_optional && !is_behind_proxy,
+    );
     for (service, default_port, kind, mut tls) in SERVICES {
         let is_used = match kind {
             "component" => all.iter().any(|host| host.has("component")),
@@ -175,11 +183,9 @@ fn convert_certificates(host: &Host<'_>, directory: &Path, draft: &mut Draft) {
         }
     }
     let folder = directory.join(host.option("certificates").text().unwrap_or("certs"));
-    let mut files: Vec<_> = host
-        .option("certificate")
-        .text()
-        .map(|file| directory.join(file))
+    let mut files: Vec<_> = ["certificate", "https_certificate"]
         .into_iter()
+        .filter_map(|name| Some(directory.join(host.option(name).text()?)))
         .collect();
     // The global section finds the certificates whose files are not named after a host.
     let name = if host.own.is_set() { host.name() } else { "*" };

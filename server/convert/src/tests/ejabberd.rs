@@ -34,7 +34,7 @@ modules:
          auth.mechanisms = ['SCRAM-SHA-1-PLUS', 'SCRAM-SHA-1', 'PLAIN']
          modules.websocket.extra_paths = ['/socket']
          modules.mam.default = 'never'
-         modules.muc = {domain = 'rooms.@HOST@', rooms_per_day = 0}
+         modules.muc = {domain = 'rooms.@HOST@', creators = 'admins'}
          modules.upload = {expire_after_days = 'none', former_paths = ['/up/a.example', '/up/b.example']}",
     );
 }
@@ -101,6 +101,10 @@ fn restrictions_without_a_counterpart_are_errors() {
             "ip_access",
         ),
         ("modules: {mod_block_strangers: {}}", "mod_block_strangers"),
+        (
+            "auth_method: ldap\nldap_encrypt: TLS",
+            "ldap_encrypt: the value is not valid",
+        ),
         ("auth_method: [pam, anonymous]", "auth_method[0]"),
         (
             "auth_method: ldap\nldap_base: o=a\nhost_config: {b.example: {ldap_base: o=b}}",
@@ -109,4 +113,49 @@ fn restrictions_without_a_counterpart_are_errors() {
     ] {
         assert_refused(&with(more), expected);
     }
+}
+
+#[test]
+fn acl_with_all_domains_is_local() {
+    let with_servers = |servers: &str| {
+        with(&format!(
+            "acl: {{here: {{server: [{servers}]}}}}\nmodules: {{mod_http_upload: {{access: {{allow: here}}}}}}"
+        ))
+    };
+    convert(&with_servers("a.example, b.example")).unwrap();
+    assert_refused(&with_servers("a.example"), "mod_http_upload.access");
+}
+
+#[test]
+fn tls_requirements_are_kept() {
+    let result = convert(
+        "hosts: [a.example]
+s2s_use_starttls: required_trusted
+modules: {mod_s2s_dialback: {}}
+listen:
+  - {module: ejabberd_http, port: 80, request_handlers: {/acme: ejabberd_acme}}
+  - {module: ejabberd_http, port: 443, tls: true, http_bind: true}",
+    );
+    result.unwrap().assert_sets(
+        "s2s.policy = 'verified'
+         modules = {bosh.enabled = true, websocket.require_tls = true}",
+    );
+}
+
+#[test]
+fn causes_of_failing_logins_are_noted() {
+    let result = convert(&with(
+        "auth_method: ldap\nldap_base: o=a\nldap_encrypt: tls",
+    ))
+    .unwrap();
+    result.assert_sets("modules.websocket.require_tls = false");
+    result.assert_notes("auth.ldap.ca: stricter");
+    result.assert_notes("listen.http: stricter");
+}
+
+#[test]
+fn quoted_scalar_may_continue_without_indentation() {
+    let result = convert(&with("modules:\n  mod_register:\n    welcome_message:\n      subject: 'It''s\nus'\n      body: \"Ça \\\"va\\\"\nbien\"")).unwrap();
+    result.assert_sets("modules.register.welcome_message = 'Ça \"va\" bien'");
+    assert_refused(&with("acme:\n  contact: \"open\nend"), "old:15: not YAML");
 }

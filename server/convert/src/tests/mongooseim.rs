@@ -141,3 +141,28 @@ fn pools_become_urls() {
          modules.push.aliases = ['wake.@HOST@']",
     );
 }
+
+#[test]
+fn only_admin_endpoints_define_admin_users() {
+    let result = convert(&with("[[listen.http]]\nport = 8088
+         handlers.mongoose_admin_api = [{username = 'ops', password = 'the first'}]
+         [[listen.http]]\nport = 8089
+         handlers.mongoose_admin_api = [{username = 'ops', password = 'the second'}]
+         [[listen.http]]\nport = 5561
+         handlers.mongoose_graphql_handler = [{schema_endpoint = 'user', username = 'app', password = 'the third'}]")).unwrap();
+    result.assert_sets("admin.users = [{name = 'ops', password = 'the first'}]");
+    result.assert_notes("listen.http[1].handlers.mongoose_admin_api[0].password: action needed");
+}
+
+#[test]
+fn verifying_s2s_listener_rules_out_dialback() {
+    convert(BASE)
+        .unwrap()
+        .assert_sets("s2s.policy = 'dialback'");
+    let result = convert(&with(
+        "[[listen.s2s]]\nport = 5270\ntls = {verify_mode = 'peer', cacertfile = '/partners.pem'}",
+    ));
+    result
+        .unwrap()
+        .assert_sets("s2s = {policy = 'verified', ca = '/partners.pem'}");
+}

@@ -68,7 +68,16 @@ fn implicit_restrictions_are_kept() {
         ),
         (
             "Component 'news.a.example' 'pubsub'",
-            "modules.pubsub.enabled = false",
+            "modules.pubsub = {enabled = true, creators = 'admins'}",
+        ),
+        (
+            "Component 'c.a.example' 'muc' {restrict_room_creation = true, muc_room_allow_public = false}",
+            "modules.muc.creators = 'admins'",
+        ),
+        ("", "modules.websocket.require_tls = true"),
+        (
+            "consider_bosh_secure = true",
+            "modules.websocket.require_tls = false",
         ),
     ] {
         convert(&with(&format!("allow_registration = true\n{more}")))
@@ -114,4 +123,36 @@ fn code_and_restrictions_are_errors() {
     ] {
         assert_refused(&with(more), expected);
     }
+}
+
+#[test]
+fn reserved_names_matter_only_with_registration() {
+    let closed =
+        with("modules_enabled = {'block_registrations'}; block_registrations_users = {'root'}");
+    convert(&closed).unwrap();
+    assert_refused(
+        &format!("allow_registration = true\n{closed}"),
+        "block_registrations: Meerkat cannot",
+    );
+}
+
+#[test]
+fn external_services_get_the_shared_defaults() {
+    let result = convert(&with(
+        "modules_enabled = {'external_services'}; external_service_secret = 'shared'
+         external_services = {{type = 'stun'}, {type = 'turn', host = 't.example', secret = true}}",
+    ));
+    result.unwrap().assert_sets("modules.external_services.services = [{host = 'a.example'}, {host = 't.example', secret = 'shared'}]");
+}
+
+#[test]
+fn uploads_get_the_longest_expiry_of_all_domains() {
+    let result = convert(&with(
+        "Component 'up.a.example' 'http_file_share'
+         VirtualHost 'b.example'
+         Component 'up.b.example' 'http_file_share' {http_file_share_expires_after = '90d'}",
+    ));
+    result
+        .unwrap()
+        .assert_sets("modules.upload.expire_after_days = 90");
 }
