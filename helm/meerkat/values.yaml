@@ -71,8 +71,9 @@ service:
     # Create the LoadBalancer Service NAME-lb, to which clients connect.
     enabled: true
     # The exposed ports: any of 5222 (STARTTLS), 5223 (direct TLS), 5269 and 5270 (federation), 5280 (HTTP) and 5443 (HTTPS).
-    # A mongooseim.toml may also listen on 5285 (HTTPS), 5541 and 5561 (GraphQL).
-    ports: [5222]
+    # A mongooseim.toml may also listen on 5285 (HTTPS), 5541 and 5561 (GraphQL). Empty: 5222, and those ports of
+    # MongooseIM's chart on which a mongooseim.toml listens.
+    ports: []
     # Local preserves the clients' addresses, to which several limits apply. Cluster replaces them with Kubernetes node addresses.
     externalTrafficPolicy: Local
   admin:

@@ -21,6 +21,37 @@
 {{- end -}}
 {{- end }}
 
+{{/* Those of the ports on which a mongooseim.toml listens, as a JSON list: (list ROOT PORT...). */}}
+{{- define "meerkat.mongooseimPorts" -}}
+{{- $ports := list -}}
+{{- if include "meerkat.hasMongooseimConfig" (first .) -}}
+{{- $config := include "meerkat.config" (first .) -}}
+{{- /* The `port` of outgoing federation is not a listener. */ -}}
+{{- $config = regexReplaceAll `s2s\.outgoing\][^\[]*|outgoing\.port` $config "" -}}
+{{- range rest . -}}
+{{- if regexMatch (printf `(?m)^[^#\n]*\bport\s*=\s*%d\b` .) $config }}{{ $ports = append $ports . }}{{ end -}}
+{{- end -}}
+{{- end -}}
+{{- toJson $ports -}}
+{{- end }}
+
+{{/* The load balancer's ports as a JSON list. As in MongooseIM's chart, they never include the admin API or the metrics. */}}
+{{- define "meerkat.loadBalancerPorts" -}}
+{{- $former := include "meerkat.mongooseimPorts" (list . 5223 5269 5280 5285 5541 5561) | fromJsonArray -}}
+{{- .Values.service.lb.ports | default (prepend $former 5222) | toJson -}}
+{{- end }}
+
+{{/* `resources`. MongooseIM's chart has no default limit, so its values may request more memory than ours, which Kubernetes rejects. */}}
+{{- define "meerkat.resources" -}}
+{{- $resources := deepCopy (.Values.resources | default dict) -}}
+{{- $request := toString ($resources.requests).memory -}}
+{{- $unit := get (dict "M" 1e6 "G" 1e9 "Mi" 1048576 "Gi" 1073741824) (regexFind `[A-Za-z]+$` $request) -}}
+{{- if and $unit (eq (toString ($resources.limits).memory) "2Gi") (gt (mulf (regexFind `^[\d.]+` $request) $unit) 2147483648.0) -}}
+{{- $_ := set $resources.limits "memory" $request -}}
+{{- end -}}
+{{- toYaml $resources -}}
+{{- end }}
+
 {{/* `rdbms.host`. With Mnesia, MongooseIM's chart ignores `rdbms`, for which it has sample values. */}}
 {{- define "meerkat.databaseHost" -}}
 {{- if ne (toString .Values.persistentDatabase) "mnesia" }}{{ .Values.rdbms.host | default "" }}{{ end -}}
@@ -82,6 +113,10 @@ WARNING: volatileDatabase is ignored: the nodes replicate their sessions themsel
 {{- if or .Values.service.type .Values.service.port }}
 
 WARNING: service.type and service.port are ignored, as in MongooseIM's chart: use service.lb.
+{{- end }}
+{{- if and .Values.service.lb.enabled (not .Values.service.lb.ports) (include "meerkat.mongooseimPorts" (list . 5541 5561) | fromJsonArray) }}
+
+WARNING: the load balancer exposes GraphQL (5541 or 5561), whose requests carry passwords: give those listeners TLS, or set service.lb.ports.
 {{- end }}
 {{- if include "meerkat.hasMongooseimImage" . }}
 

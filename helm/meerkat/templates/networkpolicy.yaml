@@ -16,6 +16,9 @@ spec:
     {{- if include "meerkat.hasMongooseimConfig" . }}
     # MongooseIM's ports for HTTPS, and for the GraphQL APIs of domain admins and users.
     - ports: [{ port: 5285 }, { port: 5541 }, { port: 5561 }]
+    # Its port for Prometheus.
+    - ports: [{ port: 9091 }]
+      from: [{ namespaceSelector: {} }]
     {{- end }}
     - ports: [{ port: metrics }, { port: admin }]
       from: [{ namespaceSelector: {} }]

@@ -1,4 +1,6 @@
 {{- $name := include "meerkat.fullname" . -}}
+{{- $portNames := dict "5222" "c2s" "5223" "c2s-tls" "5269" "s2s" "5270" "s2s-tls" "5280" "http" "5443" "https"
+      "5285" "bosh-wss" "5541" "gql-dom-admin" "5551" "gql-admin" "5561" "gql-user" "9091" "prometheus" -}}
 apiVersion: v1
 kind: Service
 metadata:
@@ -15,6 +17,9 @@ spec:
     - { name: s2s, port: 5269 }
     - { name: http, port: 5280 }
     - { name: metrics, port: 9100 }
+    {{- range include "meerkat.mongooseimPorts" (list . 5223 5285 5541 5551 5561 9091) | fromJsonArray }}
+    - { name: {{ get $portNames (toString .) }}, port: {{ . }} }
+    {{- end }}
 {{- if .Values.service.lb.enabled }}
 ---
 apiVersion: v1
@@ -39,9 +44,8 @@ spec:
   externalTrafficPolicy: {{ .Values.service.lb.externalTrafficPolicy }}
   selector: {{- include "meerkat.selector" (list . "server") | nindent 4 }}
   ports:
-    {{- range .Values.service.lb.ports }}
-    - { name: {{ get (dict "5222" "c2s" "5223" "c2s-tls" "5269" "s2s" "5270" "s2s-tls" "5280" "http" "5443" "https"
-          "5285" "bosh-wss" "5541" "gql-dom-admin" "5561" "gql-user") (toString .) }}, port: {{ . }} }
+    {{- range include "meerkat.loadBalancerPorts" . | fromJsonArray }}
+    - { name: {{ get $portNames (toString .) }}, port: {{ . }} }
     {{- end }}
 {{- end }}
 {{- if include "meerkat.hasAdminService" . }}
@@ -69,4 +73,7 @@ spec:
   selector: {{- include "meerkat.selector" (list . "server") | nindent 4 }}
   ports:
     - { name: c2s, port: 5222 }
+    {{- range include "meerkat.mongooseimPorts" (list . 5223) | fromJsonArray }}
+    - { name: {{ get $portNames (toString .) }}, port: {{ . }} }
+    {{- end }}
 {{- end }}

@@ -102,7 +102,7 @@ spec:
             preStop:
               exec: { command: [meerkatctl, cluster, drain, --kubernetes] }
           {{- end }}
-          resources: {{- toYaml .Values.resources | nindent 12 }}
+          resources: {{- include "meerkat.resources" . | nindent 12 }}
           securityContext: {{- toYaml .Values.securityContext | nindent 12 }}
           volumeMounts:
             - { name: data, mountPath: /var/lib/meerkat }

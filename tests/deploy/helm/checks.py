@@ -136,6 +136,17 @@ def server_takes_mongooseim_toml():
 
 
 @test
+def mongooseim_ports_are_exposed():
+    """the Services have the ports of a mongooseim.toml, but its admin API and metrics stay inside the cluster"""
+    listeners = "".join(f"[[listen.http]]\nport = {port}\n" for port in (5223, 5280, 5551, 5561, 9091))
+    config = f"general.default_server_domain = 'localhost'\n{listeners}# port = 5285\n[s2s.outgoing]\nport = 5269"
+    objects = render("--set-literal", f"mimConfig={config}", "--set", "nodeport.enabled=true")
+    for name, expected in {"-lb": [5222, 5223, 5280, 5561], "-nodeport": [5222, 5223]}.items():
+        if (ports := [entry["port"] for entry in objects[f"Service/meerkat{name}"]["spec"]["ports"]]) != expected:
+            yield f"meerkat{name} has {ports}"
+
+
+@test
 def mongooseim_samples_are_ignored():
     """the published cookie and the sample database in the values of MongooseIM's chart are not used"""
     samples = "persistentDatabase=mnesia,nodeCookie=mongooseim,rdbms.host=sample,rdbms.password=sample,rdbms.tls.required=true"
