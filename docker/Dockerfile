@@ -22,10 +22,13 @@ COPY server/Cargo.toml server/
 COPY server/backends/Cargo.toml server/backends/
 COPY server/base/Cargo.toml server/base/
 COPY server/config/Cargo.toml server/config/
+COPY server/convert/Cargo.toml server/convert/
+COPY server/import/Cargo.toml server/import/
 COPY server/modules/Cargo.toml server/modules/
 COPY server/net/Cargo.toml server/net/
 COPY server/router/Cargo.toml server/router/
 COPY server/services/Cargo.toml server/services/
+COPY server/sources/Cargo.toml server/sources/
 COPY server/storage/Cargo.toml server/storage/
 COPY server/telemetry/Cargo.toml server/telemetry/
 COPY server/transport/Cargo.toml server/transport/

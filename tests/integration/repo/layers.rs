@@ -92,6 +92,7 @@ const RULES: &[Rule] = &[
             "server/src/ctl/db/force_new_cluster.rs",
             "server/src/ctl/db/status.rs",
             "server/src/ctl/kubernetes/api.rs",
+            "server/src/ctl/migrate/destination.rs",
         ],
         never: &[
             "crate::node",
@@ -131,6 +132,8 @@ const CRATES: &[(&str, &[&str])] = &[
     ("base", &[]),
     ("config", &["base"]),
     ("storage", &["base"]),
+    ("sources", &["base"]),
+    ("convert", &["base", "config", "sources"]),
     ("net", &["base", "config"]),
     ("telemetry", &["base", "config", "storage", "net"]),
     ("backends", &["base", "config", "storage", "net"]),
@@ -163,9 +166,16 @@ const CRATES: &[(&str, &[&str])] = &[
             "services",
         ],
     ),
+    (
+        "import",
+        &[
+            "base", "config", "storage", "router", "services", "modules", "sources",
+        ],
+    ),
 ];
 
-/// Prefixes of the libraries that only `backends` may depend on.
+/// Prefixes of the libraries that only `backends` may depend on. `sources` also uses sqlx, to read
+/// the databases of other servers.
 const DRIVERS: &[&str] = &["sqlx", "aws-sdk", "aws-config", "rdkafka", "redis", "ldap3"];
 
 /// The parts of `modules` that other modules build on.
@@ -192,7 +202,7 @@ fn crates_depend_only_on_lower_layers() {
             let is_allowed = match dependency.strip_prefix("meerkat-") {
                 Some(other) => lower.contains(&other),
                 None if DRIVERS.iter().any(|driver| dependency.starts_with(driver)) => {
-                    *name == "backends"
+                    *name == "backends" || (*name, dependency) == ("sources", "sqlx")
                 }
                 None => dependency != "server",
             };

@@ -10,6 +10,7 @@ OF_PARTS = {
     "unit": ["postgresql-15", "postgresql-client-15", "pgbouncer", "redis-server", "unbound", "curl", "openssl"],
     "interop": ["python3-venv", "openssl", "telnet", "go-sendxmpp", "tmux", "curl", "poezio", "python3-nbxmpp"],
     "federation": ["python3-venv", "openssl", "curl", "iproute2", "unbound", "prosody", "lua-unbound", "ejabberd"],
+    "migration": ["python3-venv", "postgresql-15", "prosody", "prosody-modules", "lua-unbound", "ejabberd"],
     "kill": ["postgresql-15"],
     "chaos": ["postgresql-15", "iproute2", "iptables"],
     "upgrade": ["postgresql-15", "iproute2", "iptables"],
@@ -26,6 +27,8 @@ OF_PARTS = {
 OF_LONG_PARTS = {
     "packaging": ["debhelper", "lintian", "debootstrap", "gdb", "iproute2"],
     "admin": ["ejabberd", "chromium"],
+    "migration": ["mariadb-server", "lua-dbi-sqlite3", "lua-dbi-postgresql", "lua-dbi-mysql", "erlang-p1-sqlite3",
+                  "erlang-p1-pgsql", "erlang-p1-mysql"],
     "docker": ["slirp4netns", "unbound", "openssl"],
     "federation": ["postgresql-15", "iptables", "biboumi", "ngircd", "ldnsutils", "slapd", "coturn", "nginx-light", "chromium",
                    "firefox-esr", "libmagic1", "dino-im", "xvfb", "xdotool", "dbus-daemon", "libglib2.0-bin"],

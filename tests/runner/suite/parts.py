@@ -15,6 +15,7 @@ PARTS = {
     "unit": "tests in Rust: of single functions, of whole servers in one process, of every store and service",
     "interop": "clients that none of us wrote, against the real binary over TLS",
     "admin": "the admin APIs, webhooks and the console, with third-party clients against the real binary",
+    "migration": "imports from real Prosody and ejabberd servers and from MongooseIM's tables; exports to them",
     "federation": "hosts with names: other servers, components, directories, push services, proxies, browsers (needs root)",
     "kill": "SIGKILL at random moments under load; every acknowledged message accounted for",
     "chaos": "real servers that are one cluster, in network namespaces: faults under load (needs root)",
@@ -32,7 +33,7 @@ PARTS = {
 }
 LONG_ONLY = {"upgrade", "guides", "helm", "storms", "fuzz"}
 # What they need beside the programs: installed while the compiler works.
-TOOLS = {"unit": ["kafka", "s3"], "interop": ["python", "node", "s3"], "admin": ["admin", "node"],
+TOOLS = {"unit": ["kafka", "s3"], "interop": ["python", "node", "s3"], "admin": ["admin", "node"], "migration": ["admin"],
          "federation": ["python", "node", "pebble"], "chart": ["helm"],
          "helm": ["helm", "helm4", "kubectl", "kubernetes"], "guides": ["python", "pebble"], "failover": ["python"]}
 # The commits from which a cluster must upgrade. `helm` uses only the first.
@@ -47,7 +48,7 @@ LONGEST = {
     "interop": 0.5, "admin": 1, "kafka": 0.5, "cluster": 0.5, "outages": 0.5, "stores": 1, "postgres": 1, "scenarios": 1,
     "scenarios-replicas": 1, "scenarios-replica": 1, "chaos-sqlite": 1.5,
     "helm": 1, "docker-guides": 1, "guides": 1, "failover": 1, "chaos": 1, **{f"upgrade-{commit}": 1 for commit in RELEASES},
-    "meerkatctl": 1, "compat": 1, "chart": 1, "cold": 1, "count": 1, "redis": 1,
+    "migration": 1, "meerkatctl": 1, "compat": 1, "chart": 1, "cold": 1, "count": 1, "redis": 1,
     "docker": 0.5, "uploads": 0.5, "timely": 0.5, "monitoring": 0.5, "links": 0.5, "diagnostics": 0.5,
 }
 # Rust tests that only the long form runs, by program. Each test or module takes 20 seconds or more.
@@ -213,6 +214,11 @@ def admin(source, _programs, _binaries, is_long):
     command = ["tests/interop/admin/run", *["--long"] * is_long]
     # Each of its servers has eight listeners.
     return [job("admin", command, folder=source, limit=3600, port_shares=8 if is_long else 2)]
+
+
+def migration(source, _programs, _binaries, is_long):
+    command = ["tests/interop/migration/run", *["--long"] * is_long]
+    return [job("migration", command, folder=source, limit=3600, port_shares=8 if is_long else 2)]
 
 
 def kill(_source, _programs, binaries, is_long):
