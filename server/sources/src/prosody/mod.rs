@@ -12,7 +12,6 @@ mod rooms;
 mod storage;
 mod unread;
 mod uploads;
-pub(crate) mod vcard;
 
 use archives::ArchiveHandle;
 use storage::{Host, Installation, Shape, Store};

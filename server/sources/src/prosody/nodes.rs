@@ -3,13 +3,12 @@
 
 use std::collections::{BTreeMap, HashSet};
 
-use xmpp_core::{Element, ns};
+use xmpp_core::ns;
 
 use super::field::Field;
 use super::storage::{Document, Host, ListItem, Shape};
-use super::vcard;
 use crate::lua::Value;
-use crate::record::{AccountData, FormFields, Node, NodeItem, Record};
+use crate::record::{FormFields, Node, NodeItem, Record};
 use crate::{Loss, RecordSink, RowError, SourceError, value};
 
 /// For each setting: Prosody's name, the form's name, and the defaults of PEP and of a service.
@@ -87,6 +86,12 @@ impl NodeReader<'_> {
             let Some(node) = node(document, name, *stored)? else {
                 continue;
             };
+            if node.name == ns::VCARD4_NODE && node.config[ACCESS_MODEL] != ["open"] {
+                document.skip(
+                    "vcard-temp copies",
+                    "the profile is not public, so it is available only as vCard4",
+                )?;
+            }
             let name = format!("{prefix}_{name}");
             if let Some(store) = self.host.store(Shape::Lists, &name)
                 && let Some((user, _)) = store.users.get_key_value(user)
@@ -96,21 +101,10 @@ impl NodeReader<'_> {
             }
             nodes.insert(name, node);
         }
-        let vcard_store = format!("pep_{}", ns::VCARD4_NODE);
-        let is_public = nodes
-            .get(&vcard_store)
-            .is_some_and(|node| node.config[ACCESS_MODEL] == ["open"]);
-        let mut card = None;
         self.host
             .read_lists(&stores, user, &mut |store, location, item| {
                 if let Some(node) = nodes.remove(store) {
                     document.emit(Ok(Record::Node(node)))?;
-                }
-                if store == vcard_store {
-                    card = item
-                        .as_ref()
-                        .ok()
-                        .map(|item| vcard::from_vcard4(&item.element));
                 }
                 document
                     .sink
@@ -118,31 +112,7 @@ impl NodeReader<'_> {
             })?;
         nodes
             .into_values()
-            .try_for_each(|node| document.emit(Ok(Record::Node(node))))?;
-        card.map_or(Ok(()), |card| self.emit_vcard(document, card, is_public))
-    }
-
-    /// `mod_vcard_legacy` stores a vcard-temp card only as vCard4. Meerkat stores both, and anyone
-    /// can read the former.
-    fn emit_vcard(
-        &self,
-        document: &mut Document,
-        card: Element,
-        is_public: bool,
-    ) -> Result<(), SourceError> {
-        if self.host.has_document("vcard", document.user) {
-            Ok(())
-        } else if is_public {
-            document.emit(Ok(Record::Data(
-                document.owner.clone(),
-                AccountData::VCard(card),
-            )))
-        } else {
-            document.skip(
-                "vcard-temp copies",
-                "the profile is not public, so it is imported only as vCard4",
-            )
-        }
+            .try_for_each(|node| document.emit(Ok(Record::Node(node))))
     }
 
     fn report_orphans(&self, sink: &mut dyn RecordSink) -> Result<(), SourceError> {

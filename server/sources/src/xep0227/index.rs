@@ -52,7 +52,6 @@ pub enum SectionKind {
     Archive,
     NodeSettings,
     NodeItems,
-    VCard,
     Other,
 }
 
@@ -216,7 +215,6 @@ fn section_kind(head: &Element) -> SectionKind {
         ("archive", ARCHIVE_NAMESPACE) => SectionKind::Archive,
         ("pubsub", ns::PUBSUB_OWNER) => SectionKind::NodeSettings,
         ("pubsub", ns::PUBSUB) => SectionKind::NodeItems,
-        ("vCard", ns::VCARD) => SectionKind::VCard,
         _ => SectionKind::Other,
     }
 }

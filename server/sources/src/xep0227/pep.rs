@@ -7,8 +7,7 @@ use xmpp_core::{Element, ns};
 use super::document::{Document, Tag};
 use super::index::{SectionKind, User};
 use super::{child, required, unknown_element};
-use crate::prosody::vcard::from_vcard4;
-use crate::record::{AccountData, FormFields, Node, NodeItem, Record};
+use crate::record::{FormFields, Node, NodeItem, Record};
 use crate::{Loss, RecordSink, RowError, SourceError, value};
 
 const ACCESS_MODEL: &str = "pubsub#access_model";
@@ -33,7 +32,7 @@ pub fn read(user: &User, sink: &mut dyn RecordSink) -> Result<(), SourceError> {
                 continue;
             };
             let node = nodes.remove(name).unwrap_or_else(|| new_node(user, name));
-            read_node(user, node, &mut document, &items, sink)?;
+            read_node(node, &mut document, &items, sink)?;
         }
     }
     for node in nodes.into_values() {
@@ -43,35 +42,21 @@ pub fn read(user: &User, sink: &mut dyn RecordSink) -> Result<(), SourceError> {
 }
 
 fn read_node(
-    user: &User,
     node: Node,
     document: &mut Document,
     items: &Tag,
     sink: &mut dyn RecordSink,
 ) -> Result<(), SourceError> {
-    // Prosody stores a vcard-temp card only as vCard4. Meerkat stores both, and the first is public.
-    let needs_card = node.name == ns::VCARD4_NODE
-        && node
-            .config
-            .get(ACCESS_MODEL)
-            .is_some_and(|model| *model == ["open"])
-        && user.sections(SectionKind::VCard).next().is_none();
-    let mut card = None;
     sink.record(Record::Node(node), items.bookmark.location())?;
     while let Some(tag) = document.next_child(items)? {
         let item = document.element(&tag)?.and_then(|element| item(&element));
-        if needs_card && let Ok(item) = &item {
-            card = item.payload.as_ref().map(from_vcard4);
-        }
         sink.row(
             "PubSub items",
             tag.bookmark.location(),
             item.map(Record::NodeItem),
         )?;
     }
-    let Some(card) = card else { return Ok(()) };
-    let record = Record::Data(user.jid.clone(), AccountData::VCard(card));
-    sink.record(record, items.bookmark.location())
+    Ok(())
 }
 
 fn settings(user: &User, sink: &mut dyn RecordSink) -> Result<BTreeMap<String, Node>, SourceError> {

@@ -17,8 +17,7 @@ pub fn read(user: &User, sink: &mut dyn RecordSink) -> Result<(), SourceError> {
         let ban = Record::Data(user.jid.clone(), AccountData::Ban(String::new()));
         sink.record(ban, user.location.clone())?;
     }
-    let cards = user.sections(SectionKind::VCard);
-    for section in user.sections(SectionKind::Other).chain(cards) {
+    for section in user.sections(SectionKind::Other) {
         let (document, tag) = Document::open(&section.bookmark)?;
         let owner = &user.jid;
         SectionReader {

@@ -36,8 +36,7 @@ const STORE_TIMEOUT: Duration = Duration::from_millis(500);
 impl Request {
     /// Returns the account's vCard. It includes the photo if the sender may read both avatar nodes.
     pub async fn vcard(&mut self) -> Result<Option<Element>, StanzaError> {
-        let mut card = None;
-        if let Some((mut stored, is_converted)) = self
+        let card = if let Some((mut stored, is_converted)) = self
             .read_legacy(LEGACY_LOCATION)
             .await
             .map_err(store_error)?
@@ -52,8 +51,10 @@ impl Request {
                 });
                 return Ok(Some(stored));
             }
-            card = Some(stored);
-        }
+            Some(stored)
+        } else {
+            self.public_profile().await?
+        };
         let Some(info) = self
             .readable(ns::AVATAR_METADATA, None)
             .await?
@@ -201,7 +202,7 @@ impl Request {
     }
 
     /// Returns the item with this ID, or the last item, if the sender may read the node.
-    async fn readable(
+    pub(super) async fn readable(
         &mut self,
         name: &str,
         id: Option<&str>,

@@ -8,6 +8,7 @@
 
 mod avatar;
 mod bookmarks;
+mod profile;
 #[cfg(test)]
 mod tests;
 

@@ -1,7 +1,11 @@
-//! Converts vCard4 to vcard-temp (XEP-0292, "Mapping from vcard-temp to vCard4"). The photo is not
-//! included, because both servers take it from the avatar nodes.
+//! Exposes a public vCard4 as a vcard-temp card (XEP-0292, "Mapping from vcard-temp to vCard4").
+//! The card's photo comes from the avatar nodes.
 
-use xmpp_core::{Element, ns};
+use xmpp_core::{Element, StanzaError, ns};
+
+use crate::pubsub::Request;
+use crate::pubsub::config::Field;
+use crate::pubsub::node::payload_of;
 
 const NAME_PARTS: [(&str, &str); 5] = [
     ("surname", "FAMILY"),
@@ -20,8 +24,21 @@ const ADDRESS_PARTS: [(&str, &str); 7] = [
     ("country", "CTRY"),
 ];
 
-pub fn from_vcard4(card: &Element) -> Element {
-    element("vCard").children(card.elements().filter_map(convert))
+impl Request {
+    /// Returns the account's vCard4 as a vcard-temp card, if its node is open. Not even the owner
+    /// gets a restricted one: a client would publish it by writing it back with a new photo.
+    pub(super) async fn public_profile(&mut self) -> Result<Option<Element>, StanzaError> {
+        let node = self.find(ns::VCARD4_NODE).await?;
+        if node.is_none_or(|node| node.config.text(Field::AccessModel) != "open") {
+            return Ok(None);
+        }
+        let item = self.readable(ns::VCARD4_NODE, None).await?;
+        let profile = item.as_ref().and_then(payload_of);
+        Ok(
+            profile
+                .map(|profile| element("vCard").children(profile.elements().filter_map(convert))),
+        )
+    }
 }
 
 fn convert(property: &Element) -> Option<Element> {
