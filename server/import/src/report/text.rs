@@ -22,7 +22,7 @@ impl Display for ImportReport {
         section(out, "Not selected with --domain", &self.skipped_domains)?;
         section(
             out,
-            "Temporary data that is not needed",
+            "Left behind, with no need for acceptance",
             loss_lines(&self.transient),
         )?;
         section(out, "Not kept in any move", self.always_lost)?;

@@ -86,13 +86,18 @@ impl ArchiveHandle {
         let mut real_sender = None;
         if archive.kind == ArchiveKind::Room {
             // Prosody appends its own element after those of the sender.
-            real_sender = stanza
+            let sender = stanza
                 .elements()
                 .filter(|child| self.has_real_senders && child.is("x", ns::MUC_USER))
                 .last()
+                .cloned();
+            real_sender = sender
+                .as_ref()
                 .and_then(|child| child.find("item", ns::MUC_USER)?.attribute("jid"))
                 .and_then(|jid| value::jid(jid).ok());
             stanza.remove("x", ns::MUC_USER);
+            // It also has the sender's affiliation and role.
+            stanza = stanza.children(sender);
             stanza.remove_attribute("to");
         }
         Ok(ArchivedMessage {

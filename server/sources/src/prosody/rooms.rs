@@ -24,6 +24,24 @@ const SWITCHES: [(&str, &str); 6] = [
     ("allow_member_invites", "allowinvites"),
     ("password", "passwordprotectedroom"),
 ];
+/// The other keys of `_data` that are imported, or that have their own line in the report.
+const KNOWN_KEYS: [&str; 12] = [
+    "allow_modpm",
+    "allow_pm",
+    "archiving",
+    "default_history_messages",
+    "hidden",
+    "history_length",
+    "occupant_id_salt",
+    "presence_broadcast",
+    "subject",
+    "subject_from",
+    "subject_time",
+    "whois",
+];
+/// Meerkat's limit for the number of messages that a room sends on join.
+const MAX_HISTORY: u32 = 100;
+const SETTINGS: &str = "room settings";
 const ROLES: [&str; 3] = ["moderator", "participant", "visitor"];
 
 pub fn read(host: &Host, sink: &mut dyn RecordSink) -> Result<(), SourceError> {
@@ -35,10 +53,8 @@ pub fn read(host: &Host, sink: &mut dyn RecordSink) -> Result<(), SourceError> {
                 "the room was destroyed, or its creation was not completed",
             );
         }
-        if matches!(data.get("allow_pm").text(), Ok("affiliated" | "members")) {
-            let reason = "private messages are restricted to moderators instead of members";
-            document.lose("room settings", reason)?;
-        }
+        report_lost_settings(document, data)?;
+        report_cosmetic_settings(document, data)?;
         let members = members(document)?;
         let room = config(data).and_then(|config| {
             Ok(Record::Room(Box::new(Room {
@@ -51,6 +67,55 @@ pub fn read(host: &Host, sink: &mut dyn RecordSink) -> Result<(), SourceError> {
         });
         document.emit(room)
     })
+}
+
+/// Reports the settings that can affect what occupants may do.
+fn report_lost_settings(document: &mut Document, data: Field) -> Result<(), SourceError> {
+    if matches!(data.get("allow_pm").text(), Ok("affiliated" | "members")) {
+        let reason = "private messages are restricted to moderators instead of members";
+        document.lose(SETTINGS, reason)?;
+    }
+    if data.get("allow_modpm").is_true() && !matches!(private_message_senders(data), Ok("anyone")) {
+        let reason = "private messages to and from moderators are restricted like all others";
+        document.lose(SETTINGS, reason)?;
+    }
+    for (key, value) in data.entries().into_iter().flatten() {
+        let key = key.text().unwrap_or("?");
+        let is_known = KNOWN_KEYS.contains(&key)
+            || TEXTS
+                .iter()
+                .chain(&SWITCHES)
+                .any(|(known, _)| *known == key);
+        if !is_known && value.is_true() && !value.is("") {
+            let key = key.escape_debug().to_string();
+            document.lose(SETTINGS, format!("`{key:.100}` is not supported"))?;
+        }
+    }
+    Ok(())
+}
+
+/// Reports the settings that only change what a room sends on join.
+fn report_cosmetic_settings(document: &mut Document, data: Field) -> Result<(), SourceError> {
+    let length = count(data.get("history_length"));
+    if length > Some(MAX_HISTORY) {
+        let reason = format!("a room sends at most {MAX_HISTORY} messages on join");
+        document.skip(SETTINGS, &reason)?;
+    }
+    if count(data.get("default_history_messages")).is_some_and(|default| Some(default) != length) {
+        document.skip(
+            SETTINGS,
+            "a room's default history length becomes its maximum one",
+        )?;
+    }
+    if data.get("presence_broadcast").get("none").is_true() {
+        document.skip(SETTINGS, "rooms send no presence for offline members")?;
+    }
+    Ok(())
+}
+
+/// Reads a number of messages. Prosody's form also accepts negative and very large ones.
+fn count(field: Field) -> Option<u32> {
+    Some(field.string().ok()?.parse::<f64>().ok()? as u32)
 }
 
 fn config(data: Field) -> Result<FormFields, RowError> {
@@ -80,6 +145,8 @@ fn config(data: Field) -> Result<FormFields, RowError> {
     if let Value::Boolean(is_on) = data.get("archiving").value {
         set("enablearchiving", &switch(*is_on));
     }
+    // Prosody does not warn occupants on join that an archived room is publicly logged.
+    set("enablelogging", &["0"]);
     set(
         "whois",
         &[data
@@ -96,6 +163,9 @@ fn config(data: Field) -> Result<FormFields, RowError> {
         "presencebroadcast",
         &Vec::from_iter(ROLES.into_iter().filter(is_broadcast)),
     );
+    if let Some(length) = count(data.get("history_length")) {
+        fields.insert("muc#maxhistoryfetch".to_owned(), vec![length.to_string()]);
+    }
     Ok(fields)
 }
 

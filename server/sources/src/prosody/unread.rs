@@ -57,7 +57,10 @@ fn classify(store: &str) -> TableUse {
             TableUse::Transient("maintenance records", "only Prosody uses them")
         }
         "smacks_h" | "clients" => TableUse::Transient("sessions", "clients log in again"),
-        "state" => TableUse::Transient("room occupants", "clients join their rooms again"),
+        "state" => TableUse::Transient(
+            "room states",
+            "clients join again, and only rooms with an archive keep their history",
+        ),
         "auth_tokens" | "fast_tokens" => {
             TableUse::Transient("tokens", "clients log in with their password once")
         }

@@ -42,6 +42,9 @@ pub fn read(installation: &Installation, sink: &mut dyn RecordSink) -> Result<()
     })
 }
 
+/// An upload, and the size that its client announced, if the slot records it.
+type Slot = (Upload, Option<u64>);
+
 struct UploadReader<'a> {
     roots: &'a [PathBuf],
     /// The files for which no slot has been read yet.
@@ -54,11 +57,11 @@ impl UploadReader<'_> {
     fn emit(
         &mut self,
         directory: &Path,
-        upload: Result<Upload, RowError>,
+        slot: Result<Slot, RowError>,
         location: Location,
     ) -> Result<(), SourceError> {
-        let upload = match upload {
-            Ok(upload) => upload,
+        let (upload, bytes) = match slot {
+            Ok(slot) => slot,
             Err(error) => return self.sink.loss(Loss::new(SUBJECT, error, location)),
         };
         let mut directories = self.roots.iter().map(|root| root.join(directory));
@@ -67,6 +70,16 @@ impl UploadReader<'_> {
             .map(|directory| directory.join(&upload.file));
         if let Some(file) = files.find(|file| file.is_file()) {
             self.unclaimed.remove(&file);
+            let metadata = file.metadata().ok();
+            if metadata
+                .zip(bytes)
+                .is_some_and(|(metadata, bytes)| metadata.len() < bytes)
+            {
+                let reason = "the file is truncated: it is smaller than its upload slot";
+                return self
+                    .sink
+                    .loss(Loss::new(SUBJECT, reason, Location::file(&file)));
+            }
             self.sink
                 .record(Record::Upload(Upload { file, ..upload }), location)
         } else if directories.any(|directory| directory.is_dir()) {
@@ -101,23 +114,25 @@ fn stored_files(installation: &Installation) -> Result<BTreeSet<PathBuf>, Source
 }
 
 /// A slot is the client's `<request/>`.
-fn shared_file(slot: ListItem) -> Result<Upload, RowError> {
+fn shared_file(slot: ListItem) -> Result<Slot, RowError> {
     let id = slot.key.ok_or_else(|| RowError::missing("key"))?;
     let name = slot
         .element
         .attribute("filename")
         .ok_or_else(|| RowError::missing("filename"))?;
     let uploader = slot.with.and_then(|jid| value::bare_jid(&jid).ok());
-    Ok(Upload {
+    let upload = Upload {
         uploader: uploader.map_or(Uploader::Unknown, Uploader::Jid),
         url_path: format!("{id}/{name}"),
         file: format!("{}.bin", encode_name(&id)).into(),
         media_type: slot.element.attribute("content-type").map(str::to_owned),
         time: slot.time,
-    })
+    };
+    let size = slot.element.attribute("size");
+    Ok((upload, size.and_then(|size| size.parse().ok())))
 }
 
-fn community_upload(host: &Host, user: &str, slot: Field) -> Result<Upload, RowError> {
+fn community_upload(host: &Host, user: &str, slot: Field) -> Result<Slot, RowError> {
     let name = slot.get("filename");
     let url_path = match slot.get("dir").optional(Field::text)? {
         Some(directory) => format!("{directory}/{}", name.text()?),
@@ -137,11 +152,13 @@ fn community_upload(host: &Host, user: &str, slot: Field) -> Result<Upload, RowE
     {
         return Err(name.unexpected("a path inside the upload directory"));
     }
-    Ok(Upload {
+    let upload = Upload {
         uploader: value::jid_of(user, host.name).map_or(Uploader::Unknown, Uploader::Jid),
         url_path,
         file,
         media_type: None,
         time: slot.get("time").time()?,
-    })
+    };
+    let size = slot.get("size").string().ok();
+    Ok((upload, size.and_then(|size| size.parse().ok())))
 }

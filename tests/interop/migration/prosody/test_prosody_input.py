@@ -1,9 +1,11 @@
 """Damaged data, unusual combinations of sources, and the formats that Debian's Prosody does not write."""
 import sqlite3
+from base64 import b64decode
 from contextlib import closing
 
 import pytest
 from moving.client import MUC, StanzaError, form_values
+from moving.mongooseim.content import ITERATIONS, PASSWORD, scram
 from support.server import DOMAIN
 
 pytestmark = pytest.mark.long
@@ -16,6 +18,10 @@ ACCOUNT = 'return { password = "confidential" };'
 def message(key, body="confidential"):
     return (f'item({{ name = "message"; attr = {{ from = "{JULIET}/x"; type = "chat" }};\n'
             f'\t{{ "{body}"; name = "body"; attr = {{}} }}; key = "{key}"; when = 1700000000.25 }});\n')
+
+
+def room_with(settings):
+    return f'return {{ ["{ROMEO}"] = "owner"; _data = {{ persistent = true; {settings} }} }};'
 
 
 @pytest.fixture
@@ -60,6 +66,8 @@ DAMAGE = {
     "role": (f"{HOST}/account_roles/romeo.dat", 'return { _default = "prosody:admin" };', "general.admins"),
     "invitation": (f"{HOST}/invite_token.dat", "return { confidential = { expires = 9e9 } };", "create new ones"),
     "room without settings": (f"{ROOMS}/config/a.dat", f'return {{ ["{ROMEO}"] = "owner" }};', "`_data` is missing"),
+    "exempt moderators": (f"{ROOMS}/config/a.dat", room_with('allow_pm = "none"; allow_modpm = true'), "from moderators"),
+    "unknown room setting": (f"{ROOMS}/config/a.dat", room_with('webhook = "confidential"'), "`webhook` is not"),
     "node without settings": (f"{HOST}/pep/romeo.dat", "return { a = {} };", "`config` is missing"),
     "items without a node": (f"{HOST}/pep_a/romeo.list", message("a"), "the node is missing"),
     "file without a slot": (f"{UPLOADS}/http_file_share/a.bin", "", "upload slot"),
@@ -73,6 +81,13 @@ def test_a_loss_names_its_place_and_cause(data, new_target, name, text, cause):
     [loss] = losses(report)
     assert name.removesuffix("/romeo.dat") in loss and cause in loss
     assert report["counts"][DOMAIN]["accounts"] == 1
+
+
+def test_a_truncated_upload_is_a_loss(data, new_target):
+    slot = 'item({ name = "request"; attr = { filename = "a.txt"; size = "3" }; key = "a"; when = 1700000000 });'
+    source = data({f"{UPLOADS}/uploads.list": slot, f"{UPLOADS}/http_file_share/a.bin": "ab"})
+    [loss] = losses(new_target().import_from("prosody", source, "--dry-run", status=1))
+    assert "a.bin: the file is truncated" in loss
 
 
 def test_a_damaged_item_costs_only_itself(data, new_target, log_in):
@@ -153,3 +168,55 @@ def test_formats_of_other_releases(data, new_target, log_in):
     assert len(romeo.items(ROMEO, "urn:xmpp:vcard4")) == 1
     with pytest.raises(StanzaError):
         log_in(target, JULIET, "confidential").get("<vCard xmlns='vcard-temp'/>", ROMEO)
+
+
+def test_a_binary_salt_from_ejabberd2prosody_is_kept(data, new_target, log_in):
+    salt, stored_key, server_key = map(b64decode, scram("sha1"))
+    escaped = "".join(f"\\{byte:03}" for byte in salt)
+    account = (f'return {{ salt = "{escaped}"; iteration_count = {ITERATIONS}; '
+               f'stored_key = "{stored_key.hex()}"; server_key = "{server_key.hex()}" }};')
+    target = new_target({"auth": {"mechanisms": ["SCRAM-SHA-1"]}})
+    target.import_from("prosody", data({f"{HOST}/accounts/juliet.dat": account}), "--finish")
+    log_in(target.start(), JULIET, PASSWORD)
+
+
+def test_room_settings_without_a_counterpart_are_reported(data, new_target):
+    settings = "history_length = 500; default_history_messages = 5; presence_broadcast = { none = true }; allow_modpm = true"
+    report = new_target().import_from("prosody", data({f"{ROOMS}/config/a.dat": room_with(settings)}), "--dry-run")
+    assert [entry["subject"] for entry in report["transient"]] == ["room settings"] * 3
+
+
+def test_a_room_keeps_its_history_length_and_the_ranks_of_senders(data, new_target, log_in):
+    def sender(jid, affiliation):
+        return f"""{{ name = "x"; attr = {{ xmlns = "{MUC}#user" }};
+                      {{ name = "item"; attr = {{ jid = "{jid}"; affiliation = "{affiliation}"; role = "moderator" }} }} }};"""
+
+    room, target = f"a@conference.{DOMAIN}", new_target()
+    logged = message("a").replace(JULIET, room).replace("chat", "groupchat")
+    forged, recorded = sender(ROMEO, "owner"), sender(JULIET, "admin")
+    target.import_from("prosody", "--finish", data({
+        f"{ROOMS}/config/a.dat": room_with('history_length = 0; whois = "anyone"'),
+        f"{ROOMS}/muc_log/a.list": logged.replace("key =", f"{forged} {recorded} key ="),
+    }))
+    romeo = log_in(target.start(), ROMEO, "confidential")
+    config = form_values(romeo.get(f"<query xmlns='{MUC}#owner'/>", room))
+    assert config["muc#maxhistoryfetch"] == ["0"]
+    assert (config["muc#roomconfig_enablearchiving"], config["muc#roomconfig_enablelogging"]) == (["1"], ["0"])
+    [item] = romeo.mam(room).messages[0].message.findall("{*}x/{*}item")
+    assert item.attrib == {"jid": JULIET, "affiliation": "admin", "role": "moderator"}
+
+
+def test_a_vcard_follows_changes_of_the_imported_profile(data, new_target, log_in):
+    vcard4, target = "urn:ietf:params:xml:ns:vcard-4.0", new_target()
+    target.import_from("prosody", "--finish", data({
+        f"{HOST}/pep/romeo.dat": 'return { ["urn:xmpp:vcard4"] = { config = { access_model = "open" } } };',
+        f"{HOST}/pep_urn%3axmpp%3avcard4/romeo.list": f"""item({{ name = "vcard"; key = "current"; when = 1700000000;
+            attr = {{ xmlns = "{vcard4}" }}; {{ name = "fn"; {{ "Romeo Montague"; name = "text" }} }} }});""",
+    }))
+    romeo = log_in(target.start(), ROMEO, "confidential")
+    empty = "<vCard xmlns='vcard-temp'/>"
+    assert romeo.get(empty).findtext("{*}FN") == "Romeo Montague"
+    romeo.set(f"<vcard xmlns='{vcard4}'><fn><text>Romeo</text></fn></vcard>")
+    assert romeo.get(empty).findtext("{*}FN") == "Romeo"
+    romeo.set(empty)
+    assert romeo.get(empty).find("{*}FN") is None
