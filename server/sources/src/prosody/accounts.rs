@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, HashMap};
 
+use base64::prelude::{BASE64_STANDARD, Engine};
 use meerkat_base::time::Millis;
 use xmpp_core::BareJid;
 
@@ -119,13 +120,19 @@ fn credential(account: Field) -> Result<Option<Credential>, RowError> {
     if !fields.iter().any(|field| field.is_true()) {
         return Ok(None);
     }
-    let [stored_key, server_key, salt, iterations] = fields.map(Field::string);
+    // Accounts that came from ejabberd have a binary salt, so the columns take ejabberd's encoding.
+    let [stored_key, server_key, salt, iterations] = fields;
     Ok(Some(Credential::ScramColumns([
-        stored_key?,
-        server_key?,
-        salt?,
-        iterations?,
+        hex_to_base64(stored_key)?,
+        hex_to_base64(server_key)?,
+        BASE64_STANDARD.encode(salt.bytes()?),
+        iterations.string()?,
     ])))
+}
+
+fn hex_to_base64(key: Field) -> Result<String, RowError> {
+    let bytes = hex::decode(key.bytes()?).map_err(|_| key.unexpected("hexadecimal"))?;
+    Ok(BASE64_STANDARD.encode(bytes))
 }
 
 /// Returns the JID of a tombstone, unless an administrator has created the account again.

@@ -81,8 +81,12 @@ impl<'a> Field<'a> {
     }
 
     pub fn text(self) -> Result<&'a str, RowError> {
+        value::text(self.name, self.bytes()?)
+    }
+
+    pub fn bytes(self) -> Result<&'a [u8], RowError> {
         match self.value {
-            Value::String(bytes) => value::text(self.name, bytes),
+            Value::String(bytes) => Ok(bytes),
             _ => Err(self.unexpected("a string")),
         }
     }
