@@ -39,8 +39,9 @@ impl Database {
             },
         };
         loop {
+            let page = format!("{sql} {}", self.endpoint.limit_clause(PAGE_ROWS));
             let mut end_of_page = None;
-            for (number, row) in (1..).zip(self.query(query.table, &sql, &parameters)?) {
+            for (number, row) in (1..).zip(self.query(query.table, &page, &parameters)?) {
                 let row = row?;
                 match (after.take(), convert(&row)) {
                     (Some(position), Ok(message)) if message.id == position.id => {}
@@ -87,9 +88,7 @@ impl ArchiveQuery<'_> {
     fn page(&self, bound: &str) -> String {
         let (columns, table, owner) = (self.columns, self.table, self.owner);
         let key = self.key().join(", ");
-        format!(
-            "SELECT {columns} FROM {table} WHERE ({owner}) {bound} ORDER BY {key} LIMIT {PAGE_ROWS}"
-        )
+        format!("SELECT {columns} FROM {table} WHERE ({owner}) {bound} ORDER BY {key}")
     }
 
     /// Returns the query for the page that begins at (`>=`) or after (`>`) a row.

@@ -79,6 +79,16 @@ impl Endpoint {
         }
     }
 
+    /// Returns the clause that ends a page. PostgreSQL's cached plan is for an average archive. If
+    /// it knew that one fits the limit, it would sort the rest of a large archive for each page.
+    pub fn limit_clause(&self, rows: u64) -> String {
+        #[cfg(feature = "postgres")]
+        if matches!(self, Endpoint::Postgres(_)) {
+            return format!("LIMIT (SELECT {rows})");
+        }
+        format!("LIMIT {rows}")
+    }
+
     pub async fn connect(&self) -> Result<Connection, SqlError> {
         let connecting = Box::pin(async {
             match self {
