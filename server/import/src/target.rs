@@ -3,7 +3,10 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use meerkat_storage::import::{Appended, ImportBatch, ImportTarget, ImportedMessage, Importer};
+use meerkat_storage::import::{
+    Appended, ImportBatch, ImportTarget, ImportedItem, ImportedMessage, Importer,
+};
+use meerkat_storage::pubsub::NodeChange;
 use meerkat_storage::{AccountNumber, MessageId, RosterItem, Store, StoreError, Write};
 use tokio::runtime::Runtime;
 use tokio::task::{JoinHandle, JoinSet};
@@ -14,8 +17,6 @@ use crate::{Destination, ImportError};
 pub const QUEUE_BYTES: usize = 16 << 20;
 /// The maximum number of running writes, which share commits.
 const QUEUE_WRITES: usize = 256;
-/// A limit that nothing reaches, and that fits a signed SQL integer.
-pub const UNLIMITED: u64 = i64::MAX as u64;
 
 /// The store of one pass. The error of a background write is returned by a later call.
 pub struct Target {
@@ -25,15 +26,24 @@ pub struct Target {
     tasks: JoinSet<Result<usize, ImportError>>,
     queued_bytes: usize,
     max_tasks: usize,
-    batch: ImportBatch,
-    contacts: Vec<(AccountNumber, RosterItem)>,
-    /// The size of `batch` and `contacts`.
-    batch_bytes: usize,
-    /// Only one append runs at a time, which keeps the order of messages.
+    batch: Batch,
+    /// An append runs alone. That keeps the order of messages, and the importer's connection never
+    /// waits for the locks of the store's.
     appending: Option<JoinHandle<Result<Appended, StoreError>>>,
     /// The number of messages whose time in the future the store has corrected.
     pub redated: u64,
     pub runtime: Runtime,
+}
+
+/// The rows for the importer's bulk operations.
+#[derive(Default)]
+struct Batch {
+    archives: ImportBatch,
+    contacts: Vec<(AccountNumber, RosterItem)>,
+    items: Vec<ImportedItem>,
+    nodes: Vec<NodeChange>,
+    rows: usize,
+    bytes: usize,
 }
 
 impl Target {
@@ -49,9 +59,7 @@ impl Target {
             tasks: JoinSet::new(),
             queued_bytes: 0,
             max_tasks: QUEUE_WRITES.min(max_writes / 2),
-            batch: ImportBatch::default(),
-            contacts: Vec::new(),
-            batch_bytes: 0,
+            batch: Batch::default(),
             appending: None,
             redated: 0,
             runtime,
@@ -88,6 +96,7 @@ impl Target {
             return Ok(());
         };
         let task = task(opened.store.clone());
+        self.join_append()?;
         let bytes = bytes.min(QUEUE_BYTES);
         while self.tasks.len() >= self.max_tasks || self.queued_bytes + bytes > QUEUE_BYTES {
             self.join_task()?;
@@ -100,13 +109,22 @@ impl Target {
 
     /// Queues a write with about `bytes` of variable data.
     pub fn write(&mut self, bytes: usize, write: Write) -> Result<(), ImportError> {
-        self.spawn(bytes, |store| async move {
-            store.write(write).await?;
-            Ok(())
-        })
+        match write {
+            Write::SetItem {
+                owner,
+                collection,
+                key,
+                value,
+                ..
+            } => self.set_item(owner, (&collection, &key), value),
+            write => self.spawn(bytes, |store| async move {
+                store.write(write).await?;
+                Ok(())
+            }),
+        }
     }
 
-    /// Queues the write of an account's item, regardless of its quota.
+    /// Adds an account's item, regardless of its quota.
     pub fn set_item(
         &mut self,
         owner: AccountNumber,
@@ -114,35 +132,41 @@ impl Target {
         value: impl Into<Bytes>,
     ) -> Result<(), ImportError> {
         let value: Bytes = value.into();
-        let bytes = value.len();
-        let write = Write::SetItem {
+        self.batch.count(key.len() + value.len());
+        self.batch.items.push(ImportedItem {
             owner,
             collection: collection.to_owned(),
             key: key.to_owned(),
             value,
-            limit_bytes: UNLIMITED,
-        };
-        self.write(bytes, write)
+        });
+        self.append_if_full()
+    }
+
+    /// Adds a new node with about `bytes` of contents.
+    pub fn add_node(&mut self, bytes: usize, change: NodeChange) -> Result<(), ImportError> {
+        self.batch.count(bytes);
+        self.batch.nodes.push(change);
+        self.append_if_full()
     }
 
     pub fn add_message(&mut self, message: ImportedMessage) {
-        self.batch_bytes += message.stanza.len();
-        self.batch.messages.push(message);
+        self.batch.count(message.stanza.len());
+        self.batch.archives.messages.push(message);
     }
 
     pub fn add_checkpoint(&mut self, owner: AccountNumber, checkpoint: Bytes) {
-        self.batch_bytes += checkpoint.len();
-        self.batch.checkpoints.push((owner, checkpoint));
+        self.batch.count(checkpoint.len());
+        self.batch.archives.checkpoints.push((owner, checkpoint));
     }
 
     pub fn add_contact(&mut self, owner: AccountNumber, item: RosterItem) {
-        self.batch_bytes += item.name.len() + item.groups.iter().map(String::len).sum::<usize>();
-        self.contacts.push((owner, item));
+        let groups: usize = item.groups.iter().map(String::len).sum();
+        self.batch.count(item.name.len() + groups);
+        self.batch.contacts.push((owner, item));
     }
 
     pub fn is_batch_full(&self) -> bool {
-        let rows = self.batch.messages.len() + self.contacts.len();
-        rows >= ImportBatch::MESSAGES || self.batch_bytes >= ImportBatch::BYTES
+        self.batch.rows >= ImportBatch::MESSAGES || self.batch.bytes >= ImportBatch::BYTES
     }
 
     /// Appends the batch if it is full. It must have a checkpoint for each of its archives.
@@ -157,9 +181,6 @@ impl Target {
     pub fn drain(&mut self) -> Result<(), ImportError> {
         self.append()?;
         self.join_append()?;
-        while !self.tasks.is_empty() {
-            self.join_task()?;
-        }
         self.call(async |_, importer| importer.flush().await)
     }
 
@@ -176,20 +197,19 @@ impl Target {
 
     fn append(&mut self) -> Result<(), ImportError> {
         self.join_append()?;
+        while !self.tasks.is_empty() {
+            self.join_task()?;
+        }
         let batch = std::mem::take(&mut self.batch);
-        let contacts = std::mem::take(&mut self.contacts);
-        self.batch_bytes = 0;
-        if let Some(opened) = self.opened.clone() {
-            let append = async move {
-                opened.importer.put_contacts(contacts).await?;
-                opened.importer.append(batch).await
-            };
+        if let Some(opened) = self.opened.clone().filter(|_| batch.rows > 0) {
+            let append = async move { batch.write(&*opened.importer).await };
             self.appending = Some(self.runtime.spawn(append));
         }
         Ok(())
     }
 
-    fn join_append(&mut self) -> Result<(), ImportError> {
+    /// Waits for the running append.
+    pub fn join_append(&mut self) -> Result<(), ImportError> {
         if let Some(append) = self.appending.take() {
             self.redated += self.runtime.block_on(append)??.redated;
         }
@@ -201,5 +221,19 @@ impl Target {
             self.queued_bytes -= joined??;
         }
         Ok(())
+    }
+}
+
+impl Batch {
+    fn count(&mut self, bytes: usize) {
+        self.rows += 1;
+        self.bytes += bytes;
+    }
+
+    async fn write(self, importer: &dyn Importer) -> Result<Appended, StoreError> {
+        importer.put_contacts(self.contacts).await?;
+        importer.put_items(self.items).await?;
+        importer.put_nodes(self.nodes).await?;
+        importer.append(self.archives).await
     }
 }

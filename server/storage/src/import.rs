@@ -11,6 +11,7 @@ use meerkat_base::time::Millis;
 use sha2::{Digest, Sha256};
 use xmpp_core::BareJid;
 
+use crate::pubsub::NodeChange;
 use crate::{AccountNumber, MessageId, Owner, RosterItem, Store, StoreError, StoreFut};
 
 /// The collection and key of the shared item that holds the import border, in decimal.
@@ -69,6 +70,11 @@ pub trait Importer: Send + Sync {
     /// Adds roster items and subscription requests as given, without changing the contacts' sides.
     /// A contact that the owner already has is skipped.
     fn put_contacts(&self, contacts: Vec<(AccountNumber, RosterItem)>) -> StoreFut<'_, ()>;
+    /// Adds items regardless of quotas. A key that the owner already has is skipped.
+    fn put_items(&self, items: Vec<ImportedItem>) -> StoreFut<'_, ()>;
+    /// Creates PubSub nodes regardless of quotas and of `max_items`. Each change must configure a
+    /// new node, and remove nothing. No other PubSub write may run at the same time.
+    fn put_nodes(&self, changes: Vec<NodeChange>) -> StoreFut<'_, ()>;
     /// Returns the rooms and the non-internal accounts after `after`, ordered by number.
     fn owners(&self, after: AccountNumber, limit: usize) -> StoreFut<'_, Vec<ImportedOwner>>;
     /// Deletes an owner's archive and checkpoint atomically.
@@ -112,6 +118,19 @@ pub struct ImportedMessage {
     pub stanza: Bytes,
     /// The id under which `SmallTables::former_ids` is to find an archived message.
     pub former_id: Option<FormerIdHash>,
+}
+
+/// An item of an account.
+#[derive(Debug, Clone)]
+pub struct ImportedItem {
+    /// The account.
+    pub owner: AccountNumber,
+    /// The collection of the item.
+    pub collection: String,
+    /// The key, of at most `refusal::KEY_BYTES`.
+    pub key: String,
+    /// The value.
+    pub value: Bytes,
 }
 
 /// The result of [`Importer::append`].

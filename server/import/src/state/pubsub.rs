@@ -16,12 +16,13 @@ use crate::advice::ConfiguredLimit;
 use crate::error::{LossReason, Rejection};
 use crate::pass::Pass;
 use crate::report::DataKind;
-use crate::target::UNLIMITED;
 use crate::values::SeenKeys;
 use crate::{ImportError, values};
 
 /// The size of the items at which a part of a large node is written.
 const WRITE_BYTES: usize = 512 << 10;
+/// A limit that nothing reaches, and that fits a signed SQL integer.
+const UNLIMITED: u64 = i64::MAX as u64;
 
 #[derive(Default)]
 pub struct Nodes {
@@ -107,7 +108,11 @@ impl Nodes {
             .measure(ConfiguredLimit::ItemsPerNode, service, node.items);
         pass.advisor
             .accumulate(ConfiguredLimit::NodesPerAccount, &node.creator, 1);
-        pass.target.write(node.change_bytes, to_write(node.change))
+        if node.change.at.number == 0 {
+            pass.target.add_node(node.change_bytes, node.change)
+        } else {
+            pass.target.write(node.change_bytes, to_write(node.change))
+        }
     }
 
     fn open(
@@ -189,7 +194,8 @@ impl OpenNode {
     }
 
     /// Waits for the write, because the next part needs the node's number.
-    fn write_part(&mut self, pass: &Pass<'_>) -> Result<(), ImportError> {
+    fn write_part(&mut self, pass: &mut Pass<'_>) -> Result<(), ImportError> {
+        pass.target.join_append()?;
         let next = NodeChange::of(self.change.at.clone(), UNLIMITED);
         let write = to_write(std::mem::replace(&mut self.change, next));
         self.change_bytes = 0;

@@ -68,3 +68,11 @@ def test_requests_keep_their_text_and_denials_join_the_block_list(move):
     assert romeo.sees(lambda stanza: stanza.type == "subscribe", "the request").text("status") == "A word, sir"
     blocked = romeo.get("<blocklist xmlns='urn:xmpp:blocking'/>")
     assert [item.get("jid") for item in blocked] == ["paris@example.com", "tybalt@example.com"]
+
+
+def test_many_nodes_keep_their_own_items_and_accept_new_ones(move):
+    note = "<note xmlns='urn:example'/>"
+    romeo, _ = move(*(node(f"node{number}", {"old": note, number: note}, max_items=2) for number in range(40)))
+    for number in range(40):
+        romeo.set(f"<pubsub xmlns='{PUBSUB}'><publish node='node{number}'><item id='new'>{note}</item></publish></pubsub>")
+        assert [item.get("id") for item in romeo.items(ROMEO, f"node{number}")] == [str(number), "new"]

@@ -2,6 +2,7 @@
 //! its own, beside those of the open store.
 
 mod append;
+mod bulk;
 mod numbering;
 mod owners;
 pub mod status;
@@ -11,8 +12,10 @@ use std::time::Duration;
 
 use meerkat_base::future::Fut;
 use meerkat_storage::import::{
-    Appended, ImportBatch, ImportCounts, ImportTarget, ImportedMessage, ImportedOwner, Importer,
+    Appended, ImportBatch, ImportCounts, ImportTarget, ImportedItem, ImportedMessage,
+    ImportedOwner, Importer,
 };
+use meerkat_storage::pubsub::NodeChange;
 use meerkat_storage::{AccountNumber, Finish, MessageId, RosterItem, Store, StoreError, StoreFut};
 use tokio::sync::Mutex;
 use tokio::time::timeout;
@@ -160,6 +163,14 @@ impl<C: ImportConnection> Importer for SqlImporter<C> {
 
     fn put_contacts(&self, contacts: Vec<(AccountNumber, RosterItem)>) -> StoreFut<'_, ()> {
         self.transaction(move |sql| Box::pin(owners::put_contacts(sql, contacts)))
+    }
+
+    fn put_items(&self, items: Vec<ImportedItem>) -> StoreFut<'_, ()> {
+        self.transaction(move |sql| Box::pin(bulk::put_items(sql, items)))
+    }
+
+    fn put_nodes(&self, changes: Vec<NodeChange>) -> StoreFut<'_, ()> {
+        self.transaction(move |sql| Box::pin(bulk::put_nodes(sql, changes)))
     }
 
     fn owners(&self, after: AccountNumber, limit: usize) -> StoreFut<'_, Vec<ImportedOwner>> {

@@ -10,7 +10,8 @@ use crate::sql::value::SqlValue::Number;
 use crate::sql::value::{InvalidRow, SqlRow, list};
 
 const CLEAR_STATE: &[&str] = &[
-    "DELETE FROM message WHERE id IN (SELECT id FROM waiting)",
+    // Without DISTINCT, PostgreSQL may look up every message in `waiting`.
+    "DELETE FROM message WHERE id IN (SELECT DISTINCT id FROM waiting)",
     "DELETE FROM waiting",
     "DELETE FROM secret",
     "DELETE FROM roster",

@@ -1,0 +1,169 @@
+//! Inserts items and PubSub nodes with many rows per statement. As ordinary writes, they would take
+//! most of the final pass, because each needs up to ten round trips.
+
+use std::collections::{BTreeMap, HashMap};
+
+use meerkat_storage::StoreError;
+use meerkat_storage::import::ImportedItem;
+use meerkat_storage::pubsub::{
+    ChangedNode, Entity, NodeChange, NodeCounters, PubsubItem, PubsubUsage, Relation,
+};
+
+use crate::sql::executor::SqlTransaction;
+use crate::sql::value::SqlValue::{self, Blob, Null, Number};
+use crate::sql::value::{InvalidRow, SqlRow, text};
+
+/// Any remainder is inserted row by row, so that only two statements per table are prepared.
+const ROWS_PER_STATEMENT: usize = 32;
+
+const ITEMS: &str =
+    "INSERT INTO item (owner, collection, key, value) VALUES {rows} ON CONFLICT DO NOTHING";
+const NODES: &str = "INSERT INTO pubsub_node
+    (service, name, account, version, sequence, audience, items, subscribers, bytes, sends_last, expires, config)
+    VALUES {rows} RETURNING service, name, number";
+const NODE_ITEMS: &str = "INSERT INTO pubsub_item (node, id, sequence, published, publisher, bytes, payload) VALUES {rows}";
+const ENTITIES: &str = "INSERT INTO pubsub_entity (node, relation, jid, bare, state) VALUES {rows}";
+const USAGE: &str = "INSERT INTO pubsub_usage (account, nodes, bytes) VALUES {rows} ON CONFLICT (account)
+    DO UPDATE SET nodes = pubsub_usage.nodes + excluded.nodes, bytes = pubsub_usage.bytes + excluded.bytes";
+
+pub async fn put_items<T: SqlTransaction>(
+    sql: &mut T,
+    items: Vec<ImportedItem>,
+) -> Result<(), T::Failure> {
+    let row = |item: ImportedItem| {
+        [
+            Number(item.owner.0),
+            text(item.collection),
+            text(item.key),
+            Blob(item.value),
+        ]
+    };
+    let rows = items.into_iter().map(row).collect();
+    insert(sql, ITEMS, rows).await.map(drop)
+}
+
+pub async fn put_nodes<T: SqlTransaction>(
+    sql: &mut T,
+    changes: Vec<NodeChange>,
+) -> Result<(), T::Failure> {
+    let nodes: Vec<ChangedNode> = changes.iter().map(created).collect::<Result<_, _>>()?;
+    let rows = changes.iter().zip(&nodes).map(node_row).collect();
+    let mut numbers = HashMap::new();
+    for mut row in insert(sql, NODES, rows).await? {
+        numbers.insert((row.text()?, row.text()?), row.number()?);
+    }
+    let (mut items, mut entities) = (Vec::new(), Vec::new());
+    for (change, node) in changes.iter().zip(&nodes) {
+        let key = (node.at.service.to_string(), node.at.name.clone());
+        let number = *numbers.get(&key).ok_or(InvalidRow::Missing)?;
+        items.extend(
+            change
+                .numbered(node.counters)
+                .map(|item| item_row(number, item)),
+        );
+        entities.extend(
+            change
+                .entities
+                .iter()
+                .map(|entity| entity_row(number, entity)),
+        );
+    }
+    insert(sql, NODE_ITEMS, items).await?;
+    insert(sql, ENTITIES, entities).await?;
+    insert(sql, USAGE, usage_rows(&nodes)).await.map(drop)
+}
+
+/// Returns the state of the node that a change creates.
+fn created(change: &NodeChange) -> Result<ChangedNode, StoreError> {
+    let is_subscription = |entity: &&Entity| entity.relation == Relation::Subscription;
+    let item_sizes = change.publish.iter().map(|item| item.bytes);
+    let counters = NodeCounters {
+        items: change.publish.len() as u64,
+        subscribers: change.entities.iter().filter(is_subscription).count() as u64,
+        bytes: item_sizes
+            .chain(change.entities.iter().map(Entity::bytes))
+            .sum(),
+        ..NodeCounters::default()
+    };
+    change.advance(counters, 0)
+}
+
+fn node_row((change, node): (&NodeChange, &ChangedNode)) -> [SqlValue; 12] {
+    let ChangedNode { at, counters, .. } = node;
+    let config = change.config.clone().unwrap_or_default();
+    [
+        text(&at.service),
+        text(&at.name),
+        at.account.map_or(Null, |account| Number(account.0)),
+        Number(at.version),
+        Number(counters.sequence),
+        Number(counters.audience),
+        Number(counters.items),
+        Number(counters.subscribers),
+        Number(counters.bytes),
+        Number(config.sends_last.into()),
+        Number(config.expires.into()),
+        text(config.json),
+    ]
+}
+
+fn item_row(node: u64, item: PubsubItem) -> [SqlValue; 7] {
+    [
+        Number(node),
+        text(item.id),
+        Number(item.sequence),
+        Number(item.published),
+        text(item.publisher),
+        Number(item.bytes),
+        Blob(item.payload),
+    ]
+}
+
+fn entity_row(node: u64, entity: &Entity) -> [SqlValue; 5] {
+    [
+        Number(node),
+        Number(entity.relation as u64),
+        text(&entity.jid),
+        text(entity.jid.bare_str()),
+        text(entity.state.as_deref().unwrap_or_default()),
+    ]
+}
+
+fn usage_rows(nodes: &[ChangedNode]) -> Vec<[SqlValue; 3]> {
+    let mut totals: BTreeMap<u64, PubsubUsage> = BTreeMap::new();
+    for node in nodes {
+        if let Some(account) = node.at.account {
+            let usage = totals.entry(account.0).or_default();
+            usage.nodes += 1;
+            usage.bytes += node.counters.bytes;
+        }
+    }
+    totals
+        .into_iter()
+        .map(|(account, usage)| [account, usage.nodes, usage.bytes].map(Number))
+        .collect()
+}
+
+/// Runs a statement, with parameters in the place of `{rows}`, until all rows are inserted.
+async fn insert<T: SqlTransaction, const COLUMNS: usize>(
+    sql: &mut T,
+    statement: &str,
+    rows: Vec<[SqlValue; COLUMNS]>,
+) -> Result<Vec<SqlRow>, T::Failure> {
+    let (most, remainder) = rows.split_at(rows.len() - rows.len() % ROWS_PER_STATEMENT);
+    let mut returned = Vec::new();
+    for (rows, count) in [(most, ROWS_PER_STATEMENT), (remainder, 1)] {
+        let statement = statement.replace("{rows}", &parameters(count, COLUMNS));
+        for chunk in rows.chunks(count) {
+            returned.extend(sql.rows(&statement, chunk.as_flattened()).await?);
+        }
+    }
+    Ok(returned)
+}
+
+/// Returns a list such as `($1, $2), ($3, $4)`.
+fn parameters(rows: usize, columns: usize) -> String {
+    let names: Vec<String> = (1..=rows * columns).map(|at| format!("${at}")).collect();
+    let rows: Vec<String> = names.chunks(columns).map(|row| row.join(", ")).collect();
+    format!("({})", rows.join("), ("))
+}
