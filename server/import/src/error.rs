@@ -49,6 +49,21 @@ pub enum ImportError {
         /// The sources and domains of the earlier pass.
         earlier: String,
     },
+    /// A table at the end of a dump has far fewer rows than in the previous pass.
+    #[error(
+        "{dump} seems truncated: table {table} at its end has {rows} rows, and had {before} in the \
+         previous pass; create the dump again, or add --replace-sources if the rows were deleted"
+    )]
+    Truncated {
+        /// The description of the source.
+        dump: String,
+        /// The name of the table.
+        table: &'static str,
+        /// The number of rows in this pass.
+        rows: u64,
+        /// The number of rows in the previous pass.
+        before: u64,
+    },
     /// Finishing would leave an empty store that accepts no further import.
     #[error(
         "the sources have no account or room to import; check them, --domain and general.hosts \
@@ -102,6 +117,8 @@ pub enum LossReason {
     NoRoom(BareJid),
     #[error("the room {0} has no archived message to show")]
     EmptyRoom(BareJid),
+    #[error("the inbox does not list a conversation in which no message has a body")]
+    NoBody,
     #[error("their node was not imported")]
     NoNode,
     #[error("the password contains a character that is not allowed (RFC 8265 section 4.2)")]

@@ -81,7 +81,7 @@ pub use vcard::{COLLECTION as VCARD_COLLECTION, KEY as VCARD_KEY};
 pub mod imported {
     pub use meerkat_services::archive::former_ids::needs_index;
 
-    pub use crate::inbox::imported::InboxState;
+    pub use crate::inbox::imported::{InboxState, is_shown_in_inbox};
     pub use crate::mam::imported::{archived_message, offline_message};
     pub use crate::muc::{ImportedRoom, OccupantIds};
 }

@@ -1,6 +1,6 @@
 //! The progress of one archive, which is stored atomically with its messages.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 use meerkat_base::time::Millis;
 use meerkat_sources::{ArchivePosition, Loss};
@@ -20,8 +20,8 @@ pub struct Checkpoint {
     pub messages: u64,
     /// The earliest time of a stored message.
     pub oldest: Option<Millis>,
-    /// The hashes of the JIDs with which the owner has a conversation.
-    pub peers: BTreeSet<u64>,
+    /// The time of the last message that the inbox can show, by the hash of the peer's JID.
+    pub conversations: BTreeMap<u64, Millis>,
     /// The losses before `position`. Later passes do not read those rows, but must report them.
     pub losses: RememberedLosses,
 }
@@ -30,7 +30,11 @@ impl Checkpoint {
     pub fn count(&mut self, message: &ImportedMessage) {
         self.messages += 1;
         self.oldest = Some(self.oldest.unwrap_or(Millis::MAX).min(message.time));
-        self.peers.insert(message.owner.peer.0);
+    }
+
+    pub fn note_conversation(&mut self, message: &ImportedMessage) {
+        let latest = self.conversations.entry(message.owner.peer.0).or_default();
+        *latest = message.time.max(*latest);
     }
 }
 

@@ -159,8 +159,12 @@ impl ArchiveCopy<'_, '_> {
             Ok((message, location)) => {
                 let stanza = values::message(&message.stanza);
                 self.check_continuation(message.time, stanza.as_ref().ok())?;
+                let is_shown = stanza.as_ref().is_ok_and(imported::is_shown_in_inbox);
                 match stanza.and_then(|stanza| self.encode(&message, stanza)) {
                     Ok(encoded) => {
+                        if is_shown {
+                            self.checkpoint.note_conversation(&encoded);
+                        }
                         let skipped = std::mem::take(lost);
                         return self.add(encoded, message.id, skipped).map_err(Stop::Failed);
                     }

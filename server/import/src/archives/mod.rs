@@ -7,6 +7,7 @@ mod copy;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
+use meerkat_base::time::Millis;
 use meerkat_modules::imported::OccupantIds;
 use meerkat_sources::record::{ArchiveKind, ArchiveSummary};
 use meerkat_storage::RemoteJidHash;
@@ -57,17 +58,16 @@ impl Archives {
         Ok(archives)
     }
 
-    pub fn has_messages(&self, owner: &BareJid) -> bool {
-        self.by_owner
-            .get(owner)
-            .is_some_and(|archive| archive.checkpoint.messages > 0)
+    /// Returns the time of a room's last message that the inbox can show.
+    pub fn latest_in_room(&self, room: &BareJid) -> Option<Millis> {
+        let checkpoint = &self.by_owner.get(room)?.checkpoint;
+        checkpoint.conversations.values().copied().max()
     }
 
-    pub fn has_conversation(&self, owner: &BareJid, peer: &BareJid) -> bool {
-        let peer = RemoteJidHash::of(peer).0;
-        self.by_owner
-            .get(owner)
-            .is_some_and(|archive| archive.checkpoint.peers.contains(&peer))
+    /// Returns the time of a chat's last message that the inbox can show.
+    pub fn latest_in_chat(&self, owner: &BareJid, peer: &BareJid) -> Option<Millis> {
+        let conversations = &self.by_owner.get(owner)?.checkpoint.conversations;
+        conversations.get(&RemoteJidHash::of(peer).0).copied()
     }
 
     /// Returns the messages that [`Archives::add_inbox_messages`] will add to an archive.

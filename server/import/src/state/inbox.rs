@@ -1,7 +1,8 @@
 //! MongooseIM's inbox. Meerkat derives conversations from the archives, so each row becomes the
-//! settings of one, and adds its last message if the archive has none.
+//! settings of one, and adds its last message if the archive lacks it.
 
-use meerkat_modules::imported::InboxState;
+use meerkat_base::time::Millis;
+use meerkat_modules::imported::{InboxState, is_shown_in_inbox};
 use meerkat_sources::record::InboxEntry;
 use meerkat_sources::{Location, Loss};
 use xmpp_core::{BareJid, Jid, Stanza, Type};
@@ -13,6 +14,11 @@ use crate::pass::Pass;
 use crate::report::DataKind;
 use crate::values;
 
+const BIN: &str = "bin";
+/// The largest difference between the times of one message in the inbox and in the archive, which
+/// different nodes may write.
+const SKEW_MILLIS: Millis = 60_000;
+
 pub fn import(
     pass: &mut Pass<'_>,
     archives: &mut Archives,
@@ -20,15 +26,7 @@ pub fn import(
     entry: &InboxEntry,
     location: &Location,
 ) -> Result<(), Rejection> {
-    match ensure_message(pass, archives, jid, entry) {
-        // MongooseIM moves a destroyed room to the bin, which it empties periodically.
-        Err(reason) if entry.box_name == "bin" => {
-            let loss = Loss::new("inbox entries in the bin", reason, location.clone());
-            pass.report.transient.add(loss);
-            return Ok(());
-        }
-        outcome => outcome?,
-    }
+    // The state is kept even without a message to show, because it applies to later ones.
     let state = InboxState {
         unread: entry.unread,
         box_name: &entry.box_name,
@@ -38,6 +36,15 @@ pub fn import(
     pass.target
         .write(0, state.to_write(owner, &entry.peer, border, pass.now))?;
     pass.advisor.note_inbox_box(pass.config, &entry.box_name);
+    match ensure_message(pass, archives, jid, entry) {
+        // MongooseIM moves a destroyed room to the bin, which it empties periodically.
+        Err(reason) if entry.box_name == BIN => {
+            let loss = Loss::new("inbox entries in the bin", reason, location.clone());
+            pass.report.transient.add(loss);
+            return Ok(());
+        }
+        outcome => outcome?,
+    }
     pass.report.count(jid, DataKind::InboxEntries, 1);
     Ok(())
 }
@@ -62,28 +69,38 @@ fn ensure_message(
     entry: &InboxEntry,
 ) -> Result<(), LossReason> {
     let peer = &entry.peer;
-    if archives.has_conversation(jid, peer)
-        || pass.owners.is_room(peer) && archives.has_messages(peer)
-    {
+    let is_room = !peer.is_domain() && pass.domains.service(peer.domain()).is_some();
+    let latest = if is_room {
+        archives.latest_in_room(peer)
+    } else {
+        archives.latest_in_chat(jid, peer)
+    };
+    if latest.is_some_and(|time| time.saturating_add(SKEW_MILLIS) >= entry.time) {
         return Ok(());
     }
     let stanza = values::message(&entry.message)?;
-    if stanza.type_ != Type::Groupchat {
-        let message = archives
-            .encoder
-            .encode(&pass.owners, jid, stanza, None, None, entry.time)?;
-        archives.inbox_messages(jid).push(message);
-        return Ok(());
-    }
-    match pass.owners.kind(peer) {
-        Some(OwnerKind::LightRoom) => add_to_light_room(pass, archives, entry, stanza),
+    let is_groupchat = stanza.type_ == Type::Groupchat;
+    let reason = match pass.owners.kind(peer) {
+        _ if !is_shown_in_inbox(&stanza) => LossReason::NoBody,
+        // An entry in the bin may belong to a destroyed room with the same name.
+        Some(OwnerKind::LightRoom) if is_groupchat && entry.box_name != BIN => {
+            return add_to_light_room(pass, archives, entry, stanza);
+        }
         // Strangers may be able to read the archive of a MUC room.
-        Some(OwnerKind::Room(_)) => Err(LossReason::EmptyRoom(peer.clone())),
-        _ => Err(LossReason::NoRoom(peer.clone())),
-    }
+        Some(OwnerKind::Room(_) | OwnerKind::LightRoom) => LossReason::EmptyRoom(peer.clone()),
+        _ if is_room || is_groupchat => LossReason::NoRoom(peer.clone()),
+        _ => {
+            let encoder = &archives.encoder;
+            let message = encoder.encode(&pass.owners, jid, stanza, None, None, entry.time)?;
+            archives.inbox_messages(jid).push(message);
+            return Ok(());
+        }
+    };
+    // The conversation is still listed if it has an earlier message.
+    latest.map(drop).ok_or(reason)
 }
 
-/// Keeps the newest of the members' copies as the room's only message.
+/// Keeps the newest of the members' copies as the room's last message.
 fn add_to_light_room(
     pass: &Pass<'_>,
     archives: &mut Archives,

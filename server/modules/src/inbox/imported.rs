@@ -2,12 +2,22 @@
 //! so the imported archive alone would show a read conversation as unread.
 
 use meerkat_base::time::Millis;
+use meerkat_services::archive::reference::Reference;
 use meerkat_storage::inbox::{CONVERSATION_SETTINGS, ConversationSettings, ReadMark};
 use meerkat_storage::records::encode;
 use meerkat_storage::{AccountNumber, MessageId, Write};
-use xmpp_core::BareJid;
+use xmpp_core::{BareJid, Stanza};
 
 use super::conversations::{COLLECTION_BYTES, DELETED, INBOX, OTHER_PEERS};
+use super::replay::EventKind;
+
+/// Returns whether the inbox can show a stanza as the last message of a conversation.
+pub fn is_shown_in_inbox(stanza: &Stanza) -> bool {
+    EventKind::of(stanza).is_some_and(|kind| match kind {
+        EventKind::Message | EventKind::Tombstone => true,
+        EventKind::Reference(reference) => matches!(reference, Reference::Correction(_)),
+    })
+}
 
 /// The state of one conversation on the former server.
 pub struct InboxState<'a> {

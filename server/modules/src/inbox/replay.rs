@@ -5,9 +5,16 @@
 use std::collections::{HashMap, HashSet};
 
 use meerkat_base::time::Millis;
-use meerkat_services::archive::reference::{Reference, has_content, is_tombstone, sender_ids};
+use meerkat_services::archive::reference::{Reference, has_content, sender_ids};
 use meerkat_storage::MessageId;
-use xmpp_core::{BareJid, Stanza};
+use xmpp_core::{BareJid, Stanza, ns};
+
+/// The namespaces of `<retracted/>`. The last two occur in archives imported from MongooseIM.
+const TOMBSTONES: [&str; 3] = [
+    ns::RETRACTION,
+    "urn:xmpp:message-retract:0",
+    "urn:esl:message-retract-by-stanza-id:0",
+];
 
 /// An archived stanza, reduced to the parts that the inbox needs.
 pub struct Event {
@@ -53,6 +60,19 @@ struct Edited<'a> {
     is_retracted: bool,
 }
 
+impl EventKind {
+    pub fn of(stanza: &Stanza) -> Option<EventKind> {
+        match Reference::of(stanza) {
+            Some(reference) => Some(EventKind::Reference(reference)),
+            None if has_content(stanza) => Some(EventKind::Message),
+            None => TOMBSTONES
+                .iter()
+                .any(|namespace| stanza.payload.has("retracted", namespace))
+                .then_some(EventKind::Tombstone),
+        }
+    }
+}
+
 impl Event {
     /// Creates an event. Returns `None` for a stanza that does not affect the inbox, such as a
     /// delivery receipt.
@@ -63,18 +83,12 @@ impl Event {
         author: BareJid,
         is_own: bool,
     ) -> Option<Event> {
-        let kind = match Reference::of(stanza) {
-            Some(reference) => EventKind::Reference(reference),
-            None if is_tombstone(stanza) => EventKind::Tombstone,
-            None if has_content(stanza) => EventKind::Message,
-            None => return None,
-        };
         Some(Event {
             id,
             time,
             author,
             is_own,
-            kind,
+            kind: EventKind::of(stanza)?,
             sender_ids: sender_ids(stanza),
             has_content: has_content(stanza),
         })

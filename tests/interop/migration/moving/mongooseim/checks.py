@@ -39,7 +39,7 @@ def archives(users):
 
     users.juliet.say(f"{c.ROMEO}/desk", "new")
     users.romeo.hears("new")
-    assert _conversations(users.romeo) == [("new", "1", "inbox", False)]
+    assert conversations(users.romeo) == [("new", "1", "inbox", False)]
     assert users.juliet.mam(fields={"with": c.ROMEO}, after=archive_id(5)).bodies == ["last", "new"]
 
     [dance] = users.paris.mam(to=c.BALL, max=1).messages
@@ -51,13 +51,13 @@ def archives(users):
 
 
 def inbox(users):
-    assert _conversations(users.juliet) == [("not archived", "1", "inbox", True), ("dinner", "1", "inbox", False),
+    assert conversations(users.juliet) == [("not archived", "1", "inbox", True), ("dinner", "1", "inbox", False),
                                             ("last", "2", "inbox", False), ("far", "0", "archive", False)]
     # Romeo has an archive, but had emptied his inbox.
-    assert _conversations(users.romeo) == []
+    assert conversations(users.romeo) == []
 
 
-def _conversations(client):
+def conversations(client):
     """Returns each conversation's last body, unread count and box, and whether it is muted."""
     since = len(client.stanzas)
     client.set(f"<inbox xmlns='{INBOX}'>{form(INBOX, {'box': 'all'})}</inbox>")
