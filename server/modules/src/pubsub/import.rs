@@ -131,7 +131,12 @@ impl<'a> NodeBuilder<'a> {
     }
 
     /// Returns the change that creates the node. It evicts none of the items that are added to it.
-    pub fn into_change(self) -> NodeChange {
+    pub fn into_change(mut self) -> NodeChange {
+        // The bookmarks in private XML, with their room passwords, are merged into this node.
+        if self.at.name == ns::BOOKMARKS && !self.at.service.is_domain() {
+            self.set(Field::AccessModel, "whitelist");
+            self.affiliations.clear();
+        }
         let node = Node {
             at: self.at,
             counters: Default::default(),
