@@ -18,6 +18,7 @@ mod reading;
 mod report;
 mod state;
 mod target;
+mod truncation;
 mod uploads;
 mod values;
 

@@ -31,7 +31,7 @@ pub struct RemovalGuard {
     current: Manifest,
     /// `None` in the first pass, and with `--replace-sources`.
     earlier: Option<Manifest>,
-    replaces_sources: bool,
+    pub replaces_sources: bool,
 }
 
 impl RemovalGuard {

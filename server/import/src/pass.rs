@@ -14,7 +14,7 @@ use crate::owners::Owners;
 use crate::report::ImportReport;
 use crate::target::Target;
 use crate::{Destination, ImportError, ImportProgress, ImportRequest, PassKind};
-use crate::{finish, owners, state, uploads};
+use crate::{finish, owners, state, truncation, uploads};
 
 pub type Sources = [Box<dyn Source>];
 
@@ -73,6 +73,7 @@ fn run_steps(
     accepts_losses: bool,
 ) -> Result<(), ImportError> {
     pass.guard.load(&pass.target)?;
+    truncation::check(pass, sources)?;
     if pass.kind == PassKind::Final {
         // An earlier attempt may have written state that the old server has changed since.
         pass.target

@@ -24,4 +24,5 @@ pub use error::{RowError, SourceError};
 pub use loss::{Location, Loss};
 pub use source::{
     ArchivePosition, ArchiveRead, ArchiveSink, RecordSink, Source, SourceOptions, SourcePart,
+    TableSize,
 };

@@ -35,6 +35,12 @@ pub trait Source: Send {
     /// Describes the source for the report, without its password.
     fn description(&self) -> String;
 
+    /// Lists the main tables of a file that has no end marker, so that the import can detect a
+    /// truncation.
+    fn table_sizes(&self) -> Vec<TableSize> {
+        Vec::new()
+    }
+
     /// Returns the approximate number of records in a part, for the progress bar.
     fn estimate(&mut self, part: SourcePart) -> Result<u64, SourceError>;
 
@@ -54,6 +60,17 @@ pub trait Source: Send {
         after: Option<&ArchivePosition>,
         sink: &mut ArchiveSink<'_>,
     ) -> Result<ArchiveRead, SourceError>;
+}
+
+/// The size of a table that is seldom empty and seldom shrinks.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct TableSize {
+    /// The table's name.
+    pub name: &'static str,
+    /// The number of its rows in the file.
+    pub rows: u64,
+    /// True if the rows of a later table prove that the file was not cut within or before this one.
+    pub is_complete: bool,
 }
 
 /// Receives each row of an archive: its message and location, or the reason why it is unusable.

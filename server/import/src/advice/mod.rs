@@ -164,6 +164,16 @@ impl Advisor {
         }
     }
 
+    pub fn note_possible_truncation(&mut self, dump: &str, tables: &[&str]) {
+        if !tables.is_empty() {
+            self.notes.insert(Advice::general(format!(
+                "The {dump} ends with tables that are empty or have shrunk: {}. If that is \
+                 unexpected, the dump is truncated: create it again, and repeat the import.",
+                tables.join(", ")
+            )));
+        }
+    }
+
     pub fn note_skipped_check(&mut self) {
         self.notes.insert(Advice::general(
             "To keep the downtime short, only the row counts were verified. Run \

@@ -3,6 +3,7 @@
 //! Each ejabberd module selects its own storage, so a source may have any subset of the tables.
 
 mod account;
+mod compressed;
 mod message;
 mod mnesia;
 mod rooms;
@@ -42,8 +43,8 @@ pub fn open(location: &str, options: &SourceOptions) -> Result<Box<dyn Source>, 
 enum EjabberdError {
     #[error("unknown schema: the database has none of ejabberd's tables")]
     NoTables,
-    #[error("the message was stored with `compress_xml`, whose format is not supported")]
-    CompressedXml,
+    #[error("table {0} is unusable without table {1}; create one dump that has both")]
+    SplitTables(&'static str, &'static str),
     #[error("not a regular file at USER/SECRET/NAME in the docroot of mod_http_upload")]
     NotAnUpload,
     #[error("the archive is not one that this source listed")]

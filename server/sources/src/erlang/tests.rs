@@ -34,6 +34,17 @@ fn every_notation_of_text_is_decoded() {
 }
 
 #[test]
+fn dump_that_is_still_being_written_is_rejected() {
+    let mut file = tempfile::NamedTempFile::new().unwrap();
+    file.write_all(b"{tables,[{t,[{attributes,[k]}]}]}.\n")
+        .unwrap();
+    let dump = Dump::open(file.path(), &Default::default()).unwrap();
+    file.write_all(b"{t,1}.\n").unwrap();
+    let error = dump.reread("t", |_| Ok(())).unwrap_err();
+    assert!(error.to_string().contains("changed"));
+}
+
+#[test]
 fn run_time_values_are_opaque() {
     let values = term("[<0.81.0>,#Ref<0.1.2.3>,#Fun<erl_eval.4.5>]");
     assert_eq!(values, Term::List(vec![Term::Opaque; 3]));

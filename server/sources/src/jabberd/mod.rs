@@ -5,7 +5,30 @@ pub mod privacy;
 pub mod room;
 pub mod roster;
 
-use crate::erlang::Term;
+use crate::TableSize;
+use crate::erlang::{Dump, Term};
+
+/// The Mnesia tables that are seldom empty and seldom shrink, unlike queues and caches.
+const MAIN_TABLES: [&str; 8] = [
+    "archive_msg",
+    "muc_room",
+    "passwd",
+    "private_storage",
+    "pubsub_item",
+    "pubsub_node",
+    "roster",
+    "vcard",
+];
+
+pub fn table_sizes(dump: &Dump) -> Vec<TableSize> {
+    let size = |name| TableSize {
+        name,
+        rows: dump.count(name),
+        is_complete: dump.has_rows_after(name),
+    };
+    let declared = MAIN_TABLES.into_iter().filter(|name| dump.has_table(name));
+    declared.map(size).collect()
+}
 
 /// Converts an option to the values of a form field. An unreadable option has none.
 fn form_values(option: &Term) -> Vec<String> {

@@ -86,6 +86,14 @@ pub fn add_state(node: &mut Node, jid: Jid, affiliation: &str, subscriptions: &[
     }
     let mut states = ["subscribed", "unconfigured", "pending"].into_iter();
     let state = states.find(|state| subscriptions.iter().any(|held| held.as_ref() == *state));
+    let access_model = node.config.get("pubsub#access_model");
+    let has_whitelist = access_model.is_some_and(|model| *model == ["whitelist"]);
+    // Both servers treat subscribers as whitelisted, where XEP-0060 section 4.5 needs an affiliation.
+    // The entry comes first, so that a stored affiliation of the bare JID overrides it.
+    if has_whitelist && affiliation == "none" && state == Some("subscribed") {
+        node.affiliations
+            .insert(0, (jid.bare(), "member".to_owned()));
+    }
     node.subscriptions
         .extend(state.map(|state| (jid, state.to_owned())));
 }
@@ -118,17 +126,18 @@ pub fn read_dump(dump: &Dump, sink: &mut dyn RecordSink) -> Result<(), SourceErr
             Ok(sink.record(Record::NodeItem(item(row)?), row.location())?)
         })?)
     })?;
-    report_orphans(orphans, Location::file(dump.path()), sink)
+    report_orphans(orphans, dump, sink)
 }
 
 /// Reports items without a node. An unreadable node is a loss of its own.
-fn report_orphans(
-    count: u64,
-    location: Location,
-    sink: &mut dyn RecordSink,
-) -> Result<(), SourceError> {
+fn report_orphans(count: u64, dump: &Dump, sink: &mut dyn RecordSink) -> Result<(), SourceError> {
     if count == 0 {
         return Ok(());
+    }
+    let location = Location::file(dump.path());
+    if !dump.has_rows_after("pubsub_node") {
+        let reason = "their node is missing, and the dump may be truncated";
+        return sink.loss(Loss::new(ITEMS, reason, location).times(count));
     }
     sink.transient(Loss::new(ITEMS, "their node is deleted or unreadable", location).times(count))
 }

@@ -43,7 +43,11 @@ pub fn from_options(
     sink: &mut dyn RecordSink,
 ) -> Result<Room, RowFailure> {
     // With the defaults in place of damaged options, a private room would become public.
-    if !matches!(options, Term::List(_) | Term::Map(_)) {
+    let is_intact = match options {
+        Term::List(entries) => entries.len() == options.pairs().count(),
+        other => matches!(other, Term::Map(_)),
+    };
+    if !is_intact {
         return Err(RowError::unexpected("opts", "a list of options").into());
     }
     let mut room = Room {

@@ -10,7 +10,7 @@ use crate::{RowError, value};
 /// Converts a row of `rosterusers`.
 pub fn from_sql(row: &Row, groups: Vec<String>) -> Result<Vec<AccountData>, RowError> {
     let item = StoredItem {
-        jid: value::bare_jid(row.text("jid")?)?,
+        jid: value::jid(row.text("jid")?)?.bare(),
         name: row.text("nick")?.to_owned(),
         groups,
         approved: row.optional("approved", Row::boolean)?.unwrap_or(false),
@@ -35,7 +35,7 @@ pub fn from_dump(row: &DumpRow<'_>) -> Result<Vec<AccountData>, RowError> {
         .iter()
         .filter_map(|term| term.element().ok());
     let item = StoredItem {
-        jid: value::bare_jid(&row.field("jid")?.jid_text()?)?,
+        jid: row.field("jid")?.bare_jid()?,
         name: row.field("name")?.string()?,
         groups: row.field("groups")?.strings()?,
         approved: row.optional("approved").map_or(Ok(false), Field::boolean)?,
@@ -49,6 +49,7 @@ pub fn from_dump(row: &DumpRow<'_>) -> Result<Vec<AccountData>, RowError> {
 }
 
 struct StoredItem {
+    /// Without the resource that some gateways add, as in `icq.example.com/registered`.
     jid: BareJid,
     name: String,
     groups: Vec<String>,

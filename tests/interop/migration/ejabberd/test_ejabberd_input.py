@@ -50,11 +50,28 @@ def test_unusable_file_names_place_and_cause(new_target, tmp_path):
         ("\1\2\3\4cXM", "ejabberdctl dump"),
         ("", "not a Mnesia dump"),
         (HEADER.replace("password", "secret"), "table passwd has no field `password`"),
+        ("{tables,[{sr_user,[{attributes,[us,group_host]}]}]}.\n{sr_user,1,2}.", "without table sr_group"),
     ]:
         path.write_text(text)
         assert expected in failure(target, path)
     (tmp_path / "schema.DAT").touch()
     assert "ejabberdctl dump" in failure(target, tmp_path)
+
+
+@pytest.mark.long
+def test_dump_cut_between_records_is_noticed(new_target, dump):
+    target, messages = new_target(), list(map(message, range(40)))
+
+    def is_suspected(count, *options):
+        return "archive_msg" in str(target.import_from("ejabberd", dump(ACCOUNT, *messages[:count]), *options)["advice"])
+
+    assert is_suspected(0, "--dry-run")
+    assert not is_suspected(40)
+    assert is_suspected(39)
+    assert "table archive_msg at its end has 5 rows, and had 39" in failure(target, dump(ACCOUNT, *messages[:5]))
+    # A record of a later table proves that the messages were deleted.
+    assert target.import_from("ejabberd", dump(ACCOUNT, *messages[:20], "{custom,1,2}."))["advice"] == []
+    assert not is_suspected(5, "--finish", "--replace-sources")
 
 
 def test_damaged_records_are_losses_with_their_lines(new_target, dump):
@@ -68,10 +85,11 @@ def test_damaged_records_are_losses_with_their_lines(new_target, dump):
         "garbage.",
         "{custom,1,2}.",
         message(3),
+        '{muc_room,{<<"crypt">>,<<"conference.example.com">>},[{members_only}]}.',
     )
     report = new_target().import_from("ejabberd", path, "--dry-run", status=1)
     expected = {":2": "truncated", ":4": "valid JID", ":5": "UTF-8", ":6": "nested", ":7": "members_only", ":8": "no table",
-                "table custom": "known schema"}
+                ":11": "list of options", "table custom": "known schema"}
     assert_losses(report, expected)
     assert report["counts"]["example.com"] == {"accounts": 1, "archivedMessages": 1}
 

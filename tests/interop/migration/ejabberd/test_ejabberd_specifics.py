@@ -14,6 +14,7 @@ PASSWORD = "pässwörd пароль"
 USERS = ["romeo", "benvolio", "juliet", "nurse", "tybalt", "mercutio"]
 ROMEO, BENVOLIO, JULIET, NURSE, TYBALT, MERCUTIO = (f"{user}@{DOMAIN}" for user in USERS)
 ROOM = f"ball@{Ejabberd.muc}"
+BOOKMARKS = "urn:xmpp:bookmarks:1"
 RULES = """<item type='jid' value='paris@example.net' action='deny' order='1'/>
     <item type='jid' value='example.net' action='deny' order='5'><presence-out/></item>
     <item type='subscription' value='both' action='allow' order='9'/>"""
@@ -29,7 +30,7 @@ def move(request, tmp_path_factory):
         old = Ejabberd(folder / "old", "sqlite", settings=PARTLY_MNESIA)
     else:
         old = Ejabberd(folder / "old", request.getfixturevalue(request.param).create_database(), has_new_schema=True)
-    target = Target(folder / "new", {"modules": {"muc": {"domain": old.muc}}})
+    target = Target(folder / "new", {"modules": {"muc": {"domain": old.muc}, "pubsub": {"domain": old.pubsub}}})
     with old, Clients() as clients:
         for user in USERS:
             old.register(user, PASSWORD)
@@ -38,6 +39,10 @@ def move(request, tmp_path_factory):
         fill_privacy(juliet)
         fill_room(old, romeo, juliet)
         fill_through_forms_and_commands(old, romeo)
+        fill_whitelist(romeo, juliet)
+        fill_bookmarks(romeo)
+        benvolio = clients.log_in(old, BENVOLIO, PASSWORD)
+        benvolio.set("<query xmlns='jabber:iq:roster'><item jid='gateway.example/registered'/></query>")
         romeo.say(ROMEO, "a note to himself")
         romeo.say(MERCUTIO, "before the first pass")
         romeo.sync()
@@ -112,6 +117,22 @@ def test_node_stays_limited_to_a_roster_group(move, log_in):
         move.juliet.items(ROMEO, "sonnets")
 
 
+def test_subscriber_stays_on_the_whitelist(move):
+    assert move.juliet.items(Ejabberd.pubsub, "letters") == []
+    with pytest.raises(StanzaError):
+        move.nurse.items(Ejabberd.pubsub, "letters")
+
+
+def test_contact_with_a_resource_is_kept(move, log_in):
+    assert "gateway.example" in roster(log_in(move.target, BENVOLIO, PASSWORD))
+
+
+def test_private_bookmarks_do_not_join_a_readable_node(move):
+    assert len(move.romeo.items(ROMEO, BOOKMARKS)) == 2
+    with pytest.raises(StanzaError):
+        move.juliet.items(ROMEO, BOOKMARKS)
+
+
 def test_push_registration_is_kept(move):
     assert move.report["counts"][DOMAIN]["pushRegistrations"] == 1
 
@@ -158,6 +179,22 @@ def fill_through_forms_and_commands(old, romeo):
     old.call("create_room_with_opts", name="vault", service=old.muc, host=DOMAIN, options=options)
     old.call("set_room_affiliation", name="vault", service=old.muc, jid=ROMEO, affiliation="owner")
     old.call("send_message", type="chat", to=ROMEO, subject="", body="from a backend", **{"from": DOMAIN})
+
+
+def fill_whitelist(romeo, juliet):
+    service, options = Ejabberd.pubsub, form(f"{PUBSUB}#node_config", {"pubsub#access_model": "whitelist"})
+    romeo.set(f"<pubsub xmlns='{PUBSUB}'><create node='letters'/></pubsub>", service)
+    juliet.set(f"<pubsub xmlns='{PUBSUB}'><subscribe node='letters' jid='{JULIET}'/></pubsub>", service)
+    romeo.set(f"<pubsub xmlns='{PUBSUB}#owner'><configure node='letters'>{options}</configure></pubsub>", service)
+    assert juliet.items(service, "letters") == []
+
+
+def fill_bookmarks(romeo):
+    """Without publish options, ejabberd 23.01 lets contacts read the node."""
+    native = f"<item id='{ROOM}'><conference xmlns='{BOOKMARKS}'/></item>"
+    romeo.set(f"<pubsub xmlns='{PUBSUB}'><publish node='{BOOKMARKS}'>{native}</publish></pubsub>")
+    secret = f"<conference jid='vault@{Ejabberd.muc}'><password>poison</password></conference>"
+    romeo.set(f"<query xmlns='jabber:iq:private'><storage xmlns='storage:bookmarks'>{secret}</storage></query>")
 
 
 def privacy(children):

@@ -7,12 +7,13 @@ mod state;
 use archive::ArchiveIndex;
 
 use super::tables::{ImportedTable as Table, table_use};
-use super::unlisted;
+use super::{EjabberdError, unlisted};
 use crate::erlang::Dump;
-use crate::jabberd::node;
+use crate::jabberd::{self, node};
 use crate::record::ArchiveSummary;
 use crate::{
-    ArchivePosition, ArchiveRead, ArchiveSink, RecordSink, Source, SourceError, SourcePart,
+    ArchivePosition, ArchiveRead, ArchiveSink, Location, RecordSink, Source, SourceError,
+    SourcePart, TableSize,
 };
 
 const TABLES: &[Table] = &[
@@ -35,6 +36,13 @@ const TABLES: &[Table] = &[
     Table::other("archive_msg", &["us", "id", "timestamp", "packet", "type"]),
 ];
 
+/// The rows of each first table belong to rows of the second. `dump_table` separates them.
+const DEPENDENCIES: [(&str, &str); 3] = [
+    ("pubsub_item", "pubsub_node"),
+    ("pubsub_state", "pubsub_node"),
+    ("sr_user", "sr_group"),
+];
+
 pub struct DumpSource {
     dump: Dump,
     /// Set by [`Source::archives`].
@@ -46,6 +54,12 @@ impl DumpSource {
         for table in TABLES.iter().filter(|table| dump.has_table(table.name)) {
             dump.require(table.name, table.columns)?;
         }
+        for (child, parent) in DEPENDENCIES {
+            if dump.count(child) > 0 && !dump.has_table(parent) {
+                let cause = EjabberdError::SplitTables(child, parent);
+                return Err(SourceError::at(Location::file(dump.path()), cause));
+            }
+        }
         Ok(DumpSource {
             dump,
             archives: None,
@@ -56,6 +70,10 @@ impl DumpSource {
 impl Source for DumpSource {
     fn description(&self) -> String {
         format!("ejabberd Mnesia dump {}", self.dump.path().display())
+    }
+
+    fn table_sizes(&self) -> Vec<TableSize> {
+        jabberd::table_sizes(&self.dump)
     }
 
     fn estimate(&mut self, part: SourcePart) -> Result<u64, SourceError> {

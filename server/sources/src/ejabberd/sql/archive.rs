@@ -2,7 +2,7 @@
 
 use super::schema::{Schema, locate};
 use crate::ejabberd::message::{ARCHIVED_MESSAGES, StoredMessage, without_domain_archives};
-use crate::ejabberd::{EjabberdError, unlisted};
+use crate::ejabberd::{compressed, unlisted};
 use crate::record::{ArchiveKind, ArchiveSummary, ArchivedMessage};
 use crate::sql::{ArchiveQuery, Parameter, Row};
 use crate::{
@@ -10,8 +10,6 @@ use crate::{
 };
 
 const TABLE: &str = "archive";
-/// The first byte of a stanza that was stored with `compress_xml`.
-const COMPRESSED: u8 = 1;
 
 #[derive(Default)]
 pub struct ArchiveList {
@@ -91,15 +89,19 @@ impl ArchiveList {
 }
 
 fn message(row: &Row, archive: &ArchiveSummary) -> Result<ArchivedMessage, RowError> {
-    if row.bytes("xml")?.first() == Some(&COMPRESSED) {
-        return Err(RowError::format(EjabberdError::CompressedXml));
-    }
+    let peer = row.text("peer")?;
+    let stanza = match row.bytes("xml")? {
+        [compressed::MARKER, rest @ ..] => {
+            compressed::decompress(rest, archive.owner.as_str(), peer)?
+        }
+        xml => value::element(value::text("xml", xml)?.as_bytes())?,
+    };
     let microseconds = row.unsigned("timestamp")?;
     let stored = StoredMessage {
         id: microseconds.to_string(),
         microseconds,
-        stanza: value::element(row.text("xml")?.as_bytes())?,
-        peer: row.text("peer")?,
+        stanza,
+        peer,
         nick: row.optional("nick", Row::text)?.unwrap_or_default(),
     };
     stored.into_archived(archive)

@@ -22,6 +22,8 @@ pub struct DumpContents {
 
 #[derive(Default)]
 pub struct DumpTable {
+    /// The position in the header. A dump has the records of its tables in that order.
+    pub position: usize,
     pub field_names: Vec<String>,
     pub first: Option<RecordSpan>,
     pub rows: u64,
@@ -80,6 +82,7 @@ fn header(text: &[u8]) -> Option<BTreeMap<String, DumpTable>> {
     for (name, properties) in header.record("tables")?.first()?.pairs() {
         let field_names = Field::property(properties, "attributes")?.strings().ok()?;
         let table = DumpTable {
+            position: tables.len(),
             field_names,
             ..DumpTable::default()
         };

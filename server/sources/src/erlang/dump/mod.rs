@@ -37,7 +37,7 @@ enum DumpError {
     NoHeader,
     #[error("the dump is truncated in the record that begins on this line; create it again")]
     Truncated,
-    #[error("the dump changed while it was being read")]
+    #[error("the dump changed while it was being read; wait until it is complete")]
     Changed,
     #[error("unknown schema: table {table} has no field `{field}`")]
     MissingField { table: String, field: String },
@@ -53,6 +53,8 @@ type RecordVisitor<'a> = dyn FnMut(RecordSpan, &[u8]) -> Result<(), SourceError>
 pub struct Dump {
     path: PathBuf,
     file: File,
+    /// The size of the file before its first scan.
+    bytes: u64,
     contents: DumpContents,
     temporary_directory: PathBuf,
 }
@@ -66,6 +68,7 @@ impl Dump {
         let file = File::open(path).map_err(|cause| SourceError::file(path, cause))?;
         Ok(Dump {
             path: path.to_owned(),
+            bytes: file_bytes(&file, path)?,
             contents: DumpContents::read(&file, path)?,
             file,
             temporary_directory: options.temporary_directory.clone(),
@@ -97,6 +100,13 @@ impl Dump {
             .tables
             .get(table)
             .map_or(0, |table| table.rows)
+    }
+
+    /// Returns whether a table that is dumped after this one has records.
+    pub fn has_rows_after(&self, table: &str) -> bool {
+        let tables = &self.contents.tables;
+        let filled = tables.values().filter(|table| table.rows > 0);
+        filled.map(|table| table.position).max() > tables.get(table).map(|table| table.position)
     }
 
     /// Fails if the table lacks one of the fields.
@@ -165,6 +175,10 @@ impl Dump {
     }
 
     fn scan(&self, name: &str, visit: &mut RecordVisitor<'_>) -> Result<(), SourceError> {
+        // The node continues to write after the command that started the dump has timed out.
+        if file_bytes(&self.file, &self.path)? != self.bytes {
+            return Err(self.changed());
+        }
         let Some(first) = self.contents.tables.get(name).and_then(|table| table.first) else {
             return Ok(());
         };
@@ -225,4 +239,9 @@ impl Dump {
             _ => SourceError::file(&self.path, cause),
         }
     }
+}
+
+fn file_bytes(file: &File, path: &Path) -> Result<u64, SourceError> {
+    let size = file.metadata().map(|metadata| metadata.len());
+    size.map_err(|cause| SourceError::file(path, cause))
 }

@@ -9,7 +9,10 @@ use crate::SourcePart::{self, Owners, State, Uploads};
 use crate::erlang::Dump;
 use crate::jabberd::node;
 use crate::record::ArchiveSummary;
-use crate::{ArchivePosition, ArchiveRead, ArchiveSink, Location, RecordSink, Source, SourceError};
+use crate::{
+    ArchivePosition, ArchiveRead, ArchiveSink, Location, RecordSink, Source, SourceError,
+    TableSize, jabberd,
+};
 
 #[rustfmt::skip]
 const TABLES: ImportedTables = ImportedTables(&[
@@ -61,6 +64,10 @@ impl DumpSource {
 impl Source for DumpSource {
     fn description(&self) -> String {
         format!("MongooseIM Mnesia dump {}", self.dump.path().display())
+    }
+
+    fn table_sizes(&self) -> Vec<TableSize> {
+        jabberd::table_sizes(&self.dump)
     }
 
     fn estimate(&mut self, part: SourcePart) -> Result<u64, SourceError> {
