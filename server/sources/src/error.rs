@@ -72,6 +72,9 @@ pub enum RowError {
         /// The rule that it violates.
         cause: xmpp_core::JidError,
     },
+    /// A full JID stands where Meerkat supports only bare ones, as in a roster.
+    #[error("{0} has a resource, but a bare JID is required")]
+    HasResource(xmpp_core::Jid),
     /// Stored XML is not well-formed.
     #[error("invalid XML: {0}")]
     Xml(Box<xmpp_core::StreamError>),

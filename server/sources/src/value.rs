@@ -16,7 +16,11 @@ pub fn jid(text: &str) -> Result<Jid, RowError> {
 }
 
 pub fn bare_jid(text: &str) -> Result<BareJid, RowError> {
-    BareJid::parse(text).map_err(|cause| invalid_jid(text, cause))
+    let jid = jid(text)?;
+    if jid.resource().is_some() {
+        return Err(RowError::HasResource(jid));
+    }
+    Ok(jid.bare())
 }
 
 /// Joins the parts of a bare JID. An empty `local` yields the domain's JID.
