@@ -359,6 +359,13 @@
     </implements>
     <implements>
       <xmpp:SupportedXep>
+        <xmpp:xep rdf:resource="https://xmpp.org/extensions/xep-0227.html"/>
+        <dc:title>Portable Import/Export Format for XMPP-IM Servers</dc:title>
+        <xmpp:version>1.1</xmpp:version>
+      </xmpp:SupportedXep>
+    </implements>
+    <implements>
+      <xmpp:SupportedXep>
         <xmpp:xep rdf:resource="https://xmpp.org/extensions/xep-0231.html"/>
         <dc:title>Bits of Binary</dc:title>
         <xmpp:version>1.1</xmpp:version>
