@@ -122,7 +122,7 @@ impl KeyPolicy {
     /// Returns the iteration count that an existing credential should have.
     fn iterations_for(&self, secret: &ScramSecret) -> u32 {
         if is_weak(secret) {
-            self.iterations
+            self.iterations.max(secret.iterations)
         } else {
             secret.iterations
         }
