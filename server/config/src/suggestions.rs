@@ -37,7 +37,8 @@ fn similarity(unknown: &str, known: &str) -> Option<f64> {
     } else {
         let typos = (name.len() / CHARACTERS_PER_TYPO).max(1);
         // The unit may be missing or abbreviated: `drain` for `drain_seconds`.
-        let is_near = osa_distance(name, known_name) <= typos || known_name.starts_with(name);
+        let is_prefix = !name.is_empty() && known_name.starts_with(name);
+        let is_near = is_prefix || osa_distance(name, known_name) <= typos;
         is_near.then(|| jaro_winkler(name, known_name))?
     };
     Some(of_names + 0.2 * jaro_winkler(section, known_section))

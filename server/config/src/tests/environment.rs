@@ -148,9 +148,12 @@ fn errors_name_the_variable() {
 #[test]
 fn variables_without_a_key_are_errors() {
     let unknown = |variable: &str| error_lines("", &[(variable, "x")]).remove(0);
-    assert!(unknown("MEERKAT__FILE").starts_with("MEERKAT__FILE: file: unknown key; "));
-    assert!(unknown("MEERKAT__").starts_with("MEERKAT__: unknown key; "));
-    assert!(unknown("MEERKAT___FILE").starts_with("MEERKAT___FILE: _file: unknown key; "));
+    assert_eq!(unknown("MEERKAT__FILE"), "MEERKAT__FILE: file: unknown key");
+    assert_eq!(unknown("MEERKAT__"), "MEERKAT__: unknown key");
+    assert_eq!(
+        unknown("MEERKAT___FILE"),
+        "MEERKAT___FILE: _file: unknown key"
+    );
     assert!(unknown("MEERKAT__0").starts_with("MEERKAT__0: must be a table, not single entries"));
 }
 

@@ -58,7 +58,7 @@ fn changed_added_and_removed_entries_are_reported() {
     let removed = "{ ip = \"::\", port = 2, tls = \"starttls\", proxy_protocol_from = [], max_connections = \"none\", \
                 connections_per_second = \"none\", backlog = 1024 }";
     let added = "{ name = \"localhost\", strict_iq = false, messages = { save = \"unless-delivered\" }, auth = {}, \
-                modules = { mam = {} } }";
+                modules = { mam = {}, muc = {}, muc_light = {}, pubsub = {}, push = {}, upload = {}, proxy = {} } }";
     assert_eq!(
         changes(old, new),
         [
