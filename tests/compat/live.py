@@ -39,7 +39,7 @@ def live(server, between):
         juliet.say(romeo, body)
     between(server)
     moved = server.says("mam", "cold", "move", "--before", "2100-01-01")
-    assert moved["messages"] == 4 + server.has_app_data, moved
+    assert moved["messages"] == 4 + server.has_app_data + 4 * server.has_import, moved
     # In the database, and not in files.
     romeo.say(juliet, "It is my lady, O, it is my love!")
     upload(server, romeo, "sonnet.txt")

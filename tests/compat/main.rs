@@ -4,6 +4,7 @@
 
 mod admin_data;
 mod app_data;
+mod imported_data;
 mod log_filters;
 mod names;
 mod other_servers;

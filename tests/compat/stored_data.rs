@@ -15,6 +15,7 @@ use sasl::common::scram::{Sha1, Sha256};
 use crate::admin_data::{self, WebhookReceiver};
 use crate::app_data;
 use crate::client::Client;
+use crate::imported_data;
 use crate::recorded::{Kept, replay_commands, text, versions};
 use crate::replies::{address, get};
 use crate::server::{Server, tool};
@@ -166,6 +167,9 @@ fn has_everything(server: &Server, version: &Path, store: &str) {
     }
     if transcript.contains(r#"["report", "list"]"#) {
         app_data::is_in_effect(server);
+    }
+    if transcript.contains(imported_data::ACCOUNT) {
+        imported_data::former_ids_are_valid(server);
     }
 }
 

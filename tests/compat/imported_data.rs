@@ -1,0 +1,26 @@
+//! The archive of `tests/compat/imported_data.py`.
+
+use crate::app_data::send_iq;
+use crate::client::Client;
+use crate::server::Server;
+
+/// The account that only versions with `meerkatctl import` have.
+pub const ACCOUNT: &str = "apothecary@localhost";
+const FORMER_IDS: [&str; 4] = [
+    "0b7f6c1e-5d52-4d0c-9a53-7f1d3c2b8e41",
+    "1793527260000123",
+    "CNPK3R6RC001",
+    "last",
+];
+
+pub fn former_ids_are_valid(server: &Server) {
+    let mut client = Client::login(server.client_port(), "apothecary", "shop");
+    for (known, next) in FORMER_IDS.iter().zip(&FORMER_IDS[1..]) {
+        let query = format!(
+            "<query xmlns='urn:xmpp:mam:2'><set xmlns='http://jabber.org/protocol/rsm'>\
+             <max>1</max><after>{known}</after></set></query>"
+        );
+        let page = send_iq(&mut client, "type='set'", &query);
+        assert!(page.contains(&format!("id='{next}'")), "{page}");
+    }
+}
