@@ -164,6 +164,8 @@ impl Archives {
             };
             self.written += archive.copy(pass, sources, &self.encoder, owner, mode)?;
         }
+        // On SQLite, this can take as long as the reading.
+        pass.progress.begin("sorting the messages", 0);
         pass.target.drain()
     }
 
