@@ -108,6 +108,9 @@ class Server:
 
     def is_ready(self):
         try:
+            # The control socket opens shortly after the server reports that it is ready.
+            with socket.socket(socket.AF_UNIX) as control:
+                control.connect(str(self.data / "ctl.sock"))
             return self._get("/readyz") is not None
         except OSError:
             return False
