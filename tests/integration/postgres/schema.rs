@@ -109,6 +109,27 @@ async fn certificate_from_an_unknown_ca_is_rejected() {
     );
 }
 
+#[tokio::test]
+async fn each_connection_reads_the_current_ca_file() {
+    let url = PostgresServer::shared().database_over_tls().await;
+    let (url, authority) = url.split_once("&sslrootcert=").expect("it names the CA");
+    let copy = tempfile::NamedTempFile::new().expect("a file");
+    std::fs::copy(authority, copy.path()).expect("copies");
+    let options = options(&format!("{url}&sslrootcert={}", copy.path().display()));
+    Postgres::open(options.clone())
+        .await
+        .expect("opens")
+        .close()
+        .await;
+
+    std::fs::write(copy.path(), "").expect("writes");
+    let error = Postgres::open(options)
+        .await
+        .map(drop)
+        .expect_err("the CA is no longer trusted");
+    assert!(error.to_string().contains("TLS"), "{error}");
+}
+
 async fn refused(url: &str) -> String {
     match Postgres::open(options(url)).await.map(|_| ()) {
         Err(StoreError::Unavailable(message)) => message,

@@ -149,7 +149,11 @@ pub async fn open(options: &Options, host: usize) -> Result<Session, OpenError> 
     let limit = options.connect_timeout;
     let connecting = async {
         let failed = |error| OpenError::of(error, named);
-        let mut connection = options.hosts[host].connect().await.map_err(failed)?;
+        // Setting the mode discards sqlx's cached TLS configuration, so that renewed certificate
+        // files are read.
+        let configured = &options.hosts[host];
+        let fresh = configured.clone().ssl_mode(configured.get_ssl_mode());
+        let mut connection = fresh.connect().await.map_err(failed)?;
         let (version, encoding, pid, is_read_only) =
             set_up(&mut connection, options.statement_timeout)
                 .await
