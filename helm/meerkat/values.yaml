@@ -25,8 +25,8 @@ persistentDatabase: ""
 # Any text. A change restarts the pods one at a time.
 rolloutId: ""
 
-# The prefix of each node name, before the @.
-nodeName: meerkat
+# The prefix of each node name, before the @. Empty: meerkat, or mongooseim in the chart of that name.
+nodeName: ""
 # The shared secret that authenticates the nodes. Empty: a random one is generated, and kept by upgrades. Changing it requires a
 # stop of all nodes.
 nodeCookie: ""
@@ -56,7 +56,7 @@ certManager:
   issuer: ""
   # ClusterIssuer, or Issuer for one in the release's namespace.
   kind: ClusterIssuer
-  # Also include conference.DOMAIN and pubsub.DOMAIN for each of `hosts`, which users of other servers need. Create their DNS
+  # Also include the MUC and PubSub service domains of each of `hosts`, which users of other servers need. Create their DNS
   # records first: an ACME issuer issues nothing if it cannot validate one name.
   serviceDomains: false
   # Additional names for the certificate, such as [xmpp.example.com].
@@ -72,7 +72,7 @@ service:
     enabled: true
     # The exposed ports: any of 5222 (STARTTLS), 5223 (direct TLS), 5269 and 5270 (federation), 5280 (HTTP) and 5443 (HTTPS).
     # A mongooseim.toml may also listen on 5285 (HTTPS), 5541 and 5561 (GraphQL). Empty: 5222, and those ports of
-    # MongooseIM's chart on which a mongooseim.toml listens.
+    # MongooseIM's chart on which a mongooseim.toml listens. Without that file, the chart mongooseim adds 5223, 5280 and 5285.
     ports: []
     # Local preserves the clients' addresses, to which several limits apply. Cluster replaces them with Kubernetes node addresses.
     externalTrafficPolicy: Local

@@ -5,6 +5,8 @@ meerkat postgres password passwd secret changeme change-me admin root test minio
 
 {{/* Fails the rendering if values are invalid. Reports all errors at once, each with the name of its value. */}}
 {{- define "meerkat.checkValues" -}}
+{{- /* The release of a parent chart may have both MongooseIM and Meerkat. */ -}}
+{{- if and .Release.IsUpgrade .Chart.IsRoot }}{{ with include "meerkat.otherChartError" . }}{{ fail . }}{{ end }}{{ end -}}
 {{- $errors := list -}}
 {{- with .Values -}}
 {{- if and .config .mimConfig -}}

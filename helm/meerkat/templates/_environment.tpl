@@ -19,7 +19,7 @@
 - { name: MASTER_ORDINAL, value: "0" }
 # Only the fully qualified names of pods resolve in DNS.
 - { name: NODE_TYPE, value: name }
-- { name: NODE_NAME, value: {{ .Values.nodeName | quote }} }
+- { name: NODE_NAME, value: {{ coalesce .Values.nodeName (include "meerkat.dropInName" .) "meerkat" | quote }} }
 - { name: CLUSTER_COOKIE_FILE, value: /etc/meerkat/secrets/cookie }
 {{- if and $isStandalone (eq (include "meerkat.tokenKey" .) "cookie") }}
 # The key that a cluster node uses, so that login tokens stay valid when the server becomes one.

@@ -1,5 +1,28 @@
 {{/* Compatibility with MongooseIM's chart (docs/migrate/mongooseim-configuration.md). */}}
 
+{{/* "mongooseim" in the chart helm/mongooseim, which shares these templates; otherwise nothing. The chart's name would not
+     identify it, because an alias in a parent chart replaces that. */}}
+{{- define "meerkat.dropInName" -}}
+{{- index .Chart.Annotations "meerkat/replaces" -}}
+{{- end }}
+
+{{/* An error if the release was installed from MongooseIM's chart, or from the other one of Meerkat's two. The upgrade would
+     take the running servers offline, and leave their data behind. */}}
+{{- define "meerkat.otherChartError" -}}
+{{- $ownName := ternary .Release.Name (print .Release.Name "-meerkat") (contains "meerkat" .Release.Name) -}}
+{{- range $name := list "mongooseim" $ownName (include "meerkat.fullname" .) | uniq -}}
+{{- $live := lookup "apps/v1" "StatefulSet" $.Release.Namespace $name -}}
+{{- if eq (dig "metadata" "annotations" "meta.helm.sh/release-name" "" $live) $.Release.Name -}}
+{{- $chart := dig "metadata" "labels" "helm.sh/chart" "" $live | regexFind `^(meerkat|mongooseim)\b` -}}
+{{- if eq (dig "spec" "selector" "matchLabels" "app" "" $live) "mongooseim" -}}
+this release runs MongooseIM: install a new release in another namespace, and import the data (docs/migrate/mongooseim.md)
+{{- else if and $chart (not (hasPrefix $chart $.Chart.Name)) -}}
+this release was installed from Meerkat's chart `{{ $chart }}`, whose objects have other names: upgrade it with that chart
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- end }}
+
 {{/* Non-empty if the configuration file is a mongooseim.toml, which the server converts. */}}
 {{- define "meerkat.hasMongooseimConfig" -}}
 {{- if regexMatch `(?m)^[^#\n]*\bdefault_server_domain["']?\s*=` (or .Values.config .Values.mimConfig "") }}yes{{ end -}}
@@ -21,7 +44,8 @@
 {{- end -}}
 {{- end }}
 
-{{/* Those of the ports on which a mongooseim.toml listens, as a JSON list: (list ROOT PORT...). */}}
+{{/* Those of the ports on which a mongooseim.toml listens, as a JSON list: (list ROOT PORT...). Without such a file,
+     helm/mongooseim has the client ports, but not 5269: MongooseIM's chart denies federation by default. */}}
 {{- define "meerkat.mongooseimPorts" -}}
 {{- $ports := list -}}
 {{- if include "meerkat.hasMongooseimConfig" (first .) -}}
@@ -31,6 +55,8 @@
 {{- range rest . -}}
 {{- if regexMatch (printf `(?m)^[^#\n]*\bport\s*=\s*%d\b` .) $config }}{{ $ports = append $ports . }}{{ end -}}
 {{- end -}}
+{{- else if include "meerkat.dropInName" (first .) -}}
+{{- range rest . }}{{ if has . (list 5223 5280 5285) }}{{ $ports = append $ports . }}{{ end }}{{ end -}}
 {{- end -}}
 {{- toJson $ports -}}
 {{- end }}

@@ -1,9 +1,9 @@
 {{/* The base name of all objects: the release name, followed by the chart name unless it already contains it. The limit of
-     40 characters leaves room for the suffixes that Kubernetes and this chart add. */}}
+     40 characters leaves room for the suffixes that Kubernetes and this chart add. helm/mongooseim has a fixed name. */}}
 {{- define "meerkat.fullname" -}}
 {{- $name := default .Chart.Name .Values.nameOverride -}}
 {{- $full := ternary .Release.Name (printf "%s-%s" .Release.Name $name) (contains $name .Release.Name) -}}
-{{- default $full .Values.fullnameOverride | trunc 40 | trimSuffix "-" -}}
+{{- coalesce .Values.fullnameOverride (include "meerkat.dropInName" .) $full | trunc 40 | trimSuffix "-" -}}
 {{- end }}
 
 {{/* Immutable labels that Services and controllers use to select their pods: (list ROOT COMPONENT). */}}

@@ -9,7 +9,9 @@ spec:
   issuerRef: { kind: {{ .Values.certManager.kind }}, name: {{ .Values.certManager.issuer }} }
   {{- $names := .Values.hosts }}
   {{- if .Values.certManager.serviceDomains }}
-  {{- range .Values.hosts }}{{ $names = concat $names (list (print "conference." .) (print "pubsub." .)) }}{{ end }}
+  {{- range $host := .Values.hosts }}{{ range list "muc" "pubsub" }}
+  {{- $names = append $names (include "meerkat.serviceDomain" (list $ . $host)) }}
+  {{- end }}{{ end }}
   {{- end }}
   dnsNames: {{- concat $names (.Values.certManager.extraNames | default list) | uniq | toYaml | nindent 4 }}
 {{- end }}

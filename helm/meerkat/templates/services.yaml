@@ -1,6 +1,11 @@
 {{- $name := include "meerkat.fullname" . -}}
 {{- $portNames := dict "5222" "c2s" "5223" "c2s-tls" "5269" "s2s" "5270" "s2s-tls" "5280" "http" "5443" "https"
       "5285" "bosh-wss" "5541" "gql-dom-admin" "5551" "gql-admin" "5561" "gql-user" "9091" "prometheus" -}}
+{{- /* The load balancer forwards MongooseIM's HTTPS port to Meerkat's, unless the configuration listens on it. */ -}}
+{{- $forwardedPort := 0 -}}
+{{- if and (include "meerkat.dropInName" .) (not (regexMatch `(?m)^[^#\n]*\bport\s*=\s*5285\b` (include "meerkat.config" .))) -}}
+{{- $forwardedPort = 5285 -}}
+{{- end -}}
 apiVersion: v1
 kind: Service
 metadata:
@@ -18,7 +23,9 @@ spec:
     - { name: http, port: 5280 }
     - { name: metrics, port: 9100 }
     {{- range include "meerkat.mongooseimPorts" (list . 5223 5285 5541 5551 5561 9091) | fromJsonArray }}
+    {{- if ne (int .) $forwardedPort }}
     - { name: {{ get $portNames (toString .) }}, port: {{ . }} }
+    {{- end }}
     {{- end }}
 {{- if .Values.service.lb.enabled }}
 ---
@@ -45,7 +52,7 @@ spec:
   selector: {{- include "meerkat.selector" (list . "server") | nindent 4 }}
   ports:
     {{- range include "meerkat.loadBalancerPorts" . | fromJsonArray }}
-    - { name: {{ get $portNames (toString .) }}, port: {{ . }} }
+    - { name: {{ get $portNames (toString .) }}, port: {{ . }}{{ if eq (int .) $forwardedPort }}, targetPort: https{{ end }} }
     {{- end }}
 {{- end }}
 {{- if include "meerkat.hasAdminService" . }}

@@ -14,6 +14,7 @@ import yaml
 
 ROOT = Path(__file__).resolve().parents[3]
 CHART = ROOT / "helm/meerkat"
+DROP_IN_CHART = ROOT / "helm/mongooseim"
 OLDER_CHART = ROOT / "tests/deploy/helm/released/meerkat-6676382.tgz"
 HELM = os.environ["MEERKAT_TESTS_HELM"]
 # Else they would be drawn anew for each rendering.

@@ -1,7 +1,6 @@
 """The tests. Each yields its faults."""
 import functools
 import re
-import tomllib
 
 import kubernetes_validate as kubernetes
 
@@ -9,7 +8,7 @@ import cluster
 import documents
 import effects
 import server
-from chart import CHART, FIXED, ROOT, Refused, decoded, helm, pods, render, with_older_defaults
+from chart import CHART, DROP_IN_CHART, FIXED, ROOT, Refused, decoded, helm, pods, render, with_older_defaults
 from pod_security import violations
 
 # Everything that adds objects, or parts of them.
@@ -70,9 +69,10 @@ def well_known_passwords():
 def version():
     """the chart's server is that of the workspace"""
     expected = re.search(r'^version = "(.*)"', (ROOT / "Cargo.toml").read_text(), re.M)[1]
-    for key, found in re.findall(r"^(version|appVersion): (.*)", (CHART / "Chart.yaml").read_text(), re.M):
-        if found != expected:
-            yield f"helm/meerkat/Chart.yaml: {key} is {found}, and that of Cargo.toml {expected}"
+    for file in (CHART / "Chart.yaml", DROP_IN_CHART / "Chart.yaml"):
+        for key, found in re.findall(r"^(version|appVersion): (.*)", file.read_text(), re.M):
+            if found != expected:
+                yield f"{file.relative_to(ROOT)}: {key} is {found}, and that of Cargo.toml {expected}"
 
 
 @test
@@ -121,39 +121,6 @@ def server_takes_the_configuration():
         good, output = server.check(render(*arguments))
         if not good:
             yield f"{' '.join(arguments) or 'the defaults'}:\n{output}"
-
-
-@test
-def server_takes_mongooseim_toml():
-    """a mongooseim.toml gets the chart's database and probes, and its admin API stays on loopback"""
-    good, output = server.check(render("--set-file", "mimConfig=tests/deploy/mongooseim.toml"))
-    assert good, output
-    config = tomllib.loads(output)
-    assert config["general"]["hosts"] == ["localhost", "verona.example"]
-    assert "@meerkat-postgresql/" in config["storage"]["postgres"]["url"]
-    assert config["listen"]["metrics"][0]["ip"] == "::" and config["listen"]["metrics"][0].get("port", 9100) == 9100
-    yield from (f"the admin API listens on {entry['ip']}" for entry in config["listen"]["admin"] if entry["ip"] != "127.0.0.1")
-
-
-@test
-def mongooseim_ports_are_exposed():
-    """the Services have the ports of a mongooseim.toml, but its admin API and metrics stay inside the cluster"""
-    listeners = "".join(f"[[listen.http]]\nport = {port}\n" for port in (5223, 5280, 5551, 5561, 9091))
-    config = f"general.default_server_domain = 'localhost'\n{listeners}# port = 5285\n[s2s.outgoing]\nport = 5269"
-    objects = render("--set-literal", f"mimConfig={config}", "--set", "nodeport.enabled=true")
-    for name, expected in {"-lb": [5222, 5223, 5280, 5561], "-nodeport": [5222, 5223]}.items():
-        if (ports := [entry["port"] for entry in objects[f"Service/meerkat{name}"]["spec"]["ports"]]) != expected:
-            yield f"meerkat{name} has {ports}"
-
-
-@test
-def mongooseim_samples_are_ignored():
-    """the published cookie and the sample database in the values of MongooseIM's chart are not used"""
-    samples = "persistentDatabase=mnesia,nodeCookie=mongooseim,rdbms.host=sample,rdbms.password=sample,rdbms.tls.required=true"
-    secret = decoded(render("--set", samples)["Secret/meerkat"])
-    is_bundled = re.fullmatch(r"postgres://meerkat:\w{40}@meerkat-postgresql/meerkat", secret["postgres-url"])
-    if len(secret["cookie"]) < 40 or not is_bundled:
-        yield secret
 
 
 @test

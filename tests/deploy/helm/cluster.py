@@ -39,7 +39,7 @@ def with_release(objects):
             pass
 
     server = HTTPServer(("127.0.0.1", 0), Answer)
-    threading.Thread(target=server.serve_forever, daemon=True).start()
+    threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.01}, daemon=True).start()
     try:
         yield ["--dry-run=server", "--kube-apiserver", f"http://127.0.0.1:{server.server_port}"]
     finally:

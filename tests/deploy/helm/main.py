@@ -6,6 +6,7 @@ import traceback
 import checks
 import documents
 import effects
+import moving
 
 
 def main(arguments):
@@ -13,7 +14,8 @@ def main(arguments):
         documents.write()
         effects.write_all()
         return 0
-    tests = {name.replace("_", "-"): test for name, test in vars(checks).items() if getattr(test, "is_test", False)}
+    defined = vars(checks) | vars(moving)
+    tests = {name.replace("_", "-"): test for name, test in defined.items() if getattr(test, "is_test", False)}
     if arguments == ["--list"]:
         print("\n".join(f"{name:34}{test.__doc__}" for name, test in tests.items()))
         return 0

@@ -82,10 +82,18 @@ def _files():
     command = ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"]
     names = subprocess.check_output(command, cwd=CHECKOUT).split(b"\0")
     # One that was deleted is listed until that is committed.
-    return [name for name in map(os.fsdecode, filter(None, names)) if (CHECKOUT / name).is_file()]
+    return [name for name in map(os.fsdecode, filter(None, names))
+            if (CHECKOUT / name).is_file() or (CHECKOUT / name).is_symlink()]
 
 
 def _copy(file, to):
+    # Writing through a link of an earlier copy would change its target.
+    if file.is_symlink() or to.is_symlink():
+        to.unlink(missing_ok=True)
+    if file.is_symlink():
+        to.parent.mkdir(parents=True, exist_ok=True)
+        to.symlink_to(file.readlink())
+        return
     content = file.read_bytes()
     if not to.is_file() or to.read_bytes() != content:
         to.parent.mkdir(parents=True, exist_ok=True)
