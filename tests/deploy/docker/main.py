@@ -8,7 +8,7 @@ from pathlib import Path
 
 import checks
 # Each module adds its checks, in this order.
-from checks import single, contents, stack, cluster, names, membership, replicated, connections  # noqa: F401
+from checks import single, contents, stack, cluster, names, membership, replicated, connections, moving  # noqa: F401
 from harness import images
 from harness.lab import Lab
 

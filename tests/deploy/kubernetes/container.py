@@ -114,7 +114,7 @@ def _names(pod, link, stands_in):
 
 def _mounts(specification, volumes, stands_in):
     for path, program in stands_in.files.items():
-        yield f"touch root{path}"
+        yield f"mkdir -p root{Path(path).parent} && touch root{path}"
         yield f"mount --bind {shlex.quote(str(program))} root{path}"
     # An outer folder comes before what is within it.
     for mount in sorted(specification.get("volumeMounts", ()), key=lambda mount: mount["mountPath"]):

@@ -130,13 +130,12 @@ def single(reader):
     reader.shell("kubectl delete -f meerkat.yaml")
 
 
-class Reader:
-    """An operator who follows the guide in one namespace, with one version of Helm."""
+class Shell:
+    """An operator's shell in a new namespace, with one version of Helm. The script `variables` runs before each command."""
 
-    def __init__(self, operator, page, namespace, version, repository):
-        self.operator, self.page, self.namespace, self.version = operator, page, namespace, version
+    def __init__(self, operator, namespace, version, variables):
+        self.operator, self.namespace, self.version, self._variables = operator, namespace, version, variables
         self.folder = operator.state / "guide" / namespace
-        self._variables = page.take("Kubernetes")[0].script + f"CHARTS={repository}\n"
         operator.api.post("/api/v1/namespaces", {"metadata": {"name": namespace}})
         shutil.copytree(ROOT / "helm", self.folder / "helm")
         for name, text in {"docker/Dockerfile": (ROOT / "docker/Dockerfile").read_text(), "bin/docker": DOCKER,
@@ -149,9 +148,6 @@ class Reader:
         for name, program in {"helm": HELMS[version], "kubectl": "MEERKAT_TESTS_KUBECTL"}.items():
             (self.folder / "bin" / name).touch()
             subprocess.run(["mount", "--bind", os.environ[program], self.folder / "bin" / name], check=True)
-
-    def follow(self, section):
-        return "".join(self.run(block) for block in self.page.take(section))
 
     def run(self, block, omit=""):
         began = time.monotonic()
@@ -167,6 +163,17 @@ class Reader:
                               timeout=600)
         assert done.returncode == 0, f"{place or script}: exit code {done.returncode}: {done.stdout[-500:]}{done.stderr}"
         return done.stdout
+
+
+class Reader(Shell):
+    """An operator who follows the installation guide."""
+
+    def __init__(self, operator, page, namespace, version, repository):
+        super().__init__(operator, namespace, version, page.take("Kubernetes")[0].script + f"CHARTS={repository}\n")
+        self.page = page
+
+    def follow(self, section):
+        return "".join(self.run(block) for block in self.page.take(section))
 
     def get(self, kind, name):
         return self.operator.get(kind, name, self.namespace)

@@ -7,6 +7,7 @@ from pathlib import Path
 # The one of the tests' own image, which does what the official image's does.
 ENTRYPOINT = Path(__file__).parents[1] / "docker/images/postgres/docker-entrypoint.sh"
 POSTGRES = next(iter(sorted(Path("/usr/lib/postgresql").glob("*/bin"), reverse=True)), None)
+MONGOOSEIMCTL = "/usr/lib/mongooseim/bin/mongooseimctl"
 
 
 @dataclass
@@ -33,9 +34,10 @@ def image(name):
         case "meerkat":
             folder = Path(os.environ["MEERKAT_TESTS_RELEASED"]) if tag == "released" else Path(os.environ["MEERKAT_BIN"]).parent
             files = {f"/usr/local/bin/{program}": folder / program for program in ("meerkat", "meerkatctl")}
+            files[MONGOOSEIMCTL] = folder / "meerkatctl"
             environment = {"MEERKAT_CLUSTER_BY_HOSTNAME": "true", "MEERKAT_DATA": "/var/lib/meerkat"}
             return Image(["tini", "--"], ("meerkat", 1000), environment, files, arguments=("meerkat",),
-                         programs=("meerkat", "meerkatctl"))
+                         programs=("meerkat", "meerkatctl", MONGOOSEIMCTL))
         case "postgres":
             program = "/usr/local/bin/docker-entrypoint.sh"
             environment = {"PATH": f"{POSTGRES}:/usr/sbin:/usr/bin:/sbin:/bin", "LANG": "C.UTF-8",

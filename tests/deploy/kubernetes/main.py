@@ -22,7 +22,7 @@ def main():
     if unknown := set(chosen.steps) - set(STEPS):
         parser.error(f"there is no step {' or '.join(sorted(unknown))}; --list prints them")
     if chosen.list:
-        return print("\n".join(f"{name:19}{step.__doc__}" for name, step in STEPS.items()))
+        return print("\n".join(f"{name:21}{step.__doc__}" for name, step in STEPS.items()))
     names = {*chosen.steps} or {*STEPS}
     if names - {*INDEPENDENT}:
         names.add("install")
@@ -50,7 +50,7 @@ def rehearse(steps):
             break  # Everything else needs it.
     print()
     for name, seconds in times.items():
-        print(f"{name:19}{'failed' if name in failed else 'passed'}  {seconds:5.0f} s")
+        print(f"{name:21}{'failed' if name in failed else 'passed'}  {seconds:5.0f} s")
     if failed:
         kept = tempfile.mkdtemp(prefix="rehearsal-")
         shutil.copytree(STATE / "logs", kept, dirs_exist_ok=True)

@@ -41,9 +41,9 @@ def listed(operator, pod, namespace="default"):
     return re.findall(r"'([^']+)'", text)
 
 
-def is_cluster(operator, count, name="meerkat", namespace="default"):
+def is_cluster(operator, count, name="meerkat", namespace="default", node_name="meerkat"):
     """Each pod lists the nodes of all, itself last, in the form that scripts know."""
-    nodes = [f"meerkat@{name}-{number}.{name}.{namespace}.svc.cluster.local" for number in range(count)]
+    nodes = [f"{node_name}@{name}-{number}.{name}.{namespace}.svc.cluster.local" for number in range(count)]
     there = {f"{name}-{number}": node for number, node in enumerate(nodes)}
 
     def is_whole():

@@ -8,6 +8,7 @@ from api import Refused
 from cert_manager import self_sign
 from guide_walk import guide
 from health_check import check_control_d
+from moving import import_to_postgres, import_to_sqlite, mongooseim_commands
 from observations import containers, is_cluster, listed, machine_of, pods, until, were_one_by_one
 from operations import say
 from releases import CHART, kept_secrets, replica_count
@@ -208,24 +209,13 @@ def uninstall(operator):
     operator.run("meerkat-0", "meerkatctl", "account", "checkUser", "--user", "sender0@localhost")
 
 
-def mongooseim_values(operator):
-    """the values of MongooseIM's chart and a mongooseim.toml give a cluster that users can reach"""
-    name = "mongooseim"
-    operator.helm("install", "mim", CHART, "--namespace", name, "--create-namespace", "--wait", "--timeout=5m",
-                  "--set-file", "mimConfig=tests/deploy/mongooseim.toml",
-                  "--set", f"fullnameOverride={name},replicaCount=3,persistentDatabase=rdbms,volatileDatabase=cets")
-    is_cluster(operator, 3, name, name)
-    assert "verona.example" in operator.run(f"{name}-0", "meerkatctl", "status", namespace=name)
-    check_control_d(operator.balancer(name, name), 5222)
-    operator.helm("uninstall", "mim", "--namespace", name, "--wait")
-
-
 def by_name(*steps):
     return {step.__name__.replace("_", "-"): step for step in steps}
 
 
 # These install releases of their own.
-INDEPENDENT = by_name(replica_count, kept_secrets, guide, replicated_sqlite, mongooseim_values)
+INDEPENDENT = by_name(
+    replica_count, kept_secrets, guide, replicated_sqlite, mongooseim_commands, import_to_postgres, import_to_sqlite)
 STEPS = INDEPENDENT | by_name(
     install, telnet, upgrade, scale, scale_to_zero, delete_pod, evict, autoscale, renew_certificate, lose_machine, lose_all,
     roll_back, second_release, uninstall)

@@ -115,3 +115,24 @@ async def setup_continues_after_a_timeout_and_invites_the_administrator():
 
     await machine.ctl("account registerUser --domain DOMAIN --username juliet --password secret")
     assert "already has an account" in await machine.ctl(f"setup DOMAIN --address {machine.address}")
+
+
+@long
+async def setup_acme_and_doctor_use_renamed_service_domains():
+    pebble = await Pebble().start()
+    machine = Machine(pebble)
+    # The second name is not below the served domain.
+    rooms, feeds = f"muc.{machine.domain}", machine.domain.replace("chat.", "feeds.", 1)
+    machine.environment |= {"MEERKAT__MODULES__MUC__DOMAIN": "muc.@HOST@", "MEERKAT__MODULES__PUBSUB__DOMAIN": feeds,
+                            "MEERKAT__S2S__CA": str(pebble.root), "SSL_CERT_FILE": str(pebble.root)}
+    setup = f"setup DOMAIN --accept-terms --address {machine.address}"
+    records = printed_records(await machine.ctl(f"{setup} --timeout 0", 1))
+    assert [record.split()[0] for record in records if "CNAME" in record] == [f"{rooms}.", f"{feeds}."], records
+
+    lab.publish(*(re.sub("CNAME .*", f"A {machine.address}", record) for record in reversed(records)))
+    result = json.loads(await machine.ctl(f"--json {setup}"))["data"]["server"]["setup"]
+    assert set(result["certificate"]["names"]) == {machine.domain, rooms, feeds}, result
+    findings = await machine.ctl("doctor")
+    for name in (rooms, feeds):
+        assert f"{name} reaches this server" in findings, findings
+    assert "conference." not in findings and "pubsub." not in findings, findings
