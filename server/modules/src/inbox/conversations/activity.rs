@@ -1,0 +1,113 @@
+//! The state of one conversation as far as its archive shows it.
+
+use meerkat_base::time::Millis;
+use meerkat_services::archive::reference::Reference;
+use meerkat_storage::inbox::ConversationSettings;
+use meerkat_storage::{AccountNumber, MessageId};
+use serde::{Deserialize, Serialize};
+use xmpp_core::BareJid;
+
+use super::{ARCHIVE, BIN, Conversation, DELETED, INBOX};
+use crate::inbox::replay::{Event, EventKind, Replay};
+
+#[derive(Default, Serialize, Deserialize)]
+pub struct Activity {
+    pub last: MessageId,
+    pub time: Millis,
+    pub received: u64,
+    pub unread: u64,
+    /// The time at which the account last sent or displayed a message.
+    pub seen: Millis,
+    /// The latest correction of the last message.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub correction: Option<MessageId>,
+    /// The newest correction that no [`Replay`] has resolved yet.
+    #[serde(skip)]
+    pub pending: MessageId,
+}
+
+impl Activity {
+    /// Applies the next event. Returns true if it refers to an earlier message, which only a
+    /// [`Replay`] can resolve.
+    pub fn add(&mut self, event: &Event) -> bool {
+        match &event.kind {
+            EventKind::Message | EventKind::Tombstone => {
+                self.last = event.id;
+                self.time = event.time;
+                self.correction = None;
+                if event.is_own {
+                    self.unread = 0;
+                    self.seen = event.time;
+                } else {
+                    self.received += 1;
+                    self.unread += u64::from(matches!(event.kind, EventKind::Message));
+                }
+                false
+            }
+            EventKind::Reference(Reference::Correction(_)) => {
+                self.pending = event.id;
+                true
+            }
+            EventKind::Reference(Reference::Retraction(_)) => true,
+            EventKind::Reference(Reference::Displayed(_) | Reference::Reaction(_)) => {
+                if event.is_own {
+                    self.seen = event.time;
+                }
+                event.is_own && self.unread > 0
+            }
+        }
+    }
+
+    /// Applies a replay of all unread messages. The events after `counted_to` were added since the
+    /// previous replay.
+    pub fn resolve(&mut self, replay: &Replay, read_to: MessageId, counted_to: MessageId) {
+        let orphans = replay.orphans_after(counted_to);
+        self.received += orphans;
+        self.unread = (self.unread + orphans).min(replay.unread_after(read_to));
+        self.seen = self.seen.max(replay.seen);
+        (self.last, self.time) = (self.last, self.time).max(replay.last.unwrap_or_default());
+    }
+
+    /// Returns the newest stanza that the inbox may show. A correction outlives its original in the
+    /// archive.
+    pub fn newest(&self) -> MessageId {
+        self.correction.unwrap_or(self.last).max(self.pending)
+    }
+
+    pub fn into_conversation(
+        self,
+        peer: BareJid,
+        archive: AccountNumber,
+        since: MessageId,
+        settings: ConversationSettings,
+    ) -> Option<Conversation> {
+        let Activity {
+            last,
+            time,
+            received,
+            unread,
+            correction,
+            ..
+        } = self;
+        let is_kept = |(name, until): &(String, MessageId)| {
+            *until >= last || ![ARCHIVE, BIN, DELETED].contains(&name.as_str())
+        };
+        let box_name = settings
+            .moved_to
+            .clone()
+            .filter(is_kept)
+            .map_or(INBOX.to_owned(), |(name, _)| name);
+        (last > MessageId(0) && box_name != DELETED).then_some(Conversation {
+            peer,
+            archive,
+            last,
+            shown: correction.unwrap_or(last),
+            time,
+            unread,
+            box_name,
+            settings,
+            received,
+            since,
+        })
+    }
+}

@@ -1,0 +1,199 @@
+//! Reads a conversation backwards from its end, to find its last message and count the unread ones.
+
+use std::collections::BTreeMap;
+
+use meerkat_base::time::Millis;
+use meerkat_storage::archive::{ArchiveFilter, PageEnd};
+use meerkat_storage::{AccountNumber, MessageId, RemoteJidHash, StoreError, StoredMessage};
+use xmpp_core::{BareJid, Jid, Stanza, ns};
+
+use super::Conversations;
+use super::activity::Activity;
+use crate::inbox::read_position::ReadPosition;
+use crate::inbox::replay::{Event, Replay};
+use crate::muc::log::Message;
+
+/// Page sizes for reading a room's archive. Their sum caps the unread count.
+const ROOM_PAGES: [usize; 2] = [4, 96];
+/// Page sizes for a one-to-one chat, when a marker or an edit must be matched with its message.
+const CHAT_PAGES: [usize; 6] = [16, 184, 200, 200, 200, 200];
+
+/// The end of a conversation in an archive.
+pub struct Tail<'a> {
+    owner: &'a BareJid,
+    archive: AccountNumber,
+    filter: ArchiveFilter,
+    pages: &'a [usize],
+    /// Messages up to this one are known to be read.
+    read_to: MessageId,
+}
+
+impl Conversations<'_> {
+    /// Converts an entry of the account's own archive into the peer's JID and an event.
+    pub(super) fn chat_event(&self, saved: &StoredMessage) -> Option<(BareJid, Event)> {
+        // Skip private MUC messages: an occupant JID does not identify a conversation.
+        let stanza = Stanza::read(&saved.stanza)
+            .ok()
+            .filter(|stanza| !stanza.payload.has_ns(ns::MUC_USER))?;
+        let or_own = |jid: &Option<Jid>| {
+            jid.as_ref()
+                .map_or_else(|| self.account.jid.clone(), Jid::bare)
+        };
+        let author = or_own(&stanza.from);
+        let is_own = author == self.account.jid;
+        let peer = if is_own {
+            or_own(&stanza.to)
+        } else {
+            author.clone()
+        };
+        Some((
+            peer,
+            Event::of(saved.id, saved.time, &stanza, author, is_own)?,
+        ))
+    }
+
+    fn room_event(&self, saved: &StoredMessage, room: AccountNumber) -> Option<Event> {
+        let Message { stanza, sender, .. } = Message::read(saved, room, self.router)?;
+        // The author of a notification is the room, not the user who caused it.
+        let author = stanza
+            .from
+            .as_ref()
+            .filter(|from| from.is_bare())
+            .unwrap_or(&sender)
+            .bare();
+        let is_own = author == self.account.jid;
+        Event::of(saved.id, saved.time, &stanza, author, is_own)
+    }
+
+    pub(super) fn chat_tail(
+        &self,
+        peer: &BareJid,
+        through: MessageId,
+        read_to: MessageId,
+    ) -> Tail<'_> {
+        let before = Some(MessageId(through.0 + 1));
+        let filter = ArchiveFilter {
+            with: Some(RemoteJidHash::of(peer)),
+            before,
+            ..ArchiveFilter::default()
+        };
+        Tail {
+            owner: &self.account.jid,
+            archive: self.account.number,
+            filter,
+            pages: &CHAT_PAGES,
+            read_to,
+        }
+    }
+
+    /// Reads backwards until the last message and all unread ones are known. The flag is false if
+    /// the pages end first.
+    pub(super) async fn replay(&self, tail: Tail<'_>) -> Result<(Replay, bool), StoreError> {
+        let Tail {
+            owner,
+            archive,
+            mut filter,
+            pages,
+            read_to,
+        } = tail;
+        let ids = self.router.stanza_ids();
+        let mut former_ids = BTreeMap::new();
+        let mut events = Vec::new();
+        let mut replay = Replay::default();
+        let mut is_complete = false;
+        for &limit in pages {
+            let page = self
+                .router
+                .store()
+                .archived(archive, &filter, PageEnd::Newest, limit)
+                .await?;
+            let event = |saved| {
+                if archive == self.account.number {
+                    self.chat_event(saved).map(|(_, event)| event)
+                } else {
+                    self.room_event(saved, archive)
+                }
+            };
+            events.splice(..0, page.iter().filter_map(event));
+            for saved in &page {
+                former_ids.extend(ids.former_id(owner, saved).map(|former| (former, saved.id)));
+            }
+            let is_intact = page.len() < limit;
+            replay = Replay::of(&events, is_intact, |id| {
+                ids.decode(archive, id)
+                    .or_else(|| former_ids.get(id).copied())
+            });
+            filter.before = page.first().map(|oldest| oldest.id);
+            let is_past_unread = filter.before <= Some(read_to.max(replay.read_to));
+            is_complete = is_intact || (replay.last.is_some() && is_past_unread);
+            if is_complete && !replay.has_unresolved_after(read_to) {
+                break;
+            }
+        }
+        Ok((replay, is_complete))
+    }
+
+    /// Returns the unread count of a chat. The summary considers only the archive, so this applies
+    /// the read position that was set outside it.
+    pub(super) async fn unread_in_chat(
+        &self,
+        peer: &BareJid,
+        activity: &Activity,
+        position: ReadPosition,
+        through: MessageId,
+    ) -> Result<u64, StoreError> {
+        let position = position.as_of(activity.seen);
+        let counted_to = position.counted_to();
+        let unread = if activity.last <= counted_to {
+            0
+        } else if activity.unread == 0 || counted_to == MessageId(0) {
+            activity.unread
+        } else {
+            let since_mark = activity
+                .received
+                .saturating_sub(position.mark.map_or(0, |mark| mark.received));
+            match self
+                .replay(self.chat_tail(peer, through, counted_to))
+                .await?
+            {
+                (replay, true) => replay.unread_after(counted_to),
+                (_, false) => activity.unread.min(since_mark),
+            }
+        };
+        Ok(position.marked_unread() + unread)
+    }
+
+    pub(super) async fn activity_in(
+        &self,
+        owner: &BareJid,
+        room: AccountNumber,
+        since: MessageId,
+        position: ReadPosition,
+    ) -> Result<Activity, StoreError> {
+        // The replay may cancel an "unread" mark, so it must not stop at one.
+        let read_to = since.max(position.as_of(Millis::MAX).counted_to());
+        let tail = Tail {
+            owner,
+            archive: room,
+            filter: ArchiveFilter::default(),
+            pages: &ROOM_PAGES,
+            read_to,
+        };
+        let (replay, _) = self.replay(tail).await?;
+        let position = position.as_of(replay.seen);
+        let unread =
+            position.marked_unread() + replay.unread_after(since.max(position.counted_to()));
+        let (last, time) = replay.last.unwrap_or_default();
+        let Replay {
+            seen, correction, ..
+        } = replay;
+        Ok(Activity {
+            last,
+            time,
+            unread,
+            seen,
+            correction,
+            ..Activity::default()
+        })
+    }
+}
