@@ -4,21 +4,6 @@ from support.server import Server
 from support.xmpp import Sessions
 
 
-def pytest_addoption(parser):
-    parser.addoption("--long", action="store_true", help="also run the tests that are marked `long`")
-
-
-def pytest_collection_modifyitems(config, items):
-    if not config.getoption("--long"):
-        items[:] = [item for item in items if not item.get_closest_marker("long")]
-
-
-def pytest_terminal_summary(terminalreporter):
-    """Prints the totals in the form that tests/run reads."""
-    passed, failed, errors = (len(terminalreporter.stats.get(kind, [])) for kind in ("passed", "failed", "error"))
-    terminalreporter.write_line(f"admin: {passed} passed, {failed + errors} failed")
-
-
 @pytest.fixture(scope="session")
 def server(tmp_path_factory):
     """A server that all tests share, so each test must use its own accounts and rooms."""

@@ -7,21 +7,6 @@ from moving.client import Clients  # noqa: E402
 from moving.target import Target  # noqa: E402
 
 
-def pytest_addoption(parser):
-    parser.addoption("--long", action="store_true", help="also run the tests that are marked `long`")
-
-
-def pytest_collection_modifyitems(config, items):
-    if not config.getoption("--long"):
-        items[:] = [item for item in items if not item.get_closest_marker("long")]
-
-
-def pytest_terminal_summary(terminalreporter):
-    """Prints the totals in the form that tests/run reads."""
-    passed, failed, errors = (len(terminalreporter.stats.get(kind, [])) for kind in ("passed", "failed", "error"))
-    terminalreporter.write_line(f"migration: {passed} passed, {failed + errors} failed")
-
-
 @pytest.fixture(scope="session")
 def postgres():
     """A PostgreSQL server that all tests share. Each test creates its own databases."""
