@@ -4,7 +4,9 @@
 //! The lock is on the directory itself. On a file system without locks, only the control socket
 //! check applies.
 
-use std::fs::{File, TryLockError};
+use std::fs::{DirBuilder, File, TryLockError};
+use std::io;
+use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 
 /// A lock on the data directory. It is released on drop, or when the process exits or re-executes.
@@ -21,6 +23,8 @@ impl DataLock {
     /// Takes a shared lock, waiting for any offline command to finish. A second server is rejected
     /// by the store and the ports, which give better errors.
     pub fn for_server(data_dir: &Path) -> DataLock {
+        // Only an existing directory can be locked. The node reports a failure to create it.
+        let _ = create_data_dir(data_dir);
         DataLock {
             _directory: File::open(data_dir)
                 .ok()
@@ -36,5 +40,27 @@ impl DataLock {
                 _directory: directory,
             }),
         }
+    }
+}
+
+/// Creates the data directory, accessible only to its owner, unless it exists.
+pub fn create_data_dir(data_dir: &Path) -> io::Result<()> {
+    DirBuilder::new()
+        .recursive(true)
+        .mode(0o700)
+        .create(data_dir)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn first_start_excludes_offline_commands() {
+        let parent = tempfile::tempdir().unwrap();
+        let data_dir = parent.path().join("new");
+        let _server = DataLock::for_server(&data_dir);
+        create_data_dir(&data_dir).unwrap();
+        assert!(DataLock::for_offline_command(&data_dir).is_err());
     }
 }

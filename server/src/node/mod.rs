@@ -424,13 +424,8 @@ impl Node {
 }
 
 fn create_data_dir(folder: &Path) -> Result<(), StartError> {
-    use std::os::unix::fs::DirBuilderExt;
-    std::fs::DirBuilder::new()
-        .recursive(true)
-        .mode(0o700)
-        .create(folder)
-        .map_err(|source| StartError::DataDir {
-            folder: folder.to_owned(),
-            source,
-        })
+    crate::data_lock::create_data_dir(folder).map_err(|source| StartError::DataDir {
+        folder: folder.to_owned(),
+        source,
+    })
 }

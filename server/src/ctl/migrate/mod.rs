@@ -3,9 +3,9 @@
 mod destination;
 mod progress;
 
-use std::fs::{DirBuilder, File};
+use std::fs::File;
 use std::io::{self, BufWriter, Write};
-use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
+use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
@@ -19,7 +19,7 @@ use super::failure::{self, Failure};
 use super::json::{self, ResultPath};
 use super::terminal::escape;
 use crate::admin::{Code, Refusal};
-use crate::data_lock::DataLock;
+use crate::data_lock::{DataLock, create_data_dir};
 use crate::paths::ConfigArgs;
 use destination::ConfiguredStore;
 use progress::StepProgress;
@@ -184,11 +184,8 @@ impl ImportArgs {
 
 /// Creates the data directory, and keeps servers out of it.
 fn lock(data_dir: &Path) -> Result<DataLock, MigrationError> {
-    let created = DirBuilder::new()
-        .recursive(true)
-        .mode(0o700)
-        .create(data_dir);
-    created.map_err(|error| MigrationError::Create(data_dir.to_owned(), error))?;
+    create_data_dir(data_dir)
+        .map_err(|error| MigrationError::Create(data_dir.to_owned(), error))?;
     DataLock::for_offline_command(data_dir).map_err(|_| MigrationError::InUse(data_dir.to_owned()))
 }
 
