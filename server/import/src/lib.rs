@@ -79,7 +79,7 @@ pub trait Destination {
 }
 
 /// Shows the progress of a pass.
-pub trait ImportProgress {
+pub trait ImportProgress: Send {
     /// Begins a step of approximately `total` units. 0 stands for an unknown number.
     fn begin(&mut self, step: &'static str, total: u64);
     /// Counts units of the current step as done.

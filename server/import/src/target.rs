@@ -11,7 +11,7 @@ use meerkat_storage::{AccountNumber, MessageId, RosterItem, Store, StoreError, W
 use tokio::runtime::Runtime;
 use tokio::task::{JoinHandle, JoinSet};
 
-use crate::{Destination, ImportError};
+use crate::{Destination, ImportError, ImportProgress};
 
 /// The maximum total size of the running writes.
 pub const QUEUE_BYTES: usize = 16 << 20;
@@ -179,9 +179,16 @@ impl Target {
 
     /// Waits until everything that was queued or added is written and can be read.
     pub fn drain(&mut self) -> Result<(), ImportError> {
-        self.append()?;
-        self.join_append()?;
-        self.call(async |_, importer| importer.flush().await)
+        self.flush(&mut |_, _| {})
+    }
+
+    /// Like [`Target::drain`], as a step with its own progress bar. SQLite sorts the messages here,
+    /// which can take as long as reading them.
+    pub fn drain_archives(&mut self, progress: &mut dyn ImportProgress) -> Result<(), ImportError> {
+        self.flush(&mut |done, total| match done {
+            0 => progress.begin("sorted message batches", total as u64),
+            _ => progress.advance(1),
+        })
     }
 
     /// Abandons the queued writes, and closes the store.
@@ -193,6 +200,15 @@ impl Target {
             let closing = async move { opened.importer.close().await };
             self.runtime.block_on(closing);
         }
+    }
+
+    fn flush(
+        &mut self,
+        progress: &mut (dyn FnMut(usize, usize) + Send),
+    ) -> Result<(), ImportError> {
+        self.append()?;
+        self.join_append()?;
+        self.call(async |_, importer| importer.flush(progress).await)
     }
 
     fn append(&mut self) -> Result<(), ImportError> {

@@ -65,8 +65,9 @@ pub trait Importer: Send + Sync {
     /// order in which its messages are appended. Fails with `Conflict` if an owner does not exist.
     fn append(&self, batch: ImportBatch) -> StoreFut<'_, Appended>;
     /// Completes the appends so far. Call it at the end of each pass, and before reading messages.
-    /// It takes time in proportion to those appends.
-    fn flush(&self) -> StoreFut<'_, ()>;
+    /// It takes time in proportion to those appends. `progress` gets the numbers of finished and of
+    /// all batches, before each batch.
+    fn flush<'a>(&'a self, progress: &'a mut (dyn FnMut(usize, usize) + Send)) -> StoreFut<'a, ()>;
     /// Adds roster items and subscription requests as given, without changing the contacts' sides.
     /// A contact that the owner already has is skipped.
     fn put_contacts(&self, contacts: Vec<(AccountNumber, RosterItem)>) -> StoreFut<'_, ()>;

@@ -164,9 +164,7 @@ impl Archives {
             };
             self.written += archive.copy(pass, sources, &self.encoder, owner, mode)?;
         }
-        // On SQLite, this can take as long as the reading.
-        pass.progress.begin("sorting the messages", 0);
-        pass.target.drain()
+        pass.target.drain_archives(pass.progress)
     }
 
     fn copy_again(
@@ -193,7 +191,7 @@ impl Archives {
         for (owner, archive) in selected {
             self.written += archive.copy(pass, sources, &self.encoder, owner, mode)?;
         }
-        pass.target.drain()
+        pass.target.drain_archives(pass.progress)
     }
 }
 

@@ -34,7 +34,11 @@ async fn equal_times_keep_their_order_across_an_interruption(database: Database)
     assert_eq!(checkpoints, [Some(early.stanza), None]);
     let hers = append(&target, [archived(juliet, time, "late")]).await.ids;
     ids.extend(append(&target, [archived(romeo, time, "late")]).await.ids);
-    target.importer.flush().await.expect("flushes");
+    target
+        .importer
+        .flush(&mut |_, _| {})
+        .await
+        .expect("flushes");
     assert_eq!(archive_of(&*target.store, romeo).await, ids);
 
     let store = database.finish(target).await;
@@ -101,7 +105,11 @@ async fn cleared_archives_and_removed_accounts_leave_no_messages(database: Datab
     let juliet = create(&*target.store, JULIET).await;
     let messages = [romeo, juliet].map(|owner| archived(owner, days_ago(1), "old"));
     append(&target, messages.clone()).await;
-    target.importer.flush().await.expect("flushes");
+    target
+        .importer
+        .flush(&mut |_, _| {})
+        .await
+        .expect("flushes");
     append(&target, messages).await;
     target.importer.clear_archive(romeo).await.expect("clears");
     let remove = Write::RemoveAccount { jid: bare(JULIET) };

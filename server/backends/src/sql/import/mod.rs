@@ -151,10 +151,12 @@ impl<C: ImportConnection> Importer for SqlImporter<C> {
         })
     }
 
-    fn flush(&self) -> StoreFut<'_, ()> {
+    fn flush<'a>(&'a self, progress: &'a mut (dyn FnMut(usize, usize) + Send)) -> StoreFut<'a, ()> {
         Box::pin(async {
             let bounds = self.transaction(C::staged_bounds).await?;
-            for bound in bounds {
+            let total = bounds.len();
+            for (done, bound) in bounds.into_iter().enumerate() {
+                progress(done, total);
                 self.transaction(move |sql| sql.move_staged(bound)).await?;
             }
             Ok(())
@@ -184,7 +186,7 @@ impl<C: ImportConnection> Importer for SqlImporter<C> {
     fn clear_state(&self) -> StoreFut<'_, ()> {
         Box::pin(async {
             // Queued messages may still be staged.
-            self.flush().await?;
+            self.flush(&mut |_, _| {}).await?;
             self.transaction(|sql| Box::pin(owners::clear_state(sql)))
                 .await
         })
@@ -196,7 +198,7 @@ impl<C: ImportConnection> Importer for SqlImporter<C> {
 
     fn finish(&self) -> StoreFut<'_, ()> {
         Box::pin(async {
-            self.flush().await?;
+            self.flush(&mut |_, _| {}).await?;
             self.transaction(|sql| Box::pin(status::finish(sql))).await
         })
     }
