@@ -74,6 +74,8 @@ pub const BLOCKING: &str = "urn:xmpp:blocking";
 pub const BLOCKING_ERRORS: &str = "urn:xmpp:blocking:errors";
 /// Legacy vCards (XEP-0054).
 pub const VCARD: &str = "vcard-temp";
+/// Privacy Lists (XEP-0016).
+pub const PRIVACY: &str = "jabber:iq:privacy";
 /// Private XML Storage (XEP-0049).
 pub const PRIVATE: &str = "jabber:iq:private";
 /// Chat State Notifications (XEP-0085).

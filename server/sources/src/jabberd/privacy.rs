@@ -1,13 +1,12 @@
 //! Privacy lists (XEP-0016), in which both servers also store the block list (XEP-0191).
 
-use xmpp_core::{Element, Jid};
+use xmpp_core::{Element, Jid, ns};
 
 use crate::RowError;
 use crate::erlang::{DumpRow, Field};
 use crate::record::AccountData;
 use crate::sql::Row;
 
-const NAMESPACE: &str = "jabber:iq:privacy";
 /// The column and the element for each kind of stanza, in the order of the record's fields.
 const STANZA_KINDS: [(&str, &str); 4] = [
     ("match_iq", "iq"),
@@ -54,7 +53,7 @@ impl List {
             return data;
         }
         self.rules.sort_by_key(|rule| rule.order);
-        let mut list = Element::new("list", NAMESPACE).attr("name", &self.name);
+        let mut list = Element::new("list", ns::PRIVACY).attr("name", &self.name);
         // Orders must be unique (XEP-0016 section 2.1), which the old servers do not enforce.
         let mut lowest_free = 0;
         for rule in &self.rules {
@@ -119,7 +118,7 @@ impl Rule {
     }
 
     fn to_element(&self, order: u64) -> Element {
-        Element::new("item", NAMESPACE)
+        Element::new("item", ns::PRIVACY)
             .attr_opt("type", self.kind)
             .attr_opt("value", self.kind.map(|_| &self.value))
             .attr("action", self.action)
@@ -127,7 +126,7 @@ impl Rule {
             .children(
                 self.stanzas
                     .iter()
-                    .map(|name| Element::new(name, NAMESPACE)),
+                    .map(|name| Element::new(name, ns::PRIVACY)),
             )
     }
 }

@@ -14,10 +14,10 @@ use meerkat_router::account_cache::privacy::{PrivacyLists, Rule};
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
 use meerkat_router::hooks::{AnswerIq, Iq, IqResult, MaybeReady, OnRemote, OnSession};
 use meerkat_router::session::Session;
-use xmpp_core::{BareJid, Element, Payload, StanzaError};
+use xmpp_core::{BareJid, Element, Payload, StanzaError, ns};
 
 use update::update;
-use xml::{PRIVACY, Request};
+use xml::Request;
 
 pub struct PrivacyModule {
     pub live: Arc<ArcSwap<Config>>,
@@ -31,8 +31,8 @@ impl Module for PrivacyModule {
     fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
         registry.on_session(self.clone());
         registry.on_remote(self.clone());
-        registry.feature(PRIVACY, Scope::Both);
-        registry.answer_iq(PRIVACY, Scope::Account, self);
+        registry.feature(ns::PRIVACY, Scope::Both);
+        registry.answer_iq(ns::PRIVACY, Scope::Account, self);
     }
 }
 
@@ -40,7 +40,7 @@ impl AnswerIq for PrivacyModule {
     fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> MaybeReady<'a, IqResult> {
         MaybeReady::later(async move {
             let account = iq.own(StanzaError::forbidden())?;
-            if !iq.query.is("query", PRIVACY) {
+            if !iq.query.is("query", ns::PRIVACY) {
                 return Err(StanzaError::bad_request());
             }
             let resource = iq.session.and_then(|session| session.jid.resource());

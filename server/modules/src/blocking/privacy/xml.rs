@@ -3,9 +3,8 @@
 use meerkat_router::account_cache::privacy::{PrivacyLists, Rule, Subject, Traffic};
 use meerkat_storage::Subscription;
 use meerkat_storage::refusal::KEY_BYTES;
-use xmpp_core::{Element, Jid, StanzaError};
+use xmpp_core::{Element, Jid, StanzaError, ns};
 
-pub const PRIVACY: &str = "jabber:iq:privacy";
 const NAME_BYTES: usize = 256;
 const TRAFFIC: [(&str, Traffic); 4] = [
     ("iq", Traffic::Iq),
@@ -60,9 +59,10 @@ pub fn requested_list(query: &Element) -> Result<Option<&str>, StanzaError> {
 }
 
 pub fn names(lists: &PrivacyLists, resource: Option<&str>) -> Element {
-    let named = |element: &str, name: &String| Element::new(element, PRIVACY).attr("name", name);
+    let named =
+        |element: &str, name: &String| Element::new(element, ns::PRIVACY).attr("name", name);
     let active = resource.and_then(|resource| lists.active.get(resource));
-    Element::new("query", PRIVACY)
+    Element::new("query", ns::PRIVACY)
         .children(active.map(|name| named("active", name)))
         .children(lists.default.as_ref().map(|name| named("default", name)))
         .children(lists.lists.keys().map(|name| named("list", name)))
@@ -70,10 +70,10 @@ pub fn names(lists: &PrivacyLists, resource: Option<&str>) -> Element {
 
 /// Returns a `<query/>` that contains one privacy list (XEP-0016).
 pub fn list(name: &str, rules: &[Rule]) -> Element {
-    let list = Element::new("list", PRIVACY)
+    let list = Element::new("list", ns::PRIVACY)
         .attr("name", name)
         .children(rules.iter().map(item));
-    Element::new("query", PRIVACY).child(list)
+    Element::new("query", ns::PRIVACY).child(list)
 }
 
 fn item(rule: &Rule) -> Element {
@@ -87,19 +87,19 @@ fn item(rule: &Rule) -> Element {
     let traffic = TRAFFIC
         .iter()
         .filter(|(_, traffic)| rule.traffic.contains(traffic));
-    Element::new("item", PRIVACY)
+    Element::new("item", ns::PRIVACY)
         .attr_opt("type", type_)
         .attr_opt("value", value)
         .attr("action", if rule.allow { "allow" } else { "deny" })
         .attr("order", rule.order.to_string())
-        .children(traffic.map(|(name, _)| Element::new(name, PRIVACY)))
+        .children(traffic.map(|(name, _)| Element::new(name, ns::PRIVACY)))
 }
 
 fn only_child(query: &Element) -> Result<Option<&Element>, StanzaError> {
     let mut children = query.elements();
     match (children.next(), children.next()) {
         (Some(_), Some(_)) => Err(bad("a query can have at most one child")),
-        (Some(child), None) if child.ns() != PRIVACY => {
+        (Some(child), None) if child.ns() != ns::PRIVACY => {
             Err(bad("the child element has the wrong namespace"))
         }
         (child, _) => Ok(child),
@@ -123,7 +123,7 @@ fn read_rules(list: &Element) -> Result<Vec<Rule>, StanzaError> {
 
 /// Parses an `<item/>` of a privacy list.
 pub fn read_rule(item: &Element) -> Result<Rule, StanzaError> {
-    if !item.is("item", PRIVACY) {
+    if !item.is("item", ns::PRIVACY) {
         return Err(bad("a list can contain only items"));
     }
     let order = item
@@ -138,7 +138,7 @@ pub fn read_rule(item: &Element) -> Result<Rule, StanzaError> {
     };
     let mut traffic = Vec::new();
     for child in item.elements() {
-        let known = TRAFFIC.iter().find(|(name, _)| child.is(name, PRIVACY));
+        let known = TRAFFIC.iter().find(|(name, _)| child.is(name, ns::PRIVACY));
         let (_, known) =
             known.ok_or_else(|| bad("expected message, iq, presence-in or presence-out"))?;
         if !traffic.contains(known) {
