@@ -22,6 +22,7 @@ const ALWAYS_LOST: &[&str] = &[
     "FAST and OAuth tokens: each device needs its password once",
     "roster and MUC Light versions: clients download each list once",
     "occupant IDs: the occupants of rooms get new ones",
+    "temporary rooms that the old server kept only in memory: users create them again",
 ];
 
 type Counts = BTreeMap<DataKind, u64>;

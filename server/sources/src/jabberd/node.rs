@@ -15,6 +15,15 @@ pub const ITEMS: &str = "PubSub items";
 pub const PUSH_NODES: TableUse =
     TableUse::Transient("push nodes", "Meerkat's push gateway needs no nodes");
 
+const INEFFECTIVE_MEMBERS: TableUse = TableUse::Transient(
+    "members of PubSub nodes with the access model `presence` or `roster`",
+    "the affiliation granted nothing, and would grant read access here",
+);
+const READING_PUBLISHERS: TableUse = TableUse::Lost(
+    "publishers of PubSub nodes with the access model `presence` or `roster`",
+    "they become `publish-only`, because a publisher here can read without being a contact",
+);
+
 /// The options that describe the storage backend, and are no part of a node's form.
 const INTERNAL_OPTIONS: [&str; 4] = ["sql", "odbc", "rdbms", "rsm"];
 /// The defaults for PEP and for a service. Meerkat's own depend on the node's name.
@@ -86,8 +95,7 @@ pub fn add_state(node: &mut Node, jid: Jid, affiliation: &str, subscriptions: &[
     }
     let mut states = ["subscribed", "unconfigured", "pending"].into_iter();
     let state = states.find(|state| subscriptions.iter().any(|held| held.as_ref() == *state));
-    let access_model = node.config.get("pubsub#access_model");
-    let has_whitelist = access_model.is_some_and(|model| *model == ["whitelist"]);
+    let has_whitelist = access_model(node) == Some("whitelist");
     // Both servers treat subscribers as whitelisted, where XEP-0060 section 4.5 needs an affiliation.
     // The entry comes first, so that a stored affiliation of the bare JID overrides it.
     if has_whitelist && affiliation == "none" && state == Some("subscribed") {
@@ -96,6 +104,37 @@ pub fn add_state(node: &mut Node, jid: Jid, affiliation: &str, subscriptions: &[
     }
     node.subscriptions
         .extend(state.map(|state| (jid, state.to_owned())));
+}
+
+/// Passes a complete node to the sink, without the affiliations that would widen access to it.
+///
+/// Both servers apply the models `presence` and `roster` to members and publishers too, whom
+/// XEP-0060 section 4.1 always lets read. Owners are kept, because they could change the model.
+pub fn emit(
+    mut node: Node,
+    location: Location,
+    sink: &mut dyn RecordSink,
+) -> Result<(), SourceError> {
+    if matches!(access_model(&node), Some("presence" | "roster")) {
+        let affiliations = &mut node.affiliations;
+        let members = affiliations.extract_if(.., |(_, name)| name == "member");
+        INEFFECTIVE_MEMBERS.report(location.clone(), members.count() as u64, sink)?;
+        let mut publishers = 0;
+        for (_, name) in affiliations
+            .iter_mut()
+            .filter(|(_, name)| name == "publisher")
+        {
+            *name = "publish-only".to_owned();
+            publishers += 1;
+        }
+        READING_PUBLISHERS.report(location.clone(), publishers, sink)?;
+    }
+    sink.record(Record::Node(node), location)
+}
+
+fn access_model(node: &Node) -> Option<&str> {
+    let values = node.config.get("pubsub#access_model")?;
+    values.first().map(String::as_str)
 }
 
 /// Reads the tables `pubsub_node`, `pubsub_state` and `pubsub_item`.
@@ -120,7 +159,7 @@ pub fn read_dump(dump: &Dump, sink: &mut dyn RecordSink) -> Result<(), SourceErr
         dump.read_group(&states, &number, STATES, sink, |row, _| {
             Ok(read_state(&mut node, row)?)
         })?;
-        sink.record(Record::Node(node), row.location())?;
+        emit(node, row.location(), sink)?;
         orphans = orphans.saturating_sub(items.size_of(&number));
         Ok(dump.read_group(&items, &number, ITEMS, sink, |row, sink| {
             Ok(sink.record(Record::NodeItem(item(row)?), row.location())?)

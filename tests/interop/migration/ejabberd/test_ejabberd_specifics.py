@@ -41,6 +41,7 @@ def move(request, tmp_path_factory):
         fill_through_forms_and_commands(old, romeo)
         fill_whitelist(romeo, juliet)
         fill_bookmarks(romeo)
+        fill_affiliations(romeo, juliet)
         benvolio = clients.log_in(old, BENVOLIO, PASSWORD)
         benvolio.set("<query xmlns='jabber:iq:roster'><item jid='gateway.example/registered'/></query>")
         romeo.say(ROMEO, "a note to himself")
@@ -62,7 +63,9 @@ def move(request, tmp_path_factory):
 
 def test_report_lists_exactly_the_unsupported_data(move):
     losses = {loss["subject"]: loss["count"] for loss in move.report["losses"]}
-    assert losses == {"MUC/Sub subscriptions": 1, "registered nicks": 1}
+    publishers = "publishers of PubSub nodes with the access model `presence` or `roster`"
+    assert losses == {"MUC/Sub subscriptions": 1, "registered nicks": 1, publishers: 1}
+    assert "temporary rooms" in str(move.report["alwaysLost"])
 
 
 def test_final_pass_has_the_changes_since_the_first(move):
@@ -115,6 +118,14 @@ def test_node_stays_limited_to_a_roster_group(move, log_in):
     assert len(log_in(move.target, BENVOLIO, PASSWORD).items(ROMEO, "sonnets")) == 1
     with pytest.raises(StanzaError):
         move.juliet.items(ROMEO, "sonnets")
+
+
+def test_affiliations_grant_no_new_read_access(move):
+    move.nurse.set(publication("sonnets"), ROMEO)
+    for owner, node in [(ROMEO, "sonnets"), (JULIET, "diary")]:
+        with pytest.raises(StanzaError):
+            move.nurse.items(owner, node)
+    assert len(move.romeo.items(JULIET, "diary")) == 1
 
 
 def test_subscriber_stays_on_the_whitelist(move):
@@ -170,7 +181,7 @@ def fill_room(old, romeo, juliet):
 
 def fill_through_forms_and_commands(old, romeo):
     """Submits a node's whole form, as a desktop client does, and creates a room as a backend does."""
-    romeo.set(f"<pubsub xmlns='{PUBSUB}'><publish node='sonnets'><item><poem xmlns='urn:example'/></item></publish></pubsub>")
+    romeo.set(publication("sonnets"))
     request = f"<pubsub xmlns='{PUBSUB}#owner'><configure node='sonnets'>{{}}</configure></pubsub>"
     fields = {name: "".join(values) for name, values in form_values(romeo.get(request.format(""))).items()}
     fields |= {"pubsub#access_model": "roster", "pubsub#roster_groups_allowed": "Монтекки", "pubsub#item_expire": "max"}
@@ -195,6 +206,23 @@ def fill_bookmarks(romeo):
     romeo.set(f"<pubsub xmlns='{PUBSUB}'><publish node='{BOOKMARKS}'>{native}</publish></pubsub>")
     secret = f"<conference jid='vault@{Ejabberd.muc}'><password>poison</password></conference>"
     romeo.set(f"<query xmlns='jabber:iq:private'><storage xmlns='storage:bookmarks'>{secret}</storage></query>")
+
+
+def fill_affiliations(romeo, juliet):
+    """Juliet and the nurse are not in the group that may read the sonnets, and the nurse is no contact of Juliet."""
+    juliet.set(publication("diary"))
+    for owner, node, affiliations in [
+        (romeo, "sonnets", {JULIET: "member", NURSE: "publisher"}),
+        (juliet, "diary", {ROMEO: "member", NURSE: "member"}),
+    ]:
+        entries = "".join(f"<affiliation jid='{jid}' affiliation='{name}'/>" for jid, name in affiliations.items())
+        owner.set(f"<pubsub xmlns='{PUBSUB}#owner'><affiliations node='{node}'>{entries}</affiliations></pubsub>")
+    with pytest.raises(StanzaError, match="not-in-roster-group"):
+        juliet.items(ROMEO, "sonnets")
+
+
+def publication(node):
+    return f"<pubsub xmlns='{PUBSUB}'><publish node='{node}'><item><poem xmlns='urn:example'/></item></publish></pubsub>"
 
 
 def privacy(children):

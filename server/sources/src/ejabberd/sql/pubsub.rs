@@ -45,7 +45,7 @@ impl NodeReader<'_> {
                 sink.loss(Loss::new(STATES, error, locate(&state)))?;
             }
         }
-        sink.record(Record::Node(node), locate(row))?;
+        node::emit(node, locate(row), sink)?;
         while let Some(row) = self.items.next_of(id)? {
             sink.row(ITEMS, locate(&row), item(&row).map(Record::NodeItem))?;
         }
