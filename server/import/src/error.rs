@@ -58,7 +58,7 @@ pub enum ImportError {
         /// The description of the source.
         dump: String,
         /// The name of the table.
-        table: &'static str,
+        table: String,
         /// The number of rows in this pass.
         rows: u64,
         /// The number of rows in the previous pass.
@@ -115,6 +115,8 @@ pub enum LossReason {
     NoAccount(BareJid),
     #[error("the sources have no room {0}")]
     NoRoom(BareJid),
+    #[error("rooms have no archiving preferences; the room's configuration decides")]
+    RoomPreferences,
     #[error("the room {0} has no archived message to show")]
     EmptyRoom(BareJid),
     #[error("the inbox does not list a conversation in which no message has a body")]

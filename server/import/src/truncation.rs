@@ -1,10 +1,11 @@
 //! Detects a dump that was cut between two records, which its syntax does not reveal.
 //!
 //! An interrupted dump lacks rows only at its end, so the tables there are compared with those of
-//! the previous pass.
+//! the previous pass. The report lists their sizes, which only the old server can confirm.
 
 use std::collections::BTreeMap;
 
+use meerkat_sources::Source;
 use meerkat_storage::Write;
 use meerkat_storage::records::{decode, encode};
 
@@ -17,10 +18,13 @@ const SIZES_ITEM: (&str, &str) = ("import passes", "table sizes");
 const PLAUSIBLE_ROWS: u64 = 10;
 const PLAUSIBLE_PERCENT: u64 = 10;
 
-/// Fails if many rows are missing at the end of a dump, and warns if a few may be.
+/// The number of rows by table.
+type Sizes = BTreeMap<String, u64>;
+
+/// Fails if many rows are missing at the end of a dump, and reports the tables that may lack some.
 pub fn check(pass: &mut Pass<'_>, sources: &Sources) -> Result<(), ImportError> {
     // The sizes are summed over all sources, because each new dump may have another name.
-    let mut sizes = BTreeMap::new();
+    let mut sizes = Sizes::new();
     for table in sources.iter().flat_map(|source| source.table_sizes()) {
         *sizes.entry(table.name).or_insert(0) += table.rows;
     }
@@ -28,32 +32,14 @@ pub fn check(pass: &mut Pass<'_>, sources: &Sources) -> Result<(), ImportError> 
     let stored = pass
         .target
         .call(async |store, _| store.shared_item(collection, key).await)?;
-    let earlier: BTreeMap<String, u64> = match &stored {
+    let earlier: Sizes = match &stored {
         Some(stored) if !pass.guard.replaces_sources => decode(stored)?,
-        _ => BTreeMap::new(),
+        _ => Sizes::new(),
     };
     for source in sources {
-        let mut suspects = Vec::new();
-        for table in source
-            .table_sizes()
-            .iter()
-            .filter(|table| !table.is_complete)
-        {
-            let (rows, before) = (sizes[table.name], earlier.get(table.name).copied());
-            if let Some(before) = before.filter(|before| !is_plausible(*before, rows)) {
-                return Err(ImportError::Truncated {
-                    dump: source.description(),
-                    table: table.name,
-                    rows,
-                    before,
-                });
-            }
-            if before.map_or(rows == 0, |before| rows < before) {
-                suspects.push(table.name);
-            }
-        }
+        let tables = check_last_tables(source.as_ref(), &sizes, &earlier)?;
         pass.advisor
-            .note_possible_truncation(&source.description(), &suspects);
+            .note_unverified_tables(&source.description(), &tables);
     }
     let write = Write::SwapSharedItem {
         collection: collection.to_owned(),
@@ -63,6 +49,34 @@ pub fn check(pass: &mut Pass<'_>, sources: &Sources) -> Result<(), ImportError> 
     };
     pass.target
         .call(async |store, _| store.write(write).await.map(drop))
+}
+
+/// Describes each table that a cut could have shortened, unless one has shrunk implausibly.
+fn check_last_tables(
+    source: &dyn Source,
+    sizes: &Sizes,
+    earlier: &Sizes,
+) -> Result<Vec<String>, ImportError> {
+    let mut descriptions = Vec::new();
+    let tables = source.table_sizes().into_iter();
+    for table in tables.filter(|table| !table.is_complete) {
+        let rows = sizes[&table.name];
+        let before = earlier.get(&table.name).copied().unwrap_or(0);
+        if table.is_stable && !is_plausible(before, rows) {
+            return Err(ImportError::Truncated {
+                dump: source.description(),
+                table: table.name,
+                rows,
+                before,
+            });
+        }
+        let change = match before.saturating_sub(rows) {
+            0 => String::new(),
+            missing => format!(" ({missing} fewer than in the previous pass)"),
+        };
+        descriptions.push(format!("{} {}{change}", table.name, table.rows));
+    }
+    Ok(descriptions)
 }
 
 fn is_plausible(before: u64, rows: u64) -> bool {

@@ -35,8 +35,7 @@ pub trait Source: Send {
     /// Describes the source for the report, without its password.
     fn description(&self) -> String;
 
-    /// Lists the main tables of a file that has no end marker, so that the import can detect a
-    /// truncation.
+    /// Lists the tables of a file that has no end marker, so that the import can detect truncation.
     fn table_sizes(&self) -> Vec<TableSize> {
         Vec::new()
     }
@@ -62,15 +61,17 @@ pub trait Source: Send {
     ) -> Result<ArchiveRead, SourceError>;
 }
 
-/// The size of a table that is seldom empty and seldom shrinks.
+/// The size of a table in a dump.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TableSize {
     /// The table's name.
-    pub name: &'static str,
+    pub name: String,
     /// The number of its rows in the file.
     pub rows: u64,
     /// True if the rows of a later table prove that the file was not cut within or before this one.
     pub is_complete: bool,
+    /// True if the table seldom shrinks, unlike a queue or a cache.
+    pub is_stable: bool,
 }
 
 /// Receives each row of an archive: its message and location, or the reason why it is unusable.

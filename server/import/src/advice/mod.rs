@@ -164,11 +164,11 @@ impl Advisor {
         }
     }
 
-    pub fn note_possible_truncation(&mut self, dump: &str, tables: &[&str]) {
+    pub fn note_unverified_tables(&mut self, dump: &str, tables: &[String]) {
         if !tables.is_empty() {
             self.notes.insert(Advice::general(format!(
-                "The {dump} ends with tables that are empty or have shrunk: {}. If that is \
-                 unexpected, the dump is truncated: create it again, and repeat the import.",
+                "The {dump} has no end marker, so the import cannot verify that its last tables \
+                 are complete. Compare their numbers of rows with the old server's: {}.",
                 tables.join(", ")
             )));
         }

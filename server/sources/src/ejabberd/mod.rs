@@ -16,6 +16,8 @@ use std::path::Path;
 
 use xmpp_core::BareJid;
 
+pub use compressed::decompress;
+
 use crate::erlang::Dump;
 use crate::record::ArchiveSummary;
 use crate::sql::Database;
@@ -43,8 +45,6 @@ pub fn open(location: &str, options: &SourceOptions) -> Result<Box<dyn Source>, 
 enum EjabberdError {
     #[error("unknown schema: the database has none of ejabberd's tables")]
     NoTables,
-    #[error("table {0} is unusable without table {1}; create one dump that has both")]
-    SplitTables(&'static str, &'static str),
     #[error("not a regular file at USER/SECRET/NAME in the docroot of mod_http_upload")]
     NotAnUpload,
     #[error("the archive is not one that this source listed")]

@@ -8,26 +8,36 @@ pub mod roster;
 use crate::TableSize;
 use crate::erlang::{Dump, Term};
 
-/// The Mnesia tables that are seldom empty and seldom shrink, unlike queues and caches.
-const MAIN_TABLES: [&str; 8] = [
+/// The Mnesia tables that seldom shrink, unlike queues and caches.
+const STABLE_TABLES: &[&str] = &[
     "archive_msg",
+    "archive_prefs",
+    "last_activity",
+    "mam_prefs",
+    "muc_light_blocking",
+    "muc_light_room",
+    "muc_registered",
     "muc_room",
     "passwd",
+    "privacy",
     "private_storage",
     "pubsub_item",
     "pubsub_node",
+    "pubsub_state",
     "roster",
+    "sr_group",
+    "sr_user",
     "vcard",
 ];
 
 pub fn table_sizes(dump: &Dump) -> Vec<TableSize> {
-    let size = |name| TableSize {
-        name,
-        rows: dump.count(name),
+    let size = |(name, rows): (&str, u64)| TableSize {
+        name: name.to_owned(),
+        rows,
         is_complete: dump.has_rows_after(name),
+        is_stable: STABLE_TABLES.contains(&name),
     };
-    let declared = MAIN_TABLES.into_iter().filter(|name| dump.has_table(name));
-    declared.map(size).collect()
+    dump.tables().map(size).collect()
 }
 
 /// Converts an option to the values of a form field. An unreadable option has none.

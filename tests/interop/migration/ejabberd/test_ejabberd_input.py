@@ -62,16 +62,16 @@ def test_unusable_file_names_place_and_cause(new_target, tmp_path):
 def test_dump_cut_between_records_is_noticed(new_target, dump):
     target, messages = new_target(), list(map(message, range(40)))
 
-    def is_suspected(count, *options):
-        return "archive_msg" in str(target.import_from("ejabberd", dump(ACCOUNT, *messages[:count]), *options)["advice"])
+    def advice(records, *options):
+        return str(target.import_from("ejabberd", dump(ACCOUNT, *records), *options)["advice"])
 
-    assert is_suspected(0, "--dry-run")
-    assert not is_suspected(40)
-    assert is_suspected(39)
+    assert "archive_msg 0, custom 0, muc_room 0, passwd 1," in advice([], "--dry-run")
+    assert ": archive_msg 40, custom 0." in advice(messages)
+    assert "archive_msg 39 (1 fewer than in the previous pass)" in advice(messages[:39])
     assert "table archive_msg at its end has 5 rows, and had 39" in failure(target, dump(ACCOUNT, *messages[:5]))
     # A record of a later table proves that the messages were deleted.
-    assert target.import_from("ejabberd", dump(ACCOUNT, *messages[:20], "{custom,1,2}."))["advice"] == []
-    assert not is_suspected(5, "--finish", "--replace-sources")
+    assert "archive_msg" not in advice([*messages[:20], "{custom,1,2}."])
+    assert "archive_msg 5," in advice(messages[:5], "--finish", "--replace-sources")
 
 
 def test_damaged_records_are_losses_with_their_lines(new_target, dump):

@@ -1,4 +1,6 @@
 """The common proof, for each storage of a real ejabberd."""
+import re
+
 import pytest
 from moving import proof
 from moving.ejabberd import Ejabberd
@@ -33,3 +35,17 @@ def filled(request, tmp_path_factory):
 @pytest.mark.parametrize("store", ["sqlite", "postgres"])
 def test_clients_get_the_same_answers(filled, new_target, store):
     proof.move_and_compare(*filled, new_target, store)
+
+
+@pytest.mark.parametrize("filled", ["mnesia-scram"], indirect=True)
+def test_cut_between_records_is_an_error_or_names_the_table(filled, new_target, tmp_path):
+    old, _ = filled
+    target, text, cut = new_target(proof.target_settings(old)), old.dump_file.read_bytes(), tmp_path / "cut"
+    last_records = {record[1].decode(): record.start() for record in re.finditer(rb"\n\{(\w+),", text)}
+    for table, offset in last_records.items():
+        cut.write_bytes(text[:offset])
+        done = target.run_import("ejabberd", cut, "--dry-run")
+        if table == "vcard" or table.startswith("pubsub_"):
+            assert done.returncode != 0 and "cut: the dump is truncated" in done.stderr, table
+        else:
+            assert re.search(rf"no end marker.* {table} \d", done.stdout), table

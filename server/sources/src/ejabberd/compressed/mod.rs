@@ -44,7 +44,8 @@ enum DecodeError {
     TooLarge,
 }
 
-/// Decodes the bytes after the marker. They abbreviate the JIDs of the archive and of the peer.
+/// Decodes a stanza in the format of `compress_xml`, without its first byte. The format abbreviates
+/// the JIDs of the archive's owner and of the peer.
 pub fn decompress(input: &[u8], owner: &str, peer: &str) -> Result<Element, RowError> {
     let decoder = Decoder {
         rest: input,

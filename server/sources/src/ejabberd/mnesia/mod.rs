@@ -1,13 +1,14 @@
 //! Reads the output of `ejabberdctl dump`.
 
 mod archive;
+mod completeness;
 mod owners;
 mod state;
 
 use archive::ArchiveIndex;
 
 use super::tables::{ImportedTable as Table, table_use};
-use super::{EjabberdError, unlisted};
+use super::unlisted;
 use crate::erlang::Dump;
 use crate::jabberd::{self, node};
 use crate::record::ArchiveSummary;
@@ -36,13 +37,6 @@ const TABLES: &[Table] = &[
     Table::other("archive_msg", &["us", "id", "timestamp", "packet", "type"]),
 ];
 
-/// The rows of each first table belong to rows of the second. `dump_table` separates them.
-const DEPENDENCIES: [(&str, &str); 3] = [
-    ("pubsub_item", "pubsub_node"),
-    ("pubsub_state", "pubsub_node"),
-    ("sr_user", "sr_group"),
-];
-
 pub struct DumpSource {
     dump: Dump,
     /// Set by [`Source::archives`].
@@ -54,12 +48,8 @@ impl DumpSource {
         for table in TABLES.iter().filter(|table| dump.has_table(table.name)) {
             dump.require(table.name, table.columns)?;
         }
-        for (child, parent) in DEPENDENCIES {
-            if dump.count(child) > 0 && !dump.has_table(parent) {
-                let cause = EjabberdError::SplitTables(child, parent);
-                return Err(SourceError::at(Location::file(dump.path()), cause));
-            }
-        }
+        completeness::check(&dump)
+            .map_err(|cause| SourceError::at(Location::file(dump.path()), cause))?;
         Ok(DumpSource {
             dump,
             archives: None,

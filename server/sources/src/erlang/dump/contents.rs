@@ -18,6 +18,8 @@ pub struct DumpContents {
     pub tables: BTreeMap<String, DumpTable>,
     /// The records that name no table of the header.
     pub strays: DumpTable,
+    /// The position of the last table that has records.
+    pub last_filled: Option<usize>,
 }
 
 #[derive(Default)]
@@ -56,7 +58,13 @@ impl DumpContents {
         if !scanner.is_terminated {
             return Err(truncated(last_line));
         }
-        Ok(DumpContents { tables, strays })
+        let filled = tables.values().filter(|table| table.rows > 0);
+        let last_filled = filled.map(|table| table.position).max();
+        Ok(DumpContents {
+            tables,
+            strays,
+            last_filled,
+        })
     }
 }
 

@@ -104,9 +104,8 @@ impl Dump {
 
     /// Returns whether a table that is dumped after this one has records.
     pub fn has_rows_after(&self, table: &str) -> bool {
-        let tables = &self.contents.tables;
-        let filled = tables.values().filter(|table| table.rows > 0);
-        filled.map(|table| table.position).max() > tables.get(table).map(|table| table.position)
+        let table = self.contents.tables.get(table);
+        self.contents.last_filled > table.map(|table| table.position)
     }
 
     /// Fails if the table lacks one of the fields.
