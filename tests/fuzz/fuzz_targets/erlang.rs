@@ -1,7 +1,8 @@
 #![no_main]
-//! Fuzzes the parsers for Erlang terms, and the conversion of a term into XML.
+//! Fuzzes the parsers for Erlang terms and ejabberd's `compress_xml`, and the conversion into XML.
 
 use libfuzzer_sys::fuzz_target;
+use meerkat_sources::ejabberd::decompress;
 use meerkat_sources::erlang::{parse_external, parse_text};
 use xmpp_core::Element;
 
@@ -10,11 +11,11 @@ fuzz_target!(|input: &[u8]| {
     let indented = parse_text(&[b" \n", input].concat()).ok();
     assert_eq!(text, indented, "leading white space must be ignored");
 
-    for term in [text, parse_external(input).ok()].into_iter().flatten() {
-        if let Ok(element) = term.element() {
-            let xml = element.to_xml();
-            let parsed = Element::parse(xml.as_bytes()).expect("well-formed XML");
-            assert_eq!(parsed.to_xml(), xml, "an element must round-trip");
-        }
+    let terms = [text, parse_external(input).ok()].into_iter().flatten();
+    let stanza = decompress(input, "romeo@example.com", "juliet@example.com");
+    for element in terms.map(|term| term.element()).chain([stanza]).flatten() {
+        let xml = element.to_xml();
+        let parsed = Element::parse(xml.as_bytes()).expect("well-formed XML");
+        assert_eq!(parsed.to_xml(), xml, "an element must round-trip");
     }
 });
