@@ -1,6 +1,7 @@
 //! ejabberd's `ejabberd.yml`.
 
 mod auth;
+mod certificates;
 mod listeners;
 mod modules;
 mod preprocess;
@@ -13,7 +14,7 @@ use std::path::Path;
 use crate::ConvertError;
 use crate::access::Audience;
 use crate::draft::Draft;
-use crate::files::{directory_of, expand, read_text};
+use crate::files::directory_of;
 use crate::tree::{ABSENT, Node};
 use crate::unread::UnreadKeys;
 
@@ -38,7 +39,7 @@ pub fn convert(text: &str, file: &Path) -> Result<Draft, ConvertError> {
         appended: &ABSENT,
     };
     listeners::convert(&global, &mut draft);
-    convert_certificates(&root, &directory_of(file), &mut draft);
+    certificates::convert(&root, &directory_of(file), &mut draft);
     global.convert_admins(&mut draft);
     let drafts = domains.iter().map(|name| {
         let section = |key| root.get(key).child(name);
@@ -172,70 +173,6 @@ impl<'a> Host<'a> {
         draft.set_some(
             "s2s.retry_seconds",
             self.option("s2s_max_retry_delay").seconds(),
-        );
-    }
-}
-
-/// ejabberd pairs certificates and keys by their content. Here a key is paired with the
-/// certificate in its own file, or else with one of a conventional name.
-fn convert_certificates(root: &Node, directory: &Path, draft: &mut Draft) {
-    let mut certificates = Vec::new();
-    let mut keys = Vec::new();
-    for node in root.get("certfiles").items() {
-        let files = expand(&directory.join(node.text().unwrap_or_default())).unwrap_or_default();
-        let readable: Vec<_> = files
-            .iter()
-            .filter_map(|file| Some((file, read_text(file).ok()?)))
-            .collect();
-        if readable.len() < files.len().max(1) {
-            draft.note(
-                node,
-                "action needed: a file cannot be read; add its certificate to [[tls.certificates]]",
-            );
-        }
-        for (file, text) in readable {
-            match (
-                text.contains("CERTIFICATE-----"),
-                text.contains("PRIVATE KEY-----"),
-            ) {
-                (true, true) => draft.certificate(file, file),
-                (true, false) => certificates.push(file.clone()),
-                (false, true) => keys.push((file.clone(), node)),
-                (false, false) => {}
-            }
-        }
-    }
-    for (key, node) in &keys {
-        let mut candidates = vec![
-            key.with_extension("crt"),
-            key.with_extension("pem"),
-            key.with_file_name("fullchain.pem"),
-        ];
-        candidates.extend(
-            certificates
-                .first()
-                .filter(|_| certificates.len() == 1 && keys.len() == 1)
-                .cloned(),
-        );
-        match candidates.iter().find(|file| certificates.contains(file)) {
-            Some(certificate) => draft.certificate(certificate, key),
-            None => draft.note(
-                node,
-                "action needed: pair this key with its certificate in [[tls.certificates]]",
-            ),
-        }
-    }
-    // Enabling ACME accepts the CA's terms, which is the operator's decision.
-    let acme = root.get("acme");
-    draft.set_some("tls.acme.directory", acme.get("ca_url").text());
-    draft.set_some(
-        "tls.acme.contact",
-        acme.get("contact").items().first().and_then(Node::text),
-    );
-    if acme.get("auto").boolean().unwrap_or(true) && draft.list("tls.certificates").is_empty() {
-        draft.note_setting(
-            "tls.acme.enabled",
-            "action needed: enable it if ejabberd ordered your certificates",
         );
     }
 }

@@ -1,0 +1,77 @@
+//! `certfiles` and `acme`.
+
+use std::path::{Path, PathBuf};
+
+use crate::draft::Draft;
+use crate::files::{expand, read_text};
+use crate::tree::Node;
+
+pub(super) fn convert(root: &Node, directory: &Path, draft: &mut Draft) {
+    let mut certificates = Vec::new();
+    let mut keys = Vec::new();
+    for node in root.get("certfiles").items() {
+        for (file, text) in read_files(node, directory, draft) {
+            let has_certificate = text.contains("CERTIFICATE-----");
+            match (has_certificate, text.contains("PRIVATE KEY-----")) {
+                (true, true) => draft.certificate(&file, &file),
+                (true, false) => certificates.push(file),
+                (false, true) => keys.push((file, node)),
+                (false, false) => {}
+            }
+        }
+    }
+    pair_keys(&keys, &certificates, draft);
+    convert_acme(root.get("acme"), draft);
+}
+
+/// Returns the path and text of each readable file that matches a pattern.
+fn read_files(pattern: &Node, directory: &Path, draft: &mut Draft) -> Vec<(PathBuf, String)> {
+    let files = expand(&directory.join(pattern.text().unwrap_or_default())).unwrap_or_default();
+    let readable: Vec<_> = files
+        .iter()
+        .filter_map(|file| Some((file.clone(), read_text(file).ok()?)))
+        .collect();
+    if readable.len() < files.len().max(1) {
+        draft.note(
+            pattern,
+            "action needed: a file cannot be read; add its certificate to [[tls.certificates]]",
+        );
+    }
+    readable
+}
+
+/// Pairs keys and certificates by conventional file names, where ejabberd compares their content.
+fn pair_keys(keys: &[(PathBuf, &Node)], certificates: &[PathBuf], draft: &mut Draft) {
+    if let ([(key, _)], [certificate]) = (keys, certificates) {
+        return draft.certificate(certificate, key);
+    }
+    for (key, node) in keys {
+        let candidates = [
+            key.with_extension("crt"),
+            key.with_extension("pem"),
+            key.with_file_name("fullchain.pem"),
+        ];
+        match candidates.iter().find(|file| certificates.contains(file)) {
+            Some(certificate) => draft.certificate(certificate, key),
+            None => draft.note(
+                node,
+                "action needed: pair this key with its certificate in [[tls.certificates]]",
+            ),
+        }
+    }
+}
+
+/// Leaves ACME disabled, because enabling it accepts the CA's terms.
+fn convert_acme(acme: &Node, draft: &mut Draft) {
+    draft.set_some("tls.acme.directory", acme.get("ca_url").text());
+    draft.set_some(
+        "tls.acme.contact",
+        acme.get("contact").items().first().and_then(Node::text),
+    );
+    if acme.get("auto").boolean().unwrap_or(true) && draft.list("tls.certificates").is_empty() {
+        draft.note_setting(
+            "tls.acme.enabled",
+            "action needed: enable it if ejabberd ordered your certificates",
+        );
+    }
+}
