@@ -1,6 +1,7 @@
 //! MongooseIM's `mongooseim.toml`, versions 5 and 6.
 
 mod auth;
+mod http;
 mod integrations;
 mod listeners;
 mod modules;
@@ -57,6 +58,7 @@ pub fn convert(text: &str, file: &Path) -> Result<Draft, ConvertError> {
         hosts.push(global);
     }
     listeners::convert(&global, &mut draft);
+    http::convert(&global, &mut draft);
     let drafts = hosts.iter().map(|host| {
         let domain = domains.contains(&host.name).then_some(host.name);
         (domain, host.convert(draft.for_host()))

@@ -1,0 +1,180 @@
+//! `[[listen.http]]`: the handlers for BOSH, WebSocket, the admin APIs and metrics.
+
+use std::collections::HashMap;
+
+use super::Host;
+use super::listeners::{address, convert_tls, ip, max_connections};
+use crate::access::Audience;
+use crate::draft::{Draft, Entry};
+use crate::tree::Node;
+
+const DEFAULT_METRICS_PORT: i64 = 9100;
+
+pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
+    let listeners = host.root.get("listen").child("http").items();
+    draft.enable("bosh", false);
+    draft.enable("websocket", false);
+    for listener in listeners {
+        convert_listener(host, listener, draft);
+    }
+    convert_admin_users(listeners, draft);
+}
+
+/// In Meerkat, a port serves either clients, or the admin API, or metrics.
+fn convert_listener(host: &Host<'_>, listener: &Node, draft: &mut Draft) {
+    let bosh = handlers(listener, &["mod_bosh", "mongoose_bosh_handler"]);
+    let websocket = handlers(listener, &["mod_websockets", "mongoose_websocket_handler"]);
+    let apis = api_handlers(listener);
+    let metrics = handlers(listener, &["mongoose_prometheus_handler"]);
+    let entry = address(listener)
+        .with(
+            "tls",
+            if listener.get("tls").is_set() {
+                "direct"
+            } else {
+                "none"
+            },
+        )
+        .with_some(
+            "max_connections",
+            max_connections(listener.get("transport")),
+        );
+    let displaced = if !bosh.is_empty() || !websocket.is_empty() {
+        for (module, handlers) in [("bosh", bosh), ("websocket", websocket)] {
+            for handler in handlers {
+                draft.ignore(handler.get("host"));
+                draft.http_path(
+                    module,
+                    handler.get("path").text().unwrap_or_default(),
+                    handler,
+                );
+            }
+        }
+        if !listener.get("tls").is_set() {
+            draft.unencrypted_web_logins();
+        }
+        draft.push("listen.http", entry);
+        [apis, metrics].concat()
+    } else if !apis.is_empty() {
+        convert_apis(listener, &apis, entry, draft);
+        metrics
+    } else if let Some(handler) = metrics.first().filter(|_| !listener.get("tls").is_set()) {
+        check_path(handler, "/metrics", draft);
+        // The default port stays open, because health checks use it.
+        if draft.list("listen.metrics").is_empty()
+            && listener.get("port").integer() != Some(DEFAULT_METRICS_PORT)
+        {
+            draft.push("listen.metrics", Entry::default().with("ip", ip(listener)));
+        }
+        return draft.push("listen.metrics", address(listener));
+    } else {
+        return draft.note(
+            listener,
+            "lost: the handlers of this listener are not supported",
+        );
+    };
+    convert_tls(host, listener.get("tls"), draft);
+    for handler in displaced {
+        draft.note(handler, "lost: this handler needs a listener of its own");
+    }
+}
+
+fn check_path(handler: &Node, fixed: &str, draft: &mut Draft) {
+    draft.ignore(handler.get("host"));
+    if handler.get("path").text() != Some(fixed) {
+        draft.note(
+            handler.get("path"),
+            &format!("changed: the path is {fixed}"),
+        );
+    }
+}
+
+fn is_global_admin(handler: &Node) -> bool {
+    matches!(handler.get("schema_endpoint").text(), None | Some("admin"))
+}
+
+fn convert_apis(listener: &Node, apis: &[&Node], mut entry: Entry, draft: &mut Draft) {
+    let mut serves = Vec::new();
+    for handler in apis {
+        let (services, path): (&[&str], _) = match handler.get("schema_endpoint").text() {
+            None => (&["mongooseim-rest"], "/api"),
+            Some("admin") if apis.len() == 1 => (&["api", "console", "graphql"], "/api/graphql"),
+            Some("admin") => (&["graphql"], "/api/graphql"),
+            Some("domain_admin") => (&["graphql-domain"], "/api/graphql"),
+            Some(_) => (&["graphql-user"], "/api/graphql"),
+        };
+        let extended = [serves.as_slice(), services].concat();
+        if Draft::is_supported(&format!("[[listen.admin]]\nserves = {extended:?}")) {
+            serves = extended;
+            check_path(handler, path, draft);
+        } else {
+            draft.note(
+                handler,
+                "lost: a GraphQL API needs a listener of its own, and the Cargo feature `graphql`",
+            );
+        }
+    }
+    let is_open = |handler: &&Node| is_global_admin(handler) && !handler.get("password").is_set();
+    let are_all_open = apis.iter().all(is_open);
+    if are_all_open {
+        entry = entry.with("without_password_from", vec!["127.0.0.0/8", "::1"]);
+    }
+    if apis.iter().any(is_open) && (is_exposed(listener) || !are_all_open) {
+        draft.note(
+            listener.get("port"),
+            "stricter: callers need credentials, or an entry in `without_password_from`",
+        );
+    }
+    if !serves.is_empty() {
+        draft.push("listen.admin", entry.with("serves", serves));
+    }
+}
+
+fn is_exposed(listener: &Node) -> bool {
+    Audience::of_network(ip(listener)) != Audience::Loopback
+}
+
+/// Meerkat's admin users are valid on all listeners, so the sample password of a loopback listener
+/// must not reach an exposed one.
+fn convert_admin_users(listeners: &[Node], draft: &mut Draft) {
+    let has_exposed_api = listeners.iter().any(|listener| {
+        is_exposed(listener) && api_handlers(listener).into_iter().any(is_global_admin)
+    });
+    let mut passwords = HashMap::new();
+    // MongooseIM ignores the credentials of the other endpoints.
+    let apis = listeners.iter().flat_map(api_handlers);
+    for handler in apis.filter(|handler| is_global_admin(handler)) {
+        let node = handler.get("password");
+        let (Some(name), Some(password)) = (handler.get("username").text(), node.text()) else {
+            continue;
+        };
+        if has_exposed_api && meerkat_config::is_well_known(password) {
+            draft.note(node, "stricter: a well-known password is not accepted for an exposed admin API; change it");
+        } else if *passwords.entry(name).or_insert(password) != password {
+            draft.note(node, "action needed: an admin user has one password on all listeners; give this one another `username`");
+        } else {
+            draft.push(
+                "admin.users",
+                Entry::default()
+                    .with("name", name)
+                    .with("password", password)
+                    .with("role", "admin"),
+            );
+        }
+    }
+}
+
+/// Returns the handlers of a listener that belong to one of `modules`.
+fn handlers<'a>(listener: &'a Node, modules: &[&str]) -> Vec<&'a Node> {
+    let all = listener.get("handlers").items().iter();
+    all.filter(|list| modules.contains(&list.name.as_str()))
+        .flat_map(Node::items)
+        .collect()
+}
+
+fn api_handlers(listener: &Node) -> Vec<&Node> {
+    handlers(
+        listener,
+        &["mongoose_graphql_handler", "mongoose_admin_api"],
+    )
+}
