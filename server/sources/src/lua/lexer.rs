@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use super::{LuaError, LuaErrorKind, literals};
+use super::{BYTE_ORDER_MARK, LuaError, LuaErrorKind, literals};
 
 /// The remaining operators. Each precedes its own prefixes.
 const OPERATORS: [&str; 28] = [
@@ -39,7 +39,7 @@ impl<'a> Lexer<'a> {
     pub fn new(source: &'a [u8]) -> Lexer<'a> {
         Lexer {
             source,
-            rest: source.strip_prefix(b"\xef\xbb\xbf").unwrap_or(source),
+            rest: source.strip_prefix(BYTE_ORDER_MARK).unwrap_or(source),
             token_start: 0,
         }
     }
@@ -73,6 +73,7 @@ impl<'a> Lexer<'a> {
             [b'=', b' ', rest @ ..] => (Token::Symbol("="), rest),
             [b'0'..=b'9', ..] | [b'.', b'0'..=b'9', ..] => literals::number(self.rest)?,
             [b'a'..=b'z' | b'A'..=b'Z' | b'_', ..] => name(self.rest),
+            [0, ..] => return Err(LuaErrorKind::NulBytes),
             _ => operator(self.rest)?,
         };
         self.rest = rest;

@@ -11,6 +11,8 @@ pub use lexer::{Lexer, Token};
 pub use parser::{parse_data, parse_item};
 pub use value::{Table, Value};
 
+/// Some editors begin a file with this mark, which Lua skips.
+pub(crate) const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
 /// The maximum size of a data file or of one list item.
 pub const MAX_BYTES: usize = 32 << 20;
 /// The maximum number of keys and values in it, which limits the memory of the result.
@@ -46,6 +48,9 @@ pub enum LuaErrorKind {
     /// No token begins with a byte.
     #[error("invalid character in Lua text")]
     InvalidCharacter,
+    /// The file system extended the file, but did not write the data.
+    #[error("NUL bytes in place of Lua text; a crash may have lost a write")]
+    NulBytes,
     /// A required token is absent.
     #[error("expected `{0}` in Lua data")]
     Expected(&'static str),

@@ -70,7 +70,8 @@ fn code_and_malformed_literals_are_rejected() {
         ("return '\\256'", LuaErrorKind::InvalidEscape),
         ("return 'a\nb'", LuaErrorKind::UnfinishedString),
         ("return 0x", LuaErrorKind::InvalidNumber),
-        ("return \0", LuaErrorKind::InvalidCharacter),
+        ("return $", LuaErrorKind::InvalidCharacter),
+        ("return \0", LuaErrorKind::NulBytes),
     ] {
         assert_eq!(error_of(source), kind, "{source}");
     }

@@ -54,7 +54,7 @@ pub fn read(host: &Host, sink: &mut dyn RecordSink) -> Result<(), SourceError> {
             );
         }
         report_lost_settings(document, data)?;
-        report_cosmetic_settings(document, data)?;
+        report_minor_differences(document, data)?;
         let members = members(document)?;
         let room = config(data).and_then(|config| {
             Ok(Record::Room(Box::new(Room {
@@ -94,8 +94,13 @@ fn report_lost_settings(document: &mut Document, data: Field) -> Result<(), Sour
     Ok(())
 }
 
-/// Reports the settings that only change what a room sends on join.
-fn report_cosmetic_settings(document: &mut Document, data: Field) -> Result<(), SourceError> {
+/// Reports the differences that need no acceptance.
+fn report_minor_differences(document: &mut Document, data: Field) -> Result<(), SourceError> {
+    if data.get("whois").is("anyone") && !data.get("members_only").is_true() {
+        let reason = "members of an open, non-anonymous room can list its members, admins and \
+                      owners, which Prosody did not allow";
+        document.skip(SETTINGS, reason)?;
+    }
     let length = count(data.get("history_length"));
     if length > Some(MAX_HISTORY) {
         let reason = format!("a room sends at most {MAX_HISTORY} messages on join");

@@ -53,6 +53,8 @@ def losses(report):
 DAMAGE = {
     "truncated": (f"{HOST}/accounts/a.dat", 'return {\n password = "confidential', ":2: unexpected end"),
     "empty": (f"{HOST}/accounts/a.dat", "", "truncated"),
+    "empty list": (f"{HOST}/archive/romeo.list", "", "the file is empty"),
+    "other storage": (f"{JULIET}.xml", "<server-data/>", "prosody-migrator"),
     "code": (f"{HOST}/accounts/a.dat", "return { password = os.date() };", "not executed"),
     "incomplete keys": (f"{HOST}/accounts/a.dat", 'return { salt = "confidential" };', "`stored_key` is missing"),
     "rejected name": (f"{HOST}/accounts/a%20b.dat", ACCOUNT, "not a valid JID"),
@@ -98,6 +100,24 @@ def test_a_damaged_item_costs_only_itself(data, new_target, log_in):
     target.import_from("prosody", source, "--finish", "--accept-losses")
     archive = log_in(target.start(), ROMEO, "confidential").mam()
     assert [(found.id, found.time.timestamp()) for found in archive.messages] == [("a", 1700000000.25), ("c", 1700000000.25)]
+
+
+def test_nul_bytes_cost_no_complete_item(data, new_target, log_in):
+    name, target = f"{HOST}/archive/romeo.list", new_target()
+    crashed = message("a") + "\0" * 100_000
+    target.import_from("prosody", data({name: crashed}), status=1)
+    [loss] = losses(target.import_from("prosody", data({name: crashed + message("b")}), "--finish", "--accept-losses"))
+    assert "romeo.list:3: NUL bytes" in loss
+    assert log_in(target.start(), ROMEO, "confidential").mam().ids == ["a", "b"]
+
+
+@pytest.mark.parametrize("name", [ROOMS, "prosody.sqlite", f"{HOST}/roster", f"{HOST}/archive/romeo.list"])
+def test_a_broken_link_is_named(data, new_target, name):
+    source = data({})
+    (source / name).parent.mkdir(exist_ok=True)
+    (source / name).symlink_to("unmounted")
+    done = new_target().run_import("prosody", source, "--finish")
+    assert done.returncode == 1 and name in done.stdout + done.stderr
 
 
 def test_messages_that_expire_between_passes_are_removed(data, new_target, log_in):
@@ -184,6 +204,13 @@ def test_room_settings_without_a_counterpart_are_reported(data, new_target):
     settings = "history_length = 500; default_history_messages = 5; presence_broadcast = { none = true }; allow_modpm = true"
     report = new_target().import_from("prosody", data({f"{ROOMS}/config/a.dat": room_with(settings)}), "--dry-run")
     assert [entry["subject"] for entry in report["transient"]] == ["room settings"] * 3
+
+
+def test_wider_access_to_affiliation_lists_is_reported(data, new_target):
+    rooms = {"open": 'whois = "anyone"', "closed": 'whois = "anyone"; members_only = true', "anonymous": ""}
+    source = data({f"{ROOMS}/config/{name}.dat": room_with(settings) for name, settings in rooms.items()})
+    [entry] = new_target().import_from("prosody", source, "--finish")["transient"]
+    assert "can list its members" in entry["reason"] and entry["locations"] == [f"{source}/{ROOMS}/config/open.dat"]
 
 
 def test_a_room_keeps_its_history_length_and_the_ranks_of_senders(data, new_target, log_in):

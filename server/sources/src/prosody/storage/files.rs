@@ -18,8 +18,13 @@ const SAMPLE_ITEMS: u64 = 50;
 const ENTRY_BYTES: u64 = 100;
 
 #[derive(Debug, thiserror::Error)]
-#[error("the file was deleted during the import")]
-struct Deleted;
+enum FileError {
+    #[error("the file was deleted during the import")]
+    Deleted,
+    /// Prosody deletes a file that has no data left.
+    #[error("the file is empty; a crash or an incomplete copy may have truncated it")]
+    Empty,
+}
 
 pub fn path(store: &Path, user: &str, shape: Shape) -> PathBuf {
     let mut path = store.to_owned();
@@ -40,8 +45,17 @@ pub fn read(
     mut visit: impl FnMut(Location, Result<Field, RowError>) -> Result<(), SourceError>,
 ) -> Result<(), SourceError> {
     let Some(file) = open(path)? else {
-        return visit(Location::file(path), Err(RowError::format(Deleted)));
+        return visit(
+            Location::file(path),
+            Err(RowError::format(FileError::Deleted)),
+        );
     };
+    if file.metadata().is_ok_and(|metadata| metadata.len() == 0) {
+        return visit(
+            Location::file(path),
+            Err(RowError::format(FileError::Empty)),
+        );
+    }
     if shape == Shape::Lists {
         return read_items(path, ListFile::new(file), visit);
     }
@@ -87,6 +101,10 @@ pub fn estimate(path: &Path, shape: Shape) -> Result<u64, SourceError> {
     let file_bytes = file.metadata().map_err(failed)?.len();
     if shape == Shape::Documents {
         return Ok(file_bytes / ENTRY_BYTES);
+    }
+    if file_bytes == 0 {
+        // `read` reports the file as one damaged item.
+        return Ok(1);
     }
     let (mut list, mut sample_bytes) = (ListFile::new(file), 0);
     for items in 0..SAMPLE_ITEMS {
@@ -155,15 +173,13 @@ fn open_after(
     Ok(Some(list))
 }
 
-/// Returns `None` if a running Prosody has deleted the file. It never deletes directories.
+/// Returns `None` if a running Prosody has deleted the file. It never deletes directories, and
+/// leaves no broken links.
 fn open(path: &Path) -> Result<Option<File>, SourceError> {
+    let was_deleted = || !path.is_symlink() && path.parent().is_some_and(Path::is_dir);
     match File::open(path) {
         Ok(file) => Ok(Some(file)),
-        Err(error)
-            if error.kind() == ErrorKind::NotFound && path.parent().is_some_and(Path::is_dir) =>
-        {
-            Ok(None)
-        }
+        Err(error) if error.kind() == ErrorKind::NotFound && was_deleted() => Ok(None),
         Err(error) => Err(SourceError::file(path, error)),
     }
 }

@@ -47,7 +47,7 @@ impl Installation {
             installation.add(location, options)?;
         }
         for directory in installation.directories.clone() {
-            installation.find_databases(&directory, options)?;
+            installation.inspect_root(&directory, options)?;
         }
         installation.list_stores()?;
         if installation.hosts.is_empty() {
@@ -133,24 +133,18 @@ impl Installation {
             .is_ok_and(|path| self.paths.contains(&path))
     }
 
-    /// Adds Prosody's default SQLite file, unless the operator named a database. Any other SQLite
-    /// file may be a backup, so it is only reported.
-    fn find_databases(&mut self, root: &Path, options: &SourceOptions) -> Result<(), SourceError> {
+    /// Adds Prosody's default SQLite file, unless the operator named a database, and reports the
+    /// other entries beside the hosts' directories that may have data.
+    fn inspect_root(&mut self, root: &Path, options: &SourceOptions) -> Result<(), SourceError> {
         for path in directory::entries(root)? {
             let extension = path.extension().unwrap_or_default();
-            if !path.is_file()
-                || self.has_path(&path)
-                || OTHER_EXTENSIONS.iter().any(|other| extension == *other)
-            {
+            if self.has_path(&path) || OTHER_EXTENSIONS.iter().any(|other| extension == *other) {
                 continue;
             }
-            let location = path.to_string_lossy();
             if path.ends_with(DEFAULT_DATABASE) && self.databases.is_empty() {
-                self.add(&location, options)?;
-            } else if !matches!(Database::open(&location, options), Ok(None)) {
-                let reason = "the file was not read; name it as a source if Prosody uses it";
-                self.losses
-                    .push(Loss::new("databases", reason, Location::file(&path)));
+                self.add(&path.to_string_lossy(), options)?;
+            } else {
+                self.losses.extend(unread_file(&path, options));
             }
         }
         Ok(())
@@ -198,6 +192,33 @@ impl Installation {
         }
         stores.insert(key, store);
     }
+}
+
+/// Returns the loss for an entry of the data directory that may have data, but is not a source.
+fn unread_file(path: &Path, options: &SourceOptions) -> Option<Loss> {
+    let name = path.file_name()?.to_string_lossy();
+    let (subject, reason) = if path.is_symlink() && !path.exists() {
+        (
+            "unknown files",
+            "the target of the symbolic link is missing",
+        )
+    } else if name.contains('@') && name.ends_with(".xml") {
+        (
+            "XEP-0227 files",
+            "the file was not read; convert it with prosody-migrator if Prosody uses it",
+        )
+    } else if path.is_file()
+        && !matches!(Database::open(&path.to_string_lossy(), options), Ok(None))
+    {
+        // It may be a backup.
+        (
+            "databases",
+            "the file was not read; name it as a source if Prosody uses it",
+        )
+    } else {
+        return None;
+    };
+    Some(Loss::new(subject, reason, Location::file(path)))
 }
 
 /// Returns the key of Prosody's `storage` option that selects the backend of a store.

@@ -1,19 +1,18 @@
 //! Splits a `.list` file into its items, without parsing them or holding the whole file.
 //!
-//! Each item begins a line with `item(`. Strings contain no raw line breaks, so nothing else does,
-//! and a damaged item does not affect the others. A failed write leaves spaces before the next.
+//! Prosody appends each item as `item({`, a line for each field, and `});`. A failed write leaves
+//! spaces. A crash leaves NUL bytes or a part of an item, which the next item follows on the same
+//! line. The file is therefore split at both ends of each item, so that damage costs no complete
+//! item. Strings contain no raw line breaks or NUL bytes, so their text cannot cause a split.
 
 use std::io::{self, Read};
 
-use memchr::memmem::Finder;
-
-use crate::lua::MAX_BYTES;
+use crate::lua::{BYTE_ORDER_MARK, MAX_BYTES};
 
 const READ_BYTES: usize = 64 << 10;
 
 pub struct ListFile<R> {
     reader: R,
-    finder: Finder<'static>,
     buffer: Vec<u8>,
     /// The offset in `buffer` of the first unread byte, and its line in the file.
     start: usize,
@@ -24,23 +23,20 @@ impl<R: Read> ListFile<R> {
     pub fn new(reader: R) -> ListFile<R> {
         ListFile {
             reader,
-            finder: Finder::new("item("),
             buffer: Vec::new(),
             start: 0,
             line: 1,
         }
     }
 
-    /// Returns the next item's first line and text. An oversized item is returned in pieces, which
-    /// the parser rejects.
+    /// Returns the first line and the text of the next item, or of the damage between two items. An
+    /// oversized item is returned in pieces, which the parser rejects.
     pub fn next_item(&mut self) -> io::Result<Option<(u64, &[u8])>> {
         let length = loop {
             self.consume(self.unread().len() - self.unread().trim_ascii_start().len());
             let unread = self.unread();
-            let begins_line =
-                |at: &usize| unread[..*at].iter().rfind(|byte| **byte != b' ') == Some(&b'\n');
-            if let Some(next) = self.finder.find_iter(unread).find(begins_line) {
-                break next;
+            if let Some(boundary) = first_boundary(unread) {
+                break boundary;
             }
             if unread.len() > MAX_BYTES || self.fill()? == 0 {
                 break self.unread().len();
@@ -72,9 +68,65 @@ impl<R: Read> ListFile<R> {
     }
 }
 
+/// Finds the end of the first item or the start of the next, whichever comes first.
+fn first_boundary(text: &[u8]) -> Option<usize> {
+    memchr::memchr2_iter(b'(', b')', text).find_map(|at| match text.split_at(at) {
+        ([.., b'}'], [b')', b';', b'\n' | b'\r' | 0, ..]) => Some(at + 2),
+        (before, [b'(', after @ ..]) => {
+            let before = before.strip_suffix(b"item")?;
+            let is_first = before.is_empty() || before == BYTE_ORDER_MARK;
+            let previous = before.iter().rfind(|byte| **byte != b' ');
+            let is_start = matches!(previous, Some(b'\n' | b'\r' | 0))
+                || matches!(after, [b'{', b'\n' | b'\r', ..]);
+            (is_start && !is_first).then_some(before.len())
+        }
+        _ => None,
+    })
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    const ITEM: &str = "item({\n\t\"item({ });\";\n\t[\"when\"] = (1/0);\n});\n";
+
+    /// Returns the numbers of readable and of damaged pieces.
+    fn count_pieces(text: &str) -> (usize, usize) {
+        let (mut file, mut counts) = (ListFile::new(text.as_bytes()), (0, 0));
+        while let Some((_, item)) = file.next_item().unwrap() {
+            match crate::lua::parse_item(item) {
+                Ok(_) => counts.0 += 1,
+                Err(_) => counts.1 += 1,
+            }
+        }
+        counts
+    }
+
+    #[test]
+    fn a_crash_costs_no_complete_item() {
+        for at in 1..ITEM.len() - 2 {
+            let (head, tail) = ITEM.split_at(at);
+            for damage in [
+                head,
+                &"\0".repeat(at),
+                &format!("{head}\0"),
+                &format!("\0{tail}"),
+            ] {
+                for (after, complete) in [("", 1), (ITEM, 2)] {
+                    let (readable, damaged) = count_pieces(&format!("{ITEM}{damage}{after}"));
+                    assert!(readable == complete && damaged > 0, "{damage:?}");
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn a_byte_order_mark_and_other_line_breaks_are_no_damage() {
+        for line_break in ["\n", "\r\n", "\r"] {
+            let text = format!("\u{feff}{ITEM}{ITEM}").replace('\n', line_break);
+            assert_eq!(count_pieces(&text), (2, 0));
+        }
+    }
 
     #[test]
     fn items_are_split_across_reads_and_padding() {

@@ -3,6 +3,7 @@
 
 mod database;
 mod directory;
+mod document;
 mod files;
 mod installation;
 mod list_file;
@@ -11,13 +12,14 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use meerkat_base::time::Millis;
-use xmpp_core::{BareJid, Element};
+use xmpp_core::Element;
 
 pub use directory::{encode_name, entries};
+pub use document::Document;
 pub use installation::Installation;
 
 use super::field::Field;
-use crate::record::{ArchivedMessage, Record};
+use crate::record::ArchivedMessage;
 use crate::sql::Database;
 use crate::{
     ArchivePosition, ArchiveRead, ArchiveSink, Location, Loss, RecordSink, RowError, SourceError,
@@ -74,17 +76,6 @@ type Visitor<'a> =
 type ItemVisitor<'a> =
     dyn FnMut(&str, Location, Result<ListItem, RowError>) -> Result<(), SourceError> + 'a;
 
-/// One user's table in a store, and the sink for the records that are made of it.
-pub struct Document<'a> {
-    /// The user, as Prosody spells it.
-    pub user: &'a str,
-    pub owner: BareJid,
-    pub root: Field<'a>,
-    pub location: Location,
-    pub sink: &'a mut dyn RecordSink,
-    subject: &'a str,
-}
-
 impl Host<'_> {
     pub fn store(&self, shape: Shape, name: &str) -> Option<&Store> {
         self.stores.get(&(shape, name.to_owned()))
@@ -121,7 +112,7 @@ impl Host<'_> {
         })
     }
 
-    /// Looks at the readable documents of a store whose losses `read_documents` reports elsewhere.
+    /// Visits the readable documents of a store whose losses `read_documents` reports elsewhere.
     pub fn inspect(
         &self,
         store: &str,
@@ -233,52 +224,5 @@ impl Store {
             }
             Backend::Sql(_) => Ok(self.users.get(user).copied().unwrap_or(0)),
         }
-    }
-}
-
-impl Document<'_> {
-    /// Passes on a record, or reports why it is unreadable.
-    pub fn emit(&mut self, record: Result<Record, RowError>) -> Result<(), SourceError> {
-        self.sink.row(self.subject, self.location.clone(), record)
-    }
-
-    /// Converts each entry of a table. Unreadable entries are losses of `subject`.
-    pub fn convert_entries<'f, T>(
-        &mut self,
-        subject: &str,
-        table: Field<'f>,
-        mut convert: impl FnMut(Field<'f>, Field<'f>) -> Result<T, RowError>,
-    ) -> Result<Vec<T>, SourceError> {
-        let mut converted = Vec::new();
-        let entries = match table.entries() {
-            Ok(entries) => entries,
-            Err(error) => return self.lose(subject, error).map(|()| converted),
-        };
-        for (key, value) in entries {
-            match convert(key, value) {
-                Ok(entry) => converted.push(entry),
-                Err(error) => {
-                    let key = key.text().unwrap_or("?").escape_debug().to_string();
-                    let location = Location::new(format!("{}, key {key:.100}", self.location));
-                    self.sink.loss(Loss::new(subject, error, location))?;
-                }
-            }
-        }
-        Ok(converted)
-    }
-
-    pub fn lose(
-        &mut self,
-        subject: &str,
-        reason: impl std::fmt::Display,
-    ) -> Result<(), SourceError> {
-        self.sink
-            .loss(Loss::new(subject, reason, self.location.clone()))
-    }
-
-    /// Reports data that is left behind without harm.
-    pub fn skip(&mut self, subject: &str, reason: &str) -> Result<(), SourceError> {
-        self.sink
-            .transient(Loss::new(subject, reason, self.location.clone()))
     }
 }
