@@ -47,14 +47,17 @@ fn scram(element: &Element) -> Result<Credential, RowError> {
     let text = |name| -> Result<String, RowError> {
         Ok(child(element, name)?.content().split_whitespace().collect())
     };
-    let mechanism = required(element, "mechanism")?;
+    let mut mechanism = required(element, "mechanism")?;
     let hash = mechanism
         .strip_prefix("SCRAM-")
         .and_then(ScramHash::from_name);
     let mut values = [text("stored-key")?, text("server-key")?, text("salt")?];
-    // ejabberd encodes all three values twice (processone/ejabberd#3167).
     let key_bytes = BASE64.decode(&values[0]).map_or(0, |key| key.len());
-    if hash.is_some_and(|hash| key_bytes > hash.output_bytes()) {
+    if mechanism == "SCRAM-SHA-1" && key_bytes == ScramHash::Sha256.output_bytes() {
+        // prosody-migrator does not know the host's `password_hash`, and always names SHA-1.
+        mechanism = "SCRAM-SHA-256";
+    } else if hash.is_some_and(|hash| key_bytes > hash.output_bytes()) {
+        // ejabberd encodes all three values twice (processone/ejabberd#3167).
         for value in &mut values {
             *value = decode(value)?;
         }

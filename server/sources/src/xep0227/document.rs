@@ -9,12 +9,14 @@ use std::sync::Arc;
 use quick_xml::Reader;
 use quick_xml::events::{BytesStart, Event};
 use xmpp_core::Element;
-use xmpp_core::xml::DEPTH_MAX;
 
 use super::{LEGACY_NAMESPACE, NAMESPACE};
 use crate::{Location, RowError, SourceError, value};
 
 const MAX_ELEMENT_BYTES: usize = 16 << 20;
+/// No stanza of 512 KiB, Prosody's default limit, is this deep. A message that is too deep for
+/// Meerkat is therefore a loss, and does not stop the import.
+const MAX_DEPTH: usize = 100_000;
 
 #[derive(Debug, thiserror::Error)]
 enum DocumentError {
@@ -28,7 +30,7 @@ enum DocumentError {
     Utf16,
     #[error("an element is larger than {MAX_ELEMENT_BYTES} bytes")]
     TooLarge,
-    #[error("elements are nested more than {DEPTH_MAX} levels deep")]
+    #[error("elements are nested more than {MAX_DEPTH} levels deep")]
     TooDeep,
 }
 
@@ -139,7 +141,7 @@ impl Document {
             let event = self.event()?;
             visit(&event);
             match event {
-                Event::Start(_) if depth == DEPTH_MAX => {
+                Event::Start(_) if depth == MAX_DEPTH => {
                     return Err(self.error(DocumentError::TooDeep));
                 }
                 Event::Start(_) => {

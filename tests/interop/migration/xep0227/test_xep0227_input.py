@@ -3,7 +3,7 @@ import pytest
 from moving.xep0227 import JULIET, PASSWORD, archive, document, message, user
 from support.server import DOMAIN
 
-ARCHIVE = archive((f"id-{number}", 1_704_100_000_000_000, message(f"secret {number}")) for number in range(2))
+ARCHIVE = archive((f"id-{number}", 1_704_100_001_000_000, message(f"secret {number}")) for number in range(2))
 VALID = document(user("juliet", ARCHIVE)).encode()
 
 
@@ -30,7 +30,7 @@ def file(tmp_path):
     (document(include("../outside.xml")).encode(), "outside the export's directory"),
     (document(include("link")).encode(), "outside the export's directory"),
     (document(include("missing.xml")).encode(), "missing.xml"),
-    (document(user("juliet", "<a>" * 10_000)).encode(), "levels deep"),
+    (document(user("juliet", "<a>" * 100_001)).encode(), "levels deep"),
 ], ids=lambda value: value if isinstance(value, str) else "")
 def test_damaged_file_is_named_with_the_cause(new_target, file, content, error):
     file.write_bytes(content)
@@ -44,6 +44,14 @@ def test_unusable_entries_are_losses(new_target, file):
     file.write_text(document(user("juliet", damaged, "<diary xmlns='urn:example'/>"), user("two words")))
     report = new_target().import_from("xep-0227", file, "--dry-run", status=1)
     assert sorted(loss["subject"] for loss in report["losses"]) == ["accounts", "archived messages", "unknown elements"]
+    assert report["counts"][DOMAIN]["archivedMessages"] == 1
+
+
+@pytest.mark.long
+def test_a_deeply_nested_message_costs_only_itself(new_target, file):
+    file.write_bytes(VALID.replace(b"</body>", b"</body>" + b"<a>" * 2000 + b"</a>" * 2000, 1))
+    report = new_target().import_from("xep-0227", file, "--dry-run", status=1)
+    assert [loss["subject"] for loss in report["losses"]] == ["archived messages"]
     assert report["counts"][DOMAIN]["archivedMessages"] == 1
 
 

@@ -67,6 +67,16 @@ def test_we_import_prosodys_export(new_target, log_in, tmp_path):
     portable.assert_pep(target, log_in, {**portable.NODES, devices: ("presence", True, False)})
 
 
+def test_sha_256_keys_that_the_migrator_labels_as_sha_1_are_kept(new_target, log_in, tmp_path):
+    prosody = Prosody(tmp_path / "prosody")
+    prosody.config.write_text('password_hash = "SHA-256"' + prosody.config.read_text())
+    prosody.register("juliet", PASSWORD)
+    migrate(prosody, "internal", "xep0227")
+    target = new_target({"auth": {"mechanisms": ["SCRAM-SHA-256"]}})
+    target.import_from("xep-0227", prosody.data, "--finish")
+    log_in(target.start(), f"juliet@{DOMAIN}", PASSWORD)
+
+
 def test_ejabberd_imports_our_export(new_target, log_in, tmp_path):
     meerkat = portable.start_meerkat(new_target)
     juliet = portable.fill(meerkat, log_in)
