@@ -92,7 +92,16 @@ fn convert_register(host: &Host<'_>, draft: &mut Draft) {
         "invites",
         host.has_any(&["invites", "invites_adhoc"]) || has_invites,
     ) {
-        let who = if host.option("allow_user_invites").flag() && has_invites {
+        // Users invite others to register only through the command that invites a contact.
+        let command = host.option("allow_contact_invites");
+        let has_command = command.boolean().unwrap_or(true);
+        if !has_command {
+            draft.note(
+                command,
+                "changed: users can create invitations that only add a contact",
+            );
+        }
+        let who = if host.option("allow_user_invites").flag() && has_invites && has_command {
             "everybody"
         } else {
             "admins"

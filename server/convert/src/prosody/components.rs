@@ -96,8 +96,9 @@ fn convert_muc(host: &Host<'_>, muc: &Host<'_>, draft: &mut Draft) {
             _ => {}
         }
     }
-    muc.has_any(&["vcard_muc", "muc_moderation"]);
+    muc.has_any(&["vcard", "vcard_muc", "muc_moderation"]);
     draft.closed_room_default(muc.option("muc_room_default_members_only"));
+    draft.closed_room_default(muc.option("muc_room_default_moderated"));
     draft.set(
         "modules.muc.public",
         muc.option("muc_room_default_public").flag(),
@@ -115,7 +116,17 @@ fn convert_muc(host: &Host<'_>, muc: &Host<'_>, draft: &mut Draft) {
         muc.option("muc_room_default_history_length").integer(),
     );
     let by_default = muc.option("muc_log_by_default").boolean().unwrap_or(true);
-    draft.set("modules.muc.archive", muc.has("muc_mam") && by_default);
+    let all_rooms = muc.option("muc_log_all_rooms");
+    if all_rooms.flag() {
+        draft.note(
+            all_rooms,
+            "changed: the archiving setting of each room applies",
+        );
+    }
+    draft.set(
+        "modules.muc.archive",
+        muc.has("muc_mam") && (by_default || all_rooms.flag()),
+    );
     if muc.has("muc_mam") {
         convert_room_archive(host, muc.retention_days("muc_log_expires_after"), draft);
     }

@@ -1,18 +1,21 @@
 //! Prosody's `prosody.cfg.lua`, with the defaults of versions 0.12 and 13.
 
+mod access;
 mod auth;
 mod components;
 mod expressions;
+mod host;
 mod modules;
 mod network;
 mod statements;
 
 use std::path::Path;
 
+use self::host::Host;
 use crate::ConvertError;
 use crate::draft::Draft;
 use crate::files::directory_of;
-use crate::tree::{ABSENT, Node};
+use crate::tree::ABSENT;
 use crate::unread::UnreadKeys;
 
 const UNREAD: UnreadKeys = UnreadKeys {
@@ -20,7 +23,8 @@ const UNREAD: UnreadKeys = UnreadKeys {
         use_libevent network_backend network_settings gc *storage *_cache_size admin_socket cross_domain_* dhparam \
         statistics* s2s_require_encryption access_control_allow_methods access_control_allow_headers \
         access_control_allow_credentials access_control_max_age",
-    restrictive: "*_blocklist *_denylist *captcha* register_dnsbl* limit_auth require_* e2e_policy muc_access_control",
+    restrictive: "*_blocklist *_denylist *captcha* register_dnsbl* limit_auth require_* e2e_policy muc_access_control \
+        deny_* host_guard* muc_rtbl* remove_permissions s2s_auth_fingerprint",
 };
 
 pub fn convert(text: &str, file: &Path) -> Result<Draft, ConvertError> {
@@ -44,6 +48,8 @@ pub fn convert(text: &str, file: &Path) -> Result<Draft, ConvertError> {
     convert_general(&global, &hosts, &mut draft);
     let all = [hosts.as_slice(), &components].concat();
     network::convert(&global, &all, &directory_of(file), &mut draft);
+    access::refuse_restricted_roles(&all, &mut draft);
+    access::refuse_isolated_components(&hosts, &components, &mut draft);
     components::convert_external(&components, &mut draft);
     let drafts = hosts.iter().map(|host| {
         let mut draft = draft.for_host();
@@ -87,66 +93,4 @@ fn convert_general(global: &Host<'_>, hosts: &[Host<'_>], draft: &mut Draft) {
         log,
         "changed: Meerkat writes no log files; the service manager collects its output",
     );
-}
-
-/// The configuration as one `VirtualHost` or `Component` sees it.
-#[derive(Clone, Copy)]
-struct Host<'a> {
-    root: &'a Node,
-    own: &'a Node,
-}
-
-impl<'a> Host<'a> {
-    fn name(&self) -> &'a str {
-        &self.own.name
-    }
-
-    fn is_component(&self) -> bool {
-        self.own.get("component_module").is_set()
-    }
-
-    fn option(&self, name: &str) -> &'a Node {
-        self.own.child(name).or(self.root.child(name))
-    }
-
-    /// Whether a module is loaded. A host adds to the global list, and a component has only its own.
-    fn has(&self, module: &str) -> bool {
-        let mut is_listed = self.own.get("component_module").text() == Some(module);
-        for scope in [
-            self.own,
-            if self.is_component() {
-                &ABSENT
-            } else {
-                self.root
-            },
-        ] {
-            for entry in scope.get("modules_enabled").items() {
-                // Reading an entry that is not a string fails the conversion.
-                if entry.scalar().is_none_or(|name| name == module) {
-                    is_listed |= entry.text().is_some();
-                }
-            }
-        }
-        !self.disables(module) && is_listed
-    }
-
-    fn has_any(&self, modules: &[&str]) -> bool {
-        // All are looked up, so that all are marked as read.
-        modules.iter().filter(|module| self.has(module)).count() > 0
-    }
-
-    fn disables(&self, module: &str) -> bool {
-        self.option("modules_disabled").texts().contains(&module)
-            && !self.own.get("modules_enabled").child(module).is_set()
-    }
-
-    /// Reads a retention period in whole days, rounded up. The default is one week.
-    fn retention_days(&self, option: &str) -> i64 {
-        let node = self.option(option);
-        match node.seconds().or_else(|| node.boolean().map(|_| i64::MAX)) {
-            Some(..=0 | i64::MAX) => i64::MAX,
-            Some(seconds) => (seconds - 1) / 86_400 + 1,
-            None => 7,
-        }
-    }
 }

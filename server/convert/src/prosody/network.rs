@@ -233,7 +233,7 @@ pub(super) fn convert_federation(host: &Host<'_>, draft: &mut Draft) {
         exceptions.extend(domains("s2s_whitelist", default));
         default = "refuse";
     }
-    if host.option("disallow_s2s").flag() || host.disables("s2s") {
+    if host.federation_ban().is_some() {
         exceptions.clear();
         default = "refuse";
     }

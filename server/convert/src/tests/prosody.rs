@@ -74,6 +74,18 @@ fn implicit_restrictions_are_kept() {
             "Component 'c.a.example' 'muc' {restrict_room_creation = true, muc_room_allow_public = false}",
             "modules.muc.creators = 'admins'",
         ),
+        (
+            "modules_enabled = {'register'}; modules_disabled = {'register'}",
+            "modules.register.enabled = false",
+        ),
+        (
+            "modules_enabled = {'invites_register'}; allow_user_invites = true; allow_contact_invites = false",
+            "modules.invites.who = 'admins'",
+        ),
+        (
+            "Component 'up.a.example' 'http_file_share' {modules_disabled = {'s2s'}}",
+            "modules.upload.enabled = true",
+        ),
         ("", "modules.websocket.require_tls = true"),
         (
             "consider_bosh_secure = true",
@@ -84,6 +96,29 @@ fn implicit_restrictions_are_kept() {
             .unwrap()
             .assert_sets(expected);
     }
+}
+
+#[test]
+fn a_host_adds_to_the_globally_disabled_modules() {
+    let result = convert(&format!(
+        "modules_disabled = {{'s2s', 'register', 'ping', 'muc'}}; allow_registration = true
+         {BASE} modules_disabled = {{'mam'}}; modules_enabled = {{'ping'}}
+         Component 'c.a.example' 'muc'"
+    ));
+    result.unwrap().assert_sets(
+        "listen.s2s = []
+         s2s.policy = 'refuse'
+         modules = {register.enabled = false, mam.enabled = false, ping.enabled = true, muc.enabled = true}",
+    );
+}
+
+#[test]
+fn logging_all_rooms_overrides_the_default() {
+    let result = convert(&with(
+        "Component 'c.a.example' 'muc'
+         modules_enabled = {'muc_mam'}; muc_log_by_default = false; muc_log_all_rooms = true",
+    ));
+    result.unwrap().assert_sets("modules.muc.archive = true");
 }
 
 #[test]
@@ -103,6 +138,27 @@ fn code_and_restrictions_are_errors() {
             "if x then allow_registration = false end",
             "old:6: Lua code",
         ),
+        (
+            "Component 'c.a.example' 'muc' {modules_disabled = {'s2s'}}",
+            "reach c.a.example",
+        ),
+        (
+            "Component 'c.a.example' 'pubsub' {disallow_s2s = true}",
+            "reach c.a.example",
+        ),
+        (
+            "Component 'c.a.example' 'muc' {muc_room_default_moderated = true}",
+            "moderated: Meerkat cannot",
+        ),
+        (
+            "default_user_role = 'prosody:guest'",
+            "role: Meerkat cannot",
+        ),
+        (
+            "remove_permissions = {a = {'b'}}",
+            "permissions: Meerkat cannot",
+        ),
+        ("modules_enabled = {'host_guard'}", "guard: Meerkat cannot"),
         ("print('hello')", "old:6: Lua code"),
         (
             "authentication = ENV_AUTH or 'ldap'",
