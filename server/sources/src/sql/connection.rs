@@ -38,25 +38,12 @@ pub enum Connection {
     MySql(sqlx::MySqlConnection),
 }
 
-/// Removes the user, the password and the parameters from a URL.
-pub fn without_credentials(url: &str) -> Result<String, SqlError> {
-    let (scheme, rest) = url.split_once("://").ok_or(SqlError::Url)?;
-    let (user, address) = rest.rsplit_once('@').unwrap_or(("", rest));
-    // With one of these, a part of the password would be taken for the host or the database.
-    if user.contains(['/', '?', '#']) {
-        return Err(SqlError::Url);
-    }
-    let address = address.split(['?', '#']).next().unwrap_or_default();
-    Ok(format!("{scheme}://{address}"))
-}
-
 impl Endpoint {
-    pub fn from_url(url: &str) -> Result<Endpoint, SqlError> {
-        let feature = match url.split_once("://") {
-            Some(("postgres" | "postgresql", _)) => "postgres",
-            Some(("mysql" | "mariadb", _)) => "mysql",
-            _ => return Err(SqlError::Scheme),
-        };
+    #[cfg_attr(
+        not(any(feature = "postgres", feature = "mysql")),
+        expect(unused_variables)
+    )]
+    pub fn from_url(url: &str, feature: &'static str) -> Result<Endpoint, SqlError> {
         #[cfg(feature = "postgres")]
         if feature == "postgres" {
             return Ok(Endpoint::Postgres(Box::new(postgres::options(url)?)));
@@ -68,7 +55,7 @@ impl Endpoint {
         Err(SqlError::NotBuilt(feature))
     }
 
-    /// Returns a query for each table (`relation`) with each of its columns (`attribute`).
+    /// Returns a query for each table (`relation`, `is_view`) with each column (`attribute`).
     pub fn columns_query(&self) -> &'static str {
         match self {
             Endpoint::Sqlite(_) => sqlite::COLUMNS,

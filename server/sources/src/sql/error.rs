@@ -16,17 +16,29 @@ pub enum SqlError {
     Url,
     #[error("this meerkatctl was built without the feature `{0}`")]
     NotBuilt(&'static str),
-    #[error("failed to connect: {0}")]
+    #[error("the URL has an unknown TLS parameter: use ssl-mode, ssl-ca, ssl-cert and ssl-key")]
+    TlsParameter,
+    #[error("the URL's TLS mode must be one of: {0}")]
+    TlsMode(&'static str),
+    #[error("failed to read the file in the URL's {parameter}: {cause}")]
+    TlsFile { parameter: String, cause: io::Error },
+    #[error("failed to connect: {}", describe(.0))]
     Connect(sqlx::Error),
     #[cfg(feature = "mysql")]
     #[error(
-        "this user's authentication method needs TLS: enable TLS in MySQL, and add \
-         ?ssl-mode=required to the URL"
+        "the password is wrong, or MySQL has not cached it and needs TLS to check it: enable TLS, \
+         or log in once as this user with `mysql --get-server-public-key`"
     )]
     TlsRequired,
+    #[cfg(feature = "mysql")]
+    #[error("MySQL may hide tables from this user: grant SELECT on the whole database")]
+    HiddenTables,
+    #[cfg(feature = "postgres")]
+    #[error("row-level security may hide rows of the table {0}: use a role with BYPASSRLS")]
+    HiddenRows(String),
     #[error("the database did not respond within {0} s")]
     Timeout(u64),
-    #[error("{0}")]
+    #[error("{}", describe(.0))]
     Query(#[from] sqlx::Error),
     #[error("failed to buffer a query result in a temporary file: {0}")]
     Spool(#[from] io::Error),
@@ -36,4 +48,16 @@ pub enum SqlError {
     MissingColumn { table: String, column: String },
     #[error("the rows of one account, room or node exceed {0} MiB")]
     TooLarge(usize),
+}
+
+/// The driver's own text ends with a line of PostgreSQL's source code, which looks like a row.
+fn describe(error: &sqlx::Error) -> String {
+    match error {
+        sqlx::Error::Database(error) => error.message().to_owned(),
+        sqlx::Error::Io(error) if error.kind() == io::ErrorKind::UnexpectedEof => {
+            "the server closed the connection".to_owned()
+        }
+        sqlx::Error::Io(error) => error.to_string(),
+        error => error.to_string(),
+    }
 }

@@ -13,14 +13,16 @@ mod mysql;
 #[cfg(feature = "postgres")]
 mod postgres;
 mod row;
+mod schema;
 mod spool;
 mod sqlite;
 #[cfg(test)]
 mod tests;
 mod unread;
+mod url;
 
 use std::cell::Cell;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use tokio::runtime::{Builder, Runtime};
@@ -30,6 +32,7 @@ pub use children::ChildRows;
 use connection::{Connection, Endpoint};
 use error::SqlError;
 pub use row::Row;
+use schema::Relation;
 use spool::Spool;
 pub use unread::TableUse;
 
@@ -51,8 +54,7 @@ pub struct Database {
     endpoint: Endpoint,
     /// `None` before the first query, and after a failed one.
     connection: Cell<Option<Connection>>,
-    /// The columns of each table.
-    schema: BTreeMap<String, BTreeSet<String>>,
+    schema: BTreeMap<String, Relation>,
     temporary_directory: PathBuf,
     runtime: Runtime,
 }
@@ -80,32 +82,6 @@ impl Database {
     /// Returns the file's path, or the URL without credentials.
     pub fn location(&self) -> Location {
         self.location.clone()
-    }
-
-    pub fn tables(&self) -> impl Iterator<Item = &str> {
-        self.schema.keys().map(String::as_str)
-    }
-
-    pub fn has_table(&self, table: &str) -> bool {
-        self.schema.contains_key(table)
-    }
-
-    pub fn has_column(&self, table: &str, column: &str) -> bool {
-        let columns = self.schema.get(table);
-        columns.is_some_and(|columns| columns.contains(column))
-    }
-
-    /// Fails unless the table exists and has all of the columns.
-    pub fn require(&self, table: &str, columns: &[&str]) -> Result<(), SourceError> {
-        let error = match columns.iter().find(|name| !self.has_column(table, name)) {
-            _ if !self.has_table(table) => SqlError::MissingTable(table.to_owned()),
-            Some(&column) => SqlError::MissingColumn {
-                table: table.to_owned(),
-                column: column.to_owned(),
-            },
-            None => return Ok(()),
-        };
-        Err(SourceError::at(self.location(), error))
     }
 
     /// Counts the rows of a table. An absent table has none, as in the methods below.
@@ -186,18 +162,6 @@ impl Database {
         Ok(rows)
     }
 
-    fn load_schema(&mut self) -> Result<(), SqlError> {
-        let spool = self.fetch(self.endpoint.columns_query(), &[])?;
-        for row in spool.into_rows(String::new())? {
-            let row = row?;
-            let [table, column] = ["relation", "attribute"]
-                .map(|name| String::from_utf8_lossy(row.cell(name).unwrap_or_default()));
-            let columns = self.schema.entry(table.into_owned()).or_default();
-            columns.insert(column.into_owned());
-        }
-        Ok(())
-    }
-
     fn query<'a>(
         &'a self,
         table: &'a str,
@@ -206,7 +170,8 @@ impl Database {
     ) -> Result<impl Iterator<Item = Result<Row, SourceError>> + use<'a>, SourceError> {
         let spool = match self.fetch(sql, parameters) {
             // Servers and proxies close connections that were idle while another source was read.
-            Err(SqlError::Query(sqlx::Error::Io(_))) => self.fetch(sql, parameters),
+            // Some send an error first, as does a standby that cancels a query.
+            Err(SqlError::Query(_)) => self.fetch(sql, parameters),
             fetched => fetched,
         };
         let rows = spool.and_then(|spool| Ok(spool.into_rows(table.to_owned())?));
@@ -251,13 +216,17 @@ impl From<&String> for Parameter {
 }
 
 fn locate(source: &str) -> Result<Option<(Endpoint, Location)>, SourceError> {
-    if source.contains("://") {
-        let invalid = |error| SourceError::at(Location::new("source database"), error);
-        let shown = connection::without_credentials(source).map_err(invalid)?;
-        let endpoint = Endpoint::from_url(source).map_err(invalid)?;
-        return Ok(Some((endpoint, Location::new(shown))));
-    }
     let path = Path::new(source);
+    // The error for a missing file would quote the password of a malformed URL.
+    if source.contains("://") || (url::has_password(source) && !path.exists()) {
+        let invalid = |error| SourceError::at(Location::new("source database"), error);
+        let checked = url::check(source).map_err(invalid)?;
+        let endpoint = Endpoint::from_url(source, checked.feature);
+        return Ok(Some((
+            endpoint.map_err(invalid)?,
+            Location::new(checked.address),
+        )));
+    }
     let options = sqlite::options(path).map_err(|error| SourceError::file(path, error))?;
     Ok(options.map(|options| (Endpoint::Sqlite(Box::new(options)), Location::file(path))))
 }

@@ -1,16 +1,23 @@
 //! MySQL and MariaDB.
 
-use sqlx::mysql::{MySqlConnectOptions, MySqlConnection, MySqlRow};
+use sqlx::mysql::{MySqlConnectOptions, MySqlConnection, MySqlDatabaseError, MySqlRow};
 use sqlx::{ConnectOptions, Executor, Row, TypeInfo, ValueRef};
 
 use super::error::SqlError;
 use super::spool::Cell;
 
-pub const COLUMNS: &str = "SELECT table_name AS relation, column_name AS attribute \
+pub const COLUMNS: &str = "SELECT table_name AS relation, column_name AS attribute, table_name IN \
+    (SELECT table_name FROM information_schema.views WHERE table_schema = DATABASE()) AS is_view \
     FROM information_schema.columns WHERE table_schema = DATABASE()";
 
+/// MySQL 8 sorts rows together with their JSON values, and fails if one exceeds the sort buffer,
+/// whose default is 256 KiB.
 const SETUP: &str = "SET SESSION sql_mode = 'ANSI_QUOTES,PIPES_AS_CONCAT'; \
+    SET SESSION sort_buffer_size = GREATEST(@@sort_buffer_size, 32 << 20); \
     SET SESSION TRANSACTION READ ONLY";
+
+/// `ER_TABLEACCESS_DENIED_ERROR`.
+const ACCESS_DENIED: u16 = 1142;
 
 pub fn options(url: &str) -> Result<MySqlConnectOptions, SqlError> {
     let options = url.parse::<MySqlConnectOptions>().ok();
@@ -20,7 +27,7 @@ pub fn options(url: &str) -> Result<MySqlConnectOptions, SqlError> {
     let user = url.rsplit_once('@').map_or("", |(user, _)| user);
     let has_password = user.matches(':').count() > 1;
     Ok(match std::env::var("MYSQL_PWD") {
-        Ok(password) if !has_password => options.password(&password),
+        Ok(password) if !has_password && !password.is_empty() => options.password(&password),
         _ => options,
     })
 }
@@ -34,7 +41,25 @@ pub async fn connect(options: &MySqlConnectOptions) -> Result<MySqlConnection, S
         error => SqlError::Connect(error),
     })?;
     connection.execute(SETUP).await?;
+    check_grant(&mut connection).await?;
     Ok(connection)
+}
+
+/// `information_schema` omits the tables that the user may not read, so they would be lost without
+/// a report. Only a user who may read the whole database learns that a table does not exist.
+async fn check_grant(connection: &mut MySqlConnection) -> Result<(), SqlError> {
+    match connection
+        .execute("SELECT 1 FROM meerkat_grant_check")
+        .await
+    {
+        Err(sqlx::Error::Database(error)) => {
+            match error.try_downcast_ref().map(MySqlDatabaseError::number) {
+                Some(ACCESS_DENIED) => Err(SqlError::HiddenTables),
+                _ => Ok(()),
+            }
+        }
+        other => Ok(other.map(drop)?),
+    }
 }
 
 pub fn cell(row: &MySqlRow, index: usize) -> sqlx::Result<Cell<'_>> {

@@ -8,11 +8,16 @@ use super::error::SqlError;
 use super::spool::Cell;
 
 /// `information_schema` would hide the tables that the user may not read.
-pub const COLUMNS: &str = "SELECT c.relname AS relation, a.attname AS attribute \
+pub const COLUMNS: &str = "SELECT c.relname AS relation, a.attname AS attribute, \
+    c.relkind NOT IN ('r', 'p') AS is_view \
     FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace \
     JOIN pg_attribute a ON a.attrelid = c.oid \
     WHERE n.nspname = ANY (current_schemas(false)) AND pg_table_is_visible(c.oid) \
-    AND c.relkind IN ('r', 'p') AND c.oid NOT IN (SELECT inhrelid FROM pg_inherits)";
+    AND c.relkind IN ('r', 'p', 'v', 'm', 'f') AND c.oid NOT IN (SELECT inhrelid FROM pg_inherits)";
+
+/// Finds the tables in which a query would skip rows without an error.
+const FILTERED_TABLES: &str = "SELECT relname::text FROM pg_class \
+    WHERE relrowsecurity AND pg_table_is_visible(oid) AND row_security_active(oid)";
 
 /// Without this, one invalid byte in a database without an encoding would fail a whole query.
 const KEEP_RAW_BYTES: &str = "SELECT set_config('client_encoding', 'SQL_ASCII', false) \
@@ -32,7 +37,13 @@ pub fn options(url: &str) -> Result<PgConnectOptions, SqlError> {
 pub async fn connect(options: &PgConnectOptions) -> Result<PgConnection, SqlError> {
     let mut connection = options.connect().await.map_err(SqlError::Connect)?;
     connection.execute(KEEP_RAW_BYTES).await?;
-    Ok(connection)
+    let filtered = connection.fetch_all(FILTERED_TABLES).await;
+    match filtered.map(|mut tables| tables.pop()) {
+        Ok(Some(table)) => Err(SqlError::HiddenRows(table.try_get(0)?)),
+        // Other servers that speak this protocol may have no row-level security.
+        Ok(None) | Err(sqlx::Error::Database(_)) => Ok(connection),
+        Err(error) => Err(error.into()),
+    }
 }
 
 /// Replaces the first `count` question marks with `$1`, `$2` and so on.

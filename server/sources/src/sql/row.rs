@@ -72,13 +72,18 @@ impl Row {
 
     /// Names the row by those of the key columns that it has.
     pub fn location(&self, key: &[&str]) -> Location {
+        self.location_in(&self.header.table, key)
+    }
+
+    /// Names the part of the row that comes from a joined table.
+    pub fn location_in(&self, table: &str, key: &[&str]) -> Location {
         let describe = |column: &&str| {
             let cell = self.cell(column)?;
             let text = String::from_utf8_lossy(cell.get(..QUOTED_BYTES).unwrap_or(cell));
             Some(format!("{column}={}", text.escape_debug()))
         };
         let parts: Vec<String> = key.iter().filter_map(describe).collect();
-        Location::row(&self.header.table, parts.join(" "))
+        Location::row(table, parts.join(" "))
     }
 
     pub(super) fn cell(&self, column: &str) -> Option<&[u8]> {

@@ -11,7 +11,8 @@ use sqlx::sqlite::{SqliteConnectOptions, SqliteRow};
 
 use super::spool::Cell;
 
-pub const COLUMNS: &str = "SELECT t.name AS relation, c.name AS attribute \
+/// Views are omitted, because one that refers to a dropped table would fail the query.
+pub const COLUMNS: &str = "SELECT t.name AS relation, c.name AS attribute, 0 AS is_view \
     FROM sqlite_master t, pragma_table_info(t.name) c \
     WHERE t.type = 'table' AND t.name NOT GLOB 'sqlite_*'";
 

@@ -106,14 +106,3 @@ fn reads_each_type_and_leaves_no_files() {
     assert_eq!(row.bytes("large").unwrap().len(), 5_000_000);
     assert_eq!(directory.path().read_dir().unwrap().count(), 1);
 }
-
-#[test]
-fn urls_are_shown_without_credentials() {
-    for url in ["mysql://u:p@ss@host/db", "mysql://host/db?password=pass"] {
-        assert_eq!(
-            connection::without_credentials(url).unwrap(),
-            "mysql://host/db"
-        );
-    }
-    assert!(connection::without_credentials("mysql://u:1/pass@host/db").is_err());
-}
