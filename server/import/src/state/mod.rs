@@ -81,6 +81,10 @@ impl StateWriter {
         location: &Location,
     ) -> Result<(), Rejection> {
         let kind = DataKind::of_data(&data);
+        if kind == DataKind::ArchivePreferences && pass.domains.service(jid.domain()).is_some() {
+            pass.room(jid)?;
+            return Err(LossReason::RoomPreferences.into());
+        }
         let owner = if kind == DataKind::Vcards && !pass.domains.is_served(jid.domain()) {
             pass.room(jid)?
         } else {

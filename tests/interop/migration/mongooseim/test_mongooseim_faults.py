@@ -1,5 +1,6 @@
 """Damaged, unknown and unreachable MongooseIM sources."""
 import subprocess
+from contextlib import contextmanager
 from dataclasses import replace
 
 import pytest
@@ -32,11 +33,12 @@ def test_each_corrupt_row_is_reported_with_its_place(database, new_target, log_i
         "muc_room_aff": ["room_id luser lserver resource aff", (1, "ghost", DOMAIN, "", 9)],
         "pubsub_items": ["nidx itemid payload", (99, "orphan", "<item/>")],
     })
+    database.execute("UPDATE pubsub_item SET payload = '<entry'")
     database.execute("CREATE TABLE custom (n INT); CREATE TABLE unused (n INT); INSERT INTO custom VALUES (1)")
     target = new_target(c.SETTINGS)
     report = target.import_from("mongooseim", database.url, "--dry-run", status=1)
     places = ["table custom", "user_id=99", "two words", "table vcard", "luser=ghost", "table pubsub_items",
-              *(f"id={c.row_id(10 + n)}" for n in range(len(corrupt)))]
+              "table pubsub_item,", *(f"id={c.row_id(10 + n)}" for n in range(len(corrupt)))]
     assert [place for place in places if place not in str(report["losses"])] == []
     assert sum(loss["count"] for loss in report["losses"]) == len(places)
     assert "confidential" not in str(report)
@@ -47,17 +49,37 @@ def test_each_corrupt_row_is_reported_with_its_place(database, new_target, log_i
     juliet.join(c.BALL, "Jule", "mask")
 
 
+def test_archiving_preferences_of_a_room(postgres, new_target):
+    tables = sql.tables()
+    tables["mam_config"].append((4, "", "N"))
+    report = new_target(c.SETTINGS).import_from("mongooseim", sql.create(postgres, tables).url, "--dry-run", status=1)
+    [loss] = report["losses"]
+    assert "rooms have no archiving preferences" in loss["reason"]
+    assert "general.hosts" not in str(report["advice"])
+
+
 def test_unknown_schema(database, new_target):
     target = new_target(c.SETTINGS)
     assert "not a MongooseIM" in failure(target, database.server.create_database().url)
+    database.execute("ALTER TABLE domain_settings RENAME COLUMN status TO state")
+    assert "the table domain_settings has no column status" in failure(target, database.url)
     database.execute("ALTER TABLE mam_message RENAME COLUMN message TO stanza")
     assert "the table mam_message has no column message" in failure(target, database.url)
+    database.execute("DROP TABLE rosterusers")
+    assert "the table rosterusers is missing" in failure(target, database.url)
 
 
 @pytest.mark.parametrize(("password", "cause"), [("confidential", "failed to connect"), ("1/confidential", "percent-encoded")])
 def test_errors_omit_the_password(database, new_target, password, cause):
     output = failure(new_target(), replace(database, password=password).url)
     assert cause in output
+    assert "confidential" not in output
+
+
+@pytest.mark.parametrize("source", ["reader:confidential@127.0.0.1/old", "host=127.0.0.1 password=confidential"])
+def test_url_without_a_scheme_is_not_quoted(new_target, source):
+    output = failure(new_target(), source)
+    assert "must begin with postgres://" in output
     assert "confidential" not in output
 
 
@@ -75,8 +97,23 @@ def test_table_that_the_user_may_not_read(postgres, new_target):
     assert "permission denied for table vcard" in failure(new_target(), url)
 
 
-def test_source_stops_midway(database, new_target, log_in):
-    server, target = database.server, new_target(c.SETTINGS)
+def test_rows_that_postgres_hides(postgres, new_target):
+    database, target = sql.create(postgres, sql.accounts()), new_target()
+    database.execute("ALTER TABLE rosterusers ENABLE ROW LEVEL SECURITY")
+    assert "may hide rows of the table rosterusers" in failure(target, database.read_only_url())
+    target.import_from("mongooseim", database.url, "--dry-run")
+
+
+def test_tables_that_mysql_hides(mariadb, new_target):
+    database = replace(sql.create(mariadb, sql.accounts()), user="restricted")
+    database.execute(f"GRANT SELECT ON users TO restricted IDENTIFIED BY '{database.password}'")
+    assert "grant SELECT on the whole database" in failure(new_target(), database.url)
+
+
+@contextmanager
+def blocked_import(database, target):
+    """Starts a final pass, and yields its process once it waits for a locked table."""
+    server = database.server
     lock, sessions = {
         "postgres": ("BEGIN; LOCK offline_message; SELECT pg_sleep(60)", "SELECT query FROM pg_stat_activity"),
         "mysql": ("LOCK TABLES offline_message WRITE; SELECT sleep(60)", "SHOW FULL PROCESSLIST"),
@@ -88,9 +125,24 @@ def test_source_stops_midway(database, new_target, log_in):
         command = target.import_command("mongooseim", database.url, "--finish")
         with subprocess.Popen(command, stderr=subprocess.PIPE, text=True) as importer:
             eventually(lambda: "offline_message" in server.execute(sessions), "the import to wait for the lock")
-            server.stop()
-            _, errors = importer.communicate(timeout=TIMEOUT)
-    server.start()
+            yield importer
+
+
+def test_closed_session_is_replaced(postgres, new_target):
+    database = sql.create(postgres, sql.tables())
+    with blocked_import(database, new_target(c.SETTINGS)) as importer:
+        for event in "relation", "PgSleep":
+            postgres.execute(f"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE wait_event = '{event}'")
+        _, errors = importer.communicate(timeout=TIMEOUT)
+    assert importer.returncode == 0, errors
+
+
+def test_source_stops_midway(database, new_target, log_in):
+    target = new_target(c.SETTINGS)
+    with blocked_import(database, target) as importer:
+        database.server.stop()
+        _, errors = importer.communicate(timeout=TIMEOUT)
+    database.server.start()
     assert importer.returncode == 1
     assert f"{database.name}, table " in errors
 

@@ -1,6 +1,6 @@
 """Moves a whole MongooseIM installation."""
 import pytest
-from moving.client import form_values
+from moving.client import StanzaError, form_values
 from moving.mongooseim import checks, erlang, mnesia, sql
 from moving.mongooseim import content as c
 from support import http
@@ -94,6 +94,32 @@ def test_changes_between_passes(source, request, new_target, log_in):
     assert users.juliet.mam(after=c.archive_id(1107)).bodies == ["1108", None, None, "late"]
     assert target.call("mam/count", user=c.JULIET)[0]["messages"] == 6 + 1102
     assert users.romeo.mam().ids == []
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("source", ["postgres", "mariadb"])
+def test_views_are_read_only_in_place_of_tables(source, request, new_target):
+    database = sql.create(request.getfixturevalue(source), sql.accounts())
+    database.execute("ALTER TABLE users RENAME TO people; CREATE VIEW users AS SELECT * FROM people;"
+                     "CREATE VIEW statistics AS SELECT 1 AS n")
+    report = new_target().import_from("mongooseim", database.read_only_url(), "--dry-run", status=1)
+    assert report["counts"][DOMAIN]["accounts"] == 5
+    assert [loss["locations"] for loss in report["losses"]] == [["table people"]]
+
+
+@pytest.mark.long
+def test_subscriber_of_a_whitelist_node_keeps_access(postgres, new_target, log_in):
+    tables, target = sql.tables(), new_target(c.SETTINGS)
+    pending, subscribed, outcast = 1, 3, 5
+    subscriptions = [("romeo", "", subscribed), ("romeo", "desk", subscribed), ("няня", "", pending), ("paris", "", subscribed)]
+    tables["pubsub_subscriptions"] += [(2, name, DOMAIN, resource, state, "s", {}) for name, resource, state in subscriptions]
+    tables["pubsub_affiliations"].append((2, "paris", DOMAIN, outcast))
+    target.import_from("mongooseim", sql.create(postgres, tables).url, "--finish")
+    users = checks.Users(target, log_in)
+    assert [item.get("id") for item in users.romeo.items(c.JULIET, c.SECRETS)] == ["potion"]
+    for client in users.nurse, users.paris:
+        with pytest.raises(StanzaError):
+            client.items(c.JULIET, c.SECRETS)
 
 
 @pytest.mark.long

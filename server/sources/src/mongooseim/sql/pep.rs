@@ -4,7 +4,7 @@ use std::collections::HashSet;
 
 use xmpp_core::{BareJid, Jid};
 
-use super::{SqlSource, bare_jid, element, full_jid, locate};
+use super::{KEY_COLUMNS, SqlSource, bare_jid, element, full_jid, locate};
 use crate::erlang::RowFailure;
 use crate::jabberd::node::{ITEMS, NODES, STATES};
 use crate::record::{Node, NodeItem, Record};
@@ -52,7 +52,8 @@ impl SqlSource {
         names.insert((node.service.clone(), node.name.clone()));
         sink.record(Record::Node(node), rows[0].location(&KEY))?;
         for row in rows.iter().filter(|row| row.bytes("item_id").is_ok()) {
-            sink.row(ITEMS, locate(row), item(row))?;
+            let location = row.location_in("pubsub_item", KEY_COLUMNS);
+            sink.row(ITEMS, location, item(row))?;
         }
         Ok(())
     }

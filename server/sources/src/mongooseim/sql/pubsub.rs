@@ -82,7 +82,7 @@ impl NodeReader<'_> {
         SUBSCRIPTION_OPTIONS.report(locate(row), with_options, sink)?;
         // A JID can have several subscriptions. An active one is sorted first.
         node.subscriptions.dedup_by_key(|(jid, _)| jid.clone());
-        sink.record(Record::Node(node), locate(row))?;
+        node::emit(node, locate(row), sink)?;
         while let Some(row) = self.items.next_of(id)? {
             sink.row(ITEMS, locate(&row), item(&row))?;
         }
@@ -122,7 +122,8 @@ fn add_subscription(node: &mut Node, row: &Row) -> Result<(), RowError> {
         _ => return Err(RowError::unexpected("type", "a subscription state")),
     };
     let jid = full_jid(row, ["luser", "lserver", "lresource"])?;
-    node.subscriptions.push((jid, state.to_owned()));
+    // Affiliations are in a table of their own.
+    node::add_state(node, jid, "none", &[state]);
     Ok(())
 }
 

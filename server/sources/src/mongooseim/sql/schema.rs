@@ -18,7 +18,8 @@ pub const TABLES: ImportedTables = ImportedTables(&[
     ("vcard", Some(State), "username server vcard"),
     ("private_storage", Some(State), "username data"),
     ("privacy_list", Some(State), "id username name"),
-    ("privacy_list_data", None, "id t value action ord"),
+    ("privacy_list_data", None, "id t value action ord match_all match_iq match_message \
+                                 match_presence_in match_presence_out"),
     ("privacy_default_list", None, "username name"),
     ("offline_message", Some(State), "id username server timestamp expire from_jid packet"),
     ("event_pusher_push_subscription", Some(State), "owner_jid node pubsub_jid form"),
@@ -42,6 +43,16 @@ pub const TABLES: ImportedTables = ImportedTables(&[
     ("pubsub_subscription", None, "node_id subscriber_domain subscriber_user"),
 ]);
 
+/// Tables that are usable only together. Without its affiliations, a room would lose its bans.
+const GROUPS: [&[&str]; 6] = [
+    &["rosterusers", "rostergroups"],
+    &["privacy_list", "privacy_list_data", "privacy_default_list"],
+    &["muc_rooms", "muc_room_aff"],
+    &["muc_light_rooms", "muc_light_occupants", "muc_light_config"],
+    &["pubsub_nodes", "pubsub_affiliations"],
+    &["pubsub_node", "pubsub_item", "pubsub_subscription"],
+];
+
 /// Accepts absent tables, because operators drop those of unused modules.
 pub fn check(database: &Database) -> Result<(), SourceError> {
     if !database.has_column("users", "pass_details") && !database.has_table("mam_server_user") {
@@ -50,9 +61,16 @@ pub fn check(database: &Database) -> Result<(), SourceError> {
         return Err(SourceError::at(database.location(), error));
     }
     for (table, columns) in TABLES.columns() {
-        if database.has_table(table) {
+        let group = GROUPS.into_iter().find(|group| group.contains(&table));
+        let is_needed =
+            group.is_some_and(|group| group.iter().any(|name| database.has_table(name)));
+        if is_needed || database.has_table(table) {
             database.require(table, &columns)?;
         }
+    }
+    // `status` replaced `enabled` in 6.0.
+    if database.has_table("domain_settings") && !database.has_column("domain_settings", "enabled") {
+        database.require("domain_settings", &["status"])?;
     }
     Ok(())
 }
