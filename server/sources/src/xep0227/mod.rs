@@ -27,8 +27,6 @@ pub const SCRAM_NAMESPACE: &str = "urn:xmpp:pie:0#scram";
 pub const ARCHIVE_NAMESPACE: &str = "urn:xmpp:pie:0#mam";
 /// The namespace of the attributes in which Prosody exports further properties of an account.
 pub const PROSODY_NAMESPACE: &str = "http://prosody.im/protocol/extended-xep0227";
-/// The namespace of privacy lists (XEP-0016).
-pub const PRIVACY: &str = "jabber:iq:privacy";
 /// The namespace of `<include/>`.
 pub const XINCLUDE: &str = "http://www.w3.org/2001/XInclude";
 /// The namespace of the XEP's first versions, which ejabberd still accepts.

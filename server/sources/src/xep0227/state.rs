@@ -6,7 +6,7 @@ use xmpp_core::{BareJid, Element, ns};
 use super::archive::{addressed, delay_of};
 use super::document::{Document, Tag};
 use super::index::{SectionKind, User};
-use super::{PRIVACY, PROSODY_NAMESPACE, child, required, unknown_element};
+use super::{PROSODY_NAMESPACE, child, required, unknown_element};
 use crate::record::{AccountData, Contact, Record};
 use crate::{Loss, RecordSink, RowError, SourceError, value};
 
@@ -44,7 +44,7 @@ impl SectionReader<'_> {
             ("query", ns::PRIVATE) => {
                 self.each_child(tag, "private XML", |xml| Ok(AccountData::PrivateXml(xml)))
             }
-            ("query", PRIVACY) => self.privacy_lists(tag),
+            ("query", ns::PRIVACY) => self.privacy_lists(tag),
             ("blocklist", ns::BLOCKING) => self.each_child(tag, "blocked JIDs", |item| {
                 Ok(AccountData::Blocked(vec![value::jid(required(
                     &item, "jid",

@@ -9,7 +9,7 @@ use meerkat_modules::pubsub::Request;
 use meerkat_modules::pubsub::node::Node;
 use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::account_changes::item_element;
-use meerkat_sources::xep0227::{NAMESPACE, PRIVACY, PROSODY_NAMESPACE, SCRAM_NAMESPACE};
+use meerkat_sources::xep0227::{NAMESPACE, PROSODY_NAMESPACE, SCRAM_NAMESPACE};
 use xmpp_core::sasl::{ScramHash, ScramSecret};
 use xmpp_core::{Element, Stanza, Type, ns};
 
@@ -152,11 +152,11 @@ impl Exporter<'_> {
             .map(|privacy| privacy.lists.clone());
         let mut privacy = stored.unwrap_or_default();
         privacy.merge_block_list(&account.blocked);
-        let mut combined = Element::new("query", PRIVACY);
+        let mut combined = Element::new("query", ns::PRIVACY);
         for (name, rules) in privacy.lists.iter().filter(|(_, rules)| !rules.is_empty()) {
             let mut query = exported::privacy_query(name, rules);
             if privacy.default.as_ref() == Some(name) {
-                query.push(Element::new("default", PRIVACY).attr("name", name));
+                query.push(Element::new("default", ns::PRIVACY).attr("name", name));
             }
             // ejabberd ignores a query with more than one list.
             if self.is_for_ejabberd {
