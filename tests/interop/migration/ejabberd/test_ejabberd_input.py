@@ -1,7 +1,9 @@
 """Damaged sources, old messages, and the formats of releases after 23.01. These tests write their own sources."""
+import gzip
 import hashlib
 import hmac
 import sqlite3
+import subprocess
 from base64 import b64encode
 from contextlib import closing
 
@@ -48,12 +50,18 @@ def test_unusable_file_names_place_and_cause(new_target, tmp_path):
         (f"{HEADER}\n{ACCOUNT}\n{ACCOUNT[:-3]}", "dump:3: the dump is truncated"),
         (HEADER[:40], "dump:1: the dump is truncated"),
         ("\1\2\3\4cXM", "ejabberdctl dump"),
+        ("--\n-- PostgreSQL database dump", "SQL dumps are not supported"),
+        ("{tables,[{pubsub_node,[{attributes,[nodeid,id,options]}]}]}.\n{pubsub_node,1,2,3}.", "without table pubsub_state"),
         ("", "not a Mnesia dump"),
         (HEADER.replace("password", "secret"), "table passwd has no field `password`"),
         ("{tables,[{sr_user,[{attributes,[us,group_host]}]}]}.\n{sr_user,1,2}.", "without table sr_group"),
     ]:
         path.write_text(text)
         assert expected in failure(target, path)
+    path.write_bytes(gzip.compress(HEADER.encode()))
+    assert "decompress" in failure(target, path)
+    piped = subprocess.run(target.import_command("ejabberd", "/dev/stdin"), input=HEADER, capture_output=True, text=True)
+    assert "pipe" in piped.stderr
     (tmp_path / "schema.DAT").touch()
     assert "ejabberdctl dump" in failure(target, tmp_path)
 
@@ -106,6 +114,12 @@ def test_damaged_rows_are_losses_with_their_keys(new_target, database):
 
 def test_unknown_schema_is_an_error(new_target, database):
     assert "opts" in failure(new_target(), database("ALTER TABLE muc_room DROP COLUMN opts"), "--domain", "example.com")
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("table", ["rosterusers", "privacy_list", "sr_group", "pubsub_state", "pubsub_node_option"])
+def test_table_that_others_need_is_required(new_target, database, table):
+    assert f"table {table}" in failure(new_target(), database(f"DROP TABLE {table}"), "--domain", "example.com")
 
 
 def test_old_schema_needs_the_domain_of_each_database(new_target, database):

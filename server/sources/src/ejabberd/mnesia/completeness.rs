@@ -2,11 +2,10 @@
 
 use crate::erlang::Dump;
 
-/// The rows of each first table belong to rows of the second. `dump_table` separates them.
-const DEPENDENCIES: [(&str, &str); 3] = [
-    ("pubsub_item", "pubsub_node"),
-    ("pubsub_state", "pubsub_node"),
-    ("sr_user", "sr_group"),
+/// The tables that are usable only together. `dump_table` separates them.
+const TABLE_GROUPS: [&[&str]; 2] = [
+    &["pubsub_node", "pubsub_state", "pubsub_item"],
+    &["sr_group", "sr_user"],
 ];
 
 /// Each row of the first table implies a row of the second, up to the given number of rows. ejabberd
@@ -31,9 +30,11 @@ pub enum IncompleteDump {
 }
 
 pub fn check(dump: &Dump) -> Result<(), IncompleteDump> {
-    for (child, parent) in DEPENDENCIES {
-        if dump.count(child) > 0 && !dump.has_table(parent) {
-            return Err(IncompleteDump::SplitTables(child, parent));
+    for group in TABLE_GROUPS {
+        let filled = group.iter().find(|table| dump.count(table) > 0);
+        let absent = group.iter().find(|table| !dump.has_table(table));
+        if let (Some(filled), Some(absent)) = (filled, absent) {
+            return Err(IncompleteDump::SplitTables(filled, absent));
         }
     }
     for (table, implied, limit) in IMPLICATIONS {

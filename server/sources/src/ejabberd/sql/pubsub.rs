@@ -11,10 +11,6 @@ use crate::sql::{ChildRows, Database, Row};
 use crate::{Loss, RecordSink, RowError, SourceError, value};
 
 pub fn read(database: &Database, sink: &mut dyn RecordSink) -> Result<(), SourceError> {
-    if database.has_table("pubsub_node") {
-        // Without its options, a private node would become readable.
-        database.require("pubsub_node_option", &[])?;
-    }
     let mut reader = NodeReader {
         options: database.children("pubsub_node_option", "nodeid")?,
         states: database.children("pubsub_state", "nodeid")?,

@@ -33,6 +33,20 @@ pub const TABLES: &[Table] = &[
     Table::other("archive", &["username", "timestamp", "id", "xml", "nick"]),
 ];
 
+/// The tables that are usable only together. For example, a private node would become readable
+/// without its options, and an outcast would be admitted without its state.
+const TABLE_GROUPS: [&[&str]; 4] = [
+    &["rosterusers", "rostergroups"],
+    &["privacy_list", "privacy_list_data", "privacy_default_list"],
+    &["sr_group", "sr_user"],
+    &[
+        "pubsub_node",
+        "pubsub_node_option",
+        "pubsub_state",
+        "pubsub_item",
+    ],
+];
+
 /// The columns that identify a row, in the tables that have them.
 const KEY_COLUMNS: [&str; 9] = [
     "server_host",
@@ -61,6 +75,13 @@ impl Schema {
             ));
         }
         present().try_for_each(|table| database.require(table.name, table.columns))?;
+        for group in TABLE_GROUPS {
+            if group.iter().any(|table| database.has_table(table)) {
+                group
+                    .iter()
+                    .try_for_each(|table| database.require(table, &[]))?;
+            }
+        }
         let lacks_domain = |table: &Table| {
             table.columns.contains(&"username") && !database.has_column(table.name, "server_host")
         };

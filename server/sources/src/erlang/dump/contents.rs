@@ -2,17 +2,17 @@
 
 use std::collections::BTreeMap;
 use std::fs::File;
-use std::io::Read;
+use std::io::{ErrorKind, Read};
 use std::path::Path;
 
 use super::DumpError;
-use super::scanner::{RecordScanner, RecordSpan};
+use super::scanner::{FileCursor, RecordScanner, RecordSpan};
 use crate::erlang::{Field, parse_text};
 use crate::{Location, SourceError};
 
 const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
-/// The first bytes of a `disk_log`, which is the format of Mnesia's backups.
-const BACKUP_MAGIC: &[u8] = &[1, 2, 3, 4];
+/// The number of bytes by which other formats are recognized.
+const MAGIC_BYTES: u64 = 8;
 
 pub struct DumpContents {
     pub tables: BTreeMap<String, DumpTable>,
@@ -70,18 +70,34 @@ impl DumpContents {
 
 fn text_offset(file: &File, path: &Path) -> Result<u64, SourceError> {
     let mut start = Vec::new();
-    let mut reader = file.take(BACKUP_MAGIC.len() as u64);
-    reader
-        .read_to_end(&mut start)
-        .map_err(|cause| SourceError::file(path, cause))?;
-    if start == BACKUP_MAGIC {
-        return Err(SourceError::at(Location::file(path), DumpError::Binary));
+    let mut reader = FileCursor { file, offset: 0 }.take(MAGIC_BYTES);
+    let unsupported = match reader.read_to_end(&mut start) {
+        Ok(_) => other_format(&start),
+        Err(cause) if cause.kind() == ErrorKind::NotSeekable => Some(DumpError::Pipe),
+        Err(cause) => return Err(SourceError::file(path, cause)),
+    };
+    if let Some(cause) = unsupported {
+        return Err(SourceError::at(Location::file(path), cause));
     }
     Ok(if start.starts_with(BYTE_ORDER_MARK) {
         BYTE_ORDER_MARK.len() as u64
     } else {
         0
     })
+}
+
+/// Recognizes the backups that operators are likely to have at hand.
+fn other_format(start: &[u8]) -> Option<DumpError> {
+    let has_magic = |magics: &[&[u8]]| magics.iter().any(|magic| start.starts_with(magic));
+    // Mnesia's backups are in the format of `disk_log`.
+    if has_magic(&[b"\x01\x02\x03\x04"]) {
+        return Some(DumpError::Binary);
+    }
+    // These are gzip, bzip2, xz, Zstandard and ZIP.
+    if has_magic(&[b"\x1f\x8b", b"BZh", b"\xfd7zXZ", b"\x28\xb5\x2f\xfd", b"PK"]) {
+        return Some(DumpError::Compressed);
+    }
+    has_magic(&[b"--", b"/*", b"PGDMP", b"PRAGMA"]).then_some(DumpError::SqlDump)
 }
 
 fn header(text: &[u8]) -> Option<BTreeMap<String, DumpTable>> {

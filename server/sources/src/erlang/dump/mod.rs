@@ -35,6 +35,12 @@ enum DumpError {
     Binary,
     #[error("not a Mnesia dump, which begins with `{{tables,`; {HOW_TO_DUMP}")]
     NoHeader,
+    #[error("the file is compressed; decompress it first")]
+    Compressed,
+    #[error("SQL dumps are not supported; name the database's URL or its SQLite file")]
+    SqlDump,
+    #[error("a dump is read several times, so it cannot come from a pipe; save it to a file")]
+    Pipe,
     #[error("the dump is truncated in the record that begins on this line; create it again")]
     Truncated,
     #[error("the dump changed while it was being read; wait until it is complete")]
