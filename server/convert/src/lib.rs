@@ -65,7 +65,10 @@ impl Format {
         } else if has_line(&["VirtualHost", "modules_enabled", "Include"]) {
             Some(Format::Prosody)
         } else {
-            has_line(&["hosts:", "listen:", "include_config_file:"]).then_some(Format::Ejabberd)
+            // Generated YAML may be JSON.
+            let is_generated = text.contains("\"hosts\":");
+            (is_generated || has_line(&["hosts:", "listen:", "include_config_file:"]))
+                .then_some(Format::Ejabberd)
         }
     }
 

@@ -238,8 +238,9 @@ fn convert_discovery(host: &Host<'_>, draft: &mut Draft) {
         );
     }
     let module = host.module("mod_stun_disco");
-    host.access_rule(module.get("access"), "all")
-        .require_local("get TURN credentials", draft);
+    if module.get("services").is_set() || module.get("access").is_set() {
+        host.require_local_access(module, "get TURN credentials", draft);
+    }
     for service in module.get("services").items() {
         let is_relay = service
             .get("type")

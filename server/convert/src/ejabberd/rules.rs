@@ -16,6 +16,19 @@ impl<'a> Host<'a> {
         self.rule("shaper_rules", key, default)
     }
 
+    /// Checks the `access` of a module for which the default is the rule named `local`.
+    pub(super) fn require_local_access(&self, module: &'a Node, action: &str, draft: &mut Draft) {
+        let rule = self.access_rule(module.get("access"), "local");
+        if rule.key.is_set() {
+            return rule.require_local(action, draft);
+        }
+        // An undefined rule makes the loaded module useless, which is no intended restriction.
+        draft.note_setting(
+            "access_rules.local",
+            &format!("changed: all accounts can {action}; without this rule, none could"),
+        );
+    }
+
     fn rule(&self, option: &str, key: &'a Node, default: &'a str) -> Rule<'a> {
         key.consume();
         let name = key.scalar().unwrap_or(default);

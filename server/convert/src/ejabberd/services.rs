@@ -95,8 +95,7 @@ fn convert_pubsub(host: &Host<'_>, module: &Node, draft: &mut Draft) {
 }
 
 fn convert_upload(host: &Host<'_>, module: &Node, draft: &mut Draft) {
-    host.access_rule(module.get("access"), "all")
-        .require_local("upload files", draft);
+    host.require_local_access(module, "upload files", draft);
     draft.set(
         "modules.upload.max_file_bytes",
         module.get("max_size").integer().unwrap_or(100 << 20),

@@ -40,6 +40,14 @@ modules:
 }
 
 #[test]
+fn json_is_recognized() {
+    let result = convert(
+        r#"{"loglevel": "info", "hosts": ["a.example"], "listen": [{"module": "ejabberd_c2s", "port": 5222}]}"#,
+    );
+    result.unwrap().assert_sets("general.hosts = ['a.example']");
+}
+
+#[test]
 fn includes_and_host_config_are_applied() {
     let main =
         with("certfiles: ['*.pem']\ninclude_config_file: {more.yml: {disallow: [loglevel]}}");
@@ -124,6 +132,20 @@ fn acl_with_all_domains_is_local() {
     };
     convert(&with_servers("a.example, b.example")).unwrap();
     assert_refused(&with_servers("a.example"), "mod_http_upload.access");
+}
+
+#[test]
+fn uploads_and_turn_default_to_the_rule_named_local() {
+    for module in [
+        "mod_http_upload: {}",
+        "mod_stun_disco: {services: [{host: a.example, port: 3478, type: stun}]}",
+    ] {
+        let text = |rule: &str| with(&format!("  {rule}\nmodules: {{{module}}}"));
+        convert(&text("local: {allow: ours}")).unwrap();
+        assert_refused(&text("local: {allow: admin}"), "access_rules.local");
+        let undefined = convert(&text("")).unwrap();
+        undefined.assert_notes("access_rules.local: changed");
+    }
 }
 
 #[test]
