@@ -106,13 +106,24 @@ impl<'a> Rule<'a> {
     pub fn convert_creation(&self, module: &str, draft: &mut Draft) {
         if !self.allowed().includes_local() {
             draft.restrict_creation(module);
-            draft.note(self.key, &format!("changed: only `general.admins` have this right; see `modules.{module}.creators`"));
+            let exception = if module == "pubsub" {
+                ", but all accounts create PEP nodes"
+            } else {
+                ""
+            };
+            draft.note(
+                self.key,
+                &format!(
+                    "changed: only `general.admins` have this right{exception}; \
+                     see `modules.{module}.creators`"
+                ),
+            );
         }
     }
 }
 
-/// Enables in-band registration if none of the rules restricts it.
-pub fn convert_registration(rules: &[Rule<'_>], draft: &mut Draft) {
+/// Enables in-band registration if none of the rules restricts it. Returns whether it is enabled.
+pub fn convert_registration(rules: &[Rule<'_>], draft: &mut Draft) -> bool {
     let is_closed =
         |rule: &&Rule<'_>| matches!(rule.allowed(), Audience::Nobody | Audience::Loopback);
     let closing = rules.iter().find(is_closed);
@@ -133,4 +144,5 @@ pub fn convert_registration(rules: &[Rule<'_>], draft: &mut Draft) {
             }
         }
     }
+    closing.is_none()
 }

@@ -54,7 +54,7 @@ impl Format {
             return Some(Format::Mongooseim);
         }
         let has_line = |starts: &[&str]| {
-            text.lines().any(|line| {
+            text.split(['\n', '\r']).any(|line| {
                 starts
                     .iter()
                     .any(|start| line.trim_start().starts_with(start))

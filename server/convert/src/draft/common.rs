@@ -165,6 +165,28 @@ impl Draft {
         }
     }
 
+    /// Converts the PubSub `plugins` of MongooseIM and ejabberd.
+    pub fn node_types(&mut self, plugins: &Node) {
+        for plugin in plugins.items() {
+            if !matches!(plugin.text(), Some("flat" | "pep" | "push")) {
+                self.note(plugin, "lost: this type of node is not supported");
+            }
+        }
+        // The other types allow nodes only at an account, or below its home path.
+        let names = plugins.texts_or(&["flat"]);
+        if !names
+            .iter()
+            .any(|name| matches!(*name, "flat" | "dag" | "push"))
+        {
+            self.restrict_creation("pubsub");
+            self.note(
+                plugins,
+                "changed: only `general.admins` create nodes on the service; \
+                 see `modules.pubsub.creators`",
+            );
+        }
+    }
+
     /// Checks a default of new rooms that keeps strangers out.
     pub fn closed_room_default(&mut self, node: &Node) {
         if node.flag() {
@@ -193,6 +215,13 @@ impl Draft {
         );
         self.closed_room_default(defaults.get("members_only"));
         self.closed_room_default(defaults.get("password_protected"));
+        self.closed_room_default(defaults.get("captcha_protected"));
+        // Rooms are moderated by default, but that silences newcomers only if this is false.
+        let has_voice = defaults.get("members_by_default");
+        if has_voice.boolean() == Some(false) && defaults.get("moderated").boolean() != Some(false)
+        {
+            self.refuse_rule(has_voice, "let all occupants speak in new rooms");
+        }
     }
 
     /// Converts the contact addresses (XEP-0157) for a role such as "abuse" or "abuse-addresses".

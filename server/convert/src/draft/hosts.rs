@@ -12,7 +12,8 @@ use crate::unread::is_listed;
 /// The keys that `[[domain]]` can override.
 const PER_DOMAIN: &str = "auth.directory auth.mechanisms auth.downgrade_protection modules.mam.retention_days modules.*.domain";
 /// Keys for which one domain's value could grant access to another domain.
-const MUST_AGREE: &str = "auth.directory auth.ldap.* auth.http.* auth.jwt.* s2s.policy s2s.remote modules.filter.url webhook";
+const MUST_AGREE: &str = "auth.directory auth.ldap.* auth.http.* auth.jwt.* s2s.policy s2s.remote \
+    s2s.ca modules.filter.url webhook";
 /// Keys for which a lower value would delete data earlier, or reject what a domain's users could do.
 const TAKE_HIGHEST: &str = "limits.* c2s.resume_seconds modules.upload.* modules.muc.occupants";
 
@@ -41,6 +42,7 @@ impl Draft {
                 by_key.entry(key).or_default().push((domain, value));
             }
         }
+        restrict_partial_invitations(&mut by_key);
         let mut overrides = BTreeMap::<&str, Entry>::new();
         for (key, mut values) in by_key {
             // These services would receive the messages of the other domains too.
@@ -104,6 +106,17 @@ fn without_unused_registration(mut settings: Settings) -> Settings {
     settings
 }
 
+/// Invitations become enabled for all domains, but the users of a domain that had none must not
+/// gain the right to create accounts.
+fn restrict_partial_invitations(by_key: &mut BTreeMap<String, HostValues<'_>>) {
+    let mut switches = by_key.get("modules.invites.enabled").into_iter().flatten();
+    if switches.any(|(_, value)| value.as_bool() == Some(false))
+        && let Some(inviters) = by_key.get_mut("modules.invites.who")
+    {
+        inviters.push((None, "admins".into()));
+    }
+}
+
 /// Removes and returns the values that belong in `[[domain]]`.
 fn take_overrides<'a>(key: &str, values: &mut HostValues<'a>) -> Vec<(&'a str, Value)> {
     let mut overrides = Vec::new();
@@ -117,8 +130,11 @@ fn take_overrides<'a>(key: &str, values: &mut HostValues<'a>) -> Vec<(&'a str, V
         if full_name.is_some_and(|name| !full_names.insert(name.to_owned())) {
             continue;
         }
-        let is_own =
-            full_name.is_some() || values.first().is_some_and(|(_, first)| *first != value);
+        // As the default, anonymous login would also apply to domains that are added at run time.
+        let is_anonymous = key == "auth.directory" && value.as_str() == Some("anonymous");
+        let is_own = is_anonymous
+            || full_name.is_some()
+            || values.first().is_some_and(|(_, first)| *first != value);
         match domain {
             Some(domain) if is_own => overrides.push((domain, value)),
             _ => values.push((domain, value)),

@@ -22,9 +22,11 @@ const UNREAD: UnreadKeys = UnreadKeys {
     irrelevant: "*db_type default_db default_ram_db *use_cache *cache_size *cache_missed *cache_life_time *queue_type \
         queue_dir max_fsm_queue oom_* net_ticktime rpc_timeout log_rotate_* log_burst_* sql_* *_sql_schema redis_* *dhfile \
         *ciphers *protocol_options iqdisc language versioning store_current_id assume_mam_usage resend_on_timeout \
-        custom_headers file_mode dir_mode ca_file oauth_access",
-    restrictive: "ldap_dn_filter jwt_auth_only_rule mod_filter regexp_room_id",
+        custom_headers file_mode dir_mode oauth_access",
+    restrictive: "ldap_dn_filter jwt_auth_only_rule mod_filter mod_muc_rtbl mod_antispam mod_spam_filter regexp_room_id",
 };
+
+const IMAGE_CA_FILE: &str = "/opt/ejabberd/conf/cacert.pem";
 
 pub fn convert(text: &str, file: &Path) -> Result<Draft, ConvertError> {
     let root = preprocess::load(text, file)?;
@@ -168,11 +170,20 @@ impl<'a> Host<'a> {
             }
         }
         draft.federation(default, &exceptions);
-        draft.set_some("s2s.ca", self.option("s2s_cafile").text());
+        self.convert_ca(draft);
         draft.set_some("s2s.idle_seconds", self.option("s2s_timeout").seconds());
         draft.set_some(
             "s2s.retry_seconds",
             self.option("s2s_max_retry_delay").seconds(),
         );
+    }
+
+    fn convert_ca(&self, draft: &mut Draft) {
+        let default = self.option("ca_file");
+        match (self.option("s2s_cafile").text(), default.text()) {
+            // ejabberd's image names its own copy of the public CAs.
+            (None, None | Some(IMAGE_CA_FILE)) => draft.ignore(default),
+            (Some(file), _) | (None, Some(file)) => draft.set("s2s.ca", file),
+        }
     }
 }

@@ -32,12 +32,7 @@ impl<'a> Host<'a> {
     fn rule(&self, option: &str, key: &'a Node, default: &'a str) -> Rule<'a> {
         key.consume();
         let name = key.scalar().unwrap_or(default);
-        let definition = match key.children() {
-            [] => self
-                .entry(option, name)
-                .or(self.root.child(option).child(name)),
-            _ => key,
-        };
+        let definition = self.definition(option, key, default);
         let clauses = match definition.scalar() {
             Some(value) => vec![(Audience::Everyone, value)],
             None if name == "all" && !definition.is_set() => vec![(Audience::Everyone, "allow")],
@@ -52,6 +47,14 @@ impl<'a> Host<'a> {
         Rule {
             key: key.or(definition),
             clauses,
+        }
+    }
+
+    /// Returns the clauses that a key names or contains.
+    fn definition(&self, option: &str, key: &'a Node, default: &str) -> &'a Node {
+        match key.children() {
+            [] => self.entry(option, key.scalar().unwrap_or(default)),
+            _ => key,
         }
     }
 
@@ -75,11 +78,16 @@ impl<'a> Host<'a> {
             .collect()
     }
 
+    /// `host_config` replaces all ACLs, and `append_host_config` replaces those that it names.
     fn acl_patterns(&self, name: &str) -> Vec<&'a Node> {
-        let acls = [self.root, self.own, self.appended]
-            .into_iter()
-            .flat_map(|scope| pairs(scope.child("acl")));
-        acls.filter(|acl| acl.name == name)
+        let appended = self.appended.child("acl");
+        let acls = if appended.child(name).is_set() {
+            pairs(appended)
+        } else {
+            self.entries("acl")
+        };
+        acls.into_iter()
+            .filter(|acl| acl.name == name)
             .flat_map(pairs)
             .collect()
     }
@@ -118,7 +126,12 @@ impl<'a> Host<'a> {
 
     /// Converts the users of the global ACL `admin`. Those of one domain would gain the others.
     pub(super) fn convert_admins(&self, draft: &mut Draft) {
-        for pattern in self.acl_patterns("admin") {
+        let are_allowed = self.admins_may_configure(draft);
+        for pattern in self
+            .acl_patterns("admin")
+            .into_iter()
+            .filter(|_| are_allowed)
+        {
             if pattern.name != "user" {
                 draft.note(pattern, "stricter: `general.admins` takes only JIDs");
                 continue;
@@ -144,5 +157,26 @@ impl<'a> Host<'a> {
                 );
             }
         }
+    }
+
+    /// Whether the ACL `admin` administers the server, and not only its rooms or announcements.
+    /// Without a rule it does, as in the default of `api_permissions`.
+    fn admins_may_configure(&self, draft: &mut Draft) -> bool {
+        let key = self.module("mod_configure").get("access");
+        key.consume();
+        let rule = self.definition("access_rules", key, "configure");
+        let mut grants = pairs(rule)
+            .into_iter()
+            .take_while(|clause| clause.name == "allow");
+        let is_granted = grants
+            .any(|clause| matches!(pairs(clause)[..], [only] if only.scalar() == Some("admin")));
+        let are_allowed = is_granted || !key.or(rule).is_set();
+        if !are_allowed {
+            draft.note(
+                key.or(rule),
+                "action needed: list the users whom this rule allows in `general.admins`",
+            );
+        }
+        are_allowed
     }
 }

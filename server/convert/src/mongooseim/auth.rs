@@ -90,13 +90,25 @@ fn convert_mechanisms(auth: &Node, has_scram: bool, draft: &mut Draft) {
                 draft.note(node, "lost: this mechanism is not offered");
             }
         }
+        if offered.is_empty() {
+            draft.refuse(
+                listed,
+                "Meerkat can offer none of these mechanisms: list \"plain\" or a SCRAM mechanism",
+            );
+        }
     }
     draft.set("auth.mechanisms", offered);
 }
 
 fn convert_http(host: &Host<'_>, http: &Node, draft: &mut Draft) {
     let pool = host.pool("http", "auth");
-    draft.set_some("auth.http.url", integrations::pool_url(pool));
+    let Some(url) = integrations::pool_url(pool) else {
+        return draft.refuse(
+            http.or(host.section("auth")),
+            "HTTP authentication needs `outgoing_pools.http.auth.connection.host`",
+        );
+    };
+    draft.set("auth.http.url", url);
     draft.set("auth.http.method", "get");
     let credentials = http.get("basic_auth").text();
     draft.set_some(

@@ -1,10 +1,12 @@
 //! MongooseIM's `mongooseim.toml`, versions 5 and 6.
 
 mod auth;
+mod federation;
 mod http;
 mod integrations;
 mod listeners;
 mod modules;
+mod register;
 mod syntax;
 
 use std::path::{Path, PathBuf};
@@ -20,7 +22,7 @@ const UNREAD: UnreadKeys = UnreadKeys {
     irrelevant: "backend *_backend iqdisc internal_databases num_acceptors workers wpool scope strategy call_timeout \
         max_fsm_queue hibernate* cache cache_* mod_cache_users async_writer db_message_format user_prefs_store \
         rdbms_server_type all_metrics_are_global users_number_estimate dhfile shared versioning store_current_id \
-        service_mongoose_system_metrics service_admin_extra service_bosh service_domain_db language transport \
+        service_mongoose_system_metrics service_admin_extra service_domain_db language transport \
         users_can_see_hidden_services add_acl",
     restrictive: "allowed_* dn_filter local_filter http_auth_pool handlers",
 };
@@ -66,6 +68,7 @@ pub fn convert(text: &str, file: &Path) -> Result<Draft, ConvertError> {
     draft.merge_hosts(drafts.collect());
 
     root.get("services").visit();
+    root.get("services.service_bosh").visit();
     draft.old_database(root.get("outgoing_pools.rdbms"));
     draft.note(
         root.get("instrumentation"),
@@ -105,7 +108,8 @@ impl<'a> Host<'a> {
         self.implicit_rule("max_user_sessions")
             .convert_limit("limits.sessions_per_account", &mut draft);
         auth::convert(self, &mut draft);
-        self.convert_federation(&mut draft);
+        federation::convert(self, &mut draft);
+        register::convert(self, &mut draft);
         modules::convert(self, &mut draft);
         integrations::convert(self, &mut draft);
         // A definition has an effect only through the keys that refer to it.
@@ -115,45 +119,6 @@ impl<'a> Host<'a> {
             scope.get("shaper").consume();
         }
         draft
-    }
-
-    fn convert_federation(&self, draft: &mut Draft) {
-        let s2s = self.section("s2s");
-        // MongooseIM verifies certificates unless that is turned off, but only if TLS is used.
-        let outgoing = s2s.get("outgoing");
-        let verifies =
-            outgoing.get("tls").visit() && outgoing.get("tls.verify_mode").text() != Some("none");
-        let listeners = self.root.get("listen.s2s").items().iter();
-        let mut incoming = listeners.map(|listener| listener.get("tls"));
-        let verifying = incoming.find(|tls| listeners::verifies_peers(tls));
-        self.convert_ca(verifying.unwrap_or(&ABSENT), "s2s.ca", draft);
-        let verifies = verifies || verifying.is_some();
-        let policy = |node: &Node| match node.text() {
-            None | Some("allow") if verifies => "verified",
-            None | Some("allow") => "dialback",
-            Some(_) => "refuse",
-        };
-        let exceptions: Vec<_> = s2s
-            .get("host_policy")
-            .items()
-            .iter()
-            .filter_map(|entry| Some((entry.get("host").text()?, policy(entry.get("policy")))))
-            .collect();
-        draft.federation(policy(s2s.get("default_policy")), &exceptions);
-        self.convert_ca(outgoing.get("tls"), "s2s.ca", draft);
-        listeners::convert_certificate(self, outgoing.get("tls"), draft);
-        draft.ignore(outgoing.get("tls.mode"));
-        draft.set_some(
-            "s2s.retry_seconds",
-            outgoing.get("max_retry_delay").integer(),
-        );
-        if outgoing.get("port").scalar() == Some("5269") {
-            outgoing.get("port").consume();
-        }
-        draft.note(
-            outgoing.get("address").or(s2s.get("address")),
-            "action needed: add these as `addresses` in [[s2s.remote]]",
-        );
     }
 
     /// Returns a section. One in `host_config` replaces the global one as a whole.

@@ -1,7 +1,7 @@
 //! The entries of `[modules]` that need no external service.
 
 use super::Host;
-use crate::access::{Audience, Rule, convert_registration};
+use crate::access::Audience;
 use crate::draft::{Draft, Entry};
 use crate::tree::ABSENT;
 
@@ -45,7 +45,6 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
     draft.enable("web_client", false);
     draft.enable("invites", false);
     convert_options(host, draft);
-    convert_register(host, draft);
     convert_archive(host, draft);
     convert_muc(host, draft);
     convert_muc_light(host, draft);
@@ -113,37 +112,6 @@ fn convert_options(host: &Host<'_>, draft: &mut Draft) {
     }
 }
 
-fn convert_register(host: &Host<'_>, draft: &mut Draft) {
-    let module = host.module("mod_register");
-    let timeout = host
-        .root
-        .get("general.registration_timeout")
-        .integer()
-        .unwrap_or(600);
-    draft.set("modules.register.self_service", module.is_set());
-    if !draft.enable("register", module.visit()) {
-        return;
-    }
-    let key = module.get("ip_access");
-    let networks = key.items().iter().map(|entry| {
-        let audience = Audience::of_network(entry.get("address").text().unwrap_or_default());
-        (audience, entry.get("policy").text().unwrap_or("deny"))
-    });
-    let clauses = networks.chain([(Audience::Everyone, "allow")]).collect();
-    convert_registration(
-        &[
-            Rule { key, clauses },
-            host.rule(module.get("access"), "all"),
-        ],
-        draft,
-    );
-    draft.registration_rate(1, timeout);
-    draft.set_some(
-        "modules.register.welcome_message",
-        module.get("welcome_message.body").text(),
-    );
-}
-
 fn convert_archive(host: &Host<'_>, draft: &mut Draft) {
     let module = host.module("mod_mam").or(host.module("mod_mam_meta"));
     let has_inbox = host.module("mod_inbox").is_set();
@@ -192,11 +160,20 @@ fn convert_archive(host: &Host<'_>, draft: &mut Draft) {
             "action needed: run `meerkatctl import` with --plain-archive-jids",
         );
     }
+    check_archive_rules(host, draft);
+}
+
+/// MongooseIM finds these rules by name. An undefined one restricts nothing.
+fn check_archive_rules(host: &Host<'_>, draft: &mut Draft) {
     for name in ["mam_lookup_messages", "mam_get_prefs", "mam_set_prefs"] {
         let rule = host.implicit_rule(name);
         if rule.key.is_set() {
             rule.require_local("use their archives", draft);
         }
+    }
+    let rule = host.implicit_rule("muc_mam_lookup_messages");
+    if rule.key.is_set() {
+        rule.require_everyone("read the archives of their rooms", draft);
     }
 }
 
@@ -290,6 +267,7 @@ fn convert_pubsub(host: &Host<'_>, draft: &mut Draft) {
         old.get("host").text().unwrap_or("pubsub.@HOST@"),
         host.name,
     );
+    draft.node_types(old.get("plugins"));
     draft.node_defaults(old.get("default_node_config"), "open");
     host.rule(old.get("access_createnode"), "all")
         .convert_creation("pubsub", draft);

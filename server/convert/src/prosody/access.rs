@@ -6,6 +6,7 @@ use crate::draft::Draft;
 pub(super) fn refuse_restricted_roles(hosts: &[Host<'_>], draft: &mut Draft) {
     for host in hosts {
         for name in [
+            "default_provisioned_role",
             "default_user_role",
             "host_user_role",
             "register_ibr_default_role",
@@ -16,6 +17,19 @@ pub(super) fn refuse_restricted_roles(hosts: &[Host<'_>], draft: &mut Draft) {
                 Some(_) => draft.refuse_rule(option, "give these accounts ordinary rights"),
             }
         }
+    }
+}
+
+/// Meerkat's client listeners serve all domains.
+pub(super) fn refuse_closed_hosts(hosts: &[Host<'_>], draft: &mut Draft) {
+    let (closed, open): (Vec<&Host<'_>>, Vec<_>) =
+        hosts.iter().partition(|host| host.disables("c2s"));
+    if open.is_empty() {
+        return;
+    }
+    for host in closed {
+        let consequence = format!("let the accounts of {} log in", host.name());
+        draft.refuse_rule(host.option("modules_disabled"), &consequence);
     }
 }
 

@@ -124,6 +124,11 @@ fn convert_register(host: &Host<'_>, draft: &mut Draft) {
     let networks = registration_networks(host);
     if draft.enable("register", is_allowed && !is_invite_only && !is_redirected) {
         convert_registration(&[networks], draft);
+    } else if has_invites && networks.allowed() != Audience::Everyone {
+        draft.note(
+            networks.key,
+            "changed: invited users can register from any address",
+        );
     }
     if host.has("block_registrations") {
         convert_reserved_names(host, is_allowed || has_invites, draft);
@@ -157,9 +162,8 @@ fn convert_reserved_names(host: &Host<'_>, can_register: bool, draft: &mut Draft
         draft.ignore(host.option(&format!("block_registrations_{name}")));
     }
     if can_register {
-        let path = "modules_enabled.block_registrations";
         draft.refuse_rule(
-            host.own.get(path).or(host.root.get(path)),
+            host.module_entry("block_registrations"),
             "let users register any name",
         );
     }

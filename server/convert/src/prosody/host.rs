@@ -35,6 +35,13 @@ impl<'a> Host<'a> {
         modules.iter().filter(|module| self.has(module)).count() > 0
     }
 
+    /// Returns the entry of `modules_enabled` for a module, as the subject of a note.
+    pub fn module_entry(&self, module: &str) -> &'a Node {
+        let [own, global] =
+            [self.own, self.root].map(|section| section.get("modules_enabled").child(module));
+        own.or(global)
+    }
+
     /// Whether a module is disabled. Both lists apply, but a host can enable a module again that the
     /// global section disables.
     pub fn disables(&self, module: &str) -> bool {

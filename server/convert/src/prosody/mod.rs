@@ -21,7 +21,7 @@ use crate::unread::UnreadKeys;
 const UNREAD: UnreadKeys = UnreadKeys {
     irrelevant: "pidfile daemonize posix prosody_user prosody_group run_as_root plugin_paths plugin_server installer_* \
         use_libevent network_backend network_settings gc *storage *_cache_size admin_socket cross_domain_* dhparam \
-        statistics* s2s_require_encryption access_control_allow_methods access_control_allow_headers \
+        statistics* require_encryption s2s_require_encryption access_control_allow_methods access_control_allow_headers \
         access_control_allow_credentials access_control_max_age",
     restrictive: "*_blocklist *_denylist *captcha* register_dnsbl* limit_auth require_* e2e_policy muc_access_control \
         deny_* host_guard* muc_rtbl* remove_permissions s2s_auth_fingerprint",
@@ -49,6 +49,7 @@ pub fn convert(text: &str, file: &Path) -> Result<Draft, ConvertError> {
     let all = [hosts.as_slice(), &components].concat();
     network::convert(&global, &all, &directory_of(file), &mut draft);
     access::refuse_restricted_roles(&all, &mut draft);
+    access::refuse_closed_hosts(&hosts, &mut draft);
     access::refuse_isolated_components(&hosts, &components, &mut draft);
     components::convert_external(&components, &mut draft);
     let drafts = hosts.iter().map(|host| {

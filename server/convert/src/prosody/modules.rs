@@ -4,7 +4,7 @@ use super::Host;
 use crate::draft::{Draft, Entry};
 
 /// Modules whose features Meerkat always has.
-const BUILT_IN: [&str; 17] = [
+const BUILT_IN: [&str; 19] = [
     "account_activity",
     "adhoc",
     "admin_adhoc",
@@ -14,6 +14,8 @@ const BUILT_IN: [&str; 17] = [
     "disco",
     "http",
     "http_altconnect",
+    "lastlog",
+    "lastlog2",
     "offline",
     "roster",
     "s2s",
@@ -68,6 +70,13 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
     }
     for role in host.option("contact_info").items() {
         draft.contact_addresses(&role.name, role);
+    }
+    if host.has("tombstones") {
+        draft.note(
+            host.module_entry("tombstones"),
+            "changed: the import keeps the existing tombstones, \
+             but deleting an account creates none",
+        );
     }
     convert_archive(host, draft);
     convert_web(host, draft);

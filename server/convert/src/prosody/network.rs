@@ -165,7 +165,15 @@ fn parse_rate(text: &str) -> Option<i64> {
 }
 
 fn convert_certificates(host: &Host<'_>, directory: &Path, draft: &mut Draft) {
-    for ssl in ["ssl", "c2s_ssl", "https_ssl"].map(|name| host.option(name)) {
+    for ssl in [
+        "ssl",
+        "c2s_ssl",
+        "c2s_direct_tls_ssl",
+        "legacy_ssl_ssl",
+        "https_ssl",
+    ]
+    .map(|name| host.option(name))
+    {
         if let (Some(certificate), Some(key)) =
             (ssl.get("certificate").text(), ssl.get("key").text())
         {

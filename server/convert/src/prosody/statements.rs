@@ -37,6 +37,8 @@ fn parse_file(
     budget: &mut Budget,
     depth: usize,
 ) -> Result<(), ConvertError> {
+    // Lua treats all three line endings alike, also in strings, but the lexer counts only LF.
+    let text = text.replace("\r\n", "\n").replace('\r', "\n");
     let mut parser = Parser {
         lexer: Lexer::new(text.as_bytes()),
         token: None,

@@ -108,6 +108,22 @@ fn restrictions_without_a_counterpart_are_errors() {
             "modules: {mod_register: [ip_access: {allow: {ip: 10.0.0.0/8}}]}",
             "ip_access",
         ),
+        (
+            "modules: {mod_muc_rtbl: {}}",
+            "mod_muc_rtbl: Meerkat cannot",
+        ),
+        (
+            "modules: {mod_antispam: {}}",
+            "mod_antispam: Meerkat cannot",
+        ),
+        (
+            "modules: {mod_muc: {default_room_options: {captcha_protected: true}}}",
+            "captcha_protected: Meerkat cannot",
+        ),
+        (
+            "ca_file: /a.pem\nhost_config: {b.example: {s2s_cafile: /b.pem}}",
+            "s2s.ca: differs",
+        ),
         ("modules: {mod_block_strangers: {}}", "mod_block_strangers"),
         (
             "auth_method: ldap\nldap_encrypt: TLS",
@@ -180,4 +196,59 @@ fn quoted_scalar_may_continue_without_indentation() {
     let result = convert(&with("modules:\n  mod_register:\n    welcome_message:\n      subject: 'It''s\nus'\n      body: \"Ça \\\"va\\\"\nbien\"")).unwrap();
     result.assert_sets("modules.register.welcome_message = 'Ça \"va\" bien'");
     assert_refused(&with("acme:\n  contact: \"open\nend"), "old:15: not YAML");
+}
+
+#[test]
+fn definitions_of_a_host_replace_the_global_ones() {
+    let global = with(
+        "  signup: {allow: all}
+modules: {mod_register: {access: signup}, mod_muc: {access_create: {allow: ours}}}",
+    );
+    for (more, expected) in [
+        ("", "modules.register.enabled = true"),
+        (
+            "host_config: {b.example: {access_rules: {clients: [allow]}}}",
+            "modules.register.enabled = false",
+        ),
+        (
+            "host_config: {b.example: {acl: {ours: {user: nurse}}}}",
+            "modules.muc.creators = 'admins'",
+        ),
+        (
+            "append_host_config: {b.example: {acl: {ours: {user: nurse}}}}",
+            "modules.muc.creators = 'admins'",
+        ),
+    ] {
+        convert(&format!("{global}\n{more}"))
+            .unwrap()
+            .assert_sets(expected);
+    }
+}
+
+#[test]
+fn admins_need_the_right_to_configure() {
+    for (more, are_admins) in [
+        ("  configure: {allow: admin}", true),
+        (
+            "modules: {mod_configure: {access: [allow: [acl: admin]]}}",
+            true,
+        ),
+        ("  configure: {allow: operators}", false),
+        ("  configure: {allow: [admin, loopback]}", false),
+        ("modules: {mod_configure: {access: none}}", false),
+    ] {
+        let result = convert(&with(more)).unwrap();
+        assert_eq!(
+            result.toml.contains("nurse@a.example"),
+            are_admins,
+            "{more}"
+        );
+    }
+}
+
+#[test]
+fn private_ca_limits_federation() {
+    convert(&with("ca_file: /partners.pem"))
+        .unwrap()
+        .assert_sets("s2s.ca = '/partners.pem'");
 }

@@ -41,6 +41,17 @@ fn windows_encodings_give_the_same_result() {
 }
 
 #[test]
+fn carriage_returns_end_lines() {
+    for (comment, sample) in [("--", prosody::BASE), ("#", ejabberd::BASE)] {
+        let text = format!("{comment} The first line.\n{sample}");
+        assert_eq!(
+            convert(&text.replace('\n', "\r")).unwrap().toml,
+            convert(&text).unwrap().toml
+        );
+    }
+}
+
+#[test]
 fn expansion_is_bounded() {
     let aliases: Vec<_> = (0..25)
         .map(|n| format!("x: &a{} [*a{n}, *a{n}]", n + 1))

@@ -94,6 +94,30 @@ fn restrictions_without_a_counterpart_are_errors() {
             "http_auth_pool",
         ),
         ("[modules.mod_domain_isolation]", "mod_domain_isolation"),
+        (
+            "[modules.mod_muc]\ndefault_room.members_by_default = false",
+            "members_by_default: Meerkat cannot",
+        ),
+        (
+            "[modules.mod_mam.muc]
+             [[access.muc_mam_lookup_messages]]\nacl = 'staff'\nvalue = 'default'",
+            "muc_mam_lookup_messages: Meerkat cannot",
+        ),
+        (
+            "[modules.mod_register]\n[auth]\nmax_users_per_domain = 50",
+            "max_users_per_domain: Meerkat cannot",
+        ),
+        (
+            "[modules.mod_register]
+             ip_access = [{address = '::/0', policy = 'allow'},
+                          {address = '192.0.2.0/24', policy = 'deny'}]",
+            "ip_access: Meerkat cannot",
+        ),
+        (
+            "[auth]\nsasl_mechanisms = ['external']",
+            "sasl_mechanisms: Meerkat can offer none",
+        ),
+        ("[auth.http]", "outgoing_pools.http.auth"),
         ("[auth.pki]", "auth.pki"),
         (
             "[auth.jwt]\nalgorithm = 'RS256'\nsecret.value = 'public'",
@@ -165,4 +189,56 @@ fn verifying_s2s_listener_rules_out_dialback() {
     result
         .unwrap()
         .assert_sets("s2s = {policy = 'verified', ca = '/partners.pem'}");
+}
+
+#[test]
+fn implicit_restrictions_are_kept() {
+    for (more, expected) in [
+        (
+            "[s2s]\nuse_starttls = 'required_trusted'",
+            "s2s.policy = 'verified'",
+        ),
+        (
+            "[modules.mod_register]\naccess = 'none'",
+            "modules.register = {enabled = false, self_service = false}",
+        ),
+        (
+            "[modules.mod_pubsub]\nplugins = ['pep', 'hometree']",
+            "modules = {pep.enabled = true, pubsub.creators = 'admins'}",
+        ),
+    ] {
+        convert(&with(more)).unwrap().assert_sets(expected);
+    }
+}
+
+#[test]
+fn federation_restrictions_are_errors_unless_it_is_denied() {
+    let two_cas = "[[listen.s2s]]\nport = 5270\ntls.cacertfile = '/partners.pem'
+        [s2s.outgoing]\ntls.cacertfile = '/public.pem'";
+    let local_routing = "[general]\nrouting_modules = ['mongoose_router_localdomain']";
+    for (text, expected) in [
+        (with(two_cas), "one CA file"),
+        (
+            with("[s2s.outgoing]\ntls.cacertfile = 'missing.pem'"),
+            "cacertfile: the file does not exist",
+        ),
+        (
+            BASE.replace("[general]", local_routing),
+            "routing_modules: Meerkat has no",
+        ),
+    ] {
+        assert_refused(&text, expected);
+        convert(&format!("{text}\n[s2s]\ndefault_policy = 'deny'")).unwrap();
+    }
+}
+
+#[test]
+fn anonymous_login_never_becomes_the_default() {
+    let result = convert(&with(
+        "[[host_config]]\nhost = 'b.example'\nauth.anonymous = {}",
+    ));
+    result.unwrap().assert_sets(
+        "auth.directory = 'internal'
+         domain = [{name = 'b.example', auth.directory = 'anonymous'}]",
+    );
 }

@@ -86,6 +86,18 @@ fn implicit_restrictions_are_kept() {
             "Component 'up.a.example' 'http_file_share' {modules_disabled = {'s2s'}}",
             "modules.upload.enabled = true",
         ),
+        (
+            "modules_enabled = {'invites_register'}; allow_user_invites = true",
+            "modules.invites.who = 'everybody'",
+        ),
+        (
+            "modules_enabled = {'invites_register'}; allow_user_invites = true; VirtualHost 'b.example'",
+            "modules.invites = {enabled = true, who = 'admins'}",
+        ),
+        (
+            "c2s_require_encryption = true; require_encryption = true",
+            "listen.c2s = [{tls = 'starttls'}]",
+        ),
         ("", "modules.websocket.require_tls = true"),
         (
             "consider_bosh_secure = true",
@@ -159,6 +171,34 @@ fn code_and_restrictions_are_errors() {
             "permissions: Meerkat cannot",
         ),
         ("modules_enabled = {'host_guard'}", "guard: Meerkat cannot"),
+        (
+            "Component 'c.a.example' 'muc' {modules_enabled = {'muc_rtbl'}}",
+            "muc_rtbl: Meerkat cannot",
+        ),
+        (
+            "muc_rtbl_jid = 'bans.example'",
+            "muc_rtbl_jid: Meerkat cannot",
+        ),
+        (
+            "deny_user_invites_by_roles = {'prosody:registered'}",
+            "deny_user_invites_by_roles: Meerkat cannot",
+        ),
+        (
+            "modules_enabled = {'s2s_auth_fingerprint'}",
+            "s2s_auth_fingerprint: Meerkat cannot",
+        ),
+        (
+            "default_provisioned_role = 'prosody:guest'",
+            "role: Meerkat cannot",
+        ),
+        (
+            "VirtualHost 'b.example' modules_disabled = {'c2s'}",
+            "accounts of b.example log in",
+        ),
+        (
+            "c2s_direct_tls_ssl = {verify = {'peer', 'fail_if_no_peer_cert'}}",
+            "verify: Meerkat cannot",
+        ),
         ("print('hello')", "old:6: Lua code"),
         (
             "authentication = ENV_AUTH or 'ldap'",
@@ -211,4 +251,20 @@ fn uploads_get_the_longest_expiry_of_all_domains() {
     result
         .unwrap()
         .assert_sets("modules.upload.expire_after_days = 90");
+}
+
+#[test]
+fn networks_do_not_limit_invitations() {
+    let text =
+        with("modules_enabled = {'invites_register'}; registration_blocklist = {'192.0.2.1'}");
+    convert(&text)
+        .unwrap()
+        .assert_notes("registration_blocklist: changed");
+}
+
+#[test]
+fn modules_with_imported_data_are_not_lost() {
+    let result = convert(&with("modules_enabled = {'lastlog2', 'tombstones'}")).unwrap();
+    result.assert_notes("tombstones: changed");
+    assert!(!result.toml.contains("lastlog2"));
 }
