@@ -125,8 +125,10 @@ pub enum LossReason {
     NoNode,
     #[error("the password contains a character that is not allowed (RFC 8265 section 4.2)")]
     Password,
+    #[error("the SCRAM credentials have a damaged salt, key or iteration count")]
+    DamagedCredentials,
     #[error(transparent)]
-    Credentials(#[from] CredentialsError),
+    Credentials(CredentialsError),
     #[error(transparent)]
     Node(#[from] NodeImportError),
     #[error("the affiliation {0:?} is unknown")]
@@ -143,6 +145,16 @@ pub enum LossReason {
     KeySize,
     #[error("failed to read the file: {0}")]
     File(io::Error),
+}
+
+impl From<CredentialsError> for LossReason {
+    fn from(error: CredentialsError) -> LossReason {
+        match error {
+            // Its message describes the format of `account importUsers`, which no source has.
+            CredentialsError::Malformed => LossReason::DamagedCredentials,
+            error => LossReason::Credentials(error),
+        }
+    }
 }
 
 impl<T: Into<LossReason>> From<T> for Rejection {

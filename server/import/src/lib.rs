@@ -26,6 +26,7 @@ use std::io::Write;
 use std::sync::Arc;
 
 use meerkat_config::Config;
+use meerkat_sources::FileWatch;
 use meerkat_storage::import::ImportTarget;
 use meerkat_storage::{BlobStore, StoreError, StoreFut};
 use serde::Serialize;
@@ -44,6 +45,8 @@ pub struct ImportRequest<'a> {
     pub pass: PassKind,
     /// The number of sources that the operator named. A reader may combine several into one.
     pub source_count: usize,
+    /// The files that the sources registered when they were opened.
+    pub watch: &'a FileWatch,
     /// The normalized names of the domains to import. If empty, all are imported.
     pub domains: &'a [String],
     /// True if the final pass may finish despite losses.

@@ -4,7 +4,7 @@ use std::time::Instant;
 
 use meerkat_base::time::{Clock, Millis};
 use meerkat_config::Config;
-use meerkat_sources::Source;
+use meerkat_sources::{FileWatch, Source};
 
 use crate::advice::Advisor;
 use crate::archives::Archives;
@@ -58,10 +58,12 @@ pub fn run(
         advisor: Advisor::default(),
         progress: request.progress,
     };
-    let outcome = run_steps(&mut pass, sources, request.accepts_losses);
+    let outcome = run_steps(&mut pass, sources, request.watch, request.accepts_losses);
     pass.target.close();
     outcome?;
-    pass.advisor.note_redated(pass.target.redated);
+    if pass.target.has_redated {
+        pass.advisor.note_redated();
+    }
     pass.report.advice = pass.advisor.conclude(config, &pass.report);
     pass.report.seconds = began.elapsed().as_millis() as f64 / 1_000.0;
     Ok(pass.report)
@@ -70,6 +72,7 @@ pub fn run(
 fn run_steps(
     pass: &mut Pass<'_>,
     sources: &mut Sources,
+    watch: &FileWatch,
     accepts_losses: bool,
 ) -> Result<(), ImportError> {
     pass.guard.load(&pass.target)?;
@@ -88,6 +91,8 @@ fn run_steps(
     }
     archives.report(pass);
     pass.report.flush_loss_file()?;
+    pass.progress.begin("verifying the sources", 0);
+    watch.check()?;
     if pass.kind == PassKind::Final && (accepts_losses || !pass.report.has_losses()) {
         finish::finish(pass, uploads, archives.written)?;
     }

@@ -30,8 +30,9 @@ pub struct Target {
     /// An append runs alone. That keeps the order of messages, and the importer's connection never
     /// waits for the locks of the store's.
     appending: Option<JoinHandle<Result<Appended, StoreError>>>,
-    /// The number of messages whose time in the future the store has corrected.
-    pub redated: u64,
+    /// True if the store has corrected a time in the future. A count would be wrong, because a pass
+    /// may write an archive several times.
+    pub has_redated: bool,
     pub runtime: Runtime,
 }
 
@@ -61,7 +62,7 @@ impl Target {
             max_tasks: QUEUE_WRITES.min(max_writes / 2),
             batch: Batch::default(),
             appending: None,
-            redated: 0,
+            has_redated: false,
             runtime,
         })
     }
@@ -227,7 +228,7 @@ impl Target {
     /// Waits for the running append.
     pub fn join_append(&mut self) -> Result<(), ImportError> {
         if let Some(append) = self.appending.take() {
-            self.redated += self.runtime.block_on(append)??.redated;
+            self.has_redated |= self.runtime.block_on(append)??.redated > 0;
         }
         Ok(())
     }

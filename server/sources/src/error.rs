@@ -30,6 +30,13 @@ pub enum SourceError {
     /// The source does not record the domain of its accounts.
     #[error("{0} does not record the domain of its accounts; name exactly one with --domain")]
     DomainRequired(Location),
+    /// A file, or the list of a directory's entries, is not as it was when the pass began.
+    #[error(
+        "{} changed or disappeared during the pass, so data may be missing; check that the source \
+         is complete and that nothing writes to it, then run the pass again",
+        .0.display()
+    )]
+    Changed(PathBuf),
     /// The sink needs no more records.
     #[error("reading was stopped")]
     Stopped,

@@ -18,6 +18,7 @@ pub mod record;
 mod source;
 mod sql;
 mod value;
+mod watch;
 pub mod xep0227;
 
 pub use error::{RowError, SourceError};
@@ -26,3 +27,4 @@ pub use source::{
     ArchivePosition, ArchiveRead, ArchiveSink, RecordSink, Source, SourceOptions, SourcePart,
     TableSize,
 };
+pub use watch::FileWatch;

@@ -5,9 +5,9 @@ use std::path::PathBuf;
 use serde::{Deserialize, Serialize};
 
 use crate::record::{ArchiveSummary, ArchivedMessage, Record};
-use crate::{Location, Loss, RowError, SourceError};
+use crate::{FileWatch, Location, Loss, RowError, SourceError};
 
-/// Facts about the old installation that its data does not contain.
+/// Facts about the old installation that its data does not contain, and the resources of a pass.
 #[derive(Debug, Clone, Default)]
 pub struct SourceOptions {
     /// The domains that the operator named, for a schema without a domain column. Readers do not
@@ -17,6 +17,8 @@ pub struct SourceOptions {
     pub has_plain_archive_jids: bool,
     /// An existing directory for temporary files.
     pub temporary_directory: PathBuf,
+    /// Receives the files of the source.
+    pub watch: FileWatch,
 }
 
 /// A part of a source's data. The import reads one part from all sources before the next.

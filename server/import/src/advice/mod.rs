@@ -156,12 +156,10 @@ impl Advisor {
         ));
     }
 
-    pub fn note_redated(&mut self, count: u64) {
-        if count > 0 {
-            self.notes.insert(Advice::general(format!(
-                "Messages dated in the future, which got the time of a neighbor: {count}."
-            )));
-        }
+    pub fn note_redated(&mut self) {
+        self.notes.insert(Advice::general(
+            "Some messages were dated in the future. Each got the time of a message next to it.",
+        ));
     }
 
     pub fn note_unverified_tables(&mut self, dump: &str, tables: &[String]) {

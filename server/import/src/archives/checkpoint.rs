@@ -27,6 +27,11 @@ pub struct Checkpoint {
 }
 
 impl Checkpoint {
+    /// Returns the number of the source's rows up to the position.
+    pub fn rows(&self) -> u64 {
+        self.position.as_ref().map_or(0, |position| position.rows)
+    }
+
     pub fn count(&mut self, message: &ImportedMessage) {
         self.messages += 1;
         self.oldest = Some(self.oldest.unwrap_or(Millis::MAX).min(message.time));

@@ -219,12 +219,7 @@ impl ArchiveCopy<'_, '_> {
         skipped: LostRows,
     ) -> Result<(), ImportError> {
         self.insert_until(message.time);
-        let before = self
-            .checkpoint
-            .position
-            .as_ref()
-            .map_or(0, |position| position.rows);
-        let rows = before + skipped.count + 1;
+        let rows = self.checkpoint.rows() + skipped.count + 1;
         self.checkpoint.position = Some(ArchivePosition { id, rows });
         for loss in skipped.losses.0 {
             self.checkpoint.losses.add(loss);

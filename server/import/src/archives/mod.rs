@@ -36,6 +36,8 @@ struct Archive {
     /// The index of the source that has the archive, and its entry there.
     origin: Option<(usize, ArchiveSummary)>,
     checkpoint: Checkpoint,
+    /// The number of rows that earlier passes read, if a source still has the archive.
+    earlier_rows: u64,
     /// The last messages of the inbox's conversations that the archive lacks.
     inbox_messages: Vec<ImportedMessage>,
 }
@@ -91,7 +93,13 @@ impl Archives {
     }
 
     pub fn report(&self, pass: &mut Pass<'_>) {
-        for (owner, Archive { checkpoint, .. }) in &self.by_owner {
+        for (owner, archive) in &self.by_owner {
+            let checkpoint = &archive.checkpoint;
+            let missing = archive.earlier_rows.saturating_sub(checkpoint.rows());
+            if missing > 0 {
+                pass.report
+                    .count_removed(DataKind::ArchivedMessages, missing);
+            }
             pass.report
                 .count(owner, DataKind::ArchivedMessages, checkpoint.messages);
             let age = pass
@@ -141,7 +149,9 @@ impl Archives {
             };
             let archive = self.by_owner.entry(owner.jid.clone()).or_default();
             archive.checkpoint = decode(&stored)?;
-            if archive.origin.is_none() {
+            if archive.origin.is_some() {
+                archive.earlier_rows = archive.checkpoint.rows();
+            } else {
                 archive.checkpoint.is_stale = pass.kind == PassKind::Final;
                 if archive.checkpoint.is_stale && archive.checkpoint.position.is_some() {
                     gone += 1;

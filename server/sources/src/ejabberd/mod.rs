@@ -33,7 +33,7 @@ pub fn open(location: &str, options: &SourceOptions) -> Result<Box<dyn Source>, 
     };
     let path = Path::new(location);
     if path.is_dir() && !Dump::is_mnesia_directory(path) {
-        return Ok(Box::new(uploads::Docroot(path.to_owned())));
+        return Ok(Box::new(uploads::Docroot::open(path, options)));
     }
     Ok(match Database::open(location, options)? {
         Some(database) => Box::new(sql::SqlSource::new(database, domain)?),

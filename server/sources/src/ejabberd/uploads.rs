@@ -8,14 +8,14 @@ use super::EjabberdError;
 use crate::record::{ArchiveSummary, Record, Upload, Uploader};
 use crate::{
     ArchivePosition, ArchiveRead, ArchiveSink, Location, RecordSink, RowError, Source, SourceError,
-    SourcePart,
+    SourceOptions, SourcePart,
 };
 
 /// The number of directories between the docroot and a file.
 const DIRECTORY_LEVELS: usize = 2;
 const SHA1_DIGITS: usize = 40;
 
-pub struct Docroot(pub PathBuf);
+pub struct Docroot(PathBuf);
 
 impl Source for Docroot {
     fn description(&self) -> String {
@@ -58,6 +58,11 @@ impl Source for Docroot {
 }
 
 impl Docroot {
+    pub fn open(path: &Path, options: &SourceOptions) -> Docroot {
+        options.watch.add_live_data(path, DIRECTORY_LEVELS + 1);
+        Docroot(path.to_owned())
+    }
+
     fn upload(&self, entry: &DirEntry) -> Result<Upload, RowError> {
         let file = entry.path();
         let url_path = file

@@ -36,7 +36,7 @@ use schema::Relation;
 use spool::Spool;
 pub use unread::TableUse;
 
-use crate::{Location, SourceError, SourceOptions};
+use crate::{FileWatch, Location, SourceError, SourceOptions};
 
 /// The limit for the rows that a reader holds in memory together.
 const MAX_GROUP_MIB: usize = 256;
@@ -62,7 +62,7 @@ pub struct Database {
 impl Database {
     /// Returns `None` if `source` is neither a URL nor an SQLite file.
     pub fn open(source: &str, options: &SourceOptions) -> Result<Option<Database>, SourceError> {
-        let Some((endpoint, location)) = locate(source)? else {
+        let Some((endpoint, location)) = locate(source, &options.watch)? else {
             return Ok(None);
         };
         let runtime = Builder::new_current_thread().enable_all().build();
@@ -215,7 +215,7 @@ impl From<&String> for Parameter {
     }
 }
 
-fn locate(source: &str) -> Result<Option<(Endpoint, Location)>, SourceError> {
+fn locate(source: &str, watch: &FileWatch) -> Result<Option<(Endpoint, Location)>, SourceError> {
     let path = Path::new(source);
     // The error for a missing file would quote the password of a malformed URL.
     if source.contains("://") || (url::has_password(source) && !path.exists()) {
@@ -227,7 +227,7 @@ fn locate(source: &str) -> Result<Option<(Endpoint, Location)>, SourceError> {
             Location::new(checked.address),
         )));
     }
-    let options = sqlite::options(path).map_err(|error| SourceError::file(path, error))?;
+    let options = sqlite::options(path, watch).map_err(|error| SourceError::file(path, error))?;
     Ok(options.map(|options| (Endpoint::Sqlite(Box::new(options)), Location::file(path))))
 }
 

@@ -3,13 +3,15 @@
 use std::borrow::Cow;
 use std::fs::File;
 use std::io::{self, Read};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use percent_encoding::{NON_ALPHANUMERIC, percent_encode};
 use sqlx::Row;
 use sqlx::sqlite::{SqliteConnectOptions, SqliteRow};
 
 use super::spool::Cell;
+use crate::FileWatch;
 
 /// Views are omitted, because one that refers to a dropped table would fail the query.
 pub const COLUMNS: &str = "SELECT t.name AS relation, c.name AS attribute, 0 AS is_view \
@@ -22,7 +24,7 @@ const READ_VERSION: usize = 19;
 const BUSY_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// Returns `None` if the path is not an SQLite database.
-pub fn options(path: &Path) -> io::Result<Option<SqliteConnectOptions>> {
+pub fn options(path: &Path, watch: &FileWatch) -> io::Result<Option<SqliteConnectOptions>> {
     if !path.is_file() {
         return Ok(None);
     }
@@ -33,19 +35,35 @@ pub fn options(path: &Path) -> io::Result<Option<SqliteConnectOptions>> {
         return Ok(None);
     }
     let path = path.canonicalize()?;
-    let mut log = path.clone().into_os_string();
-    log.push("-wal");
-    // No process has a WAL database open if it has no log. A normal reader would create the log
-    // and leave it behind, and the old server might then lack the permission to write to it.
-    let is_closed = header.get(READ_VERSION) == Some(&2) && !Path::new(&log).exists();
-    let options = SqliteConnectOptions::new().filename(path).read_only(true);
-    Ok(Some(
-        options.immutable(is_closed).busy_timeout(BUSY_TIMEOUT),
-    ))
+    watch.add_live_data(&path, 0);
+    watch.add_live_data(&with_suffix(&path, "-wal"), 0);
+    let uri = read_only_uri(&path, header.get(READ_VERSION) == Some(&2));
+    let options = SqliteConnectOptions::new().filename(uri).read_only(true);
+    Ok(Some(options.busy_timeout(BUSY_TIMEOUT)))
 }
 
 pub fn cell(row: &SqliteRow, index: usize) -> sqlx::Result<Cell<'_>> {
     // SQLite converts numbers to text itself.
     let bytes: Option<&[u8]> = row.try_get_unchecked(index)?;
     Ok(bytes.map(Cow::Borrowed))
+}
+
+/// In WAL mode, even a read-only connection creates the log and writes to its index. The old server
+/// might then lack the permission to write to them.
+fn read_only_uri(path: &Path, is_wal: bool) -> String {
+    let [has_log, has_index] = ["-wal", "-shm"].map(|suffix| with_suffix(path, suffix).exists());
+    let parameter = match (has_log, has_index) {
+        // No process has a WAL database open if it has no log.
+        (false, _) if is_wal => "?immutable=1",
+        (true, true) => "?readonly_shm=1",
+        _ => "",
+    };
+    let path = percent_encode(path.as_os_str().as_encoded_bytes(), NON_ALPHANUMERIC);
+    format!("file:{path}{parameter}")
+}
+
+fn with_suffix(path: &Path, suffix: &str) -> PathBuf {
+    let mut path = path.to_owned();
+    path.as_mut_os_string().push(suffix);
+    path
 }

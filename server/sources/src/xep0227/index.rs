@@ -8,7 +8,7 @@ use xmpp_core::{BareJid, Element, ns};
 
 use super::document::{Bookmark, Document, Tag};
 use super::{ARCHIVE_NAMESPACE, SCRAM_NAMESPACE, XINCLUDE, required, unknown_element};
-use crate::{Location, Loss, RowError, SourceError, value};
+use crate::{FileWatch, Location, Loss, RowError, SourceError, value};
 
 /// The maximum nesting of includes and of the elements that contain them.
 const MAX_NESTING: usize = 16;
@@ -63,7 +63,7 @@ impl User {
 }
 
 /// Scans a file, or the XML files of a directory. A truncated file fails here, before any record.
-pub fn scan(path: &Path) -> Result<ExportIndex, SourceError> {
+pub fn scan(path: &Path, watch: &FileWatch) -> Result<ExportIndex, SourceError> {
     let path = canonical(path)?;
     let (directory, files) = match path.parent() {
         Some(parent) if !path.is_dir() => (parent.to_owned(), vec![path.clone()]),
@@ -71,6 +71,7 @@ pub fn scan(path: &Path) -> Result<ExportIndex, SourceError> {
     };
     let mut scan = Scan {
         directory,
+        watch: watch.clone(),
         visited: HashSet::new(),
         index: ExportIndex::default(),
     };
@@ -103,6 +104,7 @@ enum Parent<'a> {
 
 struct Scan {
     directory: PathBuf,
+    watch: FileWatch,
     visited: HashSet<PathBuf>,
     index: ExportIndex,
 }
@@ -110,8 +112,9 @@ struct Scan {
 impl Scan {
     fn file(&mut self, path: &Path, parent: &mut Parent, depth: usize) -> Result<(), SourceError> {
         // Several users may include the same section.
-        let is_new = self.visited.insert(path.to_owned());
-        if !is_new && !matches!(parent, Parent::User(_)) {
+        if self.visited.insert(path.to_owned()) {
+            self.watch.add_export(path);
+        } else if !matches!(parent, Parent::User(_)) {
             return Ok(());
         }
         let (mut document, root) = Document::open(&Bookmark::start_of(path))?;

@@ -33,10 +33,10 @@ pub const XINCLUDE: &str = "http://www.w3.org/2001/XInclude";
 const LEGACY_NAMESPACE: &str = "http://www.xmpp.org/extensions/xep-0227.html#ns";
 
 /// Opens a file with its includes, or a directory of such files.
-pub fn open(location: &str, _options: &SourceOptions) -> Result<Box<dyn Source>, SourceError> {
+pub fn open(location: &str, options: &SourceOptions) -> Result<Box<dyn Source>, SourceError> {
     Ok(Box::new(Export {
         path: location.to_owned(),
-        index: index::scan(Path::new(location))?,
+        index: index::scan(Path::new(location), &options.watch)?,
     }))
 }
 

@@ -4,15 +4,15 @@ mod destination;
 mod progress;
 
 use std::fs::File;
-use std::io::{self, BufWriter, Write};
+use std::io::{self, BufWriter, Read, Write};
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use meerkat_backends::maintenance::backup::CopyError;
 use meerkat_config::{ConfigErrors, permissions};
-use meerkat_import::{ImportError, ImportReport, ImportRequest, PassKind};
-use meerkat_sources::{Source, SourceError, SourceOptions};
+use meerkat_import::{ImportError, ImportProgress, ImportReport, ImportRequest, PassKind};
+use meerkat_sources::{FileWatch, Source, SourceError, SourceOptions};
 use xmpp_core::{BareJid, JidError};
 
 use super::failure::{self, Failure};
@@ -85,6 +85,8 @@ enum MigrationError {
     Denied(permissions::Denied),
     #[error("failed to create {0}: {1}")]
     Create(PathBuf, #[source] io::Error),
+    #[error("--loss-file would overwrite {0}, which is not a list of losses: name another file")]
+    Overwrite(PathBuf),
 }
 
 pub fn run(
@@ -115,7 +117,10 @@ impl ImportArgs {
     fn import(&self) -> Result<ImportReport, MigrationError> {
         let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
         let (config, data_dir) = self.place.read()?;
-        let mut sources = self.open_sources(&data_dir)?;
+        let mut progress = StepProgress::new();
+        progress.begin("opening the sources", 0);
+        let watch = FileWatch::new(self.finish);
+        let mut sources = self.open_sources(&data_dir, &watch)?;
         let pass = match (self.dry_run, self.finish) {
             (true, _) => PassKind::DryRun,
             (false, false) => PassKind::Early,
@@ -132,11 +137,12 @@ impl ImportArgs {
             destination: &destination,
             pass,
             source_count: self.sources.len(),
+            watch: &watch,
             domains: &self.domains,
             accepts_losses: self.accept_losses,
             replaces_sources: self.replace_sources,
             loss_file: self.create_loss_file()?,
-            progress: &mut StepProgress::new(),
+            progress: &mut progress,
         };
         let report = meerkat_import::run(request, &mut sources);
         if !self.dry_run {
@@ -145,11 +151,16 @@ impl ImportArgs {
         Ok(report?)
     }
 
-    fn open_sources(&self, data_dir: &Path) -> Result<Vec<Box<dyn Source>>, SourceError> {
+    fn open_sources(
+        &self,
+        data_dir: &Path,
+        watch: &FileWatch,
+    ) -> Result<Vec<Box<dyn Source>>, SourceError> {
         let options = SourceOptions {
             domains: self.domains.clone(),
             has_plain_archive_jids: self.plain_archive_jids,
             temporary_directory: temporary_directory(data_dir),
+            watch: watch.clone(),
         };
         let open = match self.format {
             SourceFormat::Mongooseim => meerkat_sources::mongooseim::open,
@@ -173,6 +184,9 @@ impl ImportArgs {
         let Some(path) = &self.loss_file else {
             return Ok(Box::new(io::sink()));
         };
+        if has_other_data(path) {
+            return Err(MigrationError::Overwrite(path.clone()));
+        }
         let mut options = File::options();
         options.write(true).create(true).truncate(true).mode(0o600);
         match options.open(path) {
@@ -180,6 +194,14 @@ impl ImportArgs {
             Err(error) => Err(MigrationError::Create(path.clone(), error)),
         }
     }
+}
+
+/// Returns whether a file has contents other than JSON objects. If its value is forgotten,
+/// `--loss-file` takes the first source for it.
+fn has_other_data(path: &Path) -> bool {
+    let mut start = [0; 2];
+    let mut read = || File::open(path)?.read_exact(&mut start);
+    path.is_file() && read().is_ok() && start != *b"{\""
 }
 
 /// Creates the data directory, and keeps servers out of it.

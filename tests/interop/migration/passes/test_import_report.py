@@ -1,6 +1,8 @@
 """The dry run, losses and advice."""
 import json
+from datetime import UTC, datetime
 
+import pytest
 from moving.generated import JULIET, NURSE, archive, archived, offline, roster, user, write_export
 
 
@@ -24,6 +26,14 @@ def test_every_loss_has_a_reason_and_a_place(new_target, tmp_path):
     for text in ("romeo@example.com occurs more than once", "old\\u001b.xml:3", "other reasons", 'Add "unserved.example"'):
         assert text in done.stdout
     assert len({json.loads(line)["location"] for line in (tmp_path / "losses").read_text().splitlines()}) == 32
+
+
+@pytest.mark.long
+def test_damaged_salt_and_time_are_explained(new_target, tmp_path):
+    romeo = user("romeo", archive(archived(1), archived(2, time=datetime(2200, 1, 1, tzinfo=UTC))))
+    source = write_export(tmp_path / "old.xml", romeo.replace("<salt>", "<salt>!"))
+    report = new_target().run_import("xep-0227", source, "--finish").stdout
+    assert "damaged salt" in report and "Some messages were dated in the future" in report
 
 
 def test_unselected_domains_are_no_loss(new_target, tmp_path):

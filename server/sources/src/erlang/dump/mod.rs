@@ -71,6 +71,7 @@ impl Dump {
         if Dump::is_mnesia_directory(path) {
             return Err(SourceError::at(Location::file(path), DumpError::Binary));
         }
+        options.watch.add_export(path);
         let file = File::open(path).map_err(|cause| SourceError::file(path, cause))?;
         Ok(Dump {
             path: path.to_owned(),

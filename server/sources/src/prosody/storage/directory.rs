@@ -9,7 +9,7 @@ use std::{fs, io};
 use percent_encoding::percent_decode;
 
 use super::{Backend, Shape, Store, files};
-use crate::{Location, Loss, SourceError};
+use crate::{FileWatch, Location, Loss, SourceError};
 
 /// The directories beside those of the hosts. `http_upload` is read with its lists.
 const OTHER_DIRECTORIES: [&str; 4] = ["certs", "custom_plugins", "http_upload", "lost+found"];
@@ -17,10 +17,7 @@ const OTHER_DIRECTORIES: [&str; 4] = ["certs", "custom_plugins", "http_upload", 
 /// Lists the stores. Files that belong to none are added to `losses`.
 pub fn stores(root: &Path, losses: &mut Vec<Loss>) -> Result<Vec<Store>, SourceError> {
     let mut stores = Vec::new();
-    for path in entries(root)? {
-        if !path.is_dir() || OTHER_DIRECTORIES.iter().any(|name| path.ends_with(name)) {
-            continue;
-        }
+    for path in host_directories(root)? {
         let mut unknown = Vec::new();
         match path.file_name().and_then(decode_name) {
             Some(host) => list_host(&host, &path, &mut stores, &mut unknown)?,
@@ -34,6 +31,24 @@ pub fn stores(root: &Path, losses: &mut Vec<Loss>) -> Result<Vec<Store>, SourceE
         );
     }
     Ok(stores)
+}
+
+/// Watches the stores and uploads of a data directory, but not the logs and certificates in it.
+pub fn watch_data(root: &Path, watch: &FileWatch) -> Result<(), SourceError> {
+    for host in host_directories(root)? {
+        watch.add_live_data(&host, 2);
+    }
+    watch.add_live_data(&root.join("http_upload"), 2);
+    Ok(())
+}
+
+/// Watches only the uploads, in a directory that may also have unrelated files.
+pub fn watch_uploads(root: &Path, watch: &FileWatch) -> Result<(), SourceError> {
+    for host in host_directories(root)? {
+        watch.add_live_data(&host.join("http_file_share"), 1);
+    }
+    watch.add_live_data(&root.join("http_upload"), 2);
+    Ok(())
 }
 
 /// Returns the sorted paths in a directory, without hidden files, unfinished writes and indexes.
@@ -63,6 +78,13 @@ pub fn encode_name(name: &str) -> String {
         }
         encoded
     })
+}
+
+fn host_directories(root: &Path) -> Result<Vec<PathBuf>, SourceError> {
+    let is_other = |path: &Path| OTHER_DIRECTORIES.iter().any(|name| path.ends_with(name));
+    let mut paths = entries(root)?;
+    paths.retain(|path| path.is_dir() && !is_other(path));
+    Ok(paths)
 }
 
 fn decode_name(name: &OsStr) -> Option<String> {

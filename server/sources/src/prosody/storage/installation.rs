@@ -47,7 +47,13 @@ impl Installation {
             installation.add(location, options)?;
         }
         for directory in installation.directories.clone() {
+            directory::watch_data(&directory, &options.watch)?;
             installation.inspect_root(&directory, options)?;
+        }
+        for root in &installation.upload_roots {
+            if !installation.has_path(root) {
+                directory::watch_uploads(root, &options.watch)?;
+            }
         }
         installation.list_stores()?;
         if installation.hosts.is_empty() {
