@@ -1,6 +1,6 @@
 //! A progress bar on standard error, shown only on a terminal.
 
-use std::io::{self, IsTerminal};
+use std::io::{self, IsTerminal, Write};
 use std::time::{Duration, Instant};
 
 const WIDTH: usize = 30;
@@ -26,25 +26,32 @@ impl Bar {
     /// Advances the bar by `by`, and shows `what` as the total so far.
     pub fn advance(&mut self, by: usize, what: &str) {
         self.done += by;
-        // Also erase the remainder of a longer previous line.
-        eprint!(
-            "\r{}\x1b[K",
-            line(self.done, self.all, self.began.elapsed(), what)
-        );
+        let line = line(self.done, self.all, self.began.elapsed(), what);
+        // Wrapping is off for this line, because `\r` returns only to the start of the last row.
+        // The remainder of a longer previous line is erased.
+        show(&format!("\r\x1b[?7l{line}\x1b[K\x1b[?7h"));
     }
 }
 
 /// Erases the bar, so that later output starts on a clean line.
 impl Drop for Bar {
     fn drop(&mut self) {
-        eprint!("\r\x1b[K");
+        show("\r\x1b[K");
     }
 }
 
-/// Formats a bar with its estimate.
+/// Writes progress to standard error. Unlike `eprint!`, it does not abort the command if the
+/// terminal or pipe is closed.
+pub fn show(text: &str) {
+    let _ = io::stderr().write_all(text.as_bytes());
+}
+
+/// Formats a bar with its estimate, or only `what` if the total is unknown (0).
 pub fn line(done: usize, all: usize, elapsed: Duration, what: &str) -> String {
+    if all == 0 {
+        return format!("{what} ...");
+    }
     let done = done.min(all);
-    let all = all.max(1);
     let full = WIDTH * done / all;
     let bar = format!(
         "[{}{}] {:3} %  {what}",
@@ -95,9 +102,6 @@ mod tests {
             at(400, 60),
             format!("[{}] 100 %  7 accounts", "#".repeat(30))
         );
-        assert_eq!(
-            line(0, 0, Duration::ZERO, ""),
-            format!("[{}]   0 %  ", " ".repeat(30))
-        );
+        assert_eq!(line(0, 0, Duration::ZERO, "verifying"), "verifying ...");
     }
 }

@@ -112,7 +112,7 @@ impl Rosters {
             }
         }
         pass.progress
-            .begin("members of shared groups", memberships.len() as u64);
+            .begin("group members", memberships.len() as u64);
         for (member, groups) in memberships {
             pass.progress.advance(1);
             // A remote or deleted member is a contact of the others, but has no roster here.

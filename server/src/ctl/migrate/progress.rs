@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use meerkat_import::ImportProgress;
 
-use crate::ctl::progress_bar::{Bar, line};
+use crate::ctl::progress_bar::{Bar, line, show};
 
 const BAR_INTERVAL: Duration = Duration::from_millis(100);
 const LINE_INTERVAL: Duration = Duration::from_secs(5);
@@ -57,10 +57,7 @@ impl ImportProgress for StepProgress {
         let text = format!("{} {}", self.done, self.step);
         match &mut self.bar {
             Some(bar) => bar.advance(self.done - self.drawn, &text),
-            None => eprintln!(
-                "{}",
-                line(self.done, self.total, self.began.elapsed(), &text)
-            ),
+            None => show(&(line(self.done, self.total, self.began.elapsed(), &text) + "\n")),
         }
         (self.drawn, self.last_output) = (self.done, Instant::now());
     }
