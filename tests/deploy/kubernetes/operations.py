@@ -64,7 +64,9 @@ class Operator:
 
     def run(self, pod, *command, namespace="default"):
         """A command in a pod; what it prints."""
-        done = self.kubelet.pod(namespace, pod).container.run(command, 90)
+        container = self.kubelet.pod(namespace, pod).container
+        assert container, f"the container of {pod} has not started"
+        done = container.run(command, 90)
         assert done.returncode == 0, f"{pod}$ {shlex.join(command)}: exit code {done.returncode}: {done.stderr.strip()}"
         return done.stdout
 
