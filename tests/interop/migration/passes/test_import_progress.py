@@ -31,7 +31,10 @@ def import_on_terminal(target, folder):
 
 
 def read(terminal):
-    assert select.select([terminal], [], [], IMPORT_TIMEOUT)[0]
+    # select() cannot take the high descriptor numbers of a long test run.
+    poller = select.poll()
+    poller.register(terminal, select.POLLIN)
+    assert poller.poll(IMPORT_TIMEOUT * 1000)
     # Linux reports the end of a terminal's output as an error.
     with suppress(OSError):
         return terminal.read(4096).decode()
