@@ -24,7 +24,11 @@ impl Audience {
         let (address, prefix) = network.split_once('/').unwrap_or((network, "128"));
         match (address.parse::<IpAddr>(), prefix.parse::<u8>()) {
             (Ok(_), Ok(0)) => Audience::Everyone,
-            (Ok(address), Ok(8..)) if address.is_loopback() => Audience::Loopback,
+            (Ok(address @ IpAddr::V4(_)), Ok(8..)) | (Ok(address), Ok(104..))
+                if address.to_canonical().is_loopback() =>
+            {
+                Audience::Loopback
+            }
             _ => Audience::Selected,
         }
     }
@@ -102,19 +106,25 @@ impl<'a> Rule<'a> {
         }
     }
 
+    /// Converts `access_createnode`, which also applies to PEP if that is among the `plugins`.
+    pub fn convert_node_creation(&self, plugins: &Node, draft: &mut Draft) {
+        if plugins.texts().contains(&"pep") {
+            self.require_local(
+                "create PEP nodes; `modules.pubsub.creators` can still restrict the PubSub service",
+                draft,
+            );
+        }
+        self.convert_creation("pubsub", draft);
+    }
+
     /// Converts a rule for creating the rooms or nodes of a module.
     pub fn convert_creation(&self, module: &str, draft: &mut Draft) {
         if !self.allowed().includes_local() {
             draft.restrict_creation(module);
-            let exception = if module == "pubsub" {
-                ", but all accounts create PEP nodes"
-            } else {
-                ""
-            };
             draft.note(
                 self.key,
                 &format!(
-                    "changed: only `general.admins` have this right{exception}; \
+                    "changed: only `general.admins` have this right; \
                      see `modules.{module}.creators`"
                 ),
             );

@@ -146,6 +146,10 @@ impl Draft {
         );
     }
 
+    pub fn has_errors(&self) -> bool {
+        !self.errors.is_empty()
+    }
+
     pub fn finish(mut self, format: Format, file: &Path) -> Result<Conversion, ConvertError> {
         self.settings.append(&mut self.restrictions);
         if self.errors.is_empty() {

@@ -26,7 +26,11 @@ const UNREAD: UnreadKeys = UnreadKeys {
     restrictive: "ldap_dn_filter jwt_auth_only_rule mod_filter mod_muc_rtbl mod_antispam mod_spam_filter regexp_room_id",
 };
 
-const IMAGE_CA_FILE: &str = "/opt/ejabberd/conf/cacert.pem";
+/// The copies of the public CAs in ejabberd's two container images.
+const IMAGE_CA_FILES: [&str; 2] = [
+    "/opt/ejabberd/conf/cacert.pem",
+    "/home/ejabberd/conf/cacert.pem",
+];
 
 pub fn convert(text: &str, file: &Path) -> Result<Draft, ConvertError> {
     let root = preprocess::load(text, file)?;
@@ -44,13 +48,7 @@ pub fn convert(text: &str, file: &Path) -> Result<Draft, ConvertError> {
     certificates::convert(&root, &directory_of(file), &mut draft);
     global.convert_admins(&mut draft);
     let drafts = domains.iter().map(|name| {
-        let section = |key| root.get(key).child(name);
-        let host = Host {
-            name,
-            own: section("host_config"),
-            appended: section("append_host_config"),
-            ..global
-        };
+        let host = global.for_domain(name);
         (Some(*name), host.convert(draft.for_host()))
     });
     draft.merge_hosts(drafts.collect());
@@ -87,6 +85,16 @@ struct Host<'a> {
 }
 
 impl<'a> Host<'a> {
+    fn for_domain(&self, name: &'a str) -> Host<'a> {
+        let section = |key| self.root.get(key).child(name);
+        Host {
+            name,
+            own: section("host_config"),
+            appended: section("append_host_config"),
+            ..*self
+        }
+    }
+
     fn option(&self, name: &str) -> &'a Node {
         self.appended
             .child(name)
@@ -125,6 +133,7 @@ impl<'a> Host<'a> {
         self.convert_federation(&mut draft);
         modules::convert(self, &mut draft);
         services::convert(self, &mut draft);
+        self.explain_replaced_rules(&mut draft);
         // A definition has an effect only through the keys that refer to it.
         for scope in [self.root, self.own, self.appended] {
             for name in ["acl", "access_rules", "shaper", "shaper_rules"] {
@@ -181,8 +190,8 @@ impl<'a> Host<'a> {
     fn convert_ca(&self, draft: &mut Draft) {
         let default = self.option("ca_file");
         match (self.option("s2s_cafile").text(), default.text()) {
-            // ejabberd's image names its own copy of the public CAs.
-            (None, None | Some(IMAGE_CA_FILE)) => draft.ignore(default),
+            (None, None) => {}
+            (None, Some(file)) if IMAGE_CA_FILES.contains(&file) => draft.ignore(default),
             (Some(file), _) | (None, Some(file)) => draft.set("s2s.ca", file),
         }
     }

@@ -29,6 +29,18 @@ impl<'a> Host<'a> {
         );
     }
 
+    /// Names a likely cause of errors, which otherwise point only at an ordinary global rule.
+    pub(super) fn explain_replaced_rules(&self, draft: &mut Draft) {
+        for option in ["acl", "access_rules"] {
+            let own = self.own.child(option);
+            if draft.has_errors() && own.is_set() && self.root.child(option).is_set() {
+                let hint = "this may cause the other errors, because it replaces the global \
+                            option: to add entries, use `append_host_config`";
+                draft.refuse(own, hint);
+            }
+        }
+    }
+
     fn rule(&self, option: &str, key: &'a Node, default: &'a str) -> Rule<'a> {
         key.consume();
         let name = key.scalar().unwrap_or(default);
@@ -126,7 +138,10 @@ impl<'a> Host<'a> {
 
     /// Converts the users of the global ACL `admin`. Those of one domain would gain the others.
     pub(super) fn convert_admins(&self, draft: &mut Draft) {
-        let are_allowed = self.admins_may_configure(draft);
+        let are_allowed = self
+            .domains
+            .iter()
+            .all(|name| self.for_domain(name).admins_may_configure(draft));
         for pattern in self
             .acl_patterns("admin")
             .into_iter()
@@ -139,6 +154,13 @@ impl<'a> Host<'a> {
             for user in pairs(pattern) {
                 match user.text().unwrap_or_default() {
                     "" => {}
+                    name if is_macro(name) => draft.note(
+                        user,
+                        &format!(
+                            "action needed: the macro {name} is not defined; list the \
+                             administrators in `general.admins`"
+                        ),
+                    ),
                     domain if pattern.scalar().is_none() && !user.name.is_empty() => {
                         draft.push("general.admins", format!("{}@{domain}", user.name));
                     }
@@ -170,13 +192,25 @@ impl<'a> Host<'a> {
             .take_while(|clause| clause.name == "allow");
         let is_granted = grants
             .any(|clause| matches!(pairs(clause)[..], [only] if only.scalar() == Some("admin")));
-        let are_allowed = is_granted || !key.or(rule).is_set();
+        // A rule that `host_config` hides allows nobody.
+        let origin = key.or(rule).or(self.root.get("access_rules.configure"));
+        let are_allowed = is_granted || !origin.is_set();
         if !are_allowed {
             draft.note(
-                key.or(rule),
+                origin,
                 "action needed: list the users whom this rule allows in `general.admins`",
             );
         }
         are_allowed
     }
+}
+
+/// ejabberd's image defines macros such as `ADMIN` in the environment. Taken as a user name, it would
+/// make the account `admin` an administrator.
+fn is_macro(text: &str) -> bool {
+    let name = text.trim_matches('@');
+    name.starts_with(|c: char| c.is_ascii_uppercase())
+        && name
+            .chars()
+            .all(|c| matches!(c, 'A'..='Z' | '0'..='9' | '_'))
 }

@@ -76,7 +76,7 @@ fn convert_muc(host: &Host<'_>, module: &Node, draft: &mut Draft) {
 
 fn convert_pubsub(host: &Host<'_>, module: &Node, draft: &mut Draft) {
     host.access_rule(module.get("access_createnode"), "all")
-        .convert_creation("pubsub", draft);
+        .convert_node_creation(module.get("plugins"), draft);
     draft.node_types(module.get("plugins"));
     draft.node_defaults(module.get("default_node_config"), "open");
     for node in pairs(module.get("force_node_config")) {

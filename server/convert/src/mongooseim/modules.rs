@@ -270,5 +270,5 @@ fn convert_pubsub(host: &Host<'_>, draft: &mut Draft) {
     draft.node_types(old.get("plugins"));
     draft.node_defaults(old.get("default_node_config"), "open");
     host.rule(old.get("access_createnode"), "all")
-        .convert_creation("pubsub", draft);
+        .convert_node_creation(old.get("plugins"), draft);
 }

@@ -40,7 +40,9 @@ pub(super) fn refuse_isolated_components(
     components: &[Host<'_>],
     draft: &mut Draft,
 ) {
-    let is_federated = hosts.iter().any(|host| host.federation_ban().is_none());
+    let is_federated = hosts
+        .iter()
+        .any(|host| host.decides_federation(hosts) && host.federation_ban().is_none());
     for component in components {
         if let Some(option) = component.federation_ban()
             && is_federated

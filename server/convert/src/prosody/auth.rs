@@ -101,7 +101,8 @@ fn convert_register(host: &Host<'_>, draft: &mut Draft) {
                 "changed: users can create invitations that only add a contact",
             );
         }
-        let who = if host.option("allow_user_invites").flag() && has_invites && has_command {
+        let can_invite = has_invites && has_command && host.has("invites_adhoc");
+        let who = if host.option("allow_user_invites").flag() && can_invite {
             "everybody"
         } else {
             "admins"
@@ -122,13 +123,11 @@ fn convert_register(host: &Host<'_>, draft: &mut Draft) {
         | host.has("register_ibr");
     let is_redirected = host.has("register_redirect");
     let networks = registration_networks(host);
+    if has_invites && networks.allowed() != Audience::Everyone {
+        draft.refuse_rule(networks.key, "let invited users register from any address");
+    }
     if draft.enable("register", is_allowed && !is_invite_only && !is_redirected) {
         convert_registration(&[networks], draft);
-    } else if has_invites && networks.allowed() != Audience::Everyone {
-        draft.note(
-            networks.key,
-            "changed: invited users can register from any address",
-        );
     }
     if host.has("block_registrations") {
         convert_reserved_names(host, is_allowed || has_invites, draft);

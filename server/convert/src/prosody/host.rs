@@ -60,6 +60,14 @@ impl<'a> Host<'a> {
             .then(|| self.option("modules_disabled"))
     }
 
+    /// Anonymous users cannot reach other servers, so their host's policy counts only if all
+    /// `hosts` are anonymous.
+    pub fn decides_federation(&self, hosts: &[Host<'_>]) -> bool {
+        let is_anonymous =
+            |host: &Host<'_>| host.option("authentication").text() == Some("anonymous");
+        !is_anonymous(self) || hosts.iter().all(is_anonymous)
+    }
+
     /// Reads a retention period in whole days, rounded up. The default is one week.
     pub fn retention_days(&self, option: &str) -> i64 {
         let node = self.option(option);

@@ -55,7 +55,7 @@ pub fn convert(text: &str, file: &Path) -> Result<Draft, ConvertError> {
     let drafts = hosts.iter().map(|host| {
         let mut draft = draft.for_host();
         auth::convert(host, &mut draft);
-        network::convert_federation(host, &mut draft);
+        network::convert_federation(host, &hosts, &mut draft);
         modules::convert(host, &mut draft);
         components::convert_services(host, &components, &domains, &mut draft);
         (Some(host.name()), draft)

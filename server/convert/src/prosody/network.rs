@@ -212,7 +212,7 @@ fn convert_certificates(host: &Host<'_>, directory: &Path, draft: &mut Draft) {
     }
 }
 
-pub(super) fn convert_federation(host: &Host<'_>, draft: &mut Draft) {
+pub(super) fn convert_federation(host: &Host<'_>, hosts: &[Host<'_>], draft: &mut Draft) {
     let weak = if host.has("dialback") {
         "dialback"
     } else {
@@ -245,9 +245,17 @@ pub(super) fn convert_federation(host: &Host<'_>, draft: &mut Draft) {
         exceptions.clear();
         default = "refuse";
     }
-    // Anonymous users cannot reach other servers, whatever the policy is.
-    if host.option("authentication").text() != Some("anonymous") {
+    if host.decides_federation(hosts) {
         draft.federation(default, &exceptions);
+    }
+    // Prosody adds `cafile` to the CAs in `capath`, while `s2s.ca` replaces the system's.
+    for option in ["ssl", "s2s_ssl"] {
+        for key in ["cafile", "capath"] {
+            draft.note(
+                host.option(option).get(key),
+                "action needed: put all CAs that federation needs in one file, and set `s2s.ca`",
+            );
+        }
     }
     draft.set_some("s2s.dane", host.option("use_dane").boolean());
 }

@@ -165,6 +165,48 @@ fn uploads_and_turn_default_to_the_rule_named_local() {
 }
 
 #[test]
+fn node_creation_cannot_be_restricted_in_pep() {
+    let text = |plugins: &str| {
+        with(&format!(
+            "modules: {{mod_pubsub: {{plugins: [{plugins}], access_createnode: {{allow: admin}}}}}}"
+        ))
+    };
+    let converted = convert(&text("flat")).unwrap();
+    converted.assert_sets("modules.pubsub.creators = 'admins'");
+    assert_refused(&text("flat, pep"), "create PEP nodes");
+}
+
+#[test]
+fn container_defaults_grant_no_access() {
+    let text = "hosts: [a.example]
+ca_file: /home/ejabberd/conf/cacert.pem
+listen: [{module: ejabberd_c2s, port: 5222}]
+acl:
+  admin: {user: [ADMIN, nurse]}
+  loopback: {ip: [127.0.0.0/8, '::1/128', '::FFFF:127.0.0.1/128']}
+modules: {mod_register: {ip_access: {allow: loopback}}}";
+    let converted = convert(text).unwrap();
+    converted.assert_sets("general.admins = ['nurse@a.example']");
+    converted.assert_sets("modules.register.enabled = false");
+    converted.assert_notes("the macro ADMIN is not defined");
+    assert_refused(&text.replace("0.1/128", "0.1/96"), "ip_access");
+}
+
+#[test]
+fn admins_need_the_right_in_every_domain() {
+    let text = with("append_host_config: {b.example: {access_rules: {configure: {deny: all}}}}");
+    convert(&text)
+        .unwrap()
+        .assert_notes("configure: action needed");
+}
+
+#[test]
+fn error_names_the_section_that_hides_a_rule() {
+    let text = with("host_config: {b.example: {access_rules: {other: allow}}}");
+    assert_refused(&text, "use `append_host_config`");
+}
+
+#[test]
 fn tls_requirements_are_kept() {
     let result = convert(
         "hosts: [a.example]

@@ -59,6 +59,14 @@ fn implicit_restrictions_are_kept() {
     for (more, expected) in [
         ("", "modules.register.enabled = true"),
         (
+            "modules_enabled = {'invites_register'}; allow_user_invites = true",
+            "modules.invites.who = 'admins'",
+        ),
+        (
+            "authentication = 'anonymous'; modules_disabled = {'s2s'}",
+            "s2s.policy = 'refuse'",
+        ),
+        (
             "modules_enabled:append {'invites_register'}",
             "modules.register.enabled = false",
         ),
@@ -79,7 +87,7 @@ fn implicit_restrictions_are_kept() {
             "modules.register.enabled = false",
         ),
         (
-            "modules_enabled = {'invites_register'}; allow_user_invites = true; allow_contact_invites = false",
+            "modules_enabled = {'invites_register', 'invites_adhoc'}; allow_user_invites = true; allow_contact_invites = false",
             "modules.invites.who = 'admins'",
         ),
         (
@@ -87,11 +95,11 @@ fn implicit_restrictions_are_kept() {
             "modules.upload.enabled = true",
         ),
         (
-            "modules_enabled = {'invites_register'}; allow_user_invites = true",
+            "modules_enabled = {'invites_register', 'invites_adhoc'}; allow_user_invites = true",
             "modules.invites.who = 'everybody'",
         ),
         (
-            "modules_enabled = {'invites_register'}; allow_user_invites = true; VirtualHost 'b.example'",
+            "modules_enabled = {'invites_register', 'invites_adhoc'}; allow_user_invites = true; VirtualHost 'b.example'",
             "modules.invites = {enabled = true, who = 'admins'}",
         ),
         (
@@ -169,6 +177,10 @@ fn code_and_restrictions_are_errors() {
         (
             "remove_permissions = {a = {'b'}}",
             "permissions: Meerkat cannot",
+        ),
+        (
+            "modules_enabled = {'invites_register'} registration_blocklist = {'192.0.2.1'}",
+            "let invited users register",
         ),
         ("modules_enabled = {'host_guard'}", "guard: Meerkat cannot"),
         (
@@ -254,17 +266,14 @@ fn uploads_get_the_longest_expiry_of_all_domains() {
 }
 
 #[test]
-fn networks_do_not_limit_invitations() {
-    let text =
-        with("modules_enabled = {'invites_register'}; registration_blocklist = {'192.0.2.1'}");
-    convert(&text)
-        .unwrap()
-        .assert_notes("registration_blocklist: changed");
-}
-
-#[test]
 fn modules_with_imported_data_are_not_lost() {
     let result = convert(&with("modules_enabled = {'lastlog2', 'tombstones'}")).unwrap();
     result.assert_notes("tombstones: changed");
     assert!(!result.toml.contains("lastlog2"));
+}
+
+#[test]
+fn private_ca_needs_action() {
+    let converted = convert(&with("s2s_ssl = {cafile = '/partners.pem'}")).unwrap();
+    converted.assert_notes("cafile: action needed");
 }
