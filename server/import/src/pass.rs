@@ -76,7 +76,7 @@ fn run_steps(
     accepts_losses: bool,
 ) -> Result<(), ImportError> {
     pass.guard.load(&pass.target)?;
-    truncation::check(pass, sources)?;
+    let table_sizes = truncation::check(pass, sources)?;
     if pass.kind == PassKind::Final {
         // An earlier attempt may have written state that the old server has changed since.
         pass.target
@@ -84,6 +84,7 @@ fn run_steps(
     }
     owners::import(pass, sources)?;
     let mut archives = Archives::import(pass, sources)?;
+    truncation::save(pass, table_sizes, archives.without_room)?;
     let uploads = uploads::import(pass, sources)?;
     if pass.kind != PassKind::Early {
         state::import(pass, sources, &mut archives)?;

@@ -5,6 +5,7 @@
 
 use std::collections::BTreeMap;
 
+use bytes::Bytes;
 use meerkat_sources::Source;
 use meerkat_storage::Write;
 use meerkat_storage::records::{decode, encode};
@@ -14,25 +15,24 @@ use crate::pass::{Pass, Sources};
 
 /// The collection and key of the shared item that holds the number of rows in each table.
 const SIZES_ITEM: (&str, &str) = ("import passes", "table sizes");
+/// ejabberd's archive table, and the entry for its rows of temporary rooms, which a stop deletes.
+const ARCHIVE_TABLE: &str = "archive_msg";
+const TEMPORARY_MESSAGES: &str = "temporary messages";
 /// Deletions between two passes explain up to this many missing rows, or this share of a table.
 const PLAUSIBLE_ROWS: u64 = 10;
 const PLAUSIBLE_PERCENT: u64 = 10;
 
 /// The number of rows by table.
-type Sizes = BTreeMap<String, u64>;
+pub type Sizes = BTreeMap<String, u64>;
 
 /// Fails if many rows are missing at the end of a dump, and reports the tables that may lack some.
-pub fn check(pass: &mut Pass<'_>, sources: &Sources) -> Result<(), ImportError> {
+pub fn check(pass: &mut Pass<'_>, sources: &Sources) -> Result<Sizes, ImportError> {
     // The sizes are summed over all sources, because each new dump may have another name.
     let mut sizes = Sizes::new();
     for table in sources.iter().flat_map(|source| source.table_sizes()) {
         *sizes.entry(table.name).or_insert(0) += table.rows;
     }
-    let (collection, key) = SIZES_ITEM;
-    let stored = pass
-        .target
-        .call(async |store, _| store.shared_item(collection, key).await)?;
-    let earlier: Sizes = match &stored {
+    let earlier: Sizes = match &load(pass)? {
         Some(stored) if !pass.guard.replaces_sources => decode(stored)?,
         _ => Sizes::new(),
     };
@@ -41,14 +41,27 @@ pub fn check(pass: &mut Pass<'_>, sources: &Sources) -> Result<(), ImportError> 
         pass.advisor
             .note_unverified_tables(&source.description(), &tables);
     }
+    Ok(sizes)
+}
+
+/// Stores the result of [`check`] for the next pass.
+pub fn save(pass: &Pass<'_>, mut sizes: Sizes, temporary_messages: u64) -> Result<(), ImportError> {
+    sizes.insert(TEMPORARY_MESSAGES.to_owned(), temporary_messages);
+    let (collection, key) = SIZES_ITEM;
     let write = Write::SwapSharedItem {
         collection: collection.to_owned(),
         key: key.to_owned(),
-        expected: stored,
+        expected: load(pass)?,
         value: encode(&sizes),
     };
     pass.target
         .call(async |store, _| store.write(write).await.map(drop))
+}
+
+fn load(pass: &Pass<'_>) -> Result<Option<Bytes>, ImportError> {
+    let (collection, key) = SIZES_ITEM;
+    pass.target
+        .call(async |store, _| store.shared_item(collection, key).await)
 }
 
 /// Describes each table that a cut could have shortened, unless one has shrunk implausibly.
@@ -62,7 +75,11 @@ fn check_last_tables(
     for table in tables.filter(|table| !table.is_complete) {
         let rows = sizes[&table.name];
         let before = earlier.get(&table.name).copied().unwrap_or(0);
-        if table.is_stable && !is_plausible(before, rows) {
+        let expected = match earlier.get(TEMPORARY_MESSAGES) {
+            Some(temporary) if table.name == ARCHIVE_TABLE => before.saturating_sub(*temporary),
+            _ => before,
+        };
+        if table.is_stable && !is_plausible(expected, rows) {
             return Err(ImportError::Truncated {
                 dump: source.description(),
                 table: table.name,

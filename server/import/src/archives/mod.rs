@@ -29,6 +29,8 @@ pub struct Archives {
     pub encoder: MessageEncoder,
     /// The number of messages that this pass has written.
     pub written: u64,
+    /// The number of messages in rooms that are not imported, such as temporary ones.
+    pub without_room: u64,
 }
 
 #[derive(Default)]
@@ -51,6 +53,7 @@ impl Archives {
             by_owner: BTreeMap::new(),
             encoder: MessageEncoder(stored.unwrap_or_else(|| OccupantIds::new(&[0; 32]))),
             written: 0,
+            without_room: 0,
         };
         archives.list(pass, sources)?;
         archives.load_checkpoints(pass)?;
@@ -117,6 +120,9 @@ impl Archives {
                 source.archives(sink)
             })? {
                 if let Err(rejection) = self.check_owner(pass, &summary) {
+                    if summary.kind == ArchiveKind::Room {
+                        self.without_room += summary.messages;
+                    }
                     let kind = DataKind::ArchivedMessages;
                     pass.reject(rejection, kind, summary.messages, &summary.location)?;
                     continue;
