@@ -44,6 +44,10 @@ impl FileWatch {
         changed.map_or(Ok(()), |path| Err(SourceError::Changed(path)))
     }
 
+    pub(crate) fn is_server_stopped(&self) -> bool {
+        self.is_server_stopped
+    }
+
     /// Registers a dump, or a file of an export.
     pub(crate) fn add_export(&self, file: &Path) {
         self.add(file, 0);

@@ -16,8 +16,8 @@ pub enum SqlError {
     Url,
     #[error("this meerkatctl was built without the feature `{0}`")]
     NotBuilt(&'static str),
-    #[error("the URL has an unknown TLS parameter: use ssl-mode, ssl-ca, ssl-cert and ssl-key")]
-    TlsParameter,
+    #[error("the URL has an unknown TLS parameter: use {0}")]
+    TlsParameter(&'static str),
     #[error("the URL's TLS mode must be one of: {0}")]
     TlsMode(&'static str),
     #[error("failed to read the file in the URL's {parameter}: {cause}")]
@@ -36,6 +36,15 @@ pub enum SqlError {
     #[cfg(feature = "postgres")]
     #[error("row-level security may hide rows of the table {0}: use a role with BYPASSRLS")]
     HiddenRows(String),
+    #[error("failed to read the file: {0}")]
+    File(io::Error),
+    #[error("failed to copy the database to the temporary directory (TMPDIR): {0}")]
+    Snapshot(io::Error),
+    #[error(
+        "the database changes too often to be copied, or has an unfinished transaction: stop the \
+         old server, run `sqlite3 FILE 'PRAGMA journal_mode = WAL'`, and start it again"
+    )]
+    Busy,
     #[error("the database did not respond within {0} s")]
     Timeout(u64),
     #[error("{}", describe(.0))]

@@ -1,7 +1,7 @@
 //! Blocking, read-only access to PostgreSQL, MySQL and SQLite.
 //!
 //! Queries use `?` for parameters and double quotes for identifiers. A result is buffered before
-//! its first row is returned. A slow import therefore holds no lock in the old server's database,
+//! its first row is returned. A slow import therefore holds no long lock in the old server's database,
 //! and queries can be nested.
 
 mod archive;
@@ -14,6 +14,7 @@ mod mysql;
 mod postgres;
 mod row;
 mod schema;
+mod snapshot;
 mod spool;
 mod sqlite;
 #[cfg(test)]
@@ -34,9 +35,10 @@ use error::SqlError;
 pub use row::Row;
 use schema::Relation;
 use spool::Spool;
+pub use sqlite::is_sqlite;
 pub use unread::TableUse;
 
-use crate::{FileWatch, Location, SourceError, SourceOptions};
+use crate::{Location, SourceError, SourceOptions};
 
 /// The limit for the rows that a reader holds in memory together.
 const MAX_GROUP_MIB: usize = 256;
@@ -62,9 +64,29 @@ pub struct Database {
 impl Database {
     /// Returns `None` if `source` is neither a URL nor an SQLite file.
     pub fn open(source: &str, options: &SourceOptions) -> Result<Option<Database>, SourceError> {
-        let Some((endpoint, location)) = locate(source, &options.watch)? else {
+        let path = Path::new(source);
+        // The error for a missing file would quote the password of a malformed URL.
+        if source.contains("://") || (url::has_password(source) && !path.exists()) {
+            let invalid = |error| SourceError::at(Location::new("source database"), error);
+            let checked = url::check(source).map_err(invalid)?;
+            let endpoint = Endpoint::from_url(source, checked.feature).map_err(invalid)?;
+            return Database::connect(endpoint, Location::new(checked.address), options).map(Some);
+        }
+        if !is_sqlite(path).map_err(|error| SourceError::file(path, error))? {
             return Ok(None);
-        };
+        }
+        // The copy is unlinked once it is open, so that an interrupted pass leaves no file behind.
+        let (file, _copy) = sqlite::options(path, options)
+            .map_err(|error| SourceError::at(Location::file(path), error))?;
+        let endpoint = Endpoint::Sqlite(Box::new(file));
+        Database::connect(endpoint, Location::file(path), options).map(Some)
+    }
+
+    fn connect(
+        endpoint: Endpoint,
+        location: Location,
+        options: &SourceOptions,
+    ) -> Result<Database, SourceError> {
         let runtime = Builder::new_current_thread().enable_all().build();
         let mut database = Database {
             runtime: runtime.map_err(|error| SourceError::at(location.clone(), error))?,
@@ -76,7 +98,7 @@ impl Database {
         };
         let loaded = database.load_schema();
         loaded.map_err(|error| SourceError::at(database.location(), error))?;
-        Ok(Some(database))
+        Ok(database)
     }
 
     /// Returns the file's path, or the URL without credentials.
@@ -171,7 +193,9 @@ impl Database {
         let spool = match self.fetch(sql, parameters) {
             // Servers and proxies close connections that were idle while another source was read.
             // Some send an error first, as does a standby that cancels a query.
-            Err(SqlError::Query(_)) => self.fetch(sql, parameters),
+            Err(SqlError::Query(_)) if !matches!(self.endpoint, Endpoint::Sqlite(_)) => {
+                self.fetch(sql, parameters)
+            }
             fetched => fetched,
         };
         let rows = spool.and_then(|spool| Ok(spool.into_rows(table.to_owned())?));
@@ -213,22 +237,6 @@ impl From<&String> for Parameter {
     fn from(text: &String) -> Parameter {
         Parameter::Text(text.clone())
     }
-}
-
-fn locate(source: &str, watch: &FileWatch) -> Result<Option<(Endpoint, Location)>, SourceError> {
-    let path = Path::new(source);
-    // The error for a missing file would quote the password of a malformed URL.
-    if source.contains("://") || (url::has_password(source) && !path.exists()) {
-        let invalid = |error| SourceError::at(Location::new("source database"), error);
-        let checked = url::check(source).map_err(invalid)?;
-        let endpoint = Endpoint::from_url(source, checked.feature);
-        return Ok(Some((
-            endpoint.map_err(invalid)?,
-            Location::new(checked.address),
-        )));
-    }
-    let options = sqlite::options(path, watch).map_err(|error| SourceError::file(path, error))?;
-    Ok(options.map(|options| (Endpoint::Sqlite(Box::new(options)), Location::file(path))))
 }
 
 fn quote(name: &str) -> String {

@@ -1,5 +1,7 @@
 //! Tests with SQLite. Those with PostgreSQL and MariaDB are in tests/interop/migration.
 
+use std::time::Duration;
+
 use sqlx::sqlite::SqliteConnectOptions;
 use sqlx::{ConnectOptions, Connection as _, Executor};
 use tempfile::TempDir;
@@ -7,7 +9,7 @@ use xmpp_core::{Element, ns};
 
 use super::*;
 use crate::record::ArchivedMessage;
-use crate::{ArchivePosition, ArchiveRead, RowError};
+use crate::{ArchivePosition, ArchiveRead, FileWatch, RowError};
 
 /// Seven messages share each time, so a page ends between two of them.
 const ARCHIVE: &str = "CREATE TABLE log AS WITH RECURSIVE n (id) AS \
@@ -26,12 +28,18 @@ fn execute(directory: &TempDir, sql: &'static str) {
 fn open(sql: &'static str) -> (TempDir, Database) {
     let directory = TempDir::new().unwrap();
     execute(&directory, sql);
+    let database = reopen(&directory, FileWatch::new(true));
+    (directory, database)
+}
+
+fn reopen(directory: &TempDir, watch: FileWatch) -> Database {
     let options = SourceOptions {
+        watch,
         temporary_directory: directory.path().into(),
         ..SourceOptions::default()
     };
     let database = Database::open(directory.path().join("old").to_str().unwrap(), &options);
-    (directory, database.unwrap().unwrap())
+    database.unwrap().unwrap()
 }
 
 /// Returns `None` if the archive has changed.
@@ -88,6 +96,31 @@ fn old_server_can_write_while_rows_are_visited() {
         Err(SourceError::Stopped)
     });
     assert!(matches!(outcome, Err(SourceError::Stopped)));
+}
+
+#[test]
+fn live_file_is_read_from_an_unlinked_copy() {
+    let (directory, _) = open(ARCHIVE);
+    let database = reopen(&directory, FileWatch::new(false));
+    execute(&directory, "DELETE FROM log");
+    assert_eq!(database.count("log").unwrap(), 1200);
+    assert_eq!(directory.path().read_dir().unwrap().count(), 1);
+}
+
+#[tokio::test]
+async fn file_with_uncommitted_pages_is_not_copied() {
+    let directory = TempDir::new().unwrap();
+    let path = directory.path().join("old");
+    let copy = || snapshot::create(&path, directory.path(), Duration::ZERO);
+    let options = SqliteConnectOptions::new().filename(&path);
+    let mut writer = options.create_if_missing(true).connect().await.unwrap();
+    let spill = "PRAGMA journal_mode = PERSIST; PRAGMA cache_size = 1; CREATE TABLE t (data); \
+        BEGIN; INSERT INTO t VALUES (zeroblob(500000))";
+    writer.execute(spill).await.unwrap();
+    assert!(matches!(copy(), Err(SqlError::Busy)));
+    writer.execute("COMMIT").await.unwrap();
+    let copied = std::fs::read(copy().unwrap()).unwrap();
+    assert!(copied == std::fs::read(&path).unwrap());
 }
 
 #[test]

@@ -8,15 +8,19 @@ use super::error::SqlError;
 
 /// The TLS settings that a driver reads from a URL, in addition to the common ones.
 struct TlsSyntax {
+    /// The parameters that an error recommends.
+    usual_parameters: &'static str,
     modes: &'static str,
     ca_parameters: &'static [&'static str],
 }
 
 const POSTGRES: TlsSyntax = TlsSyntax {
+    usual_parameters: "sslmode, sslrootcert, sslcert and sslkey",
     modes: "disable, allow, prefer, require, verify-ca, verify-full",
     ca_parameters: &["sslrootcert", "ssl-root-cert"],
 };
 const MYSQL: TlsSyntax = TlsSyntax {
+    usual_parameters: "ssl-mode, ssl-ca, ssl-cert and ssl-key",
     modes: "disabled, preferred, required, verify_ca, verify_identity",
     ca_parameters: &["sslca"],
 };
@@ -72,7 +76,7 @@ impl TlsSyntax {
             File::open(value).map_err(|cause| SqlError::TlsFile { parameter, cause })?;
         } else if lower_case.contains("ssl") || lower_case.contains("tls") {
             // The drivers ignore it, and would send the password to an unverified server.
-            return Err(SqlError::TlsParameter);
+            return Err(SqlError::TlsParameter(self.usual_parameters));
         }
         Ok(())
     }
@@ -100,7 +104,7 @@ mod tests {
         ));
         assert!(matches!(error("ssl-ca="), Some(SqlError::TlsFile { .. })));
         for query in ["ssl_mode=required", "useSSL=true", "sslrootcert=ca.pem"] {
-            assert!(matches!(error(query), Some(SqlError::TlsParameter)));
+            assert!(matches!(error(query), Some(SqlError::TlsParameter(_))));
         }
     }
 }

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, HashMap};
 use std::path::{Path, PathBuf};
 
 use super::{Host, Store, Stores, database, directory};
-use crate::sql::{Database, TableUse};
+use crate::sql::{Database, TableUse, is_sqlite};
 use crate::{Location, Loss, RecordSink, SourceError, SourceOptions};
 
 const DEFAULT_DATABASE: &str = "prosody.sqlite";
@@ -150,7 +150,7 @@ impl Installation {
             if path.ends_with(DEFAULT_DATABASE) && self.databases.is_empty() {
                 self.add(&path.to_string_lossy(), options)?;
             } else {
-                self.losses.extend(unread_file(&path, options));
+                self.losses.extend(unread_file(&path));
             }
         }
         Ok(())
@@ -201,8 +201,11 @@ impl Installation {
 }
 
 /// Returns the loss for an entry of the data directory that may have data, but is not a source.
-fn unread_file(path: &Path, options: &SourceOptions) -> Option<Loss> {
+fn unread_file(path: &Path) -> Option<Loss> {
     let name = path.file_name()?.to_string_lossy();
+    if matches!(&*name, "certs" | "custom_plugins") {
+        return None;
+    }
     let (subject, reason) = if path.is_symlink() && !path.exists() {
         (
             "unknown files",
@@ -213,9 +216,7 @@ fn unread_file(path: &Path, options: &SourceOptions) -> Option<Loss> {
             "XEP-0227 files",
             "the file was not read; convert it with prosody-migrator if Prosody uses it",
         )
-    } else if path.is_file()
-        && !matches!(Database::open(&path.to_string_lossy(), options), Ok(None))
-    {
+    } else if is_sqlite(path).unwrap_or(true) {
         // It may be a backup.
         (
             "databases",
