@@ -6,10 +6,11 @@ use std::collections::{BTreeMap, HashMap};
 use meerkat_storage::StoreError;
 use meerkat_storage::import::ImportedItem;
 use meerkat_storage::pubsub::{
-    ChangedNode, Entity, NodeChange, NodeCounters, PubsubItem, PubsubUsage, Relation,
+    ChangedNode, Entity, NodeChange, NodeCounters, PubsubUsage, Relation,
 };
 
 use crate::sql::executor::SqlTransaction;
+use crate::sql::pubsub::{entity_row, item_row};
 use crate::sql::value::SqlValue::{self, Blob, Null, Number};
 use crate::sql::value::{InvalidRow, SqlRow, text};
 
@@ -104,28 +105,6 @@ fn node_row((change, node): (&NodeChange, &ChangedNode)) -> [SqlValue; 12] {
         Number(config.sends_last.into()),
         Number(config.expires.into()),
         text(config.json),
-    ]
-}
-
-fn item_row(node: u64, item: PubsubItem) -> [SqlValue; 7] {
-    [
-        Number(node),
-        text(item.id),
-        Number(item.sequence),
-        Number(item.published),
-        text(item.publisher),
-        Number(item.bytes),
-        Blob(item.payload),
-    ]
-}
-
-fn entity_row(node: u64, entity: &Entity) -> [SqlValue; 5] {
-    [
-        Number(node),
-        Number(entity.relation as u64),
-        text(&entity.jid),
-        text(entity.jid.bare_str()),
-        text(entity.state.as_deref().unwrap_or_default()),
     ]
 }
 

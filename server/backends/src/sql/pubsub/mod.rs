@@ -4,7 +4,7 @@ mod read;
 mod write;
 
 use super::tables::{Ownership, Table, Transfer, Type};
-pub use write::apply;
+pub use write::{apply, entity_row, item_row};
 
 /// The tables of PubSub.
 pub const TABLES: &[Table] = &[

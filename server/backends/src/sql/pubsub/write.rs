@@ -6,7 +6,7 @@ use meerkat_storage::pubsub::*;
 
 use super::read::{COUNTERS, counters};
 use crate::sql::executor::SqlTransaction;
-use crate::sql::value::SqlValue::{Blob, Number};
+use crate::sql::value::SqlValue::{self, Blob, Number};
 use crate::sql::value::{SqlRow, list, text};
 
 const CREATE: &str = "INSERT INTO pubsub_node (service, name, account) VALUES ($1, $2, nullif($3, 0)) ON CONFLICT DO NOTHING RETURNING number";
@@ -226,45 +226,18 @@ async fn execute<T: SqlTransaction>(
         )
         .await?;
     }
-    for Entity {
-        relation,
-        jid,
-        state,
-    } in &change.entities
-    {
-        let statement = if state.is_some() {
+    for entity in &change.entities {
+        let statement = if entity.state.is_some() {
             PUT_ENTITY
         } else {
             &format!("DELETE FROM {ENTITY}")
         };
-        let state = text(state.as_deref().unwrap_or_default());
-        sql.rows(
-            statement,
-            &[
-                Number(at.number),
-                Number(*relation as u64),
-                text(jid),
-                text(jid.bare_str()),
-                state,
-            ],
-        )
-        .await?;
+        sql.rows(statement, &entity_row(at.number, entity)).await?;
     }
-    let values = |item: PubsubItem| {
-        vec![
-            Number(at.number),
-            text(item.id),
-            Number(item.sequence),
-            Number(item.published),
-            text(item.publisher),
-            Number(item.bytes),
-            Blob(item.payload),
-        ]
-    };
     let mut items: Vec<PubsubItem> = change.numbered(*now).collect();
     let last = items.pop();
     for item in items {
-        sql.rows(PUT_ITEM, &values(item)).await?;
+        sql.rows(PUT_ITEM, &item_row(at.number, item)).await?;
     }
     let gone: Vec<&String> = change.retract.iter().chain(&*evicted).collect();
     let delete = format!(
@@ -274,7 +247,7 @@ async fn execute<T: SqlTransaction>(
     let mut statements = vec![COUNT];
     statements.extend((!gone.is_empty()).then_some(&*delete));
     statements.extend(last.is_some().then_some(PUT_ITEM));
-    let mut values = values(last.unwrap_or_default());
+    let mut values = Vec::from(item_row(at.number, last.unwrap_or_default()));
     values.extend(
         [
             at.version,
@@ -290,4 +263,28 @@ async fn execute<T: SqlTransaction>(
     sql.rows(&(T::DIALECT.together)(&statements), &values)
         .await
         .map(drop)
+}
+
+/// Returns the values of a row of `pubsub_item`.
+pub fn item_row(node: u64, item: PubsubItem) -> [SqlValue; 7] {
+    [
+        Number(node),
+        text(item.id),
+        Number(item.sequence),
+        Number(item.published),
+        text(item.publisher),
+        Number(item.bytes),
+        Blob(item.payload),
+    ]
+}
+
+/// Returns the values of a row of `pubsub_entity`.
+pub fn entity_row(node: u64, entity: &Entity) -> [SqlValue; 5] {
+    [
+        Number(node),
+        Number(entity.relation as u64),
+        text(&entity.jid),
+        text(entity.jid.bare_str()),
+        text(entity.state.as_deref().unwrap_or_default()),
+    ]
 }
