@@ -282,4 +282,13 @@ pub trait Cluster: Send + Sync {
     /// Queues a peer message for `node`. Returns the message as the error if the link's queue is
     /// full or the node is unknown.
     fn send(&self, node: NodeId, message: EncodedMessage) -> Result<(), EncodedMessage>;
+
+    /// Like [`Cluster::send`], but leaves no message queued for a node that is down. When the node
+    /// is back, that message would overtake the earlier ones, which its link has returned.
+    fn send_if_up(&self, node: NodeId, message: EncodedMessage) -> Result<(), EncodedMessage> {
+        if !self.nodes().contains(&node) {
+            return Err(message);
+        }
+        self.send(node, message)
+    }
 }

@@ -535,6 +535,11 @@ impl Cluster for Member {
     fn send(&self, node: NodeId, message: EncodedMessage) -> Result<(), EncodedMessage> {
         self.inner.sender.send(node, message)
     }
+
+    fn send_if_up(&self, node: NodeId, message: EncodedMessage) -> Result<(), EncodedMessage> {
+        let is_up = || self.nodes().contains(&node);
+        crate::messages::send_if_up(&*self.inner.sender, node, message, is_up)
+    }
 }
 
 impl Inner {

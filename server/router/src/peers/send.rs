@@ -85,11 +85,10 @@ impl Peers<'_> {
             self.router.cluster.this_node().1.0,
         );
         nodes.retain(|node| {
+            // The node may have failed since the table lookup.
+            let message = EncodedMessage(bytes.clone());
             self.state().retry_queue.has_items_for(*node)
-                || self.router.cluster.send(*node, EncodedMessage(bytes.clone())).is_err()
-                // The node failed after the table lookup, and its link returned its undelivered
-                // messages before this one was added.
-                || !self.router.cluster.nodes().contains(node)
+                || self.router.cluster.send_if_up(*node, message).is_err()
         });
         if let (Some(_), Some(recipient)) = (delivered.saved, delivered.recipient.account) {
             nodes
