@@ -14,3 +14,5 @@ mod membership;
 pub mod node;
 mod paths;
 mod setup;
+
+pub use admin::embedded::Operator;

@@ -12,6 +12,7 @@ mod caller;
 pub mod catalog;
 pub mod commands;
 mod dispatch;
+pub mod embedded;
 pub mod http;
 mod invocation;
 pub mod password;

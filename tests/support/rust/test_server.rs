@@ -2,10 +2,11 @@
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
+use cluster::transport::MemoryNetwork;
 use meerkat_backends::sqlite::Options;
 use meerkat_base::time::Clock;
 use meerkat_config::{Config, TlsMode};
@@ -13,6 +14,8 @@ use meerkat_net::socket::memory::pair;
 use meerkat_storage::memory::MemoryStore;
 use meerkat_storage::{RosterItem, Store, Subscription, Write, WriteResult};
 use meerkat_telemetry::metrics::Metrics;
+use serde_json::Value;
+use server::Operator;
 use server::node::{ClusterParts, Node};
 use sqlx::sqlite::SqliteConnectOptions;
 use sqlx::{ConnectOptions, Connection as _};
@@ -53,6 +56,8 @@ pub struct TestServer {
     connections: AtomicUsize,
     /// The cluster, if there are several nodes. It must live as long as they do.
     cluster: Option<TestCluster>,
+    /// One for each node. They are created at the first command, because they add ad-hoc commands.
+    operators: OnceLock<Vec<Operator>>,
 }
 
 impl TestServer {
@@ -80,6 +85,7 @@ impl TestServer {
             folder,
             connections,
             cluster: None,
+            operators: OnceLock::new(),
         };
         server.start(nodes).await?;
         Ok(server)
@@ -90,6 +96,7 @@ impl TestServer {
         self.store.heal();
         let nodes = self.nodes.len();
         self.nodes.clear();
+        self.operators.take();
         self.start(nodes).await
     }
 
@@ -161,6 +168,19 @@ impl TestServer {
     /// Returns the first node, for callers that need only one.
     pub fn node(&self) -> &Arc<Node> {
         &self.nodes[0]
+    }
+
+    /// Runs a command of the HTTP API, such as `account/banUser`, on a node. The error is the JSON
+    /// of the refusal.
+    pub async fn command(&self, node: usize, name: &str, arguments: Value) -> Result<Value, Value> {
+        let create = || self.nodes.iter().cloned().map(Operator::new).collect();
+        Box::pin(self.operators.get_or_init(create)[node].run(name, arguments)).await
+    }
+
+    /// Returns the network between the nodes, or `None` for a single node. The node with the index
+    /// 0 has the ID 1.
+    pub fn network(&self) -> Option<&MemoryNetwork> {
+        self.cluster.as_ref().map(|cluster| &cluster.network)
     }
 
     /// Returns the metrics, summed over all nodes.

@@ -42,6 +42,11 @@ pub fn init(general: &General) -> Logging {
 }
 
 impl Logging {
+    /// Returns a handle that controls no subscriber, for a server within another program.
+    pub fn detached(general: &General) -> Logging {
+        build(general, io::sink, false).1
+    }
+
     /// Returns the current log level.
     pub fn level(&self) -> LogLevel {
         self.levels.lock().level

@@ -8,7 +8,6 @@ use meerkat_config::TlsMode;
 
 use super::run::{Done, Run, unexpected};
 use crate::actor::{Managed, SM, is_presence};
-use crate::test_server::PASSWORD;
 use crate::xml::{self, Node, Received, STREAM};
 
 const SASL: &str = "urn:ietf:params:xml:ns:xmpp-sasl";
@@ -55,7 +54,8 @@ impl Run {
         self.role(name)?.connection = None;
         self.open_stream(name, None).await?;
         self.element(name, "features", STREAM).await?;
-        let plain = BASE64.encode(format!("\0{local}\0{PASSWORD}"));
+        let password = &self.role(name)?.password;
+        let plain = BASE64.encode(format!("\0{local}\0{password}"));
         let auth = format!("<auth xmlns='{SASL}' mechanism='PLAIN'>{plain}</auth>");
         self.send_text(name, &auth).await?;
         self.element(name, "success", SASL).await?;

@@ -8,6 +8,7 @@
 mod expect;
 mod login;
 mod new_threads;
+mod operator;
 mod parse;
 mod pattern;
 mod placeholders;
@@ -23,7 +24,7 @@ use parking_lot::Mutex;
 
 use new_threads::NewThreads;
 pub use parse::parse;
-pub use step::{Act, Block, Mode, OnServer, OnStore, SendOptions, Step};
+pub use step::{Act, Block, ByOperator, Mode, OnServer, OnStore, SendOptions, Step};
 
 use crate::test_server::StoreKind;
 

@@ -100,7 +100,7 @@ fn names(step: &Step) -> Vec<&String> {
     match step {
         Step::Act { actors, .. } | Step::Friends(actors) => actors.iter().collect(),
         Step::Know { owner, contact, .. } => vec![owner, contact],
-        Step::Time(_) | Step::Store(_) | Step::Server(_) => Vec::new(),
+        Step::Time(_) | Step::Store(_) | Step::Server(_) | Step::Operator(_) => Vec::new(),
     }
 }
 
@@ -117,7 +117,7 @@ fn can_fail(step: &Step) -> bool {
                 | Act::ConnectionEnds
                 | Act::BeDisconnected
         ),
-        Step::Store(OnStore::Holds(_)) => true,
+        Step::Store(OnStore::Holds(_)) | Step::Operator(_) => true,
         _ => false,
     }
 }

@@ -13,7 +13,7 @@ use super::placeholders::{Known, fill, unescape};
 use super::step::{Act, Block, OnServer, OnStore, SendOptions, Step};
 use super::{Failure, Line, Part, Scenario};
 use crate::actor::{Connection, Managed};
-use crate::test_server::{StoreKind, TestServer};
+use crate::test_server::{PASSWORD, StoreKind, TestServer};
 use crate::xml::{self, Received};
 
 /// Number of transcript lines shown in a failure.
@@ -22,6 +22,7 @@ const SHOWN_LINES: usize = 40;
 /// An actor's identity and current state.
 pub(super) struct Role {
     pub(super) part: Part,
+    pub(super) password: String,
     pub(super) connection: Option<Connection>,
     pub(super) managed: Option<Managed>,
     pub(super) ignores_presence: bool,
@@ -33,6 +34,8 @@ pub(super) struct Run {
     pub(super) roles: BTreeMap<String, Role>,
     pub(super) known: Known,
     pub(super) transcript: Vec<String>,
+    /// The reply to the operator's last command.
+    pub(super) reply: serde_json::Value,
     started: Instant,
 }
 
@@ -99,6 +102,7 @@ impl Run {
             }
             let role = Role {
                 part: part.clone(),
+                password: PASSWORD.to_owned(),
                 connection: None,
                 managed: None,
                 ignores_presence: false,
@@ -112,6 +116,7 @@ impl Run {
             roles,
             known: Known::new(),
             transcript: Vec::new(),
+            reply: serde_json::Value::Null,
             started,
         })
     }
@@ -144,6 +149,7 @@ impl Run {
             Step::Time(time) => sleep(*time).await,
             Step::Store(action) => self.on_store(action).await?,
             Step::Server(action) => self.on_server(action).await?,
+            Step::Operator(action) => self.by_operator(action).await?,
         }
         sleep(self.server.step()).await;
         Ok(())
@@ -202,6 +208,10 @@ impl Run {
                 self.send(name, block, *options).await
             }
             Act::Authenticate => self.authenticate(name).await,
+            Act::UsePassword(password) => {
+                self.role(name)?.password.clone_from(password);
+                Ok(())
+            }
             Act::Connect => self.log_in(name).await,
             Act::BeOnline { priority } => self.go_online(name, *priority).await,
             Act::EnableManagement { resume } => self.enable_management(name, *resume).await,

@@ -31,6 +31,7 @@ pub enum Step {
     Time(Duration),
     Store(OnStore),
     Server(OnServer),
+    Operator(ByOperator),
 }
 
 #[derive(Debug)]
@@ -49,6 +50,8 @@ pub enum Act {
     },
     /// Opens a stream, authenticates with PLAIN, restarts the stream and reads its features.
     Authenticate,
+    /// Sets the password for later logins.
+    UsePassword(String),
     /// Authenticates and binds a resource, without sending presence.
     Connect,
     /// Connects and sends presence. The resulting presence stanzas are discarded.
@@ -143,6 +146,18 @@ pub enum OnServer {
     Counts(Block),
 }
 
+#[derive(Debug)]
+pub enum ByOperator {
+    /// Runs a command of the HTTP API, with arguments in JSON.
+    Run {
+        command: String,
+        arguments: Option<Block>,
+        succeeds: bool,
+    },
+    /// Expects the last reply to contain this JSON.
+    Get(Block),
+}
+
 /// Parses a line. The error is a message for the scenario's author.
 pub fn step(line: &str, block: Option<Block>) -> Result<Step, String> {
     let line = line.trim_end_matches(':').trim_end();
@@ -160,7 +175,8 @@ pub fn step(line: &str, block: Option<Block>) -> Result<Step, String> {
         ("the", rest) => match rest.split_once(' ') {
             Some(("store", rest)) => Step::Store(on_store(rest)?),
             Some(("server", rest)) => Step::Server(on_server(rest, &mut block)?),
-            _ => return Err("write `the store ..` or `the server ..`".into()),
+            Some(("operator", rest)) => Step::Operator(by_operator(rest, &mut block)?),
+            _ => return Err("write `the store ..`, `the server ..` or `the operator ..`".into()),
         },
         _ => people(line, &mut block)?,
     };
@@ -229,6 +245,9 @@ fn act(phrase: &str, block: &mut Option<Block>) -> Result<Act, String> {
         }
         ("opens", _) if rest.starts_with("a connection") => open_connection(rest),
         ("authenticates", "") => Ok(Act::Authenticate),
+        ("uses", _) if rest.starts_with("the password ") => {
+            Ok(Act::UsePassword(rest["the password ".len()..].to_owned()))
+        }
         ("connects", "") => Ok(Act::Connect),
         ("is", "online") => Ok(Act::BeOnline { priority: None }),
         ("is", _) if rest.starts_with("online with priority ") => {
@@ -274,6 +293,7 @@ fn singular(verb: &str) -> &str {
     const PLURALS: &[(&str, &str)] = &[
         ("open", "opens"),
         ("authenticate", "authenticates"),
+        ("use", "uses"),
         ("connect", "connects"),
         ("are", "is"),
         ("enable", "enables"),
@@ -430,6 +450,20 @@ fn on_server(phrase: &str, block: &mut Option<Block>) -> Result<OnServer, String
         "counts" => Ok(OnServer::Counts(taken(block)?)),
         _ => Err(format!("unknown server action `{phrase}`")),
     }
+}
+
+fn by_operator(phrase: &str, block: &mut Option<Block>) -> Result<ByOperator, String> {
+    let (command, succeeds) = match phrase.rsplit_once(' ') {
+        Some(("runs", command)) => (command, true),
+        Some(("fails to run", command)) => (command, false),
+        None if phrase == "gets" => return Ok(ByOperator::Get(taken(block)?)),
+        _ => return Err(format!("unknown operator action `{phrase}`")),
+    };
+    Ok(ByOperator::Run {
+        command: command.to_owned(),
+        arguments: block.take(),
+        succeeds,
+    })
 }
 
 /// Parses a duration such as `300ms`, `30s`, `10min` or `2h`.
