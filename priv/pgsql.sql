@@ -1226,5 +1226,8 @@ CREATE TABLE former_id (
 
 CREATE INDEX former_id_by_hash ON former_id (owner, hash, id);
 
-INSERT INTO meerkat_schema (one, version, prepared, changed) VALUES (true, 18, 18, now());
+-- No changes. Finishing this migration permits the items that earlier releases would not honor
+-- (`ACCESS_RECORDS_SCHEMA` in server/storage/src/schema.rs).
+
+INSERT INTO meerkat_schema (one, version, prepared, changed) VALUES (true, 19, 19, now());
 COMMIT;

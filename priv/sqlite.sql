@@ -314,7 +314,9 @@ CREATE TABLE former_id (
 ) STRICT;
 
 CREATE INDEX former_id_by_hash ON former_id (owner, hash, id);
+-- No changes. Finishing this migration permits the items that earlier releases would not honor
+-- (`ACCESS_RECORDS_SCHEMA` in server/storage/src/schema.rs).
 
-UPDATE meerkat_schema SET prepared = 18, knows = 18;
-PRAGMA application_id = 1298875458; PRAGMA user_version = 18;
+UPDATE meerkat_schema SET prepared = 19, knows = 19;
+PRAGMA application_id = 1298875458; PRAGMA user_version = 19;
 COMMIT;

@@ -12,6 +12,12 @@ use serde::{Deserialize, Serialize};
 
 use crate::StoreFut;
 
+/// From this schema version on, every node enforces privacy lists, and reads avatars and bookmarks
+/// from PEP.
+pub const PEP_AND_PRIVACY_SCHEMA: u32 = 18;
+/// From this schema version on, every node honors the items that record the end of a right.
+pub const ACCESS_RECORDS_SCHEMA: u32 = 19;
+
 /// The migration status of a database, as seen by this binary. For a binary whose newest migration
 /// is 10:
 ///

@@ -5,9 +5,9 @@ use tokio::time::Instant;
 use super::MemoryStore;
 use crate::*;
 
-/// The schema versions after and before the only simulated migration.
-const NEWEST: u32 = 2;
-const EARLIER: u32 = 1;
+/// The schema versions after and before the simulated upgrade. Features wait for a version.
+const NEWEST: u32 = crate::schema::ACCESS_RECORDS_SCHEMA;
+const EARLIER: u32 = 9;
 
 impl MemoryStore {
     /// Simulates a database of an earlier release whose migration is prepared but not finished.

@@ -14,6 +14,7 @@ mod tests;
 
 use std::collections::BTreeMap;
 
+use meerkat_storage::schema::PEP_AND_PRIVACY_SCHEMA;
 use meerkat_storage::{AccountNumber, StoreError, Write};
 use serde::{Deserialize, Serialize};
 use xmpp_core::{Element, ErrorType, StanzaError, ns};
@@ -124,7 +125,7 @@ impl Request {
         let store = self.router.store();
         let value = match rest {
             Some(rest)
-                if *whole == rest || store.schema().await.map_err(store_error)?.is_finished() =>
+                if *whole == rest || store.schema().await.map_err(store_error)?.version >= PEP_AND_PRIVACY_SCHEMA =>
             {
                 rest.to_xml()
             }

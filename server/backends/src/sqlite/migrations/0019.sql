@@ -1,0 +1,2 @@
+-- No changes. Finishing this migration permits the items that earlier releases would not honor
+-- (`ACCESS_RECORDS_SCHEMA` in server/storage/src/schema.rs).
