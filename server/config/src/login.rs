@@ -62,8 +62,8 @@ settings! {
         now reauthenticate_days: Limit = Limit::AtMost(7), in 1..=3_650;
         /// The secret from which tokens are derived, together with data in the database, so that a
         /// stolen database dump does not allow logins. It must be the same on all nodes. Changing
-        /// it invalidates all tokens. Default: the cluster cookie, or else the file `fast.key` in
-        /// the data directory.
+        /// it invalidates all tokens. Default: the cluster cookie unless it is well-known, or else
+        /// the file `fast.key` in the data directory.
         restart key: Option<Secret> = None, like "\"a long random text\"";
     }
 }

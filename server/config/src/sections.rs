@@ -248,6 +248,9 @@ settings! {
         /// checked again, or "none". A disabled or deleted account loses its sessions and push
         /// registrations.
         restart recheck_seconds: Limit = Limit::AtMost(3_600), in 1..=604_800;
+        /// A password change ends the account's other sessions, their push registrations, and its
+        /// invitations and upload slots. If false, it ends only tokens and unfinished logins.
+        restart password_change_ends_access: bool = true;
         /// The number of PBKDF2 iterations for SCRAM credentials. A change applies only to
         /// passwords that are set afterwards.
         now scram_iterations: u32 = 10_000, in 4_096..=10_000_000;

@@ -45,7 +45,9 @@ fn json(block: &Block) -> Result<Value, String> {
 fn fill_strings(value: Value, known: &Known) -> Value {
     match value {
         Value::String(text) => {
-            let name = text.strip_prefix('{').and_then(|rest| rest.strip_suffix('}'));
+            let name = text
+                .strip_prefix('{')
+                .and_then(|rest| rest.strip_suffix('}'));
             let remembered = name.and_then(|name| known.get(name)).cloned();
             Value::String(remembered.unwrap_or(text))
         }

@@ -89,7 +89,9 @@ async fn store(
         }
         // Nodes of an older release would not enforce the lists, and would leave them out of the
         // shared cache.
-        if expected.is_none() && router.store().schema().await.map_err(failed)?.version < PEP_AND_PRIVACY_SCHEMA {
+        if expected.is_none()
+            && router.store().schema().await.map_err(failed)?.version < PEP_AND_PRIVACY_SCHEMA
+        {
             return Err(retry_later_error().with_text(
                 "privacy lists are unavailable until the server's upgrade is finished",
             ));

@@ -125,7 +125,9 @@ impl Request {
         let store = self.router.store();
         let value = match rest {
             Some(rest)
-                if *whole == rest || store.schema().await.map_err(store_error)?.version >= PEP_AND_PRIVACY_SCHEMA =>
+                if *whole == rest
+                    || store.schema().await.map_err(store_error)?.version
+                        >= PEP_AND_PRIVACY_SCHEMA =>
             {
                 rest.to_xml()
             }
