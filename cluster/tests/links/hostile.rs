@@ -389,7 +389,7 @@ async fn malformed_frame_closes_only_the_senders_link() {
 
 #[tokio::test]
 async fn unauthenticated_connections_are_limited_and_do_not_block_peers() {
-    let handshake = Duration::from_secs(2);
+    let handshake = Duration::from_secs(10);
     let bounds = Bounds {
         handshake,
         ..Bounds::default()

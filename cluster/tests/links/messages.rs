@@ -1,14 +1,13 @@
 //! Peer messages are delivered once and in order through bounded queues, or returned to the sender.
 
 use std::sync::atomic::Ordering;
-use std::time::Duration;
 
 use cluster::links::{Links, ResendBounds};
 use cluster::transport::Transport;
 use cluster::wire::READS;
 use cluster::{EncodedMessage, MessageSender, NodeAddress, NodeId};
 
-use crate::mesh::{FaultProxy, node, pair, parts, text, until};
+use crate::mesh::{FaultProxy, TIMEOUT, node, pair, parts, text, until};
 
 /// Returns the number of queued or unacknowledged messages for the only peer.
 fn queued(links: &Links) -> usize {
@@ -50,11 +49,7 @@ async fn messages_arrive_in_order_and_are_confirmed() {
         (0, None, READS)
     );
     assert_eq!(two.links.status()[0].received, 2000);
-    assert!(
-        status
-            .last_contact
-            .is_some_and(|ago| ago < Duration::from_secs(10))
-    );
+    assert!(status.last_contact.is_some_and(|ago| ago < TIMEOUT));
 }
 
 #[tokio::test]

@@ -18,22 +18,16 @@ async fn responses_match_their_requests_in_any_order() {
         one.links
             .request(NodeId(2), Bytes::from_static(text.as_bytes()), TIMEOUT)
     };
-    let begin = Instant::now();
-    let (slow, fast) = tokio::join!(
-        async {
-            let answer = request("300:slow").await;
-            (answer, begin.elapsed())
-        },
-        async {
-            let answer = request("0:fast").await;
-            (answer, begin.elapsed())
-        }
-    );
+    let (slow, fast) = tokio::join!(request("300:slow"), request("0:fast"));
     assert_eq!(
-        (slow.0.unwrap(), fast.0.unwrap()),
+        (slow.unwrap(), fast.unwrap()),
         ("300:slow".into(), "0:fast".into())
     );
-    assert!(fast.1 < slow.1);
+    tokio::select! {
+        biased;
+        answer = request("90000:") => panic!("the later request did not overtake: {answer:?}"),
+        answer = request("0:later") => assert_eq!(answer.unwrap(), "0:later"),
+    }
     assert_eq!(
         two.links
             .request(NodeId(1), Bytes::from_static(b"back"), TIMEOUT)
@@ -52,7 +46,7 @@ async fn request_timeout_does_not_close_the_link() {
     };
     request("0:", TIMEOUT).await.unwrap();
     assert_eq!(
-        request("9000:", Duration::from_millis(50)).await,
+        request("90000:", Duration::from_millis(50)).await,
         Err(TransportError::TimedOut)
     );
     assert_eq!(request("0:still", TIMEOUT).await.unwrap(), "0:still");

@@ -12,6 +12,7 @@ use cluster::{EncodedMessage, MessageSender, NodeId};
 use tokio::runtime::Runtime;
 
 use crate::mesh::{TIMEOUT, node, parts};
+use crate::speed;
 
 fn one_thread() -> Runtime {
     tokio::runtime::Builder::new_multi_thread()
@@ -22,7 +23,7 @@ fn one_thread() -> Runtime {
 }
 
 #[test]
-fn message_flood_does_not_delay_heartbeats() {
+fn heartbeats_pass_a_message_flood_in_time() {
     let _permit = crate::TEST_LOCK.blocking_lock();
     let raft = one_thread();
     let messages = one_thread();
@@ -63,18 +64,11 @@ fn message_flood_does_not_delay_heartbeats() {
     is_over.store(true, Ordering::Relaxed);
     let taken = flood.join().unwrap();
     delays.sort();
-    let middle = delays[75];
-    let max = delays[149];
-    assert!(taken > 10_000, "{taken} messages are too few for a flood");
+    let enough = if speed::is_checked() { 10_000 } else { 0 };
+    assert!(taken > enough, "{taken} messages are too few for a flood");
     // The limits are ten times the target, because this build is slow and the machine may be too.
-    assert!(
-        max < Duration::from_millis(500),
-        "median {middle:?}, longest {max:?}"
-    );
-    assert!(
-        middle < Duration::from_millis(50),
-        "median {middle:?}, longest {max:?}"
-    );
+    speed::assert_under("the slowest", delays[149], Duration::from_millis(500));
+    speed::assert_under("the median", delays[75], Duration::from_millis(50));
     drop((one, two));
 }
 

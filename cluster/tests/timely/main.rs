@@ -1,5 +1,5 @@
-//! Timing guarantees of links. These tests run one at a time and separately from other tests, which
-//! would compete for the CPU.
+//! Timing guarantees of links. These tests run one at a time, because they would compete for the
+//! CPU.
 
 mod flood;
 mod silence;
@@ -10,6 +10,8 @@ mod silence;
     reason = "shared with the links suite, which uses more of it"
 )]
 mod mesh;
+#[path = "../../../tests/support/rust/speed.rs"]
+mod speed;
 
 use tokio::sync::Mutex;
 

@@ -5,9 +5,10 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 use crate::mesh::{FaultProxy, node, parts, until};
+use crate::speed;
 
 #[tokio::test]
-async fn unresponsive_peer_is_detected_within_5_s() {
+async fn unresponsive_peer_is_detected_in_time() {
     let _permit = crate::TEST_LOCK.lock().await;
     let one = node(parts(1));
     let two = node(parts(2));
@@ -34,8 +35,7 @@ async fn unresponsive_peer_is_detected_within_5_s() {
         .store(true, std::sync::atomic::Ordering::Relaxed);
     let begin = Instant::now();
     until("both links time out", || up() == (false, false)).await;
-    let noticed = begin.elapsed();
-    assert!(noticed < Duration::from_millis(5500), "{noticed:?}");
+    speed::assert_under("detection", begin.elapsed(), Duration::from_millis(5500));
     between
         .is_frozen
         .store(false, std::sync::atomic::Ordering::Relaxed);

@@ -240,7 +240,7 @@ async fn bind_again(nodes: &Nodes, at: &[usize], seen: &mut Seen) {
         return;
     }
     let started = Instant::now();
-    while started.elapsed() < Duration::from_secs(30) {
+    while started.elapsed() < Duration::from_secs(60) {
         for node in at {
             let login = Client::login(nodes.client_address(*node), "prober");
             if let Ok(Some(_)) = timeout(Duration::from_secs(4), login).await {

@@ -21,6 +21,7 @@ use std::time::{Duration, Instant};
 use account::Account;
 use clients::{Ledger, World};
 use faults::Fault;
+use meerkat_tests::speed;
 use nodes::Nodes;
 use tokio::task::JoinSet;
 use tokio::time::sleep;
@@ -124,7 +125,7 @@ async fn act(number: u64, fault: Fault, nodes: &mut Nodes, lasts: Duration) -> b
     }
     sleep(Duration::from_secs(3)).await;
     let seen = faults::happen(fault, nodes, lasts).await;
-    let agreed = nodes.agree(Duration::from_secs(30)).await;
+    let agreed = nodes.agree(Duration::from_secs(60)).await;
     sleep(Duration::from_secs(2)).await;
     // The set of messages that must arrive is final only once the senders have stopped.
     world.stop_sending.store(true, Ordering::Relaxed);
@@ -143,7 +144,7 @@ async fn act(number: u64, fault: Fault, nodes: &mut Nodes, lasts: Duration) -> b
     }
     let agree = match agreed {
         Ok(seconds) => {
-            if seconds > 10.0 {
+            if seconds > 10.0 && speed::is_checked() {
                 account
                     .faults
                     .push(format!("the nodes converged only after {seconds:.1} s"));

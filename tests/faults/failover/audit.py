@@ -4,16 +4,14 @@ import collections
 import stanzas
 from load import NEWS, ROOMS
 from stream import Stream
-from waiting import eventually
-
-DELIVERY_SECONDS = 10
+from waiting import PATIENCE_SECONDS, eventually
 
 
 async def audit(load, node, report, boundary):
     """Reports the counts, and a failure for each loss or duplicate that the `boundary` does not excuse."""
     ledger = load.ledger
     await eventually(lambda: all(is_delivered(entry, load) or boundary.may_lose(entry) for entry in ledger.acknowledged()),
-                     DELIVERY_SECONDS)
+                     PATIENCE_SECONDS)
     stored = await read_stores(load, node)
     entries = list(ledger.entries.values())
 

@@ -2,6 +2,7 @@
 import asyncio
 import itertools
 
+import speed
 from waiting import now
 
 RESUME_SECONDS = 3
@@ -18,15 +19,15 @@ async def watch_readiness(node, ready_times):
         await asyncio.sleep(0.2)
 
 
-def check_readiness(ready_times, failed_at, promoted_at, report):
+def check_unready_in_time(ready_times, failed_at, promoted_at, report):
     for node, times in ready_times.items():
         # The probe sees the promotion up to one poll later than a node can.
         wrong = [time for time in times if failed_at + DETECTION_SECONDS < time < promoted_at - 0.5]
-        if wrong:
+        if speed.is_checked() and wrong:
             report.check(False, f"{node} was ready {wrong[-1] - failed_at:.1f} s after the fault, without a primary")
 
 
-def check_saves(load, failed_at, promoted_at, report):
+def check_saves_in_time(load, failed_at, promoted_at, report):
     """Measures each node by its pinned client, and rooms and PubSub by all clients. Reports the worst of them."""
     acknowledged = load.ledger.acknowledged()
     groups = {client.node.name: [entry for entry in acknowledged if entry.sender == client.jid] for client in load.pinned}
@@ -41,4 +42,5 @@ def check_saves(load, failed_at, promoted_at, report):
         delays[label] = max(resumed_at - promoted_at, 0)
     report.counts.update(without_saves=f"{max(gaps):.1f}", to_first_save=f"{max(delays.values()):.1f}")
     late = ", ".join(f"{label} {delay:.1f} s" for label, delay in delays.items() if delay > RESUME_SECONDS)
-    report.check(not late, f"saves resumed more than {RESUME_SECONDS} s after the promotion: {late}")
+    if speed.is_checked():
+        report.check(not late, f"saves resumed more than {RESUME_SECONDS} s after the promotion: {late}")

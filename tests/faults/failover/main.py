@@ -3,6 +3,7 @@ import argparse
 import concurrent.futures
 import itertools
 import json
+import os
 import shutil
 import subprocess
 import sys
@@ -26,7 +27,8 @@ LONG = [
 def main():
     parser = argparse.ArgumentParser(prog="tests/faults/failover/run")
     parser.add_argument("--long", action="store_true", help="run every case")
-    parser.add_argument("--jobs", type=int, default=2, metavar="N", help="cases that run at the same time (default: 2)")
+    parser.add_argument("--jobs", type=int, default=1 if "MEERKAT_SPEED" in os.environ else 2, metavar="N",
+                        help="cases that run at the same time (default: 2, or 1 with MEERKAT_SPEED)")
     parser.add_argument("--keep", type=Path, metavar="FOLDER", help="keep the logs in this directory")
     parser.add_argument("names", nargs="*", metavar="MODE|FAULT", help="run only the cases with these modes and faults")
     arguments = parser.parse_intermixed_args()

@@ -34,8 +34,8 @@ async def run_scenario(lab, fault, report):
 
     report.check(await load.progress(3), "clients made no progress after the promotion")
     await asyncio.gather(*(node.until_ready() for node in lab.nodes))
-    availability.check_readiness(ready_times, failed_at, promoted_at, report)
-    availability.check_saves(load, failed_at, reachable_at, report)
+    availability.check_unready_in_time(ready_times, failed_at, promoted_at, report)
+    availability.check_saves_in_time(load, failed_at, reachable_at, report)
     rollbacks = sum([await node.counter("meerkat_database_rollbacks_total") for node in lab.nodes])
     report.check(bool(rollbacks) == loses_history, f"meerkat_database_rollbacks_total is {rollbacks:.0f} over all nodes")
     await load.until_online()

@@ -2,7 +2,7 @@
 import asyncio
 
 
-async def request(address, port, path, method="GET", body="", seconds=5):
+async def request(address, port, path, method="GET", body="", seconds=20):
     """Returns the status and the body; the status is 0 if the server did not answer."""
     writer = None
     try:

@@ -3,6 +3,8 @@
 use std::fs;
 use std::time::{Duration, Instant};
 
+use meerkat_tests::speed;
+
 use crate::client::Client;
 use crate::process_cluster::{ProcessCluster, lines, stop, until, up};
 use crate::server::Server;
@@ -113,7 +115,7 @@ fn three_nodes_join_in_any_order_and_keep_their_ids_across_restarts() {
 
 /// Seeds that have not joined yet get no join request, because each would add a timeout.
 #[test]
-fn only_joined_seed_is_found_without_delay() {
+fn only_joined_seed_is_found_in_time() {
     let nodes = ProcessCluster::new(5);
     let seeds = [1, 2, 3, 0].map(|number| nodes.address(number)).join(",");
     let mut servers: Vec<Server> = (0..4).map(|_| Server::absent()).collect();
@@ -130,11 +132,7 @@ fn only_joined_seed_is_found_without_delay() {
     let started = Instant::now();
     nodes.run(&mut servers[0], 0, &[]);
     servers.iter().for_each(Server::started);
-    assert!(
-        started.elapsed() < Duration::from_secs(20),
-        "{:?}",
-        started.elapsed()
-    );
+    speed::assert_under("joining", started.elapsed(), Duration::from_secs(20));
 }
 
 #[test]

@@ -2,6 +2,8 @@
 
 use std::time::{Duration, Instant};
 
+use meerkat_tests::speed;
+
 use crate::client::Client;
 use crate::process_cluster::{ProcessCluster, leader, stop, until, up, voters};
 use crate::server::Server;
@@ -153,7 +155,7 @@ fn either_of_two_nodes_accepts_logins_while_the_other_is_stopped() {
 /// The leader is stopped before the cluster has detected that another node is down. It does not
 /// wait for that node, and its clients receive a stream error.
 #[test]
-fn a_leader_that_stops_after_another_node_does_not_wait_for_it() {
+fn a_leader_that_stops_after_another_node_exits_in_time() {
     let nodes = ProcessCluster::new(15);
     let mut servers = nodes.joined(3);
     servers[0].account("juliet");
@@ -166,11 +168,7 @@ fn a_leader_that_stops_after_another_node_does_not_wait_for_it() {
     servers[second].signal("-TERM");
     assert!(client.rest().contains("<system-shutdown"));
     assert_eq!(servers[second].wait(), Some(0), "{}", servers[second].log());
-    assert!(
-        started.elapsed() < Duration::from_secs(15),
-        "{:?}",
-        started.elapsed()
-    );
+    speed::assert_under("the stop", started.elapsed(), Duration::from_secs(15));
 }
 
 #[test]

@@ -10,6 +10,7 @@ use base64::Engine;
 use base64::engine::general_purpose::{STANDARD, URL_SAFE_NO_PAD};
 use meerkat_tests::http_mock::{self, Response};
 use meerkat_tests::kafka::KafkaServer;
+use meerkat_tests::speed;
 use serde_json::json;
 use tempfile::TempDir;
 
@@ -194,7 +195,7 @@ impl Provider {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn tokens_are_refreshed_and_an_endpoint_outage_does_not_block_chat() {
+async fn tokens_are_refreshed_and_an_endpoint_outage_lets_chat_through_in_time() {
     let _permit = acquire_permit().await;
     let provider = Arc::new(Provider::new());
     let folder = TempDir::new().expect("a temporary directory");
@@ -226,10 +227,7 @@ async fn tokens_are_refreshed_and_an_endpoint_outage_does_not_block_chat() {
             "<message to='romeo@localhost' type='chat'><body>{text}</body></message>"
         ));
         romeo.read_until("</message>");
-        assert!(
-            started.elapsed() < Duration::from_secs(3),
-            "chat waits for the token endpoint"
-        );
+        speed::assert_under("a chat message", started.elapsed(), Duration::from_secs(3));
     };
     // The first token has expired by then.
     until(&server, "refreshed twice", |_| {

@@ -8,13 +8,13 @@ use sqlx::postgres::PgConnection;
 use tokio::time::{Instant, sleep};
 
 use crate::live::Live;
-use crate::load::{Load, SECONDS};
+use crate::load::Load;
 
 const LONG: Duration = Duration::from_secs(4);
 const KILLS_OF_ONE_COMMIT: i64 = 4;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn connections_killed_in_mid_transaction() {
+async fn connections_killed_in_mid_transaction_are_overcome_in_time() {
     let postgres = PostgresServer::start("");
     let url = postgres.url("postgres");
     let live = Live::start(&url).await;
@@ -46,7 +46,7 @@ async fn connections_killed_in_mid_transaction() {
         }
         in_a_row += ended;
     }
-    load.until_flowing(SECONDS).await;
+    load.until_flowing().await;
     let account = load.settle(&live).await;
     println!("{killed} connections killed");
     assert!(
@@ -59,7 +59,7 @@ async fn connections_killed_in_mid_transaction() {
 /// A second program takes the same locks in a different order, a trigger raises random
 /// serialisation failures, and the role's default isolation level is `serializable`.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn deadlocks_and_serialisation_failures() {
+async fn deadlocks_and_serialisation_failures_are_overcome_in_time() {
     let postgres = PostgresServer::start("deadlock_timeout = 20ms");
     let url = postgres.url("postgres");
     postgres
@@ -102,7 +102,7 @@ async fn deadlocks_and_serialisation_failures() {
         count = conflicts(&mut rival).await;
         sleep(Duration::from_millis(100)).await;
     }
-    load.until_flowing(SECONDS).await;
+    load.until_flowing().await;
     let account = load.settle(&live).await;
     println!("{} serialisation failures, {} deadlocks", count.0, count.1);
     assert!(is_enough(count), "{count:?}");

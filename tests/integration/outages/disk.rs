@@ -9,12 +9,12 @@ use tempfile::TempDir;
 use tokio::time::{Instant, sleep};
 
 use crate::live::Live;
-use crate::load::{Load, SECONDS};
+use crate::load::Load;
 
 /// The disk of the tables is full, but that of the write-ahead log is not. PostgreSQL rejects
 /// writes that need more space.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn service_resumes_after_a_full_tablespace() {
+async fn a_full_tablespace_is_overcome_in_time() {
     let folder = TempDir::new().expect("a temporary directory");
     let Some(postgres) = PostgresServer::with_small_disk(folder.path(), 32) else {
         eprintln!("skipped: mounting a disk is not permitted on this machine");
@@ -36,7 +36,7 @@ async fn service_resumes_after_a_full_tablespace() {
     fill(&postgres).await;
     sleep(Duration::from_secs(3)).await;
     postgres.execute("meerkat", "DROP TABLE ballast").await;
-    load.until_flowing(SECONDS).await;
+    load.until_flowing().await;
     let account = load.settle(&live).await;
     assert!(account.refused > 10, "{account}");
 }
@@ -60,7 +60,7 @@ async fn fill(postgres: &PostgresServer) {
 /// The only disk is full. PostgreSQL cannot write its write-ahead log and stops, until space is
 /// freed and it is restarted.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn service_resumes_after_a_full_wal_disk() {
+async fn a_full_wal_disk_is_overcome_in_time() {
     let folder = TempDir::new().expect("a temporary directory");
     let settings = "min_wal_size = 32MB\nmax_wal_size = 32MB\nwal_recycle = off";
     let Some(postgres) = PostgresServer::on_small_disk(folder.path(), 120, settings) else {
@@ -90,7 +90,7 @@ async fn service_resumes_after_a_full_wal_disk() {
     postgres.control("free");
     // Restart PostgreSQL if it has stopped, as its supervisor would.
     let stopped = postgres.try_control("start");
-    load.until_flowing(SECONDS).await;
+    load.until_flowing().await;
     let account = load.settle(&live).await;
     println!(
         "PostgreSQL itself {}",

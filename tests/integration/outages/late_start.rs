@@ -5,10 +5,13 @@ use std::path::Path;
 
 use meerkat_tests::ports::free_port;
 use meerkat_tests::postgres::PostgresServer;
+use meerkat_tests::speed;
 use server::node::Node;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::time::{Duration, Instant, sleep};
+
+use crate::pair::TIMEOUT;
 
 async fn get(address: SocketAddr, path: &str) -> Option<String> {
     let mut stream = TcpStream::connect(address).await.ok()?;
@@ -19,15 +22,15 @@ async fn get(address: SocketAddr, path: &str) -> Option<String> {
     Some(answer)
 }
 
-async fn until(address: SocketAddr, path: &str, expected: &str, limit: Duration) {
+async fn until(address: SocketAddr, path: &str, expected: &str, threshold: Duration) {
     let started = Instant::now();
     loop {
         let answer = get(address, path).await.unwrap_or_default();
         if answer.contains(expected) {
-            return;
+            return speed::assert_under(path, started.elapsed(), threshold);
         }
         assert!(
-            started.elapsed() < limit,
+            started.elapsed() < TIMEOUT,
             "{path}: {answer:?}, and not {expected:?}"
         );
         sleep(Duration::from_millis(50)).await;
@@ -37,7 +40,7 @@ async fn until(address: SocketAddr, path: &str, expected: &str, limit: Duration)
 /// A liveness probe that gets no answer from `/healthz` kills the process, even during a long
 /// migration.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_server_is_alive_while_it_waits_for_its_database_and_ready_after_it() {
+async fn a_server_that_waits_for_its_database_is_alive_and_then_ready_in_time() {
     let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
     let postgres = PostgresServer::stopped("");
     let address = SocketAddr::from(([127, 0, 0, 1], free_port()));

@@ -9,6 +9,7 @@ use std::time::Duration;
 use meerkat_storage::AccountNumber;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_tests::client::Client;
+use meerkat_tests::speed;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep, timeout};
@@ -16,15 +17,15 @@ use xmpp_core::xml::Frame;
 use xmpp_core::{Kind, Stanza, ns};
 
 use crate::live::Live;
-use crate::pair::{Arrived, Resumable, Sent, login, number, receive, send};
+use crate::pair::{Arrived, Resumable, Sent, TIMEOUT, login, number, receive, send};
 
 const PAIRS: usize = 6;
 /// Number of pairs whose receiver is online. The other receivers log in only at the end.
 const PRESENT: usize = 4;
-/// Deadline for the reply to a ping, whatever the state of the database. Allows for a busy machine.
+/// Speed threshold for the reply to a ping, whatever the state of the database.
 const PING: Duration = Duration::from_secs(5);
-/// Deadline for the service to resume. An idle machine needs one or two seconds.
-pub const SECONDS: Duration = Duration::from_secs(20);
+/// Speed threshold for the service to resume. An idle machine needs one or two seconds.
+const RECOVERY: Duration = Duration::from_secs(20);
 
 pub struct Load {
     senders: Vec<JoinHandle<Sent>>,
@@ -94,7 +95,7 @@ impl Load {
             stop_receiving,
             arrivals: arrivals.clone(),
         };
-        load.until_flowing(Duration::from_secs(30)).await;
+        load.until_flowing().await;
         sleep(Duration::from_secs(1)).await;
         load
     }
@@ -105,46 +106,49 @@ impl Load {
     }
 
     /// Waits until 50 more messages have arrived, and returns how long that took.
-    pub async fn until_flowing(&self, time_limit: Duration) -> Duration {
+    pub async fn until_flowing(&self) -> Duration {
         let started = Instant::now();
         let before = self.arrived();
         while self.arrived() < before + 50 {
             assert!(
-                started.elapsed() < time_limit,
-                "the service does not resume within {time_limit:?}"
+                started.elapsed() < TIMEOUT,
+                "the service does not resume within {TIMEOUT:?}"
             );
             sleep(Duration::from_millis(20)).await;
         }
         let elapsed = started.elapsed();
+        speed::assert_under("resuming the service", elapsed, RECOVERY);
         sleep(Duration::from_secs(1)).await;
         elapsed
     }
 
     /// Stops all clients, and compares their records with each other and with the store.
-    pub async fn settle(self, live: &Live) -> Account {
+    pub async fn settle(mut self, live: &Live) -> Account {
         self.stop_sending.send_replace(true);
         let mut sent = Vec::new();
         for sender in self.senders {
             sent.push(sender.await.expect("it ends"));
+        }
+        for pair in PRESENT..PAIRS {
+            let client = login(live.address, &format!("receiver{pair}")).await;
+            let stop = self.stop_receiving.subscribe();
+            let receiving = receive(client, pair, stop, self.arrivals.clone());
+            self.receivers.push(tokio::spawn(receiving));
+        }
+        // The accounting below names the messages that are still missing after the timeout.
+        let expected: usize = sent.iter().map(|sent| sent.acknowledged().len()).sum();
+        let started = Instant::now();
+        while self.arrivals.load(Ordering::SeqCst) < expected as u64 && started.elapsed() < TIMEOUT
+        {
+            sleep(Duration::from_millis(20)).await;
         }
         self.stop_receiving.send_replace(true);
         let mut arrived = Vec::new();
         for receiver in self.receivers {
             arrived.push(receiver.await.expect("it ends"));
         }
-        for pair in PRESENT..PAIRS {
-            let client = login(live.address, &format!("receiver{pair}")).await;
-            arrived.push(
-                receive(
-                    client,
-                    pair,
-                    self.stop_receiving.subscribe(),
-                    Arc::default(),
-                )
-                .await,
-            );
-        }
         let seen = self.bystander.await.expect("it ends");
+        speed::assert_under("a ping", seen.slowest, PING);
         let mut faults = seen.faults.clone();
         let mut account = Account {
             sent: 0,
@@ -226,7 +230,7 @@ async fn stand_by(mut client: Client, stop: watch::Receiver<bool>) -> Seen {
                 _ => false,
             }
         });
-        match timeout(PING, answered).await {
+        match timeout(TIMEOUT, answered).await {
             Ok(Some(())) => {}
             Ok(None) => {
                 seen.faults.push("the bystander's session ended".to_owned());
@@ -234,7 +238,7 @@ async fn stand_by(mut client: Client, stop: watch::Receiver<bool>) -> Seen {
             }
             Err(_) => seen
                 .faults
-                .push(format!("a ping had no answer within {PING:?}")),
+                .push(format!("a ping had no answer within {TIMEOUT:?}")),
         }
         client
             .send(&format!("<a xmlns='{}' h='{handled}'/>", ns::SM))

@@ -15,7 +15,7 @@ use xmpp_core::{ErrorType, Kind, Stanza, ns};
 /// Maximum number of unacknowledged messages per sender.
 const WINDOW: usize = 10;
 /// Timeout for messages in flight. `QUIET` is the idle time after which a stopping client finishes.
-const TIMEOUT: Duration = Duration::from_secs(60);
+pub const TIMEOUT: Duration = Duration::from_secs(60);
 const QUIET: Duration = Duration::from_secs(2);
 
 /// The outcomes of a sender's messages.

@@ -53,7 +53,7 @@ async fn roster(client: &mut Client, version: &str) -> String {
 
 async fn until_closed(client: &mut Client) {
     let closed = tokio::time::timeout(
-        crate::load::SECONDS,
+        crate::pair::TIMEOUT,
         client.until(|frame| matches!(frame, Frame::Close)),
     );
     assert!(closed.await.is_ok(), "the session stays open");

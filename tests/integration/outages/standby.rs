@@ -6,12 +6,12 @@ use meerkat_tests::postgres::ReplicatedPair;
 use tokio::time::sleep;
 
 use crate::live::Live;
-use crate::load::{Load, SECONDS};
+use crate::load::Load;
 
 /// Replication is synchronous, so the replica has every acknowledged message. The URL lists both
 /// hosts.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_failover_to_a_streaming_replica() {
+async fn a_failover_to_a_streaming_replica_is_followed_in_time() {
     let databases = ReplicatedPair::start().await;
     databases.make_synchronous().await;
     let ReplicatedPair { primary, standby } = &databases;
@@ -22,7 +22,7 @@ async fn a_failover_to_a_streaming_replica() {
     // Longer than the store tries to look up the outcome of an unanswered commit.
     sleep(Duration::from_secs(7)).await;
     standby.control("promote");
-    let resumed = load.until_flowing(SECONDS).await;
+    let resumed = load.until_flowing().await;
     let account = load.settle(&live).await;
     println!("served again {resumed:?} after the replica's promotion");
     assert!(

@@ -4,17 +4,17 @@ use meerkat_tests::postgres::PostgresServer;
 use tokio::time::sleep;
 
 use crate::live::{Live, outage};
-use crate::load::{Load, SECONDS};
+use crate::load::Load;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn service_resumes_after_a_database_crash() {
+async fn a_database_crash_is_overcome_in_time() {
     let postgres = PostgresServer::start("");
     let live = Live::start(&postgres.url("postgres")).await;
     let load = Load::start(&live).await;
     postgres.control("kill");
     sleep(outage()).await;
     postgres.control("start");
-    let resumed = load.until_flowing(SECONDS).await;
+    let resumed = load.until_flowing().await;
     let account = load.settle(&live).await;
     println!(
         "dead for {:?}, served again {resumed:?} after it came back",
@@ -28,14 +28,14 @@ async fn service_resumes_after_a_database_crash() {
 
 /// The database's processes are suspended: connections are accepted but get no response.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn service_resumes_after_a_database_hang() {
+async fn a_database_hang_is_overcome_in_time() {
     let postgres = PostgresServer::start("");
     let live = Live::start(&postgres.url("postgres")).await;
     let load = Load::start(&live).await;
     postgres.signal("STOP");
     sleep(outage()).await;
     postgres.signal("CONT");
-    let resumed = load.until_flowing(SECONDS).await;
+    let resumed = load.until_flowing().await;
     let account = load.settle(&live).await;
     println!(
         "silent for {:?}, served again {resumed:?} after it resumed",

@@ -12,16 +12,17 @@ use meerkat_backends::postgres::Postgres;
 use meerkat_storage::in_doubt::Outcome;
 use meerkat_storage::{AccountNumber, OfflineQueue, Store, StoreError, Users, Write};
 use meerkat_tests::postgres::PostgresServer;
+use meerkat_tests::speed;
 use sqlx::Connection;
 use sqlx::postgres::PgConnection;
 
-use crate::fixture::{bare, create, open, save, waiting};
+use crate::fixture::{bare, create, open_with_short_timeouts, save, waiting};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn open_waits_for_a_database_that_starts_late() {
     let server = PostgresServer::stopped("");
     let url = server.url("postgres");
-    let opening = tokio::spawn(async move { open(&url).await });
+    let opening = tokio::spawn(async move { open_with_short_timeouts(&url).await });
     tokio::time::sleep(Duration::from_millis(500)).await;
     assert!(!opening.is_finished());
     server.control("start");
@@ -37,7 +38,7 @@ async fn open_waits_for_a_database_that_starts_late() {
 async fn killed_connections_cause_no_loss_or_duplicates() {
     let server = PostgresServer::shared();
     let url = server.database().await;
-    let store = open(&url).await;
+    let store = open_with_short_timeouts(&url).await;
     let load = Load::start(&store, 8).await;
     let mut killer = PgConnection::connect(&url).await.expect("connects");
     let mut killed = 0;
@@ -89,9 +90,9 @@ async fn until_primary_is_polled(connection: &mut PgConnection) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
-async fn database_restart_causes_no_loss_or_duplicates() {
+async fn database_restart_loses_nothing_and_is_overcome_in_time() {
     let server = Arc::new(PostgresServer::start(""));
-    let store = open(&server.url("postgres")).await;
+    let store = open_with_short_timeouts(&server.url("postgres")).await;
     let load = Load::start(&store, 8).await;
     for word in ["stop", "kill"] {
         load.saves(30).await;
@@ -104,11 +105,7 @@ async fn database_restart_causes_no_loss_or_duplicates() {
             matches!(refused, Err(StoreError::Unavailable(_))),
             "{refused:?}"
         );
-        assert!(
-            started.elapsed() < Duration::from_secs(1),
-            "the save should fail fast: {:?}",
-            started.elapsed()
-        );
+        speed::assert_under("the refusal", started.elapsed(), Duration::from_secs(1));
         let report = refused
             .map_err(|error| error.to_string())
             .expect_err("see above");
@@ -131,11 +128,12 @@ async fn database_restart_causes_no_loss_or_duplicates() {
                 .is_err()
         {
             assert!(
-                started.elapsed() < Duration::from_secs(10),
+                started.elapsed() < Duration::from_secs(60),
                 "the store does not recover"
             );
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
+        speed::assert_under("the recovery", started.elapsed(), Duration::from_secs(10));
     }
     let report = load.stop().await;
     println!("{report}");
@@ -163,7 +161,7 @@ async fn control(server: &Arc<PostgresServer>, word: &'static str) {
 async fn hung_connections_cause_no_loss_or_duplicates() {
     let server = PostgresServer::start("");
     let url = server.url("postgres");
-    let store = open(&url).await;
+    let store = open_with_short_timeouts(&url).await;
     let load = Load::start(&store, 4).await;
     let mut watcher = PgConnection::connect(&url).await.expect("connects");
     for _ in 0..3 {
@@ -198,7 +196,7 @@ fn signal(pids: &[i32], name: &str) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn read_only_database_rejects_writes_and_recovers() {
     let server = PostgresServer::start("");
-    let store = open(&server.url("postgres")).await;
+    let store = open_with_short_timeouts(&server.url("postgres")).await;
     let romeo = create(&store, "romeo@example.com").await.expect("creates");
     save(&store, &[romeo], "before").await.expect("saves");
     server
@@ -259,7 +257,7 @@ async fn full_disk_rejects_writes_until_space_is_freed() {
             "CREATE TABLE ballast AS SELECT md5(n::text) FROM generate_series(1, 60000) AS n",
         )
         .await;
-    let store = open(&server.url("meerkat")).await;
+    let store = open_with_short_timeouts(&server.url("meerkat")).await;
     let romeo = create(&store, "romeo@example.com").await.expect("creates");
     let mut saved = BTreeSet::new();
     let refused = loop {

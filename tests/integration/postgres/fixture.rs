@@ -18,8 +18,22 @@ pub async fn open(url: &str) -> Arc<Postgres> {
     Arc::new(Postgres::open(options(url)).await.expect("the store opens"))
 }
 
-/// Returns options with timeouts short enough for a test.
+/// Returns options with timeouts that only a hang reaches.
 pub fn options(url: &str) -> Options {
+    let mut options = Options::new(url).expect("a URL");
+    options.statement_timeout = Duration::from_secs(30);
+    options.connect_timeout = Duration::from_secs(30);
+    options.acquire_timeout = Duration::from_secs(30);
+    options
+}
+
+pub async fn open_with_short_timeouts(url: &str) -> Arc<Postgres> {
+    let store = Postgres::open(short_timeouts(url)).await;
+    Arc::new(store.expect("the store opens"))
+}
+
+/// Returns options for a test that waits for a timeout, or outlasts one.
+pub fn short_timeouts(url: &str) -> Options {
     let mut options = Options::new(url).expect("a URL");
     options.statement_timeout = Duration::from_secs(2);
     options.connect_timeout = Duration::from_secs(2);

@@ -15,7 +15,7 @@ use meerkat_tests::released;
 use sqlx::postgres::PgConnection;
 use sqlx::{AssertSqlSafe, Connection};
 
-use crate::fixture::{eventually, open, options};
+use crate::fixture::{eventually, open, open_with_short_timeouts, options};
 use crate::partitions::{
     ARCHIVED, QUEUED, aged, archive, draft, execute, keep, lease, month, names, number, pair,
 };
@@ -192,7 +192,7 @@ async fn message_that_is_committed_during_a_drop_stays_queued() {
 #[tokio::test]
 async fn partition_job_ends_under_a_lease_of_one_second() {
     let url = PostgresServer::prepared().await;
-    let store = open(&url).await;
+    let store = open_with_short_timeouts(&url).await;
     let (romeo, juliet) = pair(&store).await;
     aged(&url, 2, romeo, juliet).await;
     let slow = "CREATE INDEX waiting_by_id ON waiting ((id + 0));

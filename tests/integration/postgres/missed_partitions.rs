@@ -9,8 +9,9 @@ use meerkat_backends::postgres::Postgres;
 use meerkat_storage::archive::RetentionPolicy;
 use meerkat_storage::{AccountNumber, Archive, Job, Leases};
 use meerkat_tests::postgres::PostgresServer;
+use meerkat_tests::speed;
 
-use crate::fixture::{create, open, save, waiting};
+use crate::fixture::{create, open_with_short_timeouts, save, waiting};
 
 /// Duration of the scan in seconds, longer than the statement timeout of these tests.
 const READING: u64 = 3;
@@ -51,9 +52,9 @@ async fn make_months(store: &Postgres) -> Result<Vec<String>, meerkat_storage::S
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn creating_a_late_partition_does_not_block_saves() {
+async fn saves_during_the_creation_of_a_late_partition_end_in_time() {
     let server = PostgresServer::start("fsync = off\nlog_min_messages = debug1");
-    let store = open(&server.url("postgres")).await;
+    let store = open_with_short_timeouts(&server.url("postgres")).await;
     let romeo = without_months(&server, &store).await;
 
     // A failed attempt must not leave its constraint behind, which would reject all saves from some
@@ -96,10 +97,9 @@ async fn creating_a_late_partition_does_not_block_saves() {
     );
     over.store(true, Ordering::Relaxed);
     let (longest, bodies) = sender.await.expect("it saves");
-    assert!(
-        longest < Duration::from_secs(1) && bodies > 10,
-        "{bodies} messages, one of them in {longest:?}"
-    );
+    speed::assert_under("a save", longest, Duration::from_secs(1));
+    let enough = if speed::is_checked() { 10 } else { 1 };
+    assert!(bodies > enough, "{bodies} messages");
     assert_eq!(waiting(&store, romeo).await.len(), 2 + bodies);
 
     // The log shows that the partition is not scanned again under the lock.

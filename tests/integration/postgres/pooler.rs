@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 use meerkat_tests::pgbouncer::PgBouncer;
 use meerkat_tests::postgres::PostgresServer;
 
-use crate::fixture::{create, open, save, waiting};
+use crate::fixture::{create, open_with_short_timeouts, save, waiting};
 
 /// Allows for PgBouncer retrying an unreachable server only every 15 seconds.
 const TIMEOUT: Duration = Duration::from_secs(60);
@@ -16,13 +16,13 @@ const TIMEOUT: Duration = Duration::from_secs(60);
 async fn store_survives_a_database_restart_behind_pgbouncer() {
     let server = PostgresServer::start("fsync = off");
     let pooler = PgBouncer::before(&server);
-    let store = open(&pooler.url("postgres")).await;
+    let store = open_with_short_timeouts(&pooler.url("postgres")).await;
     let romeo = create(&store, "romeo@example.com").await.expect("creates");
     save(&store, &[romeo], "before").await.expect("saves");
 
     server.control("stop");
     let url = pooler.url("postgres");
-    let second = tokio::spawn(async move { open(&url).await });
+    let second = tokio::spawn(async move { open_with_short_timeouts(&url).await });
     let started = Instant::now();
     while !pooler.log().contains("server login has been failing") {
         assert!(

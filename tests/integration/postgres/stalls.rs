@@ -5,6 +5,7 @@ use std::time::{Duration, Instant};
 use meerkat_storage::{OfflineQueue, Store, StoreError};
 use meerkat_tests::postgres::PostgresServer;
 use meerkat_tests::proxy::{Fault, Route};
+use meerkat_tests::speed;
 use sqlx::Connection;
 use sqlx::postgres::PgConnection;
 
@@ -59,7 +60,7 @@ async fn a_truncated_request_is_sent_again_on_a_new_connection() {
 
 /// As with one DNS name or virtual address that moves to the new primary.
 #[tokio::test]
-async fn a_silent_primary_fails_the_health_check_and_its_replacement_is_used_at_once() {
+async fn a_silent_primary_fails_the_health_check_and_its_replacement_is_used_in_time() {
     let pair = Pair::new().await;
     pair.proxy.route(Route::Silent);
     let store = pair.proxied.clone();
@@ -78,11 +79,7 @@ async fn a_silent_primary_fails_the_health_check_and_its_replacement_is_used_at_
         .await
         .expect("the pool has dropped its connections too");
     // Less than the statement timeout. `tests/faults/failover` checks the tighter target.
-    assert!(
-        replaced.elapsed() < Duration::from_secs(7),
-        "{:?}",
-        replaced.elapsed()
-    );
+    speed::assert_under("the switch", replaced.elapsed(), Duration::from_secs(7));
     let _ = pending.await;
     eventually(async || pair.proxied.health().await).await;
 }

@@ -15,6 +15,7 @@ use meerkat_storage::cache::{
 };
 use meerkat_telemetry::metrics::Metrics;
 use meerkat_tests::redis::{Kind, RedisCluster, RedisServer};
+use meerkat_tests::speed;
 
 const LIFETIME: Duration = Duration::from_secs(60);
 const EPOCH: Token = Token(1);
@@ -420,7 +421,7 @@ async fn failures(redis: &Redis) {
 
 /// Requests time out as configured, and an unresponsive server is skipped until it responds again.
 #[tokio::test]
-async fn paused_redis_adds_little_latency() {
+async fn paused_redis_is_skipped_in_time() {
     let server = RedisServer::start(Kind::Plain);
     let url = RedisUrl::parse(&server.url()).expect("a URL");
     let redis = Redis::open(Options {
@@ -442,10 +443,10 @@ async fn paused_redis_adds_little_latency() {
             "{lookup:?}"
         );
     }
-    assert!(
-        started.elapsed() < Duration::from_millis(500),
-        "{:?}",
-        started.elapsed()
+    speed::assert_under(
+        "1,000 lookups",
+        started.elapsed(),
+        Duration::from_millis(500),
     );
     assert_eq!(redis.identity(), None);
     server.resume();

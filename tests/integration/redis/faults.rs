@@ -6,6 +6,7 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
 use meerkat_tests::redis::{Kind, RedisServer};
+use meerkat_tests::speed;
 
 use crate::client::Client;
 use crate::fixture::{Fixture, PASSWORD};
@@ -27,7 +28,7 @@ struct Done {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn redis_outages_cause_no_wrong_results() {
+async fn results_during_redis_outages_are_right_and_in_time() {
     let redis = Arc::new(RedisServer::start(Kind::Secure));
     let fixture =
         Arc::new(Fixture::new(&redis, |config| config.storage.redis.timeout_ms = 10).await);
@@ -97,8 +98,13 @@ async fn redis_outages_cause_no_wrong_results() {
     );
     assert!(count(&done.blocked) > 20 && count(&done.delivered) > 20 && count(&done.logins) > 20);
     assert!(hits > 0.0, "the cache had no hits");
-    assert!(Duration::from_millis(count(&done.slowest_change) as u64) < CHANGE_TIME_MAX);
-    assert!(Duration::from_millis(count(&done.slowest_message) as u64) < MESSAGE_TIME_MAX);
+    let slowest = |millis| Duration::from_millis(count(millis) as u64);
+    speed::assert_under("a change", slowest(&done.slowest_change), CHANGE_TIME_MAX);
+    speed::assert_under(
+        "a message",
+        slowest(&done.slowest_message),
+        MESSAGE_TIME_MAX,
+    );
 }
 
 async fn off_the_reactor(redis: &Arc<RedisServer>, action: fn(&RedisServer)) {

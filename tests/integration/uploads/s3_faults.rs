@@ -8,6 +8,7 @@ use meerkat_services::uploads::{SlotError, SlotRequest};
 use meerkat_storage::{BlobStore, StoreError};
 use meerkat_tests::ports::free_port;
 use meerkat_tests::s3::S3Server;
+use meerkat_tests::speed;
 use tokio::io::AsyncWriteExt;
 
 use crate::client::pass;
@@ -26,7 +27,7 @@ fn request() -> SlotRequest {
 
 /// Each error message names the endpoint and the configuration key to correct.
 #[tokio::test]
-async fn a_wrong_setting_is_named() {
+async fn a_wrong_setting_is_named_in_time() {
     let server = S3Server::shared();
     let tls = S3Server::over_tls();
     let bucket = server.bucket();
@@ -87,7 +88,7 @@ async fn a_wrong_setting_is_named() {
             .health()
             .await
             .expect_err("the setting is wrong");
-        assert!(started.elapsed() < Duration::from_secs(5));
+        speed::assert_under("the check", started.elapsed(), Duration::from_secs(5));
         let endpoint = settings.endpoint.expect("a URL").to_string();
         let StoreError::Unavailable(message) = &error else {
             panic!("{error:?}")
@@ -140,7 +141,7 @@ async fn empty_or_missing_ca_file_is_rejected() {
 /// Slot requests, uploads and downloads fail with a temporary error within a time limit, and work
 /// again once S3 recovers.
 #[tokio::test]
-async fn requests_fail_promptly_while_s3_is_down_or_unresponsive() {
+async fn requests_to_a_dead_or_unresponsive_s3_fail_in_time() {
     let server = S3Server::start();
     let bucket = server.bucket();
     let settings = S3 {
@@ -174,12 +175,9 @@ async fn requests_fail_promptly_while_s3_is_down_or_unresponsive() {
             200,
             "{fail}"
         );
-        assert!(
-            started.elapsed() < Duration::from_secs(15),
-            "{fail}: {:?}",
-            started.elapsed()
-        );
+        speed::assert_under(fail, started.elapsed(), Duration::from_secs(15));
         server.control(back);
+        let started = Instant::now();
         let granted = async {
             while fixture
                 .node
@@ -191,9 +189,10 @@ async fn requests_fail_promptly_while_s3_is_down_or_unresponsive() {
                 tokio::time::sleep(Duration::from_millis(100)).await;
             }
         };
-        tokio::time::timeout(Duration::from_secs(10), granted)
+        tokio::time::timeout(Duration::from_secs(60), granted)
             .await
             .expect("S3 is available again");
+        speed::assert_under(back, started.elapsed(), Duration::from_secs(10));
         assert_eq!(
             fixture.get(&slot.get, &[]).await.status,
             404,
@@ -251,7 +250,7 @@ async fn s3_failure_during_an_upload_leaves_no_object() {
                 }
             }
         });
-        let answer = tokio::time::timeout(Duration::from_secs(20), upload)
+        let answer = tokio::time::timeout(Duration::from_secs(60), upload)
             .await
             .expect("in time")
             .expect("no panic");

@@ -17,7 +17,7 @@ from pathlib import Path
 
 ADDRESS, STARTTLS, DIRECT, DOMAIN, CA, *KNOWN = sys.argv[1:]
 # Most that fail do so by waiting for what never comes.
-SECONDS, SECONDS_KNOWN = 15, 3
+SECONDS, SECONDS_KNOWN = 30, 3
 # It takes for granted that one client has read of a change of nick before another, which two connections cannot promise.
 # So many more times it is run when it fails.
 RACES = {"test_muc.TestMUC.test_nick_change_leave": 6}

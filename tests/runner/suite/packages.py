@@ -3,6 +3,8 @@ import os
 import shutil
 import subprocess
 
+import thresholds
+
 # What compiles: Kafka's client is C, and speaks TLS by OpenSSL.
 ALWAYS = ["build-essential", "pkg-config", "libssl-dev", "git"]
 OF_PARTS = {
@@ -24,6 +26,8 @@ OF_PARTS = {
     "docker": ["docker.io", "docker-compose", "debootstrap", "iptables", "iproute2", "binutils", "go-sendxmpp", "kcat", "curl"],
     "count": ["valgrind"],
 }
+# `speed` runs tests of these parts.
+SPEED_PARTS = ["unit", *thresholds.PYTHON_SUITES.values(), *thresholds.WHOLE_PARTS.values()]
 OF_LONG_PARTS = {
     "packaging": ["debhelper", "lintian", "debootstrap", "gdb", "iproute2"],
     "admin": ["ejabberd", "chromium"],
@@ -51,7 +55,7 @@ PROGRAMS = {
 
 def install(parts, is_long):
     wanted = set(ALWAYS)
-    for part in parts:
+    for part in [*parts, *SPEED_PARTS * ("speed" in parts)]:
         wanted.update(OF_PARTS.get(part, []), OF_LONG_PARTS.get(part, []) if is_long else [])
         wanted.update(package for program, package in PROGRAMS.get(part, {}).items() if not _finds(program))
     missing = [package for package in sorted(wanted) if not _is_there(package)]

@@ -3,9 +3,11 @@ import functools
 import os
 import subprocess
 import threading
+from dataclasses import replace
 from pathlib import Path
 
 import cache
+import thresholds
 from build import C, build
 from schedule import Job
 from services import Services
@@ -30,12 +32,14 @@ PARTS = {
     "count": "instructions, allocations and copies per routed message, against the numbers kept in tests/perf/callgrind",
     "storms": "the simulation of many nodes, a hundred seeds of each test",
     "fuzz": "each fuzz target for a minute",
+    "speed": "the tests that have speed thresholds, one at a time, after all other parts",
 }
-LONG_ONLY = {"upgrade", "guides", "helm", "storms", "fuzz"}
+LONG_ONLY = {"upgrade", "guides", "helm", "storms", "fuzz", "speed"}
 # What they need beside the programs: installed while the compiler works.
 TOOLS = {"unit": ["kafka", "s3"], "interop": ["python", "node", "s3"], "admin": ["admin", "node"], "migration": ["admin"],
          "federation": ["python", "node", "pebble"], "chart": ["helm"],
-         "helm": ["helm", "helm4", "kubectl", "kubernetes"], "guides": ["python", "pebble"], "failover": ["python"]}
+         "helm": ["helm", "helm4", "kubectl", "kubernetes"], "guides": ["python", "pebble"], "failover": ["python"],
+         "speed": ["kafka", "s3", "admin", "node", "python"]}
 # The commits from which a cluster must upgrade. `helm` uses only the first.
 RELEASES = ["2544951", "6676382"]
 LONG = {"MEERKAT_OUTAGE_SECONDS": "60"}
@@ -56,19 +60,20 @@ SLOW_TESTS = {
     "tests/stores": ["on_postgres_over_tls::", "on_one_replica", "on_three_replicas"],
     "tests/kafka": ["kill::one_server_on_sqlite", "kill::two_servers_on_postgres", "secure::every_mechanism_over_tls",
                     "full::drop_policy_discards_the_oldest_events_and_chat_continues", "logins::client_certificate_authenticates_to_the_broker",
-                    "logins::tokens_are_refreshed_and_an_endpoint_outage_does_not_block_chat",
+                    "logins::tokens_are_refreshed_and_an_endpoint_outage_lets_chat_through_in_time",
                     "logins::a_token_file_is_read_again", "full::wait_policy_rejects_messages_and_loses_no_events"],
     "server/server": ["node::tests::fan_out::only_nodes_with_recipients_get_messages_among_50",
                       "node::tests::fan_out::all_nodes_get_messages_during_an_upgrade_among_50"],
     "tests/cold": ["archiving::move_ends_under_a_lease_of_one_second"],
     "tests/postgres": ["faults::hung_connections_cause_no_loss_or_duplicates",
-                       "faults::database_restart_causes_no_loss_or_duplicates",
+                       "faults::database_restart_loses_nothing_and_is_overcome_in_time",
                        "large_partitions::partition_job_ends_under_a_lease_of_one_second",
                        "relays::four_nodes_share_a_backlog_in_order_and_replace_each_other",
                        "statement_counts::message_costs_at_most_one_read_beside_10_000_sessions",
                        "pooler::store_survives_a_database_restart_behind_pgbouncer",
-                       "owner_locks::fifty_nodes_commit_ten_times_as_often_as_one"],
-    "tests/redis": ["faults::redis_outages_cause_no_wrong_results", "sentinel::failover_to_a_stale_replica_causes_no_wrong_results"],
+                       "owner_locks::fifty_nodes_commit_in_time"],
+    "tests/redis": ["faults::results_during_redis_outages_are_right_and_in_time",
+                    "sentinel::failover_to_a_stale_replica_causes_no_wrong_results"],
     "tests/meerkatctl": ["aws_credentials::temporary_credentials_are_refreshed_and_outlast_an_outage_of_their_source",
                          "aws_credentials::every_source_signs_requests_that_s3_accepts",
                          "overload::flood::ten_times_the_load_that_fits", "overload::flood::many_senders_of_large_stanzas"],
@@ -87,11 +92,11 @@ SLOW_TESTS = {
                       "failover::a_node_that_finds_only_the_old_primary_is_not_ready",
                       "lost_disks::cluster_is_recreated_when_all_nodes_return_without_disks",
                       "operator::bootstrap_recreates_the_cluster_after_most_disks_are_lost"],
-    "tests/outages": ["standby::a_failover_to_a_streaming_replica",
-                      "unavailable::service_resumes_after_a_database_hang",
-                      "disk::service_resumes_after_a_full_wal_disk",
-                      "conflicts::deadlocks_and_serialisation_failures",
-                      "conflicts::connections_killed_in_mid_transaction"],
+    "tests/outages": ["standby::a_failover_to_a_streaming_replica_is_followed_in_time",
+                      "unavailable::a_database_hang_is_overcome_in_time",
+                      "disk::a_full_wal_disk_is_overcome_in_time",
+                      "conflicts::deadlocks_and_serialisation_failures_are_overcome_in_time",
+                      "conflicts::connections_killed_in_mid_transaction_are_overcome_in_time"],
 }
 
 
@@ -110,7 +115,7 @@ def run(chosen, is_long, source, schedule):
     # Not beside the build: both leave a program `meerkat` in the same folder. The copy has no history.
     if "helm" in wanted:
         install(cache.CHECKOUT, "released", C)
-    if "upgrade" in wanted:
+    if "upgrade" in wanted or "speed" in wanted and is_long:
         for commit in RELEASES:
             released(commit)
     services = Services(source)
@@ -123,11 +128,15 @@ def run(chosen, is_long, source, schedule):
         preparing.finish()
         binaries = {program.name: program.path for program in programs if not program.is_test}
         os.environ["MEERKAT_BIN"] = str(binaries["meerkat"])
-        parts = [globals()[part] for part in wanted if part != "lint"]
+        # `speed` runs these parts itself, so they need not run twice.
+        alone = ["speed", *whole_parts(is_long)] if "speed" in wanted else []
+        parts = [globals()[part] for part in wanted if part not in ("lint", *alone)]
         jobs = [job for part in parts for job in part(source, programs, binaries, is_long)]
         order = list(LONGEST)
         jobs.sort(key=lambda job: order.index(job.short_name) if job.short_name in LONGEST else len(order))
         schedule.run(jobs)
+        if alone:
+            schedule.run_alone(speed(source, programs, binaries, is_long))
     finally:
         # Where this ends early, they end with this process.
         if not preparing.is_alive():
@@ -156,7 +165,7 @@ class Preparing(threading.Thread):
         super().__init__(daemon=True)
         self._source, self._services, self._failure = source, services, None
         self._tools = dict.fromkeys(tool for part in parts for tool in TOOLS.get(part, []))
-        self._with_services = "unit" in parts
+        self._with_services = "unit" in parts or "speed" in parts
 
     def run(self):
         try:
@@ -307,6 +316,24 @@ def storms(_source, programs, _binaries, _is_long):
     server = next(program for program in programs if program.name == "server")
     return [Job("storms", [program.path], 2, {"MEERKAT_SEEDS": "100"}, program.package, limit=3600),
             Job("storms/servers", [server.path, "rooms_survive", "notifications_survive", "messages_survive"], 2, {"MEERKAT_SEEDS": "60"}, server.package, limit=3600)]
+
+
+def speed(source, programs, binaries, is_long):
+    jobs = [Job(f"{program.package.name}/{program.name}", [program.path, "--test-threads=1", "--exact", *tests],
+                folder=program.package, limit=3600)
+            for program in programs if program.is_test and (tests := thresholds.rust_tests(program))]
+    for suite, part in thresholds.PYTHON_SUITES.items():
+        tests = thresholds.python_tests(source / suite)
+        selection = ["--long", "-k", " or ".join(tests)] if (source / suite / "pytest.ini").exists() else tests
+        if tests:
+            jobs.append(Job(part, [f"{suite}/run", *selection], folder=source, limit=3600))
+    jobs += [job for part in whole_parts(is_long) for job in globals()[part](source, programs, binaries, is_long)]
+    return [replace(job, name=f"speed/{job.name}", environment={**job.environment, "MEERKAT_SPEED": "1"}) for job in jobs]
+
+
+def whole_parts(is_long):
+    """Returns the parts that `speed` runs in full. `upgrade` uses the program of `chaos`, and has its thresholds."""
+    return [*thresholds.WHOLE_PARTS.values(), *["upgrade"] * is_long]
 
 
 def fuzz(source, _programs, _binaries, _is_long):

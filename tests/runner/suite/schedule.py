@@ -74,6 +74,11 @@ class Schedule:
         for thread in threads:
             thread.join()
 
+    def run_alone(self, jobs):
+        """Runs one job at a time, however many cores are free."""
+        for job in jobs:
+            self.run([job])
+
     def _has_room(self, job):
         if job.uses_standard_ports and self._standard_ports_in_use:
             return False

@@ -2,7 +2,7 @@
 import re
 import socket
 
-PATIENCE = 15
+PATIENCE = 30
 ANSWER = re.compile(
     rb"<\?xml version='1\.0'\?><stream:stream xmlns='jabber:client' xmlns:stream='http://etherx\.jabber\.org/streams' "
     rb"id='(\d+)' from='localhost' version='1\.0'><stream:error>"

@@ -22,6 +22,7 @@ pub mod replicas;
 pub mod s3;
 pub mod scenario;
 mod shared;
+pub mod speed;
 pub mod test_cluster;
 pub mod test_server;
 pub mod writers;

@@ -1,6 +1,7 @@
 """One container: without any configuration, and with what operators give it."""
 import time
 
+import speed
 from harness.client import Client
 from harness.docker import docker
 from harness.images import REPOSITORY
@@ -12,8 +13,8 @@ from . import check
 GRACE_SECONDS = 10
 
 
-@check(is_short=True, seconds=60)
-def no_configuration(lab):
+@check(is_short=True)
+def unconfigured_server_works_and_stops_in_time(lab):
     """`docker run -t -d -h meerkat-1` starts, becomes healthy, makes an account that logs in, and answers the telnet check,
     also on a published port. `docker stop` ends the client's stream within the grace period."""
     server = lab.server("meerkat-1", "--tty", "--publish", "127.0.0.1::5222").wait_until_healthy()
@@ -26,9 +27,8 @@ def no_configuration(lab):
     check_control_d(published["HostIp"], int(published["HostPort"]))
     client = Client(server.address, "juliet", "b")
     begun = time.monotonic()
-    assert server.stop() == 0, "it did not end by itself"
-    took = time.monotonic() - begun
-    assert took < GRACE_SECONDS, f"it took {took:.1f} s to stop"
+    assert server.stop(grace_seconds=60) == 0, "it did not end by itself"
+    speed.assert_under("the stop", time.monotonic() - begun, GRACE_SECONDS)
     end = client.read_to_end()
     assert "<system-shutdown" in end and end.endswith("</stream:stream>"), f"the client's stream ended with {end!r}"
 

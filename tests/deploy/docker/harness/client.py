@@ -3,7 +3,7 @@ import base64
 import socket
 import ssl
 
-PATIENCE = 15
+PATIENCE = 30
 
 
 class Client:

@@ -86,9 +86,9 @@ class Container:
         """Blocks until it does by itself, and gives its exit code."""
         return int(docker("wait", self.id, seconds=PATIENCE))
 
-    def stop(self):
-        """Gives its exit code: 137 where it had to be killed after the grace period of 10 seconds."""
-        docker("stop", self.id)
+    def stop(self, grace_seconds=10):
+        """Gives its exit code: 137 where it had to be killed after the grace period."""
+        docker("stop", "-t", str(grace_seconds), self.id)
         return self.inspect()["State"]["ExitCode"]
 
     def kill(self):

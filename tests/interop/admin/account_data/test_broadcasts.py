@@ -4,6 +4,7 @@ from contextlib import ExitStack
 from datetime import datetime
 
 import pytest
+import speed
 from ports import free_port
 from support.graphql import Enum, GraphQL
 from support.server import DOMAIN, OTHER_DOMAIN, SUBDOMAIN, Server
@@ -103,7 +104,7 @@ def test_invalid_broadcasts_do_not_start(server):
 
 
 @pytest.mark.long
-def test_the_rate_is_kept_and_later_accounts_are_skipped(start_server):
+def test_a_broadcast_keeps_its_rate_skips_later_accounts_and_ends_in_time(start_server):
     server = start_server({"limits": {"offline_messages": 1}})
     accounts = [server.account() for _ in range(16)]
     server.call("stanza/sendMessage", to=accounts[1].jid, body="This fills the queue", **{"from": DOMAIN})
@@ -111,7 +112,8 @@ def test_the_rate_is_kept_and_later_accounts_are_skipped(start_server):
     later = server.account("zeta")
     broadcast = wait_for(server, accounts[0], number, has_ended)
     took = datetime.fromisoformat(broadcast["stopTimestamp"]) - datetime.fromisoformat(broadcast["startTimestamp"])
-    assert 2.99 <= took.total_seconds() < 15
+    assert took.total_seconds() >= 2.99
+    speed.assert_under("the broadcast", took.total_seconds(), 15)
     assert (broadcast["recipientsProcessed"], broadcast["recipientsRejected"]) == (16, 1)
     assert archived(server, [*accounts[2:], later]) == [1] * 14 + [0]
 

@@ -7,6 +7,7 @@ from http.client import HTTPConnection
 from urllib.parse import urlencode
 
 import pytest
+import speed
 from ports import free_port
 from support import http
 from support.server import Server
@@ -32,7 +33,7 @@ def test_a_request_that_is_too_large_is_not_worth_a_retry(server):
 
 
 @pytest.mark.long
-def test_requests_without_a_quorum_fail_together(tmp_path):
+def test_requests_without_a_quorum_fail_together_in_time(tmp_path):
     addresses = [f"127.0.0.1:{free_port()}" for _ in range(3)]
     common = {"seeds": addresses, "cookie": "the cookie of the quorum test"}
     nodes = [Server(tmp_path / name, {"cluster": {"node": f"{name}@127.0.0.1", "listen": at, "advertise": at, **common}})
@@ -48,7 +49,7 @@ def test_requests_without_a_quorum_fail_together(tmp_path):
         started = time.monotonic()
         assert list(pool.map(lambda _: nodes[0].post("server/version").status, range(6))) == [503] * 6
         # A read fails after three seconds, so six in a row would take 18.
-        assert time.monotonic() - started < 9
+        speed.assert_under("six requests", time.monotonic() - started, 9)
         nodes[0].process.kill()
 
 

@@ -4,6 +4,7 @@ import subprocess
 import time
 
 import pytest
+import speed
 from ports import free_port
 from support.filter_service import ALLOW, FilterService, Held
 from support.messages import archive, error_of, metric
@@ -36,7 +37,7 @@ def failures(server, reason):
 
 
 @pytest.mark.parametrize("on_failure", [pytest.param("allow", marks=pytest.mark.long), "reject"])
-def test_on_failure_applies_after_the_timeout(service, start, on_failure):
+def test_on_failure_applies_after_the_timeout_and_in_time(service, start, on_failure):
     server, romeo, juliet = start(timeout_ms=200, on_failure=on_failure)
     service.default = Held({"action": "reject"})
     started = time.monotonic()
@@ -45,7 +46,9 @@ def test_on_failure_applies_after_the_timeout(service, start, on_failure):
         juliet.hears("unchecked")
     else:
         assert error_of(romeo, id) == UNAVAILABLE
-    assert 0.2 <= time.monotonic() - started < 5
+    took = time.monotonic() - started
+    assert took >= 0.2
+    speed.assert_under("the decision", took, 5)
     assert archive(juliet) == archive(romeo) == (["unchecked"] if on_failure == "allow" else [])
     assert failures(server, "timeout") == 1
 

@@ -1,13 +1,15 @@
 """Subscriptions at /api/graphql/sse, as in MongooseIM's big_tests/tests/graphql_sse_SUITE.erl."""
 import re
+import time
 from contextlib import ExitStack
 from urllib.parse import urlencode
 
 import pytest
+import speed
 from support import http
 from support.graphql import PATH, GraphQL
 from support.server import BACKEND, DOMAIN, OTHER_DOMAIN
-from support.waiting import eventually
+from support.waiting import TIMEOUT, eventually
 
 MESSAGES = "stanza.subscribeForMessages"
 SUBSCRIPTION = f'subscribeForMessages(caller: "nobody@{DOMAIN}") {{ stanza }}'
@@ -21,7 +23,7 @@ def sessions(server, account):
     return [session for session in server.call("session/listSessions") if session["user"].startswith(f"{account.jid}/")]
 
 
-def test_events_are_numbered_and_end_with_the_connection(server):
+def test_events_are_numbered_and_end_with_the_connection_in_time(server):
     juliet, romeo = server.account(), server.account()
     with GraphQL(server).subscribe(MESSAGES, "stanza timestamp", caller=juliet.jid) as events:
         assert len(sessions(server, juliet)) == 1
@@ -30,7 +32,9 @@ def test_events_are_numbered_and_end_with_the_connection(server):
             event = events.next().value
             assert f"data: {number}</body>" in event["stanza"] and events.last_id == number
             assert re.fullmatch(r"[-\d]{10}T[:\d]{8}\.\d{6}Z", event["timestamp"])
-    eventually(lambda: not sessions(server, juliet), "the subscription's session to end", timeout=4)
+    closed = time.monotonic()
+    eventually(lambda: not sessions(server, juliet), "the subscription's session to end")
+    speed.assert_under("ending the session", time.monotonic() - closed, 4)
 
 
 @pytest.mark.parametrize("method, parameters, credentials, status, code", [
@@ -71,13 +75,15 @@ def test_a_stream_ends_when_its_token_is_revoked(server):
 
 
 @pytest.mark.long
-def test_a_stream_does_not_delay_a_stop(start_server):
+def test_a_server_with_a_stream_stops_in_time(start_server):
     server = start_server()
     with GraphQL(server).subscribe(MESSAGES, "stanza", caller=server.account().jid) as events:
         server.process.terminate()
         while event := events.next():
             assert event.errors
-        assert server.process.wait(5) == 0
+        ended = time.monotonic()
+        assert server.process.wait(TIMEOUT) == 0
+        speed.assert_under("the stop", time.monotonic() - ended, 5)
 
 
 def test_the_number_of_streams_is_limited(server):

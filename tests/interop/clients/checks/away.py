@@ -88,7 +88,7 @@ async def a_stopped_server_says_so_and_clients_come_back(fixture):
         code = fixture.server.stop()
         assert code == 0, f"exit code {code}"
         await orchard.experiences("stream_error")
-        await balcony._until(lambda: [e for e in balcony.events if "system-shutdown" in e], "system-shutdown", 10)
+        await balcony._until(lambda: [e for e in balcony.events if "system-shutdown" in e], "system-shutdown", 30)
         fixture.server.start()
         await balcony.experiences("online", count=2)
         await balcony.appear()

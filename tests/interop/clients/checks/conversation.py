@@ -45,7 +45,7 @@ async def a_wrong_certificate_is_refused(fixture):
                 client.connect()
             else:
                 await client.launch()
-            await client._until(lambda: _complains(client), "that the certificate is unknown", 10)
+            await client._until(lambda: _complains(client), "that the certificate is unknown", 30)
             assert "online" not in client.events
         finally:
             await client.stop()

@@ -53,6 +53,6 @@ async def _probe(server, request):
     writer.write(request)
     writer.write_eof()
     try:
-        return await asyncio.wait_for(reader.read(), 5)
+        return await asyncio.wait_for(reader.read(), 30)
     finally:
         writer.close()

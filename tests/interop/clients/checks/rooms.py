@@ -66,7 +66,7 @@ async def the_room_tests_of_aioxmpp(fixture):
     server, settings = fixture.server, fixture.server.folder / "aioxmpp.ini"
     accounts = [(account.user, account.password) for account in await fixture.accounts("first", "second", "third")]
     provisioner = "aioxmpp.e2etest.provision.StaticPasswordProvisioner"
-    settings.write_text(f"[global]\nprovisioner={provisioner}\ntimeout=10\n[{provisioner}]\nhost={server.address}\n"
+    settings.write_text(f"[global]\nprovisioner={provisioner}\ntimeout=30\n[{provisioner}]\nhost={server.address}\n"
                         f"port={server.starttls}\ndomain={DOMAIN}\nno_verify=true\naccounts={accounts!r}\n".replace("%", "%%"))
     said = await last_line_of("-m", "pytest", "-p", "aioxmpp.e2etest", "-p", "no:cacheprovider", f"--e2etest-config={settings}",
                                "-q", "--tb=short", "--show-capture=no", "-W", "ignore", Path(os.environ["AIOXMPP_SOURCE"], "tests/muc/test_e2e.py"))

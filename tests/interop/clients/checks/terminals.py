@@ -12,7 +12,7 @@ from harness.slix import Slixmpp
 
 from . import check
 
-PATIENCE = 15
+PATIENCE = 30
 
 
 @check

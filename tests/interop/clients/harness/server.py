@@ -126,7 +126,7 @@ class Server:
         return found
 
     def _get(self, path):
-        with urllib.request.urlopen(f"http://{self.address}:{self.metrics_port}{path}", timeout=5) as answer:
+        with urllib.request.urlopen(f"http://{self.address}:{self.metrics_port}{path}", timeout=PATIENCE) as answer:
             return answer.read().decode()
 
     def log_text(self):

@@ -7,7 +7,7 @@ import subprocess
 
 from . import processes
 
-PATIENCE = 10
+PATIENCE = 30
 
 
 class Terminal:

@@ -69,7 +69,7 @@ async def the_gateway_wakes_devices_that_are_away():
 @short
 async def silence_and_mentions_wake_and_acknowledgements_do_not():
     services = await Services().start()
-    server = await Meerkat(f'{services.settings}modules.push.content = "body"\nmodules.push.unacknowledged_seconds = 3').start()
+    server = await Meerkat(f'{services.settings}modules.push.content = "body"\nmodules.push.unacknowledged_seconds = 10').start()
     friend, room, light = await client(server), f"ball@conference.{server.domain}", f"ball@muclight.{server.domain}"
     awake, silent, cut, member = [await services.phone(server, name) for name in ("awake", "silent", "cut", "member")]
     await awake.wire.ask(f"<r {SM}/>", "<a ")

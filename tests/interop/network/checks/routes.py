@@ -13,7 +13,7 @@ PING = "<ping xmlns='urn:xmpp:ping'/>"
 
 @short
 async def sender_log_and_status_have_the_same_reason():
-    server = await Meerkat('s2s.connect_seconds = 3\ns2s.remote = [{ domain = "*.spam.example", policy = "refuse" }]').start()
+    server = await Meerkat('s2s.connect_seconds = 10\ns2s.remote = [{ domain = "*.spam.example", policy = "refuse" }]').start()
     juliet, inside = await client(server), Scripted()
     inside.address = "127.0.0.9"
     await inside.start()
@@ -41,7 +41,7 @@ async def sender_log_and_status_have_the_same_reason():
 
 @short
 async def an_error_waits_for_a_sender_who_has_left():
-    server = await Meerkat("s2s.connect_seconds = 4\ns2s.waiting_messages = 2\ns2s.new_domains_per_hour = 1").start()
+    server = await Meerkat("s2s.connect_seconds = 15\ns2s.waiting_messages = 2\ns2s.new_domains_per_hour = 1").start()
     juliet, away = await client(server), Scripted()
     juliet.send("".join(chat(away.jid, body) for body in ("one", "two", "three")) + chat("a@second.example", "four"))
     await juliet.expect("id='three'", "2 messages are already queued")

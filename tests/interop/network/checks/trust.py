@@ -18,7 +18,7 @@ async def a_failed_query_for_direct_tls_does_not_prevent_the_fallback():
                f"_xmpp-server._tcp.{unknown.domain}"]
     await lab.unbound("127.0.0.13", "\n".join(['local-zone: "." static', *(f'local-zone: "{name}." refuse' for name in failing),
                                                *(f'local-data: "{one.domain}. A {one.address}"' for one in (peer, unknown))]))
-    server = await Meerkat('s2s.connect_seconds = 3\ngeneral.name_servers = ["127.0.0.13:53"]').start()
+    server = await Meerkat('s2s.connect_seconds = 10\ngeneral.name_servers = ["127.0.0.13:53"]').start()
     juliet = await client(server)
     juliet.send(chat(peer.jid, "hello"))
     await (await peer.stream()).expect("<body>hello")

@@ -211,10 +211,10 @@ async def a_replaced_bosh_session_is_told_why():
 
 @short
 async def empty_bosh_requests_are_keepalives():
-    server = await Meerkat("c2s.ping_after_seconds = 3").start()
+    server = await Meerkat("c2s.ping_after_seconds = 10").start()
     async with http() as session:
         page = await Bosh(session, [server]).log_in(await client(server), wait=1)
-        for _ in range(6):
+        for _ in range(13):
             assert "<iq" not in (answer := await page.post()) and "terminate" not in answer, answer
 
 

@@ -1,0 +1,20 @@
+"""Finds the tests that have speed thresholds, for the part `speed`."""
+import re
+import subprocess
+
+from speed import SUFFIX
+
+# The parts that have thresholds in every case, so that `speed` runs all of them, by directory.
+WHOLE_PARTS = {"tests/faults/chaos": "chaos", "tests/faults/failover": "failover"}
+# The Python suites in which `speed` runs single tests, and their parts.
+PYTHON_SUITES = {"tests/interop/admin": "admin", "tests/deploy/docker": "docker"}
+
+
+def rust_tests(program):
+    listing = subprocess.check_output([program.path, "--list"], cwd=program.package, text=True)
+    return re.findall(rf"^(.*{SUFFIX}): test$", listing, re.M)
+
+
+def python_tests(directory):
+    return [name for file in sorted(directory.rglob("*.py"))
+            for name in re.findall(rf"^(?:async )?def (\w+{SUFFIX})\(", file.read_text(), re.M)]
