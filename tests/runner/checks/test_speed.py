@@ -22,14 +22,15 @@ OTHER_PLACES = ("tests/runner/", "tests/support/", "tests/integration/", "tests/
 
 def answers_in_time(seconds):
     speed.assert_under("the answer", seconds, 1)
+    return speed.is_checked()
 
 
 class SpeedTest(unittest.TestCase):
     def test_a_threshold_is_checked_only_on_request(self):
         with mock.patch.dict(os.environ, clear=True):
-            answers_in_time(2)
+            self.assertFalse(answers_in_time(2))
         with mock.patch.dict(os.environ, MEERKAT_SPEED="1"):
-            answers_in_time(0.5)
+            self.assertTrue(answers_in_time(0.5))
             self.assertRaisesRegex(AssertionError, "the answer took 2.0 s", answers_in_time, 2)
 
     def test_a_threshold_under_another_name_fails(self):

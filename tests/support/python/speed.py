@@ -1,6 +1,6 @@
 """Speed thresholds. Only the part `speed` of tests/run checks them, because it runs alone (docs/development/testing.md)."""
+import inspect
 import os
-import traceback
 
 # The part `speed` selects tests by this end of their names.
 SUFFIX = "_in_time"
@@ -8,7 +8,7 @@ SUFFIX = "_in_time"
 
 def is_checked():
     """Returns whether this run checks thresholds. Fails in a test that the part `speed` would not select."""
-    callers = [frame.f_code.co_name for frame, _ in traceback.walk_stack(None)]
+    callers = [frame.function for frame in inspect.stack(context=0)]
     assert any(name.endswith(SUFFIX) for name in callers), f"the name of a test with a speed threshold must end in {SUFFIX}"
     return "MEERKAT_SPEED" in os.environ
 
