@@ -13,8 +13,7 @@ const PAYLOAD_TOO_BIG: &str = "payload-too-big";
 /// The reason why a stanza was rejected. It converts to the error that an XMPP entity may see.
 #[derive(Debug)]
 pub enum Rejection {
-    /// The recipient's offline queue is full. The stanza error is that of a missing account
-    /// (XEP-0160 section 2).
+    /// The recipient's offline queue is full.
     OfflineQueueFull,
     /// A part of the stanza exceeds a size limit of its recipient.
     TooLarge(StanzaError),
@@ -30,12 +29,18 @@ pub fn too_large_error(part: &str, max_bytes: u64) -> StanzaError {
         .with_extra(Element::new(TOO_BIG, ns::ERRORS))
 }
 
+/// Returns the error for a message that does not fit into its recipient's offline queue (XEP-0160
+/// section 2).
+pub fn offline_queue_full_error() -> StanzaError {
+    unavailable().with_text("the recipient's offline queue is full")
+}
+
 impl Rejection {
     pub(crate) fn of(routed: &RoutedStanza, error: &StanzaError) -> Rejection {
         // The queue is not the cause if saving the sender's copy failed afterwards, or if the
         // message is for one session only.
         if routed.is_offline_queue_full
-            && *error == unavailable()
+            && *error == offline_queue_full_error()
             && let Some(to) = &routed.stanza.to
             && matches!(targets(&routed.stanza, to, &[]), Targets::NoSession)
         {
@@ -57,7 +62,7 @@ impl From<StanzaError> for Rejection {
 impl From<Rejection> for StanzaError {
     fn from(rejection: Rejection) -> StanzaError {
         match rejection {
-            Rejection::OfflineQueueFull => unavailable(),
+            Rejection::OfflineQueueFull => offline_queue_full_error(),
             Rejection::TooLarge(error) | Rejection::Other(error) => error,
         }
     }

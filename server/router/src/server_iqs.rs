@@ -141,14 +141,7 @@ impl Router {
     /// Passes the reply to an `expect_answer` request to the node that awaits it. Returns `false`
     /// for any other stanza.
     pub(crate) fn take_answer(self: &Arc<Self>, stanza: &Stanza) -> bool {
-        if stanza.kind != Kind::Iq || !matches!(stanza.type_, Type::Result | Type::Error) {
-            return false;
-        }
-        let node = stanza
-            .id
-            .as_deref()
-            .and_then(|id| id.strip_prefix(PREFIX)?.split_once('-')?.0.parse().ok());
-        match node.map(NodeId) {
+        match awaiting_node(stanza) {
             None => return false,
             Some(node) if node == self.node || self.cluster.version() < WIRE_VERSION => {
                 self.server_iqs.answer(stanza)
@@ -164,4 +157,22 @@ impl Router {
         }
         true
     }
+}
+
+/// Returns whether the stanza is a reply that the server consumes, so that no client receives it.
+pub fn is_answer_for_server(stanza: &Stanza) -> bool {
+    awaiting_node(stanza).is_some()
+}
+
+#[inline]
+fn awaiting_node(stanza: &Stanza) -> Option<NodeId> {
+    if stanza.kind != Kind::Iq || !matches!(stanza.type_, Type::Result | Type::Error) {
+        return None;
+    }
+    let (node, _) = stanza
+        .id
+        .as_deref()?
+        .strip_prefix(PREFIX)?
+        .split_once('-')?;
+    node.parse().ok().map(NodeId)
 }

@@ -4,6 +4,7 @@
 //! delivery, this also causes them to be saved for recipients who are online.
 
 pub mod retrieval;
+mod tally;
 
 use std::sync::Arc;
 
@@ -17,16 +18,18 @@ use meerkat_router::hooks::{
 use meerkat_router::observer::is_consumer;
 use meerkat_router::quota::OfflineQuota;
 use meerkat_router::storable::is_queued;
-use meerkat_router::{Router, retry_later_error};
-use meerkat_storage::AccountNumber;
+use meerkat_router::{Router, offline_queue_full_error, retry_later_error};
+use meerkat_storage::{AccountNumber, StoreFut};
 use meerkat_telemetry::limit::LimitKind;
-use xmpp_core::{StanzaError, ns};
+use xmpp_core::ns;
 
 use retrieval::FLEXIBLE_OFFLINE;
+use tally::{MessageClass, QueueTallies};
 
 pub struct Offline {
     live: Arc<ArcSwap<Config>>,
     quota: Arc<OfflineQuota>,
+    tallies: QueueTallies,
 }
 
 impl Offline {
@@ -34,6 +37,7 @@ impl Offline {
         Offline {
             live,
             quota: Arc::default(),
+            tallies: QueueTallies::default(),
         }
     }
 }
@@ -97,11 +101,19 @@ impl Offline {
         router: &Router,
     ) -> Verdict {
         let limit = u64::from(self.live.load().limits.offline_messages);
-        match self
+        let store = router.store();
+        let mut slot = self
             .quota
-            .take(owner, limit, || router.store().estimate_queued(owner))
-            .await
-        {
+            .take(owner, limit, || store.estimate_queued(owner))
+            .await;
+        // Only a queue that has reached the limit as a whole is counted by class.
+        if matches!(slot, Ok(None)) {
+            let class = MessageClass::of(&routed.stanza);
+            let count =
+                || -> StoreFut<'_, u64> { Box::pin(self.tallies.count(owner, class, store)) };
+            slot = Box::pin(self.quota.take(owner, limit, count)).await;
+        }
+        match slot {
             Ok(Some(position)) => {
                 routed.reservation = Some(Box::new(position));
                 Verdict::Pass
@@ -109,7 +121,7 @@ impl Offline {
             Ok(None) => {
                 router.metrics().limit_reached(LimitKind::OfflineMessages);
                 routed.is_offline_queue_full = true;
-                Verdict::Refuse(StanzaError::service_unavailable())
+                Verdict::Refuse(offline_queue_full_error())
             }
             Err(_) => Verdict::Refuse(retry_later_error()),
         }

@@ -356,6 +356,12 @@ impl Push {
     }
 }
 
+/// Returns whether an app shows the stanza to its user, as it does a message with text, a call or an
+/// invitation, but not a receipt or a marker.
+pub(crate) fn is_shown_to_user(stanza: &Stanza) -> bool {
+    Topic::of(stanza).is_some_and(|topic| topic.priority() > Priority::Silent)
+}
+
 fn session_of<'a>(device: &PushDevice, sessions: &'a [Entry]) -> Option<&'a Entry> {
     sessions.iter().find(|entry| device.has_session(&entry.jid))
 }
