@@ -154,13 +154,11 @@ fn items(iq: &Iq<'_>, node: Option<&str>, router: &Router) -> Result<Element, St
     if node.is_some() {
         return Err(StanzaError::item_not_found());
     }
-    // Section 4.1: list available resources only. A resource without presence stays hidden.
-    let sessions = router.cluster().find(&account.jid);
-    let available = sessions
+    // Section 4.1: list only the resources whose presence the requester sees.
+    let resources = router.resources_shown_to(iq.from, account);
+    let items = resources
         .iter()
-        .filter(|entry| entry.presence != cluster::Presence::None);
-    let items = available
-        .map(|entry| Element::new("item", ns::DISCO_ITEMS).attr("jid", entry.jid.as_str()));
+        .map(|jid| Element::new("item", ns::DISCO_ITEMS).attr("jid", jid.as_str()));
     Ok(query.children(items))
 }
 

@@ -5,8 +5,9 @@
 use std::sync::Arc;
 
 use ahash::HashMap;
-use cluster::{Presence, SessionId};
+use cluster::{Entry, SessionId};
 use meerkat_router::account_cache::AccountInfo;
+use meerkat_router::account_cache::privacy::Traffic;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
 use meerkat_router::hooks::{
     AnswerIq, Iq, IqResult, MaybeReady, OnReceived, OnSent, OnSession, RoutedStanza, Target,
@@ -15,10 +16,11 @@ use meerkat_router::hooks::{
 use meerkat_router::observer::{is_observer, is_observer_jid};
 use meerkat_router::session::Session;
 use meerkat_router::{Router, stanza_error};
+use meerkat_services::last_logout;
 use meerkat_storage::Write;
 use parking_lot::Mutex;
 use tokio::time::Instant;
-use xmpp_core::{Element, Kind, Stanza, StanzaError, Type, ns};
+use xmpp_core::{Element, Jid, Kind, Stanza, StanzaError, Type, ns};
 
 /// Longer status texts are truncated.
 const STATUS_MAX_BYTES: usize = 1024;
@@ -68,7 +70,7 @@ impl AnswerIq for LastActivity {
             Target::Other {
                 account,
                 subscribed: true,
-            } => MaybeReady::later(account_activity(account, router)),
+            } => MaybeReady::later(account_activity(account, iq.from, router)),
             // Section 3.
             Target::Other { .. } => MaybeReady::Now(Err(StanzaError::forbidden())),
             Target::NoAccount(_) | Target::Service(_) => {
@@ -78,18 +80,12 @@ impl AnswerIq for LastActivity {
     }
 }
 
-async fn account_activity(account: &AccountInfo, router: &Router) -> IqResult {
-    // Section 3: the account is connected. Only available sessions count: a session without
-    // presence must stay hidden from contacts.
-    if router
-        .cluster()
-        .find(&account.jid)
-        .iter()
-        .any(|entry| entry.presence != Presence::None)
-    {
+async fn account_activity(account: &AccountInfo, viewer: &Jid, router: &Router) -> IqResult {
+    // Section 3: the account is connected.
+    if !router.resources_shown_to(viewer, account).is_empty() {
         return Ok(Some(last(0, "")));
     }
-    match router.store().last_logout(account.number).await {
+    match last_logout::shown_to(viewer, account, router.store()).await {
         Ok(Some((time, status))) => Ok(Some(last(
             router.now().saturating_sub(time) / 1000,
             &status,
@@ -121,8 +117,18 @@ impl OnReceived for LastActivity {
         else {
             return MaybeReady::Now(Verdict::Pass);
         };
-        if !is_query || !to.is_full() || account.shows_presence_to(&from.bare()) {
+        if !is_query || !to.is_full() {
             return MaybeReady::Now(Verdict::Pass);
+        }
+        if account.shows_presence_to(&from.bare()) {
+            // An invisible resource causes the same error as one that is not connected.
+            return MaybeReady::Now(
+                if account.denies(to.resource(), Traffic::PresenceOut, from) {
+                    Verdict::Refuse(StanzaError::service_unavailable())
+                } else {
+                    Verdict::Pass
+                },
+            );
         }
         let directed = router
             .session_at(to)
@@ -199,19 +205,37 @@ impl OnSession for LastActivity {
         router: &'a Arc<Router>,
     ) -> MaybeReady<'a, ()> {
         let status = self.statuses.lock().remove(&session.id).unwrap_or_default();
+        let account = session.info.load_full();
+        let is_invisible = |jid: &Jid| {
+            account
+                .as_ref()
+                .is_some_and(|account| account.is_invisible(jid.resource()))
+        };
         // An observer is the operator's session, and no activity of the user.
+        let is_unseen = |entry: &Entry| is_observer(entry) || is_invisible(&entry.jid);
         let others = router.cluster().find(&session.jid.bare());
-        if is_observer_jid(&session.jid) || !others.iter().all(is_observer) {
+        if is_observer_jid(&session.jid) || !others.iter().all(is_unseen) {
             return MaybeReady::Now(());
         }
-        let write = Write::SetLastLogout {
-            owner: session.account,
-            time: router.now(),
-            status,
+        let is_hidden = is_invisible(&session.jid);
+        let owner = session.account;
+        let time = router.now();
+        let write = async move {
+            if is_hidden {
+                last_logout::hide(owner, time, router.store()).await?;
+            }
+            router
+                .store()
+                .write(Write::SetLastLogout {
+                    owner,
+                    time,
+                    status,
+                })
+                .await
         };
         MaybeReady::later(async move {
             // The account may have been deleted, and there is no client to report the error to.
-            if let Err(error) = router.store().write(write).await {
+            if let Err(error) = write.await {
                 tracing::debug!(jid = %session.jid, %error, "failed to store the last logout time");
             }
         })

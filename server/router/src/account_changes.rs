@@ -354,7 +354,13 @@ impl Router {
             return;
         }
         let own = self.accounts.find(from).get().await.ok().flatten();
-        if own.as_deref().is_some_and(|own| own.blocks(&to.jid())) {
+        // The server of a blocked contact must learn of a cancellation, to update its roster.
+        let is_needed = is_remote
+            && matches!(
+                verb,
+                SubscriptionType::Unsubscribe | SubscriptionType::Unsubscribed
+            );
+        if !is_needed && own.as_deref().is_some_and(|own| own.blocks(&to.jid())) {
             return;
         }
         if is_remote {

@@ -9,7 +9,6 @@ use cluster::SessionId;
 use meerkat_storage::{AccountNumber, MessageId, StoreError, StoredMessage};
 use xmpp_core::{BareJid, Element, Stanza, date, ns};
 
-use crate::account_cache::privacy::Traffic;
 use crate::peers::{PeerMessage, PeerReply, PeerRequest};
 use crate::session::{Delivery, PutResult, Session};
 use crate::{Router, SessionLocation};
@@ -155,12 +154,12 @@ impl Router {
                     Some(stanza) => stanza,
                     None => continue,
                 };
-                if let Some((info, from)) = info.as_ref().zip(stanza.from.as_ref())
-                    && info.denies(session.jid.resource(), Traffic::Message, from)
+                if let Some(info) = &info
+                    && info.denies_stanza(session.jid.resource(), &stanza)
                 {
                     // A message that only this session's active list denies is kept for another
                     // session.
-                    if info.denies(None, Traffic::Message, from) {
+                    if info.denies_stanza(None, &stanza) {
                         self.store.acknowledged(session.account, waiting.id);
                     }
                     continue;

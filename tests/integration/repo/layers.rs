@@ -179,7 +179,14 @@ const CRATES: &[(&str, &[&str])] = &[
 const DRIVERS: &[&str] = &["sqlx", "aws-sdk", "aws-config", "rdkafka", "redis", "ldap3"];
 
 /// The parts of `modules` that other modules build on.
-const SHARED_MODULES: &[&str] = &["muc", "pubsub", "push", "caps::cache", "xmpp_uri"];
+const SHARED_MODULES: &[&str] = &[
+    "muc",
+    "pubsub",
+    "push",
+    "caps::cache",
+    "inbox::unread",
+    "xmpp_uri",
+];
 
 #[test]
 fn crates_depend_only_on_lower_layers() {

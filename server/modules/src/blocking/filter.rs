@@ -1,14 +1,23 @@
 //! Filters stanzas from or to an account that has a block list or privacy lists. Stanzas that
 //! bypass the hooks, or that only some sessions deny, are filtered on delivery (`Session::denies`).
 
+use std::sync::Arc;
+
 use cluster::Presence;
-use meerkat_router::Router;
-use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::account_cache::privacy::Traffic;
+use meerkat_router::account_cache::{AccountInfo, named_author};
 use meerkat_router::hooks::{RoutedStanza, Verdict};
+use meerkat_router::{Router, is_answer_for_server};
 use xmpp_core::{Element, ErrorType, Jid, Kind, Stanza, StanzaError, Type, ns};
 
-pub fn outbound(account: &AccountInfo, routed: &RoutedStanza, router: &Router) -> Verdict {
+use super::leaving::{LeaveRequests, is_cancellation, is_leave_request, is_pubsub_cancellation};
+
+pub fn outbound(
+    account: &AccountInfo,
+    routed: &RoutedStanza,
+    leave_requests: &LeaveRequests,
+    router: &Arc<Router>,
+) -> Verdict {
     let stanza = &routed.stanza;
     let session = routed.session();
     let Some(to) = stanza.to.as_ref().filter(|to| !is_server(to, router)) else {
@@ -17,6 +26,19 @@ pub fn outbound(account: &AccountInfo, routed: &RoutedStanza, router: &Router) -
     let resource = session.and_then(|session| session.jid.resource());
     if !account.denies(resource, Traffic::outbound(stanza), to) {
         return Verdict::Pass;
+    }
+    let is_room_presence = stanza.kind == Kind::Presence && router.has_rooms_at(to.domain());
+    // Presence for a room carries the user's own nick, which may equal a blocked one.
+    if is_room_presence && !account.denies(resource, Traffic::outbound(stanza), &to.to_bare()) {
+        return Verdict::Pass;
+    }
+    let ends_presence = stanza.type_ == Type::Unavailable
+        && (is_room_presence || session.is_some_and(|session| session.has_directed(to)));
+    if ends_presence || is_cancellation(stanza) {
+        return Verdict::Pass;
+    }
+    if is_leave_request(stanza) {
+        return leave_requests.send(routed, to, router);
     }
     let error = StanzaError::not_acceptable().with_type(ErrorType::Cancel);
     if account.is_on_block_list(to) {
@@ -27,43 +49,35 @@ pub fn outbound(account: &AccountInfo, routed: &RoutedStanza, router: &Router) -
             Verdict::Drop
         };
     }
-    // A session that has hidden its presence must still be able to leave the rooms that it had
-    // joined.
-    let is_leaving = stanza.type_ == Type::Unavailable
-        && (router.has_rooms_at(to.domain())
-            || session.is_some_and(|session| session.has_directed(to)));
     // XEP-0016 section 2.14: presence gets the error too.
-    if is_leaving {
-        Verdict::Pass
-    } else {
-        Verdict::Refuse(error)
-    }
+    Verdict::Refuse(error)
 }
 
 pub fn inbound(account: &AccountInfo, stanza: &Stanza, router: &Router) -> Verdict {
-    let Some(from) = stanza.from.as_ref().filter(|from| !is_server(from, router)) else {
+    let is_from_server = stanza
+        .from
+        .as_ref()
+        .is_none_or(|from| is_server(from, router));
+    if is_from_server || !is_denied_everywhere(account, stanza, router) {
         return Verdict::Pass;
-    };
-    match (
-        is_denied_everywhere(account, stanza, from, router),
-        is_answerable(stanza),
-    ) {
-        (false, _) => Verdict::Pass,
-        (true, false) => Verdict::Drop,
+    }
+    // These change the server's state, and reach no client.
+    if is_cancellation(stanza) || is_pubsub_cancellation(stanza) || is_answer_for_server(stanza) {
+        return Verdict::Pass;
+    }
+    // A service that relays a message may answer an error by removing the user.
+    if is_answerable(stanza) && named_author(stanza).is_none() {
         // The same error as for an offline account without offline storage.
-        (true, true) => Verdict::Refuse(StanzaError::service_unavailable()),
+        Verdict::Refuse(StanzaError::service_unavailable())
+    } else {
+        Verdict::Drop
     }
 }
 
 /// Returns whether the lists of all sessions that would receive the stanza deny it. Without such a
 /// session, the default list applies (XEP-0016 section 2.2).
-fn is_denied_everywhere(
-    account: &AccountInfo,
-    stanza: &Stanza,
-    from: &Jid,
-    router: &Router,
-) -> bool {
-    let denies = |resource: Option<&str>| account.denies(resource, Traffic::inbound(stanza), from);
+fn is_denied_everywhere(account: &AccountInfo, stanza: &Stanza, router: &Router) -> bool {
+    let denies = |resource: Option<&str>| account.denies_stanza(resource, stanza);
     if account
         .privacy
         .as_ref()

@@ -6,6 +6,7 @@
 //! arrive in block requests.
 
 mod filter;
+mod leaving;
 mod list;
 mod privacy;
 mod reports;
@@ -29,6 +30,7 @@ pub use privacy::xml::read_rule as read_privacy_rule;
 pub struct Blocking {
     live: Arc<ArcSwap<Config>>,
     reports: reports::Reports,
+    leave_requests: leaving::LeaveRequests,
 }
 
 impl Blocking {
@@ -36,6 +38,7 @@ impl Blocking {
         Blocking {
             live,
             reports: reports::Reports::default(),
+            leave_requests: leaving::LeaveRequests::default(),
         }
     }
 }
@@ -64,7 +67,9 @@ impl OnSent for Blocking {
         router: &'a Arc<Router>,
     ) -> MaybeReady<'a, Verdict> {
         MaybeReady::Now(match &routed.sender_account {
-            Some(account) if account.has_filters() => filter::outbound(account, routed, router),
+            Some(account) if account.has_filters() => {
+                filter::outbound(account, routed, &self.leave_requests, router)
+            }
             _ => Verdict::Pass,
         })
     }

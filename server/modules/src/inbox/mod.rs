@@ -10,6 +10,7 @@ pub mod imported;
 mod mongooseim;
 mod read_position;
 mod replay;
+pub(crate) mod unread;
 
 use std::sync::Arc;
 
@@ -83,7 +84,7 @@ async fn list(iq: &Iq<'_>, conversations: &Conversations<'_>) -> IqResult {
     };
     let is_unread_only = flag("unread-only")? == Some(true);
     let with_messages = flag("messages")? != Some(false);
-    let mut all = conversations.read(None).await?;
+    let mut all = conversations.list().await?;
     all.retain(|conversation| conversation.box_name != BIN);
     let [total, unread, all_unread] = counts(&all);
     all.retain(|conversation| !is_unread_only || conversation.unread > 0);

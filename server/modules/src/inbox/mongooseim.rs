@@ -89,7 +89,7 @@ async fn list(iq: &Iq<'_>, conversations: &Conversations<'_>, boxes: &[&str]) ->
             .find(|known| *known == name)
     })?;
     let wanted = wanted.or(read(form, "archive", parse_boolean)?.map(archive_or_inbox));
-    let mut all = conversations.read(None).await?;
+    let mut all = conversations.list().await?;
     all.retain(|one| times.contains(&one.time) && (!hides_read || one.unread > 0));
     all.retain(|one| {
         wanted.map_or(one.box_name != BIN, |wanted| {

@@ -15,6 +15,7 @@ use meerkat_storage::StoreFut;
 use meerkat_telemetry::limit::LimitKind;
 use xmpp_core::{BareJid, Element, Jid, Kind, Stanza, StanzaError, Type, ns};
 
+use super::blocked::BlockedAuthors;
 use super::light_service::join_refusal;
 use super::link::EstimateSize;
 use super::occupant::{OccupantSession, delivery, unavailable_presence};
@@ -275,10 +276,17 @@ impl Rooms {
                 room: number,
                 sees_real_jids,
             }) => {
+                let account = routed.sender_account.clone();
+                let blocked = BlockedAuthors::of(account, &requester, sees_real_jids);
                 let view = RoomView {
                     reader: requester.bare(),
                     sees_real_jids,
                     strip: log::strip,
+                    is_hidden: Box::new(move |stanza| {
+                        blocked
+                            .as_ref()
+                            .is_some_and(|blocked| blocked.hides_stored(stanza))
+                    }),
                 };
                 let source = ArchiveSource {
                     number,

@@ -127,10 +127,7 @@ impl Message {
     /// Restores an archived message to the form in which it was sent.
     pub fn read(saved: &StoredMessage, room: AccountNumber, router: &Router) -> Option<Message> {
         let mut stanza = Stanza::read(&saved.stanza).ok()?;
-        let sender = match stanza.payload.get("x", ns::MUC_USER) {
-            Some(user) => Jid::parse(user.elements().next()?.attribute("jid")?).ok()?,
-            None => stanza.from.clone()?,
-        };
+        let sender = sender_of(&stanza)?;
         let request = stanza.payload.get("request", STORED)?;
         let (node, number) = request.attribute("id")?.split_once('-')?;
         strip(&mut stanza, false);
@@ -147,6 +144,14 @@ impl Message {
 
     pub(super) fn delayed(&self, room: &BareJid) -> Stanza {
         self.stanza.clone().with_child(&delay(room, self.time))
+    }
+}
+
+/// Returns the sender of a stored message.
+pub(super) fn sender_of(stored: &Stanza) -> Option<Jid> {
+    match stored.payload.get("x", ns::MUC_USER) {
+        Some(user) => Jid::parse(user.elements().next()?.attribute("jid")?).ok(),
+        None => stored.from.clone(),
     }
 }
 

@@ -6,7 +6,6 @@ use std::sync::Arc;
 
 use meerkat_base::future::Fut;
 use meerkat_router::account_cache::AccountInfo;
-use meerkat_router::account_cache::privacy::Traffic;
 use meerkat_router::backlog::OfflineCursor;
 use meerkat_router::hooks::registry::{Identity, info};
 use meerkat_router::hooks::{AnswerIq, Iq, IqResult, MaybeReady};
@@ -198,12 +197,11 @@ impl Retrieval {
         {
             return None;
         }
-        let is_denied = |from| {
-            self.account
-                .denies(self.session.jid.resource(), Traffic::Message, from)
-        };
         let stanza = self.router.queued_stanza(&self.session, saved)?;
-        if stanza.from.as_ref().is_some_and(is_denied) {
+        if self
+            .account
+            .denies_stanza(self.session.jid.resource(), &stanza)
+        {
             return None;
         }
         // Section 2.3: clients may sort by the node, so it begins with the time.

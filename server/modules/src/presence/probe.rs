@@ -7,7 +7,8 @@ use meerkat_router::Router;
 use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::hooks::{RoutedStanza, Verdict};
 use meerkat_router::presence_broadcast::unavailable_from;
-use xmpp_core::{BareJid, Element, Stanza, date, ns};
+use meerkat_services::last_logout;
+use xmpp_core::{BareJid, Element, Jid, Stanza, date, ns};
 
 /// Answers a probe. An unauthorized sender gets no reply, as if the account did not exist.
 pub async fn answer(routed: &RoutedStanza, router: &Arc<Router>) -> Verdict {
@@ -26,7 +27,7 @@ pub async fn answer(routed: &RoutedStanza, router: &Arc<Router>) -> Verdict {
         let mut unavailable = unavailable_from(to);
         // Section 4.3.2.1: no resource provides an `id`, so mirror that of the probe.
         unavailable.id = routed.stanza.id.clone();
-        add_last_logout(&mut unavailable, recipient, router).await;
+        add_last_logout(&mut unavailable, from, recipient, router).await;
         answers.push(unavailable);
     }
     for answer in answers {
@@ -40,8 +41,13 @@ pub async fn answer(routed: &RoutedStanza, router: &Arc<Router>) -> Verdict {
 }
 
 /// Adds the time of the last logout as a `<delay/>` (section 4.3.2, case 3).
-async fn add_last_logout(unavailable: &mut Stanza, recipient: &AccountInfo, router: &Router) {
-    let Ok(Some((time, _))) = router.store().last_logout(recipient.number).await else {
+async fn add_last_logout(
+    unavailable: &mut Stanza,
+    prober: &Jid,
+    recipient: &AccountInfo,
+    router: &Router,
+) {
+    let Ok(Some((time, _))) = last_logout::shown_to(prober, recipient, router.store()).await else {
         return;
     };
     let Ok(domain) = BareJid::new(None, recipient.jid.domain()) else {

@@ -37,7 +37,9 @@ impl Filter<'_> {
         }
         let peer = notification.from.bare();
         let is_muted = |jid: &BareJid| self.extensions.muted.contains(jid);
-        if is_muted(&peer)
+        // The sender may have been blocked while the notification was delayed.
+        if notification.is_denied_by(self.account)
+            || is_muted(&peer)
             || notification.inviter.as_ref().is_some_and(is_muted)
             || self.is_muted_in_inbox(&peer).await?
         {

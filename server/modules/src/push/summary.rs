@@ -251,6 +251,10 @@ impl Notification {
             .iter()
             .chain([&self.from])
             .any(|sender| account.denies(None, Traffic::Message, sender))
+            || self
+                .inviter
+                .as_ref()
+                .is_some_and(|inviter| account.hides_author(None, &inviter.jid()))
     }
 
     pub fn is_same_conversation(&self, other: &Notification) -> bool {

@@ -135,10 +135,17 @@ impl SubscriptionModule {
             Ok(whole) => whole,
             Err(error) => return Verdict::Refuse(error),
         };
-        // XEP-0191: a stanza from a blocked sender does not affect the recipient.
+        // XEP-0191: a blocked sender can change the recipient's roster only by a cancellation, which
+        // is not delivered.
+        let is_cancellation = matches!(
+            verb,
+            SubscriptionType::Unsubscribe | SubscriptionType::Unsubscribed
+        );
         let to_is_local = to_is_served
             && match router.accounts().find(&recipient).get().await {
-                Ok(account) => !account.is_some_and(|account| account.blocks(&sender.jid())),
+                Ok(account) => {
+                    is_cancellation || !account.is_some_and(|account| account.blocks(&sender.jid()))
+                }
                 Err(_) => return Verdict::Refuse(retry_later_error()),
             };
         if let Some(invites) = self

@@ -8,6 +8,7 @@
 //! Without one, an entry expires after a minute, unless `renewal` finds that no invalidation can
 //! have been lost.
 
+mod authors;
 mod cache_switch;
 mod change;
 mod contacts;
@@ -34,6 +35,7 @@ use parking_lot::Mutex;
 use tokio::time::Instant;
 use xmpp_core::{BareJid, Jid, Kind};
 
+pub use authors::named_author;
 pub use change::{Change, Confirmation};
 pub use contacts::{Contact, Contacts};
 use preferences::Preferences;
@@ -511,6 +513,16 @@ impl AccountInfo {
         }
     }
 
+    /// Returns whether the active list of this resource hides its presence from a subscriber to whom
+    /// the default list shows it (XEP-0126).
+    pub fn is_invisible(&self, resource: Option<&str>) -> bool {
+        let is_hidden_from = |contact: &Contact| {
+            let denies = |resource| self.denies(resource, Traffic::PresenceOut, &contact.jid.jid());
+            contact.subscription.from() && denies(resource) && !denies(None)
+        };
+        self.privacy.is_some() && self.contacts().iter().any(is_hidden_from)
+    }
+
     /// Returns whether the block list matches `jid`. The account's own JIDs are never blocked.
     pub fn is_on_block_list(&self, jid: &Jid) -> bool {
         !self.blocked.is_empty()
@@ -521,11 +533,15 @@ impl AccountInfo {
 
 /// Whether an entry of a block list or privacy list matches `jid` (XEP-0191 section 6): as the full
 /// JID, the bare JID, the domain with the resource, or the domain.
+///
+/// As in MongooseIM, a domain with a resource matches any local part. Such an entry blocks a nick,
+/// or a MUC Light member, in all rooms of a service.
 fn covers(entry: &Jid, jid: &Jid) -> bool {
     entry.domain() == jid.domain()
         && match (entry.local(), entry.resource()) {
             (None, None) => true,
             (Some(_), None) => entry.is_alike_bare(jid),
+            (None, Some(resource)) if jid.resource() == Some(resource) => true,
             (_, Some(_)) => entry.is_alike(jid),
         }
 }
@@ -572,7 +588,7 @@ mod tests {
         for (entry, blocked, passed) in [
             ("a@b/c", &["a@b/c"][..], &["a@b", "a@b/d", "b/c", "b"][..]),
             ("a@b", &["a@b/c", "a@b", "A@B"], &["x@b", "b", "b/c"]),
-            ("b/c", &["b/c"], &["b", "a@b/c", "b/d"]),
+            ("b/c", &["b/c", "a@b/c"], &["b", "a@b", "a@b/d", "b/d"]),
             ("b", &["b", "b/c", "a@b", "a@b/c"], &["a@c.b", "a@c"]),
             (
                 "example.com",

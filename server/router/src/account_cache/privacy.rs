@@ -120,7 +120,6 @@ impl Privacy {
         !self.groups.is_empty()
     }
 
-    /// Section 2.2: the first matching rule decides, and a stanza that matches none is allowed.
     pub(super) fn denies(
         &self,
         account: &AccountInfo,
@@ -128,17 +127,35 @@ impl Privacy {
         traffic: Traffic,
         peer: &Jid,
     ) -> bool {
+        self.deciding_rule(account, resource, traffic, peer)
+            .is_some_and(|rule| !rule.allow)
+    }
+
+    /// Like `denies`, but only if the deciding rule names a JID.
+    pub(super) fn denies_by_jid(
+        &self,
+        account: &AccountInfo,
+        resource: Option<&str>,
+        traffic: Traffic,
+        peer: &Jid,
+    ) -> bool {
+        self.deciding_rule(account, resource, traffic, peer)
+            .is_some_and(|rule| !rule.allow && matches!(rule.subject, Subject::Jid(_)))
+    }
+
+    /// Section 2.2: the first matching rule decides, and a stanza that matches none is allowed.
+    fn deciding_rule(
+        &self,
+        account: &AccountInfo,
+        resource: Option<&str>,
+        traffic: Traffic,
+        peer: &Jid,
+    ) -> Option<&Rule> {
         let is_own_server = peer.local().is_none() && peer.domain() == account.jid.domain();
         if is_own_server || peer.bare_str() == account.jid.as_str() {
-            return false;
+            return None;
         }
-        let Some(rules) = self
-            .lists
-            .name_in_use(resource)
-            .and_then(|name| self.lists.lists.get(name))
-        else {
-            return false;
-        };
+        let rules = self.lists.lists.get(self.lists.name_in_use(resource)?)?;
         let bare = peer.bare();
         let subscription = account
             .contact(&bare)
@@ -153,11 +170,7 @@ impl Privacy {
             Subject::Subscription(wanted) => *wanted == subscription,
         };
         let applies = |rule: &&Rule| rule.traffic.is_empty() || rule.traffic.contains(&traffic);
-        rules
-            .iter()
-            .filter(applies)
-            .find(matches)
-            .is_some_and(|rule| !rule.allow)
+        rules.iter().filter(applies).find(matches)
     }
 }
 

@@ -164,6 +164,14 @@ impl Router {
         self.probe_contacts(&restored, session, rules.after).await;
     }
 
+    /// Returns the available resources of an account that do not hide their presence from `viewer`.
+    /// The caller checks the subscription.
+    pub fn resources_shown_to(&self, viewer: &Jid, account: &AccountInfo) -> Vec<Jid> {
+        let mut resources = self.available_resources(&account.jid);
+        resources.retain(|jid| !account.denies(jid.resource(), Traffic::PresenceOut, viewer));
+        resources
+    }
+
     pub(super) fn available_resources(&self, account: &BareJid) -> Vec<Jid> {
         let entries = self.cluster.find(account);
         entries

@@ -24,6 +24,10 @@ pub struct RoomBatch<'a> {
     pub room: &'a BareJid,
     /// The messages, in room order.
     pub deliveries: &'a [Arc<Delivery>],
+    /// The real JID of each message's sender.
+    pub senders: &'a [&'a Jid],
+    /// Whether all occupants may see real JIDs. Otherwise only moderators may.
+    pub is_non_anonymous: bool,
 }
 
 /// For each session, the index of a message in a [`RoomBatch`] and its replacement.
@@ -61,4 +65,6 @@ pub struct RoomReader<'a> {
     pub address: &'a Jid,
     /// The occupant ID (XEP-0421).
     pub occupant_id: &'a str,
+    /// Whether the occupant is a moderator.
+    pub is_moderator: bool,
 }

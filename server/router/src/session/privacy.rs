@@ -8,16 +8,14 @@ use xmpp_core::Stanza;
 
 use super::{HAS_PRIVACY_LISTS, Session, State};
 use crate::account_cache::AccountInfo;
-use crate::account_cache::privacy::Traffic;
 
 impl Session {
     /// Whether the block list, or the privacy list of this session, denies an incoming stanza.
     pub fn denies(&self, stanza: &Stanza) -> bool {
         let info = self.info.load();
-        let (Some(info), Some(from)) = (info.as_deref(), &stanza.from) else {
-            return false;
-        };
-        info.has_filters() && info.denies(self.jid.resource(), Traffic::inbound(stanza), from)
+        info.as_deref().is_some_and(|info| {
+            info.has_filters() && info.denies_stanza(self.jid.resource(), stanza)
+        })
     }
 
     /// As `denies`, for a stanza that was already checked against the block list. Only tests a flag

@@ -47,6 +47,8 @@ pub struct RoomView {
     /// Removes the parts of a stored message that the reader must not see. The flag is
     /// `sees_real_jids`.
     pub strip: fn(&mut Stanza, bool),
+    /// Returns true for a stored message whose author the reader has blocked.
+    pub is_hidden: Box<dyn Fn(&Stanza) -> bool + Send + Sync>,
 }
 
 /// The result messages for the requester, and the payload of the IQ result that follows them.

@@ -178,7 +178,9 @@ async fn read(
                 }
             };
             let matches = |with| is_with(with, &stanza.from, &stanza.to, &source.jid);
-            if query.with.as_ref().is_none_or(matches) {
+            let mut room = source.room.iter();
+            let is_hidden = room.any(|room| (room.is_hidden)(&stanza));
+            if !is_hidden && query.with.as_ref().is_none_or(matches) {
                 bytes += message.stanza.len();
                 found.messages.push((message, stanza));
             }

@@ -8,6 +8,7 @@ use std::time::Duration;
 use meerkat_base::time::Millis;
 use meerkat_router::observer::is_observer;
 use meerkat_services::accounts::AccountError;
+use meerkat_services::last_logout;
 use meerkat_storage::Account;
 use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
@@ -181,12 +182,25 @@ async fn get(admin: &Admin, user: String) -> Result<LastActivity, Refusal> {
     args::served_domain(admin, jid.domain())?;
     if let Some(reader) = admin.user.as_ref().filter(|reader| **reader != jid) {
         let last = as_user::get(admin, reader, &jid, Element::new("query", ns::LAST)).await?;
+        let router = &admin.node.router;
+        let account = router.accounts().find(&jid).get().await?;
+        let not_found = || Refusal::new(Code::NotFound, format!("no logout of {jid} is recorded"));
+        let account = account.ok_or_else(not_found)?;
+        let online = !router
+            .resources_shown_to(&reader.jid(), &account)
+            .is_empty();
         // Contacts do not learn the previous logout of an account that is online (section 3).
-        if last.attribute("seconds") == Some("0") {
-            let account = hosted_account(admin, &user).await?;
-            let now = admin.node.router.now();
-            return Ok(activity(admin, &account, now, last.content()));
-        }
+        let (time, status) = if online {
+            (router.now(), last.content())
+        } else {
+            let shown = last_logout::shown_to(&reader.jid(), &account, router.store()).await?;
+            shown.ok_or_else(not_found)?
+        };
+        let stored = hosted_account(admin, &user).await?;
+        return Ok(LastActivity {
+            online,
+            ..activity(admin, &stored, time, status)
+        });
     }
     let account = hosted_account(admin, &user).await?;
     match admin

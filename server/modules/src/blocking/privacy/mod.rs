@@ -14,6 +14,7 @@ use meerkat_router::account_cache::privacy::{PrivacyLists, Rule};
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
 use meerkat_router::hooks::{AnswerIq, Iq, IqResult, MaybeReady, OnRemote, OnSession};
 use meerkat_router::session::Session;
+use meerkat_storage::Write;
 use xmpp_core::{BareJid, Element, Payload, StanzaError, ns};
 
 use update::update;
@@ -46,12 +47,31 @@ impl AnswerIq for PrivacyModule {
             let resource = iq.session.and_then(|session| session.jid.resource());
             if iq.is_set {
                 self.set(account, resource, Request::read(&iq.query)?, router)
-                    .await
-                    .map(|()| None)
+                    .await?;
+                if let Some(session) = iq.session.filter(|_| !account.is_invisible(resource)) {
+                    log_out_if_invisible(session, router).await;
+                }
+                Ok(None)
             } else {
                 get(account, resource, &iq.query).map(Some)
             }
         })
+    }
+}
+
+/// Stores a logout for a session that has just become invisible, because its contacts saw one.
+async fn log_out_if_invisible(session: &Session, router: &Router) {
+    let is_invisible = |account: Arc<AccountInfo>| account.is_invisible(session.jid.resource());
+    if !session.is_available() || !session.info.load_full().is_some_and(is_invisible) {
+        return;
+    }
+    let write = Write::SetLastLogout {
+        owner: session.account,
+        time: router.now(),
+        status: String::new(),
+    };
+    if let Err(error) = router.store().write(write).await {
+        tracing::debug!(jid = %session.jid, %error, "failed to store the last logout time");
     }
 }
 

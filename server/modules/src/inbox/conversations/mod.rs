@@ -77,6 +77,14 @@ impl Conversation {
 }
 
 impl Conversations<'_> {
+    /// Returns the conversations that the inbox lists. A chat with a blocked JID is omitted, but the
+    /// user can still move or reset it.
+    pub async fn list(&self) -> Result<Vec<Conversation>, StanzaError> {
+        let mut all = self.read(None).await?;
+        all.retain(|conversation| !self.account.hides_author(None, &conversation.peer.jid()));
+        Ok(all)
+    }
+
     /// Returns all conversations, or only the one with the given peer.
     pub async fn read(&self, only: Option<&BareJid>) -> Result<Vec<Conversation>, StanzaError> {
         let summary = self.summary().await.map_err(|error| stanza_error(&error))?;

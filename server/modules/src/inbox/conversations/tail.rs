@@ -62,6 +62,13 @@ impl Conversations<'_> {
             .unwrap_or(&sender)
             .bare();
         let is_own = author == self.account.jid;
+        // Anyone can make the user a member of a room, so the real JID counts in anonymous rooms too.
+        let is_from_occupant = stanza.from.as_ref().is_some_and(Jid::is_full);
+        if self.account.denies_stanza(None, &stanza)
+            || (is_from_occupant && self.account.hides_author(None, &sender))
+        {
+            return None;
+        }
         Event::of(saved.id, saved.time, &stanza, author, is_own)
     }
 

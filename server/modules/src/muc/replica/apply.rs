@@ -9,7 +9,7 @@ use meerkat_base::time::Millis;
 use meerkat_router::hooks::{OwnCopies, RoomBatch};
 use meerkat_router::session::Delivery;
 use tokio::time::Instant;
-use xmpp_core::{Jid, Stanza, Type};
+use xmpp_core::{Element, Jid, Stanza, Type, ns};
 
 use super::follower::{Follower, FollowerStatus};
 use super::view::ReplicaView;
@@ -80,7 +80,7 @@ impl Replica {
             .iter()
             .map(|message| Arc::new(self.view.delivery(message.stanza.clone(), message.time)))
             .collect();
-        let mut copies = self.run_delivered_hooks(&deliveries);
+        let mut copies = self.run_delivered_hooks(&messages, &deliveries);
         for follower in self.followers.values_mut() {
             let session = follower.session.as_ref().filter(|_| !copies.is_empty());
             let own =
@@ -91,21 +91,33 @@ impl Replica {
                         own[index] = copy;
                         own
                     });
-            self.catch_up.has_backlogs |= follower.deliver(
-                own.as_ref().unwrap_or(&deliveries),
-                &self.view,
-                &self.router,
-            );
+            let all = own.as_ref().unwrap_or(&deliveries);
+            let shown: Option<Vec<_>> = follower.blocked_authors(&self.view).map(|blocked| {
+                let shown = all
+                    .iter()
+                    .zip(&messages)
+                    .filter(|(_, message)| !blocked.hides(message));
+                shown.map(|(delivery, _)| delivery.clone()).collect()
+            });
+            self.catch_up.has_backlogs |=
+                follower.deliver(shown.as_ref().unwrap_or(all), &self.view, &self.router);
         }
         messages
             .into_iter()
             .for_each(|message| self.view.log.push(message));
     }
 
-    fn run_delivered_hooks(&self, deliveries: &[Arc<Delivery>]) -> OwnCopies {
+    fn run_delivered_hooks(
+        &self,
+        messages: &[Arc<Message>],
+        deliveries: &[Arc<Delivery>],
+    ) -> OwnCopies {
+        let senders: Vec<&Jid> = messages.iter().map(|message| &message.sender).collect();
         let batch = RoomBatch {
             room: &self.view.room,
             deliveries,
+            senders: &senders,
+            is_non_anonymous: self.view.is_non_anonymous(),
         };
         let mut copies = OwnCopies::default();
         for (_, hook) in &self.router.modules().delivered {
@@ -127,8 +139,21 @@ impl Replica {
 
     fn apply_notice(&mut self, audience: Audience, stanza: Stanza) {
         self.add_member_followers(None);
+        // The subject belongs to the room, whoever has set it.
+        let author = stanza
+            .from
+            .as_ref()
+            .filter(|_| !stanza.payload.has("subject", ns::CLIENT))
+            .and_then(|from| self.view.occupants().get(from))
+            .map(|occupant| occupant.account().jid());
         let notice = [Arc::new(self.view.delivery(stanza, self.router.now()))];
         for follower in self.followers.values_mut() {
+            if let Some(author) = &author
+                && let Some(blocked) = follower.blocked_authors(&self.view)
+                && blocked.hides_stanza(&notice[0].stanza, author)
+            {
+                continue;
+            }
             if audience == Audience::All
                 || follower
                     .own
@@ -260,13 +285,8 @@ impl Replica {
             &joiner.own,
             PresenceRecipient::Own,
         )));
-        stanzas.extend(
-            joiner
-                .history
-                .into_iter()
-                .chain(self.view.state.as_ref().map(|state| state.subject.clone()))
-                .map(delivery),
-        );
+        stanzas.extend(joiner.history.into_iter().map(delivery));
+        stanzas.extend(self.subject_for(&joiner.occupant_session).map(delivery));
         let router = self.router.clone();
         let Some(follower) = self.add_follower(&joiner.occupant_session, own) else {
             return self.request(joiner.occupant_session, Action::Drop);
@@ -276,6 +296,22 @@ impl Replica {
         if follower.backlog.is_some() {
             self.schedule_catch_up();
         }
+    }
+
+    /// Returns the subject for a joining session. A client waits for it (XEP-0045 section 7.2.15), so
+    /// a subject from a blocked nick is replaced with an empty one.
+    fn subject_for(&self, joiner: &OccupantSession) -> Option<Stanza> {
+        let subject = &self.view.state.as_ref()?.subject;
+        let session = joiner
+            .session()
+            .and_then(|id| self.router.sessions().find(id));
+        Some(if session.is_some_and(|session| session.denies(subject)) {
+            Stanza::message(Type::Groupchat)
+                .with_from(self.view.room.jid())
+                .with_child(&Element::new("subject", ns::CLIENT))
+        } else {
+            subject.clone()
+        })
     }
 
     fn apply_leave(&mut self, occupant: &Occupant, note: &PresenceDetails) {

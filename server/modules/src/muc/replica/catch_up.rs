@@ -236,6 +236,12 @@ fn fill_gap(
 ) -> FillResult {
     let own = follower.own.clone();
     let session = follower.occupant_session.jid.clone();
+    let blocked = follower.blocked_authors(view);
+    let is_shown = |message: &Message| {
+        blocked
+            .as_ref()
+            .is_none_or(|blocked| !blocked.hides(message))
+    };
     let backlog = follower.backlog();
     let (Some(gap), Some(current)) = (&mut backlog.gap, view.position()) else {
         return FillResult::TooFarBehind;
@@ -279,7 +285,7 @@ fn fill_gap(
         backlog.queue.extend(
             messages
                 .iter()
-                .filter(|message| message.mark > mark)
+                .filter(|message| message.mark > mark && is_shown(message))
                 .map(late),
         );
         gap.position.mark = Mark::of(last);
@@ -295,9 +301,12 @@ fn fill_gap(
     backlog
         .queue
         .extend(presence_since(gap, &own, view, changes));
-    backlog
-        .queue
-        .extend(view.log.after(mark).map(|message| late(message)));
+    backlog.queue.extend(
+        view.log
+            .after(mark)
+            .filter(|message| is_shown(message))
+            .map(|message| late(message)),
+    );
     let state = &current.state;
     let codes = state.codes_since(
         &gap.position.state,

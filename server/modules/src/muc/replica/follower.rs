@@ -17,9 +17,11 @@ use meerkat_router::hooks::RoomReader;
 use meerkat_router::session::{Delivery, Session};
 use serde::{Deserialize, Serialize};
 use tokio::time::Instant;
-use xmpp_core::{Kind, Type};
+use xmpp_core::{Kind, Stanza, Type};
 
 use super::view::ReplicaView;
+use crate::muc::affiliation::Role;
+use crate::muc::blocked::BlockedAuthors;
 use crate::muc::occupant::{
     Occupant, OccupantSession, PresenceDetails, PresenceRecipient, delivery,
 };
@@ -162,7 +164,15 @@ impl Follower {
             session,
             address: &self.own.address,
             occupant_id: &self.own.id,
+            is_moderator: self.own.role == Role::Moderator,
         })
+    }
+
+    /// Returns the follower's blocks, if they can hide more than `offer` does. That method knows only
+    /// a stanza's `from`, which in MUC Light names the real JID.
+    pub fn blocked_authors(&self, view: &ReplicaView) -> Option<BlockedAuthors> {
+        let has_effect = !view.is_light && view.shows_real_jids_to(&self.own);
+        BlockedAuthors::of_session(self.session.as_ref().filter(|_| has_effect)?, true)
     }
 
     fn enqueue(&mut self, deliveries: &[Arc<Delivery>], router: &Arc<Router>) {
@@ -254,9 +264,13 @@ impl Follower {
         {
             return session.offer(deliveries);
         }
+        // The occupant's own presence confirms that it has joined or left, even in a blocked room.
+        let is_hidden = |stanza: &Stanza| {
+            stanza.from.as_ref() != Some(&self.own.address) && session.denies(stanza)
+        };
         deliveries
             .chunks(1)
-            .take_while(|one| session.denies(&one[0].stanza) || session.offer(one) == 1)
+            .take_while(|one| is_hidden(&one[0].stanza) || session.offer(one) == 1)
             .count()
     }
 

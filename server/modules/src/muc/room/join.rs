@@ -13,6 +13,7 @@ use xmpp_core::{BareJid, Condition, Element, ErrorType, Jid, Stanza, StanzaError
 use super::stored::MemberChanges;
 use super::{Room, child_named};
 use crate::muc::affiliation::{Affiliation, Role};
+use crate::muc::blocked::BlockedAuthors;
 use crate::muc::config::RoomConfig;
 use crate::muc::log::{Log, Message};
 use crate::muc::occupant::{Occupant, OccupantSession, PresenceDetails};
@@ -69,7 +70,9 @@ impl Room {
             self.check_entry(&account, &address)?;
             self.check_newcomer(&account, &address, x)?;
         }
-        let history = self.history_for(child_named(x, "history")).await;
+        let history = self
+            .history_for(&occupant_session.jid, child_named(x, "history"))
+            .await;
         // Remove an earlier session with the same JID whose end has not been reported yet.
         if self
             .occupant_of(&occupant_session.jid)
@@ -298,7 +301,7 @@ impl Room {
 
     /// Returns the discussion history (sections 7.2.13 and 7.2.14). An unavailable store does not
     /// prevent the join.
-    async fn history_for(&mut self, limits: Option<&Element>) -> Vec<Stanza> {
+    async fn history_for(&mut self, reader: &Jid, limits: Option<&Element>) -> Vec<Stanza> {
         let number = |name| limits?.attribute(name)?.trim().parse::<u64>().ok();
         let count = number("maxstanzas").unwrap_or(u64::MAX);
         let mut characters = number("maxchars").unwrap_or(u64::MAX);
@@ -311,12 +314,27 @@ impl Room {
         if self.history.is_none() && count > 0 && characters > 0 {
             self.read_history().await;
         }
+        let account = reader.bare();
+        let mut blocked = None;
+        if self.router.is_served(account.domain()) {
+            let Ok(info) = self.router.accounts().find(&account).get().await else {
+                return Vec::new();
+            };
+            let sees_real_jids = self.record.config.non_anonymous
+                || self.affiliation_of(&account) >= Affiliation::Admin;
+            blocked = BlockedAuthors::of(info, reader, sees_real_jids);
+        }
         let messages = self
             .history
             .iter()
             .flat_map(|history| &history.messages)
             .rev();
         let newest = messages
+            .filter(|message| {
+                blocked
+                    .as_ref()
+                    .is_none_or(|blocked| !blocked.hides(message))
+            })
             .take(count as usize)
             .take_while(|message| Some(message.time) >= since)
             .map(|message| message.delayed(&self.jid));

@@ -12,6 +12,7 @@ use xmpp_core::{BareJid, ChildRef, Element, Jid, Stanza, Type, ns};
 
 use super::Room;
 use crate::muc::affiliation::Affiliation;
+use crate::muc::blocked::BlockedAuthors;
 use crate::muc::log::Message;
 use crate::muc::nick;
 use crate::muc::record::Member;
@@ -123,8 +124,17 @@ impl Room {
         ));
         let notice = self.own_message(Type::None).with_child(&mentions);
         let router = self.router.clone();
+        let message = message.clone();
         tokio::spawn(async move {
             for account in absent {
+                // The member has not asked for this message, so the real JID counts in any room.
+                if router.is_served(account.domain())
+                    && let Ok(info) = router.accounts().find(&account).get().await
+                    && BlockedAuthors::of(info, &account.jid(), true)
+                        .is_some_and(|blocked| blocked.hides(&message))
+                {
+                    continue;
+                }
                 Box::pin(router.send(notice.clone().with_to(account.jid()))).await;
             }
             drop(permit);

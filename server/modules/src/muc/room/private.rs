@@ -5,6 +5,8 @@ use meerkat_router::retry_later_error;
 use xmpp_core::{Element, ErrorType, Jid, Stanza, StanzaError, Type, ns};
 
 use super::{Actor, Room};
+use crate::muc::affiliation::Role;
+use crate::muc::occupant::Occupant;
 use crate::muc::store_unavailable;
 use crate::muc::wire::{Direct, Outcome, Reply, Request};
 
@@ -35,6 +37,7 @@ impl Room {
         let recipient = self
             .occupant_named(to.resource().unwrap_or_default())?
             .clone();
+        self.check_not_blocked(&actor.jid, &recipient).await?;
         let stanza = self
             .without_forged(stanza)
             .with_from(sender.address.clone());
@@ -68,6 +71,31 @@ impl Room {
             },
         );
         Ok(())
+    }
+
+    /// Refuses a sender whose real JID the recipient sees and has blocked (XEP-0191 section 3.3).
+    async fn check_not_blocked(
+        &self,
+        sender: &Jid,
+        recipient: &Occupant,
+    ) -> Result<(), StanzaError> {
+        let session = &recipient.newest().0;
+        let sees_real_jids = self.record.config.non_anonymous || recipient.role == Role::Moderator;
+        if !sees_real_jids || session.session().is_none() {
+            return Ok(());
+        }
+        let account = self
+            .router
+            .accounts()
+            .find(&recipient.account())
+            .get()
+            .await;
+        match account.map_err(store_unavailable)? {
+            Some(account) if account.hides_author(session.jid.resource(), sender) => {
+                Err(StanzaError::service_unavailable())
+            }
+            _ => Ok(()),
+        }
     }
 
     pub(super) fn iq_to_occupant(&self, actor: &Actor, stanza: &Stanza, to: &Jid) -> Outcome {

@@ -137,10 +137,9 @@ impl Request {
         // A stranger must not be able to distinguish a missing account, a missing node and a closed
         // node (delivery: no-account-probing).
         let is_stranger = !self.knows_node
-            && self
-                .owner
-                .as_ref()
-                .is_some_and(|owner| !owner.shows_presence_to(&self.from.bare()));
+            && self.owner.as_ref().is_some_and(|owner| {
+                !owner.shows_presence_to(&self.from.bare()) || owner.blocks(&self.from)
+            });
         result.map_err(|error| {
             if is_stranger && error.type_ != ErrorType::Wait {
                 StanzaError::service_unavailable()

@@ -101,7 +101,7 @@ impl Push {
             let unread = round.read.get(jid).copied().unwrap_or(0)..round.count;
             let Some(mut notification) = mention
                 .cloned()
-                .or_else(|| round.notifications(&unread, &account))
+                .or_else(|| round.notifications(&unread, |one| one.is_denied_by(&account)))
             else {
                 continue;
             };

@@ -23,6 +23,8 @@ use crate::push::summary::{Notification, Priority};
 struct Relevant<'a> {
     index: usize,
     from: &'a Jid,
+    /// The sender's real JID.
+    sender: &'a Jid,
     /// The occupant ID (XEP-0421), which is the same for all nicks of an account.
     occupant_id: Option<String>,
     /// `All` for a message that warrants a notification.
@@ -54,17 +56,22 @@ impl Push {
         copies: &mut OwnCopies,
         router: &Arc<Router>,
     ) {
-        let RoomBatch { room, deliveries } = *batch;
+        let RoomBatch {
+            room,
+            deliveries,
+            senders,
+            is_non_anonymous,
+        } = *batch;
         deliveries
             .iter()
             .for_each(|delivery| self.retractions.record(&delivery.stanza, router.now()));
-        let relevant = LazyCell::new(|| classify(deliveries));
+        let relevant = LazyCell::new(|| classify(deliveries, senders));
         let reading = |reader: RoomReader<'a>| {
             let account = reader.session.info.load();
             let account = account
                 .as_deref()
                 .filter(|account| has_push(account, reader.session))?;
-            Some(Reading::of(reader, account, &relevant))
+            Some(Reading::of(reader, account, &relevant, is_non_anonymous))
         };
         let readings: Vec<_> = readers.filter_map(reading).collect();
         self.mark_read(room, &readings);
@@ -74,10 +81,12 @@ impl Push {
         let mut rounds = self.rooms.occupants.lock();
         let round = self.round(&mut rounds, Side::Occupants, room, router);
         let first = round.count;
-        for delivery in deliveries {
-            Notification::of(&delivery.stanza, None, delivery.time)
-                .into_iter()
-                .for_each(|notification| round.push(notification));
+        for (delivery, sender) in deliveries.iter().zip(senders) {
+            if let Some(mut notification) = Notification::of(&delivery.stanza, None, delivery.time)
+            {
+                notification.author = Some(Jid::clone(sender));
+                round.push(notification);
+            }
         }
         for Reading {
             reader,
@@ -97,6 +106,7 @@ impl Push {
                     session: session.clone(),
                     address: reader.address.clone(),
                     id: reader.occupant_id.to_owned(),
+                    sees_real_jids: is_non_anonymous || reader.is_moderator,
                     unread: start..start,
                     last_delivery: None,
                 });
@@ -162,6 +172,7 @@ impl Push {
             session,
             address,
             id,
+            sees_real_jids,
             unread,
             last_delivery,
         } in round.occupants.values()
@@ -178,9 +189,15 @@ impl Push {
             let Some(account) = pace.find(&jid, router).await else {
                 continue;
             };
-            let Some(mut notification) = round.notifications(unread, &account) else {
+            let is_blocked = |one: &Notification| {
+                let sender = one.author.as_ref().filter(|_| *sees_real_jids);
+                is_hidden(&account, &one.from, sender)
+            };
+            let Some(mut notification) = round.notifications(unread, is_blocked) else {
                 continue;
             };
+            // The occupant has chosen to join, so the filters for unknown authors do not apply.
+            notification.author = None;
             notification.nick = address.resource().map(str::to_owned);
             notification.occupant_id = Some(id.clone());
             let device = account
@@ -254,7 +271,13 @@ impl Push {
 }
 
 impl<'a> Reading<'a> {
-    fn of(reader: RoomReader<'a>, account: &AccountInfo, relevant: &[Relevant<'_>]) -> Reading<'a> {
+    fn of(
+        reader: RoomReader<'a>,
+        account: &AccountInfo,
+        relevant: &[Relevant<'_>],
+        is_non_anonymous: bool,
+    ) -> Reading<'a> {
+        let sees_real_jids = is_non_anonymous || reader.is_moderator;
         let is_connected = reader.session.is_connected();
         let mut reading = Reading {
             reader,
@@ -276,7 +299,11 @@ impl<'a> Reading<'a> {
                 }
                 (true, marker) => reading.read = reading.read.or(Some(marker)),
                 (false, ReadProgress::All)
-                    if !account.denies(None, Traffic::Message, message.from) =>
+                    if !is_hidden(
+                        account,
+                        message.from,
+                        sees_real_jids.then_some(message.sender),
+                    ) =>
                 {
                     reading.newest = reading.newest.or(Some(message.index));
                 }
@@ -287,10 +314,17 @@ impl<'a> Reading<'a> {
     }
 }
 
-fn classify(deliveries: &[Arc<Delivery>]) -> Vec<Relevant<'_>> {
+/// Returns whether the room hides a message from an occupant. `sender` is the real JID of its author,
+/// if the occupant may see it.
+fn is_hidden(account: &AccountInfo, from: &Jid, sender: Option<&Jid>) -> bool {
+    account.denies(None, Traffic::Message, from)
+        || sender.is_some_and(|sender| from.is_full() && account.hides_author(None, sender))
+}
+
+fn classify<'a>(deliveries: &'a [Arc<Delivery>], senders: &[&'a Jid]) -> Vec<Relevant<'a>> {
     let mut relevant = Vec::new();
     let mut notable_so_far = 0;
-    for (index, delivery) in deliveries.iter().enumerate() {
+    for (index, (delivery, sender)) in deliveries.iter().zip(senders).enumerate() {
         let stanza = &delivery.stanza;
         let Some((from, read)) = stanza.from.as_ref().zip(ReadProgress::of(stanza)) else {
             continue;
@@ -301,6 +335,7 @@ fn classify(deliveries: &[Arc<Delivery>]) -> Vec<Relevant<'_>> {
         relevant.push(Relevant {
             index,
             from,
+            sender,
             occupant_id,
             read,
             notable_so_far,

@@ -5,7 +5,6 @@ use std::sync::Arc;
 
 use ahash::HashMap;
 use cluster::SessionId;
-use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::hooks::RoomMembers;
 use meerkat_router::session::{Delivery, Session};
 use xmpp_core::{BareJid, Jid};
@@ -39,6 +38,7 @@ pub struct Occupant {
     pub session: Arc<Session>,
     pub address: Jid,
     pub id: String,
+    pub sees_real_jids: bool,
     pub unread: std::ops::Range<u64>,
     /// The session's own copy of the newest message, if it was connected when that message arrived.
     pub last_delivery: Option<Arc<Delivery>>,
@@ -86,7 +86,7 @@ impl Round {
     pub fn notifications(
         &self,
         unread: &std::ops::Range<u64>,
-        account: &AccountInfo,
+        is_blocked: impl Fn(&Notification) -> bool,
     ) -> Option<Notification> {
         let kept = self
             .messages
@@ -94,7 +94,7 @@ impl Round {
             .filter(|(number, _)| unread.contains(number))
             .map(|(_, notification)| notification);
         let (blocked, allowed): (Vec<&Notification>, Vec<&Notification>) =
-            kept.partition(|notification| notification.is_denied_by(account));
+            kept.partition(|notification| is_blocked(notification));
         let oldest = *allowed.first()?;
         let newest = *allowed.last()?;
         Some(Notification {

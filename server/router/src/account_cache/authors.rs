@@ -1,0 +1,51 @@
+//! Blocking of content that a room or a PubSub service relays for its author.
+
+use xmpp_core::{Jid, Kind, Stanza, Type, ns};
+
+use super::AccountInfo;
+use super::privacy::Traffic;
+
+impl AccountInfo {
+    /// Returns whether an incoming stanza is denied, because of its sender or of the author that it
+    /// names. `resource` selects the list, as in [`AccountInfo::denies`].
+    #[inline]
+    pub fn denies_stanza(&self, resource: Option<&str>, stanza: &Stanza) -> bool {
+        let Some(from) = stanza.from.as_ref().filter(|_| self.has_filters()) else {
+            return false;
+        };
+        self.denies(resource, Traffic::inbound(stanza), from)
+            || named_author(stanza).is_some_and(|author| self.hides_author(resource, &author))
+    }
+
+    /// Returns whether messages written by `author` are hidden, whoever relays them. Only an entry
+    /// for a JID has this effect: a rule against strangers must not silence the user's rooms.
+    pub fn hides_author(&self, resource: Option<&str>, author: &Jid) -> bool {
+        match &self.privacy {
+            Some(privacy) => privacy.denies_by_jid(self, resource, Traffic::Message, author),
+            None => self.is_on_block_list(author),
+        }
+    }
+}
+
+/// Returns the author that a relayed message names: a MUC Light member, the sender of a mediated
+/// invitation (XEP-0045 section 7.8.2), or the publisher of an item (XEP-0060 section 7.1.2.3).
+pub fn named_author(stanza: &Stanza) -> Option<Jid> {
+    if stanza.kind != Kind::Message {
+        return None;
+    }
+    if stanza.type_ == Type::Groupchat {
+        let nick = stanza.from.as_ref()?.resource()?;
+        return nick.contains('@').then(|| Jid::parse(nick).ok())?;
+    }
+    if let Some(x) = stanza.payload.get("x", ns::MUC_USER) {
+        return Jid::parse(x.find("invite", ns::MUC_USER)?.attribute("from")?).ok();
+    }
+    let event = stanza.payload.get("event", ns::PUBSUB_EVENT)?;
+    let items = event.find("items", ns::PUBSUB_EVENT)?;
+    Jid::parse(
+        items
+            .find("item", ns::PUBSUB_EVENT)?
+            .attribute("publisher")?,
+    )
+    .ok()
+}
