@@ -20,6 +20,7 @@ use super::gateway::mongoose_push::MongooseDevice;
 use super::pending::Unacknowledged;
 use super::summary::{Notification, Priority, Topic, truncated};
 use super::{Push, session_of, tigase};
+use crate::inbox::unread::count_unread;
 
 /// Some push services treat a notification without a body as unimportant, and deliver it late or
 /// silently.
@@ -106,7 +107,7 @@ impl Push {
             extensions: &extensions,
             router,
         };
-        let Some((visible, summary)) = self.summarize(&filter, notification).await? else {
+        let Some((visible, mut summary)) = self.summarize(&filter, notification).await? else {
             return Ok(());
         };
         let record = PushRecord::read(router.store(), account.number).await?;
@@ -117,6 +118,11 @@ impl Push {
         else {
             return Ok(());
         };
+        if MongooseDevice::described_by(registration).is_some()
+            && let Some(unread) = Box::pin(self.unread_in_inbox(&account, &visible, router)).await
+        {
+            summary.count = unread;
+        }
         let node = record
             .endpoints
             .iter()
@@ -150,6 +156,30 @@ impl Push {
             router,
         )
         .await
+    }
+
+    /// Returns the count that MongooseIM sends: the unread messages of the notification's
+    /// conversation. Returns `None` if the inbox is disabled or cannot be read.
+    async fn unread_in_inbox(
+        &self,
+        account: &AccountInfo,
+        notification: &Notification,
+        router: &Arc<Router>,
+    ) -> Option<u64> {
+        let modules = &self.config.load_full().modules;
+        if !modules.inbox.enabled
+            || !modules.mam.enabled
+            || notification.priority() == Priority::Silent
+        {
+            return None;
+        }
+        let peer = notification.from.bare();
+        // The inbox has no conversation for an invitation or a private message from a room.
+        if !notification.is_groupchat() && router.has_rooms_at(peer.domain()) {
+            return Some(1);
+        }
+        let unread = count_unread(account, &peer, router).await.ok()?;
+        Some(unread.unwrap_or(notification.messages).max(1))
     }
 
     /// Returns the message to show and the summary of all messages, or `None` if all are muted.

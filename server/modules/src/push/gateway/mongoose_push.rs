@@ -30,6 +30,12 @@ impl<'a> MongooseDevice<'a> {
     /// Returns the device, or `None` if this registration of an account of `host` is of another
     /// kind.
     pub fn of(registration: &'a Registration, host: &str, config: &Config) -> Option<Self> {
+        Self::described_by(registration)
+            .filter(|_| is_gateway_name(registration.service.as_str(), host, config))
+    }
+
+    /// Returns the device that the publish options describe, whichever push service they are for.
+    pub fn described_by(registration: &'a Registration) -> Option<Self> {
         let options = Submitted(registration.options.as_ref()?);
         let provider = match options.text("service")?.as_str() {
             "apns" => Provider::Apns,
@@ -39,7 +45,7 @@ impl<'a> MongooseDevice<'a> {
         let token = options
             .text("device_id")
             .filter(|token| !token.is_empty())?;
-        is_gateway_name(registration.service.as_str(), host, config).then_some(MongooseDevice {
+        Some(MongooseDevice {
             provider,
             token,
             options,
