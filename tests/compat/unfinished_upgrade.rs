@@ -3,6 +3,8 @@
 
 use std::path::Path;
 
+use serde_json::Value;
+
 use crate::app_data::send_iq;
 use crate::client::Client;
 use crate::server::tool;
@@ -60,6 +62,23 @@ fn privacy_lists_and_new_jids_wait_for_the_finished_upgrade() {
         &mut Client::login(server.client_port(), "romeo", "orchard"),
         CONTACT,
     );
+}
+
+#[test]
+fn features_of_the_earlier_release_stay_available_during_the_upgrade() {
+    let version = Path::new(env!("CARGO_MANIFEST_DIR")).join("compat/e7a1fcc9");
+    let server = open(&version, "sqlite", &[]);
+    let (config, data) = (version.join("sqlite.toml"), server.data());
+    let [config, data] = [&config, &data].map(|path| path.to_str().expect("UTF-8"));
+    let command = ["db", "status", "--json", "--config", config, "--data", data];
+    let reply: Value = serde_json::from_str(&tool(&command, "").done()).expect("JSON");
+    let status = &reply["data"]["db"]["status"];
+    assert_eq!(status["schema"], 18, "{status}");
+    assert!(status["preparedSchema"].as_u64() > Some(18), "{status}");
+
+    let mut romeo = Client::login(server.client_port(), "romeo", "orchard");
+    succeeds(&mut romeo, PRIVACY_LIST);
+    succeeds(&mut romeo, CONTACT);
 }
 
 fn succeeds(client: &mut Client, payload: &str) {

@@ -41,7 +41,7 @@ TOOLS = {"unit": ["kafka", "s3"], "interop": ["python", "node", "s3"], "admin": 
          "helm": ["helm", "helm4", "kubectl", "kubernetes"], "guides": ["python", "pebble"], "failover": ["python"],
          "speed": ["kafka", "s3", "admin", "node", "python"]}
 # The commits from which a cluster must upgrade. `helm` uses only the first.
-RELEASES = ["2544951", "6676382"]
+RELEASES = ["2544951", "6676382", "e7a1fcc9"]
 LONG = {"MEERKAT_OUTAGE_SECONDS": "60"}
 
 # What takes longest, in the order in which it begins, with how many processors it keeps busy, databases included. Everything
