@@ -41,18 +41,54 @@ fn push_field<const DIGITS: u32>(text: &mut String, number: u16, suffix: char) {
 /// The fraction is optional, may have any length and is truncated to milliseconds. The zone is `Z`
 /// or an offset such as `-06:00`. Returns `None` for other formats and for times before 1970.
 pub fn parse_utc(text: &str) -> Option<u64> {
+    u64::try_from(parse_signed(text)?).ok()
+}
+
+/// Parses a DateTime that limits a query. Unlike [`parse_utc`], it accepts every year, and moves a
+/// time outside the years 1970 to 9999 to the nearest end of that range.
+///
+/// It also accepts surrounding white space and `24:00:00`, as XML Schema does, which overrules
+/// XEP-0082 (section 3.2).
+pub fn parse_clamped(text: &str) -> Option<u64> {
+    let text = text.trim();
+    let (year, rest) = text
+        .strip_prefix(['+', '-'])
+        .unwrap_or(text)
+        .split_once('-')?;
+    if year.len() < 4 || !year.bytes().all(|byte| byte.is_ascii_digit()) {
+        return None;
+    }
+    // A leap year stands in for a year that the parser cannot read.
+    let validate = || parse_with_end_of_day(&format!("2000-{rest}"));
+    if text.starts_with('-') {
+        return validate().map(|_| 0);
+    }
+    match year.trim_start_matches('0') {
+        year if year.len() > 4 => validate().map(|_| END),
+        year => parse_with_end_of_day(&format!("{year:0>4}-{rest}"))
+            .map(|millis| millis.clamp(0, END as i64) as u64),
+    }
+}
+
+fn parse_with_end_of_day(text: &str) -> Option<i64> {
+    match text.split_once("T24:00:00") {
+        Some((day, rest)) => Some(parse_signed(&format!("{day}T23:59:59{rest}"))? + 1000),
+        None => parse_signed(text),
+    }
+}
+
+fn parse_signed(text: &str) -> Option<i64> {
     // RFC 3339 also allows other separators and a lower-case `z`; XEP-0082 does not.
     if text.get(10..11) != Some("T") || text.ends_with('z') {
         return None;
     }
     let (minute, rest) = text.split_at_checked("2026-11-21T11:50:".len())?;
-    let millis = match rest.strip_prefix("60") {
+    match rest.strip_prefix("60") {
         // A leap second counts as the first second of the next minute. `time` would accept it only
         // at the end of a month, and would drop its fraction.
-        Some(rest) => parse_rfc3339(&format!("{minute}59{rest}"))? + 1000,
-        None => parse_rfc3339(text)?,
-    };
-    u64::try_from(millis).ok()
+        Some(rest) => Some(parse_rfc3339(&format!("{minute}59{rest}"))? + 1000),
+        None => parse_rfc3339(text),
+    }
 }
 
 /// Returns the milliseconds since 1970, which are negative for earlier times.
@@ -102,6 +138,27 @@ mod tests {
         assert_eq!(parse_utc("1969-12-31T23:59:59.9999Z"), None);
         assert_eq!(parse_utc("1969-12-31T23:30:00-00:30"), Some(0));
         assert_eq!(parse_utc("9999-12-31T23:00:00-01:00"), Some(END));
+    }
+
+    #[test]
+    fn limits_of_queries_may_be_in_any_year() {
+        for (text, millis) in [
+            ("1969-07-20T21:56:15-05:00", Some(0)),
+            ("0000-01-01T00:00:00+14:00", Some(0)),
+            ("-0044-03-15T12:00:00Z", Some(0)),
+            ("\n 1970-01-01T00:00:00.12345678901234567890Z ", Some(123)),
+            ("1970-01-01T24:00:00-00:00", Some(MILLIS_PER_DAY)),
+            ("9999-12-31T23:59:59-14:00", Some(END)),
+            ("+275760-09-13T00:00:00.000Z", Some(END)),
+            ("292278994-08-17T07:12:55.807+00:00", Some(END)),
+            ("10000-13-01T00:00:00Z", None),
+            ("1969-02-29T00:00:00Z", None),
+            ("1970-01-01T24:00:01Z", None),
+            ("70-01-01T00:00:00Z", None),
+            ("", None),
+        ] {
+            assert_eq!(parse_clamped(text), millis, "{text}");
+        }
     }
 
     #[test]

@@ -75,8 +75,8 @@ fn form(namespace: &str, boxes: &[&str]) -> Element {
 async fn list(iq: &Iq<'_>, conversations: &Conversations<'_>, boxes: &[&str]) -> IqResult {
     let empty = forms::form("submit", INBOX);
     let form = Submitted::within(&iq.query).unwrap_or(Submitted(&empty));
-    let times = read(form, "start", date::parse_utc)?.unwrap_or(0)
-        ..=read(form, "end", date::parse_utc)?.unwrap_or(Millis::MAX);
+    let times = read(form, "start", date::parse_clamped)?.unwrap_or(0)
+        ..=read(form, "end", date::parse_clamped)?.unwrap_or(Millis::MAX);
     let is_ascending = read(form, "order", |order| {
         ["asc", "desc"].contains(&order).then_some(order == "asc")
     })? == Some(true);

@@ -161,7 +161,10 @@ async fn search(
             .with_extra(Element::new(name, "urn:xmpp:channel-search:0:error"))
             .with_text(text))
     };
-    if form.text("key").is_some_and(|key| key != BY_ADDRESS) {
+    if form
+        .parse::<String>("key")?
+        .is_some_and(|key| key != BY_ADDRESS)
+    {
         return refuse(
             StanzaError::feature_not_implemented().with_type(ErrorType::Modify),
             "invalid-sort-key",

@@ -305,7 +305,7 @@ impl Room {
         let number = |name| limits?.attribute(name)?.trim().parse::<u64>().ok();
         let count = number("maxstanzas").unwrap_or(u64::MAX);
         let mut characters = number("maxchars").unwrap_or(u64::MAX);
-        let since = limits.and_then(|limits| date::parse_utc(limits.attribute("since")?));
+        let since = limits.and_then(|limits| date::parse_clamped(limits.attribute("since")?));
         let since = since.max(number("seconds").map(|seconds| {
             self.router
                 .now()

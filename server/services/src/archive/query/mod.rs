@@ -5,7 +5,7 @@ mod ids;
 use meerkat_router::StanzaIds;
 use meerkat_storage::MessageId;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd, RemoteJidHash, search_terms};
-use xmpp_core::forms::{Submitted, unreadable};
+use xmpp_core::forms::{Submitted, parse_boolean, unreadable};
 use xmpp_core::{BareJid, Element, Jid, StanzaError, date, ns};
 
 use self::ids::IdField;
@@ -30,6 +30,8 @@ pub struct Query {
     pub page: Page,
     /// True if the page's results are sent newest first.
     pub flipped: bool,
+    /// True if the client does not need the size of the result set (MongooseIM's `simple`).
+    pub is_simple: bool,
 }
 
 /// The requested page of the result set.
@@ -120,34 +122,35 @@ impl QueryParser<'_> {
         };
         let form_type = fields().find(|field| field.attribute("var") == Some("FORM_TYPE"));
         // Apps written for MongooseIM send none.
-        if form_type.is_some_and(|field| value(field).as_deref() != Some(namespace)) {
+        if form_type
+            .and_then(value)
+            .is_some_and(|named| named != namespace)
+        {
             return Err(StanzaError::bad_request()
                 .with_text(format!("the form's FORM_TYPE must be {namespace}")));
         }
         for field in fields() {
             let var = field.attribute("var").unwrap_or_default();
-            let value = || value(field).ok_or_else(|| unreadable(var));
+            // Clients return the whole form, with the fields that the user left empty (XEP-0004,
+            // "Setting empty or absent values").
+            let Some(value) = value(field) else { continue };
+            let time = || date::parse_clamped(&value).ok_or_else(|| unreadable(var));
             match var {
                 "FORM_TYPE" => {}
-                "with" => self.read_with(&value()?, query)?,
-                "start" => {
-                    query.filter.start =
-                        Some(date::parse_utc(&value()?).ok_or_else(|| unreadable(var))?)
-                }
-                "end" => {
-                    query.filter.end =
-                        Some(date::parse_utc(&value()?).ok_or_else(|| unreadable(var))?)
-                }
-                "after-id" | "after_id" => self.read_id(IdField::AfterId, &value()?, query)?,
-                "before-id" | "before_id" => self.read_id(IdField::BeforeId, &value()?, query)?,
-                "from-id" | "from_id" => self.read_id(IdField::FromId, &value()?, query)?,
-                "to-id" | "to_id" => self.read_id(IdField::ToId, &value()?, query)?,
+                "with" => self.read_with(&value, query)?,
+                "start" => query.filter.start = Some(time()?),
+                "end" => query.filter.end = Some(time()?),
+                "after-id" | "after_id" => self.read_id(IdField::AfterId, &value, query)?,
+                "before-id" | "before_id" => self.read_id(IdField::BeforeId, &value, query)?,
+                "from-id" | "from_id" => self.read_id(IdField::FromId, &value, query)?,
+                "to-id" | "to_id" => self.read_id(IdField::ToId, &value, query)?,
                 "ids" => self.read_ids(field, query)?,
                 FULL_TEXT | "full-text-search" | "fulltext" if self.full_text => {
-                    query.filter.text = Some(read_text(value()?)?)
+                    query.filter.text = Some(read_text(value)?)
                 }
-                // MongooseIM's hints that the count is not needed.
-                "simple" | "opt_count" => {}
+                "simple" => query.is_simple = parse_boolean(&value) == Some(true),
+                // MongooseIM's hint to count only if necessary.
+                "opt_count" => {}
                 // Section 4.1.7.
                 _ => {
                     let text = format!("the archive cannot be searched by {var:?}");
@@ -177,10 +180,7 @@ impl QueryParser<'_> {
     }
 
     fn read_ids(&self, field: &Element, query: &mut Query) -> Result<(), StanzaError> {
-        let values: Vec<_> = field
-            .elements()
-            .filter(|element| element.is("value", ns::DATA_FORMS))
-            .collect();
+        let values: Vec<_> = values(field).collect();
         if values.len() > ArchiveFilter::MAX_IDS {
             let text = format!(
                 "at most {} ids may be requested at a time",
@@ -192,7 +192,7 @@ impl QueryParser<'_> {
         query.former_ids.retain(|(field, _)| *field != IdField::Ids);
         values
             .iter()
-            .try_for_each(|value| self.read_id(IdField::Ids, &value.content(), query))
+            .try_for_each(|value| self.read_id(IdField::Ids, value, query))
     }
 
     /// Parses the paging element (XEP-0059). Rejects a `max` that is not a non-negative integer.
@@ -253,8 +253,16 @@ fn read_text(text: String) -> Result<String, StanzaError> {
     }
 }
 
+/// Returns the values of a field that are not empty.
+fn values(field: &Element) -> impl Iterator<Item = String> {
+    field
+        .elements()
+        .map(|value| value.content().trim().to_owned())
+        .filter(|value| !value.is_empty())
+}
+
 fn value(field: &Element) -> Option<String> {
-    field.find("value", ns::DATA_FORMS).map(Element::content)
+    values(field).next()
 }
 
 /// Returns true if the other party of a message is the full JID `with` (section 4.1.1).
