@@ -26,9 +26,10 @@ const NESTED_TIMEOUT: Duration = Duration::from_secs(2);
 /// reconnects.
 type Nested = HashMap<(Jid, String), Vec<Element>>;
 
+#[derive(Clone)]
 pub struct Delegation {
     pub live: Arc<ArcSwap<Config>>,
-    pub nested: Mutex<Nested>,
+    pub nested: Arc<Mutex<Nested>>,
 }
 
 impl Module for Delegation {
@@ -111,7 +112,18 @@ impl Delegation {
                 let may_see =
                     is_domain || routed.recipient.as_ref()?.shows_presence_to(&from.bare());
                 return may_see.then(|| {
-                    MaybeReady::later(self.answer_info(request, host, is_domain, router))
+                    if routed.instance().is_none() {
+                        return MaybeReady::later(
+                            self.answer_info(request, host, is_domain, router),
+                        );
+                    }
+                    // The answer may need a reply that follows on the requester's own stream
+                    // (delivery: no-self-wait).
+                    let (module, request, router) = (self.clone(), request.clone(), router.clone());
+                    tokio::spawn(async move {
+                        module.answer_info(&request, host, is_domain, &router).await
+                    });
+                    MaybeReady::Now(Verdict::Done)
                 });
             }
             (ns::DISCO_INFO, false) => BARE_INFO,

@@ -28,11 +28,6 @@ impl Router {
             return Handled::Now;
         }
         let answered = self.answer(&routed, &to).await;
-        if let Some(later) = answered.later {
-            let router = self.clone();
-            tokio::spawn(async move { router.reply(&routed, later.await).await });
-            return Handled::Now;
-        }
         self.reply(&routed, answered.result).await;
         if let Some(behind) = answered.after {
             behind.await;
@@ -151,7 +146,6 @@ impl Router {
         let query = child.element();
         let session = routed.session();
         let behind = Mutex::default();
-        let later = Mutex::default();
         let iq = Iq {
             stanza,
             from,
@@ -160,13 +154,11 @@ impl Router {
             query,
             session,
             after_reply: behind,
-            slow_reply: later,
         };
         let result = hook.answer(&iq, self).get().await;
         IqOutcome {
             result,
             after: iq.after_reply.into_inner(),
-            later: iq.slow_reply.into_inner(),
         }
     }
 }
@@ -186,8 +178,6 @@ struct IqOutcome {
     result: IqResult,
     /// Work that the module runs after the reply.
     after: Option<Fut<'static, ()>>,
-    /// The reply itself, if the module deferred it.
-    later: Option<Fut<'static, IqResult>>,
 }
 
 impl IqOutcome {
@@ -195,7 +185,6 @@ impl IqOutcome {
         IqOutcome {
             result,
             after: None,
-            later: None,
         }
     }
 }

@@ -15,7 +15,7 @@ use xmpp_core::{Element, Jid, Kind, Stanza, Type};
 use crate::Router;
 use crate::federation::WIRE_VERSION;
 use crate::peers::PeerMessage;
-use crate::session::{Delivery, PutResult, Session};
+use crate::session::{Delivery, PutResult, Session, report_wait_for_peer};
 
 /// Maximum requests that await a reply.
 const LIMIT: usize = 65_536;
@@ -83,7 +83,12 @@ impl Future for ExpectedAnswer {
     type Output = Option<Stanza>;
 
     fn poll(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Option<Stanza>> {
-        Pin::new(&mut self.answer).poll(context).map(Result::ok)
+        let answer = Pin::new(&mut self.answer).poll(context).map(Result::ok);
+        if answer.is_pending() {
+            // An ad-hoc command can send an IQ to the session that runs it.
+            report_wait_for_peer();
+        }
+        answer
     }
 }
 

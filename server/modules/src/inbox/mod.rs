@@ -178,5 +178,6 @@ async fn send(
             None,
         )));
     }
-    send_results(iq, session, results, fin)
+    send_results(session, results).await;
+    Ok(Some(fin))
 }

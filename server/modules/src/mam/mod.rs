@@ -238,7 +238,8 @@ impl AnswerIq for Mam {
                         router,
                     )
                     .await?;
-                archive::send_results(iq, session, results, fin)
+                archive::send_results(session, results).await;
+                Ok(Some(fin))
             }),
         }
     }

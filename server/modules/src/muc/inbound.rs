@@ -434,14 +434,6 @@ async fn send_page(
         });
         return router.reply(&routed, Ok(Some(fin))).await;
     };
-    match archive::put_results(session, results) {
-        Ok(Some(rest)) => {
-            let router = router.clone();
-            tokio::spawn(async move {
-                rest.await;
-                router.reply(&routed, Ok(Some(fin))).await;
-            });
-        }
-        put => router.reply(&routed, put.map(|_| Some(fin))).await,
-    }
+    archive::send_results(session, results).await;
+    router.reply(&routed, Ok(Some(fin))).await
 }

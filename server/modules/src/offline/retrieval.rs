@@ -4,14 +4,13 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use meerkat_base::future::Fut;
 use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::backlog::OfflineCursor;
 use meerkat_router::hooks::registry::{Identity, info};
 use meerkat_router::hooks::{AnswerIq, Iq, IqResult, MaybeReady};
-use meerkat_router::session::{Delivery, Session};
+use meerkat_router::session::{Delivery, PutResult, Session};
 use meerkat_router::{Router, stanza_error};
-use meerkat_services::archive::put_results;
+use meerkat_services::archive::send_results;
 use meerkat_storage::{MessageId, StoreError, StoredMessage};
 use xmpp_core::{Element, Jid, Stanza, StanzaError, date, forms, ns};
 
@@ -94,7 +93,7 @@ pub async fn answer(iq: &Iq<'_>, router: &Arc<Router>) -> IqResult {
     match (iq.query.name(), request.map(Element::name), iq.is_set) {
         ("offline", Some("item"), false) => {
             let ids = existing_items(iq, "view", router).await?;
-            Retrieval::open(iq, Some(ids), router).await?.send(iq).await
+            Retrieval::open(iq, Some(ids), router).await?.send().await
         }
         ("offline", Some("item"), true) => {
             let ids = existing_items(iq, "remove", router).await?;
@@ -105,7 +104,7 @@ pub async fn answer(iq: &Iq<'_>, router: &Arc<Router>) -> IqResult {
         ("offline", Some("fetch"), _) => {
             let retrieval = Retrieval::open(iq, None, router).await?;
             retrieval.session.set_retrieves_offline();
-            retrieval.send(iq).await
+            retrieval.send().await
         }
         ("offline", Some("purge"), true) => purge(account, router)
             .await
@@ -217,25 +216,7 @@ impl Retrieval {
     }
 
     /// Sends the messages, and then the result. They stay in the queue (section 2.5).
-    async fn send(mut self, iq: &Iq<'_>) -> IqResult {
-        let Some(mut rest) = self.send_until_full().await? else {
-            return Ok(None);
-        };
-        iq.answer_later(async move {
-            loop {
-                rest.await;
-                match self.send_until_full().await? {
-                    Some(next) => rest = next,
-                    None => return Ok(None),
-                }
-            }
-        });
-        Ok(None)
-    }
-
-    /// Sends messages until the mailbox is full. Returns a future that sends the rest of the
-    /// current page, or `None` if all were sent.
-    async fn send_until_full(&mut self) -> Result<Option<Fut<'static, ()>>, StanzaError> {
+    async fn send(mut self) -> IqResult {
         while let Some(page) = self.next_page().await? {
             let results = page.into_iter().map(
                 |OfflineMessage {
@@ -250,8 +231,9 @@ impl Retrieval {
                     Arc::new(Delivery::result(stanza, self.router.now(), None))
                 },
             );
-            if let Some(rest) = put_results(&self.session, results.collect())? {
-                return Ok(Some(rest));
+            let results = results.collect();
+            if send_results(&self.session, results).await == PutResult::Gone {
+                break;
             }
         }
         Ok(None)

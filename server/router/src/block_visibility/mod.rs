@@ -32,7 +32,7 @@ impl Router {
     pub async fn send_visibility_change(
         self: &Arc<Self>,
         before: &AccountInfo,
-        after: &AccountInfo,
+        after: &Arc<AccountInfo>,
     ) {
         let account = after.jid.clone();
         let mut sight = VisibilityChange {
@@ -107,7 +107,7 @@ impl Router {
     pub(crate) async fn apply_visibility(
         self: &Arc<Self>,
         sight: &VisibilityChange,
-        after: &AccountInfo,
+        after: &Arc<AccountInfo>,
     ) {
         let own_sessions = self.sessions_of(&after.jid);
         for session in &own_sessions {
@@ -135,9 +135,18 @@ impl Router {
                 Box::pin(self.send(unavailable_from(&session.jid).with_to(to))).await;
             }
         }
+        if sight.unblocked_contacts.is_empty() {
+            return;
+        }
+        // The caller holds the account's lock, for which the readers of these sessions may be
+        // waiting (delivery: no-self-wait).
         for session in own_sessions.iter().filter(|session| session.is_available()) {
-            self.probe_contacts(&sight.unblocked_contacts, session, after)
-                .await;
+            let router = self.clone();
+            let viewer = session.clone();
+            let contacts = sight.unblocked_contacts.clone();
+            let after = after.clone();
+            let probe = async move { _ = router.probe_contacts(&contacts, &viewer, &after).await };
+            session.respond_in_order(Box::pin(probe)).await;
         }
     }
 }

@@ -61,7 +61,7 @@ impl Router {
 
     /// Adjusts a session's outgoing and incoming presence, if its rules have changed since the last
     /// call.
-    pub async fn apply_privacy_change(self: &Arc<Self>, session: &Session) {
+    pub async fn apply_privacy_change(self: &Arc<Self>, session: &Arc<Session>) {
         let Some(after) = session.info.load_full() else {
             return;
         };
@@ -75,7 +75,17 @@ impl Router {
         };
         self.adjust_outgoing_presence(session, &rules);
         if session.is_available() {
-            self.adjust_incoming_presence(session, &rules).await;
+            let router = self.clone();
+            let viewer = session.clone();
+            let adjust = async move {
+                let rules = Rules {
+                    before: &before,
+                    after: &after,
+                    resource: viewer.jid.resource(),
+                };
+                router.adjust_incoming_presence(&viewer, &rules).await;
+            };
+            session.respond_in_order(Box::pin(adjust)).await;
         }
     }
 

@@ -30,8 +30,6 @@ pub struct Iq<'a> {
     pub session: Option<&'a Arc<Session>>,
     /// See [`Iq::then`].
     pub after_reply: Mutex<Option<Fut<'static, ()>>>,
-    /// See [`Iq::answer_later`].
-    pub slow_reply: Mutex<Option<Fut<'static, IqResult>>>,
 }
 
 /// The entity that an IQ is addressed to.
@@ -95,16 +93,8 @@ impl Iq<'_> {
         }
     }
 
-    /// Replies from a separate task, and ignores the hook's return value.
-    ///
-    /// Use this if the reply depends on the requester reading its mailbox. The requester's next
-    /// stanza must not wait for it, because that may be the acknowledgement that frees space.
-    pub fn answer_later(&self, answer: impl Future<Output = IqResult> + Send + 'static) {
-        *self.slow_reply.lock() = Some(Box::pin(answer));
-    }
-
     /// Schedules work to run after the reply is in the requester's mailbox, and before the
-    /// requester's next stanza is read.
+    /// requester's next request is handled.
     pub fn then(&self, what: impl Future<Output = ()> + Send + 'static) {
         *self.after_reply.lock() = Some(Box::pin(what));
     }

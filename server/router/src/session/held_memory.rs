@@ -18,7 +18,7 @@ impl HeldMemory {
         self.output.store(kibibytes(bytes), Ordering::Relaxed);
     }
 
-    /// Records the input that does not form a complete stanza yet.
+    /// Records the input that was read ahead, or does not form a complete stanza yet.
     #[inline]
     pub fn set_input(&self, bytes: usize) {
         self.input.store(kibibytes(bytes), Ordering::Relaxed);

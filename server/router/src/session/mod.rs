@@ -21,7 +21,7 @@ pub mod transfer;
 
 use std::collections::{HashSet, VecDeque};
 use std::net::SocketAddr;
-use std::sync::atomic::{AtomicU8, AtomicU16, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicU16, AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock};
 
 use arc_swap::ArcSwapOption;
@@ -42,6 +42,8 @@ use ids::Ids;
 pub use inbound::Inbound;
 pub use lists::PushResult;
 use live_buffer::LiveBuffer;
+pub(crate) use mailbox::responses::report_wait_for_peer;
+use mailbox::responses::{Closing, PendingResponses};
 pub use mailbox::{MailboxBounds, PutResult};
 pub use registry::Sessions;
 use transfer::Transfer;
@@ -90,8 +92,6 @@ pub struct Session {
     pub held: HeldMemory,
     /// The bits of `Wants`, the state of their lists (`lists.rs`), and the flags defined above.
     flags: AtomicU16,
-    /// Number of MAM result pages waiting for mailbox space.
-    pages: AtomicU8,
     /// The resumption ID, once stream management has been enabled with resumption.
     pub sm_id: OnceLock<Box<SmId>>,
     bounds: MailboxBounds,
@@ -178,21 +178,15 @@ pub enum MailboxLimit {
     Bytes,
 }
 
-/// Counts a MAM result page as waiting for mailbox space, until dropped.
-pub struct WaitingPage(Arc<Session>);
-
-impl Drop for WaitingPage {
-    fn drop(&mut self) {
-        self.0.pages.fetch_sub(1, Ordering::Relaxed);
-    }
-}
-
 #[derive(Default)]
 struct State {
     /// The mailbox.
     queue: VecDeque<Arc<Delivery>>,
     /// Mailbox slots reserved for stanzas that are being read.
     reserved_slots: usize,
+    /// The responses that wait for the client, while there are any.
+    responses: Option<Box<PendingResponses>>,
+    closing: Closing,
     presence: Option<OwnPresence>,
     /// The roster version counter up to which the client has received every change.
     pushed_roster: u64,
@@ -301,7 +295,6 @@ impl Session {
             inbound: Inbound::default(),
             held: HeldMemory::default(),
             flags: AtomicU16::new(0),
-            pages: AtomicU8::new(0),
             sm_id: OnceLock::new(),
             bounds,
             state: Mutex::default(),
@@ -355,16 +348,6 @@ impl Session {
             | Wants::Carbons as u8
             | Wants::Presence as u8;
         self.flags.load(Ordering::Relaxed) as u8 & ALL
-    }
-
-    /// Registers a MAM result page that will wait for mailbox space. Returns `None` if `limit`
-    /// pages are already waiting.
-    pub fn begin_page(self: &Arc<Self>, limit: u8) -> Option<WaitingPage> {
-        let more = |pages: u8| (pages < limit).then_some(pages + 1);
-        let begun = self
-            .pages
-            .fetch_update(Ordering::Relaxed, Ordering::Relaxed, more);
-        begun.is_ok().then(|| WaitingPage(self.clone()))
     }
 
     /// Replaces the account's data; pass `None` if it could not be loaded. Ends the session if a

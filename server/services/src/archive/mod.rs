@@ -10,8 +10,6 @@ pub mod rsm;
 
 use std::sync::Arc;
 
-use meerkat_base::future::Fut;
-use meerkat_router::hooks::{Iq, IqResult};
 use meerkat_router::session::{Delivery, PutResult, Session};
 use meerkat_router::{Router, stanza_error};
 use meerkat_storage::AccountNumber;
@@ -23,10 +21,6 @@ pub use queries::ArchiveQueries;
 /// The namespace of XEP-0313 up to version 0.5, which apps written for MongooseIM use. Its queries
 /// are a subset of the current ones.
 pub const MAM_1: &str = "urn:xmpp:mam:1";
-
-/// The maximum number of result pages that may wait for space in one session's mailbox. This limits
-/// the memory that a session can tie up.
-const MAX_PENDING_PAGES: u8 = 4;
 
 /// The archive that a query reads.
 pub struct ArchiveSource {
@@ -54,51 +48,15 @@ pub struct RoomView {
 /// The result messages for the requester, and the payload of the IQ result that follows them.
 pub type QueryResponse = Result<(Vec<Arc<Delivery>>, Element), StanzaError>;
 
-/// Sends the result messages, followed by the IQ result `fin` (section 4.2).
-pub fn send_results(
-    iq: &Iq<'_>,
-    session: &Arc<Session>,
-    results: Vec<Arc<Delivery>>,
-    fin: Element,
-) -> IqResult {
-    let Some(rest) = put_results(session, results)? else {
-        return Ok(Some(fin));
-    };
-    iq.answer_later(async move {
-        rest.await;
-        Ok(Some(fin))
-    });
-    Ok(None)
-}
-
-/// Puts as many results into the mailbox as fit, and returns a future that puts the rest.
-///
-/// The future must run while the client's next stanzas are read, because its acknowledgements free
-/// up space.
-pub fn put_results(
-    session: &Arc<Session>,
-    mut results: Vec<Arc<Delivery>>,
-) -> Result<Option<Fut<'static, ()>>, StanzaError> {
-    let Some(first_left) = results
-        .iter()
-        .position(|result| session.put_if_room(result).is_none())
-    else {
-        return Ok(None);
-    };
-    let Some(waiting) = session.begin_page(MAX_PENDING_PAGES) else {
-        return Err(StanzaError::resource_constraint_wait()
-            .with_text("read the results of the other queries first"));
-    };
-    let session = session.clone();
-    let rest = results.split_off(first_left);
-    Ok(Some(Box::pin(async move {
-        let _waiting = waiting;
-        for result in rest {
-            if session.put_waiting(result).await == PutResult::Gone {
-                return;
-            }
+/// Sends the result messages that precede the IQ result (section 4.2), as fast as the client
+/// consumes them.
+pub async fn send_results(session: &Session, results: Vec<Arc<Delivery>>) -> PutResult {
+    for result in results {
+        if session.put_waiting(result).await == PutResult::Gone {
+            return PutResult::Gone;
         }
-    })))
+    }
+    PutResult::Accepted
 }
 
 /// Returns the archive's metadata: its first and last message (section 5).

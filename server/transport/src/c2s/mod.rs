@@ -13,6 +13,7 @@ mod finish;
 mod hibernation;
 mod negotiation;
 mod overload;
+mod read_ahead;
 mod reader;
 mod resume;
 mod send_queue;

@@ -21,10 +21,13 @@ pub(super) const SHED_WRITE_TIMEOUT: Duration = Duration::from_millis(50);
 const DISCARD_UNSENT_AFTER: Duration = Duration::from_secs(30);
 
 impl Reader {
-    /// Pauses after a read of `bytes` in the critical stage. Returns false if the session was shed.
-    pub(super) async fn throttle(&self, bytes: usize) -> bool {
+    /// Pauses after a read of `bytes` in the critical stage. `queued` is the size of the input
+    /// that was read ahead. Returns false if the session was shed.
+    pub(super) async fn throttle(&self, bytes: usize, queued: usize) -> bool {
         let unread = self.socket.unread_bytes().min(MAX_COUNTED_UNREAD_BYTES);
-        self.session.held.set_input(self.scanner.memory() + unread);
+        self.session
+            .held
+            .set_input(self.scanner.memory() + queued + unread);
         tokio::select! {
             () = self.router.memory_pressure().throttle(bytes) => {}
             // Keep the request for the point at which the reader normally stops.

@@ -2,7 +2,7 @@
 //! signals stream-level elements to the session's task.
 
 use std::future::poll_fn;
-use std::io::ErrorKind;
+use std::io::{self, ErrorKind};
 use std::pin::pin;
 use std::sync::Arc;
 use std::task::Poll;
@@ -14,9 +14,11 @@ use meerkat_router::session::{Delivery, End, Session};
 use meerkat_router::{Handled, Router};
 use meerkat_telemetry::limit::LimitKind;
 use tokio::sync::Notify;
+use tokio::time::Instant;
 use xmpp_core::xml::{Fault, Frame, Malformed, Scanner};
 use xmpp_core::{Condition, Element, Stanza, StreamCondition, StreamError, ns, sm};
 
+use super::read_ahead::{ReadAhead, Turn};
 use crate::admission::Permit;
 
 /// Maximum number of pending `<r/>` requests that each get their own `<a/>`. Further ones share an
@@ -26,6 +28,8 @@ const ANSWERS_DUE_MAX: u16 = 1000;
 pub struct ReaderSettings {
     pub pending_stanzas: usize,
     pub pending_bytes: usize,
+    /// The size limit of the input that waits behind a pending response.
+    pub read_ahead_bytes: usize,
     /// How long a session can be resumed, or `None` if resumption is disabled.
     pub resume_seconds: Option<u32>,
     /// Whether Client State Indication (XEP-0352) is enabled.
@@ -50,7 +54,7 @@ pub struct Reader {
 }
 
 /// The reason why a reader stops.
-enum Stop {
+pub(super) enum Stop {
     /// The connection was lost.
     Lost,
     /// The session has been marked as ended.
@@ -98,6 +102,10 @@ impl Reader {
         self.session.held.set_input(0);
         // Finish all pending stanzas before `h` is read for a resumption (delivery: resume-whole).
         self.session.inbound.until_empty().await;
+        // Responses may have been dropped, so the session must not be resumed.
+        if self.session.is_closing() {
+            self.session.end(End::Closed);
+        }
         if let Stop::Lost = stopped {
             self.signal_disconnected();
         }
@@ -123,30 +131,17 @@ impl Reader {
             }
             self.session.held.set_input(self.scanner.memory());
             let is_throttled = self.router.memory_pressure().is_critical();
-            let read = {
-                let mut buffer = buffers::read_buffer();
-                let limit = if is_throttled {
-                    THROTTLED_READ_BYTES
-                } else {
-                    buffer.len()
-                };
-                match self.socket.try_read(&mut buffer[..limit]) {
-                    Ok(0) => return Some(Stop::Lost),
-                    Ok(read) => {
-                        self.scanner.feed(&buffer[..read]);
-                        read
-                    }
-                    Err(e) if e.kind() == ErrorKind::WouldBlock => return None,
-                    Err(_) => return Some(Stop::Lost),
-                }
+            let read = match self.read(is_throttled) {
+                Ok(0) => return Some(Stop::Lost),
+                Ok(read) => read,
+                Err(e) if e.kind() == ErrorKind::WouldBlock => return None,
+                Err(_) => return Some(Stop::Lost),
             };
             self.session.record_activity(self.router.now());
-            self.router.metrics().bytes_in(read);
-            if let Some(until) = self.bucket.take(read) {
-                self.router.metrics().throttled();
+            if let Some(until) = self.count_input(read) {
                 tokio::time::sleep_until(until).await;
             }
-            if is_throttled && !Box::pin(self.throttle(read)).await {
+            if is_throttled && !Box::pin(self.throttle(read, 0)).await {
                 return Some(Stop::Ended);
             }
             // After a stall, keep the checkpoint until the socket is drained: the client may have
@@ -160,13 +155,56 @@ impl Reader {
         }
     }
 
+    /// Feeds the scanner from the socket, and returns the number of bytes.
+    #[inline]
+    pub(super) fn read(&mut self, is_throttled: bool) -> io::Result<usize> {
+        let mut buffer = buffers::read_buffer();
+        let limit = if is_throttled {
+            THROTTLED_READ_BYTES
+        } else {
+            buffer.len()
+        };
+        let read = self.socket.try_read(&mut buffer[..limit])?;
+        self.scanner.feed(&buffer[..read]);
+        Ok(read)
+    }
+
+    /// Counts bytes that were read. Returns the end of the pause that the rate limit requires.
+    #[inline]
+    pub(super) fn count_input(&mut self, bytes: usize) -> Option<Instant> {
+        self.router.metrics().bytes_in(bytes);
+        self.bucket
+            .take(bytes)
+            .inspect(|_| self.router.metrics().throttled())
+    }
+
     async fn handle_frames(&mut self) -> Option<Stop> {
+        let mut ahead: Option<Box<ReadAhead>> = None;
         loop {
-            let frame = match self.scanner.next() {
+            let next = match &mut ahead {
+                None => self.scanner.next(),
+                Some(ahead) => self.next_queued(ahead),
+            };
+            let mut frame = match next {
                 Ok(Some(frame)) => frame,
                 Ok(None) => return None,
                 Err(error) => return Some(self.fail(&error)),
             };
+            if self.follows_responses(&frame) {
+                if ahead.is_none() {
+                    self.mark_normalized_nick(&mut frame);
+                }
+                if self.session.is_responding() {
+                    match Box::pin(self.until_turn(ahead.get_or_insert_default())).await {
+                        Turn::Reached => {}
+                        Turn::Stopped(stop) => return Some(stop),
+                        Turn::Overflowed => match Box::pin(self.refuse_request(frame)).await {
+                            Ok(()) => continue,
+                            Err(error) => return Some(self.fail(&error)),
+                        },
+                    }
+                }
+            }
             if matches!(&frame, Frame::Stanza(stanza) if stanza.kind == xmpp_core::Kind::Message)
                 && self.router.is_superseded(&self.session)
             {
@@ -225,16 +263,19 @@ impl Reader {
         // Only messages are pipelined, because the commit queue keeps their order. Other stanzas
         // may read the store or cause a reply, so they wait for all earlier ones
         // (delivery: sender-order).
-        if stanza.kind != xmpp_core::Kind::Message {
+        let handled = if stanza.kind == xmpp_core::Kind::Message {
+            self.router.submit(&self.session, stanza).await
+        } else {
             inbound.until_empty().await;
             if inbound.is_abandoned() {
                 return Ok(());
             }
-            if self.scanner.has_normalized_resource() {
-                self.mark_normalized_nick(&mut stanza);
-            }
-        }
-        let handled = self.router.submit(&self.session, stanza).await;
+            let router = self.router.clone();
+            let session = self.session.clone();
+            let submit = Box::pin(async move { router.submit(&session, stanza).await });
+            // A stanza whose response waits for the client has taken effect.
+            self.session.respond(submit).await.unwrap_or(Handled::Now)
+        };
         match handled {
             Handled::AfterCommit => {
                 self.count_pending();
@@ -251,14 +292,17 @@ impl Reader {
         Ok(())
     }
 
-    /// Marks presence whose nick was normalized. A room sees only the prepared nick, but must send
-    /// status 210 if that differs from the requested one (XEP-0045 section 7.2.2). The room removes
-    /// this element, as it does any `muc#user` element from a client.
-    fn mark_normalized_nick(&self, presence: &mut Stanza) {
-        if presence
-            .to
-            .as_ref()
-            .is_some_and(|to| self.router.has_rooms_at(to.domain()))
+    /// Marks the last frame from the scanner, if it is presence whose nick was normalized. A room
+    /// sees only the prepared nick, but must send status 210 if that differs from the requested one
+    /// (XEP-0045 section 7.2.2). The room removes this element, as it does any `muc#user` element
+    /// from a client.
+    pub(super) fn mark_normalized_nick(&self, frame: &mut Frame) {
+        if let Frame::Stanza(presence) = frame
+            && self.scanner.has_normalized_resource()
+            && presence
+                .to
+                .as_ref()
+                .is_some_and(|to| self.router.has_rooms_at(to.domain()))
         {
             let status = Element::new("status", ns::MUC_USER).attr("code", "210");
             presence.payload.retain(|child| child.ns != ns::MUC_USER);
@@ -292,15 +336,16 @@ impl Reader {
         malformed.stanza.from = Some(self.session.jid.clone());
         if let Some(reply) = malformed.error_reply() {
             self.router.metrics().stanza_error(malformed.condition);
-            self.session
-                .put_waiting(Arc::new(Delivery::new(reply, self.router.now())))
-                .await;
+            let reply = Arc::new(Delivery::new(reply, self.router.now()));
+            let session = self.session.clone();
+            let put = Box::pin(async move { session.put_waiting(reply).await });
+            self.session.respond(put).await;
         }
         self.session.inbound.handled_now();
         Ok(())
     }
 
-    async fn element(&mut self, element: Element) -> Result<(), StreamError> {
+    pub(super) async fn element(&mut self, element: Element) -> Result<(), StreamError> {
         match (element.ns(), element.name()) {
             (ns::SM, "r") if self.session.inbound.is_managed() => {
                 // Answer after all earlier stanzas are handled. The counter is read when `<a/>` is

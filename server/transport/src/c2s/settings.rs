@@ -99,7 +99,13 @@ fn task_settings(config: &Config) -> TaskSettings {
         unacknowledged_stanzas: config.limits.unacknowledged_stanzas as usize,
         unacknowledged_bytes: config.limits.unacknowledged_bytes as usize,
         held_stanzas: config.modules.csi.held_stanzas as usize,
-        held_bytes: config.modules.csi.held_bytes as usize,
+        // Held stanzas count against the mailbox. If they filled the half that responses may use,
+        // a request would wait for the client to become active (delivery: no-self-wait).
+        held_bytes: config
+            .modules
+            .csi
+            .held_bytes
+            .min(config.limits.mailbox_bytes / 2) as usize,
     }
 }
 
@@ -108,6 +114,7 @@ fn reader_settings(config: &Config) -> ReaderSettings {
     ReaderSettings {
         pending_stanzas: config.limits.pending_commit_stanzas as usize,
         pending_bytes: config.limits.pending_commit_bytes as usize,
+        read_ahead_bytes: config.limits.mailbox_bytes as usize,
         resume_seconds: Some(resume).filter(|seconds| *seconds > 0),
         csi: config.modules.csi.enabled,
     }

@@ -119,6 +119,19 @@ async def delegation_and_privileges():
 
 
 @short
+async def a_component_discovers_the_features_that_it_provides():
+    # Its request needs its own reply, which follows on the same stream (delivery: no-self-wait).
+    server = await Meerkat(GATE + 'delegate = ["urn:example:moods"]').start()
+    gate = await component(server)
+    await gate.expect("<delegated")
+    gate.send(f"<iq type='get' id='own' to='{server.domain}'>{INFO}</iq>")
+    id = re.search(" id='(.*?)'", await gate.expect("<iq", "delegation:2::urn:example:moods"))[1]
+    nested = INFO.replace("/>", "><feature var='urn:example:moods#deep'/></query>")
+    gate.send(f"<iq type='result' id='{id}' to='{server.domain}'>{nested}</iq>")
+    await gate.expect("id='own'", "moods#deep")
+
+
+@short
 async def a_filter_delegates_only_requests_with_its_attribute():
     server = await Meerkat(GATE + 'delegate = ["urn:xmpp:mam:2 node"]').start()
     juliet, gate = await client(server), await component(server)

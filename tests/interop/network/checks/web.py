@@ -229,3 +229,58 @@ async def a_hidden_tab_keeps_its_bosh_session():
         await asyncio.sleep(65)
         friend.send(chat(f"{friend.jid}/page", "still here"))
         await page.ask("", "still here")
+
+
+async def read_pipelined_pages(friend, send, receive):
+    """Requests 2.4 MB of archive pages and a ping ahead of all acknowledgements (delivery: no-self-wait)."""
+    for number in range(5):
+        friend.send(chat(friend.full, "a" * 20_000, id=f"long{number}"))
+    await friend.expect("id='long4'")
+    queries = [alone(f"<iq type='set' id='q{number}'><query xmlns='urn:xmpp:mam:2'/></iq>") for number in range(24)]
+    await send([f"<enable {SM}/>", *queries, alone("<iq type='get' id='ping'><ping xmlns='urn:xmpp:ping'/></iq>")])
+    stanzas = []
+    while len(stanzas) < 24 * 6 + 1:
+        for element in await receive():
+            if element.tag.startswith("{jabber:client}"):
+                stanzas.append(element)
+            elif element.tag == "{urn:xmpp:sm:3}r":
+                await send([f"<a {SM} h='{len(stanzas)}'/>"])
+    answers = [stanza.get("id") for stanza in stanzas if stanza.get("type") == "result"]
+    assert answers == [*(f"q{number}" for number in range(24)), "ping"], answers
+
+
+@short
+async def pipelined_requests_are_answered_over_websocket():
+    server = await Meerkat().start()
+    friend = await client(server)
+    async with http() as session, asyncio.timeout(lab.PATIENCE):
+        socket, _ = await websocket(session, server)
+        bind = "<bind xmlns='urn:xmpp:bind:0'/>"
+        await ask(socket, Device(server, friend.user).request("PLAIN", f"\0{friend.user}\0secret", bind), "<bound")
+
+        async def send(elements):
+            for element in elements:
+                await socket.send_str(element)
+
+        async def receive():
+            return [fromstring(await socket.receive_str())]
+
+        await read_pipelined_pages(friend, send, receive)
+
+
+@short
+async def pipelined_requests_are_answered_over_bosh():
+    server = await Meerkat().start()
+    friend, unsent = await client(server), []
+    async with http() as session, asyncio.timeout(lab.PATIENCE):
+        page = await Bosh(session, [server]).log_in(friend)
+
+        async def send(elements):
+            unsent.extend(elements)
+
+        async def receive():
+            content = "".join(unsent)
+            unsent.clear()
+            return fromstring(await page.post(content))
+
+        await read_pipelined_pages(friend, send, receive)

@@ -39,7 +39,9 @@ impl Run {
                 managed.received += 1;
             }
             let passed_over = matches!(&received, Received::Element(n) if role.ignores_presence && is_presence(n));
-            if !passed_over {
+            if role.answers_requests && asks_for_acknowledgement(&received) {
+                self.acknowledge(name, None).await?;
+            } else if !passed_over {
                 return Ok(Some(received));
             }
         }

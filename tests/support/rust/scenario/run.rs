@@ -26,6 +26,7 @@ pub(super) struct Role {
     pub(super) connection: Option<Connection>,
     pub(super) managed: Option<Managed>,
     pub(super) ignores_presence: bool,
+    pub(super) answers_requests: bool,
     pub(super) disregards: bool,
 }
 
@@ -106,6 +107,7 @@ impl Run {
                 connection: None,
                 managed: None,
                 ignores_presence: false,
+                answers_requests: false,
                 disregards: false,
             };
             roles.insert(part.name.clone(), role);
@@ -240,6 +242,10 @@ impl Run {
             }
             Act::IgnorePresence => {
                 self.role(name)?.ignores_presence = true;
+                Ok(())
+            }
+            Act::AnswerRequests => {
+                self.role(name)?.answers_requests = true;
                 Ok(())
             }
             Act::Cut => {

@@ -85,6 +85,8 @@ pub enum Act {
     Disregard,
     /// Discards all further presence.
     IgnorePresence,
+    /// Answers each `<r/>` when it is read.
+    AnswerRequests,
     Cut,
     CloseStream,
     /// Closes the stream and discards input until the connection closes.
@@ -273,6 +275,7 @@ fn act(phrase: &str, block: &mut Option<Block>) -> Result<Act, String> {
         ("may", "receive") => receive("maybe", block),
         ("disregards", "the rest") => Ok(Act::Disregard),
         ("ignores", "presence") => Ok(Act::IgnorePresence),
+        ("answers", "every request for an acknowledgement") => Ok(Act::AnswerRequests),
         ("cuts", "the connection") => Ok(Act::Cut),
         ("closes", "the stream") => Ok(Act::CloseStream),
         ("logs", "out") => Ok(Act::LogOut),

@@ -1,6 +1,8 @@
 //! A session's mailbox, limited in stanzas and bytes. Only the session's own tasks ever wait for
 //! it.
 
+pub(super) mod responses;
+
 use std::collections::VecDeque;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -9,6 +11,7 @@ use meerkat_storage::MessageId;
 use tokio::sync::Notify;
 use xmpp_core::{Kind, Type};
 
+use self::responses::Closing;
 use super::{
     Backlog, Delivery, End, LIVE_BUFFER_STANZAS, LiveBuffer, MailboxLimit, REMEMBERED_IDS, Session,
     State,
@@ -35,7 +38,8 @@ pub struct MailboxBounds {
     /// Maximum total size in bytes. A single stanza may exceed it.
     pub bytes: usize,
     queued_bytes: AtomicUsize,
-    /// Notified when half of the mailbox is free again, and when the session ends.
+    /// Notified when half of the mailbox is free again, when the last pending response is complete,
+    /// and when the session ends.
     room: Notify,
 }
 
@@ -55,7 +59,7 @@ impl MailboxBounds {
 enum Reservation {
     Reserved,
     NoRoom,
-    /// The session has ended.
+    /// The session has ended, or its client has closed the stream.
     Ended,
 }
 
@@ -108,7 +112,8 @@ impl Session {
         PutResult::Accepted
     }
 
-    /// Like `put`, but waits for space. For stanzas that the session itself requested.
+    /// Like `put`, but waits for space. For stanzas that the session itself requested. A reader
+    /// must call this within [`Session::respond`].
     pub async fn put_waiting(&self, delivery: Arc<Delivery>) -> PutResult {
         self.put_when_room(|| Some((delivery, ()))).await
     }
@@ -159,13 +164,14 @@ impl Session {
         read: impl FnOnce() -> Option<(Arc<Delivery>, G)>,
     ) -> PutResult {
         loop {
+            // Created before the check, so that no wakeup is missed.
             let room = self.bounds.room.notified();
-            tokio::pin!(room);
-            // Register before checking, so that no wakeup is missed.
-            room.as_mut().enable();
             match self.reserve() {
                 Reservation::Reserved => return self.put_reserved(read),
-                Reservation::NoRoom => room.await,
+                Reservation::NoRoom => {
+                    responses::report_wait_for_peer();
+                    room.await
+                }
                 Reservation::Ended => return PutResult::Gone,
             }
         }
@@ -209,11 +215,15 @@ impl Session {
     /// senders that do not wait, and whose first overflow ends the session.
     fn reserve(&self) -> Reservation {
         let mut state = self.state.lock();
-        if state.end.is_some() {
+        if state.end.is_some() || state.closing == Closing::Truncated {
             return Reservation::Ended;
         }
         let bytes = self.bounds.queued_bytes.load(Ordering::Relaxed);
         if state.queue.len() > self.bounds.stanzas / 2 || bytes > self.bounds.bytes / 2 {
+            if state.closing == Closing::Announced {
+                state.closing = Closing::Truncated;
+                return Reservation::Ended;
+            }
             return Reservation::NoRoom;
         }
         state.reserved_slots += 1;
