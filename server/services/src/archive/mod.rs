@@ -2,6 +2,7 @@
 
 pub mod former_ids;
 mod page;
+mod position;
 mod queries;
 mod query;
 pub mod reference;

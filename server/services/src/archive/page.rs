@@ -11,8 +11,9 @@ use meerkat_storage::{AccountNumber, MessageId, StoredMessage};
 use xmpp_core::{Element, Jid, Payload, Stanza, StanzaError, Type, date, ns};
 
 use super::former_ids::IdLookup;
+use super::position::Position;
 use super::query::{Page, Query, is_with};
-use super::rsm::set;
+use super::rsm::{indexed_set, set};
 use super::{ArchiveSource, QueryResponse};
 
 /// The number of messages read from the store per query.
@@ -21,15 +22,15 @@ const CHUNK: usize = 50;
 const PAGE_BYTES: usize = 1 << 20;
 /// The number of scanned messages at which a page ends.
 const MAX_SCANNED: usize = 5_000;
-/// The maximum count of matches. Matches are counted only on request.
+/// The maximum count of matches in a query that requests only the count.
 const MAX_COUNT: u64 = 10_000;
 
 /// The messages read for a page, in reading order.
 #[derive(Default)]
-struct Found {
-    messages: Vec<(StoredMessage, Stanza)>,
+pub(super) struct Found {
+    pub messages: Vec<(StoredMessage, Stanza)>,
     /// True if there are no further matches.
-    complete: bool,
+    pub complete: bool,
     /// The last message that was scanned.
     last: Option<StoredMessage>,
 }
@@ -75,13 +76,12 @@ pub async fn query(
     // If no scanned message matches, the client continues from the last one scanned.
     let stopped = found.last.as_ref().filter(|_| !found.complete).map(id);
     let edges = edges.or_else(|| stopped.clone().zip(stopped));
-    let whole =
-        found.complete && query.page.after.is_none() && query.page.before.flatten().is_none();
-    let count = whole.then_some(found.messages.len() as u64);
+    let position = Position::find(owner, &query, &found, settings, router).await;
+    let Position { index, count } = position.map_err(|error| stanza_error(&error))?;
     if query.flipped {
         found.messages.reverse();
     }
-    let fin = fin(namespace, found.complete, set(edges, count));
+    let fin = fin(namespace, found.complete, indexed_set(edges, index, count));
     Ok((
         results(requester, source, namespace, &query, found.messages, router).await,
         fin,
