@@ -324,7 +324,8 @@ def speed(source, programs, binaries, is_long):
             for program in programs if program.is_test and (tests := thresholds.rust_tests(program))]
     for suite, part in thresholds.PYTHON_SUITES.items():
         tests = thresholds.python_tests(source / suite)
-        selection = ["--long", "-k", " or ".join(tests)] if (source / suite / "pytest.ini").exists() else tests
+        is_pytest = (source / suite / "pytest.ini").exists()
+        selection = ["--long", "-k", " or ".join(tests)] if is_pytest else [name.replace("_", "-") for name in tests]
         if tests:
             jobs.append(Job(part, [f"{suite}/run", *selection], folder=source, limit=3600))
     jobs += [job for part in whole_parts(is_long) for job in globals()[part](source, programs, binaries, is_long)]
