@@ -314,7 +314,9 @@ def count(source, _programs, binaries, is_long):
 def storms(_source, programs, _binaries, _is_long):
     program = next(program for program in programs if program.name == "simulation")
     server = next(program for program in programs if program.name == "server")
+    access = next(program for program in programs if program.name == "access")
     return [Job("storms", [program.path], 2, {"MEERKAT_SEEDS": "100"}, program.package, limit=3600),
+            Job("storms/access", [access.path], 2, {"MEERKAT_SEEDS": "200"}, access.package, limit=3600),
             Job("storms/servers", [server.path, "rooms_survive", "notifications_survive", "messages_survive"], 2, {"MEERKAT_SEEDS": "60"}, server.package, limit=3600)]
 
 

@@ -1,0 +1,220 @@
+//! Rights in rooms: XEP-0045 sections 5, 7.2, 9 and 10, and MUC Light.
+
+use std::collections::BTreeMap;
+
+use super::Verdict::{self, Either, No, Yes};
+use super::{Model, Serial};
+use crate::cast::{Affiliation, Device, Name, Room, VERONA};
+use crate::events::Event;
+
+#[derive(Default)]
+pub(super) struct RoomRights {
+    pub(super) serial: Serial,
+    affiliations: BTreeMap<Name, Affiliation>,
+    bans_second_domain: bool,
+    has_password: bool,
+    pub(super) is_members_only: bool,
+}
+
+impl RoomRights {
+    /// An account's own affiliation overrides that of its domain (section 9.2).
+    pub(super) fn affiliation(&self, name: Name) -> Affiliation {
+        match self.affiliations.get(&name) {
+            Some(own) if *own != Affiliation::None => *own,
+            _ if self.bans_second_domain && name.domain() == VERONA => Affiliation::Outcast,
+            _ => Affiliation::None,
+        }
+    }
+
+    fn admits(&self, name: Name) -> bool {
+        match self.affiliation(name) {
+            Affiliation::Outcast => false,
+            Affiliation::None => !self.is_members_only,
+            _ => true,
+        }
+    }
+}
+
+impl Model {
+    pub fn has_room(&self, room: Room) -> bool {
+        self.rooms.contains_key(&room)
+    }
+
+    pub fn is_occupant(&self, device: Device, room: Room) -> bool {
+        self.holdings(device).rooms.contains(&room)
+    }
+
+    pub fn owners(&self, room: Room) -> Vec<Name> {
+        let is_owner = |name: &Name| self.affiliation(*name, room) == Affiliation::Owner;
+        Name::ALL.into_iter().filter(is_owner).collect()
+    }
+
+    /// Reading needs the right to enter at that time (XEP-0313, "MUC Archives"). `device` is `None`
+    /// for a session that has joined no room.
+    pub fn may_read(&self, name: Name, device: Option<Device>, room: Room) -> Verdict {
+        let Some(rights) = self.rooms.get(&room).filter(|room| room.admits(name)) else {
+            return No;
+        };
+        if !rights.has_password || device.is_some_and(|device| self.is_occupant(device, room)) {
+            return Yes;
+        }
+        // A query cannot present the password, so the server has to judge who knows it.
+        Either.min(
+            (self.is_present(name, room) || rights.affiliation(name) > Affiliation::None).into(),
+        )
+    }
+
+    /// Records how the server dealt with a room that lost its last owner: it has destroyed the
+    /// room, or promoted others. Returns false unless all of those had an affiliation.
+    pub fn record_succession(&mut self, room: Room, heirs: Option<Vec<Name>>) -> bool {
+        let Some(heirs) = heirs else {
+            self.rooms.remove(&room);
+            self.remove_occupants_without_rights();
+            return true;
+        };
+        heirs.into_iter().all(|heir| {
+            let before = self
+                .room(room)
+                .affiliations
+                .insert(heir, Affiliation::Owner);
+            before >= Some(Affiliation::Member)
+        })
+    }
+
+    pub(super) fn verdict_in_room(&self, event: Event) -> Option<Verdict> {
+        use Affiliation::{Admin, Owner};
+        use Event::*;
+        let acts_in = |name, room| self.may_log_in(name) && self.has_room(room);
+        let is_in_coven = |name| self.affiliation(name, Room::Coven) == Affiliation::Member;
+        let (is_possible, verdict) = match event {
+            Join(device, room) | JoinWithoutPassword(device, room) => (
+                self.is_connected(device)
+                    && self.serves(room.domain())
+                    && !self.is_occupant(device, room),
+                self.may_join(device.name(), room, matches!(event, Join(..))),
+            ),
+            Leave(device, room) => (
+                self.is_connected(device) && self.is_occupant(device, room),
+                Yes,
+            ),
+            RegisterNick(name, room) => (acts_in(name, room), Either),
+            Kick(name, room) => (
+                self.is_present(name, room),
+                Either.max((self.affiliation(name, room) < Admin).into()),
+            ),
+            Affiliate(by, room, name, to) => {
+                let highest = self.affiliation(name, room).max(to);
+                let needed = if highest >= Admin { Owner } else { Admin };
+                (
+                    acts_in(by, room) && by != name && self.serves(name.domain()),
+                    (self.affiliation(by, room) >= needed).into(),
+                )
+            }
+            BanDomain(by, room, _) => (
+                acts_in(by, room) && by.domain() != VERONA,
+                (self.affiliation(by, room) >= Admin).into(),
+            ),
+            SetPassword(by, room, _) | SetMembersOnly(by, room, _) | Destroy(by, room) => (
+                acts_in(by, room),
+                (self.affiliation(by, room) == Owner).into(),
+            ),
+            AddToCoven(name) => (self.serves(name.domain()) && !is_in_coven(name), Yes),
+            RemoveFromCoven(name) => (self.serves(name.domain()) && is_in_coven(name), Yes),
+            DestroyCoven => (self.has_room(Room::Coven), Yes),
+            _ => unreachable!("{event:?} concerns no room"),
+        };
+        is_possible.then_some(verdict)
+    }
+
+    fn may_join(&self, name: Name, room: Room, has_password: bool) -> Verdict {
+        match (self.rooms.get(&room), self.destroyed.get(&room)) {
+            (Some(rights), _) if !rights.admits(name) => No,
+            (Some(rights), _) if has_password || !rights.has_password => Yes,
+            // An owner can read the password in the configuration.
+            (Some(rights), _) => {
+                Either.min((rights.affiliation(name) == Affiliation::Owner).into())
+            }
+            (None, Some(creators)) => creators.get(&name).copied().unwrap_or(No),
+            (None, None) => Yes,
+        }
+    }
+
+    pub(super) fn apply_in_room(&mut self, event: Event) {
+        use Event::*;
+        match event {
+            Join(device, room) | JoinWithoutPassword(device, room) => {
+                if !self.has_room(room) {
+                    self.affiliate(device.name(), room, Affiliation::Owner);
+                }
+                self.change(device).rooms.insert(room);
+            }
+            Leave(device, room) => drop(self.change(device).rooms.remove(&room)),
+            // A registered nick grants no access.
+            RegisterNick(..) => {}
+            Kick(name, room) => {
+                for device in name.devices() {
+                    self.change(device).rooms.remove(&room);
+                }
+            }
+            Affiliate(_, room, name, to) => self.affiliate(name, room, to),
+            BanDomain(_, room, is_on) => self.room(room).bans_second_domain = is_on,
+            SetPassword(_, room, is_on) => self.room(room).has_password = is_on,
+            SetMembersOnly(_, room, is_on) => self.room(room).is_members_only = is_on,
+            Destroy(_, room) => {
+                let owners = self.owners(room).into_iter().map(|owner| (owner, Yes));
+                self.destroyed.insert(room, owners.collect());
+                self.rooms.remove(&room);
+            }
+            AddToCoven(name) => self.affiliate(name, Room::Coven, Affiliation::Member),
+            RemoveFromCoven(name) => self.affiliate(name, Room::Coven, Affiliation::None),
+            DestroyCoven => drop(self.rooms.remove(&Room::Coven)),
+            _ => unreachable!("{event:?} concerns no room"),
+        }
+    }
+
+    /// Ends a name's affiliations, except for bans, and limits its right to re-create rooms.
+    pub(super) fn end_rights_in_rooms(&mut self, name: Name, may_recreate: Verdict) {
+        for rights in self.rooms.values_mut() {
+            let affiliations = &mut rights.affiliations;
+            affiliations.retain(|holder, held| *holder != name || *held == Affiliation::Outcast);
+        }
+        for creators in self.destroyed.values_mut() {
+            let creator = creators.entry(name);
+            creator.and_modify(|may| *may = may_recreate.min(*may));
+        }
+    }
+
+    pub(super) fn remove_occupants_without_rights(&mut self) {
+        for (device, holdings) in &mut self.devices {
+            holdings.rooms.retain(|room| {
+                let rights = self.rooms.get(room);
+                rights.is_some_and(|rights| rights.admits(device.name()))
+            });
+        }
+    }
+
+    pub(super) fn affiliation(&self, name: Name, room: Room) -> Affiliation {
+        let rights = self.rooms.get(&room);
+        rights.map_or(Affiliation::None, |rights| rights.affiliation(name))
+    }
+
+    fn is_present(&self, name: Name, room: Room) -> bool {
+        let devices = name.devices();
+        devices.iter().any(|device| self.is_occupant(*device, room))
+    }
+
+    fn affiliate(&mut self, name: Name, room: Room, to: Affiliation) {
+        self.room(room).affiliations.insert(name, to);
+    }
+
+    /// Returns the room, which it creates if it is missing.
+    fn room(&mut self, room: Room) -> &mut RoomRights {
+        self.serial += 1;
+        self.destroyed.remove(&room);
+        self.rooms.entry(room).or_insert(RoomRights {
+            serial: self.serial,
+            is_members_only: room == Room::Coven,
+            ..RoomRights::default()
+        })
+    }
+}

@@ -1,0 +1,201 @@
+//! The server under test with its clients, and the course of one step.
+
+use std::collections::BTreeMap;
+use std::net::{Ipv4Addr, SocketAddr};
+use std::path::Path;
+use std::time::Duration;
+
+use cluster::NodeId;
+use meerkat_config::TlsMode;
+use meerkat_tests::test_server::{PASSWORD, TestServer};
+use serde_json::Value;
+use tokio::time::sleep;
+
+use crate::Failure;
+use crate::cast::{Device, HOME, Name};
+use crate::events::Step;
+use crate::model::{Model, Note, Verdict};
+use crate::stream::{Outcome, Resumption, Stream};
+
+/// The session of an account to which no event happens. It is every device's push service.
+pub const STEWARD: &str = "steward@localhost/desk";
+
+/// No port is opened, and no limit or timeout ends a right.
+const CONFIGURATION: &str = r#"
+general.admins = ["admin@localhost"]
+listen = { c2s = [], s2s = [], component = [], http = [], admin = [], metrics = [] }
+s2s.policy = "refuse"
+auth.failed_logins_per_address = "none"
+auth.failed_logins_per_account = "none"
+limits.unauthenticated_seconds = 3600
+c2s.resume_seconds = 86400
+c2s.ping_after_seconds = "none"
+[modules]
+register = { enabled = true, registrations_per_address = "none" }
+invites.who = "everybody"
+muc.invitations_per_minute = 1000
+push = { content = "body", grace_seconds = 0, unacknowledged_seconds = 3600 }
+"#;
+
+/// The time within which a cluster declares a node down, or takes it back.
+const MEMBERSHIP_CHANGE: Duration = Duration::from_secs(6);
+
+pub struct World {
+    pub model: Model,
+    server: TestServer,
+    is_traced: bool,
+    pub steps: Vec<Step>,
+    pub steward: Stream,
+    /// The streams of sessions, until the server or the device closes them.
+    pub sessions: BTreeMap<Device, Stream>,
+    /// The streams that have authenticated, and have no session yet.
+    pub waiting: BTreeMap<Device, Stream>,
+    pub resumptions: BTreeMap<Device, Resumption>,
+    /// The passwords that each name has had, the latest last.
+    pub passwords: BTreeMap<Name, Vec<String>>,
+    /// Each phone's token and device ID.
+    pub tokens: BTreeMap<Name, (String, String)>,
+    /// Each inviter's latest token, and the stream that has presented it.
+    pub invitations: BTreeMap<Name, (String, Stream)>,
+    /// Everything that was written. A note's text contains its index.
+    pub notes: Vec<Note>,
+}
+
+impl World {
+    pub async fn start(nodes: usize, is_traced: bool) -> World {
+        let started = Box::pin(World::try_start(nodes, is_traced)).await;
+        started.expect("failed to start the server")
+    }
+
+    async fn try_start(nodes: usize, is_traced: bool) -> Outcome<World> {
+        let mut config = meerkat_config::parse(CONFIGURATION, Path::new("access.toml"), &[])
+            .map_err(|problems| problems.to_string())?;
+        // A file cannot set so few iterations. Hashing would take most of the test's time.
+        config.auth.scram_iterations = 1;
+        let server = TestServer::new(config, nodes).await?;
+        for node in &server.nodes {
+            // This starts the background jobs, one of which removes domains.
+            node.listen().map_err(|error| error.to_string())?;
+        }
+        let account = "steward@localhost".parse().expect("a JID");
+        server.create_account(&account).await?;
+        let mut steward = open(&server, 0, HOME, is_traced.then(|| "steward".into())).await?;
+        let is_in =
+            steward.authenticate("steward", PASSWORD).await? && steward.bind("desk").await?;
+        agree(Verdict::Yes, is_in, || "the steward logs in".into())?;
+        Ok(World {
+            model: Model::default(),
+            server,
+            is_traced,
+            steps: Vec::new(),
+            steward,
+            sessions: BTreeMap::new(),
+            waiting: BTreeMap::new(),
+            resumptions: BTreeMap::new(),
+            passwords: BTreeMap::new(),
+            tokens: BTreeMap::new(),
+            invitations: BTreeMap::new(),
+            notes: Vec::new(),
+        })
+    }
+
+    /// Takes the step, unless its event is impossible in this state.
+    pub async fn take(&mut self, step: Step) -> Result<(), Failure> {
+        let Some(verdict) = self.model.verdict(step.event) else {
+            return Ok(());
+        };
+        if self.is_traced {
+            println!("== {step}");
+        }
+        self.steps.push(step);
+        let outcome = Box::pin(self.compare(step, verdict)).await;
+        outcome.map_err(|disagreement| Failure {
+            steps: self.steps.clone(),
+            disagreement,
+        })
+    }
+
+    async fn compare(&mut self, step: Step, verdict: Verdict) -> Outcome {
+        if let Some((cut, network)) = step.cut.zip(self.server.network()) {
+            let ids = (0..self.nodes()).map(|index| NodeId(index as u32 + 1));
+            let (side, others): (Vec<_>, Vec<_>) = ids.partition(|id| id.0 as usize == cut + 1);
+            network.partition(&side, &others);
+            sleep(MEMBERSHIP_CHANGE).await;
+        }
+        let is_accepted = Box::pin(self.perform(step.event, step.node)).await?;
+        agree(verdict, is_accepted, || "the event is accepted".into())?;
+        self.model.record(step.event, is_accepted);
+        self.settle().await;
+        self.observe_succession(step.node).await?;
+        let first_note = self.notes.len();
+        if step.cut.is_some() {
+            self.write_during_cut().await;
+            sleep(Duration::from_secs(1)).await;
+            self.server.network().expect("a cluster").heal();
+            sleep(MEMBERSHIP_CHANGE).await;
+        }
+        Box::pin(self.observe_aftermath(first_note)).await?;
+        if step.is_observed {
+            Box::pin(self.observe()).await?;
+        }
+        Ok(())
+    }
+
+    pub fn nodes(&self) -> usize {
+        self.server.nodes.len()
+    }
+
+    /// Waits until the server is idle, and a device may get its next push notification.
+    pub async fn settle(&self) {
+        sleep(Duration::from_millis(150)).await;
+    }
+
+    pub async fn command(&self, node: usize, name: &str, arguments: Value) -> Option<Value> {
+        let reply = self.server.command(node, name, arguments).await;
+        if self.is_traced {
+            println!("operator > {name}: {reply:?}");
+        }
+        reply.ok()
+    }
+
+    pub async fn connect(&self, node: usize, name: Name, role: &str) -> Outcome<Stream> {
+        let traced_as = self.is_traced.then(|| format!("{name:?} {role}"));
+        open(&self.server, node, name.domain(), traced_as).await
+    }
+
+    pub fn password(&self, name: Name) -> &str {
+        let latest = self.passwords.get(&name).and_then(|all| all.last());
+        latest.map_or("none", String::as_str)
+    }
+
+    /// Opens a short session that belongs to no device, for an account that may log in.
+    pub async fn visit(&self, node: usize, name: Name) -> Outcome<Stream> {
+        let mut stream = self.connect(node, name, "visit").await?;
+        let is_in = stream
+            .authenticate(&name.local(), self.password(name))
+            .await?
+            && stream.bind("visit").await?;
+        agree(Verdict::Yes, is_in, || format!("{name:?} logs in"))?;
+        Ok(stream)
+    }
+}
+
+async fn open(
+    server: &TestServer,
+    node: usize,
+    domain: &'static str,
+    traced_as: Option<String>,
+) -> Outcome<Stream> {
+    let peer = SocketAddr::from((Ipv4Addr::new(192, 0, 2, 1), 50000));
+    let connection = server.connect_to(node, peer, TlsMode::None);
+    Stream::open(connection, domain, traced_as).await
+}
+
+/// Compares the model's verdict on a claim with the server's behavior.
+pub fn agree(verdict: Verdict, is_true: bool, claim: impl FnOnce() -> String) -> Outcome {
+    match (verdict, is_true) {
+        (Verdict::No, true) => Err(format!("the model forbids this: {}", claim())),
+        (Verdict::Yes, false) => Err(format!("the model requires this: {}", claim())),
+        _ => Ok(()),
+    }
+}
