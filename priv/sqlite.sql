@@ -314,8 +314,12 @@ CREATE TABLE former_id (
 ) STRICT;
 
 CREATE INDEX former_id_by_hash ON former_id (owner, hash, id);
--- No changes. Finishing this migration permits the items that earlier releases would not honor
+-- Finishing this migration permits the items that earlier releases would not honor
 -- (`ACCESS_RECORDS_SCHEMA` in server/storage/src/schema.rs).
+
+-- Finds the accounts that share their presence with a name, when it is deleted or registered.
+CREATE INDEX IF NOT EXISTS roster_by_approved_contact ON roster (contact, owner)
+    WHERE approved OR subscription IN ('from', 'both');
 
 UPDATE meerkat_schema SET prepared = 19, knows = 19;
 PRAGMA application_id = 1298875458; PRAGMA user_version = 19;

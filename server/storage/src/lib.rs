@@ -201,6 +201,9 @@ pub trait Rosters: Send + Sync {
         &'a self,
         owner: AccountNumber,
     ) -> StoreFut<'a, Vec<(BareJid, Bytes)>>;
+    /// Returns up to `limit` accounts that have approved or pre-approved a subscription of
+    /// `contact`, in any order.
+    fn approvers<'a>(&'a self, contact: &'a BareJid, limit: usize) -> StoreFut<'a, Vec<BareJid>>;
 }
 
 /// A stored message, as returned to one of its owners.

@@ -16,6 +16,7 @@ crate::on_every_store![
     remote_subscription_updates_only_the_local_side,
     a_removed_account_leaves_the_rosters_of_others,
     subscription_stanzas_of_missing_accounts_are_ignored,
+    approvers_are_found_by_contact,
 ];
 
 const REQUEST: Bytes = Bytes::from_static(b"<presence type='subscribe'><nick>R</nick></presence>");
@@ -364,4 +365,26 @@ async fn subscription_stanzas_of_missing_accounts_are_ignored(fixture: Fixture) 
         .await,
         []
     );
+}
+
+async fn approvers_are_found_by_contact(fixture: Fixture) {
+    const NURSE: &str = "nurse@example.com";
+    const PARIS: &str = "paris@example.com";
+    for account in [ROMEO, JULIET, NURSE, PARIS] {
+        fixture.create(account).await;
+    }
+    for write in [
+        send(ROMEO, SubscriptionType::Subscribe, JULIET),
+        send(JULIET, SubscriptionType::Subscribed, ROMEO),
+        send(NURSE, SubscriptionType::Subscribed, ROMEO),
+        send(ROMEO, SubscriptionType::Subscribe, PARIS),
+    ] {
+        fixture.done(write).await;
+    }
+    let (store, romeo) = (&fixture.store, bare(ROMEO));
+    let mut approvers = store.approvers(&romeo, 10).await.expect("reads");
+    approvers.sort();
+    assert_eq!(approvers, [bare(JULIET), bare(NURSE)]);
+    assert_eq!(store.approvers(&romeo, 1).await.expect("reads").len(), 1);
+    assert_eq!(store.approvers(&bare(JULIET), 10).await, Ok(vec![]));
 }

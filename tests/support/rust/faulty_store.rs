@@ -120,6 +120,7 @@ impl Rosters for FaultyStore {
         fn roster<'a>(owner: AccountNumber) -> StoreFut<'a, Roster>;
         fn roster_since<'a>(owner: AccountNumber, version: RosterVersion) -> StoreFut<'a, Option<Vec<RosterChange>>>;
         fn subscription_requests<'a>(owner: AccountNumber) -> StoreFut<'a, Vec<(BareJid, Bytes)>>;
+        fn approvers<'a>(contact: &'a BareJid, limit: usize) -> StoreFut<'a, Vec<BareJid>>;
     }
 }
 

@@ -230,6 +230,20 @@ impl Rosters for Postgres {
             requests.collect()
         })
     }
+
+    fn approvers<'a>(&'a self, jid: &'a BareJid, limit: usize) -> StoreFut<'a, Vec<BareJid>> {
+        Box::pin(async move {
+            // The condition repeats that of the index `roster_by_approved_contact`.
+            let sql = "SELECT jid FROM roster JOIN account ON number = owner
+                       WHERE contact = $1 AND (approved OR subscription IN ('from', 'both')) LIMIT $2";
+            let query = || sqlx::query_as(sql).bind(jid.as_str()).bind(limit as i64);
+            let rows: Vec<(String,)> = self.pool.all(query).await?;
+            let context = self.pool.context();
+            rows.iter()
+                .map(|(owner,)| contact(owner, context))
+                .collect()
+        })
+    }
 }
 
 impl OfflineQueue for Postgres {

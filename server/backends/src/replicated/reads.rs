@@ -48,6 +48,7 @@ impl Rosters for ReplicatedStore {
         fn roster<'a>(owner: AccountNumber) -> Roster;
         fn roster_since<'a>(owner: AccountNumber, version: RosterVersion) -> Option<Vec<RosterChange>>;
         fn subscription_requests<'a>(owner: AccountNumber) -> Vec<(BareJid, Bytes)>;
+        fn approvers<'a>(contact: &'a BareJid, limit: usize) -> Vec<BareJid>;
     }
 }
 

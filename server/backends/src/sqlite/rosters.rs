@@ -14,6 +14,9 @@ pub const ROSTER: &str = "SELECT roster_epoch, roster_counter, contact, coalesce
         coalesce(groups, ''), coalesce(subscription, ''), ask IS TRUE, approved IS TRUE, request,
         listed IS TRUE
     FROM account LEFT JOIN roster ON owner = number WHERE number = ? ORDER BY contact";
+/// The condition repeats that of the index `roster_by_approved_contact`.
+pub const APPROVERS: &str = "SELECT jid FROM roster JOIN account ON number = owner
+    WHERE contact = ? AND (approved OR subscription IN ('from', 'both')) LIMIT ?";
 const CHANGED_ITEMS: &str =
     "SELECT contact, name, groups, subscription, ask, approved, request, listed, changed
     FROM roster WHERE owner = ? AND changed > ? AND listed";
@@ -110,6 +113,15 @@ impl Rosters for Sqlite {
                 .into_iter()
                 .map(|(jid, stanza)| Ok((contact(&jid, &self.context)?, stanza.into())));
             requests.collect()
+        })
+    }
+
+    fn approvers<'a>(&'a self, jid: &'a BareJid, limit: usize) -> StoreFut<'a, Vec<BareJid>> {
+        Box::pin(async move {
+            let query = sqlx::query_as(APPROVERS).bind(jid.as_str());
+            let rows: Vec<(String,)> = self.all(query.bind(limit as i64)).await?;
+            let owners = rows.iter().map(|(owner,)| contact(owner, &self.context));
+            owners.collect()
         })
     }
 }

@@ -404,6 +404,7 @@ delegate_to_store!(Rosters {
     fn roster<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Roster>;
     fn roster_since<'a>(&'a self, owner: AccountNumber, version: RosterVersion) -> StoreFut<'a, Option<Vec<RosterChange>>>;
     fn subscription_requests<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Vec<(BareJid, Bytes)>>;
+    fn approvers<'a>(&'a self, contact: &'a BareJid, limit: usize) -> StoreFut<'a, Vec<BareJid>>;
 });
 
 delegate_to_store!(Items {

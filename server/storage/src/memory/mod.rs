@@ -296,6 +296,14 @@ impl Rosters for MemoryStore {
             Ok(requests)
         })
     }
+
+    fn approvers<'a>(&'a self, contact: &'a BareJid, limit: usize) -> StoreFut<'a, Vec<BareJid>> {
+        self.read(move |state| {
+            let accounts = state.accounts.iter();
+            let approvers = accounts.filter(|(_, record)| record.roster.has_approved(contact));
+            Ok(approvers.take(limit).map(|(jid, _)| jid.clone()).collect())
+        })
+    }
 }
 
 impl OfflineQueue for MemoryStore {

@@ -74,6 +74,11 @@ impl MemoryRoster {
             .collect()
     }
 
+    pub fn has_approved(&self, contact: &BareJid) -> bool {
+        let item = self.items.get(contact);
+        item.is_some_and(|(item, _)| item.approved || item.subscription.from())
+    }
+
     /// Applies a client's roster set.
     pub fn set(
         &mut self,

@@ -124,6 +124,10 @@ fn statements() -> Vec<(&'static str, Vec<&'static str>)> {
             vec!["SEARCH roster USING PRIMARY KEY (owner=?)"],
         ),
         (
+            crate::sqlite::rosters::APPROVERS,
+            vec!["SEARCH roster USING"],
+        ),
+        (
             read::ROUTING.text(WithRoster::ForMessage),
             vec![
                 "SEARCH account USING",
