@@ -102,6 +102,22 @@ settings! {
         /// A welcome message from the server, queued for each account created by in-band
         /// registration. If empty, none is sent.
         now welcome_message: String = String::new();
+        /// Let users register a name in `general.admins` only with an invitation that an operator
+        /// reserved for it.
+        now protect_admins: bool = true;
+        /// Further names that users can register only with such an invitation, such as "abuse" (on
+        /// all domains) or "support@example.com".
+        now reserved_names: Vec<String> = vec![];
+        /// The time for which the name of a deleted account is reserved in the same way. Only a
+        /// hash of the name is stored.
+        now keep_deleted_days: u32 = 0, in 0..=36_500;
+        /// The minimum number of characters of a password that a user chooses. It does not apply
+        /// to passwords that an operator sets.
+        now min_password_length: u32 = 0, in 0..=128;
+        /// Attach rights to names instead of accounts: a user who registers a name gets the
+        /// affiliations and subscriptions that were granted to it, and the next holder of a deleted
+        /// name can edit the former one's chat messages and PubSub items. This is insecure.
+        now inherit_rights: bool = false;
     }
 }
 

@@ -71,6 +71,9 @@ settings! {
         now days: u32 = 7, in 1..=3_650;
         /// The maximum number of open invitations per account, except for administrators.
         now per_account: u32 = 20, in 0..=10_000;
+        /// Let an invitation create an account only while its creator could still create that
+        /// invitation. If false, leaving `general.admins` or a change of `who` does not affect it.
+        now recheck_creator: bool = true;
     }
 }
 

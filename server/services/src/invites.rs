@@ -8,7 +8,7 @@ use std::time::Duration;
 use arc_swap::ArcSwap;
 use meerkat_base::random::random_id;
 use meerkat_base::time::{DAY, Millis};
-use meerkat_config::{AuthBackend, Config};
+use meerkat_config::{AuthBackend, Config, Inviters};
 use meerkat_router::peers::NodeCommand;
 use meerkat_router::{Router, stanza_error};
 use meerkat_storage::invites::Invite;
@@ -18,6 +18,7 @@ use meerkat_storage::{RosterLimits, Store, StoreError, Write};
 use sha2::{Digest, Sha256};
 use xmpp_core::{BareJid, Stanza, StanzaError, Type, ns};
 
+use crate::accounts::names;
 use crate::uploads::Uploads;
 
 const COLLECTION: &str = "invite";
@@ -73,7 +74,11 @@ impl Invites {
         let failed = |error: StoreError| stanza_error(&error);
         let router = self.router().map_err(failed)?;
         let config = self.config.load_full();
-        self.check(&mut invite, &config).await?;
+        self.check(&mut invite, &config, &router).await?;
+        if let Some(inviter) = &invite.inviter {
+            let inviter = self.store.account(inviter).await.map_err(failed)?;
+            invite.inviter_number = inviter.map(|inviter| inviter.number);
+        }
         invite.expires = router.now() + Millis::from(config.modules.invites.days) * DAY;
         let token = random_id();
         let owner = router.reserved_account(&account()).await.map_err(failed)?;
@@ -103,7 +108,12 @@ impl Invites {
     }
 
     /// Validates an invitation and normalizes its username.
-    async fn check(&self, invite: &mut Invite, config: &Config) -> Result<(), StanzaError> {
+    async fn check(
+        &self,
+        invite: &mut Invite,
+        config: &Config,
+        router: &Router,
+    ) -> Result<(), StanzaError> {
         let settings = &config.modules.invites;
         let domain = &invite.domain;
         let failed = |error: StoreError| stanza_error(&error);
@@ -144,6 +154,10 @@ impl Invites {
         })?;
         if open.iter().any(|(_, other)| other.reserves(&jid))
             || self.store.account(&jid).await.map_err(failed)?.is_some()
+            || (!is_from_operator(invite, config)
+                && names::is_withheld(router, config, &jid)
+                    .await
+                    .map_err(failed)?)
         {
             return Err(StanzaError::conflict().with_text(format!("{jid} is taken")));
         }
@@ -151,25 +165,39 @@ impl Invites {
         Ok(())
     }
 
-    /// Returns the invitation for a token. Returns `None` if it is not open, or if its inviter is
-    /// banned or deleted.
+    /// Returns the open invitation for a token, limited to what its creator may grant at present.
     pub async fn find(&self, token: &str) -> Result<Option<Invite>, StoreError> {
-        let (Some(all), now) = (self.collection().await?, self.router()?.now()) else {
+        let now = self.router()?.now();
+        let invite = self.find_presented(token).await?;
+        Ok(invite.filter(|invite| invite.is_open(now)))
+    }
+
+    /// Like [`Invites::find`], for a token that was accepted earlier on the same stream. The
+    /// invitation may have expired (XEP-0445 section 4) or have been used up since.
+    pub async fn find_presented(&self, token: &str) -> Result<Option<Invite>, StoreError> {
+        let (Some(all), router) = (self.collection().await?, self.router()?) else {
             return Ok(None);
         };
-        let invite = all
-            .read::<Invite>(&id_of(token))
-            .await?
-            .filter(|invite| invite.is_open(now));
-        let Some(inviter) = invite.as_ref().and_then(|invite| invite.inviter.as_ref()) else {
-            return Ok(invite);
+        let invite = all.read::<Invite>(&id_of(token)).await?;
+        let Some(mut invite) = invite.filter(|invite| router.is_served(&invite.domain)) else {
+            return Ok(None);
         };
-        Ok(self
-            .store
-            .account(inviter)
-            .await?
-            .filter(|inviter| inviter.banned.is_none())
-            .and(invite))
+        let Some(inviter) = &invite.inviter else {
+            return Ok(Some(invite));
+        };
+        let is_active = self.store.account(inviter).await?.is_some_and(|account| {
+            account.banned.is_none()
+                && invite
+                    .inviter_number
+                    .is_none_or(|number| number == account.number)
+                && router.is_served(inviter.domain())
+        });
+        let config = self.config.load();
+        let settings = &config.modules.invites;
+        if settings.recheck_creator && !config.general.admins.contains(inviter) {
+            invite.registers &= settings.who == Inviters::Everybody && !invite.needs_admin;
+        }
+        Ok((is_active && (invite.registers || invite.subscribes)).then_some(invite))
     }
 
     /// Atomically consumes a use (`by` is -1) or restores one (`by` is 1). Returns false if no use
@@ -306,6 +334,13 @@ impl Invites {
             tracing::info!(%from, %to, %error, "failed to set up the subscription of an invitation");
         }
     }
+}
+
+/// Returns true if an operator or a present administrator created the invitation. A name that it
+/// reserves is then assigned by them, not chosen by a user.
+pub fn is_from_operator(invite: &Invite, config: &Config) -> bool {
+    let inviter = invite.inviter.as_ref();
+    inviter.is_none_or(|inviter| config.general.admins.contains(inviter))
 }
 
 fn id_of(token: &str) -> String {

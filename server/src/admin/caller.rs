@@ -72,6 +72,12 @@ impl Caller {
         }
     }
 
+    /// Returns the account of an administrator who runs an ad-hoc command.
+    pub fn administrator(&self) -> Option<BareJid> {
+        let name = (self.interface == Interface::AdHoc).then_some(&self.name)?;
+        BareJid::parse(name).ok()
+    }
+
     /// Returns whether the caller has the role `admin` for all domains.
     pub fn is_unrestricted(&self) -> bool {
         self.role == AdminRole::Admin && self.domains.is_none()

@@ -146,13 +146,15 @@ impl Admin {
         let call = Invocation::new(&command);
         let stops_server = command.stops_server();
         let record = PendingRecord::new(self, caller, &call);
-        let restricted = (!caller.is_unrestricted()).then(|| Admin {
+        let (is_restricted, administrator) = (!caller.is_unrestricted(), caller.administrator());
+        let of_caller = (is_restricted || administrator.is_some()).then(|| Admin {
             user: caller.account.clone(),
-            is_restricted: true,
+            administrator,
+            is_restricted,
             caller_domains: caller.domains.clone(),
             ..self.clone()
         });
-        let admin = restricted.as_ref().unwrap_or(self);
+        let admin = of_caller.as_ref().unwrap_or(self);
         let outcome = match self.admit(caller, &call).await {
             Ok(_permit) => {
                 record.start();

@@ -57,6 +57,9 @@ pub struct Admin {
     /// The account whose user runs the current command, or `None` for an operator. Only
     /// [`Admin::run`] sets it. See `user_rules` for what it requires of a handler.
     user: Option<BareJid>,
+    /// The account in `general.admins` that runs the current command from its client. Only
+    /// [`Admin::run`] sets it.
+    administrator: Option<BareJid>,
     /// Whether the caller of the current command lacks the role `admin` for all domains. Only
     /// [`Admin::run`] sets it. See [`Admin::is_protected`].
     is_restricted: bool,
@@ -89,6 +92,7 @@ impl Admin {
             tokens: Arc::default(),
             user_limits: Arc::default(),
             user: None,
+            administrator: None,
             is_restricted: false,
             caller_domains: None,
             logging,

@@ -2,6 +2,7 @@
 
 use meerkat_base::finding::Finding;
 use meerkat_config::{Config, Environment};
+use xmpp_core::BareJid;
 
 use super::dns::is_local_name;
 use crate::node::Node;
@@ -45,21 +46,42 @@ pub async fn diagnose(config: &Config, node: Option<&Node>) -> Vec<Finding> {
             ));
             continue;
         }
-        let is_open = config.modules.register.enabled && config.modules.register.open;
         findings.push(match node.directory.find(admin).await {
             Ok(Some(_)) => Finding::ok(CHECK, format!("{admin} has an account")),
-            Ok(None) if is_open => Finding::warning(
-                CHECK,
-                format!("{admin} has no account, and registration is open to anyone"),
-                "create the account with `meerkatctl account registerUser`",
-            ),
-            Ok(None) => Finding::ok(
-                CHECK,
-                format!("{admin} is configured; the account has not been created yet"),
-            ),
+            Ok(None) => diagnose_missing(admin, config, node).await,
             // The `store` check reports the error.
             Err(_) => Finding::ok(CHECK, format!("{admin} is configured")),
         });
     }
     findings
+}
+
+async fn diagnose_missing(admin: &BareJid, config: &Config, node: &Node) -> Finding {
+    if node.directory.is_external(admin.domain()) {
+        return Finding::ok(CHECK, format!("{admin} gets an account at the first login"));
+    }
+    let modules = &config.modules;
+    let has_self_service =
+        modules.invites.enabled || (modules.register.enabled && modules.register.open);
+    if has_self_service && !modules.register.protect_admins {
+        return Finding::warning(
+            CHECK,
+            format!(
+                "{admin} has no account, and a user who registers this name becomes an administrator"
+            ),
+            "create the account with `meerkatctl account registerUser`, or set modules.register.protect_admins = true",
+        );
+    }
+    // The `store` check reports an error.
+    if node.invites.is_reserved(admin).await.unwrap_or(false) {
+        return Finding::ok(
+            CHECK,
+            format!("{admin} has no account yet, and an open invitation reserves the name"),
+        );
+    }
+    Finding::warning(
+        CHECK,
+        format!("{admin} has no account"),
+        "create it with `meerkatctl account registerUser` or `meerkatctl invite create --username`, or remove it from general.admins",
+    )
 }

@@ -66,6 +66,8 @@ pub fn render(
     text += &format!(
         "\n# Uploads, invitations and the web client.\n[[listen.http]]\nport = {HTTPS_PORT}\ntls = \"direct\"\n"
     );
+    text += "\n# Users cannot register the name of a deleted account, or choose a short password.\n\
+             [modules.register]\nkeep_deleted_days = 365\nmin_password_length = 8\n";
     if has_local_metrics {
         text += "\n[[listen.metrics]]\nip = \"127.0.0.1\"\n";
     }

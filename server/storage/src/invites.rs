@@ -5,13 +5,22 @@ use meerkat_base::time::Millis;
 use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
 
+use crate::AccountNumber;
+
 /// An invitation to register an account, to become a contact, or both.
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub struct Invite {
     /// The domain on which the invitation is valid.
     pub domain: String,
-    /// The inviting account, or `None` if an operator created the invitation.
+    /// The account that created the invitation, or `None` if an operator did so without one.
     pub inviter: Option<BareJid>,
+    /// The number of that account, which a later holder of its name does not have. Earlier releases
+    /// omit it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub inviter_number: Option<AccountNumber>,
+    /// True if the inviter used an admin command, which only `general.admins` can run.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub needs_admin: bool,
     /// The username reserved for the invitee.
     pub username: Option<String>,
     /// True if the invitation allows registering an account.

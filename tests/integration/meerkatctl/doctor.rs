@@ -223,7 +223,7 @@ fn healthy_deployment_passes() {
     expect(
         &report,
         "administrator",
-        "ok admin@example.test is configured; the account has not been created yet",
+        "warning admin@example.test has no account",
     );
     expect(&report, "clock", "ok the clock of the database");
     let findings = report["data"]["server"]["doctor"]["findings"]
@@ -249,10 +249,10 @@ fn healthy_deployment_passes() {
         ),
         (2, 1, 1, 1, 1)
     );
-    // Only checks that depend on the machine may produce warnings.
-    let machine = ["disk", "memory", "postgres"];
+    // Besides the missing administrator, only checks that depend on the machine may warn.
+    let excused = ["administrator", "disk", "memory", "postgres"];
     let warned = findings.iter().filter(|f| {
-        f["level"] == "warning" && !machine.contains(&f["check"].as_str().unwrap_or_default())
+        f["level"] == "warning" && !excused.contains(&f["check"].as_str().unwrap_or_default())
     });
     assert_eq!(warned.collect::<Vec<_>>(), Vec::<&Value>::new());
     let people = doctor(&server, &variables, &[]).done();

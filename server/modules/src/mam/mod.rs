@@ -18,7 +18,7 @@ use meerkat_router::hooks::{
 };
 use meerkat_router::storable::is_archived;
 use meerkat_router::{Router, retry_later_error};
-use meerkat_services::archive::reference::is_retraction;
+use meerkat_services::archive::reference::may_be_edit;
 use meerkat_services::archive::{self, ArchiveQueries, ArchiveSource, MAM_1};
 use meerkat_storage::archive::RemoteJidHash;
 use xmpp_core::{Jid, Kind, StanzaError, ns};
@@ -38,11 +38,11 @@ pub struct Mam {
 impl Mam {
     pub fn new(live: Arc<ArcSwap<Config>>) -> Mam {
         Mam {
+            retractions: Retractions::new(live.clone()),
             live,
             queries: ArchiveQueries::default(),
             retries: Retries::default(),
             resent: Resent::default(),
-            retractions: Retractions::default(),
         }
     }
 
@@ -145,7 +145,7 @@ impl OnSent for Mam {
         if routed.stanza.kind != Kind::Message {
             return MaybeReady::Now(Verdict::Pass);
         }
-        if !is_retraction(&routed.stanza) {
+        if !may_be_edit(&routed.stanza) {
             return self.archive_sent(routed, router);
         }
         MaybeReady::later(async move {

@@ -60,17 +60,17 @@ impl OnAccountRemoval for PubsubHooks {
 
 impl Pubsub {
     /// Removes a deleted account from other PubSub nodes; its PEP nodes are deleted with its row.
-    /// Nodes of the service are kept if they have another owner. The account's bans are kept.
+    /// Nodes of the service are kept if they have another owner. The account's bans are kept. The
+    /// name need not have an account.
     async fn remove_account(self: &Arc<Self>, jid: &BareJid, router: &Arc<Router>) -> Done {
         let store = router.store();
         let limits = self.limits();
-        let Some(account) = store.account(jid).await? else {
-            return Ok(());
-        };
-        for filter in [
-            NodeFilter::RelatedTo(jid),
-            NodeFilter::OfAccount(account.number),
-        ] {
+        let account = store.account(jid).await?.map(|account| account.number);
+        let created_nodes = account.map(NodeFilter::OfAccount);
+        for filter in [NodeFilter::RelatedTo(jid)]
+            .into_iter()
+            .chain(created_nodes)
+        {
             let mut nodes = NodeCursor::of(store, filter);
             while let Some(mut node) = nodes.next().await? {
                 if node.at.service == *jid {
@@ -80,7 +80,7 @@ impl Pubsub {
                 if node.owners().all(|owner| owner == jid) {
                     change.removal = Removal::Node;
                 } else {
-                    if node.at.account == Some(account.number) {
+                    if account.is_some() && node.at.account == account {
                         let mut config = NodeConfig::clone(&node.config);
                         config.creator = None;
                         change = NodeChange {

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use meerkat_router::hooks::{IqResult, Registrant};
 use meerkat_router::{Router, stanza_error};
+use meerkat_services::invites::is_from_operator;
 use meerkat_storage::invites::Invite;
 use meerkat_storage::subscription::SubscriptionType;
 use xmpp_core::{BareJid, StanzaError};
@@ -48,6 +49,13 @@ impl Register {
             return Err(StanzaError::not_acceptable()
                 .with_text(format!("the invitation is for the name {name}")));
         }
+        // The stream can outlast the right of the invitation's creator.
+        let current = self.invites.find_presented(token).await;
+        let current = current.map_err(|error| stanza_error(&error))?;
+        if !current.is_some_and(|invite| invite.registers) {
+            return Err(StanzaError::not_allowed().with_text("the invitation is no longer valid"));
+        }
+        let is_assigned = invite.reserves(jid) && is_from_operator(invite, &self.live.load());
         let invites = self.invites.clone();
         let directory = self.directory.clone();
         let token = token.clone();
@@ -62,7 +70,11 @@ impl Register {
             {
                 return Err(StanzaError::not_allowed().with_text("the invitation is used up"));
             }
-            let created = directory.create(&own, &password).await;
+            let created = if is_assigned {
+                directory.create(&own, &password).await
+            } else {
+                directory.register(&own, &password).await
+            };
             if created.is_err() {
                 let _ = invites.change_uses(&token, 1).await;
             }

@@ -147,6 +147,7 @@ impl Register {
             .directory
             .account_jid(&username, registrant.domain)
             .map_err(|error| refusal(&error))?;
+        self.check_length(&password)?;
         let invitation = registrant.state.invitation.as_ref();
         if !invitation.is_some_and(|(_, invite)| invite.reserves(&jid))
             && self
@@ -172,6 +173,16 @@ impl Register {
         Ok(())
     }
 
+    /// Checks a password that a user has chosen against the configured minimum length.
+    fn check_length(&self, password: &str) -> Result<(), StanzaError> {
+        let min = self.live.load().modules.register.min_password_length;
+        if password.chars().count() >= min as usize {
+            return Ok(());
+        }
+        Err(StanzaError::not_acceptable()
+            .with_text(format!("the password must have at least {min} characters")))
+    }
+
     async fn create_rate_limited(
         &self,
         jid: &BareJid,
@@ -185,7 +196,7 @@ impl Register {
                 .limit_reached(LimitKind::RegistrationsPerAddress);
             return Err(error);
         }
-        let created = self.directory.create(jid, password).await;
+        let created = self.directory.register(jid, password).await;
         if let Err(error) = created {
             self.release_quota(address);
             return Err(refusal(&error));
@@ -295,6 +306,7 @@ impl Register {
     }
 
     async fn change_password(&self, jid: BareJid, username: String, password: String) -> IqResult {
+        self.check_length(&password)?;
         // A session cannot create a second account or modify another one.
         if BareJid::new(Some(&username), jid.domain()).as_ref() != Ok(&jid) {
             return Err(StanzaError::not_allowed());

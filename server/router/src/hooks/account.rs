@@ -10,7 +10,8 @@ use crate::Router;
 /// Deletes data held outside an account's own rows, so that a new account with the same name does
 /// not inherit it.
 pub trait OnAccountRemoval: Send + Sync {
-    /// Called before the account is removed. An error aborts the removal.
+    /// Called before the account is removed, and before a user registers a name, which has no
+    /// account then. An error aborts the removal or the registration.
     fn on_account_removal<'a>(
         &'a self,
         account: &'a BareJid,

@@ -5,7 +5,9 @@ mod domain_admins;
 pub mod external;
 pub mod hashing;
 mod import;
+pub mod names;
 mod recheck;
+mod registration;
 mod secrets;
 
 use std::sync::{Arc, Weak};
@@ -258,6 +260,8 @@ impl AccountManager {
                 .await
                 .map_err(AccountError::Store)?;
         }
+        let kept = names::keep_deleted(&router, &self.config.load_full(), jid).await;
+        kept.map_err(AccountError::Store)?;
         let write = Write::RemoveAccount { jid: jid.clone() };
         // The sessions must still exist here, so that contacts receive unavailable presence for
         // each.
@@ -272,6 +276,7 @@ impl AccountManager {
         removed.map_err(|error| missing(jid, error))?;
         tracing::info!(%jid, "an account was removed");
         self.removals.notify_one();
+        self.cancel_remaining_approvals(&router, jid).await;
         on_removed();
         end_sessions(&router, jid, End::Removed);
         Ok(())

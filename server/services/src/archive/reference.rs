@@ -69,6 +69,12 @@ pub fn is_retraction(stanza: &Stanza) -> bool {
     may_be_retraction(stanza) && matches!(Reference::of(stanza), Some(Reference::Retraction(_)))
 }
 
+/// Returns true if the message may retract or correct another. It parses nothing.
+#[inline]
+pub fn may_be_edit(stanza: &Stanza) -> bool {
+    may_be_retraction(stanza) || stanza.payload.has_ns(CORRECTION)
+}
+
 /// Returns true if the message has a body, in plain text or encrypted.
 pub fn has_content(stanza: &Stanza) -> bool {
     stanza.payload.has("body", ns::CLIENT) || stanza.payload.has_ns(ns::ENCRYPTION)

@@ -107,7 +107,10 @@ async fn change_registration(
     let (code, why) = match error.condition {
         Condition::BadRequest | Condition::NotAcceptable => (
             Code::BadPassword,
-            "the password must not be empty or contain control characters",
+            error
+                .text
+                .as_deref()
+                .unwrap_or("the password must not be empty"),
         ),
         Condition::ServiceUnavailable | Condition::NotAllowed => (
             Code::NotAllowed,

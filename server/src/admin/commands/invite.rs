@@ -152,6 +152,8 @@ async fn create(
         username,
         uses,
         registers: true,
+        inviter: admin.administrator.clone(),
+        needs_admin: admin.administrator.is_some(),
         ..Invite::default()
     };
     let invites = &admin.node.invites;

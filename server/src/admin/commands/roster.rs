@@ -306,7 +306,10 @@ pub(super) async fn put(
     }
     let owner = account.number;
     let limit = admin.node.config().limits.roster_items;
-    let message = format!("{} is in the roster of {}", item.contact, account.jid);
+    let mut message = format!("{} is in the roster of {}", item.contact, account.jid);
+    if let Some(SubscriptionState::From | SubscriptionState::Both) = subscription {
+        message += &missing_account_note(admin, &item.contact).await?;
+    }
     let write = match subscription {
         None => Write::SetRosterItem {
             owner,
@@ -401,6 +404,27 @@ pub(super) async fn check_exists(admin: &Admin, jid: &BareJid) -> Result<(), Ref
         return Ok(());
     }
     Err(AccountError::Missing(jid.clone()).into())
+}
+
+/// Returns the text to append to the reply of a command that grants presence to `contact`. It is
+/// empty unless the contact is a local name without an account.
+pub(super) async fn missing_account_note(
+    admin: &Admin,
+    contact: &BareJid,
+) -> Result<String, Refusal> {
+    let (node, domain) = (&admin.node, contact.domain());
+    // A user or another customer must not learn which accounts exist (delivery: no-account-probing).
+    let own_domains = admin.caller_domains.as_ref();
+    let may_know = own_domains.is_none_or(|domains| domains.iter().any(|own| own == domain));
+    let is_missing = may_know
+        && contact.local().is_some()
+        && node.router.is_served(domain)
+        && node.directory.find(contact).await?.is_none();
+    Ok(if is_missing {
+        format!("; {contact} has no account yet")
+    } else {
+        String::new()
+    })
 }
 
 pub(super) fn own_contact() -> Refusal {

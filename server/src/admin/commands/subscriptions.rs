@@ -83,9 +83,13 @@ pub(super) async fn change(
     if type_ == Type::Subscribe {
         account_lookup::provision(admin, &contact.jid()).await?;
     }
+    let note = match type_ {
+        Type::Subscribed => roster::missing_account_note(admin, &contact).await?,
+        _ => String::new(),
+    };
     send(admin, &user, &contact, type_).await?;
     let type_ = type_.as_str().unwrap_or_default();
-    Ok(format!("{user} sent `{type_}` to {contact}"))
+    Ok(format!("{user} sent `{type_}` to {contact}{note}"))
 }
 
 pub(super) async fn set_mutual(

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use meerkat_base::time::Millis;
 use meerkat_config::Config;
+use meerkat_services::accounts::names;
 use meerkat_services::archive::retention;
 use meerkat_services::offline_retention;
 use meerkat_storage::archive::MaintenanceReport;
@@ -22,17 +23,19 @@ enum Step {
     PubsubItems,
     Devices,
     Invitations,
+    DeletedNames,
     OfflineQueues,
     Archives,
 }
 
 impl Step {
-    const ALL: [Step; 7] = [
+    const ALL: [Step; 8] = [
         Step::Events,
         Step::Rooms,
         Step::PubsubItems,
         Step::Devices,
         Step::Invitations,
+        Step::DeletedNames,
         Step::OfflineQueues,
         Step::Archives,
     ];
@@ -45,6 +48,7 @@ impl Step {
             Step::PubsubItems => "pubsub",
             Step::Devices => "devices",
             Step::Invitations => "invitations",
+            Step::DeletedNames => "names",
             Step::OfflineQueues => offline_retention::STEP,
             Step::Archives => retention::STEP,
         }
@@ -156,6 +160,9 @@ impl Node {
                     .invites
                     .remove(|_, invite| !invite.is_open(now))
                     .await?
+            }
+            Step::DeletedNames => {
+                names::remove_expired_tombstones(self.router.store(), config, now).await?
             }
             Step::OfflineQueues => {
                 let expired = offline_retention::expire_queues(turn, config, now).await?;

@@ -1,9 +1,10 @@
-//! Daily jobs that take longer than their lease, on nodes that share a store.
+//! The daily jobs, including those that take longer than their lease on nodes that share a store.
 
 use std::path::Path;
 
 use bytes::Bytes;
-use meerkat_base::time::Clock;
+use meerkat_base::time::{Clock, DAY};
+use meerkat_services::accounts::AccountError;
 use meerkat_storage::memory::MemoryStore;
 use meerkat_storage::{Leases, NewMessage, Owner, Role, Store};
 use tempfile::TempDir;
@@ -47,8 +48,8 @@ async fn slow_store() -> Arc<MemoryStore> {
 }
 
 async fn node(store: &Arc<MemoryStore>, directory: &TempDir) -> Arc<Node> {
-    let config = meerkat_config::parse("modules.mam.retention_days = 1", Path::new("test"), &[])
-        .expect("valid");
+    let settings = "modules.mam.retention_days = 1\nmodules.register.keep_deleted_days = 2";
+    let config = meerkat_config::parse(settings, Path::new("test"), &[]).expect("valid");
     let store = store.clone();
     let among = ClusterParts::single_node();
     Node::build(
@@ -121,4 +122,40 @@ async fn the_next_holder_continues_at_the_cursor() {
         "{:?}",
         began.elapsed()
     );
+}
+
+#[tokio::test(start_paused = true)]
+async fn tombstone_reserves_a_name_until_it_expires() {
+    let directory = TempDir::new().expect("a directory");
+    let node = node(&Arc::new(MemoryStore::new()), &directory).await;
+    let (accounts, config) = (&node.directory, node.config());
+    let romeo = BareJid::parse("romeo@localhost").expect("an address");
+    accounts.create(&romeo, "secret").await.expect("creates");
+    accounts.remove(&romeo).await.expect("removes");
+    let mut turn = node.job_lease(Job::Retention);
+    let taken = Err(AccountError::Exists(romeo.clone()));
+    // The server's clock stands still, so only the deletion of the tombstone frees the name.
+    for (days, registered) in [(1, taken), (2, Ok(()))] {
+        let now = node.router.now() + days * DAY;
+        let expired = node.expire(Step::DeletedNames, &mut turn, &config, now);
+        expired.await.expect("expires");
+        assert_eq!(accounts.register(&romeo, "secret").await, registered);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn no_tombstone_is_stored_before_the_upgrade_is_finished() {
+    let (store, directory) = (
+        Arc::new(MemoryStore::new()),
+        TempDir::new().expect("a directory"),
+    );
+    store.begin_upgrade();
+    let node = node(&store, &directory).await;
+    let romeo = BareJid::parse("romeo@localhost").expect("an address");
+    node.directory
+        .create(&romeo, "secret")
+        .await
+        .expect("creates");
+    node.directory.remove(&romeo).await.expect("removes");
+    assert_eq!(node.directory.register(&romeo, "secret").await, Ok(()));
 }

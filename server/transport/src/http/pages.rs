@@ -164,6 +164,7 @@ async fn invitation(State(site): State<Arc<Site>>, token: String) -> Response {
         "domain": invite.domain,
         "inviter": invite.inviter.filter(|_| invite.subscribes),
         "username": invite.username,
+        "minPasswordLength": config.modules.register.min_password_length,
         "expires": format_utc(invite.expires),
         "websocket": (invite.registers && config.modules.websocket.enabled).then_some(websocket::PATH),
         "webClient": web_client_dir(&config).is_some(),

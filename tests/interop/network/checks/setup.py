@@ -99,6 +99,7 @@ async def setup_continues_after_a_timeout_and_invites_the_administrator():
     assert "timed out waiting for DNS" in output and "preauth" not in output and pebble.orders() == 0, output
     written = tomllib.loads(machine.file.read_text())
     assert written["general"]["admins"] == [f"juliet@{machine.domain}"] and written["listen"]["metrics"] == [{"ip": "127.0.0.1"}]
+    assert written["modules"]["register"] == {"keep_deleted_days": 365, "min_password_length": 8}
     assert "--admin" in await machine.ctl("setup DOMAIN --admin romeo", 1)
 
     # unbound does not follow a CNAME in its local data, so the CA would find no address.

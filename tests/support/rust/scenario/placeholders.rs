@@ -24,7 +24,8 @@ pub enum Wanted {
     Exactly(String),
 }
 
-/// Expands `{name}`, `{base64 ..}` and `{repeat N ..}`. `{{` and `}}` are literal braces.
+/// Expands `{name}`, `{base64 ..}`, `{repeat N ..}` and `{token in name}`. `{{` and `}}` are literal
+/// braces.
 pub fn fill(text: &str, known: &Known) -> Result<String, String> {
     let mut filled = String::with_capacity(text.len());
     let mut rest = text;
@@ -59,6 +60,13 @@ fn word(word: &str, known: &Known) -> Result<String, String> {
             .parse()
             .map_err(|_| format!("{count} is not a number"))?;
         return Ok(unit.repeat(count));
+    }
+    if let Some(name) = word.strip_prefix("token in ") {
+        let text = self::word(name, known)?;
+        let (_, rest) = text
+            .split_once("preauth=")
+            .ok_or("there is no invitation link")?;
+        return Ok(rest.split([';', '"']).next().unwrap_or(rest).to_owned());
     }
     known
         .get(word)

@@ -3,22 +3,29 @@
 //!
 //! The two archives and the offline queue share one stored copy of a message, so one write replaces
 //! it in all of them. Only an imported message has a copy in each.
+//!
+//! A retraction or correction of a message that a former holder of the sender's name sent is
+//! refused.
 
+mod former_holder;
 mod search;
 
 use std::sync::Arc;
 use std::time::Duration;
 
+use arc_swap::ArcSwap;
+use meerkat_config::Config;
 use meerkat_router::account_cache::privacy::Traffic;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder};
 use meerkat_router::hooks::{MaybeReady, OnReceived, OnSent, RoutedStanza, Verdict};
 use meerkat_router::{Router, retry_later_error};
-use meerkat_services::archive::reference::{Reference, is_retraction};
+use meerkat_services::archive::reference::{Reference, is_retraction, may_be_edit};
 use meerkat_storage::{StoreError, Write};
 use tokio::sync::Semaphore;
 use tokio::time::{sleep, timeout};
-use xmpp_core::{Element, Kind, Type, date, ns};
+use xmpp_core::{Element, Kind, StanzaError, Type, date, ns};
 
+use former_holder::FormerHolders;
 use search::{Candidate, MessagePlace, Search};
 
 pub const TOMBSTONES: &str = "urn:xmpp:message-retract:1#tombstone";
@@ -34,11 +41,15 @@ pub struct Retractions {
     /// One permit: retractions with unknown ids must not occupy more than one database connection
     /// with long searches.
     deep_search: Semaphore,
+    former_holders: FormerHolders,
+    live: Arc<ArcSwap<Config>>,
 }
 
-impl Default for Retractions {
-    fn default() -> Retractions {
+impl Retractions {
+    pub fn new(live: Arc<ArcSwap<Config>>) -> Retractions {
         Retractions {
+            former_holders: FormerHolders::default(),
+            live,
             deep_search: Semaphore::new(1),
         }
     }
@@ -61,12 +72,12 @@ impl OnSent for Retractions {
         routed: &'a mut RoutedStanza,
         router: &'a Arc<Router>,
     ) -> MaybeReady<'a, Verdict> {
-        if !is_retraction(&routed.stanza) {
+        if !may_be_edit(&routed.stanza) {
             return MaybeReady::Now(Verdict::Pass);
         }
         MaybeReady::later(async move {
             match self.apply(routed, router).await {
-                Ok(()) => Verdict::Pass,
+                Ok(verdict) => verdict,
                 Err(_) => Verdict::Refuse(routed.refusal_if_unchecked()),
             }
         })
@@ -84,7 +95,7 @@ impl OnReceived for Retractions {
         }
         MaybeReady::later(async move {
             match self.apply(routed, router).await {
-                Ok(()) => Verdict::Pass,
+                Ok(verdict) => verdict,
                 Err(_) => Verdict::Refuse(retry_later_error()),
             }
         })
@@ -100,21 +111,20 @@ pub fn is_remote_retraction(routed: &RoutedStanza) -> bool {
 
 impl Retractions {
     /// Applies a retraction to the messages that this server stores. It changes nothing if its
-    /// original is unknown or has another sender.
-    async fn apply(&self, routed: &RoutedStanza, router: &Router) -> Result<(), StoreError> {
-        let retraction = &routed.stanza;
-        let (Kind::Message, Type::None | Type::Normal | Type::Chat) =
-            (retraction.kind, retraction.type_)
+    /// original is unknown or has another sender. A correction is only checked.
+    async fn apply(&self, routed: &RoutedStanza, router: &Router) -> Result<Verdict, StoreError> {
+        let edit = &routed.stanza;
+        let (Kind::Message, Type::None | Type::Normal | Type::Chat, Some(from)) =
+            (edit.kind, edit.type_, &edit.from)
         else {
-            return Ok(());
+            return Ok(Verdict::Pass);
         };
-        let (Some(Reference::Retraction(target)), Some(from)) =
-            (Reference::of(retraction), &retraction.from)
-        else {
-            return Ok(());
+        let (target, is_correction) = match Reference::of(edit) {
+            Some(Reference::Retraction(target)) => (target, false),
+            Some(Reference::Correction(target)) => (target, true),
+            _ => return Ok(Verdict::Pass),
         };
-        until_in_order(routed).await?;
-        let to = retraction.to.as_ref().unwrap_or(from).bare();
+        let to = edit.to.as_ref().unwrap_or(from).bare();
         let recipient = if router.is_served(to.domain()) {
             router.accounts().find(&to).get().await?
         } else {
@@ -126,32 +136,57 @@ impl Retractions {
             .as_ref()
             .is_some_and(|recipient| recipient.denies(None, Traffic::Message, from))
         {
-            return Ok(());
+            return Ok(Verdict::Pass);
         }
+        let store = router.store();
+        let local_parties = routed.sender_account.as_deref().zip(recipient.as_deref());
+        let checked = local_parties.filter(|_| !self.live.load().modules.register.inherit_rights);
+        let needs_search = match checked {
+            Some((sender, recipient)) if is_correction => {
+                self.former_holders
+                    .has_conversation(sender, recipient, store)
+                    .await?
+            }
+            _ => !is_correction,
+        };
+        if !needs_search {
+            return Ok(Verdict::Pass);
+        }
+        until_in_order(routed).await?;
         let mut places = Vec::new();
         if let Some(sender) = &routed.sender_account {
             places.push(MessagePlace::Archive(sender.number, to));
         }
-        if let Some(recipient) = recipient {
+        if let Some(recipient) = &recipient {
             places.push(MessagePlace::Archive(recipient.number, from.bare()));
             places.push(MessagePlace::OfflineQueue(recipient.number));
         }
-        let search = Search::new(retraction, from.bare(), target, &self.deep_search, router);
+        let search = Search::new(edit, from.bare(), target, &self.deep_search, router);
+        let versions = search.find_versions(&places).await?;
+        if let Some((sender, recipient)) = checked
+            && former_holder::sent_any(&Vec::from_iter(versions.values()), sender, recipient, store)
+                .await?
+        {
+            let reason = "the message belongs to a former account with this name";
+            return Ok(Verdict::Refuse(StanzaError::forbidden().with_text(reason)));
+        }
+        if is_correction {
+            return Ok(Verdict::Pass);
+        }
         let retracted = Element::new("retracted", ns::RETRACTION)
-            .attr_opt("id", retraction.id.as_deref())
+            .attr_opt("id", edit.id.as_deref())
             .attr("stamp", date::format_utc(routed.time));
         for (
             id,
             Candidate {
                 remainder, owners, ..
             },
-        ) in search.find_versions(&places).await?
+        ) in versions
         {
             let Some(remainder) = remainder else { continue };
             let mut bytes = Vec::new();
             remainder.with_child(&retracted).write(&mut bytes);
-            router
-                .store()
+            store
                 .write(Write::Retract {
                     id,
                     tombstone: bytes.into(),
@@ -159,7 +194,7 @@ impl Retractions {
                 })
                 .await?;
         }
-        Ok(())
+        Ok(Verdict::Pass)
     }
 }
 

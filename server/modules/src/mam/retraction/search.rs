@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, HashSet};
 use std::time::Duration;
 
+use meerkat_base::time::Millis;
 use meerkat_router::{Router, StanzaIds};
 use meerkat_services::archive::reference::{CORRECTION, Reference, is_tombstone, sender_ids};
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
@@ -32,6 +33,7 @@ pub struct Candidate {
     /// The part that its tombstone keeps. `None` if it is a tombstone already.
     pub remainder: Option<Stanza>,
     pub owners: Vec<AccountNumber>,
+    pub time: Millis,
 }
 
 /// A place that may store the retracted message.
@@ -259,6 +261,7 @@ impl<'a> Search<'a> {
                 corrects,
                 remainder,
                 owners: vec![owner],
+                time: saved.time,
             },
         );
     }

@@ -4,8 +4,10 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use meerkat_base::random::random_id;
+use meerkat_base::time::Millis;
 use meerkat_router::hooks::IqResult;
 use meerkat_router::{retry_later_error, too_large_error};
+use meerkat_storage::StoreError;
 use meerkat_storage::pubsub::{ItemFilter, NodeChange, PubsubItem};
 use meerkat_telemetry::limit::LimitKind;
 use xmpp_core::{Condition, Element, StanzaError, forms, ns};
@@ -49,7 +51,8 @@ impl Request {
         }
         let item = self.item_in(publish, &node)?;
         if !rights.may_moderate() {
-            self.check_all_own(&self.stored(&node, std::slice::from_ref(&item.id)).await?)?;
+            let replaced = self.stored(&node, std::slice::from_ref(&item.id)).await?;
+            self.check_all_own(&node, &replaced).await?;
         }
         let answer = Element::new("item", ns::PUBSUB).attr("id", &item.id);
         let mut change = node.change(&self.limits);
@@ -195,7 +198,7 @@ impl Request {
             return Err(StanzaError::item_not_found().with_text("there is no such item"));
         }
         if !rights.may_moderate() {
-            self.check_all_own(&stored)?;
+            self.check_all_own(&node, &stored).await?;
         }
         let change = NodeChange {
             retract: ids,
@@ -227,14 +230,37 @@ impl Request {
             .map_err(store_error)
     }
 
-    fn check_all_own(&self, items: &[PubsubItem]) -> Result<(), StanzaError> {
-        if items
+    async fn check_all_own(&self, node: &Node, items: &[PubsubItem]) -> Result<(), StanzaError> {
+        let Some(oldest) = items.iter().map(|item| item.published).min() else {
+            return Ok(());
+        };
+        let has_name = items
             .iter()
-            .all(|item| item.publisher == self.from.bare_str())
+            .all(|item| item.publisher == self.from.bare_str());
+        if has_name
+            && !self
+                .is_from_former_holder(node, oldest)
+                .await
+                .map_err(store_error)?
         {
             Ok(())
         } else {
             Err(StanzaError::forbidden().with_text("the item belongs to another publisher"))
         }
+    }
+
+    /// Returns whether an item with the sender's name is older than the sender's account.
+    async fn is_from_former_holder(
+        &self,
+        node: &Node,
+        published: Millis,
+    ) -> Result<bool, StoreError> {
+        if self.pubsub.config.load().modules.register.inherit_rights {
+            return Ok(false);
+        }
+        // An imported item can be older than the account that the import created for its publisher.
+        let stored = published.max(node.config.created);
+        let sender = self.router.store().account(&self.from.bare()).await?;
+        Ok(sender.is_some_and(|sender| stored < sender.created))
     }
 }

@@ -40,6 +40,9 @@ function show(invite) {
   const form = find("form");
   form.hidden = !invite.websocket;
   Object.assign(form.username, { value: invite.username ?? "", readOnly: Boolean(invite.username) });
+  if (invite.minPasswordLength > 1) {
+    Object.assign(form.password, { minLength: invite.minPasswordLength, placeholder: `At least ${invite.minPasswordLength} characters` });
+  }
   form.onsubmit = (event) => {
     event.preventDefault();
     register(invite, form.username.value.trim(), form.password.value);

@@ -1,0 +1,111 @@
+//! Names that a user cannot choose: those of administrators, reserved ones, and those of recently
+//! deleted accounts. An operator can still assign them.
+//!
+//! A deleted name leaves a *tombstone*: an item of an internal account, with a hash of the JID as
+//! its key and the time of the deletion as its value.
+
+use meerkat_base::time::{DAY, Millis};
+use meerkat_config::Config;
+use meerkat_router::Router;
+use meerkat_storage::records::Collection;
+use meerkat_storage::schema::ACCESS_RECORDS_SCHEMA;
+use meerkat_storage::{AccountNumber, Store, StoreError};
+use sha2::{Digest, Sha256};
+use xmpp_core::BareJid;
+
+/// Returns true if only an operator may assign this name.
+pub(crate) async fn is_withheld(
+    router: &Router,
+    config: &Config,
+    jid: &BareJid,
+) -> Result<bool, StoreError> {
+    let settings = &config.modules.register;
+    let is_listed = |name: &String| {
+        let (local, domain) = name.split_once('@').unwrap_or((name, jid.domain()));
+        BareJid::new(Some(local), domain).as_ref() == Ok(jid)
+    };
+    if (settings.protect_admins && config.general.admins.contains(jid))
+        || settings.reserved_names.iter().any(is_listed)
+    {
+        return Ok(true);
+    }
+    if settings.keep_deleted_days == 0 {
+        return Ok(false);
+    }
+    let Some(owner) = router.store().account(&account()).await? else {
+        return Ok(false);
+    };
+    let deleted = tombstones(router.store(), owner.number)
+        .read(&key_of(jid))
+        .await?;
+    Ok(deleted.is_some_and(|deleted| is_kept(deleted, config, router.now())))
+}
+
+/// Stores the tombstone of an account that is about to be deleted, if the configuration keeps them.
+pub(super) async fn keep_deleted(
+    router: &Router,
+    config: &Config,
+    jid: &BareJid,
+) -> Result<(), StoreError> {
+    let store = router.store();
+    if config.modules.register.keep_deleted_days == 0 || store.account(jid).await?.is_none() {
+        return Ok(());
+    }
+    if store.schema().await?.version < ACCESS_RECORDS_SCHEMA {
+        tracing::warn!(%jid, "failed to reserve a deleted name: the upgrade is not finished");
+        return Ok(());
+    }
+    let owner = router.reserved_account(&account()).await?;
+    let now = router.now();
+    let stored = tombstones(store, owner)
+        .update(&key_of(jid), |deleted| *deleted = Some(now))
+        .await;
+    match stored {
+        // A user's data must be erasable, however many others have left before.
+        Err(error @ StoreError::Full(_)) => {
+            tracing::warn!(%jid, %error, "failed to reserve a deleted name");
+            Ok(())
+        }
+        stored => stored,
+    }
+}
+
+/// Deletes the tombstones that are older than `modules.register.keep_deleted_days`.
+pub async fn remove_expired_tombstones(
+    store: &dyn Store,
+    config: &Config,
+    now: Millis,
+) -> Result<(), StoreError> {
+    let Some(owner) = store.account(&account()).await? else {
+        return Ok(());
+    };
+    let all = tombstones(store, owner.number);
+    for (key, deleted) in all.read_all().await? {
+        if !is_kept(deleted, config, now) {
+            // The name may have been deleted again since the read.
+            let remove = |stored: &mut Option<Millis>| stored.take_if(|time| *time == deleted);
+            all.update(&key, remove).await?;
+        }
+    }
+    Ok(())
+}
+
+fn is_kept(deleted: Millis, config: &Config, now: Millis) -> bool {
+    now.saturating_sub(deleted) < Millis::from(config.modules.register.keep_deleted_days) * DAY
+}
+
+fn tombstones(store: &dyn Store, owner: AccountNumber) -> Collection<'_> {
+    Collection {
+        store,
+        owner,
+        name: "deleted name",
+    }
+}
+
+fn key_of(jid: &BareJid) -> String {
+    hex::encode(&Sha256::digest(jid.as_str())[..16])
+}
+
+fn account() -> BareJid {
+    BareJid::new(Some("names"), cluster::RESERVED_DOMAIN).expect("the constant JID is valid")
+}

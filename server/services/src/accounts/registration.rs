@@ -1,0 +1,80 @@
+//! Self-registration. Rights can be granted to a name that has no account, by mistake or for an
+//! account that an operator creates later. A user who chooses that name must not get them.
+
+use std::sync::Arc;
+
+use meerkat_router::Router;
+use meerkat_storage::subscription::SubscriptionType;
+use meerkat_storage::{RosterLimits, StoreError, Write};
+use xmpp_core::BareJid;
+
+use super::{AccountError, AccountManager, AccountResult, names};
+
+/// The number of approvers that one read returns.
+const APPROVERS_PAGE: usize = 256;
+
+impl AccountManager {
+    /// Creates an account whose name its user chose, without the rights that were granted to that
+    /// name. Bans and blocks stay. A withheld name gets the same error as a taken one.
+    pub async fn register(&self, jid: &BareJid, password: &str) -> AccountResult {
+        let router = self.router()?;
+        let config = self.config.load_full();
+        let policy = self.check_new(jid).await?;
+        let is_withheld = names::is_withheld(&router, &config, jid).await;
+        if is_withheld.map_err(AccountError::Store)? {
+            tracing::info!(%jid, "refused to register a reserved name");
+            return Err(AccountError::Exists(jid.clone()));
+        }
+        let secrets = self.secrets(policy, password).await?;
+        // The rights end after every check and before the account exists, so that no crash leaves
+        // an account with them. Each step can take long enough for someone else to get the name.
+        if !config.modules.register.inherit_rights {
+            for hook in &router.modules().account_removal {
+                self.check_new(jid).await?;
+                let cleared = hook.on_account_removal(jid, &router).await;
+                cleared.map_err(AccountError::Store)?;
+            }
+            let cancelled = cancel_approvals(&router, jid).await;
+            cancelled.map_err(AccountError::Store)?;
+        }
+        self.insert(jid, secrets).await
+    }
+
+    /// Cancels the approvals that outlast the deletion of an account, which follows only the
+    /// account's own roster and keeps pre-approvals (RFC 6121 section 3.4).
+    pub(super) async fn cancel_remaining_approvals(&self, router: &Arc<Router>, jid: &BareJid) {
+        // The account is gone in any case, and a self-registration repeats this step.
+        if !self.config.load().modules.register.inherit_rights
+            && let Err(error) = cancel_approvals(router, jid).await
+        {
+            tracing::warn!(%jid, %error, "failed to cancel the pre-approvals for a deleted account");
+        }
+    }
+}
+
+/// Cancels the presence subscriptions and pre-approvals that local accounts have granted to a name,
+/// as long as it has no account. Their roster items stay.
+async fn cancel_approvals(router: &Arc<Router>, jid: &BareJid) -> Result<(), StoreError> {
+    loop {
+        let approvers = router.store().approvers(jid, APPROVERS_PAGE).await?;
+        for approver in &approvers {
+            if router.store().account(jid).await?.is_some() {
+                return Ok(());
+            }
+            let cancel = Write::Subscribe {
+                from: approver.clone(),
+                to: jid.clone(),
+                verb: SubscriptionType::Unsubscribed,
+                from_is_local: true,
+                to_is_local: true,
+                stanza: Default::default(),
+                limits: RosterLimits::NONE,
+            };
+            let accounts = [approver.clone(), jid.clone()];
+            Box::pin(router.change_rosters(&accounts, cancel)).await?;
+        }
+        if approvers.len() < APPROVERS_PAGE {
+            return Ok(());
+        }
+    }
+}
