@@ -41,3 +41,23 @@ async def privacy_lists_apply_to_remote_contacts():
         request = f"<{command} xmlns='urn:xmpp:blocking'><item jid='{theirs.jid}'/></{command}>"
         await ours.ask(None, request, "type='result'", type="set")
         await sees(theirs, ours.full, presence)
+
+
+@short
+async def a_block_does_not_keep_a_remote_relationship():
+    nodes, peer = await asyncio.gather(meerkats(1), Prosody().start())
+    ours, theirs = await client(nodes[0]), await client(peer)
+    await befriend(ours, theirs)
+    for party in (ours, theirs):
+        await party.ask(None, "<query xmlns='jabber:iq:roster'/>", "subscription='both'")
+    await ours.ask(None, f"<block xmlns='urn:xmpp:blocking'><item jid='{theirs.jid}'/></block>", "type='result'", type="set")
+
+    ours.send(f"<presence to='{theirs.jid}' type='unsubscribed'/>")
+    await theirs.expect("<presence", "type='unsubscribed'")
+    theirs.send(f"<presence to='{ours.jid}' type='unsubscribed'/>")
+    await ours.expect("jabber:iq:roster", "type='set'", "subscription='none'")
+
+    # The contact's server answers, although the block drops its other stanzas.
+    unsubscribe = f"<pubsub xmlns='http://jabber.org/protocol/pubsub'><unsubscribe node='news' jid='{ours.jid}'/></pubsub>"
+    answer = await ours.ask(theirs.jid, unsubscribe, type="set")
+    assert "urn:xmpp:blocking:errors" not in answer and "remote-server-timeout" not in answer, answer
