@@ -1,4 +1,4 @@
-"""Invitations, the captcha, commands, TURN and the proxy for files."""
+"""Invitations, the captcha, commands, the cold archive, TURN and the proxy for files."""
 import asyncio
 import os
 import re
@@ -8,6 +8,7 @@ from checks import long, short
 from clients import client
 from devices import Device, attribute, command, device, field, form, has
 from servers import Meerkat
+from wire import chat
 
 ADMIN = "http://jabber.org/protocol/admin"
 
@@ -96,9 +97,24 @@ async def admins_have_the_commands_of_the_tool():
     assert field("onlineusersnum", await prince.ask(server.domain, command(f"{ADMIN}#get-online-users-num"), type="set")) == "3"
     await run(f"{ADMIN}#announce", announcement="Peace")
     await other.expect("Peace")
+    # The command waits for a reply that follows it on the same stream (delivery: no-self-wait).
+    ping = f"<iq type='get' id='own' from='{server.domain}' to='{prince.full}'><ping xmlns='urn:xmpp:ping'/></iq>"
+    has(await run("stanza#sendStanza", stanza=ping), "completed", "own")
     await other.ask(server.domain, command("account#removeUser", {"user": jid}), "<forbidden", type="set")
     await run(f"{ADMIN}#disable-user", accountjids=[jid])
     has(await paris.by_password(), "<account-disabled")
+
+
+@short
+async def a_page_does_not_count_cold_messages():
+    server = await Meerkat('modules.mam.cold.store = "disk"').start()
+    juliet = await client(server)
+    for number in range(3):
+        juliet.send(chat(juliet.full, f"n{number}"))
+    last = "<query xmlns='urn:xmpp:mam:2'><set xmlns='http://jabber.org/protocol/rsm'><max>1</max><before/></set></query>"
+    await juliet.ask(None, last, "<first index='2'>", "<count>3</count>", type="set")
+    await server.ctl("mam cold move --before 2100-01-01")
+    assert "<count>" not in await juliet.ask(None, last, "<first>", type="set")
 
 
 @long
