@@ -5,6 +5,7 @@
  * @typedef {Record<Change, {message: string}> & Record<Creation, {jid: string, message: string}> & {
  *   "account/countOnlineUsers": number,
  *   "account/getUserDetails": Account,
+ *   "account/recover": {message: string, review: string[], notEnded: string[]},
  *   "cluster/status": ClusterStatus,
  *   "cluster/remove": string,
  *   "cluster/transfer-leader": string,
@@ -93,7 +94,7 @@
  *
  * @typedef {{
  *   id: string, software: string, name: string, firstSeen: string, lastSeen: string, connected: boolean, token: boolean,
- *   password: boolean,
+ *   password: boolean, push?: string[],
  * }} Device
  *
  * @typedef {{findings: Finding[], ok: number, warnings: number, failed: number}} Diagnosis

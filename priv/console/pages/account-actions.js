@@ -2,8 +2,9 @@
 
 import { call } from "../lib/api.js";
 import { splitJid } from "../lib/domains.js";
+import { h } from "../lib/dom.js";
 import { href, navigate } from "../lib/router.js";
-import { ask } from "../ui/dialog.js";
+import { ask, show } from "../ui/dialog.js";
 import { newPasswordField, selectField, textField } from "../ui/fields.js";
 
 /**
@@ -32,10 +33,32 @@ export function createAccount(domains, domain) {
 export function changePassword(user) {
   ask({
     title: "Change password",
-    description: `The old password of ${user} stops working at once.`,
+    description: `The old password of ${user} stops working at once, and its sessions are closed.`,
     fields: newPasswordField("password", "New password"),
     submit: "Change password",
     run: (value) => call("account/changeUserPassword", { user, newPassword: value("password") }),
+  });
+}
+
+/** @param {string} user */
+export function recover(user) {
+  const password = newPasswordField("password", "New password", {
+    isOptional: true,
+    hint: "Leave it empty only if LDAP or another backend manages the password. Change it there first.",
+  });
+  const section = (/** @type {string} */ title, /** @type {string[]} */ lines) =>
+    [h("h3", {}, title), h("ul", {}, ...lines.map((line) => h("li", {}, line)))];
+  ask({
+    title: "Recover account",
+    description: `${user} loses all sessions, tokens, devices, push registrations, invitations and upload slots. `
+      + "Its contacts, rooms and data are kept.",
+    fields: password,
+    submit: "Recover account",
+    isDestructive: true,
+    async run(value) {
+      const { message, review, notEnded } = await call("account/recover", { user, password: value("password") || null });
+      return () => show("Account recovered", h("p", {}, message), ...section("Review", review), ...section("Not ended", notEnded));
+    },
   });
 }
 

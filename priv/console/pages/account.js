@@ -11,7 +11,7 @@ import { accountLink } from "../ui/links.js";
 import { emptyLine, emptyState, loader } from "../ui/loader.js";
 import { avatar, badge, button, card, muted, notice, pageHeader, time, twoLines } from "../ui/parts.js";
 import { table } from "../ui/table.js";
-import { ban, changePassword, deleteAccount, unban } from "./account-actions.js";
+import { ban, changePassword, deleteAccount, recover, unban } from "./account-actions.js";
 import { accountStatus } from "./accounts.js";
 
 /** @import { Account, Session } from "../lib/types.js" */
@@ -34,7 +34,7 @@ export function accountPage({ subject: user }) {
     fill(description, summary(account));
     banButton.hidden = account.banned;
     if (!details.hasChildNodes()) {
-      fill(actions, button("Change password", () => changePassword(user)),
+      fill(actions, button("Change password", () => changePassword(user)), button("Recover", () => recover(user)),
         banButton, button("Delete", () => deleteAccount(user), { kind: "danger" }));
       fill(details, sessions(user), devices(user), contacts(user), files(user));
     }
@@ -99,8 +99,9 @@ function devices(user) {
     : table(rows, [
       { name: "Device", cell: ({ id, name, software }) => twoLines(name || id, software) },
       { name: "Logs in with", cell: ({ token, password }) => [token && badge("Token"), password && badge("Password")] },
-      { name: "Last seen", cell: ({ connected, lastSeen }) => (connected ? badge("Connected", "ok") : time(lastSeen)) },
-      { name: "First seen", cell: ({ firstSeen }) => time(firstSeen) },
+      { name: "Push service", cell: ({ push = [] }) => push.join(", ") },
+      { name: "Last seen", cell: ({ connected, lastSeen }) => (connected ? badge("Connected", "ok") : time(lastSeen, "Unknown")) },
+      { name: "First seen", cell: ({ firstSeen }) => time(firstSeen, "Unknown") },
       { name: "Actions", kind: "actions",
         cell: ({ id, name }) => button("Log out", () => revoke(id, name || id), { kind: "quiet", about: name || id }) },
     ])));

@@ -56,8 +56,9 @@ export function checkbox(name, label, { hint, isChecked }) {
  * A field for a new password, with a button that generates and reveals one.
  * @param {string} name
  * @param {string} label
+ * @param {FieldOptions} [options]
  */
-export function newPasswordField(name, label) {
+export function newPasswordField(name, label, options = {}) {
   const input = h("input", { name, type: "password", ...PLAIN_TEXT, autocomplete: "new-password" });
   const generate = button("Generate", () => {
     const letters = [...crypto.getRandomValues(new Uint8Array(20))].map((byte) => PASSWORD_LETTERS[byte % 32]);
@@ -65,7 +66,7 @@ export function newPasswordField(name, label) {
     input.type = "text";
     input.select();
   });
-  return field(label, input, {}, generate);
+  return field(label, input, options, generate);
 }
 
 /**

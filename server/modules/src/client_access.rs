@@ -6,15 +6,21 @@ use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
 use meerkat_router::hooks::{AnswerIq, Iq, IqResult, MaybeReady};
 use meerkat_router::{Router, stanza_error};
+use meerkat_services::access::Access;
+use meerkat_services::devices::push::{self, PushSummary};
 use meerkat_services::devices::{Device, Devices, Grant, sessions_of};
 use meerkat_storage::device_mark::mark_in;
+use meerkat_storage::push::PushRecord;
 use xmpp_core::{Element, StanzaError, date};
 
 const CAM: &str = "urn:xmpp:cam:0";
 /// Id prefix for a session whose client has not identified a device. The resource follows it.
 const SESSION: &str = "session/";
 
-pub struct ClientAccess(pub Arc<Devices>);
+pub struct ClientAccess {
+    pub devices: Arc<Devices>,
+    pub access: Arc<Access>,
+}
 
 impl Module for ClientAccess {
     fn name(&self) -> &'static str {
@@ -43,7 +49,7 @@ impl AnswerIq for ClientAccess {
 impl ClientAccess {
     async fn list(&self, account: &AccountInfo, router: &Router) -> IqResult {
         let devices = self
-            .0
+            .devices
             .list(&account.jid, account.number)
             .await
             .map_err(|error| stanza_error(&error))?;
@@ -66,35 +72,42 @@ impl ClientAccess {
         });
         let others =
             others.map(|resource| client(&format!("{SESSION}{resource}"), &nameless, true));
-        Ok(Some(
-            Element::new("clients", CAM).children(known.chain(others)),
-        ))
+        let mut registrations = push::list(router, account.number)
+            .await
+            .map_err(|error| stanza_error(&error))?;
+        registrations
+            .retain(|registration| devices.iter().all(|(mark, _)| !registration.is_of(mark)));
+        let clients = known
+            .chain(others)
+            .chain(registrations.iter().map(push_client));
+        Ok(Some(Element::new("clients", CAM).children(clients)))
     }
 
     async fn revoke(&self, account: &AccountInfo, id: &str, router: &Arc<Router>) -> IqResult {
-        let sessions = router.cluster().find(&account.jid);
+        let (jid, owner) = (&account.jid, account.number);
+        let failed = |error| stanza_error(&error);
+        let sessions = router.cluster().find(jid);
+        let resource = id.strip_prefix(SESSION);
         if let Some(entry) = sessions
             .iter()
-            .find(|entry| entry.jid.resource() == id.strip_prefix(SESSION))
+            .find(|entry| entry.jid.resource() == resource)
         {
-            router
-                .peers()
-                .kick(
-                    entry.session,
-                    Some("this session was closed by another client of the account"),
-                )
-                .await;
-        } else {
-            let revoked = self
-                .0
-                .revoke(&account.jid, account.number, id)
+            let unregister = |record: &mut PushRecord| {
+                record.remove(|known| Some(known.device.resource.as_str()) == resource)
+            };
+            push::change(router, jid, owner, &unregister)
                 .await
-                .map_err(|error| stanza_error(&error))?;
-            if revoked
-                .ok_or_else(StanzaError::item_not_found)?
-                .password
-                .is_none()
-            {
+                .map_err(failed)?;
+            let reason = "this session was closed by another client of the account";
+            router.peers().kick(entry.session, Some(reason)).await;
+        } else if push::revoke(router, jid, owner, id).await.map_err(failed)? {
+            return Ok(None);
+        } else {
+            let revoked = self.access.revoke_device(jid, owner, id).await;
+            let device = revoked
+                .map_err(failed)?
+                .ok_or_else(StanzaError::item_not_found)?;
+            if device.password.is_none() {
                 return Ok(None);
             }
         }
@@ -127,4 +140,19 @@ fn client(id: &str, device: &Device, is_connected: bool) -> Element {
                 .children(text("software", &device.software))
                 .children(text("device", &device.name)),
         )
+}
+
+/// Describes a push registration of no known device. It has access without being a session.
+fn push_client(registration: &PushSummary) -> Element {
+    let software = format!("Push notifications through {}", registration.service);
+    let agent = Element::new("user-agent", CAM)
+        .child(Element::new("software", CAM).text(&software))
+        .child(Element::new("device", CAM).text(&registration.resource));
+    Element::new("client", CAM)
+        .attr("connected", "false")
+        .attr("id", &registration.id)
+        .attr("type", "access")
+        .child(Element::new("auth", CAM))
+        .child(Element::new("permission", CAM).attr("status", "restricted"))
+        .child(agent)
 }

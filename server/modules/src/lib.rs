@@ -59,6 +59,7 @@ use std::sync::Arc;
 use arc_swap::ArcSwap;
 use meerkat_config::{AuthBackend, Config};
 use meerkat_router::hooks::registry::{Module, ModuleConflict, ModuleRegistry, RegistryBuilder};
+use meerkat_services::access::Access;
 use meerkat_services::accounts::AccountManager;
 use meerkat_services::bytestreams::Proxy;
 use meerkat_services::devices::Devices;
@@ -103,6 +104,8 @@ pub struct ModuleDependencies {
     pub store: Arc<dyn Store>,
     /// Creates, authenticates and deletes accounts.
     pub directory: Arc<AccountManager>,
+    /// Changes passwords and revokes devices.
+    pub access: Arc<Access>,
     /// The registered devices of accounts, and their tokens.
     pub devices: Arc<Devices>,
     /// Creates and redeems invitations (XEP-0401).
@@ -253,6 +256,7 @@ pub fn install(parts: &ModuleDependencies) -> Result<ModuleRegistry, Vec<ModuleC
         Arc::new(register::Register::new(
             live(),
             parts.directory.clone(),
+            parts.access.clone(),
             parts.invites.clone(),
         )),
     );
@@ -266,7 +270,10 @@ pub fn install(parts: &ModuleDependencies) -> Result<ModuleRegistry, Vec<ModuleC
     add(true, Arc::new(commands::DomainCommands));
     add(
         true,
-        Arc::new(client_access::ClientAccess(parts.devices.clone())),
+        Arc::new(client_access::ClientAccess {
+            devices: parts.devices.clone(),
+            access: parts.access.clone(),
+        }),
     );
     add(
         !on.external_services.services.is_empty(),

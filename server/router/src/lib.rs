@@ -11,6 +11,7 @@
 
 #![warn(missing_docs)]
 
+pub mod access;
 pub mod account_cache;
 pub mod federation;
 pub mod hooks;
@@ -57,6 +58,7 @@ use meerkat_telemetry::traces::Tracer;
 use tokio::sync::{Semaphore, mpsc, watch};
 use xmpp_core::{BareJid, Condition, ErrorType, Jid, Kind, Stanza, StanzaError, Type};
 
+use access::AccessState;
 use account_cache::Accounts;
 use account_changes::AccountChanges;
 use commit::PendingStanza;
@@ -110,6 +112,7 @@ pub struct Router {
     /// This node's ID.
     node: NodeId,
     account_changes: AccountChanges,
+    access: AccessState,
     modules: OnceLock<ModuleRegistry>,
     /// The queue of the commit task.
     commits: mpsc::Sender<PendingStanza>,
@@ -185,6 +188,7 @@ impl Router {
             peers: PeerState::default(),
             node,
             account_changes: AccountChanges::default(),
+            access: AccessState::default(),
             modules: OnceLock::new(),
             commits,
             committing: Default::default(),
@@ -197,6 +201,10 @@ impl Router {
             commit::run(Arc::downgrade(&router), pending, max_delay),
         );
         router.peers().spawn_tasks(tasks);
+        tasks.spawn(
+            "cluster contact",
+            access::watch_contact(Arc::downgrade(&router)),
+        );
         router
     }
 
@@ -300,6 +308,11 @@ impl Router {
     /// Routes a stanza from a client. Its `from` must already be the session's full JID.
     pub async fn submit(self: &Arc<Self>, session: &Arc<Session>, stanza: Stanza) -> Handled {
         let routed = self.begin(stanza, Sender::Session(session.clone()));
+        if self.is_unverified(session, routed.time)
+            && let Some(handled) = Box::pin(self.refuse_unverified(session, &routed)).await
+        {
+            return handled;
+        }
         let came = routed.received_at;
         let handled = self.sent(routed, &session.jid.bare()).await;
         if handled == Handled::Now {

@@ -5,6 +5,7 @@
 
 #![warn(missing_docs)]
 
+pub mod access;
 pub mod accounts;
 pub mod acme;
 pub mod admin_tokens;

@@ -2,6 +2,7 @@
 //! values of the rule's targets.
 
 use serde_json::Value;
+use xmpp_core::{Kind, Stanza, Type};
 
 use super::commands::stanza;
 use super::rule::{Rule, Target};
@@ -64,6 +65,27 @@ impl Invocation {
                 .map(|from| from.to_string())
                 .collect(),
         }
+    }
+
+    /// Returns the stanza of `sendStanza` if it reads or changes data: an IQ request, or presence
+    /// that changes a subscription.
+    pub fn request(&self) -> Option<Stanza> {
+        let mut targets = self.rule?.targets.iter();
+        let xml = targets.find_map(|target| match target {
+            Target::StanzaSender(path) => self.texts(path).next(),
+            _ => None,
+        });
+        // Messages are by far the most frequent, and need no parsing.
+        let xml = xml
+            .map(str::trim)
+            .filter(|xml| !xml.starts_with("<message "))?;
+        let stanza = stanza::parse(xml.as_bytes()).ok()?;
+        let is_subscription = matches!(
+            stanza.type_,
+            Type::Subscribe | Type::Subscribed | Type::Unsubscribe | Type::Unsubscribed
+        );
+        let is_query = stanza.kind == Kind::Iq && matches!(stanza.type_, Type::Get | Type::Set);
+        (is_query || is_subscription).then_some(stanza)
     }
 
     /// Returns the strings at a path of [`Target`].

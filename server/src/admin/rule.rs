@@ -36,6 +36,7 @@ pub enum Effect {
     /// It changes data or the server's state.
     Change,
     /// It sends stanzas. It is logged but not stored, because backends send thousands per second.
+    /// An IQ request or a subscription change is stored too.
     Send,
 }
 

@@ -21,6 +21,9 @@ pub fn fill(command: &mut AdminCommand) -> Result<(), UsageError> {
             AccountCommand::ChangeUserPassword(it) => {
                 (&mut it.new_password, it.password_stdin, true)
             }
+            AccountCommand::Recover(it) if !it.external => {
+                (&mut it.password, it.password_stdin, true)
+            }
             AccountCommand::CheckPassword(it) => (&mut it.password, it.password_stdin, false),
             _ => return Ok(()),
         },

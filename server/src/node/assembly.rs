@@ -15,6 +15,7 @@ use meerkat_modules::pubsub::Pubsub;
 use meerkat_net::tls::{Tls, TrustStore};
 use meerkat_router::account_cache::Accounts;
 use meerkat_router::{Router, RouterParts, StanzaIds};
+use meerkat_services::access::Access;
 use meerkat_services::accounts::AccountManager;
 use meerkat_services::acme::{Acme, SealKeys};
 use meerkat_services::bytestreams::Proxy;
@@ -133,6 +134,7 @@ impl<'a> Assembly<'a> {
             expiry: services.expiry,
             events: services.events,
             uploads: services.uploads,
+            access: modules.access,
             devices: modules.devices,
             invites: modules.invites,
             rooms: modules.rooms,
@@ -262,11 +264,21 @@ impl<'a> Assembly<'a> {
     ) -> Result<ModuleDependencies, StartError> {
         let live = &self.live;
         let occupant_ids = OccupantIds::load(router.store()).await?;
+        let devices = wiring::devices(router, &services.directory, live, self.data_dir).await?;
+        let invites = Arc::new(Invites::new(router, live.clone(), services.uploads.clone()));
         let modules = ModuleDependencies {
+            access: Access::start(
+                router,
+                services.directory.clone(),
+                devices.clone(),
+                invites.clone(),
+                services.uploads.clone(),
+                live.clone(),
+            ),
             rooms: Rooms::start(router, live.clone(), occupant_ids),
             pubsub: Pubsub::start(router, live.clone()),
-            devices: wiring::devices(router, &services.directory, live, self.data_dir).await?,
-            invites: Arc::new(Invites::new(router, live.clone(), services.uploads.clone())),
+            devices,
+            invites,
             push: wiring::push(router, live).await?,
             filter: MessageFilter::new(live).map_err(StartError::Filter)?,
             proxy: Arc::new(Proxy::new(live.clone(), self.metrics.clone())),
@@ -305,8 +317,13 @@ impl<'a> Assembly<'a> {
         )
         .map(Arc::new)
         .map_err(StartError::Certificates)?;
-        let is_cluster = wiring::plan(config, data_dir).is_ok_and(|plan| plan.cluster.is_some());
-        let seal_keys = SealKeys::new(data_dir, is_cluster);
+        // A container whose host name ends in a number has cluster settings even if it is alone.
+        let weak = Arc::downgrade(router);
+        let has_peers = move || {
+            weak.upgrade()
+                .is_none_or(|router| !router.peers().is_alone())
+        };
+        let seal_keys = SealKeys::new(data_dir, has_peers);
         let acme = Acme::new(router.clone(), tls.clone(), live.clone(), seal_keys);
 
         let admission = match &storage.cache {
@@ -320,6 +337,7 @@ impl<'a> Assembly<'a> {
             Arc::new(admission),
             AccountServices {
                 directory: modules.directory.clone(),
+                access: modules.access.clone(),
                 devices: modules.devices.clone(),
                 invites: modules.invites.clone(),
             },

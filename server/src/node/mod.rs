@@ -38,6 +38,7 @@ use meerkat_net::tls::Tls;
 use meerkat_router::Router;
 pub use meerkat_router::peers::NodeCommand;
 use meerkat_router::peers::{Drain, PeerReceiver};
+use meerkat_services::access::Access;
 use meerkat_services::accounts::AccountManager;
 use meerkat_services::acme::Acme;
 use meerkat_services::devices::Devices;
@@ -86,6 +87,8 @@ pub struct Node {
     components: Arc<Components>,
     /// Account management: creation, authentication and removal.
     pub directory: Arc<AccountManager>,
+    /// Changes passwords, bans and recovers accounts, and revokes devices.
+    pub access: Arc<Access>,
     /// The devices of accounts, and their tokens.
     pub devices: Arc<Devices>,
     /// The invitations to register.

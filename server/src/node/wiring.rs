@@ -7,7 +7,7 @@ use std::time::Duration;
 use arc_swap::ArcSwap;
 use meerkat_base::key_file;
 use meerkat_base::random::random_bytes;
-use meerkat_config::Config;
+use meerkat_config::{Config, Secret};
 use meerkat_modules::push::Push;
 use meerkat_modules::push::gateway::{Gateway, webpush};
 use meerkat_router::account_cache::shared::SharedAccounts;
@@ -25,7 +25,7 @@ use meerkat_telemetry::metrics::Metrics;
 use sha2::{Digest, Sha256};
 
 use super::StartError;
-use crate::membership;
+use crate::membership::{self, ClusterPlan};
 
 /// The optional cache that nodes share in addition to the store.
 pub(super) struct SharedCache {
@@ -233,17 +233,11 @@ pub(super) async fn devices(
     data_dir: &Path,
 ) -> Result<Arc<Devices>, StartError> {
     let config = live.load_full();
-    let outer = match (
-        &config.auth.fast.key,
-        &plan(&config, data_dir)
-            .ok()
-            .and_then(|plan| Some(plan.cluster?.proof)),
-    ) {
-        (Some(key), _) | (None, Some(membership::Credentials::Cookie(key))) => {
-            key.reveal().to_owned()
-        }
-        (None, certificates) => {
-            if certificates.is_some() && config.auth.fast.enabled {
+    let cluster = plan(&config, data_dir).ok().and_then(|plan| plan.cluster);
+    let outer = match token_key(&config, cluster.as_ref()) {
+        Some(key) => key.reveal().to_owned(),
+        None => {
+            if cluster.is_some() && config.auth.fast.enabled {
                 tracing::warn!(
                     "FAST tokens are valid only on the node that issued them: set auth.fast.key to the same secret on all nodes"
                 );
@@ -261,6 +255,17 @@ pub(super) async fn devices(
         &stored,
         outer.as_bytes(),
     )))
+}
+
+/// Returns the secret of tokens that all nodes share. With a well-known cookie as that secret, a
+/// copy of the database would be enough to derive tokens.
+fn token_key<'a>(config: &'a Config, cluster: Option<&'a ClusterPlan>) -> Option<&'a Secret> {
+    let cluster = cluster.filter(|cluster| !cluster.is_cookie_well_known);
+    let cookie = cluster.and_then(|cluster| match &cluster.proof {
+        membership::Credentials::Cookie(cookie) => Some(cookie),
+        membership::Credentials::Certificates { .. } => None,
+    });
+    config.auth.fast.key.as_ref().or(cookie)
 }
 
 pub(super) async fn push(

@@ -98,7 +98,7 @@ async fn account_changes_reach_both_nodes_and_deletion_leaves_no_trace() {
             );
         }
         fixture.nodes[1]
-            .directory
+            .access
             .ban(&juliet, "a test")
             .await
             .expect("bans");

@@ -21,6 +21,7 @@ use meerkat_router::hooks::{
 };
 use meerkat_router::session::Delivery;
 use meerkat_router::{Router, retry_later_error, stanza_error};
+use meerkat_services::access::Access;
 use meerkat_services::accounts::{AccountError, AccountManager};
 use meerkat_services::invites::Invites;
 use meerkat_telemetry::limit::LimitKind;
@@ -36,6 +37,7 @@ const ATTEMPTS_PER_ACCOUNT: u64 = 10;
 pub struct Register {
     live: Arc<ArcSwap<Config>>,
     directory: Arc<AccountManager>,
+    access: Arc<Access>,
     invites: Arc<Invites>,
     /// A synchronous lock: nothing is awaited under it.
     counts: Mutex<LruCache<IpAddr, RegistrationCount, RandomState>>,
@@ -62,12 +64,14 @@ impl Register {
     pub fn new(
         live: Arc<ArcSwap<Config>>,
         directory: Arc<AccountManager>,
+        access: Arc<Access>,
         invites: Arc<Invites>,
     ) -> Register {
         let counts = Mutex::new(LruCache::with_hasher(ADDRESSES, RandomState::new()));
         Register {
             live,
             directory,
+            access,
             invites,
             counts,
         }
@@ -289,7 +293,7 @@ impl AnswerIq for Register {
             Ok(Request::Account {
                 username: Some(username),
                 password: Some(password),
-            }) => MaybeReady::later(self.change_password(jid, username, password)),
+            }) => MaybeReady::later(self.change_password(iq, username, password)),
             // Section 3.3: the new password must not be empty.
             Ok(Request::Account { .. }) => MaybeReady::Now(Err(StanzaError::bad_request())),
         }
@@ -305,13 +309,17 @@ impl Register {
             || config.auth_backend(jid.domain()) == AuthBackend::Internal
     }
 
-    async fn change_password(&self, jid: BareJid, username: String, password: String) -> IqResult {
+    async fn change_password(&self, iq: &Iq<'_>, username: String, password: String) -> IqResult {
+        let jid = iq.from.bare();
         self.check_length(&password)?;
         // A session cannot create a second account or modify another one.
         if BareJid::new(Some(&username), jid.domain()).as_ref() != Ok(&jid) {
             return Err(StanzaError::not_allowed());
         }
-        let changed = self.directory.change_password(&jid, &password).await;
+        let changed = self
+            .access
+            .change_password(&jid, &password, iq.session)
+            .await;
         changed.map(|()| None).map_err(|error| refusal(&error))
     }
 

@@ -16,6 +16,7 @@ use meerkat_router::account_cache::Accounts;
 use meerkat_router::hooks::registry::ModuleRegistry;
 use meerkat_router::session::{ClientConnection, End, MailboxBounds, Session};
 use meerkat_router::{Domains, Handled, Router, RouterParts, StanzaIds};
+use meerkat_services::access::Access;
 use meerkat_services::accounts::AccountManager;
 use meerkat_services::accounts::hashing::HashingPool;
 use meerkat_services::bytestreams::Proxy;
@@ -38,6 +39,7 @@ pub struct TestServer {
     pub router: Arc<Router>,
     pub store: Arc<MemoryStore>,
     pub directory: Arc<AccountManager>,
+    pub access: Arc<Access>,
     /// The live configuration. Replace it to simulate a reload.
     pub live: Arc<ArcSwap<Config>>,
 }
@@ -134,15 +136,26 @@ impl TestServer {
         let uploads = Arc::new(uploads);
         let gateway = Gateway::new(&config.modules.push, &webpush::new_key(), router.clock())
             .expect("the default push configuration reads no files");
+        let devices = Arc::new(Devices::new(
+            &router,
+            directory.clone(),
+            live.clone(),
+            &[7; 32],
+            &[8; 32],
+        ));
+        let invites = Arc::new(Invites::new(&router, live.clone(), uploads.clone()));
+        let access = Access::start(
+            &router,
+            directory.clone(),
+            devices.clone(),
+            invites.clone(),
+            uploads.clone(),
+            live.clone(),
+        );
         let parts = ModuleDependencies {
-            devices: Arc::new(Devices::new(
-                &router,
-                directory.clone(),
-                live.clone(),
-                &[7; 32],
-                &[8; 32],
-            )),
-            invites: Arc::new(Invites::new(&router, live.clone(), uploads.clone())),
+            access: access.clone(),
+            devices,
+            invites,
             push: Arc::new(Push::new(live.clone(), gateway)),
             proxy: Arc::new(Proxy::new(live.clone(), router.metrics().clone())),
             config,
@@ -166,6 +179,7 @@ impl TestServer {
             router,
             store,
             directory,
+            access,
             live,
         }
     }

@@ -34,8 +34,8 @@ async fn password_is_checked_and_can_be_changed() {
     );
 
     server
-        .directory
-        .change_password(&romeo, "therefore")
+        .access
+        .change_password(&romeo, "therefore", None)
         .await
         .expect("changed");
     assert_eq!(
@@ -165,8 +165,8 @@ async fn password_is_accepted_with_and_without_saslprep() {
     );
 
     server
-        .directory
-        .change_password(&romeo, "pencil")
+        .access
+        .change_password(&romeo, "pencil", None)
         .await
         .expect("changed");
     assert!(
@@ -296,11 +296,11 @@ async fn operations_on_a_nonexistent_account_fail() {
     let unknown = jid("nobody@example.com");
     let missing = || Err(AccountError::Missing(unknown.clone()));
     assert_eq!(
-        server.directory.change_password(&unknown, "x").await,
+        server.access.change_password(&unknown, "x", None).await,
         missing()
     );
     assert_eq!(server.directory.remove(&unknown).await, missing());
-    assert_eq!(server.directory.ban(&unknown, "why").await, missing());
+    assert_eq!(server.access.ban(&unknown, "why").await, missing());
     assert_eq!(server.directory.unban(&unknown).await, missing());
     let check = server.directory.check_password(&unknown, "x").await;
     assert_eq!(check, Err(AccountError::Missing(unknown.clone())));
@@ -394,7 +394,7 @@ async fn a_ban_ends_the_sessions_and_keeps_the_account() {
     server.account("romeo@example.com").await;
     let romeo = server.bind("romeo@example.com/orchard").await;
     server
-        .directory
+        .access
         .ban(&jid("romeo@example.com"), "banished")
         .await
         .expect("banned");

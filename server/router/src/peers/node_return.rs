@@ -59,6 +59,7 @@ impl Peers<'_> {
         let router = self.router.clone();
         let expected = kept.clone();
         tokio::spawn(async move { router.peers().deliver_expected_backlogs(expected).await });
+        self.router.verify_after_return(&kept).await;
         // Some contacts that local sessions see as available have left in the meantime.
         self.check_all().await;
         for slice in kept.chunks(BATCH_SIZE) {

@@ -47,7 +47,7 @@ impl Peers<'_> {
     }
 
     /// Submits a barrier at once, and waits until this node has applied it.
-    pub(super) async fn pass_table_barrier(self) -> Result<(), ClusterError> {
+    pub(crate) async fn pass_table_barrier(self) -> Result<(), ClusterError> {
         let cluster = &self.router.cluster;
         let (jid, unused) = (CANDIDATES.jid(), cluster.next_session());
         match cluster.close(&jid, unused).await {

@@ -29,6 +29,7 @@ impl Events for PeerReceiver {
     fn node_down(&self, node: NodeId, gone: &[LostSession]) {
         let Some(router) = self.router() else { return };
         if router.node == node {
+            router.withhold_until_verified(gone);
             router.peers().expect_backlogs(gone);
             // Before this process has joined for the first time, the lost sessions belonged to an
             // earlier process.

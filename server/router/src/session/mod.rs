@@ -5,6 +5,7 @@
 //! into it without waiting. Every idle session pays for all of this state, so rarely needed fields
 //! are boxed.
 
+mod access;
 pub mod control;
 mod delivery;
 mod held_memory;
@@ -21,7 +22,7 @@ pub mod transfer;
 
 use std::collections::{HashSet, VecDeque};
 use std::net::SocketAddr;
-use std::sync::atomic::{AtomicU16, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicU16, AtomicU32, AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock};
 
 use arc_swap::ArcSwapOption;
@@ -34,6 +35,7 @@ use tokio::sync::Notify;
 use xmpp_core::sm::SmId;
 use xmpp_core::{Jid, Stanza, Type};
 
+use crate::access::Credentials;
 use crate::account_cache::AccountInfo;
 use control::SessionControl;
 pub use delivery::{Addressing, Delivery};
@@ -56,6 +58,8 @@ const CHANGES_PRESENCE: u16 = 512;
 /// The client retrieves offline messages itself (XEP-0013). A transfer to another node drops this
 /// flag.
 const RETRIEVES_OFFLINE: u16 = 1024;
+/// Output is held back until the session is verified (`access.rs`).
+const WITHHELD: u16 = 1 << 14;
 /// The account has privacy lists (`privacy.rs`).
 const HAS_PRIVACY_LISTS: u16 = 1 << 15;
 
@@ -92,6 +96,8 @@ pub struct Session {
     pub held: HeldMemory,
     /// The bits of `Wants`, the state of their lists (`lists.rs`), and the flags defined above.
     flags: AtomicU16,
+    /// The generation of the node's contact with its cluster in which the session was verified.
+    verified: AtomicU32,
     /// The resumption ID, once stream management has been enabled with resumption.
     pub sm_id: OnceLock<Box<SmId>>,
     bounds: MailboxBounds,
@@ -215,6 +221,7 @@ struct State {
     backlog: Backlog,
     /// Set during a transfer to or from another node.
     transfer: Option<Box<Transfer>>,
+    credentials: Credentials,
     end: Option<End>,
     /// The operator's reason for a kick.
     #[allow(clippy::box_collection, reason = "a thin pointer in every session")]
@@ -295,6 +302,7 @@ impl Session {
             inbound: Inbound::default(),
             held: HeldMemory::default(),
             flags: AtomicU16::new(0),
+            verified: AtomicU32::new(0),
             sm_id: OnceLock::new(),
             bounds,
             state: Mutex::default(),
@@ -496,6 +504,9 @@ impl Session {
             state.end.get_or_insert(end);
             first
         };
+        if matches!(end, End::Kicked | End::Removed | End::HostGone) {
+            self.revoke();
+        }
         self.wake_for_end();
         ended
     }

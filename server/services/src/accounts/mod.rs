@@ -1,5 +1,5 @@
-//! Account management. Operator commands and in-band registration both create, change, ban and
-//! delete accounts through this module.
+//! Account management. Operator commands and in-band registration both create and delete accounts
+//! through this module. Password changes and bans go through `access`.
 
 mod domain_admins;
 pub mod external;
@@ -11,13 +11,11 @@ mod registration;
 mod secrets;
 
 use std::sync::{Arc, Weak};
-use std::time::Duration;
 
 use arc_swap::ArcSwap;
 use meerkat_config::Config;
 use meerkat_router::Router;
-use meerkat_router::SessionLocation;
-use meerkat_router::session::End;
+use meerkat_router::access::Denial;
 use meerkat_storage::{Account, StoreError, Write};
 use meerkat_telemetry::limit::LimitKind;
 use rand::RngCore;
@@ -74,9 +72,6 @@ pub enum AccountError {
     Store(StoreError),
 }
 
-/// The timeout for closing a session on another node.
-const REMOTE_CLOSE_TIMEOUT: Duration = Duration::from_secs(5);
-
 type AccountResult = Result<(), AccountError>;
 
 impl AccountManager {
@@ -113,22 +108,27 @@ impl AccountManager {
         self.insert(jid, secrets).await
     }
 
-    /// Replaces the password of an existing account.
-    pub async fn change_password(&self, jid: &BareJid, password: &str) -> AccountResult {
-        let router = self.router()?;
-        if self.find(jid).await?.is_none() {
-            return Err(AccountError::Missing(jid.clone()));
-        }
-        let secrets = self.secrets(self.policy(jid)?, password).await?;
-        self.change(
-            &router,
-            jid,
-            Write::SetSecrets {
-                jid: jid.clone(),
-                secrets,
-            },
-        )
-        .await?;
+    /// Derives the SCRAM credentials for an account's new password.
+    pub(crate) async fn derive_secrets(
+        &self,
+        jid: &BareJid,
+        password: &str,
+    ) -> Result<Vec<ScramSecret>, AccountError> {
+        self.secrets(self.policy(jid)?, password).await
+    }
+
+    /// Replaces an account's credentials. Only `Access` calls this, because it ends what depends on
+    /// the former ones.
+    pub(crate) async fn set_secrets(
+        &self,
+        jid: &BareJid,
+        secrets: Vec<ScramSecret>,
+    ) -> AccountResult {
+        let write = Write::SetSecrets {
+            jid: jid.clone(),
+            secrets,
+        };
+        self.change(&self.router()?, jid, write).await?;
         tracing::info!(%jid, "a password was changed");
         Ok(())
     }
@@ -278,12 +278,12 @@ impl AccountManager {
         self.removals.notify_one();
         self.cancel_remaining_approvals(&router, jid).await;
         on_removed();
-        end_sessions(&router, jid, End::Removed);
+        router.end_access_in_background(jid, Denial::AccountDeleted);
         Ok(())
     }
 
-    /// Bans an account: rejects further logins and closes its sessions. Its data is kept.
-    pub async fn ban(&self, jid: &BareJid, reason: &str) -> AccountResult {
+    /// Stores a ban, which rejects further logins. `Access` closes the sessions.
+    pub(crate) async fn set_ban(&self, jid: &BareJid, reason: &str) -> AccountResult {
         let router = self.router()?;
         let write = Write::SetBan {
             jid: jid.clone(),
@@ -291,7 +291,6 @@ impl AccountManager {
         };
         self.change(&router, jid, write).await?;
         tracing::info!(%jid, "an account was banned");
-        end_sessions(&router, jid, End::Kicked);
         Ok(())
     }
 
@@ -441,21 +440,5 @@ fn served(router: &Router, domain: &str) -> AccountResult {
         Ok(())
     } else {
         Err(AccountError::NotServed(domain.to_owned()))
-    }
-}
-
-fn end_sessions(router: &Arc<Router>, jid: &BareJid, end: End) {
-    for entry in router.cluster().find(jid).iter() {
-        match router.locate(entry.session) {
-            SessionLocation::Local(session) => _ = session.end(end),
-            SessionLocation::Remote(_) => {
-                let router = router.clone();
-                let session = entry.session;
-                tokio::spawn(async move {
-                    router.end_session(session, end, REMOTE_CLOSE_TIMEOUT).await
-                });
-            }
-            SessionLocation::Gone => {}
-        }
     }
 }

@@ -14,22 +14,24 @@ use super::record::{Record, Request};
 pub struct SealKeys {
     /// The directory of the key that a single node generates if `tls.seal_key` is not set.
     directory: PathBuf,
-    is_cluster: bool,
+    /// Returns whether the cluster has other nodes, which could not read a generated key.
+    has_peers: Box<dyn Fn() -> bool + Send + Sync>,
 }
 
 impl SealKeys {
     /// Creates the source. A generated key is stored in the `tls` directory below `data_dir`.
-    pub fn new(data_dir: &Path, is_cluster: bool) -> SealKeys {
+    pub fn new(data_dir: &Path, has_peers: impl Fn() -> bool + Send + Sync + 'static) -> SealKeys {
         SealKeys {
             directory: data_dir.join("tls"),
-            is_cluster,
+            has_peers: Box::new(has_peers),
         }
     }
 
     pub(super) fn current(&self, config: &Config) -> Result<Secret, AcmeError> {
         match &config.tls.seal_key {
             Some(configured) => Ok(configured.clone()),
-            None if self.is_cluster => Err(AcmeError::NoSealKey),
+            // The node that generated the key while it was alone keeps using it.
+            None if (self.has_peers)() && !self.file().exists() => Err(AcmeError::NoSealKey),
             None => {
                 let directory = DirBuilder::new()
                     .recursive(true)

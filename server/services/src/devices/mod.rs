@@ -16,6 +16,7 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use meerkat_base::time::{DAY, Millis};
 use meerkat_config::Config;
 use meerkat_router::Router;
+use meerkat_router::access::DeviceLogin;
 use meerkat_storage::device_mark::{MARK_CHARACTERS, mark_in};
 use meerkat_storage::records::{Collection, decode};
 use meerkat_storage::{AccountNumber, StoreError};
@@ -46,6 +47,37 @@ pub enum Proof {
     Secret(Grant),
     /// A FAST token: its nonce, and the device record as read during verification.
     Token(String, Box<Device>),
+}
+
+impl Proof {
+    /// Returns the salt of the local password on which the login is based.
+    pub fn salt(&self) -> Option<Vec<u8>> {
+        let grant = match self {
+            Proof::Secret(grant) => grant,
+            Proof::Token(nonce, device) => {
+                let mut tokens = device.next.iter().chain(&device.current);
+                &tokens.find(|token| token.nonce == *nonce)?.grant
+            }
+        };
+        hex::decode(grant.salt.as_ref()?).ok()
+    }
+
+    /// Returns the state of the device whose token was used.
+    pub fn device_login(&self, mark: &str) -> Option<DeviceLogin> {
+        match self {
+            Proof::Secret(_) => None,
+            Proof::Token(_, device) => Some(device.login(mark, true)),
+        }
+    }
+}
+
+/// The outcome of [`Devices::record_login`].
+#[derive(Default)]
+pub struct RecordedLogin {
+    /// The `<token/>` element, if the device gets a new token.
+    pub token: Option<Element>,
+    /// The state of the device after a login without a token.
+    pub device: Option<DeviceLogin>,
 }
 
 impl Devices {
@@ -131,18 +163,19 @@ impl Devices {
         }
     }
 
-    /// Records a login, and returns `<token/>` if the device gets a new token. Most token logins
-    /// change nothing and do not access the store here.
+    /// Records a login. Most token logins change nothing and do not access the store here.
     pub async fn record_login(
         &self,
         jid: &BareJid,
         mark: Option<&str>,
         proof: &Proof,
         inline: &Inline,
-    ) -> Result<Option<Element>, StoreError> {
+    ) -> Result<RecordedLogin, StoreError> {
         let router = self.router()?;
         let config = self.config.load_full();
-        let Some(mark) = mark else { return Ok(None) };
+        let Some(mark) = mark else {
+            return Ok(RecordedLogin::default());
+        };
         let account = router
             .accounts()
             .find(jid)
@@ -160,35 +193,47 @@ impl Devices {
             token.map(|token| element(&token.mechanism, &token.nonce, token.expires))
         };
         if account.is_guest() {
-            return Ok(inline.token.map(|mechanism| {
-                element(
-                    mechanism.name(),
-                    "",
-                    now + Millis::from(config.auth.fast.days) * DAY,
-                )
-            }));
+            let expires = now + Millis::from(config.auth.fast.days) * DAY;
+            let token = inline
+                .token
+                .map(|mechanism| element(mechanism.name(), "", expires));
+            return Ok(RecordedLogin {
+                token,
+                device: None,
+            });
         }
         if let Proof::Token(_, read) = proof {
             let mut device = read.clone();
             let token = device.log_in(proof, inline, &config, now);
             if device == *read {
-                return Ok(issued(token));
+                return Ok(RecordedLogin {
+                    token: issued(token),
+                    device: None,
+                });
             }
         }
-        let log_in = |device: &mut Option<Device>| match (&device, proof) {
-            (None, Proof::Token(..)) => (false, None),
-            _ => (
-                device.is_none(),
-                device
-                    .get_or_insert_default()
-                    .log_in(proof, inline, &config, now),
-            ),
+        let is_by_token = matches!(proof, Proof::Token(..));
+        let log_in = |stored: &mut Option<Device>| {
+            let is_new = stored.is_none();
+            if is_new && is_by_token {
+                return (false, None, None);
+            }
+            let device = stored.get_or_insert_default();
+            let token = device.log_in(proof, inline, &config, now);
+            (
+                is_new,
+                token,
+                (!is_by_token).then(|| device.login(mark, false)),
+            )
         };
-        let (is_new, token) = devices.update(mark, log_in).await?;
+        let (is_new, token, device) = devices.update(mark, log_in).await?;
         if is_new {
             self.evict(devices, Some(mark), now).await?;
         }
-        Ok(issued(token))
+        Ok(RecordedLogin {
+            token: issued(token),
+            device,
+        })
     }
 
     /// Returns the account's devices with their ids, omitting tokens and passwords that have become
@@ -237,43 +282,50 @@ impl Devices {
         Ok(seen)
     }
 
-    /// Revokes a device's tokens, removes its push registrations and closes its sessions. Returns
-    /// its previous record. A device that has used the current password stays listed.
-    pub async fn revoke(
+    /// Revokes a device's tokens, and returns its previous record. A device that has used the
+    /// current password stays listed.
+    pub(crate) async fn revoke(
         &self,
         jid: &BareJid,
         owner: AccountNumber,
         mark: &str,
     ) -> Result<Option<Device>, StoreError> {
         let router = self.router()?;
-        let Some((_, device)) = self
-            .list(jid, owner)
-            .await?
-            .into_iter()
-            .find(|(known, _)| known == mark)
-        else {
+        let mut all = self.list(jid, owner).await?.into_iter();
+        let Some((_, device)) = all.find(|(known, _)| known == mark) else {
             return Ok(None);
         };
         let left = device.password.is_some().then(|| Device {
             current: None,
             next: None,
+            revocations: device.revocations.saturating_add(1),
             ..device.clone()
         });
         collection(&router, owner)
             .update(mark, |stored| stored.clone_from(&left))
             .await?;
         tracing::info!(%jid, device = mark, "a device was revoked");
-        push::change(&router, jid, owner, &|record| {
-            record.remove(|known| mark_in(&known.device.resource) == Some(mark))
-        })
-        .await?;
-        for entry in sessions_of(&router, jid, mark) {
-            router
-                .peers()
-                .kick(entry.session, Some("this device's access was revoked"))
-                .await;
-        }
         Ok(Some(device))
+    }
+
+    /// Removes all devices of an account, with their tokens.
+    pub(crate) async fn remove_all(&self, owner: AccountNumber) -> Result<(), StoreError> {
+        let router = self.router()?;
+        for (mark, _) in router.store().items(owner, COLLECTION).await? {
+            collection(&router, owner).remove(&mark).await?;
+        }
+        Ok(())
+    }
+
+    /// Returns a device's record and the salts of its account's password, with a single read.
+    pub(crate) async fn read_for_login(
+        router: &Router,
+        jid: &BareJid,
+        mark: &str,
+    ) -> Result<Option<(Device, Vec<Vec<u8>>)>, StoreError> {
+        let item = router.store().login_item(jid, COLLECTION, mark).await?;
+        item.map(|item| Ok((decode(&item.value)?, item.salts)))
+            .transpose()
     }
 
     /// Removes the expired devices of the next page of accounts. Returns its last account; `None`

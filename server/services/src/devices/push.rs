@@ -1,12 +1,13 @@
-//! Changes of an account's push registrations (XEP-0357).
+//! Lists and changes an account's push registrations (XEP-0357).
 
 use std::sync::Arc;
 
 use meerkat_router::Router;
-use meerkat_storage::push::{Extensions, PushRecord};
+use meerkat_storage::device_mark::mark_in;
+use meerkat_storage::push::{Extensions, PushRecord, Registration};
 use meerkat_storage::{AccountNumber, StoreError, WriteResult};
 use parking_lot::Mutex;
-use xmpp_core::BareJid;
+use xmpp_core::{BareJid, Jid};
 
 /// Changes an account's registrations, and refreshes the account cache on all nodes.
 pub async fn change(
@@ -43,4 +44,56 @@ pub async fn change(
         let _ = Extensions::default().write(router.store(), owner, id).await;
     }
     Ok(())
+}
+
+/// A push registration, as its user and the operator see it.
+pub struct PushSummary {
+    /// The ID with which it is revoked, if it belongs to no known device.
+    pub id: String,
+    /// The JID of the push service.
+    pub service: Jid,
+    /// The resource of the session that enabled it.
+    pub resource: String,
+}
+
+impl PushSummary {
+    /// Returns whether the device with this ID has enabled the registration.
+    pub fn is_of(&self, mark: &str) -> bool {
+        mark_in(&self.resource) == Some(mark)
+    }
+}
+
+/// Lists an account's registrations.
+pub async fn list(router: &Router, owner: AccountNumber) -> Result<Vec<PushSummary>, StoreError> {
+    let record = PushRecord::read(router.store(), owner).await?;
+    let summary = |registration: Registration| PushSummary {
+        id: id_of(&registration),
+        service: registration.service,
+        resource: registration.device.resource,
+    };
+    Ok(record.registrations.into_iter().map(summary).collect())
+}
+
+/// Removes the registration with this ID. Returns false if there is none.
+pub async fn revoke(
+    router: &Arc<Router>,
+    jid: &BareJid,
+    owner: AccountNumber,
+    id: &str,
+) -> Result<bool, StoreError> {
+    if list(router, owner)
+        .await?
+        .iter()
+        .all(|known| known.id != id)
+    {
+        return Ok(false);
+    }
+    let remove = |record: &mut PushRecord| record.remove(|known| id_of(known) == id);
+    change(router, jid, owner, &remove).await?;
+    tracing::info!(%jid, id, "a push registration was revoked");
+    Ok(true)
+}
+
+fn id_of(registration: &Registration) -> String {
+    format!("push/{:016x}", registration.device.registration)
 }

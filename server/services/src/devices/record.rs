@@ -3,6 +3,7 @@
 use meerkat_base::random::random_id;
 use meerkat_base::time::{DAY, Millis};
 use meerkat_config::Config;
+use meerkat_router::access::{DeviceLogin, Stage};
 use serde::{Deserialize, Serialize};
 use xmpp_core::stream::Inline;
 
@@ -29,6 +30,13 @@ pub struct Device {
     /// A token that was issued but not used yet. The current token stays valid until it is, so a
     /// lost response does not lock the device out.
     pub(super) next: Option<Token>,
+    /// The number of revocations. A node that has missed one closes the sessions from before it.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub(super) revocations: u32,
+}
+
+fn is_zero(number: &u32) -> bool {
+    *number == 0
 }
 
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
@@ -73,6 +81,26 @@ impl Device {
     /// Returns true if the device has a current or a newly issued token.
     pub fn has_token(&self) -> bool {
         self.current.is_some() || self.next.is_some()
+    }
+
+    /// Returns the state that a login remembers.
+    pub(super) fn login(&self, mark: &str, is_by_token: bool) -> DeviceLogin {
+        DeviceLogin {
+            mark: mark.to_owned(),
+            first_seen: self.first_seen,
+            revocations: self.revocations,
+            has_password: self.password.is_some(),
+            needs_token: is_by_token,
+        }
+    }
+
+    /// Returns whether the device has not been revoked since that login. A session outlives its
+    /// token, which is rotated and expires.
+    pub(crate) fn is_valid_for(&self, login: &DeviceLogin, stage: Stage) -> bool {
+        let is_same_record = self.first_seen == login.first_seen;
+        (is_same_record || login.has_password)
+            && self.revocations <= login.revocations
+            && (self.has_token() || !login.needs_token || stage == Stage::Established)
     }
 
     /// Updates the record for a login. Returns the token to send to the device, if any.

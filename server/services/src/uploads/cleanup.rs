@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use meerkat_storage::jobs::lease::JobLease;
-use meerkat_storage::{BlobName, Lease, StoreError, Write};
+use meerkat_storage::{AccountNumber, BlobName, Lease, StoreError, Write};
 
 use super::{UPLOAD_TIMEOUT, Uploads};
 
@@ -86,6 +86,29 @@ impl Uploads {
             self.remove(name, None).await?;
         }
         Ok(found)
+    }
+
+    /// Removes the account's unused slots, and returns their number. Its files are kept.
+    pub(crate) async fn cancel_slots(&self, owner: AccountNumber) -> Result<u64, StoreError> {
+        let (mut after, mut cancelled) = (String::new(), 0);
+        loop {
+            let page = self.store.files(Some(owner), &after, PAGE).await?;
+            let Some(last) = page.last() else {
+                return Ok(cancelled);
+            };
+            after = last.name.clone();
+            for file in page.into_iter().filter(|file| !file.stored) {
+                // A direct upload may be complete without being recorded yet.
+                let file = match BlobName::parse(&file.name) {
+                    Some(name) => self.finalize(&name, file).await?,
+                    None => file,
+                };
+                if !file.stored {
+                    self.remove(&file.name, None).await?;
+                    cancelled += 1;
+                }
+            }
+        }
     }
 
     /// Removes a file, including the blobs of unsuccessful attempts, which are in the main backend.

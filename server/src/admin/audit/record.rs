@@ -3,8 +3,8 @@
 use std::net::IpAddr;
 
 use serde::{Deserialize, Serialize};
-use xmpp_core::Jid;
 use xmpp_core::date::format_utc;
+use xmpp_core::{Jid, Kind, Stanza};
 
 use crate::admin::invocation::Invocation;
 use crate::admin::rule::Effect;
@@ -125,11 +125,30 @@ impl Drop for PendingRecord<'_> {
         if effect == Effect::Read && !is_forbidden {
             return;
         }
-        let record = self.record();
+        let mut record = self.record();
+        let request = self.call.request();
+        if let Some(request) = &request {
+            // The argument `to` overrides the stanza's, and is a target already.
+            let to = request
+                .to
+                .as_ref()
+                .filter(|_| self.call.texts("to").next().is_none());
+            let described = to.map(Jid::to_string).into_iter().chain([purpose(request)]);
+            record.targets.extend(described.map(recorded_form));
+        }
         record.log();
-        if effect != Effect::Send || is_forbidden {
+        if effect != Effect::Send || is_forbidden || request.is_some() {
             self.admin.audit.enqueue(record);
         }
+    }
+}
+
+/// Returns the type of a request, and for an IQ also the namespace of its payload.
+fn purpose(request: &Stanza) -> String {
+    let type_ = request.type_.as_str().unwrap_or_default().to_owned();
+    match request.payload.first() {
+        Some(query) if request.kind == Kind::Iq => format!("{type_} {}", query.ns),
+        _ => type_,
     }
 }
 

@@ -11,7 +11,7 @@ use xmpp_core::BareJid;
 use super::export::export;
 use super::page::PageArgs;
 use super::text::display_message;
-use super::{account_list, account_lookup, args, as_user, online, portable};
+use super::{account_list, account_lookup, args, as_user, online, portable, recovery};
 use crate::admin::password::{Password, required};
 use crate::admin::rule::Effect::{Change, Read, ReadPrivate};
 use crate::admin::rule::Rule;
@@ -27,7 +27,7 @@ pub enum AccountCommand {
     RegisterUser(RegisterUser),
     /// Delete an account and all its data, and close its sessions
     RemoveUser(User),
-    /// Change an account's password
+    /// Change an account's password, and close its sessions
     ChangeUserPassword(ChangeUserPassword),
     /// Check an account's password. Exit code: 0 if correct, 1 if not
     CheckPassword(CheckPassword),
@@ -51,6 +51,9 @@ pub enum AccountCommand {
     BanUser(BanUser),
     /// Lift a ban
     UnbanUser(User),
+    /// Recover a compromised account: set a new password, and end all its sessions, tokens,
+    /// devices, push registrations, invitations and upload slots
+    Recover(recovery::Recover),
     /// Import accounts from CSV: rows of user,domain,password or jid,password, or SCRAM credentials
     /// from another server
     ImportUsers(ImportUsers),
@@ -83,6 +86,7 @@ pub(super) const RULES: &[Rule] = &[
     Rule::manage("account/announce", Change, &[Scope("domain")]),
     Rule::manage("account/banUser", Change, &[Account("user")]),
     Rule::manage("account/unbanUser", Change, &[Account("user")]),
+    Rule::manage("account/recover", Change, &[Account("user")]),
     Rule::manage("account/exportData", ReadPrivate, &[Account("user")]).ad_hoc(false),
 ];
 
@@ -332,6 +336,7 @@ impl AccountCommand {
             Self::Announce(arguments) => to.single(|admin| online::announce(admin, arguments)),
             Self::BanUser(arguments) => to.single(|admin| ban(admin, arguments)),
             Self::UnbanUser(User { user }) => to.single(|admin| unban(admin, user)),
+            Self::Recover(arguments) => to.single(|admin| recovery::recover(admin, arguments)),
             Self::ImportUsers(arguments) => to.single(|admin| import(admin, arguments)),
             Self::ExportDomain(arguments) => {
                 to.list(|admin, events| portable::export(admin, arguments, events))
@@ -383,7 +388,13 @@ async fn change_password(
         {
             return Err(AccountError::ExternallyManaged(jid.domain().to_owned()).into());
         }
-        None => admin.node.directory.change_password(&jid, password).await?,
+        None => {
+            admin
+                .node
+                .access
+                .change_password(&jid, password, None)
+                .await?
+        }
     }
     account_result(&jid, format!("The password of {jid} was changed"))
 }
@@ -426,7 +437,7 @@ async fn count(admin: &Admin, domain: String) -> Result<u64, Refusal> {
 async fn ban(admin: &Admin, arguments: BanUser) -> Result<AccountResult, Refusal> {
     let jid = args::account(&arguments.user)?;
     account_lookup::provision(admin, &jid.jid()).await?;
-    admin.node.directory.ban(&jid, &arguments.reason).await?;
+    admin.node.access.ban(&jid, &arguments.reason).await?;
     account_result(&jid, format!("The account {jid} was banned"))
 }
 

@@ -98,7 +98,7 @@ async fn add(admin: &Admin, AddUser { user, reason }: AddUser) -> Result<bool, R
     args::served_domain(admin, jid.domain())?;
     let reason = reason.unwrap_or_default();
     account_lookup::provision(admin, &jid.jid()).await?;
-    admin.node.directory.ban(&jid, &reason).await?;
+    admin.node.access.ban(&jid, &reason).await?;
     Ok(true)
 }
 

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use meerkat_services::devices::sessions_of;
+use meerkat_services::devices::{push, sessions_of};
 use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
 
@@ -18,7 +18,8 @@ use crate::admin::{Admin, Code, Dispatcher, ItemSender, Refusal};
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "camelCase")]
 pub enum DeviceCommand {
-    /// List the devices that have logged in to an account with SASL2
+    /// List the devices that have logged in to an account with SASL2, and its other push
+    /// registrations
     List(User),
     /// Revoke a device's tokens and push registrations, and close its sessions
     Revoke {
@@ -36,8 +37,9 @@ pub(super) const RULES: &[Rule] = &[
     Rule::manage("device/revoke", Change, &[Account("user")]),
 ];
 
-/// An entry of `device list`.
-#[derive(Serialize, Deserialize)]
+/// An entry of `device list`. For a push registration of no known device, `name` is the resource
+/// that enabled it, and the times are empty.
+#[derive(Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 struct DeviceEntry {
@@ -51,6 +53,9 @@ struct DeviceEntry {
     token: bool,
     /// Whether the device has logged in with the password.
     password: bool,
+    /// The push services that the device has enabled.
+    #[serde(default)]
+    push: Vec<String>,
 }
 
 impl fmt::Display for DeviceEntry {
@@ -61,6 +66,7 @@ impl fmt::Display for DeviceEntry {
             field("lastSeen", &self.last_seen),
             field("name", &self.name),
             flag("password", self.password),
+            field("push", &self.push.join(" ")),
             field("software", &self.software),
             flag("token", self.token),
         ]);
@@ -96,8 +102,12 @@ async fn list(
 ) -> Result<(), Refusal> {
     let account = args::find_account(admin, &user).await?;
     let devices = &admin.node.devices;
+    let mut registrations = push::list(&admin.node.router, account.number).await?;
     for (id, device) in devices.list(&account.jid, account.number).await? {
+        let own = registrations.extract_if(.., |registration| registration.is_of(&id));
+        let push = own.map(|own| own.service.to_string()).collect();
         let entry = DeviceEntry {
+            push,
             connected: !sessions_of(&admin.node.router, &account.jid, &id).is_empty(),
             token: device.has_token(),
             password: device.password.is_some(),
@@ -109,13 +119,38 @@ async fn list(
         };
         items.send(entry).await?;
     }
+    // A client without SASL2 identifies no device, but can still enable push notifications.
+    for registration in registrations {
+        let sessions = admin.node.router.cluster().find(&account.jid);
+        let resource = Some(registration.resource.as_str());
+        let entry = DeviceEntry {
+            connected: sessions
+                .iter()
+                .any(|entry| entry.jid.resource() == resource),
+            id: registration.id,
+            name: registration.resource,
+            push: vec![registration.service.to_string()],
+            ..DeviceEntry::default()
+        };
+        items.send(entry).await?;
+    }
     Ok(())
 }
 
 async fn revoke(admin: &Admin, user: String, id: String) -> Result<RevokedDevice, Refusal> {
     let account = args::find_account(admin, &user).await?;
-    let devices = &admin.node.devices;
-    let Some(device) = devices.revoke(&account.jid, account.number, &id).await? else {
+    if push::revoke(&admin.node.router, &account.jid, account.number, &id).await? {
+        let message = format!("The push registration {id} was removed");
+        return Ok(RevokedDevice {
+            password: false,
+            message,
+        });
+    }
+    let access = &admin.node.access;
+    let Some(device) = access
+        .revoke_device(&account.jid, account.number, &id)
+        .await?
+    else {
         let why = format!("{} has no device {id}", account.jid);
         return Err(Refusal::new(Code::NotFound, why));
     };

@@ -41,6 +41,7 @@ mod presence;
 pub mod private;
 pub mod pubsub;
 mod qr_code;
+mod recovery;
 pub mod report;
 pub mod roster;
 pub mod s2s;
@@ -66,7 +67,7 @@ use super::rule::Rule;
 #[serde(rename_all = "camelCase")]
 #[command(rename_all = "camelCase")]
 pub enum AdminCommand {
-    /// Accounts: create, change, check, list, ban, remove, import, export
+    /// Accounts: create, change, check, list, ban, recover, remove, import, export
     #[command(subcommand)]
     Account(account::AccountCommand),
     /// Banned accounts: add, remove, count, list

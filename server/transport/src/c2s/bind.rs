@@ -7,10 +7,12 @@ use std::time::Duration;
 use cluster::{AccountSessions, ClusterError};
 use meerkat_base::random::random_id;
 use meerkat_config::{Config, Conflict};
+use meerkat_router::access::{Credentials, Denial, Stage};
 use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::observer::is_observer;
 use meerkat_router::session::{ClientConnection, End, MailboxBounds, Session};
 use meerkat_router::{Router, retry_later_error};
+use meerkat_storage::StoreError;
 use meerkat_telemetry::limit::LimitKind;
 use tokio::runtime::Handle;
 use xmpp_core::{Condition, ErrorType, Jid, StanzaError};
@@ -26,10 +28,22 @@ pub async fn bind(
     wanted: Jid,
     by_server: bool,
     peer: ClientConnection,
+    credentials: Credentials,
 ) -> Result<BoundSession, StanzaError> {
     let binding = tokio::spawn(async move {
         match router.accounts().find(&wanted.bare()).get().await {
-            Ok(Some(account)) => open(&router, &config, &account, wanted, by_server, peer).await,
+            Ok(Some(account)) => {
+                open(
+                    &router,
+                    &config,
+                    &account,
+                    wanted,
+                    by_server,
+                    peer,
+                    credentials,
+                )
+                .await
+            }
             // The account was deleted after authentication.
             Ok(None) => Err(StanzaError::new(Condition::NotAllowed)),
             Err(_) => Err(retry_later_error()),
@@ -75,6 +89,7 @@ async fn open(
     wanted: Jid,
     by_server: bool,
     peer: ClientConnection,
+    credentials: Credentials,
 ) -> Result<BoundSession, StanzaError> {
     let entries = router.cluster().find(&account.jid);
     let jid = resolve_conflict(wanted, by_server, config.c2s.conflict, &entries)?;
@@ -91,6 +106,7 @@ async fn open(
     );
     let id = router.cluster().next_session();
     let session = Session::new(jid, id, account.number, router.now(), peer, bounds);
+    session.set_credentials(credentials);
     // Register locally first, so that every session in the session table can be found here.
     router.sessions().insert(session.clone());
     let opened = match router.cluster().open(&session.jid, id).await {
@@ -109,7 +125,8 @@ async fn open(
     for (_, hook) in &router.modules().session {
         hook.on_bound(&session, router).get().await;
     }
-    if let Err(error) = recheck_account(router, account).await {
+    // An event that ends access closes only the sessions that are in the table by then.
+    if let Some(error) = refusal(router.verify_access(&session, Stage::Login).await) {
         end_without_task(router, &session, End::Removed).await;
         return Err(error);
     }
@@ -128,20 +145,13 @@ async fn end_without_task(router: &Arc<Router>, session: &Arc<Session>, end: End
     session.control.finished();
 }
 
-/// Checks that the account was not deleted or banned after authentication. That operation closed
-/// only the sessions that were in the session table at the time; any later one will find this
-/// session.
-async fn recheck_account(router: &Router, account: &AccountInfo) -> Result<(), StanzaError> {
-    match router.accounts().find(&account.jid).get().await {
-        Ok(Some(now))
-            if now.number == account.number
-                && !now.banned
-                && router.is_served(now.jid.domain()) =>
-        {
-            Ok(())
-        }
-        Ok(_) => Err(StanzaError::new(Condition::NotAllowed)),
-        Err(_) => Err(retry_later_error()),
+/// Returns the error for a stream whose credentials are no longer valid, or cannot be checked.
+pub fn refusal(checked: Result<Option<Denial>, StoreError>) -> Option<StanzaError> {
+    match checked {
+        Ok(None) => None,
+        Ok(Some(Denial::Banned)) => Some(StanzaError::not_allowed()),
+        Ok(Some(denial)) => Some(StanzaError::not_allowed().with_text(denial.text())),
+        Err(_) => Some(retry_later_error()),
     }
 }
 

@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use meerkat_net::socket::websocket::WebSocket;
 use meerkat_net::socket::{Socket, buffers};
+use meerkat_router::access::Denial;
 use meerkat_router::session::{Delivery, End, MailboxLimit};
 use meerkat_telemetry::labels::SessionState;
 use meerkat_telemetry::limit::LimitKind;
@@ -270,7 +271,11 @@ fn stream_error(end: End, reason: Option<String>) -> Option<StreamError> {
             Some(StreamError::new(StreamCondition::Conflict).with_text(text))
         }
         End::Kicked => {
-            let error = StreamError::new(StreamCondition::PolicyViolation);
+            let error = if reason.as_deref().is_some_and(Denial::is_reset) {
+                StreamError::new(StreamCondition::Reset)
+            } else {
+                StreamError::new(StreamCondition::PolicyViolation)
+            };
             let text = reason.map_or(
                 Cow::Borrowed("the session was ended by an operator"),
                 Cow::Owned,

@@ -33,6 +33,7 @@ use meerkat_config::{Config, TlsMode};
 use meerkat_net::socket::{Socket, memory};
 use meerkat_net::tls::{AcceptError, Tls};
 use meerkat_router::Router;
+use meerkat_services::access::Access;
 use meerkat_services::accounts::AccountManager;
 use meerkat_services::accounts::hashing::HashingPool;
 use meerkat_services::devices::Devices;
@@ -64,6 +65,8 @@ pub struct C2s {
     /// Verifies external logins, and derives missing SCRAM credentials while the password is
     /// available.
     directory: Arc<AccountManager>,
+    /// Checks that the credentials of a login are still valid.
+    access: Arc<Access>,
     /// The registered devices of accounts, and their login tokens.
     pub devices: Arc<Devices>,
     /// Open invitations, which determine whether registration is offered.
@@ -83,6 +86,8 @@ pub struct C2s {
 pub struct AccountServices {
     /// Manages accounts and their credentials.
     pub directory: Arc<AccountManager>,
+    /// Checks the credentials of logins.
+    pub access: Arc<Access>,
     /// Tracks devices and their tokens.
     pub devices: Arc<Devices>,
     /// Validates invitations.
@@ -104,6 +109,7 @@ impl C2s {
         let timed_out = resume::TimedOutSessions::default();
         let AccountServices {
             directory,
+            access,
             devices,
             invites,
         } = accounts;
@@ -114,6 +120,7 @@ impl C2s {
             admission,
             passwords,
             directory,
+            access,
             devices,
             invites,
             bosh: Default::default(),

@@ -10,6 +10,7 @@ use lru::LruCache;
 use meerkat_base::random::random_bytes;
 use meerkat_net::socket::Socket;
 use meerkat_router::Router;
+use meerkat_router::access::Credentials;
 use meerkat_router::session::control::{Attach, Enable};
 use meerkat_router::session::{ClientConnection, Session};
 use parking_lot::Mutex;
@@ -123,10 +124,12 @@ pub async fn find(
     account: &BareJid,
     resume: &Resume,
     peer: ClientConnection,
+    credentials: Credentials,
 ) -> Result<Arc<Session>, Option<u32>> {
     let id = SmId::parse(&resume.previd).ok_or(None)?;
     let Some(session) = c2s.router.resumable(account, &id) else {
-        let taken_over = transfer_in::take_over(c2s, settings, account, id, resume, peer);
+        let taken_over =
+            transfer_in::take_over(c2s, settings, account, id, resume, peer, credentials);
         return Box::pin(taken_over)
             .await
             .ok_or_else(|| c2s.timed_out.h(&id));
@@ -136,7 +139,10 @@ pub async fn find(
         session.inbound.until_empty().await;
     };
     match tokio::time::timeout(HAND_OVER_TIMEOUT, quiet).await {
-        Ok(()) if session.ended().is_none() && session.transfers_to().is_none() => Ok(session),
+        Ok(()) if session.ended().is_none() && session.transfers_to().is_none() => {
+            session.set_credentials(credentials);
+            Ok(session)
+        }
         _ => Err(None),
     }
 }

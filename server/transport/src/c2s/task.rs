@@ -432,6 +432,9 @@ impl Task {
 
     /// Returns the next stanza to write, if any: from the send queue first, then from the mailbox.
     pub(super) fn next_delivery(&mut self) -> Option<Arc<Delivery>> {
+        if self.session.is_withheld() {
+            return None;
+        }
         loop {
             if self.flushing {
                 match self.send_queue.pop() {

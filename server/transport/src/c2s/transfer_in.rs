@@ -5,11 +5,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use cluster::ClusterError;
-use meerkat_router::Router;
+use meerkat_router::access::{Credentials, Stage};
 use meerkat_router::peers::ReceivedSession;
 use meerkat_router::session::transfer::SessionSnapshot;
 use meerkat_router::session::{ClientConnection, Delivery, End, MailboxBounds, Session};
-use meerkat_storage::AccountNumber;
 use tokio::time::Instant;
 use xmpp_core::BareJid;
 use xmpp_core::sm::{Outgoing, Resume, SmId};
@@ -28,6 +27,7 @@ pub async fn take_over(
     id: SmId,
     resume: &Resume,
     peer: ClientConnection,
+    credentials: Credentials,
 ) -> Option<Arc<Session>> {
     let c2s = c2s.clone();
     let settings = settings.clone();
@@ -36,10 +36,9 @@ pub async fn take_over(
     // Use a separate task: the connection may close at any time, and the transferred stanzas must
     // not be lost.
     let taken_over = async move {
-        TransferIn::fetch(c2s, settings, &account, id, resume, peer)
-            .await?
-            .claim()
-            .await
+        let transfer = TransferIn::fetch(c2s, settings, &account, id, resume, peer).await?;
+        transfer.session.set_credentials(credentials);
+        transfer.claim().await
     };
     tokio::spawn(Box::pin(taken_over)).await.ok().flatten()
 }
@@ -142,14 +141,11 @@ impl TransferIn {
             }
         }
         router.refresh_session(&session).await;
-        let account = session.jid.bare();
-        let number = session.account;
         self.start_session();
-        if !is_account_valid(&router, &account, number).await {
-            session.end(End::Removed);
-            return None;
-        }
-        Some(session)
+        // An event during the transfer may have missed the session on both nodes. A later one
+        // finds it in the table, so a failure of the store does not end it.
+        let denial = router.verify_access(&session, Stage::Login).await;
+        denial.unwrap_or(None).is_none().then_some(session)
     }
 
     /// Discards the snapshot. The session is still on its previous node, or has ended.
@@ -207,15 +203,5 @@ impl TransferIn {
         }
         router.peers().push_later(&session.jid.bare());
         tracing::info!(jid = %session.jid, node = snapshot.from.node.0, "session taken over from another node");
-    }
-}
-
-/// Returns false if the account was deleted or banned during the transfer.
-async fn is_account_valid(router: &Router, account: &BareJid, number: AccountNumber) -> bool {
-    match router.accounts().find(account).get().await {
-        Ok(now) => now.is_some_and(|now| now.number == number && !now.banned),
-        // The state is unknown. A deletion or ban closes all sessions in the session table,
-        // including this one.
-        Err(_) => true,
     }
 }

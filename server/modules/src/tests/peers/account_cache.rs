@@ -65,8 +65,8 @@ async fn writes_of_other_nodes_do_not_expire_unchanged_accounts() {
             .await;
         assert_eq!(reads_within(MINUTE / 2, &cluster.nodes[1]).await, 0);
     }
-    let directory = &cluster.nodes[0].directory;
-    directory.ban(&bare(ROMEO), "spam").await.expect("bans");
+    let access = &cluster.nodes[0].access;
+    access.ban(&bare(ROMEO), "spam").await.expect("bans");
     assert!(is_banned(&cluster.nodes[1]).await);
 }
 
@@ -95,8 +95,8 @@ async fn change_by_a_node_that_crashes_before_invalidating_applies_within_a_minu
 async fn change_on_the_other_side_of_a_partition_applies_within_a_minute() {
     let cluster = cluster_with_renewed_entry(3).await;
     cluster.partition(&[2]);
-    let directory = &cluster.nodes[0].directory;
-    directory.ban(&bare(ROMEO), "spam").await.expect("bans");
+    let access = &cluster.nodes[0].access;
+    access.ban(&bare(ROMEO), "spam").await.expect("bans");
     assert!(!is_banned(&cluster.nodes[2]).await);
     reads_within(MINUTE, &cluster.nodes[2]).await;
     assert!(is_banned(&cluster.nodes[2]).await);

@@ -95,13 +95,18 @@ impl AdminSite {
         let may_log_in = admission.may_log_in(address, jid).await;
         may_log_in.map_err(|_| AuthFailure::TooManyAttempts)?;
         // The stored keys are part of the entry, so that a change of the password applies at once.
-        // An external backend has none, and its changes apply when the entry expires.
+        // An external backend has none, and its changes apply when the entry expires or the account
+        // is recovered.
         let secrets = node.router.store().secrets(jid).await;
         let secrets = secrets.map_err(AuthFailure::unavailable)?;
         let stored_keys: String = (secrets.iter().flat_map(|all| &all.by_hash))
             .map(|secret| hex::encode(&secret.stored_key))
             .collect();
-        let credentials = ["account", jid.as_str(), &stored_keys, password.as_str()];
+        let state = format!(
+            "{stored_keys} {:?}",
+            node.access.credentials(jid, None).await.recoveries
+        );
+        let credentials = ["account", jid.as_str(), &state, password.as_str()];
         if !self.passwords.contains(&credentials) {
             match node
                 .directory

@@ -70,6 +70,8 @@ pub async fn ban_account(call: &Call) -> Answer {
         let banned = if_found(call.run_for_user("account/banUser", reason).await)?;
         return result_code(banned.is_some());
     }
+    // The new password would close the sessions without the reason. An error recurs below.
+    let _ = call.run_for_user("session/kickUser", reason.clone()).await;
     let mut secret = [0; 32];
     random_bytes(&mut secret);
     let password = json!({ "newPassword": hex::encode(secret) });

@@ -137,7 +137,7 @@ impl Execution {
     pub async fn run(&self) -> Result<Vec<u8>, RequestError> {
         let calls = self.calls();
         // MongooseIM runs no part of a request if the caller lacks the rights for another part.
-        if calls.len() > 1 || calls.iter().any(|call| call.operation.then.is_some()) {
+        if calls.len() > 1 || calls.iter().any(|call| call.operation.around.is_some()) {
             self.check_rights(&calls).await?;
             return self.respond(None, false).await;
         }
@@ -215,6 +215,10 @@ impl Call<'_> {
     }
 
     async fn run_commands(&self, admin: &Admin, command: &str) -> Result<Value, Refusal> {
+        if let Some((command, translated)) = self.operation.second_command(self.arguments) {
+            // An error recurs in the second call.
+            let _ = admin.call(self.caller, command, translated).await;
+        }
         let translated = self.operation.command_arguments(self.arguments);
         let outcome = admin.call(self.caller, command, translated).await;
         let is_forbidden = matches!(&outcome, Err(refusal) if refusal.code == Code::Forbidden);

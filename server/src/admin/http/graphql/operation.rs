@@ -17,7 +17,7 @@ pub struct Operation {
     pub(super) user_argument: Option<&'static str>,
     bare: &'static [&'static str],
     arguments: Option<FromArguments>,
-    pub(super) then: Option<(&'static str, FromArguments)>,
+    pub(super) around: Option<(&'static str, FromArguments)>,
     pub(super) extra_field: Option<(&'static str, &'static str, FromArguments)>,
     result: Option<fn(Value, &Value) -> Value>,
     recover: Option<fn(&Refusal, &Value) -> Option<Value>>,
@@ -79,7 +79,7 @@ impl Operation {
             user_argument: None,
             bare: &[],
             arguments: None,
-            then: None,
+            around: None,
             extra_field: None,
             result: None,
             recover: None,
@@ -112,11 +112,11 @@ impl Operation {
         self
     }
 
-    /// Runs a second command unless the first is forbidden, and discards its result. It may find
+    /// Runs a second command before and after the first, and discards its results. It may find
     /// nothing to act on, and an error of the first takes precedence. `build` gets the arguments
     /// after `bare`.
-    pub const fn then(mut self, command: &'static str, build: FromArguments) -> Operation {
-        self.then = Some((command, build));
+    pub const fn around(mut self, command: &'static str, build: FromArguments) -> Operation {
+        self.around = Some((command, build));
         self
     }
 
@@ -175,7 +175,7 @@ impl Operation {
 
     /// Returns the second command with its arguments.
     pub(super) fn second_command(&self, arguments: &Value) -> Option<(&'static str, Value)> {
-        let (command, build) = self.then?;
+        let (command, build) = self.around?;
         Some((command, build(&self.without_resources(arguments))))
     }
 

@@ -34,7 +34,7 @@ impl Negotiator {
         let mark = self.login.revocable.take();
         let mark = mark.or_else(|| Some(self.c2s.devices.mark(account, inline.agent.as_ref()?)));
         let proof = self.login.proof();
-        let token = match self
+        let recorded = match self
             .c2s
             .devices
             .record_login(account, mark.as_deref(), &proof, &inline)
@@ -47,8 +47,14 @@ impl Negotiator {
                     .handle_error(error.with_text("failed to invalidate the token; try again"));
             }
             // On failure the client can still use its password or its previous token.
-            token => token.unwrap_or_default(),
+            recorded => recorded.unwrap_or_default(),
         };
+        let device = &mut self.login.credentials.device;
+        match (recorded.device, device.as_mut()) {
+            (Some(recorded), _) => *device = Some(Box::new(recorded)),
+            (None, Some(by_token)) => by_token.needs_token = !inline.invalidate,
+            (None, None) => {}
+        }
         self.login.revocable = mark
             .clone()
             .filter(|_| self.login.is_by_token() && !inline.invalidate);
@@ -61,7 +67,7 @@ impl Negotiator {
             let mark = mark.unwrap_or_else(|| hex::encode(rand::random::<[u8; 6]>()));
             session = self.bind_inline(account, wanted, &mark, &mut results).await;
         }
-        results.extend(token);
+        results.extend(recorded.token);
         self.negotiation
             .answer_inline(session.unwrap_or(InlineSession::None), results);
     }
@@ -72,7 +78,7 @@ impl Negotiator {
         wanted: &sm::Resume,
         results: &mut Vec<Element>,
     ) -> Option<InlineSession> {
-        let found = resume::find(&self.c2s, &self.settings, account, wanted, self.peer()).await;
+        let found = self.find_resumable(account, wanted).await;
         let session = found
             .map_err(|h| results.extend(Element::parse(&sm::failed(Condition::ItemNotFound, h))))
             .ok()?;
@@ -102,6 +108,9 @@ impl Negotiator {
     ) -> Option<InlineSession> {
         let router = self.c2s.router.clone();
         let config = self.settings.config.clone();
+        if self.refusal_beside_sessions(account).await.is_some() {
+            return None;
+        }
         let jid = self.claim_address(account, &wanted.tag, mark).await?;
         let bound = bind(
             router.clone(),
@@ -109,6 +118,7 @@ impl Negotiator {
             jid.clone(),
             true,
             self.peer(),
+            self.login.credentials.clone(),
         )
         .await
         .ok()?;
@@ -188,30 +198,5 @@ impl Negotiator {
             }
         }
         None
-    }
-
-    /// Returns whether a device that logged in with a token was revoked before it bound a resource.
-    pub(super) async fn is_revoked(
-        &self,
-        jid: &Jid,
-        owner: meerkat_storage::AccountNumber,
-    ) -> bool {
-        let Some(mark) = self
-            .login
-            .revocable
-            .as_ref()
-            .filter(|_| !self.settings.config.allows_anonymous(jid.domain()))
-        else {
-            return false;
-        };
-        let devices = self
-            .c2s
-            .devices
-            .list(&jid.bare(), owner)
-            .await
-            .unwrap_or_default();
-        !devices
-            .iter()
-            .any(|(known, device)| known == mark && device.has_token())
     }
 }

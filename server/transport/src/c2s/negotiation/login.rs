@@ -1,17 +1,20 @@
 //! Looks up and verifies SCRAM credentials, passwords and tokens during a login, and records its
 //! outcome.
 
+use meerkat_router::access::{Credentials, Denial, Stage};
 use meerkat_services::accounts::hashing::HashingQueueFull;
 use meerkat_services::devices::{Grant, Proof};
+use meerkat_storage::StoreError;
 use meerkat_telemetry::labels::LoginResult;
 use meerkat_telemetry::limit::LimitKind;
-use xmpp_core::BareJid;
 use xmpp_core::sasl::{
     AuthError, Mechanism, Password, PasswordCheck, ScramHash, ScramSecret, TokenProof,
 };
 use xmpp_core::stream::{Lookup, UserAgent, Verdict};
+use xmpp_core::{BareJid, StanzaError};
 
 use super::Negotiator;
+use crate::c2s::bind::refusal;
 
 /// The state of the current or completed login.
 #[derive(Default)]
@@ -24,6 +27,8 @@ pub(super) struct LoginState {
     /// The mark of a device that logged in with a token. It is part of the session's resource, so
     /// that a revocation can find the session.
     pub revocable: Option<String>,
+    /// The state of the account at the login, which must still hold when the stream gets a session.
+    pub credentials: Credentials,
     /// The proof from a token or an external authentication backend.
     proof: Option<Proof>,
     /// The password of a successful PLAIN login.
@@ -182,6 +187,16 @@ impl Negotiator {
 
     pub(super) async fn authenticated(&mut self, account: &BareJid, mechanism: Mechanism) {
         self.login.mechanism = Some(mechanism);
+        let proof = self.login.proof();
+        let salt = proof.salt();
+        let credentials = Box::pin(self.c2s.access.credentials(account, salt.as_deref())).await;
+        let mark = self.login.revocable.as_deref();
+        let device = mark.and_then(|mark| proof.device_login(mark)).map(Box::new);
+        self.login.credentials = Credentials {
+            device,
+            ..credentials
+        };
+        self.login.proof = Some(proof);
         if let Some(password) = self.login.password.take() {
             self.login.hashes = ScramHash::ALL.into();
             // Boxed, so that other logins do not pay for the size of this future.
@@ -201,6 +216,20 @@ impl Negotiator {
             self.c2s.admission.logged_in(self.peer.ip(), account).await;
         }
         self.count(mechanism, LoginResult::Success);
+    }
+
+    /// Returns the error for a stream that has lost its access since it authenticated. This check
+    /// protects the account's sessions, which a bind can replace.
+    pub(super) async fn refusal_beside_sessions(&self, account: &BareJid) -> Option<StanzaError> {
+        if self.c2s.router.cluster().find(account).is_empty() {
+            return None;
+        }
+        refusal(self.denial(account).await)
+    }
+
+    pub(super) async fn denial(&self, account: &BareJid) -> Result<Option<Denial>, StoreError> {
+        let (access, credentials) = (&self.c2s.access, &self.login.credentials);
+        Box::pin(access.denial(account, credentials, Stage::Login)).await
     }
 
     pub(super) async fn failed(

@@ -24,7 +24,7 @@ use xmpp_core::sasl::{AuthError, TlsInfo};
 use xmpp_core::sm::Resume;
 use xmpp_core::stream::{Action, Established, Negotiation, Verdict};
 use xmpp_core::xml::{Frame, Scanner};
-use xmpp_core::{BareJid, Condition, Jid, StanzaError, StreamCondition, StreamError, Type};
+use xmpp_core::{BareJid, Condition, Jid, StreamCondition, StreamError, Type};
 
 use super::bind::{BoundSession, bind};
 use super::reader::Reader;
@@ -388,22 +388,14 @@ impl Negotiator {
                 .ok()
         });
         let by_server = by_server || marked.is_some();
-        match bind(
-            router,
-            config,
-            marked.unwrap_or(jid),
-            by_server,
-            self.peer(),
-        )
-        .await
-        {
-            Ok(bound)
-                if Box::pin(self.is_revoked(&bound.session.jid, bound.session.account)).await =>
-            {
-                self.negotiation.bind_refused(
-                    &StanzaError::not_allowed().with_text("this device's token is no longer valid"),
-                )
+        let bound = match self.refusal_beside_sessions(&jid.bare()).await {
+            Some(error) => Err(error),
+            None => {
+                let (jid, credentials) = (marked.unwrap_or(jid), self.login.credentials.clone());
+                bind(router, config, jid, by_server, self.peer(), credentials).await
             }
+        };
+        match bound {
             Ok(bound) => {
                 self.negotiation.bound(&bound.session.jid);
                 self.outcome = Some(Outcome::Bound(bound));
@@ -416,7 +408,7 @@ impl Negotiator {
     }
 
     async fn resume(&mut self, account: &BareJid, resume: Resume) {
-        match resume::find(&self.c2s, &self.settings, account, &resume, self.peer()).await {
+        match self.find_resumable(account, &resume).await {
             Ok(session) => {
                 self.negotiation.resumed();
                 self.outcome = Some(Outcome::Resumed {
@@ -427,6 +419,29 @@ impl Negotiator {
             }
             Err(h) => self.negotiation.resume_failed(Condition::ItemNotFound, h),
         }
+    }
+
+    /// Returns the session to resume, which takes over this stream's credentials. The error is that
+    /// of `resume::find`.
+    async fn find_resumable(
+        &self,
+        account: &BareJid,
+        resume: &Resume,
+    ) -> Result<Arc<Session>, Option<u32>> {
+        // A failure of the store must not cost the client its session, which every event ends anyway.
+        if matches!(self.denial(account).await, Ok(Some(_))) {
+            return Err(None);
+        }
+        let (credentials, peer) = (self.login.credentials.clone(), self.peer());
+        resume::find(
+            &self.c2s,
+            &self.settings,
+            account,
+            resume,
+            peer,
+            credentials,
+        )
+        .await
     }
 
     /// Starts the session's task and its reader. The negotiation task then exits, which frees its

@@ -45,12 +45,13 @@ pub const CATEGORY: Category = Category {
             .errors(&[on(NotFound, "not_allowed"), on(NotServed, "not_allowed")])
             .extensions(jid),
         // MongooseIM's ban is a random password, which `changeUserPassword` undoes. Meerkat's own
-        // ban is `blocklist.addUser`.
+        // ban is `blocklist.addUser`. The first kick gives the clients the reason, and the second
+        // finds those that reconnected, if a new password does not close sessions.
         Operation::command("account/changeUserPassword")
             .named("banUser")
             .bare(&["user"])
             .arguments(|a| json!({ "user": a["user"], "newPassword": random_password() }))
-            .then("session/kickUser", super::session::with_conflict)
+            .around("session/kickUser", super::session::with_conflict)
             .result(|changed, _| {
                 let message = "The account was banned until its password is changed";
                 json!({ "jid": changed["jid"], "message": message })

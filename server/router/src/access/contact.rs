@@ -1,0 +1,76 @@
+//! Detects the periods in which this node may have been declared down without knowing it: while it
+//! was partitioned, and while its process was stopped.
+
+use std::sync::Weak;
+use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};
+use std::time::Duration;
+
+use meerkat_base::time::Millis;
+
+use crate::Router;
+
+const CHECK_INTERVAL: Duration = Duration::from_millis(500);
+/// A process whose check is this late counts as having been stopped.
+const STALL_MILLIS: Millis = 2_000;
+/// The consecutive checks without a leader that count as a partition. An election takes fewer.
+const CHECKS_WITHOUT_LEADER: u32 = 3;
+
+/// The record of this node's contact with its cluster.
+pub(super) struct ClusterContact {
+    /// Increases during and after each break in the contact.
+    generation: AtomicU32,
+    /// The time by which the next check is due. After a stall, a client's input can be read before
+    /// that check runs.
+    valid_until: AtomicU64,
+}
+
+impl Default for ClusterContact {
+    fn default() -> ClusterContact {
+        ClusterContact {
+            generation: AtomicU32::new(0),
+            valid_until: AtomicU64::new(Millis::MAX),
+        }
+    }
+}
+
+impl ClusterContact {
+    pub(super) fn generation(&self) -> u32 {
+        self.generation.load(Ordering::Acquire)
+    }
+
+    /// Returns whether there has been no break since `generation`.
+    #[inline]
+    pub(super) fn is_unbroken(&self, generation: u32, now: Millis) -> bool {
+        now <= self.valid_until.load(Ordering::Acquire) && generation == self.generation()
+    }
+
+    pub(super) fn record_break(&self) {
+        self.generation.fetch_add(1, Ordering::AcqRel);
+    }
+}
+
+/// Checks the contact until the router is dropped. A standalone server has none to lose.
+pub(crate) async fn watch_contact(router: Weak<Router>) {
+    let mut without_leader: u32 = 0;
+    while let Some(router) = router.upgrade() {
+        let (contact, now) = (&router.access.contact, router.now());
+        let has_stalled = now > contact.valid_until.load(Ordering::Acquire);
+        let was_partitioned = without_leader >= CHECKS_WITHOUT_LEADER;
+        without_leader = if router.cluster.hears_leader() {
+            0
+        } else {
+            without_leader.saturating_add(1)
+        };
+        if has_stalled || was_partitioned || without_leader >= CHECKS_WITHOUT_LEADER {
+            contact.record_break();
+        }
+        let valid_until = if router.peers().is_alone() {
+            Millis::MAX
+        } else {
+            now + STALL_MILLIS
+        };
+        contact.valid_until.store(valid_until, Ordering::Release);
+        drop(router);
+        tokio::time::sleep(CHECK_INTERVAL).await;
+    }
+}

@@ -1,0 +1,110 @@
+//! The credentials that a stream has proved, and the reasons why they stop being valid.
+
+use std::hash::{DefaultHasher, Hash, Hasher};
+
+use meerkat_base::time::Millis;
+use meerkat_storage::AccountNumber;
+
+use crate::session::End;
+
+/// The state of an account at a login. It contains no secret. A session without a client, and that
+/// of an anonymous user, has the default.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Credentials {
+    /// The account that an external backend has authenticated. For a local password, the salt
+    /// identifies the account.
+    pub account: Option<AccountNumber>,
+    /// The salt of the local password, which each new password replaces.
+    pub salt: Option<SaltDigest>,
+    /// The number of times that the account had been recovered. It is read only if a new password
+    /// would not end the session.
+    pub recoveries: Option<u32>,
+    /// The device, if the client has identified one.
+    pub device: Option<Box<DeviceLogin>>,
+}
+
+/// The hash of a salt, which is smaller than the salt.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct SaltDigest(u64);
+
+impl SaltDigest {
+    /// Hashes a salt.
+    pub fn of(salt: &[u8]) -> SaltDigest {
+        let mut hasher = DefaultHasher::new();
+        salt.hash(&mut hasher);
+        SaltDigest(hasher.finish())
+    }
+}
+
+/// The state of a device's record at a login.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct DeviceLogin {
+    /// The device's ID.
+    pub mark: String,
+    /// The time of its first login, which distinguishes a record from an earlier, removed one.
+    pub first_seen: Millis,
+    /// The number of times that it had been revoked.
+    pub revocations: u32,
+    /// Whether the device has logged in with the password. Revoking any other removes its record.
+    pub has_password: bool,
+    /// Whether the login used a token, and did not invalidate it.
+    pub needs_token: bool,
+}
+
+/// The point in a stream's life at which its credentials are checked.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Stage {
+    /// The stream binds a resource, or resumes a session.
+    Login,
+    /// The stream has a session, whose node may have missed an event.
+    Established,
+}
+
+/// The reason why credentials are no longer valid.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Denial {
+    /// The account's domain is disabled or removed.
+    DomainGone,
+    /// The account was deleted. Its name may belong to a new one.
+    AccountDeleted,
+    /// The account is banned.
+    Banned,
+    /// The password was changed.
+    PasswordChanged,
+    /// An operator has recovered the account.
+    Recovered,
+    /// The device was revoked.
+    DeviceRevoked,
+}
+
+impl Denial {
+    /// Returns the cause with which a session ends.
+    pub fn end(self) -> End {
+        match self {
+            Denial::DomainGone => End::HostGone,
+            Denial::AccountDeleted => End::Removed,
+            Denial::Banned
+            | Denial::PasswordChanged
+            | Denial::Recovered
+            | Denial::DeviceRevoked => End::Kicked,
+        }
+    }
+
+    /// Returns the text of the error that the client gets.
+    pub fn text(self) -> &'static str {
+        match self {
+            Denial::DomainGone => "the domain is no longer served",
+            Denial::AccountDeleted => "the account was removed",
+            Denial::Banned => "the session was ended by an operator",
+            Denial::PasswordChanged => "the account's password was changed",
+            Denial::Recovered => "the account's credentials were reset",
+            Denial::DeviceRevoked => "this device's access was revoked",
+        }
+    }
+
+    /// Returns whether this is the reason of a kick for which the stream error is `reset` (RFC 6120
+    /// section 4.9.3.16). Only the text passes between nodes, so that every release can decode it.
+    pub fn is_reset(reason: &str) -> bool {
+        reason == Denial::PasswordChanged.text() || reason == Denial::Recovered.text()
+    }
+}

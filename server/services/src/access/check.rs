@@ -1,0 +1,132 @@
+//! Compares the credentials of a login with the account's present state.
+
+use meerkat_router::Router;
+use meerkat_router::access::{CheckAccess, Credentials, Denial, SaltDigest, Stage};
+use meerkat_router::session::Session;
+use meerkat_storage::records::Collection;
+use meerkat_storage::{AccountNumber, StoreError, StoreFut};
+use xmpp_core::BareJid;
+
+use super::Access;
+use crate::devices::Devices;
+
+const COLLECTION: &str = "access";
+/// The key of the item that counts an account's recoveries.
+pub(super) const RECOVERIES: &str = "recoveries";
+
+impl CheckAccess for Access {
+    fn check<'a>(&'a self, session: &'a Session, stage: Stage) -> StoreFut<'a, Option<Denial>> {
+        Box::pin(async move {
+            let mut credentials = session.credentials();
+            credentials.account.get_or_insert(session.account);
+            self.denial(&session.jid.bare(), &credentials, stage).await
+        })
+    }
+}
+
+impl Access {
+    /// Returns the credentials of a login that has just succeeded. `salt` is that of the local
+    /// password on which it is based.
+    pub async fn credentials(&self, jid: &BareJid, salt: Option<&[u8]>) -> Credentials {
+        let mut credentials = Credentials {
+            salt: salt.map(SaltDigest::of),
+            ..Credentials::default()
+        };
+        if self.counts_recoveries(jid.domain()) {
+            // If the count is unknown, the login is valid only for an account without recoveries.
+            let (account, count) = self.recoveries(jid).await.unwrap_or_default();
+            credentials.account = account;
+            credentials.recoveries = Some(count);
+        }
+        credentials
+    }
+
+    /// Returns the account's number, and how often it has been recovered.
+    pub async fn recoveries(
+        &self,
+        jid: &BareJid,
+    ) -> Result<(Option<AccountNumber>, u32), StoreError> {
+        let router = self.router()?;
+        let Some(account) = router.accounts().find(jid).get().await? else {
+            return Ok((None, 0));
+        };
+        let count = collection(&router, account.number).read(RECOVERIES).await?;
+        Ok((Some(account.number), count.unwrap_or(0)))
+    }
+
+    /// Returns whether the domain has sessions that a new password does not end.
+    pub(super) fn counts_recoveries(&self, domain: &str) -> bool {
+        let config = self.config.load();
+        self.directory.is_external(domain)
+            || (!config.auth.password_change_ends_access && !config.allows_anonymous(domain))
+    }
+
+    /// Returns the reason why these credentials are no longer valid, if there is one.
+    pub async fn denial(
+        &self,
+        jid: &BareJid,
+        credentials: &Credentials,
+        stage: Stage,
+    ) -> Result<Option<Denial>, StoreError> {
+        let router = self.router()?;
+        if !router.is_served(jid.domain()) {
+            return Ok(Some(Denial::DomainGone));
+        }
+        let config = self.config.load_full();
+        // A node that was out of contact has also missed the invalidations of its cache.
+        let account = if stage == Stage::Login || config.allows_anonymous(jid.domain()) {
+            let cached = router.accounts().find(jid).get().await?;
+            cached.map(|account| (account.number, account.banned))
+        } else {
+            let stored = router.store().account(jid).await?;
+            stored.map(|account| (account.number, account.banned.is_some()))
+        };
+        let is_same = |number| credentials.account.is_none_or(|own| own == number);
+        let owner = match account {
+            Some((number, false)) if is_same(number) => number,
+            Some((number, true)) if is_same(number) => return Ok(Some(Denial::Banned)),
+            _ => return Ok(Some(Denial::AccountDeleted)),
+        };
+        let mut salts = None;
+        if let Some(login) = &credentials.device {
+            let record = Devices::read_for_login(&router, jid, &login.mark).await?;
+            let is_valid = match &record {
+                Some((device, _)) => device.is_valid_for(login, stage),
+                // The record may have been evicted.
+                None => login.has_password && (stage == Stage::Established || !login.needs_token),
+            };
+            if !is_valid {
+                return Ok(Some(Denial::DeviceRevoked));
+            }
+            salts = record.map(|(_, salts)| salts);
+        }
+        let needs_password = stage == Stage::Login || config.auth.password_change_ends_access;
+        if let Some(own) = credentials.salt.filter(|_| needs_password) {
+            let salts = match salts {
+                Some(salts) => salts,
+                None => match router.store().cached_secrets(jid).await? {
+                    Some(secrets) if secrets.banned => return Ok(Some(Denial::Banned)),
+                    Some(secrets) => secrets.by_hash.into_iter().map(|it| it.salt).collect(),
+                    None => return Ok(Some(Denial::AccountDeleted)),
+                },
+            };
+            if salts.iter().all(|salt| SaltDigest::of(salt) != own) {
+                return Ok(Some(Denial::PasswordChanged));
+            }
+        }
+        if let Some(own) = credentials.recoveries
+            && collection(&router, owner).read::<u32>(RECOVERIES).await? > Some(own)
+        {
+            return Ok(Some(Denial::Recovered));
+        }
+        Ok(None)
+    }
+}
+
+pub(super) fn collection(router: &Router, owner: AccountNumber) -> Collection<'_> {
+    Collection {
+        store: router.store(),
+        owner,
+        name: COLLECTION,
+    }
+}

@@ -1,0 +1,269 @@
+//! The events that end access to an account, and the check that a login is still valid
+//! (docs/SECURITY.md, "When access ends").
+//!
+//! A right belongs to an account and its current credentials. Every password change, ban, recovery
+//! and device revocation therefore goes through [`Access`], which ends what derives from them.
+
+mod check;
+mod holdings;
+
+use std::sync::{Arc, Weak};
+
+use arc_swap::ArcSwap;
+use cluster::Entry;
+use meerkat_config::Config;
+use meerkat_router::Router;
+use meerkat_router::access::{ClosedSessions, Credentials, Denial, SaltDigest, Stage};
+use meerkat_router::session::Session;
+use meerkat_storage::device_mark::mark_in;
+use meerkat_storage::push::PushRecord;
+use meerkat_storage::schema::ACCESS_RECORDS_SCHEMA;
+use meerkat_storage::{Account, StoreError};
+use xmpp_core::BareJid;
+
+use crate::accounts::{AccountError, AccountManager};
+use crate::devices::{Device, Devices, push};
+use crate::invites::Invites;
+use crate::uploads::Uploads;
+pub use holdings::Ended;
+
+/// The passwords that a recovery sets while a session that it closes keeps replacing them.
+const RECOVERY_ATTEMPTS: usize = 3;
+
+/// The service that ends and checks access to accounts.
+pub struct Access {
+    router: Weak<Router>,
+    directory: Arc<AccountManager>,
+    devices: Arc<Devices>,
+    invites: Arc<Invites>,
+    uploads: Arc<Uploads>,
+    config: Arc<ArcSwap<Config>>,
+}
+
+/// The outcome of [`Access::recover`].
+pub struct Recovery {
+    /// The account.
+    pub account: Account,
+    /// The sessions, push registrations, invitations and slots that were ended.
+    pub ended: Ended,
+    /// The number of devices that were removed.
+    pub devices: u64,
+    /// The number of those devices that had a valid token.
+    pub tokens: u64,
+    /// False if an unfinished login, or a session on an unreachable node, may survive. That is the
+    /// case only during an upgrade, for sessions that a new password does not end.
+    pub is_recorded: bool,
+}
+
+impl Access {
+    /// Creates the service, and installs its check in the router.
+    pub fn start(
+        router: &Arc<Router>,
+        directory: Arc<AccountManager>,
+        devices: Arc<Devices>,
+        invites: Arc<Invites>,
+        uploads: Arc<Uploads>,
+        config: Arc<ArcSwap<Config>>,
+    ) -> Arc<Access> {
+        let access = Arc::new(Access {
+            router: Arc::downgrade(router),
+            directory,
+            devices,
+            invites,
+            uploads,
+            config,
+        });
+        router.set_access_check(access.clone());
+        access
+    }
+
+    /// Replaces a password, and ends everything that was obtained with the old one. `by` is the
+    /// session that makes the change: it stays, with its push registration.
+    pub async fn change_password(
+        self: &Arc<Self>,
+        jid: &BareJid,
+        password: &str,
+        by: Option<&Arc<Session>>,
+    ) -> Result<(), AccountError> {
+        let (access, jid) = (self.clone(), jid.clone());
+        let (password, by) = (password.to_owned(), by.cloned());
+        uninterrupted(async move {
+            let account = access.existing(&jid).await?;
+            access.set_password(&jid, &password, by.as_deref()).await?;
+            if !access.config.load().auth.password_change_ends_access {
+                return Ok(());
+            }
+            let is_by_session = by.is_some();
+            let ended = access.end_holdings(&account, Denial::PasswordChanged, by);
+            match ended.await {
+                // After an error, the client would keep the old password.
+                Err(error) if !is_by_session => Err(AccountError::Store(error)),
+                _ => Ok(()),
+            }
+        })
+        .await
+    }
+
+    /// Bans an account: refuses its logins, closes its sessions and cancels its upload slots. Its
+    /// push registrations and invitations have no effect while the ban lasts.
+    pub async fn ban(self: &Arc<Self>, jid: &BareJid, reason: &str) -> Result<(), AccountError> {
+        let (access, jid, reason) = (self.clone(), jid.clone(), reason.to_owned());
+        uninterrupted(async move {
+            access.directory.set_ban(&jid, &reason).await?;
+            let router = access.router().map_err(AccountError::Store)?;
+            router.end_access(&jid, Denial::Banned, &|_| true).await;
+            let account = access.existing(&jid).await?;
+            let cancelled = access.uploads.cancel_slots(account.number).await;
+            cancelled.map(drop).map_err(AccountError::Store)
+        })
+        .await
+    }
+
+    /// Ends all access to an account, and keeps its data. `password` is the new password, or `None`
+    /// if an external backend manages it.
+    pub async fn recover(
+        self: &Arc<Self>,
+        jid: &BareJid,
+        password: Option<&str>,
+    ) -> Result<Recovery, AccountError> {
+        let (access, jid, password) = (self.clone(), jid.clone(), password.map(str::to_owned));
+        uninterrupted(async move {
+            let mut recovery = access.recover_once(&jid, password.as_deref()).await?;
+            // A session on another node can have been about to store a password of its own.
+            for _ in 0..RECOVERY_ATTEMPTS {
+                match &password {
+                    Some(password) if !access.directory.check_password(&jid, password).await? => {
+                        recovery = access.recover_once(&jid, Some(password)).await?;
+                    }
+                    _ => {
+                        tracing::info!(%jid, "an account was recovered");
+                        return Ok(recovery);
+                    }
+                }
+            }
+            let reason = format!("the password of {jid} keeps changing; ban the account first");
+            Err(AccountError::Store(StoreError::Unavailable(reason)))
+        })
+        .await
+    }
+
+    async fn recover_once(
+        self: &Arc<Self>,
+        jid: &BareJid,
+        password: Option<&str>,
+    ) -> Result<Recovery, AccountError> {
+        let account = self.existing(jid).await?;
+        let devices = self.devices.list(jid, account.number).await;
+        let devices = devices.map_err(AccountError::Store)?;
+        match password {
+            Some(password) => self.set_password(jid, password, None).await?,
+            None if self.directory.is_internal(jid.domain()) => {
+                return Err(AccountError::BadPassword);
+            }
+            None => {}
+        }
+        let rest = async {
+            // Without a local password, the tokens end only with their devices.
+            self.devices.remove_all(account.number).await?;
+            let is_recorded = self.record_recovery(&account).await?;
+            let ended = self.end_holdings(&account, Denial::Recovered, None).await?;
+            // A login that was in progress may have added one.
+            self.devices.remove_all(account.number).await?;
+            Ok((ended, is_recorded))
+        };
+        let (ended, is_recorded) = rest.await.map_err(AccountError::Store)?;
+        let with_token = devices.iter().filter(|(_, device)| device.has_token());
+        Ok(Recovery {
+            account,
+            ended,
+            devices: devices.len() as u64,
+            tokens: with_token.count() as u64,
+            is_recorded,
+        })
+    }
+
+    /// Counts a recovery for the sessions that depend on the count. Returns false if the upgrade
+    /// does not permit that yet.
+    async fn record_recovery(&self, account: &Account) -> Result<bool, StoreError> {
+        if !self.counts_recoveries(account.jid.domain()) {
+            return Ok(true);
+        }
+        let router = self.router()?;
+        if router.store().schema().await?.version < ACCESS_RECORDS_SCHEMA {
+            return Ok(false);
+        }
+        let count = |count: &mut Option<u32>| *count = Some(count.unwrap_or(0).saturating_add(1));
+        let items = check::collection(&router, account.number);
+        items.update(check::RECOVERIES, count).await.map(|()| true)
+    }
+
+    /// Revokes a device's tokens and push registrations, and closes its sessions. Returns its
+    /// previous record, or `None` if there is none.
+    pub async fn revoke_device(
+        &self,
+        jid: &BareJid,
+        owner: meerkat_storage::AccountNumber,
+        mark: &str,
+    ) -> Result<Option<Device>, StoreError> {
+        let router = self.router()?;
+        let Some(device) = self.devices.revoke(jid, owner, mark).await? else {
+            return Ok(None);
+        };
+        let unregister = |record: &mut PushRecord| {
+            record.remove(|known| mark_in(&known.device.resource) == Some(mark))
+        };
+        // As in `end_holdings`, push registrations end before and after the sessions.
+        let unregistered = push::change(&router, jid, owner, &unregister).await;
+        let is_own = |entry: &Entry| entry.jid.resource().and_then(mark_in) == Some(mark);
+        let closed = router.end_access(jid, Denial::DeviceRevoked, &is_own).await;
+        if unregistered.is_err() || closed != ClosedSessions::default() {
+            push::change(&router, jid, owner, &unregister).await?;
+        }
+        Ok(Some(device))
+    }
+
+    /// Stores a new password, unless `by` has lost its access while the password was hashed.
+    async fn set_password(
+        &self,
+        jid: &BareJid,
+        password: &str,
+        by: Option<&Session>,
+    ) -> Result<(), AccountError> {
+        let router = self.router().map_err(AccountError::Store)?;
+        let secrets = self.directory.derive_secrets(jid, password).await?;
+        let salt = secrets.first().map(|secret| SaltDigest::of(&secret.salt));
+        let _turn = router.lock_accounts(std::slice::from_ref(jid)).await;
+        if let Some(session) = by {
+            let verified = router.verify_access(session, Stage::Established).await;
+            if verified.map_err(AccountError::Store)?.is_some() || session.is_revoked() {
+                return Err(AccountError::Missing(jid.clone()));
+            }
+        }
+        self.directory.set_secrets(jid, secrets).await?;
+        if let Some(session) = by {
+            let credentials = session.credentials();
+            session.set_credentials(Credentials {
+                salt,
+                ..credentials
+            });
+        }
+        Ok(())
+    }
+
+    async fn existing(&self, jid: &BareJid) -> Result<Account, AccountError> {
+        let account = self.directory.find(jid).await?;
+        account.ok_or_else(|| AccountError::Missing(jid.clone()))
+    }
+
+    fn router(&self) -> Result<Arc<Router>, StoreError> {
+        self.router.upgrade().ok_or_else(StoreError::server_stopped)
+    }
+}
+
+/// Runs an event in its own task, so that a caller that disconnects does not leave it half applied.
+async fn uninterrupted<T: Send + 'static>(
+    event: impl Future<Output = Result<T, AccountError>> + Send + 'static,
+) -> Result<T, AccountError> {
+    let stopped = |_| Err(AccountError::Store(StoreError::server_stopped()));
+    tokio::spawn(Box::pin(event)).await.unwrap_or_else(stopped)
+}
