@@ -47,3 +47,14 @@ def test_ad_hoc_commands_are_recorded_and_records_survive_a_restart(start_server
     assert (removal["caller"], removal["interface"], removal["targets"]) == (ADMIN, "ad-hoc", [juliet.jid])
     page = server.post("audit/list", {"limit": 1}).json
     assert server.call("audit/list", limit=1, after=page["next"]) == [removal]
+
+
+def test_iq_requests_and_subscription_changes_are_recorded(server):
+    juliet, romeo = server.account("juliet").jid, server.account("romeo").jid
+    for stanza in (f"<iq type='get' id='1' to='{juliet}'><query xmlns='jabber:iq:private'><a xmlns='urn:example'/></query></iq>",
+                   f"<presence type='subscribed' to='{romeo}'/>",
+                   f"<message to='{romeo}'><body>only logged</body></message>"):
+        server.call("stanza/sendStanza", stanza=stanza, **{"from": juliet})
+    records = reversed(server.call("audit/list", limit=1000))
+    sent = [record["targets"] for record in records if record["command"] == "stanza/sendStanza" and juliet in record["targets"]]
+    assert sent == [[juliet, juliet, "get jabber:iq:private"], [juliet, romeo, "subscribed"]]

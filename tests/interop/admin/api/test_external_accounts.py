@@ -165,3 +165,22 @@ def test_removal_queries_the_http_backend(own):
     own.call("account/removeUser", user=jid)
     assert jid not in own.call("account/listUsers", domain=HTTP_DOMAIN)
     assert refusal(own, "account/removeUser", user=f"unknown@{HTTP_DOMAIN}")[1] == "notFound"
+
+
+@both_backends
+def test_a_recovery_ends_sessions_and_leaves_the_password_to_the_backend(own, log_in, domain):
+    user = new_user(own, domain)
+    thief = log_in(user, "thief")
+    assert refusal(own, "account/recover", user=user.jid, password="a new password")[:2] == (403, "notAllowed")
+    output = own.ctl("account", "recover", "--user", user.jid, "--external")
+    assert "Ended: 1 session" in output and "in the authentication backend" in output
+    eventually(lambda: not thief.is_connected, "the session to end")
+    log_in(user).sync()
+
+
+def test_a_recovery_ends_a_password_that_the_user_api_remembers(own):
+    user = new_user(own, HTTP_DOMAIN)
+    assert as_user(user).query("session.countResources").value == 0
+    own.passwords[user.user] = "a new password"
+    own.call("account/recover", user=user.jid)
+    assert as_user(user).query("session.countResources").rejection == (401, "wrong_credentials")

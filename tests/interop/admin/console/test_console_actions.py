@@ -30,6 +30,14 @@ def test_account_is_created_changed_banned_and_deleted(site, console):
     console.submit("Change password")
     assert site.call("account/checkPassword", user=jid, password=generated)["correct"]
 
+    console.click("Recover")
+    console.fill({"New password": "third password"})
+    console.click("Recover account")
+    console.sees("0 push registrations", within="dialog")
+    console.sees("Not ended", within="dialog")
+    console.click("Done")
+    assert site.call("account/checkPassword", user=jid, password="third password")["correct"]
+
     console.click("Ban")
     console.submit("Ban account", {"Reason": "duelling"})
     console.sees("This account is banned. duelling")

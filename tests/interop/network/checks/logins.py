@@ -139,7 +139,7 @@ async def tokens_rotate_and_end():
     has(await phone.by_token(), EXPIRED)
 
     for words, condition in (("changeUserPassword --newPassword other", EXPIRED), ("banUser --reason spam", "<account-disabled"),
-                             ("removeUser", EXPIRED)):
+                             ("recover --password other", EXPIRED), ("removeUser", EXPIRED)):
         phone = await device(server)
         await server.ctl(f"account {words} --user {phone.jid}")
         has(await phone.by_token(), condition)
@@ -228,3 +228,15 @@ async def a_plain_login_strengthens_weak_credentials_and_keeps_tokens():
     for bits in (1, 256, 512):
         has(await phone.by_scram(bits), "<bound")
         assert int(phone.challenge["i"]) >= 4096
+
+
+@short
+async def a_database_and_the_well_known_cookie_give_no_valid_token():
+    server = Meerkat()
+    server.configure(f'cluster = {{ node = "meerkat@{server.address}", listen = "{server.address}:4369", cookie = "meerkat" }}')
+    phone = await device(await server.start())
+    has(await phone.by_token(), "<bound")
+    await server.stop()
+    (server.folder / "data/fast.key").unlink()
+    await server.start()
+    has(await phone.by_token(), EXPIRED)
