@@ -4,9 +4,10 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 use xmpp_core::forms::{self, Submitted};
-use xmpp_core::{Element, ns};
+use xmpp_core::{BareJid, Element, Jid, ns};
 
 use super::Room;
+use super::missing::MissingAccounts;
 use super::mongooseim_config::{NamedChanges, NamedConfig};
 use super::target::Target;
 use crate::admin::commands::json_arg::Json;
@@ -49,6 +50,8 @@ pub(super) struct ChangedConfig {
     /// The keys of the argument `config` whose values are not supported and had no effect.
     #[serde(default)]
     ignored: Vec<String>,
+    #[serde(flatten)]
+    missing: MissingAccounts,
     message: String,
 }
 
@@ -95,7 +98,15 @@ pub(super) async fn change(
     let changes = arguments.config.map(|json| json.0).unwrap_or_default();
     let mut settings = changes.to_settings(&NamedConfig::new(&form));
     settings.extend(arguments.set);
-    let mut change = room.set(form.submit(&settings)?, "configured").await?;
+    let submitted = form.submit(&settings)?;
+    let listed: Vec<BareJid> = ["muc#roomconfig_roomadmins", "muc#roomconfig_roomowners"]
+        .into_iter()
+        .filter_map(|name| Submitted(&submitted).values(name))
+        .flatten()
+        .filter_map(|jid| Some(Jid::parse(jid.trim()).ok()?.bare()))
+        .collect();
+    let change = room.set(submitted, "configured").await?;
+    let mut change = change.report_missing(admin, &listed).await;
     let named = NamedConfig::new(&ConfigForm::read(&room).await?);
     let ignored = changes.ignored(&named);
     if !ignored.is_empty() {
@@ -105,6 +116,7 @@ pub(super) async fn change(
         jid: change.jid,
         named,
         ignored,
+        missing: change.missing,
         message: change.message,
     })
 }

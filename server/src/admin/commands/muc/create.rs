@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::{BareJid, Element, Stanza, Type, forms, ns};
 
 use super::config::ConfigForm;
+use super::missing::MissingAccounts;
 use super::target::Target;
 use super::{Room, occupant};
 use crate::admin::commands::json_arg::Json;
@@ -63,6 +64,8 @@ pub(super) struct CreatedRoom {
     private: bool,
     /// The number of occupants: 1 if the owner has joined, else 0.
     users_number: u64,
+    #[serde(flatten)]
+    missing: MissingAccounts,
     message: String,
 }
 
@@ -94,6 +97,11 @@ pub(super) async fn create(admin: &Admin, arguments: CreateRoom) -> Result<Creat
     let entering = arguments.owner.as_deref().filter(|_| arguments.enter);
     let session = entering.and_then(|owner| occupant::find_session(admin, owner).ok());
     let joiner = session.zip(arguments.nick.clone().filter(|nick| !nick.is_empty()));
+    let listed = arguments.affiliations.iter().flat_map(|all| &all.0);
+    let listed: Vec<BareJid> = listed
+        .filter(|user| user.affiliation != Some(Affiliation::None))
+        .filter_map(|user| Some(args::address(&user.jid).ok()?.bare()))
+        .collect();
     let requests = setup_requests(&room, owner.as_ref(), arguments)?;
     let creator = owner.as_ref().unwrap_or(&room.jid);
     let created = node.rooms.create(&room.jid, creator, &node.router).await;
@@ -111,7 +119,7 @@ pub(super) async fn create(admin: &Admin, arguments: CreateRoom) -> Result<Creat
         None => "created without an owner".to_owned(),
     };
     tracing::info!(room = %room.jid, "operator ran a room command: {outcome}");
-    let change = room.change(&outcome);
+    let change = room.change(&outcome).report_missing(admin, &listed).await;
     Ok(CreatedRoom {
         jid: change.jid,
         title: match &*config.name {
@@ -120,6 +128,7 @@ pub(super) async fn create(admin: &Admin, arguments: CreateRoom) -> Result<Creat
         },
         private: !config.public,
         users_number: joiner.is_some().into(),
+        missing: change.missing,
         message: change.message,
     })
 }
@@ -156,6 +165,7 @@ async fn create_as_user(
         title: room.jid.local().unwrap_or_default().to_owned(),
         private: !room.stored().await?.record.config.public,
         users_number: 0,
+        missing: change.missing,
         message: change.message,
     })
 }

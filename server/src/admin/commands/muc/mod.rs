@@ -5,6 +5,7 @@ mod config;
 mod create;
 mod list;
 pub(crate) mod messages;
+pub(super) mod missing;
 mod mongooseim_config;
 mod occupant;
 pub(super) mod target;
@@ -16,9 +17,10 @@ use meerkat_base::random::random_id;
 use meerkat_modules::muc::affiliation::{Affiliation, Role};
 use meerkat_modules::muc::operator::NO_TOMBSTONE;
 use serde::{Deserialize, Serialize};
-use xmpp_core::{Element, Stanza, Type, ns};
+use xmpp_core::{BareJid, Element, Stanza, Type, ns};
 
 use self::messages::MessagePage;
+use self::missing::MissingAccounts;
 use self::target::Target;
 use super::text::{attributes, display_message, field, one_line};
 use super::{account_lookup, args};
@@ -254,10 +256,21 @@ impl fmt::Display for RoomUserEntry {
 pub(super) struct RoomChange {
     /// The room.
     jid: String,
+    #[serde(flatten)]
+    missing: MissingAccounts,
     message: String,
 }
 
 display_message!(RoomChange);
+
+impl RoomChange {
+    /// Adds those of the users that have no account to the result.
+    pub(super) async fn report_missing(mut self, admin: &Admin, users: &[BareJid]) -> RoomChange {
+        self.missing = MissingAccounts::among(admin, users).await;
+        self.message += &self.missing.warning();
+        self
+    }
+}
 
 impl MucCommand {
     pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
@@ -358,10 +371,10 @@ async fn list_affiliations(
     mut items: ItemSender<'_, RoomUserEntry>,
 ) -> Result<(), Refusal> {
     let room = room.find(admin)?;
-    let is_wanted = |one: &Affiliation| only.is_none_or(|only| only == *one);
+    let wanted = only.map_or(Affiliation::LISTED.to_vec(), |only| vec![only]);
     // A user gets the lists that it may read, and an error if it may read none.
     let (mut has_read, mut denial) = (false, None);
-    for affiliation in Affiliation::LISTED.into_iter().filter(is_wanted) {
+    for affiliation in wanted {
         match room.list("affiliation", affiliation.as_str()).await {
             Err(refusal) if refusal.code == Code::NotAllowed => denial = Some(refusal),
             users => {
@@ -382,12 +395,14 @@ async fn set_affiliation(
     affiliation: Affiliation,
 ) -> Result<RoomChange, Refusal> {
     let user = args::address(&user)?.bare();
+    let listed = Vec::from_iter((affiliation != Affiliation::None).then(|| user.clone()));
     let affiliation = affiliation.as_str();
     let item = Element::new("item", ns::MUC_ADMIN)
         .attr("jid", user.as_str())
         .attr("affiliation", affiliation);
     let outcome = format!("{user} has the affiliation {affiliation}");
-    room.find(admin)?.set(item, &outcome).await
+    let change = room.find(admin)?.set(item, &outcome).await?;
+    Ok(change.report_missing(admin, &listed).await)
 }
 
 async fn set_role(

@@ -124,6 +124,7 @@ impl Target<'_> {
     pub fn change(&self, outcome: &str) -> RoomChange {
         RoomChange {
             jid: self.jid.to_string(),
+            missing: Default::default(),
             message: format!("{}: {outcome}", self.jid),
         }
     }

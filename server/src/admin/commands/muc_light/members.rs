@@ -98,13 +98,17 @@ pub(super) async fn invite(admin: &Admin, arguments: Invitation) -> Result<RoomC
     account_lookup::provision(admin, &recipient.jid()).await?;
     // The room would reject the request for a member, and would demote an owner.
     if is_member(&room, &recipient).await? {
-        return Ok(room.change(&format!("{recipient} is already a member")));
+        let change = room.change(&format!("{recipient} is already a member"));
+        return Ok(change.report_missing(admin, &[recipient]).await);
     }
     let request = affiliation_request(&recipient, Affiliation::Member);
     let outcome = send_as_member(&room, &sender, request).await;
     match (outcome, is_member(&room, &recipient).await?) {
         // An error means that a concurrent request has added the user.
-        (_, true) => Ok(room.change(&format!("{recipient} was added"))),
+        (_, true) => {
+            let change = room.change(&format!("{recipient} was added"));
+            Ok(change.report_missing(admin, &[recipient]).await)
+        }
         (Err(refusal), false) => Err(refusal),
         // The room skips such a user without an error (MUC Light section 4.5).
         (Ok(()), false) => {
