@@ -141,6 +141,7 @@ pub fn member_item(
         changed: VERSION,
         since: MessageId(0),
         offline: None,
+        password_version: None,
     };
     ItemChange::new(AFFILIATION, jid.as_str(), Some(encode(&member)))
 }

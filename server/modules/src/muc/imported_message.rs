@@ -7,7 +7,7 @@ use xmpp_core::{BareJid, ChildRef, Element, Jid, Stanza, ns};
 
 use super::OccupantIds;
 use super::affiliation::{Affiliation, Role};
-use super::log::{Mark, Message, STORED};
+use super::log::{IMPORTED, Mark, Message, STORED};
 
 /// ejabberd repeats each `<stanza-id/>` as `<archived/>` in this namespace.
 const MAM_DRAFT: &str = "urn:xmpp:mam:tmp";
@@ -45,14 +45,14 @@ impl ImportedRoom<'_> {
         if let (Some(ids), Some(sender)) = (self.occupant_ids, &sender)
             && from.is_full()
         {
-            let id = ids.of(self.number, &sender.bare());
+            let id = ids.of(self.number, &sender.bare(), None);
             payload.retain(|child| child.ns != ns::OCCUPANT_ID);
             payload.push(&Element::new("occupant-id", ns::OCCUPANT_ID).attr("id", id));
         }
         StanzaIds::replace(&mut stanza, self.jid, former_id);
         let message = Message {
             mark: Mark::default(),
-            request: (0, 0),
+            request: IMPORTED,
             sender: sender.unwrap_or_else(|| from.clone()),
             time,
             stanza: stanza.with_from(from),

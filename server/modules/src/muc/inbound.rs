@@ -15,13 +15,14 @@ use meerkat_storage::StoreFut;
 use meerkat_telemetry::limit::LimitKind;
 use xmpp_core::{BareJid, Element, Jid, Kind, Stanza, StanzaError, Type, ns};
 
+use super::authorship::account_number;
 use super::blocked::BlockedAuthors;
 use super::light_service::join_refusal;
 use super::link::EstimateSize;
 use super::occupant::{OccupantSession, delivery, unavailable_presence};
 use super::replica::Waiter;
 use super::wire::{Action, Outcome, Reply, Request};
-use super::{Rooms, discovery, log, temporary_error};
+use super::{Rooms, discovery, log, store_unavailable, temporary_error};
 
 /// Maximum size of an occupant's presence, which every replica keeps in memory.
 pub(super) const PRESENCE_BYTES: usize = 8 << 10;
@@ -50,7 +51,8 @@ impl OnSent for Rooms {
         router: &'a Arc<Router>,
     ) -> MaybeReady<'a, Verdict> {
         let invitation = routed.stanza.payload.get("x", ns::CONFERENCE);
-        let room = invitation.and_then(|x| BareJid::parse(x.attribute("jid")?.trim()).ok());
+        let room =
+            invitation.and_then(|x| Some(Jid::parse(x.attribute("jid")?.trim()).ok()?.bare()));
         let room =
             room.filter(|room| self.replicas.lock().contains_key(room) && !self.is_light(room));
         let (Some(room), Some(inviter)) = (room, routed.stanza.from.clone()) else {
@@ -181,7 +183,19 @@ impl Rooms {
     ) {
         let stanza = &routed.stanza;
         let max = self.config.load().modules.muc.rooms_per_session;
-        let action = Action::Stanza(stanza.clone());
+        let mut annotated = stanza.clone();
+        if is_join(stanza) {
+            let account = match &routed.sender_account {
+                Some(account) => Some(account.number),
+                None => account_number(&occupant_session.jid.bare(), router)
+                    .await
+                    .unwrap_or_default(),
+            };
+            self.occupant_ids
+                .annotate_join(&mut annotated, account, router)
+                .await;
+        }
+        let action = Action::Stanza(annotated);
         let outcome = if self.is_light(&room) {
             Err(join_refusal(&room, &self.config.load(), router))
         } else if room.is_domain() {
@@ -276,10 +290,22 @@ impl Rooms {
                 room: number,
                 sees_real_jids,
             }) => {
+                let mut reader = requester.bare();
+                if !sees_real_jids && has_with_field(&query) {
+                    // The filter for the reader's own messages would identify those of a deleted
+                    // account with the same name, so such a reader may filter only by nick.
+                    match self.has_predecessor(&reader, number, router).await {
+                        Ok(true) => reader = room.clone(),
+                        Ok(false) => {}
+                        Err(error) => {
+                            return router.reply(&routed, Err(store_unavailable(error))).await;
+                        }
+                    }
+                }
                 let account = routed.sender_account.clone();
                 let blocked = BlockedAuthors::of(account, &requester, sees_real_jids);
                 let view = RoomView {
-                    reader: requester.bare(),
+                    reader,
                     sees_real_jids,
                     strip: log::strip,
                     is_hidden: Box::new(move |stanza| {
@@ -394,6 +420,11 @@ impl Rooms {
 
 fn is_join(presence: &Stanza) -> bool {
     presence.type_ == Type::None && presence.payload.has("x", ns::MUC)
+}
+
+fn has_with_field(mam_query: &Element) -> bool {
+    let mut fields = mam_query.elements().flat_map(Element::elements);
+    fields.any(|field| field.attribute("var") == Some("with"))
 }
 
 /// Returns the occupant session for a JID. A stanza sent on behalf of a session is attributed to

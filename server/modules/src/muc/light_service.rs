@@ -14,7 +14,7 @@ use meerkat_services::archive::rsm::Page;
 use meerkat_storage::records::decode;
 use meerkat_storage::rooms::ROOM;
 use meerkat_storage::{AccountNumber, StoreError, Write};
-use xmpp_core::{BareJid, Element, StanzaError, Type, ns};
+use xmpp_core::{BareJid, Element, Jid, StanzaError, Type, ns};
 
 use super::occupant::OccupantSession;
 use super::record::{RoomRecord, rooms_of};
@@ -120,6 +120,12 @@ pub fn join_refusal(room: &BareJid, config: &Config, router: &Router) -> StanzaE
     ))
 }
 
+/// Returns the JID in a `<user/>` or `<room/>`. Smack sends a full JID, whose resource MongooseIM
+/// ignores.
+pub fn item_jid(item: &Element) -> Option<BareJid> {
+    Some(Jid::parse(item.content().trim()).ok()?.bare())
+}
+
 /// Returns false if the account has blocked the room or the user who is adding it.
 pub async fn may_be_added(
     account: &BareJid,
@@ -175,11 +181,7 @@ async fn own_rooms(
 /// nothing.
 async fn block(owner: AccountNumber, query: &Element, router: &Router) -> Outcome {
     let change = |item: &Element| {
-        let key = format!(
-            "{} {}",
-            item.name(),
-            BareJid::parse(item.content().trim()).ok()?
-        );
+        let key = format!("{} {}", item.name(), item_jid(item)?);
         match (item.name(), item.attribute("action")?) {
             ("room" | "user", action @ ("deny" | "allow")) => Some((key, action == "deny")),
             _ => None,

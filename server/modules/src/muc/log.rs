@@ -34,6 +34,8 @@ const RECENT: Millis = 30_000;
 
 /// A node ID and a number that is unique on that node.
 pub type RequestId = (u32, u64);
+/// The request ID of all imported messages.
+pub(super) const IMPORTED: RequestId = (0, 0);
 
 /// The position of a message in its room's order. IDs cannot diverge, regardless of which node
 /// owned the room (delivery: room-order).
@@ -82,6 +84,10 @@ impl Mark {
 }
 
 impl Message {
+    pub(super) fn is_imported(&self) -> bool {
+        self.request == IMPORTED
+    }
+
     pub(super) fn has_real_sender(&self) -> bool {
         self.sender.is_bare() || self.stanza.from.as_ref() != Some(&self.sender)
     }

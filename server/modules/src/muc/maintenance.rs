@@ -6,14 +6,16 @@ use std::time::Duration;
 
 use cluster::{AccountSessions, Boot, CANDIDATES, NodeId};
 use futures_util::future::join_all;
+use meerkat_config::HostedService;
 use meerkat_router::Router;
 use meerkat_services::events::RoomChange;
 use meerkat_storage::rooms::GUEST;
 use meerkat_storage::{AccountNumber, RoomWrite, StoreError, Write};
 use tokio::time::{Instant, timeout};
-use xmpp_core::BareJid;
+use xmpp_core::{BareJid, Element, ErrorType, Kind, Stanza, Type};
 
 use super::link::boot_of;
+use super::log::STORED;
 use super::occupant::OccupantSession;
 use super::record::RoomCursor;
 use super::wire::Action;
@@ -62,6 +64,11 @@ pub async fn watch_cluster(rooms: Weak<Rooms>, router: Weak<Router>) {
         let _ = timeout(pause, changed.notified()).await;
         last_leader_contact = last_leader_contact.min(Instant::now());
     }
+}
+
+/// Returns whether a command deletes a room of a removed domain.
+pub fn is_purge(command: &Stanza) -> bool {
+    command.kind == Kind::Iq && command.payload.has("purge", STORED)
 }
 
 fn layout_of(router: &Router) -> ClusterLayout {
@@ -187,13 +194,14 @@ impl Rooms {
         self.signal_cluster_change();
     }
 
-    /// Removes an account's affiliations, reserved nicks and hats from all rooms. Its bans are
-    /// kept.
+    /// Removes the affiliations, reserved nicks and hats of a name from all MUC and MUC Light
+    /// rooms. Its bans are kept. The next account with this name gets other occupant IDs.
     pub(super) async fn remove_account(
         &self,
         account: &BareJid,
         router: &Arc<Router>,
     ) -> Result<(), StoreError> {
+        self.occupant_ids.number_new_accounts(router).await?;
         let mut after = AccountNumber(0);
         loop {
             let rooms = router.store().affiliations_of(account, after, 64).await?;
@@ -251,12 +259,42 @@ impl Rooms {
         Ok(())
     }
 
-    /// Removes the rooms of a domain that is no longer served.
-    pub async fn remove_all_of(&self, host: &str, router: &Router) -> Result<(), StoreError> {
-        let domains = self.config.load().room_domains(host);
+    /// Removes the rooms of a domain that is no longer served, and the domain's own membership in
+    /// other rooms.
+    pub async fn remove_all_of(&self, host: &str, router: &Arc<Router>) -> Result<(), StoreError> {
+        if let Ok(domain) = BareJid::new(None, host) {
+            self.remove_account(&domain, router).await?;
+        }
+        let config = self.config.load_full();
+        let mut domains = config.room_domains(host);
+        // A disabled service still has its rooms.
+        for service in [HostedService::Muc, HostedService::MucLight] {
+            let name = config.service_domain(service, host);
+            let mut served = config.general.hosts.iter();
+            if !config.is_enabled(service)
+                && !router.is_ours(&name)
+                && !served.any(|other| config.service_domain(service, other) == name)
+            {
+                domains.push(name);
+            }
+        }
         for domain in domains {
             let mut records = RoomCursor::of(router.store(), &domain);
             while let Some((_, room, record)) = records.next().await? {
+                // The room deletes itself, because it may be in memory on any node.
+                let purge =
+                    Stanza::iq(Type::Set, "purge").with_child(&Element::new("purge", STORED));
+                match self.command(&room, room.jid(), purge, router).await {
+                    Ok(_) => continue,
+                    Err(error) if error.type_ == ErrorType::Wait => {
+                        return Err(StoreError::Unavailable(format!(
+                            "failed to remove {room}: {}",
+                            error.text.unwrap_or_default()
+                        )));
+                    }
+                    // A node of an earlier release rejects the command.
+                    Err(_) => {}
+                }
                 for claimed in router.store().claim_rooms(&[room]).await? {
                     let mut events = Vec::new();
                     if record.destroyed.is_none() && self.has_events(router) {

@@ -9,6 +9,7 @@
 //! requests and peer messages to those tasks.
 
 pub mod affiliation;
+mod authorship;
 pub(crate) mod blocked;
 mod config;
 mod discovery;

@@ -3,8 +3,9 @@
 use std::collections::BTreeMap;
 
 use meerkat_base::time::Millis;
+use meerkat_router::Router;
 use meerkat_storage::records::{decode, encode};
-use meerkat_storage::rooms::{LISTING, ROOM};
+use meerkat_storage::rooms::{AFFILIATION, LISTING, ROOM};
 use meerkat_storage::{AccountNumber, ItemChange, MessageId, Store, StoreError};
 use serde::{Deserialize, Serialize};
 use xmpp_core::{BareJid, Jid, Stanza};
@@ -24,6 +25,11 @@ pub struct RoomRecord {
     /// Incremented on each change to the configuration, the avatar or the hats.
     #[serde(rename = "configured")]
     pub config_version: u64,
+    /// The `config_version` at which the password last changed.
+    pub password_version: u64,
+    /// Whether members need the password to read the room. Unset if the password was imported or
+    /// set by an earlier release, which did not record who has it.
+    pub members_need_password: bool,
     /// Incremented on each affiliation change and, in MUC Light, on each configuration change.
     pub version: u64,
     /// The version of the last removal from the affiliation lists. Changes since an earlier version
@@ -66,10 +72,10 @@ pub struct RoomTombstone {
     pub reason: Option<String>,
 }
 
-/// The room's entry for a JID that has an affiliation or hats.
+/// The room's entry for a JID that has an affiliation, hats or a reserved nick.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub struct Member {
-    /// `Affiliation::None` if the entry exists only for its hats.
+    /// `Affiliation::None` if the entry exists only for its hats or its nick.
     pub affiliation: Affiliation,
     /// The reserved nick.
     pub nick: Option<String>,
@@ -86,6 +92,13 @@ pub struct Member {
     /// rooms.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub offline: Option<bool>,
+    /// The room's `password_version` when the user last joined with the password or was sent it.
+    #[serde(
+        default,
+        rename = "passwordVersion",
+        skip_serializing_if = "Option::is_none"
+    )]
+    pub password_version: Option<u64>,
 }
 
 /// A stored remote occupant: a session of another server that is in the room.
@@ -107,7 +120,38 @@ pub(super) struct Listing {
     pub is_non_anonymous: bool,
 }
 
+impl Member {
+    /// Returns whether the user has reserved a nick without having an affiliation.
+    pub(super) fn is_registered(&self) -> bool {
+        self.affiliation == Affiliation::None && self.nick.is_some()
+    }
+
+    /// Returns whether the room is one of the user's own, for the inbox and notifications.
+    pub(super) fn is_subscribed(&self) -> bool {
+        self.affiliation >= Affiliation::Member || self.is_registered()
+    }
+}
+
 impl RoomRecord {
+    /// Returns the lowest affiliation that may enter the room.
+    pub(super) fn min_affiliation(&self) -> Affiliation {
+        if self.config.members_only {
+            Affiliation::Member
+        } else {
+            Affiliation::None
+        }
+    }
+
+    /// Returns whether a user with this effective affiliation and entry is known to be able to
+    /// enter the room. An owner can read the password in the configuration form.
+    pub(super) fn admits(&self, affiliation: Affiliation, entry: Option<&Member>) -> bool {
+        affiliation >= self.min_affiliation()
+            && (self.config.password.is_empty()
+                || affiliation == Affiliation::Owner
+                || (affiliation >= Affiliation::Member && !self.members_need_password)
+                || entry.is_some_and(|entry| entry.password_version == Some(self.password_version)))
+    }
+
     pub(super) fn items(&self) -> Vec<ItemChange> {
         let config = &self.config;
         let listing = (config.public && self.locked_until == 0).then(|| Listing {
@@ -133,7 +177,8 @@ pub(super) fn version_text(room: AccountNumber, version: u64) -> String {
     format!("{}-{version}", room.0)
 }
 
-/// Returns the rooms in which an account is a member, admin or owner.
+/// Returns the rooms in which an account is a member, admin or owner, or has registered. To show
+/// their content, use [`readable_rooms_of`].
 pub async fn rooms_of(
     store: &dyn Store,
     account: &BareJid,
@@ -144,9 +189,47 @@ pub async fn rooms_of(
         .await?
     {
         let member: Member = decode(&value)?;
-        rooms.extend((member.affiliation >= Affiliation::Member).then_some((number, room, member)));
+        rooms.extend(member.is_subscribed().then_some((number, room, member)));
     }
     Ok(rooms)
+}
+
+/// Returns those of a local account's rooms that it may currently enter (XEP-0313 section 5.1.2).
+pub async fn readable_rooms_of(
+    router: &Router,
+    account: &BareJid,
+) -> Result<Vec<(AccountNumber, BareJid, Member)>, StoreError> {
+    /// The number of room records that are in memory at a time.
+    const RECORDS_PER_READ: usize = 200;
+    let store = router.store();
+    let mut rooms = rooms_of(store, account).await?;
+    rooms.retain(|(_, room, _)| router.has_rooms_at(room.domain()));
+    let mut readable = Vec::new();
+    for page in rooms.chunks(RECORDS_PER_READ) {
+        let numbers: Vec<_> = page.iter().map(|(number, ..)| *number).collect();
+        let records = store.item_of_each(&numbers, ROOM, "").await?;
+        let records: BTreeMap<_, _> = records.into_iter().collect();
+        let mut domain_entries = BTreeMap::new();
+        if page.iter().any(|(.., member)| member.is_registered()) {
+            let entries = store.item_of_each(&numbers, AFFILIATION, account.domain());
+            domain_entries.extend(entries.await?);
+        }
+        for (number, room, member) in page {
+            let Some(record) = records.get(number) else {
+                continue;
+            };
+            let affiliation = match domain_entries.get(number) {
+                Some(entry) if member.is_registered() => Some(decode::<Member>(entry)?.affiliation)
+                    .filter(|of_domain| *of_domain <= Affiliation::Member)
+                    .unwrap_or(Affiliation::None),
+                _ => member.affiliation,
+            };
+            if decode::<RoomRecord>(record)?.admits(affiliation, Some(member)) {
+                readable.push((*number, room.clone(), member.clone()));
+            }
+        }
+    }
+    Ok(readable)
 }
 
 /// A cursor over the rooms of a domain, which reads them in pages.

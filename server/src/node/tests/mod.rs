@@ -13,6 +13,7 @@ mod pubsub;
 mod quorum;
 mod refused;
 mod repeated_resumption;
+mod room_access;
 mod rooms;
 mod servers;
 mod slow_database;

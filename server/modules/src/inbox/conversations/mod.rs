@@ -23,7 +23,7 @@ use xmpp_core::{BareJid, Element, Stanza, StanzaError};
 
 use super::read_position::DisplayedMarks;
 use crate::muc::log::Message;
-use crate::muc::record::rooms_of;
+use crate::muc::record::readable_rooms_of;
 use summary::Summary;
 
 pub const INBOX: &str = "inbox";
@@ -129,7 +129,7 @@ impl Conversations<'_> {
                 all.extend(activity.into_conversation(peer, own, MessageId(0), settings));
             }
         }
-        for (number, room, member) in rooms_of(store, &self.account.jid).await? {
+        for (number, room, member) in readable_rooms_of(self.router, &self.account.jid).await? {
             if is_wanted(&room) {
                 let settings = settings_of(&room);
                 let archive = self.lookup(&room, number);

@@ -1,6 +1,7 @@
 //! Listing and changing roles and affiliations (sections 8.2 to 8.5, 9.1 to 9.8, 10.3 to 10.8). A
 //! request is applied atomically.
 
+use std::cmp::Ordering;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -8,13 +9,13 @@ use ahash::{HashMap, HashSet};
 use meerkat_services::archive::rsm::Page;
 use xmpp_core::{BareJid, Element, StanzaError, Type, ns};
 
-use super::stored::MemberChanges;
-use super::{Actor, Room, child_named, parse_jid, reason_in};
+use super::stored::{MemberChanges, is_kept};
+use super::{Actor, Room, Voice, child_named, parse_jid, reason_in};
 use crate::muc::affiliation::{Affiliation, Role, check_affiliation, check_role};
 use crate::muc::nick;
 use crate::muc::occupant::{Occupant, PresenceDetails};
 use crate::muc::record::{Member, RoomRecord};
-use crate::muc::wire::{Audience, Entry, Request};
+use crate::muc::wire::{Audience, Entry};
 
 /// Maximum number of items in one reply. Clients page through longer lists (XEP-0059).
 const PAGE: usize = 2_000;
@@ -32,10 +33,10 @@ impl Room {
             item_attribute("affiliation").and_then(Affiliation::parse),
             item_attribute("role").and_then(Role::parse),
         ) {
-            (Some(affiliation), None) if affiliation != Affiliation::None => {
+            (Some(affiliation), None) => {
                 let config = &self.record.config;
                 actor.require(match affiliation {
-                    Affiliation::Outcast => Affiliation::Admin,
+                    Affiliation::Outcast | Affiliation::None => Affiliation::Admin,
                     Affiliation::Member if config.member_list_readers.contains(&actor.role) => {
                         Affiliation::None
                     }
@@ -55,7 +56,13 @@ impl Room {
                             .children(reason),
                     )
                 };
-                self.with_affiliation(affiliation).map(listed).collect()
+                // The list for `none` has the users who have only reserved a nick.
+                self.with_affiliation(affiliation)
+                    .filter(|(_, member)| {
+                        affiliation != Affiliation::None || member.is_registered()
+                    })
+                    .map(listed)
+                    .collect()
             }
             (None, Some(role)) if role != Role::None => {
                 if role == Role::Moderator || !actor.is_moderator() {
@@ -163,8 +170,7 @@ impl Room {
         roles
             .into_iter()
             .for_each(|(nick, role, note)| self.set_role(&nick, role, note));
-        self.invite_new_members(actor, newcomers).await;
-        Ok(())
+        self.invite_new_members(actor, newcomers).await
     }
 
     /// Returns the spelling under which a JID is listed. A localpart that PRECIS rejects is not
@@ -190,6 +196,7 @@ impl Room {
             return;
         };
         if role == Role::None {
+            self.remove_granted_voice(&before.account());
             return self.remove_sessions(
                 before,
                 PresenceDetails {
@@ -202,8 +209,11 @@ impl Room {
             && (self.voices.len() < MAX_STORED_VOICES
                 || self.voices.contains_key(&before.account()))
         {
-            self.voices
-                .insert(before.account(), role.min(Role::Participant));
+            let voice = match role {
+                Role::Visitor => Voice::Revoked,
+                _ => Voice::Granted(before.id.clone()),
+            };
+            self.voices.insert(before.account(), voice);
         }
         self.put_occupant(
             Occupant {
@@ -216,6 +226,17 @@ impl Room {
         );
     }
 
+    fn remove_granted_voice(&mut self, account: &BareJid) {
+        if !self.is_silenced(account) {
+            self.voices.remove(account);
+        }
+    }
+
+    /// Returns whether a moderator has revoked the account's voice.
+    pub(super) fn is_silenced(&self, account: &BareJid) -> bool {
+        self.voices.get(account) == Some(&Voice::Revoked)
+    }
+
     /// Validates and commits affiliation changes. The caller must check the actor's permissions.
     pub(super) async fn change_members(
         &mut self,
@@ -225,16 +246,27 @@ impl Room {
         changes.retain(|(jid, member)| {
             self.members
                 .get(jid)
-                .map_or(member.affiliation != Affiliation::None, |known| {
-                    known != member
-                })
+                .map_or(is_kept(member), |known| known != member)
         });
         if changes.is_empty() {
             return Ok(());
         }
         self.check_members(&changes)?;
+        let is_unlisted = |(jid, member): &(BareJid, Member)| {
+            member.affiliation == Affiliation::None
+                && self.own_affiliation(jid) == Affiliation::None
+        };
+        if changes.iter().all(is_unlisted) {
+            return self.commit_unannounced(changes).await;
+        }
         self.commit_members(self.record.clone(), changes, note)
             .await
+    }
+
+    /// Returns the affiliation that is listed for exactly this JID.
+    pub(super) fn own_affiliation(&self, jid: &BareJid) -> Affiliation {
+        let known = self.members.get(jid);
+        known.map_or(Affiliation::None, |known| known.affiliation)
     }
 
     /// Checks that an owner remains and that no two members reserve the same nick.
@@ -281,6 +313,12 @@ impl Room {
                 record.last_removal_version = record.version;
             }
         }
+        let previous: Vec<_> = changes
+            .iter()
+            .map(|(jid, _)| self.own_affiliation(jid))
+            .collect();
+        let may_exclude = record.min_affiliation() > self.record.min_affiliation()
+            || changes.iter().any(|(jid, _)| jid.is_domain());
         self.commit(record, &changes, None).await?;
         let mut concerned: HashMap<&str, Vec<String>> = changes
             .iter()
@@ -303,8 +341,13 @@ impl Room {
                 .into_iter()
                 .for_each(|keys| keys.push(key.clone()));
         }
-        for (jid, member) in &changes {
-            self.voices.remove(jid);
+        for ((jid, member), previous) in changes.iter().zip(previous) {
+            // Users can change their own entries, which must not restore a revoked voice.
+            match member.affiliation.cmp(&previous) {
+                Ordering::Greater => _ = self.voices.remove(jid),
+                Ordering::Less => self.remove_granted_voice(jid),
+                Ordering::Equal => {}
+            }
             let version = self.version_element(Some(member.changed - 1), member.changed);
             let occupants: Vec<Arc<Occupant>> = concerned[jid.as_str()]
                 .iter()
@@ -329,6 +372,9 @@ impl Room {
                 self.apply_affiliation(Occupant::clone(occupant), note.clone())
             });
         }
+        if may_exclude {
+            self.remove_excluded_registrations().await;
+        }
         Ok(())
     }
 
@@ -343,7 +389,11 @@ impl Room {
         };
         if affiliation != occupant.affiliation {
             occupant.affiliation = affiliation;
-            occupant.role = affiliation.default_role(config.moderated).max(min);
+            occupant.role = if self.is_silenced(&occupant.account()) {
+                Role::Visitor
+            } else {
+                affiliation.default_role(config.moderated).max(min)
+            };
         }
         match affiliation {
             Affiliation::Outcast => self.remove_sessions(
@@ -368,34 +418,6 @@ impl Room {
                 Some(note),
                 None,
             ),
-        }
-    }
-
-    /// Removes the entry of an account that is being deleted. If it was the only owner, the room
-    /// has no owner until the operator assigns one.
-    pub(super) async fn remove_account(
-        &mut self,
-        account: BareJid,
-        request: &Request,
-    ) -> Result<(), StanzaError> {
-        match self.members.get(&account).map(|member| member.affiliation) {
-            None | Some(Affiliation::Outcast) => Ok(()),
-            Some(_) if self.is_light => {
-                self.change_light_members([(account, Affiliation::None)].into(), request)
-                    .await
-            }
-            Some(_) => {
-                let unaffiliated = Member {
-                    hats: Vec::new(),
-                    ..self.member_as(&account, Affiliation::None)
-                };
-                self.commit_members(
-                    self.record.clone(),
-                    vec![(account, unaffiliated)],
-                    PresenceDetails::default(),
-                )
-                .await
-            }
         }
     }
 }

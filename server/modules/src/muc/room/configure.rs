@@ -60,17 +60,22 @@ impl Room {
         if self.is_archived() && config.history != self.record.config.history {
             self.history = None;
         }
-        self.commit_members(
-            RoomRecord {
-                config,
-                config_version,
-                locked_until: 0,
-                ..self.record.clone()
-            },
-            members,
-            actor.note(None),
-        )
-        .await?;
+        let mut record = RoomRecord {
+            config,
+            config_version,
+            locked_until: 0,
+            ..self.record.clone()
+        };
+        let has_new_password = record.config.password != self.record.config.password;
+        if has_new_password {
+            record.password_version = config_version;
+            record.members_need_password = self.config().modules.muc.members_need_password;
+        }
+        self.commit_members(record, members, actor.note(None))
+            .await?;
+        if has_new_password {
+            self.sessions_with_password.clear();
+        }
         self.history
             .iter_mut()
             .for_each(|history| history.keep_last(self.record.config.history));

@@ -12,7 +12,8 @@ use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{MessageId, RemoteJidHash};
 use xmpp_core::{BareJid, Element, StanzaError, ns};
 
-use super::Room;
+use super::{Actor, Room};
+use crate::muc::authorship::account_number;
 use crate::muc::log::{Mark, Message};
 use crate::muc::store_unavailable;
 
@@ -23,6 +24,8 @@ const PAGES: usize = 25;
 /// A longer ID does not link messages, so that the search needs little memory and a tombstone
 /// cannot carry text in an ID.
 const ID_BYTES: usize = 256;
+/// Maximum number of accounts whose corrections are known to need no check.
+const MAX_SOLE_AUTHORS: usize = 1_024;
 
 pub struct Version {
     /// The message without its content. It keeps the links to the other versions, so that a
@@ -39,11 +42,48 @@ pub struct Version {
 type Candidates = BTreeMap<Mark, Version>;
 
 impl Room {
+    /// Rejects a correction of a message that a deleted account with the sender's name has written.
+    /// Clients that see real JIDs could not tell the two accounts apart.
+    pub(super) async fn check_correction(
+        &mut self,
+        actor: &Actor,
+        replace: &Element,
+    ) -> Result<(), StanzaError> {
+        let sender = actor.jid.bare();
+        let number = account_number(&sender, &self.router).await;
+        let number = number.map_err(store_unavailable)?;
+        // An account that is older than the room has had its name for the room's whole life.
+        let Some((number, id)) = number
+            .filter(|number| *number > self.number() && !self.sole_authors.contains(number))
+            .zip(replace.attribute("id"))
+        else {
+            return Ok(());
+        };
+        let authorship = self.authorship(&sender).await?;
+        let has_predecessor = self
+            .messages_in_memory(&sender)
+            .any(|message| !authorship.covers(message));
+        let archived = authorship.has_predecessor_in(self.number(), &sender, &self.router);
+        if !has_predecessor && !archived.await.map_err(store_unavailable)? {
+            if self.sole_authors.len() >= MAX_SOLE_AUTHORS {
+                self.sole_authors.clear();
+            }
+            self.sole_authors.insert(number);
+            return Ok(());
+        }
+        match self.find_own(&sender, id).await? {
+            Some(original) => self.check_author(actor, &original, "correct").await,
+            None => Ok(()),
+        }
+    }
+
     /// Returns the message, its original and all corrections by the same account, oldest first.
     pub(super) async fn versions_of(&self, message: Message) -> Result<Vec<Version>, StanzaError> {
         let mark = message.mark;
         let sender = message.sender.bare();
         let occupant = (!message.has_real_sender()).then(|| message.sender.clone());
+        let authorship = self.authorship(&sender).await?;
+        let is_current = authorship.covers(&message);
         let mut candidates = self.candidates_in_memory(&sender);
         candidates.insert(mark, Version::of(message));
         let sender_filter = ArchiveFilter {
@@ -76,6 +116,9 @@ impl Room {
                 break;
             }
         }
+        candidates.retain(|position, version| {
+            *position == mark || authorship.covers(&version.emptied) == is_current
+        });
         // All unknown senders have the room's bare JID, so only the nick distinguishes them.
         if let Some(occupant) = occupant {
             candidates.retain(|_, version| version.emptied.sender == occupant);
@@ -112,14 +155,16 @@ impl Room {
     }
 
     fn candidates_in_memory(&self, sender: &BareJid) -> Candidates {
-        let messages = self
-            .history
-            .iter()
-            .chain([&self.log])
-            .flat_map(|log| &log.messages);
-        let own = messages.filter(|message| message.sender.bare_str() == sender.as_str());
-        own.map(|message| (message.mark, Version::of(Message::clone(message))))
+        self.messages_in_memory(sender)
+            .map(|message| (message.mark, Version::of(message.clone())))
             .collect()
+    }
+
+    fn messages_in_memory(&self, sender: &BareJid) -> impl Iterator<Item = &Message> {
+        let logs = self.history.iter().chain([&self.log]);
+        logs.flat_map(|log| &log.messages)
+            .map(|message| &**message)
+            .filter(|message| message.sender.bare_str() == sender.as_str())
     }
 
     /// Reads one page and moves the filter past it. Returns whether there may be more.

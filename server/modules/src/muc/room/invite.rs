@@ -172,7 +172,9 @@ impl Room {
             self.change_members(membership, actor.note(None)).await?;
             sent.cause = InvitationCause::Request(Some(self.record.version));
         }
+        let invitee = sent.invitee.bare();
         self.remember_invitation(sent);
+        self.record_password_holders(vec![invitee]).await?;
         self.unlock().await;
         Ok(())
     }
@@ -196,7 +198,11 @@ impl Room {
     }
 
     /// Invites users who have just become members of a members-only room (section 9.5).
-    pub(super) async fn invite_new_members(&mut self, actor: &Actor, mut newcomers: Vec<BareJid>) {
+    pub(super) async fn invite_new_members(
+        &mut self,
+        actor: &Actor,
+        mut newcomers: Vec<BareJid>,
+    ) -> Result<(), StanzaError> {
         newcomers.retain(|jid| {
             self.record.config.members_only
                 && !actor.is_operator
@@ -209,12 +215,15 @@ impl Room {
                 .map(|to| self.invite_new_member(actor, to.into())),
         )
         .await;
+        let mut invitees = Vec::new();
         for sent in all.into_iter().flatten() {
+            invitees.push(sent.invitee.bare());
             self.remember_invitation(SentInvitation {
                 cause: InvitationCause::NewMember,
                 ..sent
             });
         }
+        self.record_password_holders(invitees).await
     }
 
     async fn invite_new_member(

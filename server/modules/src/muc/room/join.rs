@@ -13,13 +13,14 @@ use xmpp_core::{BareJid, Condition, Element, ErrorType, Jid, Stanza, StanzaError
 use super::stored::MemberChanges;
 use super::{Room, child_named};
 use crate::muc::affiliation::{Affiliation, Role};
+use crate::muc::authorship::account_number;
 use crate::muc::blocked::BlockedAuthors;
 use crate::muc::config::RoomConfig;
 use crate::muc::log::{Log, Message};
 use crate::muc::occupant::{Occupant, OccupantSession, PresenceDetails};
 use crate::muc::record::RoomRecord;
 use crate::muc::wire::Joiner;
-use crate::muc::{nick, temporary_error};
+use crate::muc::{nick, occupant_id, store_unavailable, temporary_error};
 
 /// Time after which a new room that its owner has not configured is unlocked with the default
 /// configuration (section 10.1.1).
@@ -70,6 +71,10 @@ impl Room {
             self.check_entry(&account, &address)?;
             self.check_newcomer(&account, &address, x)?;
         }
+        let has_password = self.has_password(x);
+        if has_password {
+            self.record_password_holders(vec![account.clone()]).await?;
+        }
         let history = self
             .history_for(&occupant_session.jid, child_named(x, "history"))
             .await;
@@ -80,7 +85,12 @@ impl Room {
         {
             self.remove_session(&occupant_session.jid, None, PresenceDetails::default());
         }
-        let occupant = self.with_session(&address, occupant_session, presence);
+        if has_password {
+            self.sessions_with_password
+                .insert(occupant_session.jid.clone());
+        }
+        let id = self.occupant_id(&account, occupant_id::number_in(x));
+        let occupant = self.with_session(&address, occupant_session, presence, &id);
         let codes = [
             (self.record.config.non_anonymous, 100),
             (self.is_logged(), 170),
@@ -110,11 +120,9 @@ impl Room {
     }
 
     async fn create_by_joining(&mut self, owner: &BareJid) -> Result<(), StanzaError> {
-        if let Some(destroyed) = self
-            .record
-            .destroyed
-            .as_ref()
-            .filter(|destroyed| !destroyed.owners.contains(owner) && !self.is_abandoned())
+        if let Some(destroyed) = &self.record.destroyed
+            && !self.is_abandoned()
+            && !(destroyed.owners.contains(owner) && self.is_older_than_room(owner).await?)
         {
             let address = destroyed.alternate.as_ref().map(join_uri);
             let gone = StanzaError::new(Condition::Gone).with_text(
@@ -139,6 +147,12 @@ impl Room {
         };
         self.create(record, self.sole_owner(owner), Some(owner))
             .await
+    }
+
+    /// Returns false for a local account that was created after the room, or after its tombstone.
+    async fn is_older_than_room(&self, account: &BareJid) -> Result<bool, StanzaError> {
+        let number = account_number(account, &self.router).await;
+        Ok(number.map_err(store_unavailable)? < Some(self.number()))
     }
 
     /// Unlocks a new room with its default configuration. Dino and most bots never submit the form
@@ -222,18 +236,20 @@ impl Room {
         address: &Jid,
         x: &Element,
     ) -> Result<(), StanzaError> {
-        let config = &self.record.config;
-        let password = child_named(x, "password")
-            .map(Element::content)
-            .unwrap_or_default();
-        if !config.password.is_empty()
-            && verify_slices_are_equal(password.as_bytes(), config.password.as_bytes()).is_err()
-        {
+        if !self.record.config.password.is_empty() && !self.has_password(x) {
             return Err(
                 StanzaError::not_authorized().with_text("the room's password is missing or wrong")
             );
         }
         self.check_capacity(account, address)
+    }
+
+    /// Returns whether the room has a password, and a join's `<x/>` contains it.
+    fn has_password(&self, x: &Element) -> bool {
+        let expected = self.record.config.password.as_bytes();
+        let is_expected =
+            |given: &Element| verify_slices_are_equal(given.content().as_bytes(), expected).is_ok();
+        !expected.is_empty() && child_named(x, "password").is_some_and(is_expected)
     }
 
     /// Checks that one more session may join under this nick (section 7.2.9).
@@ -278,7 +294,11 @@ impl Room {
         {
             return;
         }
-        let mut occupant = self.with_session(address, occupant_session, presence);
+        let id = reported.map_or_else(
+            || self.occupant_id(&occupant_session.jid.bare(), None),
+            |reported| reported.id.clone(),
+        );
+        let mut occupant = self.with_session(address, occupant_session, presence, &id);
         if occupant.sessions.len() == 1
             && reported.is_none_or(|reported| reported.affiliation == occupant.affiliation)
         {

@@ -11,7 +11,7 @@ use super::stored::MemberChanges;
 use super::{Actor, Room};
 use crate::muc::affiliation::Affiliation;
 use crate::muc::config::{RoomConfig, TEXT_BYTES, check_length};
-use crate::muc::light_service::{CREATE, LIGHT, may_be_added};
+use crate::muc::light_service::{CREATE, LIGHT, item_jid, may_be_added};
 use crate::muc::occupant::{Occupant, OccupantSession};
 use crate::muc::record::RoomRecord;
 use crate::muc::store_unavailable;
@@ -116,6 +116,7 @@ impl Room {
                 .ok()
                 .filter(|_| self.is_light)?,
             account,
+            &self.occupant_id(account, None),
         );
         member.sessions.push((
             OccupantSession::new(account.jid(), None),
@@ -294,7 +295,7 @@ impl Room {
             .map(|list| list.elements().collect())
             .unwrap_or_default();
         for user in users {
-            let jid = BareJid::parse(user.content().trim()).ok().filter(|jid| {
+            let jid = item_jid(user).filter(|jid| {
                 user.name() == "user"
                     && !changes.contains_key(jid)
                     && self.jid.with_resource(jid.as_str()).is_ok()
@@ -383,6 +384,12 @@ impl Room {
                     }
                 }
             }
+            // An imported room may lack an owner.
+            None if changes.values().all(|new| *new == Affiliation::None)
+                && self.members.keys().all(|jid| changes.contains_key(jid)) =>
+            {
+                return self.destroy_light(None, request).await;
+            }
             _ => {}
         }
         let newcomers: Vec<BareJid> = changes
@@ -465,7 +472,7 @@ impl Room {
     }
 
     /// Destroys the room and notifies its members (section 5.2).
-    async fn destroy_light(
+    pub(super) async fn destroy_light(
         &mut self,
         destroy: Option<Element>,
         request: &Request,

@@ -29,7 +29,7 @@ impl Room {
     pub(super) fn notify_absent_members(&self, message: &Message) {
         let mentioned = self.mentioned_in(message);
         let wants_mentions = |account: &&BareJid| {
-            (self.affiliation_of(account) >= Affiliation::Member || self.is_joined(account))
+            (self.is_subscriber(account) || self.is_joined(account))
                 && self
                     .members
                     .get(*account)
@@ -38,7 +38,10 @@ impl Room {
         let concerned: Vec<BareJid> = mentioned.iter().filter(wants_mentions).cloned().collect();
         if !concerned.is_empty()
             || may_be_retraction(&message.stanza)
-            || self.members.values().any(|member| self.is_notified(member))
+            || self
+                .members
+                .iter()
+                .any(|(jid, member)| self.is_notified(jid, member))
         {
             let members = || self.members_to_notify();
             let message = RoomMessage {
@@ -46,7 +49,9 @@ impl Room {
                 stanza: &message.stanza,
                 sender: &message.sender,
                 mentioned: &concerned,
-                version: self.record.version + self.record.config_version,
+                version: self.record.version
+                    + self.record.config_version
+                    + self.unannounced_changes,
                 members: &members,
             };
             for (_, hook) in &self.router.modules().delivered {
@@ -75,18 +80,22 @@ impl Room {
     }
 
     /// Returns whether the member gets a push notification for every message while not in the room.
-    fn is_notified(&self, member: &Member) -> bool {
-        member.affiliation >= Affiliation::Member
-            && member
-                .offline
-                .unwrap_or(self.record.config.members_only || self.is_light)
+    fn is_notified(&self, jid: &BareJid, member: &Member) -> bool {
+        let is_on = member
+            .offline
+            .unwrap_or(self.record.config.members_only || self.is_light);
+        is_on
+            && match member.affiliation {
+                Affiliation::None => member.is_registered() && self.is_subscriber(jid),
+                listed => self.record.admits(listed, Some(member)),
+            }
     }
 
     fn members_to_notify(&self) -> RoomMembers {
         let notified = self
             .members
             .iter()
-            .filter(|(jid, member)| !jid.is_domain() && self.is_notified(member));
+            .filter(|(jid, member)| !jid.is_domain() && self.is_notified(jid, member));
         RoomMembers {
             notified: notified
                 .map(|(jid, member)| (jid.clone(), member.nick.clone()))
@@ -102,12 +111,8 @@ impl Room {
     }
 
     fn forward_mentions(&self, message: &Message, mut absent: BTreeSet<BareJid>) {
-        absent.retain(|account| {
-            self.members
-                .get(account)
-                .is_some_and(|member| member.affiliation >= Affiliation::Member)
-        });
-        absent.retain(|account| !self.is_joined(account));
+        absent.retain(|account| self.members.get(account).is_some_and(Member::is_subscribed));
+        absent.retain(|account| self.is_subscriber(account) && !self.is_joined(account));
         let Some(permit) = self
             .rooms
             .relays

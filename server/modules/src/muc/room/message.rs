@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use meerkat_router::storable::{forbids_storing, is_worth_archiving};
-use meerkat_services::archive::reference::{self, FASTENING};
+use meerkat_services::archive::reference::{self, CORRECTION, FASTENING};
 use meerkat_storage::{MessageId, NewMessage};
 use xmpp_core::{ChildRef, Jid, Kind, Stanza, StanzaError, Type, ns};
 
@@ -49,10 +49,18 @@ impl Room {
         let mut accepted = Vec::with_capacity(batch.len());
         let mut archived = RecentMessagesBySender::default();
         for (_, request) in &batch {
-            accepted.push(match self.is_duplicate(request, &mut archived).await {
+            let mut outcome = match self.is_duplicate(request, &mut archived).await {
                 Ok(false) => self.accept(&self.actor(request), request).map(Some),
                 other => other.map(|_| None),
-            });
+            };
+            if let Ok(Some(message)) = &outcome
+                && let Some(replace) = message.stanza.payload.get("replace", CORRECTION)
+            {
+                let actor = self.actor(request);
+                let checked = Box::pin(self.check_correction(&actor, &replace)).await;
+                outcome = checked.and(outcome);
+            }
+            accepted.push(outcome);
         }
         if self.tenure == Tenure::Ended {
             return;

@@ -5,6 +5,7 @@
 //! room and writes to the store, with the events of `events.rs`. Each other file implements a part
 //! of the protocol. Section numbers refer to XEP-0045 unless stated otherwise.
 
+mod access;
 mod admin;
 mod avatar;
 mod configure;
@@ -22,6 +23,7 @@ mod moderate;
 mod presence;
 mod private;
 mod register;
+mod removal;
 mod replicas;
 mod retract;
 mod stored;
@@ -48,6 +50,7 @@ use super::affiliation::{Affiliation, Role};
 use super::config::{TEXT_BYTES, check_length};
 use super::link::Token;
 use super::log::{Log, Mark};
+use super::maintenance::is_purge;
 use super::occupant::{Occupant, PresenceDetails};
 use super::record::{Member, RoomRecord};
 use super::wire::{Action, Outcome, Position, Reply, Request};
@@ -103,7 +106,13 @@ struct Room {
     /// The newest presence of each session that has exceeded the presence rate limit.
     postponed: HashMap<Jid, Stanza>,
     /// Voice that was granted or revoked, which persists across visits (section 5.1).
-    voices: HashMap<BareJid, Role>,
+    voices: HashMap<BareJid, Voice>,
+    /// The sessions in the room that have joined with the current password.
+    sessions_with_password: HashSet<Jid>,
+    /// The number of changes to `members` that have not incremented the record's version.
+    unannounced_changes: u64,
+    /// Accounts that are known to share their JID with no earlier author in this room.
+    sole_authors: HashSet<AccountNumber>,
     /// The nicks and JIDs of users whose registration awaits an admin's approval.
     applicants: VecDeque<(String, BareJid)>,
     /// The most recent invitations, newest first.
@@ -126,6 +135,13 @@ enum Tenure {
     Ended,
 }
 
+#[derive(PartialEq, Eq)]
+enum Voice {
+    /// Holds the occupant ID, so that the next account with the same name does not get the voice.
+    Granted(String),
+    Revoked,
+}
+
 /// The attachment on which a request arrived.
 type Origin = (NodeId, Token);
 
@@ -144,6 +160,7 @@ impl Room {
         let from = &request.from;
         let actor = self.actor(request);
         match &request.action {
+            Action::Command(stanza) if is_purge(stanza) => self.purge(request).await?,
             Action::Stanza(stanza) | Action::Command(stanza) if self.is_light => {
                 return self.handle_light_stanza(&actor, stanza, request).await;
             }
@@ -259,9 +276,7 @@ impl Room {
         }
     }
 
-    /// Authorizes a MAM query. Anyone who may enter the room may read its archive (XEP-0313
-    /// section 5.1.2). A query carries no password, so a password-protected room requires
-    /// membership or a prior join.
+    /// Authorizes a MAM query.
     fn open_archive(&self, actor: &Actor) -> Outcome {
         if !self.config().modules.mam.enabled {
             return Err(StanzaError::service_unavailable());
@@ -274,17 +289,6 @@ impl Room {
             room: self.number(),
             sees_real_jids: self.record.config.non_anonymous || actor.is_moderator(),
         })
-    }
-
-    fn may_view_contents(&self, actor: &Actor) -> bool {
-        let is_open = !self.record.config.members_only && self.record.config.password.is_empty();
-        actor.occupant.is_some()
-            || actor.affiliation
-                >= if is_open {
-                    Affiliation::None
-                } else {
-                    Affiliation::Member
-                }
     }
 
     fn actor(&self, request: &Request) -> Actor {

@@ -4,10 +4,13 @@
 
 use meerkat_base::random::random_id;
 use meerkat_services::archive::reference::FASTENING;
+use meerkat_storage::StoreError;
 use xmpp_core::{Element, StanzaError, Type, ns};
 
 use super::message::new_message;
 use super::{Actor, Room, reason_in};
+use crate::muc::authorship::account_number;
+use crate::muc::store_unavailable;
 use crate::muc::wire::Request;
 
 pub const MODERATION_0: &str = "urn:xmpp:message-moderate:0";
@@ -40,8 +43,8 @@ impl Room {
         let original = self.find_message(query).await?.ok_or_else(missing)?;
         let text = reason_in(requested)?;
         let by = actor.occupant.as_ref().map(|own| own.address.as_str());
-        let occupant_id = Element::new("occupant-id", ns::OCCUPANT_ID)
-            .attr("id", self.occupant_id(&actor.jid.bare()));
+        let own_id = self.moderator_id(actor).await.map_err(store_unavailable)?;
+        let occupant_id = Element::new("occupant-id", ns::OCCUPANT_ID).attr("id", own_id);
         let moderated = |of| {
             Element::new("moderated", of)
                 .attr_opt("by", by)
@@ -72,5 +75,18 @@ impl Room {
                     .child(former),
             );
         self.post_message(new_message(announcement, request)).await
+    }
+
+    /// Returns the occupant ID of a moderator, who need not be in the room.
+    async fn moderator_id(&self, actor: &Actor) -> Result<String, StoreError> {
+        if let Some(own) = &actor.occupant {
+            return Ok(own.id.clone());
+        }
+        let (account, ids) = (actor.jid.bare(), &self.rooms.occupant_ids);
+        let number = match account_number(&account, &self.router).await? {
+            Some(number) if ids.is_numbered(number, &self.router).await? => Some(number),
+            _ => None,
+        };
+        Ok(self.occupant_id(&account, number))
     }
 }

@@ -2,10 +2,11 @@
 
 use std::sync::Arc;
 
+use meerkat_storage::AccountNumber;
 use tokio::time::Instant;
 use xmpp_core::{BareJid, Condition, Jid, Kind, Stanza, StanzaError};
 
-use super::{Actor, Room};
+use super::{Actor, Room, Voice};
 use crate::muc::affiliation::Role;
 use crate::muc::nick;
 use crate::muc::occupant::{Occupant, OccupantSession, PresenceDetails, without_forged};
@@ -24,10 +25,11 @@ impl Room {
         address: &Jid,
         occupant_session: &OccupantSession,
         presence: &Stanza,
+        id: &str,
     ) -> Occupant {
         let mut occupant = match self.occupants.get(&nick::key_of(address)) {
             Some(known) => Occupant::clone(known),
-            None => self.new_occupant(address.clone(), &occupant_session.jid.bare()),
+            None => self.new_occupant(address.clone(), &occupant_session.jid.bare(), id),
         };
         occupant
             .sessions
@@ -39,16 +41,16 @@ impl Room {
     }
 
     /// Returns a new occupant that has no session yet.
-    pub(super) fn new_occupant(&self, address: Jid, account: &BareJid) -> Occupant {
+    pub(super) fn new_occupant(&self, address: Jid, account: &BareJid, id: &str) -> Occupant {
         let affiliation = self.affiliation_of(account);
-        let role = self
-            .voices
-            .get(account)
-            .copied()
-            .unwrap_or(affiliation.default_role(self.record.config.moderated));
+        let role = match self.voices.get(account) {
+            Some(Voice::Revoked) => Role::Visitor,
+            Some(Voice::Granted(holder)) if holder == id => Role::Participant,
+            _ => affiliation.default_role(self.record.config.moderated),
+        };
         Occupant {
             address,
-            id: self.occupant_id(account),
+            id: id.to_owned(),
             affiliation,
             role,
             is_visible: self.should_broadcast_presence(role, false),
@@ -59,9 +61,9 @@ impl Room {
     }
 
     /// Returns an account's occupant ID (XEP-0421). It is stable for the lifetime of the room, and
-    /// differs between rooms.
-    pub(super) fn occupant_id(&self, account: &BareJid) -> String {
-        self.rooms.occupant_ids.of(self.number(), account)
+    /// differs between rooms. `number` is given if the ID is numbered.
+    pub(super) fn occupant_id(&self, account: &BareJid, number: Option<AccountNumber>) -> String {
+        self.rooms.occupant_ids.of(self.number(), account, number)
     }
 
     pub(super) fn should_broadcast_presence(&self, role: Role, was_visible: bool) -> bool {
@@ -120,6 +122,9 @@ impl Room {
             self.occupant_sessions.remove(&occupant_session.jid);
             self.postponed.remove(&occupant_session.jid);
             self.cleared_avatars.remove(&occupant_session.jid);
+            if note.new_nick.is_none() {
+                self.sessions_with_password.remove(&occupant_session.jid);
+            }
             self.changed_remote_occupants.extend(
                 occupant_session
                     .session()
@@ -258,7 +263,7 @@ impl Room {
         let note = Some(PresenceDetails::confirming(presence, &own.address))
             .filter(|note| note.id.is_some() || !note.codes.is_empty());
         self.put_occupant(
-            self.with_session(&own.address, occupant_session, presence),
+            self.with_session(&own.address, occupant_session, presence, &own.id),
             note,
             None,
         );
@@ -283,7 +288,7 @@ impl Room {
             self.check_capacity(&own.account(), &address)?;
         }
         let mut leaving = own.clone();
-        let mut renamed = self.with_session(&address, occupant_session, presence);
+        let mut renamed = self.with_session(&address, occupant_session, presence, &own.id);
         if renamed.address == own.address {
             renamed.address = address.clone();
         } else {

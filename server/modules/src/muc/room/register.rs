@@ -1,11 +1,12 @@
 //! Registration with a room, which reserves a nick (section 7.10), and its approval by an admin
-//! (section 9.9).
+//! (section 9.9). Only the approval grants membership, because a member keeps its access when the
+//! room is closed, moderated, or bans the member's domain.
 
 use xmpp_core::forms::{self, Submitted, boolean_field, field, required, text_field, value};
 use xmpp_core::{BareJid, Element, StanzaError, Type, ns};
 
-use super::{Actor, Room};
-use crate::muc::affiliation::{Affiliation, Role};
+use super::{Actor, Room, parse_jid};
+use crate::muc::affiliation::Affiliation;
 use crate::muc::nick;
 use crate::muc::record::Member;
 
@@ -46,14 +47,13 @@ impl Room {
         Ok(element("query").children(registered).child(form))
     }
 
-    /// Returns whether registration needs no approval. Membership grants entry, voice and access to
-    /// the lists, and a domain's membership grants them to all its accounts.
+    /// Returns whether registration needs no approval. For a user who lacks entry or voice, it is a
+    /// request for membership.
     fn registers_without_approval(&self, actor: &Actor) -> bool {
         let account = actor.jid.bare();
-        let is_silenced =
-            self.record.config.moderated || self.voices.get(&account) == Some(&Role::Visitor);
+        let lacks_voice = self.record.config.moderated || self.is_silenced(&account);
         actor.affiliation >= Affiliation::Member
-            || (self.may_view_contents(actor) && !is_silenced && !account.is_domain())
+            || (self.may_view_contents(actor) && !lacks_voice && !account.is_domain())
     }
 
     pub(super) async fn register(
@@ -76,7 +76,14 @@ impl Room {
         self.check_nick(&account, &nick::address(&self.jid, &nick)?)?;
         self.count_invitation(actor)?;
         if self.registers_without_approval(actor) {
-            return self.reserve(actor, account, nick, offline).await;
+            let affiliation = if self.config().modules.muc.registration_grants_membership {
+                actor.affiliation.max(Affiliation::Member)
+            } else {
+                self.own_affiliation(&account)
+            };
+            return self
+                .reserve(actor, account, affiliation, nick, offline)
+                .await;
         }
         let application = forms::form("form", FORM_TYPE)
             .child(field("jid-single", "muc#jid", "Address").child(value(&account)))
@@ -124,13 +131,15 @@ impl Room {
             .rfind(|(wanted, _)| *wanted == nick)
             .map(|(_, account)| account.clone());
         let account = form
-            .read("muc#jid", |jid| BareJid::parse(jid).ok())?
+            .read("muc#jid", |jid| Some(parse_jid(jid).ok()?.bare()))?
             .or(remembered);
         let account = account.ok_or_else(|| {
             StanzaError::item_not_found()
                 .with_text("no registration request is pending for that nick")
         })?;
-        self.reserve(actor, account, nick.clone(), None).await?;
+        let affiliation = self.affiliation_of(&account).max(Affiliation::Member);
+        self.reserve(actor, account, affiliation, nick.clone(), None)
+            .await?;
         self.applicants.retain(|(wanted, _)| *wanted != nick);
         Ok(())
     }
@@ -160,21 +169,19 @@ impl Room {
         &mut self,
         actor: &Actor,
         account: BareJid,
+        affiliation: Affiliation,
         nick: String,
         offline: Option<bool>,
     ) -> Result<(), StanzaError> {
-        let known = self.member_as(
-            &account,
-            self.affiliation_of(&account).max(Affiliation::Member),
-        );
+        let previous = self.members.get(&account).and_then(|known| known.offline);
         // Submitting the switch with the value that the form displayed changes nothing.
         let offline = offline
-            .filter(|is_on| *is_on || known.offline.is_some())
-            .or(known.offline);
+            .filter(|is_on| *is_on || previous.is_some())
+            .or(previous);
         let member = Member {
             nick: Some(nick),
             offline,
-            ..known
+            ..self.member_as(&account, affiliation)
         };
         self.change_members(vec![(account, member)], actor.note(None))
             .await

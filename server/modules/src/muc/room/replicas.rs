@@ -363,10 +363,16 @@ impl Room {
                 occupant_session.node() == Some(*node)
                     && !sessions.contains(&occupant_session.session())
             });
+            // The occupants of an unreachable node cannot be kicked, so they must not return to a
+            // room whose password has changed in the meantime.
+            let needs_password = !self.record.config.password.is_empty()
+                && report.position.as_ref().is_some_and(|position| {
+                    position.state.config_version < self.record.password_version
+                });
             for (occupant_session, occupant) in report
                 .occupant_sessions
                 .iter()
-                .filter(|_| !is_known && fences.is_some())
+                .filter(|_| !is_known && fences.is_some() && !needs_password)
             {
                 let (_, presence) = occupant
                     .sessions

@@ -7,9 +7,10 @@ use meerkat_services::archive::former_ids::IdLookup;
 use meerkat_services::archive::reference::Reference;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{MessageId, RoomWrite};
-use xmpp_core::{Element, Stanza, StanzaError, date, ns};
+use xmpp_core::{BareJid, Element, Stanza, StanzaError, date, ns};
 
 use super::{Actor, Room};
+use crate::muc::authorship::Authorship;
 use crate::muc::log::Message;
 use crate::muc::store_unavailable;
 use crate::muc::wire::{Entry, Request};
@@ -32,6 +33,7 @@ impl Room {
             && let Some(Reference::Retraction(id)) = Reference::of(stanza)
         {
             if let Some(original) = self.find_own(&actor.jid.bare(), &id).await? {
+                self.check_author(actor, &original, "retract").await?;
                 self.replace_with_tombstone(original, retracted).await?;
             }
             return self.post_message(message).await;
@@ -61,14 +63,28 @@ impl Room {
             (found, _) => found,
         };
         if let Some(original) = original {
-            if original.sender.bare() != actor.jid.bare() {
-                return Err(
-                    StanzaError::forbidden().with_text("only the author may retract a message")
-                );
-            }
+            self.check_author(actor, &original, "retract").await?;
             self.replace_with_tombstone(original, retracted).await?;
         }
         self.post_message(message).await
+    }
+
+    pub(super) async fn check_author(
+        &self,
+        actor: &Actor,
+        message: &Message,
+        verb: &str,
+    ) -> Result<(), StanzaError> {
+        let account = actor.jid.bare();
+        if message.sender.bare() == account && self.authorship(&account).await?.covers(message) {
+            return Ok(());
+        }
+        Err(StanzaError::forbidden().with_text(format!("only the author may {verb} a message")))
+    }
+
+    pub(super) async fn authorship(&self, author: &BareJid) -> Result<Authorship, StanzaError> {
+        let authorship = self.rooms.authorship(author, &self.router).await;
+        authorship.map_err(store_unavailable)
     }
 
     /// Returns the message whose stanza ID is the element's `id`.

@@ -26,7 +26,7 @@ const CLAIM_BATCH_SIZE: usize = 1_024;
 
 type Claimed = Result<Option<ClaimedRoom>, StoreError>;
 
-/// JIDs with their new entries. An entry without an affiliation or a hat is removed.
+/// JIDs with their new entries. An entry without an affiliation, a hat or a nick is removed.
 pub type MemberChanges = Vec<(BareJid, Member)>;
 
 /// Batches the claims of many rooms. After a node failure, thousands of rooms are claimed at once.
@@ -271,14 +271,18 @@ impl Room {
             reason: known
                 .filter(|known| known.affiliation == affiliation)
                 .and_then(|known| known.reason.clone()),
-            hats: known.map(|known| known.hats.clone()).unwrap_or_default(),
+            hats: known
+                .filter(|_| affiliation != Affiliation::Outcast)
+                .map(|known| known.hats.clone())
+                .unwrap_or_default(),
             offline: known
                 .and_then(|known| known.offline)
                 .filter(|_| affiliation >= Affiliation::Member),
             changed: known.map_or(0, |known| known.changed),
             since: known
-                .filter(|known| known.affiliation >= Affiliation::Member)
+                .filter(|known| known.is_subscribed())
                 .map_or(self.log.newest().saved, |known| known.since),
+            password_version: self.password_version_of(jid),
         }
     }
 
@@ -344,19 +348,30 @@ impl Room {
         store_unavailable(error)
     }
 
+    /// Registrations are counted separately, because strangers must not use up the room's bans.
     pub(super) fn check_affiliation_limit(
         &self,
         changes: &[(BareJid, Member)],
     ) -> Result<(), StanzaError> {
-        let added = changes
-            .iter()
-            .filter(|(jid, member)| is_kept(member) && !self.members.contains_key(jid))
-            .count();
         let max = self.config().modules.muc.affiliations;
-        if added > 0 && self.members.len() + added > max as usize {
-            self.router.metrics().limit_reached(LimitKind::Affiliations);
-            return Err(StanzaError::not_acceptable()
-                .with_text(format!("a room may have at most {max} affiliations")));
+        for (is_registered, name) in [(false, "affiliations"), (true, "registrations")] {
+            let counts =
+                |member: &Member| is_kept(member) && member.is_registered() == is_registered;
+            let added = changes
+                .iter()
+                .filter(|(jid, member)| {
+                    counts(member) && !self.members.get(jid).is_some_and(counts)
+                })
+                .count();
+            let known = self.members.values().filter(|member| counts(member));
+            if added > 0
+                && self.members.len() + added > max as usize
+                && known.count() + added > max as usize
+            {
+                self.router.metrics().limit_reached(LimitKind::Affiliations);
+                return Err(StanzaError::not_acceptable()
+                    .with_text(format!("a room may have at most {max} {name}")));
+            }
         }
         Ok(())
     }
@@ -377,8 +392,8 @@ impl Room {
     }
 }
 
-fn is_kept(member: &Member) -> bool {
-    member.affiliation != Affiliation::None || !member.hats.is_empty()
+pub fn is_kept(member: &Member) -> bool {
+    member.affiliation != Affiliation::None || !member.hats.is_empty() || member.nick.is_some()
 }
 
 fn items(record: &RoomRecord, members: &[(BareJid, Member)]) -> Vec<ItemChange> {
