@@ -9,6 +9,7 @@ use serde_json::json;
 
 use crate::actions::preauth;
 use crate::cast::{Device, Name, Room};
+use crate::events::Event;
 use crate::model::{Place, Verdict};
 use crate::stream::{Outcome, Stream, descendants};
 use crate::world::{World, agree};
@@ -54,6 +55,8 @@ impl World {
     /// Checks which sessions an event has ended, and the queued notes that it has released. The
     /// notes from `first_note` on were written after the event.
     pub async fn observe_aftermath(&mut self, first_note: usize) -> Outcome {
+        let has_resumed =
+            matches!(self.steps.last(), Some(step) if matches!(step.event, Event::Resume(_)));
         for device in self.sessions.keys().copied().collect::<Vec<_>>() {
             let seen = notes_in(&self.session(device).drain().await?);
             let is_connected = self.model.is_connected(device);
@@ -70,7 +73,9 @@ impl World {
                     let was_queued = self
                         .model
                         .may_arrive_late(note, device.name(), Some(device));
-                    (was_queued && (is_connected || index < first_note)).into()
+                    // A session's own queue may have had the note before the block.
+                    let is_withheld = !has_resumed && self.model.is_withheld(note, device.name());
+                    (was_queued && !is_withheld && (is_connected || index < first_note)).into()
                 },
             )?;
             if !is_connected {

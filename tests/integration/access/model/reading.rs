@@ -73,7 +73,8 @@ impl Model {
         note
     }
 
-    /// Returns whether a device that is connected receives a note that was just written.
+    /// Returns whether a device that is connected receives a note that was just written. A MUC room
+    /// may ignore a block of an occupant's real JID, which would reveal who has a nick.
     pub fn delivery(&self, note: &Note, device: Device) -> Verdict {
         let name = device.name();
         let is_apart = note.author.is_some_and(|by| self.are_apart(by, name));
@@ -90,7 +91,7 @@ impl Model {
             Place::Room(_) if note.room.is_none() => No,
             Place::Room(Room::Coven) => self
                 .may_read(name, None, Room::Coven)
-                .min(self.unless_blocked(note, name, Either)),
+                .min(self.unless_blocked(note, name, No)),
             Place::Room(room) => Verdict::from(self.is_occupant(device, room))
                 .min(self.unless_blocked(note, name, Either)),
         }
@@ -107,6 +108,11 @@ impl Model {
         is_history || self.was_for(note, name)
     }
 
+    /// Returns whether a later block keeps the note from leaving the offline queue.
+    pub fn is_withheld(&self, note: &Note, name: Name) -> bool {
+        note.place == Place::Chat(name) && self.unless_blocked(note, name, No) == No
+    }
+
     /// Returns whether the account's archive has the note, if its page reaches that far back.
     pub fn in_own_archive(&self, note: &Note, name: Name) -> Verdict {
         let is_own = note.writer == self.person(name);
@@ -120,7 +126,8 @@ impl Model {
 
     /// Returns whether a room's archive shows the note to a user who may read it.
     pub fn in_room_archive(&self, note: &Note, name: Name, room: Room) -> Verdict {
-        Verdict::from(self.is_in_room(note, room)).min(self.unless_blocked(note, name, Either))
+        let if_blocked = Either.min((room != Room::Coven).into());
+        Verdict::from(self.is_in_room(note, room)).min(self.unless_blocked(note, name, if_blocked))
     }
 
     /// Returns whether the inbox shows the note, if it is the last of its conversation.
@@ -147,8 +154,9 @@ impl Model {
                 .min(Either.max(self.rooms[&room].is_members_only.into())),
             _ => No,
         };
+        let is_occupant = matches!(note.place, Place::Room(room) if self.is_occupant(device, room));
         verdict
-            .min(self.unless_blocked(note, name, No))
+            .min(self.unless_blocked(note, name, Either.min(is_occupant.into())))
             .min(Either.max((!self.is_connected(device)).into()))
     }
 
