@@ -21,7 +21,7 @@ use sqlx::sqlite::SqliteConnectOptions;
 use sqlx::{ConnectOptions, Connection as _};
 use tempfile::TempDir;
 use xmpp_core::BareJid;
-use xmpp_core::sasl::{ScramHash, ScramSecret};
+use xmpp_core::sasl::{ScramHash, ScramSecret, TlsInfo};
 
 use crate::actor::Connection;
 use crate::faulty_store::FaultyStore;
@@ -273,6 +273,15 @@ impl TestServer {
                 .clone()
                 .serve_memory_socket(server, mode),
         );
+        Connection::new(client)
+    }
+
+    /// Like `connect_to`, but through a proxy that ends TLS, because SASL2 requires encryption.
+    pub fn connect_encrypted(&self, node: usize, peer: SocketAddr) -> Connection {
+        let (server, client) = pair(peer);
+        let c2s = self.nodes[node].c2s.clone();
+        let tls = Some(TlsInfo::of_proxy());
+        tokio::spawn(c2s.serve_memory_socket_with(server, TlsMode::None, tls));
         Connection::new(client)
     }
 }

@@ -42,6 +42,7 @@ use meerkat_telemetry::limit::LimitKind;
 use meerkat_telemetry::metrics::Metrics;
 use tokio::sync::watch;
 use tokio::time::Instant;
+use xmpp_core::sasl::TlsInfo;
 
 use crate::admission::Admission;
 use crate::listener::AcceptedConnection;
@@ -206,6 +207,16 @@ impl C2s {
         socket: memory::MemorySocket,
         mode: TlsMode,
     ) -> Fut<'static, ()> {
+        self.serve_memory_socket_with(socket, mode, None)
+    }
+
+    /// Like `serve_memory_socket`. With `tls`, the connection counts as encrypted.
+    pub fn serve_memory_socket_with(
+        self: Arc<Self>,
+        socket: memory::MemorySocket,
+        mode: TlsMode,
+        tls: Option<TlsInfo>,
+    ) -> Fut<'static, ()> {
         let settings = self.settings.load_full();
         let peer = socket.peer();
         let until = settings.unauthenticated_until();
@@ -214,7 +225,7 @@ impl C2s {
                 self,
                 settings,
                 Socket::Memory(socket),
-                None,
+                tls,
                 peer,
                 mode,
                 None,
