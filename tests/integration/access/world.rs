@@ -6,7 +6,6 @@ use std::path::Path;
 use std::time::Duration;
 
 use cluster::NodeId;
-use meerkat_config::TlsMode;
 use meerkat_tests::test_server::{PASSWORD, TestServer};
 use serde_json::Value;
 use tokio::time::sleep;
@@ -187,7 +186,7 @@ async fn open(
     traced_as: Option<String>,
 ) -> Outcome<Stream> {
     let peer = SocketAddr::from((Ipv4Addr::new(192, 0, 2, 1), 50000));
-    let connection = server.connect_to(node, peer, TlsMode::None);
+    let connection = server.connect_encrypted(node, peer);
     Stream::open(connection, domain, traced_as).await
 }
 
