@@ -15,7 +15,6 @@ use crate::world::{STEWARD, World};
 
 const MUC: &str = "http://jabber.org/protocol/muc";
 const MUC_LIGHT: &str = "urn:xmpp:muclight:0";
-const ROOM_PASSWORD: &str = "peace";
 
 impl World {
     pub async fn perform(&mut self, event: Event, node: usize) -> Outcome<bool> {
@@ -119,7 +118,10 @@ impl World {
     async fn perform_in_room(&mut self, event: Event, node: usize) -> Outcome<bool> {
         use Event::*;
         let (name, room, request) = match event {
-            Join(device, room) => return self.join(device, room, ROOM_PASSWORD).await,
+            Join(device, room) => {
+                let password = self.room_passwords.get(&room).cloned().unwrap_or_default();
+                return self.join(device, room, &password).await;
+            }
             JoinWithoutPassword(device, room) => return self.join(device, room, "").await,
             Leave(device, room) => {
                 let nick = device.name().local();
@@ -144,14 +146,7 @@ impl World {
             Affiliate(by, room, name, to) => (by, room, affiliation(&name.jid(), to)),
             BanDomain(by, room, true) => (by, room, affiliation(VERONA, Affiliation::Outcast)),
             BanDomain(by, room, false) => (by, room, affiliation(VERONA, Affiliation::None)),
-            SetPassword(by, room, is_on) => {
-                let secret = if is_on { ROOM_PASSWORD } else { "" };
-                let fields = [
-                    ("muc#roomconfig_passwordprotectedroom", &*is_on.to_string()),
-                    ("muc#roomconfig_roomsecret", secret),
-                ];
-                (by, room, as_owner(&form(&fields)))
-            }
+            SetPassword(by, room, is_on) => return self.set_password(by, node, room, is_on).await,
             SetMembersOnly(by, room, is_on) => {
                 let form = form(&[("muc#roomconfig_membersonly", &is_on.to_string())]);
                 (by, room, as_owner(&form))
@@ -320,6 +315,26 @@ impl World {
             }
         }
         Ok(is_in)
+    }
+
+    async fn set_password(
+        &mut self,
+        by: Name,
+        node: usize,
+        room: Room,
+        is_on: bool,
+    ) -> Outcome<bool> {
+        let password = is_on.then(|| format!("secret {}", self.steps.len()));
+        let password = password.unwrap_or_default();
+        let form = form(&[
+            ("muc#roomconfig_passwordprotectedroom", &is_on.to_string()),
+            ("muc#roomconfig_roomsecret", &password),
+        ]);
+        let is_accepted = self.set_as(by, node, &room.jid(), &as_owner(&form)).await?;
+        if is_accepted {
+            self.room_passwords.insert(room, password);
+        }
+        Ok(is_accepted)
     }
 
     async fn change_coven(&mut self, name: Name, to: &str) -> Outcome<bool> {

@@ -71,8 +71,8 @@ pub enum Event {
 }
 
 impl Event {
-    /// Returns whether the event works while any one node is unreachable.
-    fn needs_no_session(self) -> bool {
+    /// Returns whether the event and its result are the same while any one node is unreachable.
+    fn ignores_location(self) -> bool {
         use Event::*;
         !matches!(
             self,
@@ -90,6 +90,7 @@ impl Event {
                 | JoinWithoutPassword(..)
                 | Leave(..)
                 | Kick(..)
+                | SetPassword(..)
         )
     }
 }
@@ -197,7 +198,7 @@ impl Generator {
 
     pub fn step(&mut self, model: &Model) -> Step {
         let event = self.event(model);
-        let may_cut = self.nodes > 2 && event.needs_no_session() && self.is_wanted("Cut");
+        let may_cut = self.nodes > 2 && event.ignores_location() && self.is_wanted("Cut");
         // The steward is on the first node, which therefore stays reachable.
         let cut = (may_cut && self.random.random_bool(0.25))
             .then(|| self.random.random_range(1..self.nodes));

@@ -11,7 +11,7 @@ use serde_json::Value;
 use tokio::time::sleep;
 
 use crate::Failure;
-use crate::cast::{Device, HOME, Name};
+use crate::cast::{Device, HOME, Name, Room};
 use crate::events::Step;
 use crate::model::{Model, Note, Verdict};
 use crate::stream::{Outcome, Resumption, Stream};
@@ -52,6 +52,7 @@ pub struct World {
     pub resumptions: BTreeMap<Device, Resumption>,
     /// The passwords that each name has had, the latest last.
     pub passwords: BTreeMap<Name, Vec<String>>,
+    pub room_passwords: BTreeMap<Room, String>,
     /// Each phone's token and device ID.
     pub tokens: BTreeMap<Name, (String, String)>,
     /// Each inviter's latest token, and the stream that has presented it.
@@ -92,6 +93,7 @@ impl World {
             waiting: BTreeMap::new(),
             resumptions: BTreeMap::new(),
             passwords: BTreeMap::new(),
+            room_passwords: BTreeMap::new(),
             tokens: BTreeMap::new(),
             invitations: BTreeMap::new(),
             notes: Vec::new(),

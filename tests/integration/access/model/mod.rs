@@ -143,11 +143,9 @@ impl Model {
             LogOut(device) | Hibernate(device) | EnablePush(device) | ChangePassword(device) => {
                 (self.is_connected(device), Yes)
             }
-            Unregister(name) | Invite(name) | Ban(name) | Recover(name) => {
-                (self.may_log_in(name), Yes)
-            }
+            Unregister(name) | Invite(name) | Ban(name) => (self.may_log_in(name), Yes),
             Unban(name) => (self.exists(name) && !self.may_log_in(name), Yes),
-            ResetPassword(name) | Delete(name) => (self.exists(name), Yes),
+            ResetPassword(name) | Recover(name) | Delete(name) => (self.exists(name), Yes),
             RevokePhone(name) => (self.holdings(Device::Phone(name)).token == Some(Yes), Yes),
             Create(name) | RegisterReserved(name) => (is_free(name), Yes),
             Register(name) => (is_free(name), (name != Name::Admin).into()),

@@ -1,6 +1,6 @@
 //! Rights in rooms: XEP-0045 sections 5, 7.2, 9 and 10, and MUC Light.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::Verdict::{self, Either, No, Yes};
 use super::{Model, Serial};
@@ -13,6 +13,8 @@ pub(super) struct RoomRights {
     affiliations: BTreeMap<Name, Affiliation>,
     bans_second_domain: bool,
     has_password: bool,
+    /// Those who have joined with the current password, or may have been invited with it.
+    know_password: BTreeSet<Name>,
     pub(super) is_members_only: bool,
 }
 
@@ -59,9 +61,12 @@ impl Model {
             return Yes;
         }
         // A query cannot present the password, so the server has to judge who knows it.
-        Either.min(
-            (self.is_present(name, room) || rights.affiliation(name) > Affiliation::None).into(),
-        )
+        let may_know = rights.know_password.contains(&name) || self.is_present(name, room);
+        match rights.affiliation(name) {
+            Affiliation::Owner => Yes,
+            Affiliation::Admin => Either,
+            _ => Either.min(may_know.into()),
+        }
     }
 
     /// Records how the server dealt with a room that lost its last owner: it has destroyed the
@@ -147,6 +152,7 @@ impl Model {
                     self.affiliate(device.name(), room, Affiliation::Owner);
                 }
                 self.change(device).rooms.insert(room);
+                self.room(room).know_password.insert(device.name());
             }
             Leave(device, room) => drop(self.change(device).rooms.remove(&room)),
             // A registered nick grants no access.
@@ -156,9 +162,18 @@ impl Model {
                     self.change(device).rooms.remove(&room);
                 }
             }
-            Affiliate(_, room, name, to) => self.affiliate(name, room, to),
+            Affiliate(_, room, name, to) => {
+                // A members-only room invites a new member, and a former owner has seen the form.
+                if self.room(room).is_members_only || self.owners(room).contains(&name) {
+                    self.room(room).know_password.insert(name);
+                }
+                self.affiliate(name, room, to);
+            }
             BanDomain(_, room, is_on) => self.room(room).bans_second_domain = is_on,
-            SetPassword(_, room, is_on) => self.room(room).has_password = is_on,
+            SetPassword(_, room, is_on) => {
+                self.room(room).has_password = is_on;
+                self.room(room).know_password.clear();
+            }
             SetMembersOnly(_, room, is_on) => self.room(room).is_members_only = is_on,
             Destroy(_, room) => {
                 let owners = self.owners(room).into_iter().map(|owner| (owner, Yes));
@@ -175,6 +190,7 @@ impl Model {
     /// Ends a name's affiliations, except for bans, and limits its right to re-create rooms.
     pub(super) fn end_rights_in_rooms(&mut self, name: Name, may_recreate: Verdict) {
         for rights in self.rooms.values_mut() {
+            rights.know_password.remove(&name);
             let affiliations = &mut rights.affiliations;
             affiliations.retain(|holder, held| *holder != name || *held == Affiliation::Outcast);
         }
