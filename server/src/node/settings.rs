@@ -191,7 +191,7 @@ impl Node {
     }
 
     /// Reloads the domains periodically, and carries out the domain removals that this node owns.
-    pub(super) async fn follow_domains(self: Arc<Self>) {
+    pub async fn follow_domains(self: Arc<Self>) {
         loop {
             let _ = tokio::time::timeout(READ_EVERY, self.domains_changed.notified()).await;
             // A notification about an invitation may have been missed too.

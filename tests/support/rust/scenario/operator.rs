@@ -19,6 +19,12 @@ impl Run {
                 self.note("operator", ">", &format!("{command} {arguments}"));
                 let outcome = self.server.command(0, command, arguments).await;
                 let has_succeeded = outcome.is_ok();
+                if command == "domain/remove" {
+                    // A scenario's server runs no background jobs, and this one removes domains.
+                    for node in &self.server.nodes {
+                        tokio::spawn(node.clone().follow_domains());
+                    }
+                }
                 let (Ok(reply) | Err(reply)) = outcome;
                 self.note("operator", "<", &reply.to_string());
                 self.reply = reply;
