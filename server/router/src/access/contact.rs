@@ -10,6 +10,8 @@ use meerkat_base::time::Millis;
 use crate::Router;
 
 const CHECK_INTERVAL: Duration = Duration::from_millis(500);
+/// The interval while the node has no peers, so that an idle server stays idle.
+const ALONE_INTERVAL: Duration = Duration::from_secs(5);
 /// A process whose check is this late counts as having been stopped.
 const STALL_MILLIS: Millis = 2_000;
 /// The consecutive checks without a leader that count as a partition. An election takes fewer.
@@ -64,13 +66,13 @@ pub(crate) async fn watch_contact(router: Weak<Router>) {
         if has_stalled || was_partitioned || without_leader >= CHECKS_WITHOUT_LEADER {
             contact.record_break();
         }
-        let valid_until = if router.peers().is_alone() {
-            Millis::MAX
+        let (valid_until, interval) = if router.peers().is_alone() {
+            (Millis::MAX, ALONE_INTERVAL)
         } else {
-            now + STALL_MILLIS
+            (now + STALL_MILLIS, CHECK_INTERVAL)
         };
         contact.valid_until.store(valid_until, Ordering::Release);
         drop(router);
-        tokio::time::sleep(CHECK_INTERVAL).await;
+        tokio::time::sleep(interval).await;
     }
 }
