@@ -12,6 +12,7 @@
 mod actions;
 mod cast;
 mod events;
+mod missed_events;
 mod model;
 mod observations;
 mod stream;

@@ -1,4 +1,5 @@
 """The session, roster and stanza commands work on a node that has none of the account's sessions."""
+import signal
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 
@@ -83,3 +84,24 @@ def test_subscription_consumes_messages_from_all_nodes(nodes, log_in):
     session = log_in(bot)
     session.hears("Queued")
     assert session.bodies() == ["Queued"]
+
+
+@pytest.mark.parametrize(("command", "arguments"), [("banUser", {"reason": "theft"}), ("recover", {"password": "a new password"})])
+def test_a_stopped_node_routes_nothing_for_a_session_whose_access_has_ended(nodes, log_in, command, arguments):
+    api, stopped = nodes[0], nodes[2]
+    romeo = log_in(api.account("romeo"))
+    thief, nurse = (log_in(api.account(name), server=stopped) for name in ("juliet", "nurse"))
+    stopped.process.send_signal(signal.SIGSTOP)
+    try:
+        eventually(lambda: api.call("session/countUserResources", user=thief.account.jid) == 0, "the node to be declared down")
+        eventually(lambda: api.post(f"account/{command}", {"user": thief.account.jid, **arguments}).status == 200, "a leader")
+        # This input is in the socket when the process continues, before it learns anything from its peers.
+        thief.say(romeo.account.jid, "stolen")
+        romeo.say(thief.jid, "secret")
+    finally:
+        stopped.process.send_signal(signal.SIGCONT)
+    eventually(lambda: not thief.is_connected, "the session to end")
+    eventually(lambda: api.call("session/countUserResources", user=nurse.account.jid) == 1, "the node to return")
+    nurse.say(romeo.account.jid, "still here")
+    romeo.hears("still here")
+    assert "stolen" not in romeo.bodies() and thief.bodies() == []
