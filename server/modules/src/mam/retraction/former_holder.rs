@@ -63,14 +63,17 @@ pub async fn sent_any(
     recipient: &AccountInfo,
     store: &dyn Store,
 ) -> Result<bool, StoreError> {
-    let doubtful = versions
-        .iter()
-        .filter(|version| !version.owners.contains(&sender.number));
-    let Some(oldest) = doubtful.map(|version| version.time).min() else {
+    let is_in_own_archive = |version: &&Candidate| version.owners.contains(&sender.number);
+    if versions.iter().all(is_in_own_archive) {
+        return Ok(false);
+    }
+    let Some(created) = created_if_younger(sender, recipient, store).await? else {
         return Ok(false);
     };
-    let created = created_if_younger(sender, recipient, store).await?;
-    Ok(created.is_some_and(|created| oldest < created))
+    let mut older = versions.iter().filter(|version| version.time < created).peekable();
+    // Only an import puts a message into the archive of a younger account. The recipient then has
+    // a separate copy of it.
+    Ok(older.peek().is_some() && !older.any(is_in_own_archive))
 }
 
 /// Returns the creation time of the sender's account, if it is younger than the recipient's.
