@@ -70,7 +70,10 @@ pub async fn sent_any(
     let Some(created) = created_if_younger(sender, recipient, store).await? else {
         return Ok(false);
     };
-    let mut older = versions.iter().filter(|version| version.time < created).peekable();
+    let mut older = versions
+        .iter()
+        .filter(|version| version.time < created)
+        .peekable();
     // Only an import puts a message into the archive of a younger account. The recipient then has
     // a separate copy of it.
     Ok(older.peek().is_some() && !older.any(is_in_own_archive))
