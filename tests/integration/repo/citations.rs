@@ -52,6 +52,33 @@ fn cited_promises_exist_and_every_promise_is_cited() {
 }
 
 #[test]
+fn each_end_of_access_names_tests_that_exist() {
+    let page = fs::read_to_string(root().join("docs/SECURITY.md")).expect("docs/SECURITY.md");
+    let (_, table) = page.split_once("| Result | Test |\n").expect("the table");
+    let sources = texts(&["rs", "py", "scenario"]).into_iter();
+    let sources: Vec<_> = sources.collect();
+    let exists = |name: &str| {
+        let (start, end) = name.split_once('*').unwrap_or((name, ""));
+        sources.iter().any(|(file, text)| {
+            let scenario = file.split_once("tests/scenarios/");
+            match scenario.and_then(|(_, file)| file.strip_suffix(".scenario")) {
+                Some(found) if name.contains('*') => {
+                    found.starts_with(start) && found.ends_with(end)
+                }
+                Some(found) => found == name,
+                None => text.contains(&format!(" {name}(")),
+            }
+        })
+    };
+    for row in table.lines().skip(1).take_while(|row| !row.is_empty()) {
+        let cell = row.rsplit('|').nth(1).expect("a last column");
+        for name in cell.split(',').map(|name| name.trim().trim_matches('`')) {
+            assert!(exists(name), "no test is named {name:?}: {row}");
+        }
+    }
+}
+
+#[test]
 fn referenced_pages_and_files_exist() {
     let all: Vec<String> = files()
         .iter()
