@@ -10,7 +10,7 @@ use serde_json::json;
 use crate::actions::preauth;
 use crate::cast::{Device, Name, Room};
 use crate::events::Event;
-use crate::model::{Place, Verdict};
+use crate::model::{Note, Place, Verdict};
 use crate::stream::{Outcome, Stream, descendants};
 use crate::world::{World, agree};
 
@@ -42,14 +42,18 @@ impl World {
         Ok(())
     }
 
-    /// Queues messages that a returning node must not deliver to sessions that have ended.
-    pub async fn write_during_cut(&mut self) {
+    /// Lets the steward write to every account.
+    pub async fn write_to_accounts(&mut self) {
         for name in Name::ALL {
             if self.model.exists(name) {
-                let stanza = self.compose(None, None, Place::Chat(name));
-                self.steward.send(&stanza).await;
+                self.write_as_steward(Place::Chat(name)).await;
             }
         }
+    }
+
+    async fn write_as_steward(&mut self, place: Place) {
+        let stanza = self.compose(None, None, place);
+        self.steward.send(&stanza).await;
     }
 
     /// Checks which sessions an event has ended, and the queued notes that it has released. The
@@ -103,17 +107,22 @@ impl World {
             }
         }
         let first_note = self.notes.len();
+        self.write_to_accounts().await;
+        self.observe_delivery(&mut visits, first_note).await?;
+        self.write_as_steward(Place::Room(Room::Coven)).await;
+        self.observe_delivery(&mut visits, self.notes.len() - 1)
+            .await?;
         let is_served = |room: &Room| self.model.serves(room.domain());
         let rooms: Vec<Room> = Room::ALL.into_iter().filter(is_served).collect();
         for room in &rooms {
-            self.observe_delivery(&mut visits, &[Place::Room(*room)])
+            self.observe_writing(&mut visits, &[Place::Room(*room)])
                 .await?;
         }
         let names = Name::ALL
             .into_iter()
             .filter(|name| self.model.serves(name.domain()));
         let places: Vec<Place> = names.map(Place::Chat).chain([Place::Status]).collect();
-        self.observe_delivery(&mut visits, &places).await?;
+        self.observe_writing(&mut visits, &places).await?;
         let written = first_note..self.notes.len();
         for (name, mut visit) in visits {
             self.observe_account(name, &mut visit, written.clone())
@@ -163,8 +172,8 @@ impl World {
         Ok(())
     }
 
-    /// Lets everyone write to the places, and checks each session and push registration.
-    async fn observe_delivery(
+    /// Lets everyone write to the places.
+    async fn observe_writing(
         &mut self,
         visits: &mut BTreeMap<Name, Stream>,
         places: &[Place],
@@ -183,6 +192,15 @@ impl World {
                 }
             }
         }
+        self.observe_delivery(visits, first_note).await
+    }
+
+    /// Checks each session and push registration for the notes from `first_note` on.
+    async fn observe_delivery(
+        &mut self,
+        visits: &mut BTreeMap<Name, Stream>,
+        first_note: usize,
+    ) -> Outcome {
         let written = first_note..self.notes.len();
         self.settle().await;
         let mut notified = self.notifications().await?;
@@ -233,8 +251,11 @@ impl World {
         }
         let strongest = written.clone().map(verdict).max().unwrap_or_default();
         agree(strongest, seen.is_some(), || {
-            let place = self.notes[written].first().map(|note| note.place);
-            format!("{device:?} is notified of the messages that begin with {place:?}")
+            let notes: Vec<String> = self.notes[written].iter().map(Note::to_string).collect();
+            format!(
+                "{device:?} is notified after the notes {}",
+                notes.join(", ")
+            )
         })
     }
 
@@ -270,7 +291,7 @@ impl World {
         written: Range<usize>,
     ) -> Outcome {
         // The page has this step's chats in both directions, and an older message.
-        let query = last_page(2 * Name::ALL.len() - 1);
+        let query = last_page(2 * Name::ALL.len());
         let seen = results(visit, "set", &name.jid(), &query).await?;
         let seen = seen.ok_or_else(|| format!("{name:?} cannot read the own archive"))?;
         self.check(
@@ -314,7 +335,7 @@ impl World {
             Some(device) => self.session(device),
             None => visit,
         };
-        let seen = results(stream, "set", &room.jid(), &last_page(Name::ALL.len())).await?;
+        let seen = results(stream, "set", &room.jid(), &last_page(Name::ALL.len() + 1)).await?;
         agree(
             self.model.may_read(name, device, room),
             seen.is_some(),

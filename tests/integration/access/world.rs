@@ -130,7 +130,8 @@ impl World {
         self.observe_succession(step.node).await?;
         let first_note = self.notes.len();
         if step.cut.is_some() {
-            self.write_during_cut().await;
+            // The returning node must not deliver these to sessions that have ended.
+            self.write_to_accounts().await;
             sleep(Duration::from_secs(1)).await;
             self.server.network().expect("a cluster").heal();
             sleep(MEMBERSHIP_CHANGE).await;

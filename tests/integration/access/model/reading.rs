@@ -53,6 +53,7 @@ impl Model {
     pub fn write(&self, author: Option<Name>, device: Option<Device>, place: Place) -> Note {
         let may_write = |room| match (room, author) {
             (Room::Coven, Some(author)) => self.may_read(author, None, room) == Yes,
+            (Room::Coven, None) => true,
             _ => device.is_some_and(|device| self.is_occupant(device, room)),
         };
         let mut note = Note {
@@ -149,15 +150,17 @@ impl Model {
         let verdict = match note.place {
             _ if note.author == Some(name) => No,
             Place::Chat(_) => self.delivery(note, device),
-            Place::Room(room) if self.is_in_room(note, room) => self
-                .may_read(name, Some(device), room)
-                .min(Either.max(self.rooms[&room].is_members_only.into())),
+            Place::Room(room) if self.is_in_room(note, room) => {
+                self.may_read(name, Some(device), room)
+            }
             _ => No,
         };
+        // A reply cancels a notification, and only the steward gets none.
+        let is_certain = note.author.is_none() && !self.is_connected(device);
         let is_occupant = matches!(note.place, Place::Room(room) if self.is_occupant(device, room));
         verdict
             .min(self.unless_blocked(note, name, Either.min(is_occupant.into())))
-            .min(Either.max((!self.is_connected(device)).into()))
+            .min(Either.max(is_certain.into()))
     }
 
     fn unless_blocked(&self, note: &Note, reader: Name, otherwise: Verdict) -> Verdict {

@@ -15,7 +15,7 @@ pub(super) struct RoomRights {
     has_password: bool,
     /// Those who have joined with the current password, or may have been invited with it.
     know_password: BTreeSet<Name>,
-    pub(super) is_members_only: bool,
+    is_members_only: bool,
 }
 
 impl RoomRights {
