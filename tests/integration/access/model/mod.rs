@@ -81,6 +81,18 @@ enum Session {
 struct Subscription {
     is_requested: bool,
     approved: Verdict,
+    /// Whether the approval came first. RFC 6121 section 3.4 does not say that a request uses it up.
+    is_pre_approved: bool,
+}
+
+impl Subscription {
+    /// Ends the subscriber's side. Only the contact can withdraw a pre-approval.
+    fn end_request(&mut self) {
+        if self.is_requested {
+            self.approved = Either.min(self.is_pre_approved.into());
+            self.is_requested = false;
+        }
+    }
 }
 
 impl Model {
@@ -246,6 +258,7 @@ impl Model {
                 let mutual = Subscription {
                     is_requested: true,
                     approved: Either.max((!self.blocks(inviter, name)).into()),
+                    is_pre_approved: true,
                 };
                 self.subscriptions.insert((name, inviter), mutual);
                 self.subscriptions.insert((inviter, name), mutual);
@@ -263,11 +276,13 @@ impl Model {
             Block(name, other) => drop(self.account(name).blocks.insert(other)),
             Unblock(name, other) => drop(self.account(name).blocks.remove(&other)),
             Subscribe(name, other) => self.subscription(name, other).is_requested = true,
-            Approve(name, other) => self.subscription(other, name).approved = Yes,
+            Approve(name, other) => {
+                let subscription = self.subscription(other, name);
+                subscription.approved = Yes;
+                subscription.is_pre_approved |= !subscription.is_requested;
+            }
             Cancel(name, other) => drop(self.subscriptions.remove(&(other, name))),
-            // A pre-approval belongs to the contact, so it stays.
-            Unsubscribe(name, other) if !self.subscription(name, other).is_requested => {}
-            Unsubscribe(name, other) => drop(self.subscriptions.remove(&(name, other))),
+            Unsubscribe(name, other) => self.subscription(name, other).end_request(),
             _ => self.apply_in_room(event),
         }
     }
@@ -293,11 +308,11 @@ impl Model {
         self.end_credentials(name);
         self.end_rights_in_rooms(name, Either);
         self.accounts.remove(&name);
-        // An unused pre-approval is like one for a name that never had an account.
+        // A pre-approval is like one for a name that never had an account.
         self.subscriptions.retain(|pair, subscription| {
             if pair.0 == name {
+                subscription.end_request();
                 subscription.approved = subscription.approved.min(Either);
-                return !subscription.is_requested;
             }
             pair.1 != name
         });
