@@ -7,7 +7,7 @@ use std::time::Duration;
 use cluster::{LostSession, Presence, SessionId};
 use futures_util::future::join_all;
 
-use super::Peers;
+use super::{NodeCommand, Peers};
 use crate::SessionLocation;
 use crate::session::Session;
 
@@ -59,6 +59,11 @@ impl Peers<'_> {
         let router = self.router.clone();
         let expected = kept.clone();
         tokio::spawn(async move { router.peers().deliver_expected_backlogs(expected).await });
+        // A domain may have been disabled or removed, which ends its sessions and rooms. A command
+        // for this node has no timeout.
+        let node = self.router.node;
+        self.command(node, &NodeCommand::ReadDomains, Duration::ZERO)
+            .await;
         self.router.verify_after_return(&kept).await;
         // Some contacts that local sessions see as available have left in the meantime.
         self.check_all().await;
