@@ -5,13 +5,14 @@ use std::net::{Ipv4Addr, SocketAddr};
 use std::time::Duration;
 
 use cluster::NodeId;
-use meerkat_config::{Config, TlsMode};
+use meerkat_config::Config;
 use meerkat_tests::test_server::{PASSWORD, TestServer};
 use meerkat_tests::xml::CLIENT;
 use serde_json::{Value, json};
 use tokio::time::sleep;
 use xmpp_core::BareJid;
 
+use crate::cast::VERONA;
 use crate::stream::{Credential, Stream, descendants};
 
 const JULIET: &str = "juliet@localhost";
@@ -85,6 +86,29 @@ async fn returning_node_holds_back_a_session_until_the_store_confirms_it() {
             .any(|node| node.attribute("id") == Some("held"))
     );
     assert!(!juliet.is_closed);
+}
+
+#[tokio::test(start_paused = true)]
+async fn returning_node_closes_the_sessions_of_a_disabled_domain() {
+    let server = start(Config::default(), 3).await;
+    let domain = json!({"domain": VERONA});
+    let added = server.command(0, "domain/add", domain.clone()).await;
+    added.expect("a domain");
+    let jid = BareJid::new(Some("tybalt"), VERONA).expect("a JID");
+    server.create_account(&jid).await.expect("an account");
+    let peer = SocketAddr::from((Ipv4Addr::new(192, 0, 2, 1), 50000));
+    let tybalt = Stream::open(server.connect_encrypted(CUT_OFF.0, peer), VERONA, None);
+    let mut tybalt = tybalt.await.expect("a stream");
+    assert_eq!(tybalt.authenticate("tybalt", PASSWORD).await, Ok(true));
+    assert_eq!(tybalt.bind("desk").await, Ok(true));
+
+    cut_off(&server).await;
+    let disabled = server.command(0, "domain/disable", domain).await;
+    disabled.expect("a disabled domain");
+    server.network().expect("a cluster").heal();
+    sleep(SETTLED).await;
+    tybalt.drain().await.expect("valid XML");
+    assert!(tybalt.is_closed);
 }
 
 #[tokio::test(start_paused = true)]
@@ -197,7 +221,7 @@ async fn cut_off(server: &TestServer) {
 
 async fn open(server: &TestServer, node: usize) -> Stream {
     let peer = SocketAddr::from((Ipv4Addr::new(192, 0, 2, 1), 50000));
-    let connection = server.connect_to(node, peer, TlsMode::None);
+    let connection = server.connect_encrypted(node, peer);
     let stream = Stream::open(connection, "localhost", None).await;
     stream.expect("a stream")
 }
