@@ -52,6 +52,8 @@ impl World {
                 json!({"room": room.jid(), "nick": name.local()}),
             ),
             AddDomain => ("domain/add", json!({"domain": VERONA})),
+            DisableDomain => ("domain/disable", json!({"domain": VERONA})),
+            EnableDomain => ("domain/enable", json!({"domain": VERONA})),
             RemoveDomain => return self.remove_domain(node).await,
             _ => return Box::pin(self.perform_as_client(event, node)).await,
         };

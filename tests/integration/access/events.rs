@@ -33,6 +33,8 @@ pub enum Event {
     Delete(Name),
     Create(Name),
     AddDomain,
+    DisableDomain,
+    EnableDomain,
     RemoveDomain,
 
     Register(Name),
@@ -304,6 +306,9 @@ impl Generator {
                 Join(device, room),
                 AddToCoven(name),
                 DestroyCoven,
+                DisableDomain,
+                EnableDomain,
+                EnableDomain,
                 RemoveDomain,
                 AddDomain,
                 AddDomain,

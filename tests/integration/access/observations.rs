@@ -31,7 +31,7 @@ impl World {
                 .command(node, "muc/listRoomAffiliations", arguments)
                 .await;
             let heirs = owners.map(|owners| {
-                let items = owners["items"].as_array().cloned().unwrap_or_default();
+                let items = owners.as_array().cloned().unwrap_or_default();
                 let is_listed = |name: &Name| items.iter().any(|item| item["jid"] == name.jid());
                 Name::ALL.into_iter().filter(is_listed).collect::<Vec<_>>()
             });

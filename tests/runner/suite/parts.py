@@ -30,7 +30,7 @@ PARTS = {
     "guides": "the commands of the README and of the install and backup guides, as written (needs root)",
     "helm": "the chart in a real control plane of Kubernetes, as an operator uses it (needs root)",
     "count": "instructions, allocations and copies per routed message, against the numbers kept in tests/perf/callgrind",
-    "storms": "the simulation of many nodes, a hundred seeds of each test",
+    "storms": "the simulation of many nodes and the model of access, with many seeds",
     "fuzz": "each fuzz target for a minute",
     "speed": "the tests that have speed thresholds, one at a time, after all other parts",
 }

@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 pub use reading::{Note, Place};
 use rooms::RoomRights;
 
-use crate::cast::{Device, HOME, Name, Room};
+use crate::cast::{Device, HOME, Name, Room, VERONA};
 use crate::events::Event;
 
 /// Whether the server must allow something. `min` is "and", and `max` is "or".
@@ -36,6 +36,8 @@ type Serial = u32;
 #[derive(Default)]
 pub struct Model {
     has_second_domain: bool,
+    /// A disabled domain keeps its accounts and rooms, but none of them can be used.
+    is_second_domain_disabled: bool,
     accounts: BTreeMap<Name, Account>,
     devices: BTreeMap<Device, Holdings>,
     /// The validity of each name's latest invitation.
@@ -97,17 +99,17 @@ impl Subscription {
 
 impl Model {
     pub fn serves(&self, domain: &str) -> bool {
-        domain == HOME || self.has_second_domain
+        domain == HOME || (self.has_second_domain && !self.is_second_domain_disabled)
     }
 
+    /// Returns whether the name has an account at a domain that is served.
     pub fn exists(&self, name: Name) -> bool {
-        self.accounts.contains_key(&name)
+        self.accounts.contains_key(&name) && self.serves(name.domain())
     }
 
     /// Returns whether the name's latest password works. No earlier one does.
     pub fn may_log_in(&self, name: Name) -> bool {
-        let account = self.accounts.get(&name);
-        account.is_some_and(|account| !account.is_banned)
+        self.exists(name) && !self.accounts[&name].is_banned
     }
 
     pub fn token(&self, name: Name) -> Option<Verdict> {
@@ -158,7 +160,10 @@ impl Model {
             Unregister(name) | Invite(name) | Ban(name) => (self.may_log_in(name), Yes),
             Unban(name) => (self.exists(name) && !self.may_log_in(name), Yes),
             ResetPassword(name) | Recover(name) | Delete(name) => (self.exists(name), Yes),
-            RevokePhone(name) => (self.holdings(Device::Phone(name)).token == Some(Yes), Yes),
+            RevokePhone(name) => (
+                is_served(name) && self.holdings(Device::Phone(name)).token == Some(Yes),
+                Yes,
+            ),
             Create(name) | RegisterReserved(name) => (is_free(name), Yes),
             Register(name) => (is_free(name), (name != Name::Admin).into()),
             RegisterInvited(name, inviter) => (
@@ -166,6 +171,8 @@ impl Model {
                 self.invitation(inviter)?.min((name != Name::Admin).into()),
             ),
             AddDomain => (!self.has_second_domain, Yes),
+            DisableDomain => (self.serves(VERONA), Yes),
+            EnableDomain => (self.is_second_domain_disabled, Yes),
             RemoveDomain => (self.has_second_domain, Yes),
             Block(name, other) => (may_address(name, other) && !self.blocks(name, other), Yes),
             Unblock(name, other) => (self.may_log_in(name) && self.blocks(name, other), Yes),
@@ -265,9 +272,17 @@ impl Model {
             }
             Invite(name) => drop(self.invitations.insert(name, Yes)),
             AddDomain => self.has_second_domain = true,
+            DisableDomain => {
+                self.is_second_domain_disabled = true;
+                for device in Name::Tybalt.devices() {
+                    self.change(device).end_streams(Either);
+                }
+            }
+            EnableDomain => self.is_second_domain_disabled = false,
             RemoveDomain => {
                 self.has_second_domain = false;
-                if self.exists(Name::Tybalt) {
+                self.is_second_domain_disabled = false;
+                if self.accounts.contains_key(&Name::Tybalt) {
                     self.delete(Name::Tybalt);
                 }
                 self.rooms.remove(&Room::Crypt);

@@ -38,8 +38,9 @@ impl RoomRights {
 }
 
 impl Model {
+    /// Returns whether the room exists at a domain that is served.
     pub fn has_room(&self, room: Room) -> bool {
-        self.rooms.contains_key(&room)
+        self.rooms.contains_key(&room) && self.serves(room.domain())
     }
 
     pub fn is_occupant(&self, device: Device, room: Room) -> bool {
@@ -54,7 +55,8 @@ impl Model {
     /// Reading needs the right to enter at that time (XEP-0313, "MUC Archives"). `device` is `None`
     /// for a session that has joined no room.
     pub fn may_read(&self, name: Name, device: Option<Device>, room: Room) -> Verdict {
-        let Some(rights) = self.rooms.get(&room).filter(|room| room.admits(name)) else {
+        let rights = self.rooms.get(&room).filter(|_| self.has_room(room));
+        let Some(rights) = rights.filter(|rights| rights.admits(name)) else {
             return No;
         };
         if !rights.has_password || device.is_some_and(|device| self.is_occupant(device, room)) {
@@ -201,9 +203,13 @@ impl Model {
     }
 
     pub(super) fn remove_occupants_without_rights(&mut self) {
+        let open: Vec<Room> = Room::ALL
+            .into_iter()
+            .filter(|it| self.has_room(*it))
+            .collect();
         for (device, holdings) in &mut self.devices {
             holdings.rooms.retain(|room| {
-                let rights = self.rooms.get(room);
+                let rights = self.rooms.get(room).filter(|_| open.contains(room));
                 rights.is_some_and(|rights| rights.admits(device.name()))
             });
         }
