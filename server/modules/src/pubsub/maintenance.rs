@@ -77,7 +77,9 @@ impl Pubsub {
                     continue;
                 }
                 let mut change = node.change(&limits);
-                if node.owners().all(|owner| owner == jid) {
+                // A name without an account has stored nothing, and must not take others' items along.
+                let is_owner = account.is_some() && node.affiliation_of(jid) == Affiliation::Owner;
+                if is_owner && node.owners().all(|owner| owner == jid) {
                     change.removal = Removal::Node;
                 } else {
                     if account.is_some() && node.at.account == account {
