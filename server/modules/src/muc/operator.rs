@@ -2,8 +2,10 @@
 //! [`Rooms::command`](super::Rooms::command) or the router instead.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use meerkat_config::Muc;
+use meerkat_router::account_cache::AccountInfo;
 use meerkat_storage::records::decode;
 use meerkat_storage::rooms::{AFFILIATION, ROOM};
 use meerkat_storage::{AccountNumber, Store, StoreError, StoredMessage};
@@ -11,6 +13,7 @@ use xmpp_core::forms::Submitted;
 use xmpp_core::{BareJid, Element, Stanza, StanzaError, StreamError};
 
 use super::affiliation::Affiliation;
+use super::blocked::BlockedAuthors;
 use super::config::{RoomConfig, TEXT_BYTES, check_length};
 use super::light_service::BLOCKED;
 pub use super::light_service::LIGHT;
@@ -93,6 +96,18 @@ pub fn read_archived(saved: &StoredMessage, sees_real_jids: bool) -> Result<Stan
     let mut stanza = Stanza::read(&saved.stanza)?;
     log::strip(&mut stanza, sees_real_jids);
     Ok(stanza)
+}
+
+/// Returns whether a user has blocked the author of a message in a room's archive.
+pub fn is_blocked_by(
+    reader: &Arc<AccountInfo>,
+    saved: &StoredMessage,
+    sees_real_jids: bool,
+) -> bool {
+    let blocked = BlockedAuthors::of(Some(reader.clone()), &reader.jid.jid(), sees_real_jids);
+    blocked.is_some_and(|blocked| {
+        Stanza::read(&saved.stanza).is_ok_and(|stanza| blocked.hides_stored(&stanza))
+    })
 }
 
 /// Returns an account's MUC Light block list, as pairs of `room` or `user` and a JID.

@@ -133,6 +133,13 @@ impl Member {
 }
 
 impl RoomRecord {
+    /// Returns whether a user's block of a real JID hides that JID's messages from the inbox and
+    /// from notifications. Anyone can make a user a member, so it does for members. But anyone can
+    /// also register, and could then identify an anonymous occupant by blocking guesses.
+    pub(super) fn applies_blocks_of(&self, entry: &Member) -> bool {
+        self.config.non_anonymous || entry.affiliation >= Affiliation::Member
+    }
+
     /// Returns the lowest affiliation that may enter the room.
     pub(super) fn min_affiliation(&self) -> Affiliation {
         if self.config.members_only {
@@ -194,11 +201,23 @@ pub async fn rooms_of(
     Ok(rooms)
 }
 
+/// A room whose content an account may read.
+pub struct ReadableRoom {
+    /// The number of the room's archive.
+    pub number: AccountNumber,
+    /// The room's JID.
+    pub jid: BareJid,
+    /// The newest message before the account became a member.
+    pub since: MessageId,
+    /// Whether the account's blocks of real JIDs hide messages of this room.
+    pub applies_blocks: bool,
+}
+
 /// Returns those of a local account's rooms that it may currently enter (XEP-0313 section 5.1.2).
 pub async fn readable_rooms_of(
     router: &Router,
     account: &BareJid,
-) -> Result<Vec<(AccountNumber, BareJid, Member)>, StoreError> {
+) -> Result<Vec<ReadableRoom>, StoreError> {
     /// The number of room records that are in memory at a time.
     const RECORDS_PER_READ: usize = 200;
     let store = router.store();
@@ -224,8 +243,14 @@ pub async fn readable_rooms_of(
                     .unwrap_or(Affiliation::None),
                 _ => member.affiliation,
             };
-            if decode::<RoomRecord>(record)?.admits(affiliation, Some(member)) {
-                readable.push((*number, room.clone(), member.clone()));
+            let record = decode::<RoomRecord>(record)?;
+            if record.admits(affiliation, Some(member)) {
+                readable.push(ReadableRoom {
+                    number: *number,
+                    jid: room.clone(),
+                    since: member.since,
+                    applies_blocks: record.applies_blocks_of(member),
+                });
             }
         }
     }

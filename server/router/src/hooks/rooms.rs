@@ -1,5 +1,6 @@
 //! The hook of the MUC services, and a room's messages as other modules see them.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use cluster::{NodeId, SessionId};
@@ -55,6 +56,8 @@ pub struct RoomMembers {
     pub notified: Vec<(BareJid, Option<String>)>,
     /// The sessions that are in the room.
     pub joined: Vec<Jid>,
+    /// The users whose notifications must not depend on a sender's real JID.
+    pub without_real_jids: BTreeSet<BareJid>,
 }
 
 /// A session in a room.

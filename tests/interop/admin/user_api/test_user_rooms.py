@@ -166,3 +166,14 @@ def test_an_outsider_is_refused_by_a_muc_light_room(server, people):
         assert api.mutate(f"muc_light.{name}", fields, room=room, **arguments).code == "not_room_member", name
     assert api.mutate("muc.deleteRoom", room=room).data is None
     assert server.call("muc_light/getRoomConfig", room=room) == before
+
+
+def test_a_rooms_messages_omit_a_blocked_author(server, people, log_in):
+    alice, bob, _ = people
+    room = light_room(server, alice, bob)
+    for author, body in ((alice, "wanted"), (bob, "pestering"), (bob, "more pestering")):
+        server.call("muc_light/sendMessageToRoom", room=room, body=body, **{"from": author.jid})
+    assert log_in(alice).ask("set", f"<block xmlns='urn:xmpp:blocking'><item jid='{bob.jid}'/></block>").type == "result"
+    [shown] = as_user(alice).query("muc_light.getRoomMessages", MESSAGES, room=room, pageSize=1).value["stanzas"]
+    assert "wanted" in shown["stanza"]
+    assert "pestering" in str(server.call("muc_light/getRoomMessages", room=room))

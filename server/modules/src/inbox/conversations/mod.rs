@@ -129,15 +129,15 @@ impl Conversations<'_> {
                 all.extend(activity.into_conversation(peer, own, MessageId(0), settings));
             }
         }
-        for (number, room, member) in readable_rooms_of(self.router, &self.account.jid).await? {
-            if is_wanted(&room) {
-                let settings = settings_of(&room);
-                let archive = self.lookup(&room, number);
-                let position = synchronized.position(&room, archive, settings.read).await?;
-                let activity = self
-                    .activity_in(&room, number, member.since, position)
+        for room in readable_rooms_of(self.router, &self.account.jid).await? {
+            if is_wanted(&room.jid) {
+                let settings = settings_of(&room.jid);
+                let archive = self.lookup(&room.jid, room.number);
+                let position = synchronized
+                    .position(&room.jid, archive, settings.read)
                     .await?;
-                all.extend(activity.into_conversation(room, number, member.since, settings));
+                let activity = self.activity_in(&room, position).await?;
+                all.extend(activity.into_conversation(room.jid, room.number, room.since, settings));
             }
         }
         Ok(all)

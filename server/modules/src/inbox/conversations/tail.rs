@@ -12,6 +12,7 @@ use super::activity::Activity;
 use crate::inbox::read_position::ReadPosition;
 use crate::inbox::replay::{Event, Replay};
 use crate::muc::log::Message;
+use crate::muc::record::ReadableRoom;
 
 /// Page sizes for reading a room's archive. Their sum caps the unread count.
 const ROOM_PAGES: [usize; 2] = [4, 96];
@@ -26,6 +27,8 @@ pub struct Tail<'a> {
     pages: &'a [usize],
     /// Messages up to this one are known to be read.
     read_to: MessageId,
+    /// Whether blocks of real JIDs apply, in a room.
+    applies_blocks: bool,
 }
 
 impl Conversations<'_> {
@@ -52,7 +55,12 @@ impl Conversations<'_> {
         ))
     }
 
-    fn room_event(&self, saved: &StoredMessage, room: AccountNumber) -> Option<Event> {
+    fn room_event(
+        &self,
+        saved: &StoredMessage,
+        room: AccountNumber,
+        applies_blocks: bool,
+    ) -> Option<Event> {
         let Message { stanza, sender, .. } = Message::read(saved, room, self.router)?;
         // The author of a notification is the room, not the user who caused it.
         let author = stanza
@@ -62,10 +70,9 @@ impl Conversations<'_> {
             .unwrap_or(&sender)
             .bare();
         let is_own = author == self.account.jid;
-        // Anyone can make the user a member of a room, so the real JID counts in anonymous rooms too.
         let is_from_occupant = stanza.from.as_ref().is_some_and(Jid::is_full);
         if self.account.denies_stanza(None, &stanza)
-            || (is_from_occupant && self.account.hides_author(None, &sender))
+            || (applies_blocks && is_from_occupant && self.account.hides_author(None, &sender))
         {
             return None;
         }
@@ -90,6 +97,7 @@ impl Conversations<'_> {
             filter,
             pages: &CHAT_PAGES,
             read_to,
+            applies_blocks: false,
         }
     }
 
@@ -102,6 +110,7 @@ impl Conversations<'_> {
             mut filter,
             pages,
             read_to,
+            applies_blocks,
         } = tail;
         let ids = self.router.stanza_ids();
         let mut former_ids = BTreeMap::new();
@@ -118,7 +127,7 @@ impl Conversations<'_> {
                 if archive == self.account.number {
                     self.chat_event(saved).map(|(_, event)| event)
                 } else {
-                    self.room_event(saved, archive)
+                    self.room_event(saved, archive, applies_blocks)
                 }
             };
             events.splice(..0, page.iter().filter_map(event));
@@ -172,16 +181,16 @@ impl Conversations<'_> {
 
     pub(super) async fn activity_in(
         &self,
-        owner: &BareJid,
-        room: AccountNumber,
-        since: MessageId,
+        room: &ReadableRoom,
         position: ReadPosition,
     ) -> Result<Activity, StoreError> {
+        let since = room.since;
         // The replay may cancel an "unread" mark, so it must not stop at one.
         let read_to = since.max(position.as_of(Millis::MAX).counted_to());
         let tail = Tail {
-            owner,
-            archive: room,
+            owner: &room.jid,
+            archive: room.number,
+            applies_blocks: room.applies_blocks,
             filter: ArchiveFilter::default(),
             pages: &ROOM_PAGES,
             read_to,

@@ -101,7 +101,15 @@ impl Room {
                 .map(|(jid, member)| (jid.clone(), member.nick.clone()))
                 .collect(),
             joined: self.occupant_sessions.keys().cloned().collect(),
+            without_real_jids: self.without_real_jids(self.members.keys()),
         }
+    }
+
+    /// Returns those of the users whose blocks of real JIDs must have no effect in this room.
+    fn without_real_jids<'a>(&self, users: impl Iterator<Item = &'a BareJid>) -> BTreeSet<BareJid> {
+        let applies = |member: &Member| self.record.applies_blocks_of(member);
+        let selected = users.filter(|jid| !self.members.get(*jid).is_some_and(applies));
+        selected.cloned().collect()
     }
 
     fn is_joined(&self, account: &BareJid) -> bool {
@@ -130,13 +138,17 @@ impl Room {
         let notice = self.own_message(Type::None).with_child(&mentions);
         let router = self.router.clone();
         let message = message.clone();
+        let without_real_jids = self.without_real_jids(absent.iter());
         tokio::spawn(async move {
             for account in absent {
-                // The member has not asked for this message, so the real JID counts in any room.
                 if router.is_served(account.domain())
                     && let Ok(info) = router.accounts().find(&account).get().await
-                    && BlockedAuthors::of(info, &account.jid(), true)
-                        .is_some_and(|blocked| blocked.hides(&message))
+                    && BlockedAuthors::of(
+                        info,
+                        &account.jid(),
+                        !without_real_jids.contains(&account),
+                    )
+                    .is_some_and(|blocked| blocked.hides(&message))
                 {
                     continue;
                 }

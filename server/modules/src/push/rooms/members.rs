@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use ahash::{HashMap, HashSet};
 use meerkat_router::Router;
+use meerkat_router::account_cache::privacy::Traffic;
 use meerkat_router::hooks::RoomMessage;
 use meerkat_router::storable::forbids_storing;
 use xmpp_core::{BareJid, Jid};
@@ -99,13 +100,22 @@ impl Push {
                 continue;
             };
             let unread = round.read.get(jid).copied().unwrap_or(0)..round.count;
+            let is_anonymous = members.without_real_jids.contains(jid);
+            let is_denied = |one: &Notification| {
+                if is_anonymous {
+                    account.denies(None, Traffic::Message, &one.from)
+                } else {
+                    one.is_denied_by(&account)
+                }
+            };
             let Some(mut notification) = mention
                 .cloned()
-                .or_else(|| round.notifications(&unread, |one| one.is_denied_by(&account)))
+                .or_else(|| round.notifications(&unread, is_denied))
             else {
                 continue;
             };
             notification.nick = nick.cloned();
+            notification.author.take_if(|_| is_anonymous);
             let in_room = joined.get(jid.as_str()).map_or(&[][..], Vec::as_slice);
             for device in &account.push {
                 let is_occupant = in_room.iter().any(|session| device.has_session(session))

@@ -13,6 +13,8 @@ use crate::admin::{Code, Refusal, Subject};
 
 /// The default and maximum page size, as in MongooseIM.
 pub const MAX_PAGE_SIZE: u32 = 50;
+/// The pages that are read to fill one, if its reader has blocked authors.
+const MAX_READS: usize = 20;
 
 /// The part of a room's archive that a caller wants.
 #[derive(Serialize, Deserialize, clap::Args)]
@@ -76,8 +78,25 @@ pub(in crate::admin::commands) async fn read(
     let sees_real_jids = room.check_archive_access().await?;
     let number = room.stored().await?.number;
     let mut history = History::open(room.store(), number, ArchiveFilter::default(), until).await?;
+    let reader = match &room.admin.user {
+        Some(user) => node.router.accounts().find(user).get().await?,
+        None => None,
+    };
+    let mut shown = Vec::new();
+    for _ in 0..MAX_READS {
+        let wanted = limit as usize - shown.len();
+        let mut page = history.previous_page(wanted).await?;
+        let is_last = page.len() < wanted;
+        if let Some(reader) = &reader {
+            page.retain(|(saved, _)| !operator::is_blocked_by(reader, saved, sees_real_jids));
+        }
+        shown.splice(..0, page);
+        if is_last || shown.len() == limit as usize {
+            break;
+        }
+    }
     let mut stanzas = Vec::new();
-    for (saved, timestamp) in history.previous_page(limit as usize).await? {
+    for (saved, timestamp) in shown {
         let stanza_id = node.router.stanza_ids().of(&room.jid, number, &saved);
         let stanza = operator::read_archived(&saved, sees_real_jids).map_err(|_| {
             let why = format!("the archived message {stanza_id} is damaged; run `mam verify`");
