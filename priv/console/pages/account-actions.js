@@ -57,7 +57,8 @@ export function recover(user) {
     isDestructive: true,
     async run(value) {
       const { message, review, notEnded } = await call("account/recover", { user, password: value("password") || null });
-      return () => show("Account recovered", h("p", {}, message), ...section("Review", review), ...section("Not ended", notEnded));
+      return () => show("Account recovered", h("p", {}, message),
+        ...section("Review", review), ...section("Not ended", notEnded));
     },
   });
 }

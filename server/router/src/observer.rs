@@ -108,6 +108,12 @@ impl Observer {
         result.await.unwrap_or(Err(ObserverError::Unavailable))
     }
 
+    /// Keeps the observer open when the account's password changes, because an operator's right does
+    /// not depend on it.
+    pub fn mark_as_operators(&self) {
+        self.session.mark_as_operators();
+    }
+
     /// Returns the full JID of the observer's session.
     pub fn jid(&self) -> &Jid {
         &self.session.jid

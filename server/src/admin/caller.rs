@@ -2,6 +2,7 @@
 
 use std::net::IpAddr;
 
+use cluster::SessionId;
 use meerkat_base::string_enum;
 use meerkat_config::AdminRole;
 use xmpp_core::BareJid;
@@ -23,6 +24,8 @@ pub struct Caller {
     pub account: Option<BareJid>,
     /// Whether the caller has authenticated with the admin password of its domain.
     pub is_domain_admin: bool,
+    /// The session that has sent an ad-hoc command.
+    pub session: Option<SessionId>,
 }
 
 string_enum! {
@@ -54,6 +57,7 @@ impl Caller {
             domains: None,
             account: None,
             is_domain_admin: false,
+            session: None,
         }
     }
 
@@ -69,6 +73,7 @@ impl Caller {
             domains: Some(Vec::new()),
             account: Some(account),
             is_domain_admin: false,
+            session: None,
         }
     }
 

@@ -151,6 +151,7 @@ impl Admin {
             user: caller.account.clone(),
             administrator,
             is_restricted,
+            caller_session: caller.session,
             caller_domains: caller.domains.clone(),
             ..self.clone()
         });

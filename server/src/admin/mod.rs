@@ -66,6 +66,8 @@ pub struct Admin {
     /// The domains to which the caller of the current command is limited. Only [`Admin::run`] sets
     /// them.
     caller_domains: Option<Vec<String>>,
+    /// The session that has sent the current command. Only [`Admin::run`] sets it.
+    caller_session: Option<cluster::SessionId>,
     logging: Arc<Logging>,
     listening: Listening,
     /// The value of `--config`. The file is located again at each reload.
@@ -95,6 +97,7 @@ impl Admin {
             administrator: None,
             is_restricted: false,
             caller_domains: None,
+            caller_session: None,
             logging,
             listening,
             config_option,

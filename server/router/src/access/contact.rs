@@ -24,6 +24,8 @@ pub(super) struct ClusterContact {
     /// The time by which the next check is due. After a stall, a client's input can be read before
     /// that check runs.
     valid_until: AtomicU64,
+    /// The number of consecutive checks that found no leader.
+    without_leader: AtomicU32,
 }
 
 impl Default for ClusterContact {
@@ -31,6 +33,7 @@ impl Default for ClusterContact {
         ClusterContact {
             generation: AtomicU32::new(0),
             valid_until: AtomicU64::new(Millis::MAX),
+            without_leader: AtomicU32::new(0),
         }
     }
 }
@@ -46,6 +49,10 @@ impl ClusterContact {
         now <= self.valid_until.load(Ordering::Acquire) && generation == self.generation()
     }
 
+    pub(super) fn is_partitioned(&self) -> bool {
+        self.without_leader.load(Ordering::Relaxed) >= CHECKS_WITHOUT_LEADER
+    }
+
     pub(super) fn record_break(&self) {
         self.generation.fetch_add(1, Ordering::AcqRel);
     }
@@ -53,17 +60,16 @@ impl ClusterContact {
 
 /// Checks the contact until the router is dropped. A standalone server has none to lose.
 pub(crate) async fn watch_contact(router: Weak<Router>) {
-    let mut without_leader: u32 = 0;
     while let Some(router) = router.upgrade() {
         let (contact, now) = (&router.access.contact, router.now());
         let has_stalled = now > contact.valid_until.load(Ordering::Acquire);
-        let was_partitioned = without_leader >= CHECKS_WITHOUT_LEADER;
-        without_leader = if router.cluster.hears_leader() {
-            0
-        } else {
-            without_leader.saturating_add(1)
-        };
-        if has_stalled || was_partitioned || without_leader >= CHECKS_WITHOUT_LEADER {
+        let was_partitioned = contact.is_partitioned();
+        if router.cluster.hears_leader() {
+            contact.without_leader.store(0, Ordering::Relaxed);
+        } else if !was_partitioned {
+            contact.without_leader.fetch_add(1, Ordering::Relaxed);
+        }
+        if has_stalled || was_partitioned || contact.is_partitioned() {
             contact.record_break();
         }
         let (valid_until, interval) = if router.peers().is_alone() {

@@ -1,6 +1,7 @@
 //! The credentials that a stream has proved, and the reasons why they stop being valid.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
+use std::num::NonZeroU32;
 
 use meerkat_base::time::Millis;
 use meerkat_storage::AccountNumber;
@@ -23,16 +24,17 @@ pub struct Credentials {
     pub device: Option<Box<DeviceLogin>>,
 }
 
-/// The hash of a salt, which is smaller than the salt.
+/// The hash of a salt, which is smaller than the salt. It can be short, because the server
+/// chooses salts at random.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct SaltDigest(u64);
+pub struct SaltDigest(NonZeroU32);
 
 impl SaltDigest {
     /// Hashes a salt.
     pub fn of(salt: &[u8]) -> SaltDigest {
         let mut hasher = DefaultHasher::new();
         salt.hash(&mut hasher);
-        SaltDigest(hasher.finish())
+        SaltDigest(NonZeroU32::new(hasher.finish() as u32).unwrap_or(NonZeroU32::MIN))
     }
 }
 

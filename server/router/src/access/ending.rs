@@ -73,7 +73,9 @@ impl Router {
     /// Ends a local session at once, and any other in a task. The task returns whether the
     /// session's node has confirmed.
     fn close_denied(self: &Arc<Self>, entry: &Entry, denial: Denial) -> JoinHandle<bool> {
-        if let Some(session) = self.sessions.find(entry.session) {
+        if let Some(session) = self.sessions.find(entry.session)
+            && !session.outlives(Some(denial.text()))
+        {
             session.end_with(denial.end(), Some(denial.text()));
         }
         tokio::spawn(kick(Arc::downgrade(self), entry.clone(), denial))

@@ -19,10 +19,11 @@ use cluster::{LostSession, SessionId};
 use futures_util::future::join_all;
 use meerkat_base::time::Millis;
 use meerkat_storage::{StoreError, StoreFut};
-use xmpp_core::{Kind, Type, ns};
+use xmpp_core::{Jid, Kind, Stanza, Type};
 
 use crate::hooks::RoutedStanza;
 use crate::session::Session;
+use crate::storable::is_queued;
 use crate::{Handled, Router};
 use contact::ClusterContact;
 pub(crate) use contact::watch_contact;
@@ -94,11 +95,18 @@ impl Router {
         routed: &RoutedStanza,
     ) -> Option<Handled> {
         if !session.is_revoked() {
-            let has_failed = routed.time < self.access.failed_until.load(Ordering::Relaxed)
-                && self.access.failed_until.load(Ordering::Relaxed) <= routed.time + FAILURE_MILLIS;
-            if has_failed || self.verify_or_note_failure(session).await.is_err() {
+            let is_transient = self.is_transient(&routed.stanza);
+            let failed_until = self.access.failed_until.load(Ordering::Relaxed);
+            let has_failed =
+                (routed.time + 1..=routed.time + FAILURE_MILLIS).contains(&failed_until);
+            // Without a quorum, a replica's read would only delay the stanza until its timeout.
+            let would_fail = is_transient
+                && self.store.replica().is_some()
+                && self.access.contact.is_partitioned()
+                && !self.cluster.hears_leader();
+            if has_failed || would_fail || self.verify_or_note_failure(session).await.is_err() {
                 let error = routed.refusal_if_unchecked();
-                return (!needs_no_right(routed)).then(|| self.refuse(routed, &error));
+                return (!is_transient).then(|| self.refuse(routed, &error));
             }
         }
         if !session.is_revoked() {
@@ -108,6 +116,19 @@ impl Router {
         session.inbound.until_empty().await;
         session.inbound.abandon_connection();
         Some(Handled::Now)
+    }
+
+    /// Returns whether a stanza changes nothing that is stored. It is routed even if its sender
+    /// cannot be verified, so that calls and presence do not depend on the database.
+    fn is_transient(&self, stanza: &Stanza) -> bool {
+        let to = stanza.to.as_ref();
+        let is_local = to.is_none_or(|to| self.is_served(to.domain()));
+        match (stanza.kind, stanza.type_) {
+            (Kind::Iq, Type::Set) => is_local && to.is_some_and(Jid::is_full),
+            (Kind::Iq, _) | (_, Type::Error | Type::Unavailable) => true,
+            (Kind::Presence, type_) => is_local && matches!(type_, Type::None | Type::Probe),
+            (Kind::Message, _) => is_local && !is_queued(stanza),
+        }
     }
 
     async fn verify_or_note_failure(&self, session: &Session) -> Result<(), StoreError> {
@@ -161,11 +182,4 @@ impl Router {
         }
         Vec::new()
     }
-}
-
-/// Returns whether a stanza only keeps the connection alive, or cannot be answered with an error.
-fn needs_no_right(routed: &RoutedStanza) -> bool {
-    let stanza = &routed.stanza;
-    let is_response = matches!(stanza.type_, Type::Result | Type::Error);
-    stanza.kind == Kind::Iq && (is_response || stanza.payload.has("ping", ns::PING))
 }

@@ -87,7 +87,9 @@ impl Peers<'_> {
                 why,
                 reason,
             } => {
-                if let Some(session) = self.router.session_numbered(session) {
+                if let Some(session) = self.router.session_numbered(session)
+                    && !session.outlives(reason.as_deref())
+                {
                     session.end_with(why, reason.as_deref());
                     if tokio::time::timeout(END_TIMEOUT, session.control.until_finished())
                         .await

@@ -189,6 +189,7 @@ impl Peers<'_> {
     /// Like [`Self::kick`], but the client gets the stream error for `why`.
     pub async fn kick_with(self, session: SessionId, why: End, reason: Option<&str>) -> KickResult {
         match self.router.locate(session) {
+            SessionLocation::Local(session) if session.outlives(reason) => KickResult::Ended,
             SessionLocation::Local(session) => {
                 session.end_with(why, reason);
                 // After the timeout the session still ends, only later.

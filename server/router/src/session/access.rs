@@ -2,21 +2,84 @@
 
 use std::sync::atomic::Ordering;
 
-use super::{Session, WITHHELD};
-use crate::access::Credentials;
+use meerkat_storage::AccountNumber;
+
+use super::{OPERATORS, Session, WITHHELD};
+use crate::access::{Credentials, Denial, DeviceLogin};
+
+/// The number of its push registrations that a session remembers.
+const PUSH_REGISTRATIONS: usize = 16;
 
 /// The value of `Session::verified` once the session has lost its access. It equals no generation.
 const REVOKED: u32 = u32::MAX;
 
+/// The parts of a session's access that a plain password login does not need.
+#[derive(Default)]
+pub(super) struct AccessDetails {
+    account: Option<AccountNumber>,
+    recoveries: Option<u32>,
+    device: Option<Box<DeviceLogin>>,
+    /// The push registrations that this session has enabled, oldest first.
+    push_registrations: Vec<u64>,
+    /// The reason for a kick.
+    pub(super) end_reason: Option<String>,
+}
+
 impl Session {
     /// Returns the credentials of the latest login.
     pub fn credentials(&self) -> Credentials {
-        self.state.lock().credentials.clone()
+        let state = self.state.lock();
+        let details = state.access.as_deref();
+        Credentials {
+            salt: state.salt,
+            account: details.and_then(|details| details.account),
+            recoveries: details.and_then(|details| details.recoveries),
+            device: details.and_then(|details| details.device.clone()),
+        }
     }
 
     /// Sets the credentials, at a login or after the session itself has changed the password.
     pub fn set_credentials(&self, credentials: Credentials) {
-        self.state.lock().credentials = credentials;
+        let Credentials {
+            account,
+            salt,
+            recoveries,
+            device,
+        } = credentials;
+        let mut state = self.state.lock();
+        state.salt = salt;
+        if state.access.is_some() || account.is_some() || recoveries.is_some() || device.is_some() {
+            let details = state.access.get_or_insert_default();
+            (details.account, details.recoveries, details.device) = (account, recoveries, device);
+        }
+    }
+
+    /// Returns the push registrations that this session has enabled. They stay when it changes the
+    /// password. Their resource would not identify them, because any client can choose it.
+    pub fn push_registrations(&self) -> Vec<u64> {
+        let state = self.state.lock();
+        let details = state.access.as_deref();
+        details.map_or_else(Vec::new, |details| details.push_registrations.clone())
+    }
+
+    /// Records that this session has enabled a push registration.
+    pub fn add_push_registration(&self, id: u64) {
+        let mut state = self.state.lock();
+        let ids = &mut state.access.get_or_insert_default().push_registrations;
+        ids.retain(|known| *known != id);
+        ids.push(id);
+        ids.drain(..ids.len().saturating_sub(PUSH_REGISTRATIONS));
+    }
+
+    pub(crate) fn mark_as_operators(&self) {
+        self.flags.fetch_or(OPERATORS, Ordering::Relaxed);
+    }
+
+    /// Returns whether a kick with this reason does not apply. Only the session's own node knows
+    /// that an operator has opened it.
+    pub(crate) fn outlives(&self, reason: Option<&str>) -> bool {
+        self.flags.load(Ordering::Relaxed) & OPERATORS != 0
+            && reason == Some(Denial::PasswordChanged.text())
     }
 
     /// Returns whether nothing may be written to the client until its access is verified.

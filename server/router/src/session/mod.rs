@@ -35,8 +35,9 @@ use tokio::sync::Notify;
 use xmpp_core::sm::SmId;
 use xmpp_core::{Jid, Stanza, Type};
 
-use crate::access::Credentials;
+use crate::access::SaltDigest;
 use crate::account_cache::AccountInfo;
+use access::AccessDetails;
 use control::SessionControl;
 pub use delivery::{Addressing, Delivery};
 pub use held_memory::HeldMemory;
@@ -58,6 +59,8 @@ const CHANGES_PRESENCE: u16 = 512;
 /// The client retrieves offline messages itself (XEP-0013). A transfer to another node drops this
 /// flag.
 const RETRIEVES_OFFLINE: u16 = 1024;
+/// An operator has opened the session, so it does not depend on the account's password.
+const OPERATORS: u16 = 1 << 13;
 /// Output is held back until the session is verified (`access.rs`).
 const WITHHELD: u16 = 1 << 14;
 /// The account has privacy lists (`privacy.rs`).
@@ -189,7 +192,7 @@ struct State {
     /// The mailbox.
     queue: VecDeque<Arc<Delivery>>,
     /// Mailbox slots reserved for stanzas that are being read.
-    reserved_slots: usize,
+    reserved_slots: u16,
     /// The responses that wait for the client, while there are any.
     responses: Option<Box<PendingResponses>>,
     closing: Closing,
@@ -221,11 +224,10 @@ struct State {
     backlog: Backlog,
     /// Set during a transfer to or from another node.
     transfer: Option<Box<Transfer>>,
-    credentials: Credentials,
+    /// The salt of the login's password. Many sessions need no other credentials.
+    salt: Option<SaltDigest>,
+    access: Option<Box<AccessDetails>>,
     end: Option<End>,
-    /// The operator's reason for a kick.
-    #[allow(clippy::box_collection, reason = "a thin pointer in every session")]
-    end_reason: Option<Box<String>>,
 }
 
 /// The presence that a session last broadcast.
@@ -521,8 +523,8 @@ impl Session {
     pub fn end_with(&self, end: End, reason: Option<&str>) -> bool {
         {
             let mut state = self.state.lock();
-            if state.end.is_none() {
-                state.end_reason = reason.map(|reason| Box::new(reason.to_owned()));
+            if let Some(reason) = reason.filter(|_| state.end.is_none()) {
+                state.access.get_or_insert_default().end_reason = Some(reason.to_owned());
             }
         }
         self.end(end)
@@ -530,7 +532,7 @@ impl Session {
 
     /// Returns the reason that was passed to `kick` or `end_with`.
     pub fn end_reason(&self) -> Option<String> {
-        self.state.lock().end_reason.as_deref().cloned()
+        self.state.lock().access.as_ref()?.end_reason.clone()
     }
 
     /// Returns why the session ended, or `None` if it has not.

@@ -249,8 +249,11 @@ impl Session {
             }
             Some(Transfer::Out { .. }) => Err(delivery),
             Some(Transfer::In { live: behind }) => {
-                let Err(full) = behind.push(&delivery, self.bounds.stanzas, self.bounds.bytes)
-                else {
+                let Err(full) = behind.push(
+                    &delivery,
+                    self.bounds.stanzas as usize,
+                    self.bounds.bytes as usize,
+                ) else {
                     return Ok(PutResult::Accepted);
                 };
                 state.end = Some(End::Slow(full));

@@ -7,7 +7,7 @@ use std::time::Duration;
 use cluster::Entry;
 use meerkat_router::access::{ClosedSessions, Denial};
 use meerkat_router::session::Session;
-use meerkat_storage::push::PushRecord;
+use meerkat_storage::push::{PushRecord, Registration};
 use meerkat_storage::{Account, StoreError};
 
 use super::Access;
@@ -88,7 +88,7 @@ impl Access {
         })
     }
 
-    /// Removes the push registrations other than that of `kept`. Returns their number.
+    /// Removes the push registrations other than those that `kept` has enabled. Returns their number.
     async fn unregister_push(
         &self,
         account: &Account,
@@ -99,18 +99,16 @@ impl Access {
         if stored.registrations.is_empty() && stored.endpoints.is_empty() {
             return Ok(0);
         }
+        let own = kept.map(Session::push_registrations).unwrap_or_default();
         let removed = AtomicU64::new(0);
         let unregister = |record: &mut PushRecord| {
             let before = record.registrations.len();
             let registrations = &mut record.registrations;
-            registrations
-                .retain(|known| kept.is_some_and(|kept| known.device.has_session(&kept.jid)));
-            // A client has one registration. Any client can have added another under its resource.
-            if registrations.len() > 1 {
-                registrations.clear();
-            }
-            let node = registrations.first().and_then(|kept| kept.node.as_ref());
-            record.endpoints.retain(|known| Some(&known.node) == node);
+            registrations.retain(|known| own.contains(&known.device.registration));
+            record.endpoints.retain(|endpoint| {
+                let is_used = |known: &Registration| known.node.as_ref() == Some(&endpoint.node);
+                registrations.iter().any(is_used)
+            });
             removed.store((before - registrations.len()) as u64, Ordering::Relaxed);
         };
         push::change(&router, &account.jid, account.number, &unregister).await?;

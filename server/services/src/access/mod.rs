@@ -78,7 +78,7 @@ impl Access {
     }
 
     /// Replaces a password, and ends everything that was obtained with the old one. `by` is the
-    /// session that makes the change: it stays, with its push registration.
+    /// session that makes the change: it stays, with the push registrations that it has enabled.
     pub async fn change_password(
         self: &Arc<Self>,
         jid: &BareJid,

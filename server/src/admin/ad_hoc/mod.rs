@@ -77,7 +77,10 @@ impl Commands for OperatorCommands {
     ) -> Fut<'a, CommandResult> {
         Box::pin(async move {
             let admin = self.0.upgrade().ok_or_else(retry_later_error)?;
-            let caller = Caller::unrestricted(iq.from.bare().to_string(), Interface::AdHoc);
+            let caller = Caller {
+                session: iq.session.map(|session| session.id),
+                ..Caller::unrestricted(iq.from.bare().to_string(), Interface::AdHoc)
+            };
             let Some(entry) = find(node) else {
                 return service_administration::execute(node, form, iq.to(), &caller, &admin).await;
             };

@@ -389,11 +389,11 @@ async fn change_password(
             return Err(AccountError::ExternallyManaged(jid.domain().to_owned()).into());
         }
         None => {
-            admin
-                .node
-                .access
-                .change_password(&jid, password, None)
-                .await?
+            let sessions = admin.node.router.sessions();
+            let by = admin.caller_session.and_then(|id| sessions.find(id));
+            let by = by.filter(|session| session.jid.bare() == jid);
+            let access = &admin.node.access;
+            access.change_password(&jid, password, by.as_ref()).await?;
         }
     }
     account_result(&jid, format!("The password of {jid} was changed"))

@@ -221,6 +221,9 @@ pub(super) async fn observe(
         config.limits.mailbox_bytes as usize,
     );
     let opened = Observer::open(&admin.node.router, jid, mode, bounds).await;
+    if let (Ok(observer), None) = (&opened, &admin.user) {
+        observer.mark_as_operators();
+    }
     opened.map_err(|error| match error {
         ObserverError::NoAccount => AccountError::Missing(jid.clone()).into(),
         ObserverError::TooMany => {

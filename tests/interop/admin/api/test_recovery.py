@@ -7,6 +7,7 @@ from pathlib import Path
 from guide import Guide
 from support import http
 from support.server import DOMAIN
+from support.streams import MessageStream
 from support.waiting import eventually
 
 HARDENING = Path(__file__).resolve().parents[4] / "docs/operate/hardening.md"
@@ -58,3 +59,12 @@ def test_the_report_names_turn_credentials_and_an_administrators_commands(start_
     report = server.call("account/recover", **arguments)
     assert any("audit list" in line for line in report["review"])
     assert any("TURN credentials, for up to 168 hours" in line for line in report["notEnded"])
+
+
+def test_a_backends_subscription_outlives_a_password_but_not_a_recovery(server, log_in):
+    juliet, romeo = server.account("juliet"), log_in(server.account("romeo"))
+    with MessageStream(server, juliet.jid) as stream:
+        server.call("account/changeUserPassword", user=juliet.jid, newPassword="a new password")
+        romeo.say(juliet.jid, "still watched")
+        assert stream.body() == "still watched"
+        assert server.call("account/recover", user=juliet.jid, password="another password")["ended"]["sessions"] == 1

@@ -86,7 +86,7 @@ def test_subscription_consumes_messages_from_all_nodes(nodes, log_in):
     assert session.bodies() == ["Queued"]
 
 
-@pytest.mark.parametrize(("command", "arguments"), [("banUser", {"reason": "theft"}), ("recover", {"password": "a new password"})])
+@pytest.mark.parametrize(("command", "arguments"), [("banUser", {"reason": "theft"}), ("recover", {"password": "a new one"})])
 def test_a_stopped_node_routes_nothing_for_a_session_whose_access_has_ended(nodes, log_in, command, arguments):
     api, stopped = nodes[0], nodes[2]
     romeo = log_in(api.account("romeo"))
@@ -105,3 +105,19 @@ def test_a_stopped_node_routes_nothing_for_a_session_whose_access_has_ended(node
     nurse.say(romeo.account.jid, "still here")
     romeo.hears("still here")
     assert "stolen" not in romeo.bodies() and thief.bodies() == []
+
+
+def test_sessions_exchange_iqs_without_a_quorum(nodes, log_in):
+    juliet, romeo = (log_in(nodes[0].account(name)) for name in ("juliet", "romeo"))
+    for node in nodes[1:]:
+        node.process.send_signal(signal.SIGSTOP)
+    try:
+        # Each of these waits for the database, so the node has noticed the partition afterwards.
+        for _ in range(2):
+            assert juliet.ask("get", "<inbox xmlns='urn:xmpp:inbox:1'/>").type == "error"
+        send(juliet, romeo.jid, "<body>typing</body><no-store xmlns='urn:xmpp:hints'/>")
+        romeo.hears("typing")
+        assert juliet.ask("get", "<query xmlns='http://jabber.org/protocol/disco#info'/>", romeo.jid).type == "result"
+    finally:
+        for node in nodes[1:]:
+            node.process.send_signal(signal.SIGCONT)

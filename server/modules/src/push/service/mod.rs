@@ -112,6 +112,18 @@ impl OnSession for PushModule {
         has_push.then(|| self.live.load().modules.push.hibernation_seconds)
     }
 
+    fn on_transfer_out(&self, session: &Session) -> Option<String> {
+        let ids = session.push_registrations();
+        let ids: Vec<String> = ids.iter().map(u64::to_string).collect();
+        (!ids.is_empty()).then(|| ids.join(" "))
+    }
+
+    fn on_transfer_in(&self, session: &Arc<Session>, known: Option<&str>, _: &Arc<Router>) {
+        let ids = known.unwrap_or_default().split(' ');
+        ids.filter_map(|id| id.parse().ok())
+            .for_each(|id| session.add_push_registration(id));
+    }
+
     fn on_hibernation_ending(&self, session: &Session, router: &Arc<Router>) {
         self.push.keep_alive(session, router);
     }
@@ -222,6 +234,9 @@ impl PushModule {
                 .write(router.store(), account.number, id)
                 .await
                 .map_err(|error| stanza_error(&error))?;
+        }
+        if let Some(session) = iq.session {
+            session.add_push_registration(id);
         }
         if unchanged.is_some() {
             return Ok(None);

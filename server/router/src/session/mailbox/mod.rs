@@ -34,9 +34,9 @@ pub enum PutResult {
 /// The limits of a mailbox, and its current size in bytes.
 pub struct MailboxBounds {
     /// Maximum number of stanzas.
-    pub stanzas: usize,
+    pub stanzas: u32,
     /// Maximum total size in bytes. A single stanza may exceed it.
-    pub bytes: usize,
+    pub bytes: u32,
     queued_bytes: AtomicUsize,
     /// Notified when half of the mailbox is free again, when the last pending response is complete,
     /// and when the session ends.
@@ -47,8 +47,8 @@ impl MailboxBounds {
     /// Creates the limits for an empty mailbox.
     pub fn new(stanzas: usize, bytes: usize) -> MailboxBounds {
         MailboxBounds {
-            stanzas,
-            bytes,
+            stanzas: stanzas.try_into().unwrap_or(u32::MAX),
+            bytes: bytes.try_into().unwrap_or(u32::MAX),
             queued_bytes: AtomicUsize::new(0),
             room: Notify::new(),
         }
@@ -99,7 +99,11 @@ impl Session {
             _ => return self.queue(state, delivery),
         };
         // The buffer must later fit into the half of the mailbox that the backlog leaves free.
-        match live.push(&delivery, LIVE_BUFFER_STANZAS, self.bounds.bytes / 2) {
+        match live.push(
+            &delivery,
+            LIVE_BUFFER_STANZAS,
+            self.bounds.bytes as usize / 2,
+        ) {
             Ok(()) => {}
             // A saved message is still in the store, so read the backlog again.
             Err(_) if delivery.saved.is_some() => *again = true,
@@ -140,10 +144,10 @@ impl Session {
         let mut count = 0;
         state
             .queue
-            .reserve(deliveries.len().min(self.bounds.stanzas / 3));
+            .reserve(deliveries.len().min(self.bounds.stanzas as usize / 3));
         for delivery in deliveries {
-            if state.queue.len() >= self.bounds.stanzas / 3
-                || queued + bytes > self.bounds.bytes / 3
+            if state.queue.len() >= self.bounds.stanzas as usize / 3
+                || queued + bytes > self.bounds.bytes as usize / 3
             {
                 break;
             }
@@ -219,7 +223,9 @@ impl Session {
             return Reservation::Ended;
         }
         let bytes = self.bounds.queued_bytes.load(Ordering::Relaxed);
-        if state.queue.len() > self.bounds.stanzas / 2 || bytes > self.bounds.bytes / 2 {
+        if state.queue.len() > self.bounds.stanzas as usize / 2
+            || bytes > self.bounds.bytes as usize / 2
+        {
             if state.closing == Closing::Announced {
                 state.closing = Closing::Truncated;
                 return Reservation::Ended;
@@ -233,9 +239,10 @@ impl Session {
     pub(super) fn queue(&self, state: &mut State, delivery: Arc<Delivery>) -> PutResult {
         let bytes = delivery.bytes as usize;
         let queued = self.bounds.queued_bytes.fetch_add(bytes, Ordering::Relaxed);
-        let full = queued + bytes > self.bounds.bytes && queued > 0;
+        let full = queued + bytes > self.bounds.bytes as usize && queued > 0;
         // Record the ID only if the stanza really enters the mailbox.
-        if full || state.queue.len() + state.reserved_slots >= self.bounds.stanzas {
+        if full || state.queue.len() + state.reserved_slots as usize >= self.bounds.stanzas as usize
+        {
             self.bounds.queued_bytes.fetch_sub(bytes, Ordering::Relaxed);
             state.end = Some(End::Slow(if full {
                 MailboxLimit::Bytes
@@ -276,7 +283,7 @@ impl Session {
             state.queue = VecDeque::new();
         }
         drop(state);
-        if left == self.bounds.stanzas / 2 {
+        if left == self.bounds.stanzas as usize / 2 {
             self.bounds.room.notify_waiters();
         }
         Some(delivery)
@@ -285,7 +292,7 @@ impl Session {
     /// Releases the bytes of a stanza that the session's task is done with.
     pub fn unqueued(&self, delivery: &Delivery) {
         let bytes = delivery.bytes as usize;
-        let half = self.bounds.bytes / 2;
+        let half = self.bounds.bytes as usize / 2;
         let before = self.bounds.queued_bytes.fetch_sub(bytes, Ordering::Relaxed);
         if before > half && before.saturating_sub(bytes) <= half {
             self.bounds.room.notify_waiters();

@@ -74,6 +74,7 @@ async fn by_domain_password(
         domains: Some(vec![domain.to_owned()]),
         account: None,
         is_domain_admin: true,
+        session: None,
     })
 }
 
