@@ -213,6 +213,8 @@ async fn start(mut config: Config, nodes: usize) -> TestServer {
 }
 
 async fn cut_off(server: &TestServer) {
+    // Initial presence has to reach the session table first.
+    sleep(server.step()).await;
     let network = server.network().expect("a cluster");
     network.partition(&[CUT_OFF.1], &[NodeId(1), NodeId(2)]);
     sleep(SETTLED).await;
