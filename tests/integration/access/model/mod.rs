@@ -67,6 +67,8 @@ struct Holdings {
     is_waiting_by_token: bool,
     token: Option<Verdict>,
     has_push: bool,
+    /// Whether the current session has enabled push, rather than an earlier one.
+    has_enabled_push: bool,
 }
 
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
@@ -224,6 +226,7 @@ impl Model {
             LogOut(device) => {
                 let holdings = self.change(device);
                 holdings.session = Session::None;
+                holdings.has_enabled_push = false;
                 holdings.rooms.clear();
             }
             Authenticate(device) => {
@@ -232,14 +235,19 @@ impl Model {
                 holdings.is_waiting_by_token = holdings.token == Some(Yes);
             }
             Hibernate(device) => self.change(device).session = Session::Hibernating,
-            EnablePush(device) => self.change(device).has_push = true,
+            EnablePush(device) => {
+                let holdings = self.change(device);
+                holdings.has_push = true;
+                holdings.has_enabled_push = true;
+            }
             ChangePassword(device) => {
                 let before = self.holdings(device);
                 self.end_credentials(device.name());
                 let after = self.change(device);
                 after.session = before.session;
                 after.rooms = before.rooms;
-                after.has_push = before.has_push;
+                after.has_push = before.has_enabled_push;
+                after.has_enabled_push = before.has_enabled_push;
             }
             ResetPassword(name) | Recover(name) => self.end_credentials(name),
             Ban(name) => {
@@ -377,6 +385,7 @@ impl Holdings {
             self.session = Session::Ended;
         }
         self.rooms.clear();
+        self.has_enabled_push = false;
         self.waiting = self.waiting.map(|before| before.min(waiting));
     }
 }

@@ -141,7 +141,8 @@ impl Model {
                 .min(Either.max((self.affiliation(name, room) > Affiliation::None).into())),
             _ => self.in_own_archive(note, name),
         };
-        verdict.min(self.unless_blocked(note, name, No))
+        let if_blocked = Either.min(self.is_outsider(note, name).into());
+        verdict.min(self.unless_blocked(note, name, if_blocked))
     }
 
     /// Returns whether a device with a valid push registration is notified of a new note.
@@ -158,14 +159,21 @@ impl Model {
         // A reply cancels a notification, and only the steward gets none.
         let is_certain = note.author.is_none() && !self.is_connected(device);
         let is_occupant = matches!(note.place, Place::Room(room) if self.is_occupant(device, room));
+        let if_blocked = Either.min((is_occupant || self.is_outsider(note, name)).into());
         verdict
-            .min(self.unless_blocked(note, name, Either.min(is_occupant.into())))
+            .min(self.unless_blocked(note, name, if_blocked))
             .min(Either.max(is_certain.into()))
     }
 
     fn unless_blocked(&self, note: &Note, reader: Name, otherwise: Verdict) -> Verdict {
         let is_blocked = note.author.is_some_and(|by| self.blocks(reader, by));
         if is_blocked { otherwise } else { Yes }
+    }
+
+    /// Returns whether the note is from a room in which the reader has no affiliation. A block must
+    /// not tell that reader who wrote it.
+    fn is_outsider(&self, note: &Note, reader: Name) -> bool {
+        matches!(note.place, Place::Room(room) if self.affiliation(reader, room) == Affiliation::None)
     }
 
     fn was_for(&self, note: &Note, name: Name) -> bool {
