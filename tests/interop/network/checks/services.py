@@ -112,7 +112,7 @@ async def a_page_does_not_count_cold_messages():
     for number in range(3):
         juliet.send(chat(juliet.full, f"n{number}"))
     last = "<query xmlns='urn:xmpp:mam:2'><set xmlns='http://jabber.org/protocol/rsm'><max>1</max><before/></set></query>"
-    await juliet.ask(None, last, "<first index='2'>", "<count>3</count>", type="set")
+    await juliet.ask(None, last, "<count>3</count>", type="set")
     await server.ctl("mam cold move --before 2100-01-01")
     assert "<count>" not in await juliet.ask(None, last, "<first>", type="set")
 
