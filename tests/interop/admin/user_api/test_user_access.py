@@ -56,6 +56,7 @@ def test_access_ends_at_once(start_server):
         server.call("account/banUser", user=banned.jid, reason="spam")
         server.call("account/removeUser", user=removed.jid)
         assert [contacts(as_user(account)).rejection for account in accounts] == [WRONG] * 3
+        assert events.next().code == "not_allowed"
         assert events.next() is None
 
 
