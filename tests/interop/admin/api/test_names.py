@@ -1,4 +1,5 @@
 """Names and passwords on the front ends that scenarios do not reach, and after the removal of a domain."""
+import pytest
 from support.browser import Browser
 from support.graphql import as_user
 from support.name_server import EmptyNameServer
@@ -39,11 +40,15 @@ def test_accounts_of_a_removed_domain_leave_no_rights(server, log_in):
     server.call("domain/remove", domain=domain)
 
 
-def test_the_invitation_page_and_the_user_api_apply_the_settings(start_server):
+def test_the_user_api_applies_the_minimum_password_length(start_server):
     server = start_server({"modules": {"register": {"min_password_length": 8}}})
     response = as_user(server.account()).post('mutation { account { changePassword(newPassword: "1234567") } }').json
     assert "at least 8 characters" in response["errors"][0]["message"]
 
+
+@pytest.mark.long
+def test_the_invitation_page_applies_the_settings(start_server):
+    server = start_server({"modules": {"register": {"min_password_length": 8}}})
     token = server.call("invite/create", domain=DOMAIN)["uri"].partition("preauth=")[2]
     with Browser() as browser:
         browser.open(f"http://127.0.0.1:{server.http_port}/invite/#{token}")
