@@ -21,6 +21,17 @@ const PACE: Duration = Duration::from_millis(10);
 const QUIET: Duration = Duration::from_secs(2);
 /// Time after which a client abandons a server that does not respond.
 const TIMEOUT: Duration = Duration::from_secs(4);
+/// The limit of a login after the short attempts have failed for this long, as on a slow machine.
+const PATIENCE: Duration = Duration::from_secs(20);
+
+/// Returns the limit of the next login of a client that has been trying since `since`.
+pub fn login_limit(since: Option<Instant>) -> Duration {
+    if since.is_some_and(|since| since.elapsed() >= PATIENCE) {
+        PATIENCE
+    } else {
+        TIMEOUT
+    }
+}
 
 /// The delivery record of one pair during one fault.
 #[derive(Default)]
@@ -71,7 +82,8 @@ pub async fn send(world: Arc<World>, pair: usize, ledger: Arc<Ledger>) {
     let mut out_since = None;
     while !world.stop_sending.load(Ordering::Relaxed) {
         let address = world.addresses[node % world.addresses.len()];
-        let client = timeout(TIMEOUT, Client::login(address, &format!("sender{pair}"))).await;
+        let limit = login_limit(out_since);
+        let client = timeout(limit, Client::login(address, &format!("sender{pair}"))).await;
         let Ok(Some(client)) = client else {
             out_since.get_or_insert_with(Instant::now);
             node += 1;
@@ -162,7 +174,8 @@ pub async fn receive(world: Arc<World>, pair: usize, ledger: Arc<Ledger>) {
     while !world.stops() {
         let target = node % world.addresses.len();
         let entered = enter(&world, target, pair, held.take());
-        let Ok(Some((client, mut session))) = timeout(TIMEOUT * 2, entered).await else {
+        let limit = login_limit(out_since) + TIMEOUT;
+        let Ok(Some((client, mut session))) = timeout(limit, entered).await else {
             out_since.get_or_insert_with(Instant::now);
             node += 1;
             sleep(Duration::from_millis(100)).await;

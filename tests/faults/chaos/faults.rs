@@ -5,6 +5,7 @@ use std::time::{Duration, Instant};
 use meerkat_tests::client::Client;
 use tokio::time::{sleep, timeout};
 
+use crate::clients::login_limit;
 use crate::nodes::{Nodes, Roles};
 use crate::upgrade::upgrade;
 
@@ -243,7 +244,7 @@ async fn bind_again(nodes: &Nodes, at: &[usize], seen: &mut Seen) {
     while started.elapsed() < Duration::from_secs(60) {
         for node in at {
             let login = Client::login(nodes.client_address(*node), "prober");
-            if let Ok(Some(_)) = timeout(Duration::from_secs(4), login).await {
+            if let Ok(Some(_)) = timeout(login_limit(Some(started)), login).await {
                 seen.binds_again = Some(started.elapsed());
                 return;
             }

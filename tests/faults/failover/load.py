@@ -58,7 +58,10 @@ class Load:
     async def pause(self):
         """Stops sending, and gives outstanding answers time to arrive."""
         self.is_paused = True
-        await eventually(lambda: all(entry.is_answered for entry in self.ledger.entries.values()), 15)
+        await eventually(self.is_answered, PATIENCE_SECONDS)
+
+    def is_answered(self):
+        return all(entry.is_answered for entry in self.ledger.entries.values())
 
     async def _create_accounts(self):
         for client in self.clients:

@@ -9,7 +9,7 @@ import stanzas
 from load import STATUS
 from nodes import DOMAIN
 from stream import Refused, Stream
-from waiting import eventually
+from waiting import happens_in_time
 
 ROSTER = "jabber:iq:roster"
 
@@ -47,7 +47,8 @@ class AccountProbe:
         intruders += [user for user, stream in late.items() if await self._read(stream) != {user}]
         report.check(not intruders, f"sessions saw another account's archive or private XML: {intruders}")
         lost = [stream for user, stream in self._sessions.items() if f"{user}@{DOMAIN}" not in kept]
-        have_ended = await eventually(lambda: asyncio.gather(*map(self._read_to_end, lost)), 5) if lost else True
+        have_ended = not lost or await happens_in_time(lambda: asyncio.gather(*map(self._read_to_end, lost)),
+                                                       "ending the sessions of lost accounts", 5, report)
         report.check(have_ended, "sessions of lost accounts are still open")
 
     async def _write(self, user, stream):
@@ -111,7 +112,8 @@ class PubSubProbe:
         missed = []
         for node, token in zip(self._nodes, tokens, strict=True):
             await self._publish(node, [token])
-            if not await eventually(lambda token=token: self._load.ledger.recipients(token) == subscribers, 3):
+            if not await happens_in_time(lambda token=token: self._load.ledger.recipients(token) == subscribers,
+                                         f"delivering {token}", 3, report):
                 missed.append(token)
         report.check(not missed, f"{len(missed)} of {len(tokens)} publishes after the failover did not reach all subscribers")
 

@@ -8,6 +8,7 @@ from audit import audit
 from history import Boundary, received_tokens, stored_tokens
 from probes import AccountProbe, PubSubProbe, RosterProbe
 from returning import return_old_primary
+from waiting import happens_in_time
 
 log = logging.getLogger(__name__)
 
@@ -45,7 +46,8 @@ async def run_scenario(lab, fault, report):
         await return_old_primary(lab, report)
 
     log.info("auditing")
-    await load.pause()
+    load.is_paused = True
+    await happens_in_time(load.is_answered, "answering the last stanzas", 15, report)
     await audit(load, lab.nodes[0], report, Boundary(received, failed_at, promoted_at))
     if loses_history:
         report.check(received and report.counts["lost"], "the test is void: the replica had nothing, or nothing was lost")

@@ -3,6 +3,8 @@ import asyncio
 import inspect
 import time
 
+import speed
+
 PATIENCE_SECONDS = 40
 now = time.monotonic
 
@@ -21,6 +23,16 @@ async def eventually(condition, seconds):
         if not limit.expired():
             raise
         return None
+
+
+async def happens_in_time(condition, event, threshold, report):
+    """Like `eventually` with the usual patience, but also reports an `event` that misses its speed threshold."""
+    began = now()
+    result = await eventually(condition, PATIENCE_SECONDS)
+    if speed.is_checked():
+        seconds = now() - began
+        report.check(seconds < threshold, f"{event} took {seconds:.1f} s; the threshold is {threshold} s")
+    return result
 
 
 async def until(condition, event, seconds=PATIENCE_SECONDS):

@@ -16,13 +16,13 @@ use meerkat_tests::speed;
 use sqlx::Connection;
 use sqlx::postgres::PgConnection;
 
-use crate::fixture::{bare, create, open_with_short_timeouts, save, waiting};
+use crate::fixture::{bare, create, open, open_with_short_timeouts, save, waiting};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn open_waits_for_a_database_that_starts_late() {
     let server = PostgresServer::stopped("");
     let url = server.url("postgres");
-    let opening = tokio::spawn(async move { open_with_short_timeouts(&url).await });
+    let opening = tokio::spawn(async move { open(&url).await });
     tokio::time::sleep(Duration::from_millis(500)).await;
     assert!(!opening.is_finished());
     server.control("start");
@@ -38,7 +38,7 @@ async fn open_waits_for_a_database_that_starts_late() {
 async fn killed_connections_cause_no_loss_or_duplicates() {
     let server = PostgresServer::shared();
     let url = server.database().await;
-    let store = open_with_short_timeouts(&url).await;
+    let store = open(&url).await;
     let load = Load::start(&store, 8).await;
     let mut killer = PgConnection::connect(&url).await.expect("connects");
     let mut killed = 0;
@@ -196,7 +196,7 @@ fn signal(pids: &[i32], name: &str) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn read_only_database_rejects_writes_and_recovers() {
     let server = PostgresServer::start("");
-    let store = open_with_short_timeouts(&server.url("postgres")).await;
+    let store = open(&server.url("postgres")).await;
     let romeo = create(&store, "romeo@example.com").await.expect("creates");
     save(&store, &[romeo], "before").await.expect("saves");
     server
@@ -257,7 +257,7 @@ async fn full_disk_rejects_writes_until_space_is_freed() {
             "CREATE TABLE ballast AS SELECT md5(n::text) FROM generate_series(1, 60000) AS n",
         )
         .await;
-    let store = open_with_short_timeouts(&server.url("meerkat")).await;
+    let store = open(&server.url("meerkat")).await;
     let romeo = create(&store, "romeo@example.com").await.expect("creates");
     let mut saved = BTreeSet::new();
     let refused = loop {

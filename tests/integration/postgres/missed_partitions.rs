@@ -11,9 +11,9 @@ use meerkat_storage::{AccountNumber, Archive, Job, Leases};
 use meerkat_tests::postgres::PostgresServer;
 use meerkat_tests::speed;
 
-use crate::fixture::{create, open_with_short_timeouts, save, waiting};
+use crate::fixture::{create, open, open_with_short_timeouts, save, waiting};
 
-/// Duration of the scan in seconds, longer than the statement timeout of these tests.
+/// Duration of the scan in seconds, longer than the maintainer's statement timeout.
 const READING: u64 = 3;
 
 /// Advances the clock by five months without creating partitions, and saves two messages.
@@ -54,13 +54,14 @@ async fn make_months(store: &Postgres) -> Result<Vec<String>, meerkat_storage::S
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn saves_during_the_creation_of_a_late_partition_end_in_time() {
     let server = PostgresServer::start("fsync = off\nlog_min_messages = debug1");
-    let store = open_with_short_timeouts(&server.url("postgres")).await;
+    let store = open(&server.url("postgres")).await;
+    let maintainer = open_with_short_timeouts(&server.url("postgres")).await;
     let romeo = without_months(&server, &store).await;
 
     // A failed attempt must not leave its constraint behind, which would reject all saves from some
     // month on.
     when_it_is_read(&server, "RAISE EXCEPTION 'not now'").await;
-    let refused = make_months(&store)
+    let refused = make_months(&maintainer)
         .await
         .expect_err("it cannot be read")
         .to_string();
@@ -88,7 +89,7 @@ async fn saves_during_the_creation_of_a_late_partition_end_in_time() {
         }
     });
     let started = Instant::now();
-    let created = make_months(&store)
+    let created = make_months(&maintainer)
         .await
         .expect("the partitions are created");
     assert!(
@@ -115,7 +116,7 @@ async fn saves_during_the_creation_of_a_late_partition_end_in_time() {
     let empty = "DO $$ BEGIN ASSERT NOT EXISTS (SELECT FROM message_rest); END $$";
     server.execute("postgres", empty).await;
     assert_eq!(
-        make_months(&store).await,
+        make_months(&maintainer).await,
         Ok(vec![]),
         "all partitions exist"
     );

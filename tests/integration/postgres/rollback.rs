@@ -15,7 +15,7 @@ use meerkat_tests::postgres::{PostgresServer, ReplicatedPair};
 use meerkat_tests::pubsub::populated_node;
 use tempfile::TempDir;
 
-use crate::fixture::{bare, create, eventually, options, save, short_timeouts, waiting};
+use crate::fixture::{bare, create, eventually, open, options, save, short_timeouts, waiting};
 
 #[derive(Debug, Default)]
 struct Rollbacks(AtomicUsize);
@@ -44,7 +44,7 @@ impl Node {
     }
 
     fn options(&self, url: &str) -> Options {
-        let mut options = short_timeouts(url);
+        let mut options = options(url);
         options.context.watch = self.rollbacks.clone();
         options.state_file = Some(self.folder.path().join("database.json"));
         options
@@ -293,6 +293,8 @@ async fn a_restart_does_not_move_a_node_to_an_unpromoted_copy() {
 async fn writes_without_a_synchronous_standby_do_not_exhaust_connections() {
     let databases = ReplicatedPair::start().await;
     databases.make_synchronous().await;
+    // The migration must not run under the short timeout.
+    open(&databases.url()).await.close().await;
     let mut options = short_timeouts(&databases.url());
     options.statement_timeout = Duration::from_millis(500);
     let store = Postgres::open(options).await.expect("opens");

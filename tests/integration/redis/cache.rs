@@ -31,7 +31,7 @@ fn options(url: &str, cluster: bool, authority: Option<&RedisServer>) -> Options
         ca: authority.map(|server| std::fs::read(server.authority()).expect("reads")),
         cluster,
         // These tests check results. Timeouts are tested separately.
-        timeout: Duration::from_secs(2),
+        timeout: Duration::from_secs(30),
         prefix: "meerkat:test:".to_owned(),
         watch: Arc::new(Metrics::default()),
     }

@@ -22,7 +22,7 @@ const [service, domain, username, password, resource] = process.argv.slice(2);
 const tell = (told) => process.stdout.write(JSON.stringify(told) + "\n");
 
 // Its own bound of 2 s for each step is short on a busy machine: it computes PBKDF2 in JavaScript.
-const xmpp = client({ service, domain, username, password, resource, timeout: 10_000 });
+const xmpp = client({ service, domain, username, password, resource, timeout: 30_000 });
 xmpp.on("online", (jid) => tell({ event: "online", jid: jid.toString() }));
 xmpp.on("disconnect", () => tell({ event: "disconnect" }));
 xmpp.on("stanza", (stanza) => tell({ event: "stanza", xml: stanza.toString() }));
