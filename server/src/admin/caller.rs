@@ -7,6 +7,8 @@ use meerkat_base::string_enum;
 use meerkat_config::AdminRole;
 use xmpp_core::BareJid;
 
+use super::HttpLogin;
+
 /// An authenticated caller. Front ends create it, and [`super::Admin::run`] enforces its rights.
 #[derive(Debug, Clone)]
 pub struct Caller {
@@ -26,6 +28,8 @@ pub struct Caller {
     pub is_domain_admin: bool,
     /// The session that has sent an ad-hoc command.
     pub session: Option<SessionId>,
+    /// The credentials of an HTTP request.
+    pub login: Option<HttpLogin>,
 }
 
 string_enum! {
@@ -58,13 +62,19 @@ impl Caller {
             account: None,
             is_domain_admin: false,
             session: None,
+            login: None,
         }
     }
 
     /// Returns the user of an account. It has no role in any domain, even if it is in
     /// `general.admins`.
     #[cfg(feature = "graphql")]
-    pub fn user(account: BareJid, interface: Interface, address: IpAddr) -> Caller {
+    pub fn user(
+        account: BareJid,
+        login: HttpLogin,
+        interface: Interface,
+        address: IpAddr,
+    ) -> Caller {
         Caller {
             name: account.to_string(),
             interface,
@@ -74,6 +84,7 @@ impl Caller {
             account: Some(account),
             is_domain_admin: false,
             session: None,
+            login: Some(login),
         }
     }
 

@@ -15,6 +15,7 @@ impl Admin {
         caller: &Caller,
         call: &Invocation,
     ) -> Result<(), Refusal> {
+        self.check_login(caller).await?;
         let name = &call.name;
         let rule = match call.rule {
             Some(rule) => rule,
@@ -22,7 +23,7 @@ impl Admin {
             None => return forbidden(format!("{name} can be run only with meerkatctl")),
         };
         if let Some(user) = &caller.account {
-            return self.authorize_user(user, rule, call).await;
+            return self.authorize_user(user, rule, call);
         }
         if !rule.accepts_role_of(caller) {
             return forbidden(format!("{name} requires the role {}", rule.role));
@@ -58,7 +59,7 @@ impl Admin {
     }
 
     /// Fails with `Code::NotAllowed` if a user tries to act for another account.
-    async fn authorize_user(
+    fn authorize_user(
         &self,
         user: &BareJid,
         rule: &Rule,
@@ -67,18 +68,6 @@ impl Admin {
         let Some(user_rule) = UserRule::of(rule.command) else {
             return forbidden(format!("{} can be run only by an operator", call.name));
         };
-        // An earlier operation of the same request may have removed the account.
-        if self
-            .node
-            .router
-            .accounts()
-            .find(user)
-            .get()
-            .await?
-            .is_none()
-        {
-            return forbidden(format!("the account {user} no longer exists"));
-        }
         if user_rule == UserRule::AsClient {
             return Ok(());
         }

@@ -18,7 +18,7 @@ pub use self::credentials::Credentials;
 pub use self::remembered::RememberedPasswords;
 use super::AdminSite;
 use crate::admin::password::Password;
-use crate::admin::{Caller, Interface, Refusal};
+use crate::admin::{Caller, HttpLogin, Interface, Refusal};
 
 /// The headers that show that a request has passed a reverse proxy.
 const FORWARDING_HEADERS: [&str; 3] = ["forwarded", "x-forwarded-for", "x-real-ip"];
@@ -89,7 +89,7 @@ impl AdminSite {
         request: &Parts,
         jid: &BareJid,
         password: &Password,
-    ) -> Result<(), AuthFailure> {
+    ) -> Result<HttpLogin, AuthFailure> {
         let node = &self.admin.node;
         let (address, admission) = (client_address(request), &node.c2s.admission);
         let may_log_in = admission.may_log_in(address, jid).await;
@@ -102,10 +102,10 @@ impl AdminSite {
         let stored_keys: String = (secrets.iter().flat_map(|all| &all.by_hash))
             .map(|secret| hex::encode(&secret.stored_key))
             .collect();
-        let state = format!(
-            "{stored_keys} {:?}",
-            node.access.credentials(jid, None).await.recoveries
-        );
+        let secret = secrets.as_ref().and_then(|all| all.by_hash.first());
+        let salt = secret.map(|secret| secret.salt.as_slice());
+        let mut proved = node.access.credentials(jid, salt).await;
+        let state = format!("{stored_keys} {:?}", proved.recoveries);
         let credentials = ["account", jid.as_str(), &state, password.as_str()];
         if !self.passwords.contains(&credentials) {
             match node
@@ -131,7 +131,8 @@ impl AdminSite {
             .map_err(AuthFailure::unavailable)?
         {
             Some(account) if account.banned.is_none() && node.router.is_served(jid.domain()) => {
-                Ok(())
+                proved.account = Some(account.number);
+                Ok(HttpLogin::Account(jid.clone(), proved))
             }
             _ => Err(AuthFailure::Wrong),
         }
@@ -191,6 +192,7 @@ impl AdminSite {
         Ok(Caller {
             role: token.role.parse().map_err(|()| AuthFailure::Wrong)?,
             domains: token.domains.clone(),
+            login: Some(HttpLogin::Token(hash.clone())),
             ..Caller::unrestricted(format!("token:{name}"), interface)
         })
     }
@@ -215,6 +217,7 @@ impl AdminSite {
         Ok(Caller {
             role: user.role,
             domains: domains.map(|domains| domains.iter().map(ToString::to_string).collect()),
+            login: Some(HttpLogin::User(user.name.clone(), user.password.clone())),
             ..Caller::unrestricted(format!("user:{name}"), interface)
         })
     }

@@ -62,13 +62,14 @@ async fn authenticate(site: &AdminSite, request: &Parts) -> Result<Caller, ApiEr
         && let Ok(account) = BareJid::parse(&name)
         && !account.is_domain()
     {
-        site.check_account(request, &account, &password).await?;
+        let login = site.check_account(request, &account, &password).await?;
         if !config.general.admins.contains(&account) {
             let why = format!("{account} is not in general.admins");
             return Err(Refusal::new(Code::Forbidden, why).into());
         }
         return Ok(Caller {
             address: Some(client_address(request)),
+            login: Some(login),
             ..Caller::unrestricted(account.as_str(), Interface::Ejabberd)
         });
     }

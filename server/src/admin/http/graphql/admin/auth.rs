@@ -12,7 +12,7 @@ use crate::admin::http::AdminSite;
 use crate::admin::http::auth::{AuthFailure, Credentials};
 use crate::admin::http::graphql::api::Identity;
 use crate::admin::password::Password;
-use crate::admin::{Caller, Interface};
+use crate::admin::{Caller, HttpLogin, Interface};
 
 /// Accepts the same credentials as the HTTP API.
 pub fn global_admin<'a>(
@@ -61,11 +61,8 @@ async fn by_domain_password(
     let jid = jid.filter(|jid| jid.local() == Some("admin"));
     let jid = jid.ok_or(AuthFailure::Wrong)?;
     let (domain, address) = (jid.domain(), client_address(request));
-    let verify = async {
-        let is_correct = is_domain_password(site, domain, password).await?;
-        Ok(is_correct.then_some(()))
-    };
-    site.limit_attempts(address, jid.as_str(), verify).await?;
+    let verify = check_domain_password(site, domain, password);
+    let login = site.limit_attempts(address, jid.as_str(), verify).await?;
     Ok(Caller {
         name: format!("domain:{domain}"),
         interface: Interface::Graphql,
@@ -75,27 +72,30 @@ async fn by_domain_password(
         account: None,
         is_domain_admin: true,
         session: None,
+        login: Some(login),
     })
 }
 
-async fn is_domain_password(
+/// Returns `None` if the password is wrong.
+async fn check_domain_password(
     site: &AdminSite,
     domain: &str,
     password: &Password,
-) -> Result<bool, AuthFailure> {
+) -> Result<Option<HttpLogin>, AuthFailure> {
     let node = &site.admin.node;
     if !node.router.is_served(domain) {
-        return Ok(false);
+        return Ok(None);
     }
     let secret = domains::read_admin_secret(node.router.store(), domain).await;
     let Some(secret) = secret.map_err(AuthFailure::unavailable)? else {
-        return Ok(false);
+        return Ok(None);
     };
     // The stored key is part of the entry, so that a change of the password applies at once.
     let stored_key = hex::encode(&secret.stored_key);
     let credentials = ["domain", &stored_key, password.as_str()];
+    let login = HttpLogin::Domain(domain.to_owned(), secret.salt.clone());
     if site.passwords.contains(&credentials) {
-        return Ok(true);
+        return Ok(Some(login));
     }
     let checked = node
         .directory
@@ -104,7 +104,7 @@ async fn is_domain_password(
     if is_correct {
         site.passwords.insert(&credentials);
     }
-    Ok(is_correct)
+    Ok(is_correct.then_some(login))
 }
 
 fn identity(caller: Option<Caller>) -> Identity {

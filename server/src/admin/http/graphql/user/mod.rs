@@ -69,11 +69,12 @@ fn authenticate<'a>(
         };
         let jid = Jid::parse(&name).ok().filter(|jid| jid.local().is_some());
         let account = jid.ok_or(AuthFailure::Wrong)?.bare();
-        site.check_account(request, &account, &password).await?;
+        let login = site.check_account(request, &account, &password).await?;
         Ok(Identity {
             auth_info: json!({ "authStatus": "AUTHORIZED", "username": account.as_str() }),
             caller: Some(Caller::user(
                 account,
+                login,
                 Interface::Graphql,
                 client_address(request),
             )),

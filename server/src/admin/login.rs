@@ -1,0 +1,60 @@
+//! The credentials of an HTTP request, which are checked again before each of its commands. Its
+//! body can arrive long after its headers, and can contain many commands.
+
+use meerkat_config::Secret;
+use meerkat_router::access::{Credentials, Stage};
+use xmpp_core::BareJid;
+
+use super::{Admin, Caller, Code, Refusal};
+
+/// The credentials that a caller has proved.
+#[derive(Debug, Clone)]
+pub enum HttpLogin {
+    /// The password of an XMPP account.
+    Account(BareJid, Credentials),
+    /// An API token, by its hash.
+    Token(String),
+    /// The name and the password of a user in `[[admin.users]]`.
+    User(String, Secret),
+    /// The admin password of a domain, by its salt.
+    #[cfg(feature = "graphql")]
+    Domain(String, Vec<u8>),
+}
+
+impl Admin {
+    /// Fails with `Code::Forbidden` if the caller's credentials are no longer valid.
+    pub(super) async fn check_login(&self, caller: &Caller) -> Result<(), Refusal> {
+        let router = &self.node.router;
+        let is_valid = match &caller.login {
+            None => true,
+            Some(HttpLogin::Account(jid, credentials)) => {
+                let has_role =
+                    caller.account.is_some() || self.node.config().general.admins.contains(jid);
+                let denial = self
+                    .node
+                    .access
+                    .denial(jid, credentials, Stage::Established);
+                has_role && Box::pin(denial).await?.is_none()
+            }
+            Some(HttpLogin::Token(hash)) => {
+                let found = self.tokens.find(router.store(), hash).await?;
+                found.is_some_and(|named| !named.1.has_expired(router.now()))
+            }
+            Some(HttpLogin::User(name, password)) => {
+                let config = self.node.config();
+                let mut users = config.admin.users.iter();
+                users.any(|user| user.name == *name && user.password.reveal() == password.reveal())
+            }
+            #[cfg(feature = "graphql")]
+            Some(HttpLogin::Domain(domain, salt)) => {
+                let secret = meerkat_services::domains::read_admin_secret(router.store(), domain);
+                router.is_served(domain) && secret.await?.is_some_and(|now| now.salt == *salt)
+            }
+        };
+        if is_valid {
+            return Ok(());
+        }
+        let why = "the credentials of this request are no longer valid";
+        Err(Refusal::new(Code::Forbidden, why))
+    }
+}
