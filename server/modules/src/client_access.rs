@@ -8,8 +8,7 @@ use meerkat_router::hooks::{AnswerIq, Iq, IqResult, MaybeReady};
 use meerkat_router::{Router, stanza_error};
 use meerkat_services::access::Access;
 use meerkat_services::devices::push::{self, PushSummary};
-use meerkat_services::devices::{Device, Devices, Grant, sessions_of};
-use meerkat_storage::device_mark::mark_in;
+use meerkat_services::devices::{Device, Devices, Grant};
 use meerkat_storage::push::PushRecord;
 use xmpp_core::{Element, StanzaError, date};
 
@@ -57,7 +56,7 @@ impl ClientAccess {
             client(
                 mark,
                 device,
-                !sessions_of(router, &account.jid, mark).is_empty(),
+                device.is_connected(router, &account.jid, mark),
             )
         });
         let sessions = router.cluster().find(&account.jid);
@@ -65,18 +64,17 @@ impl ClientAccess {
         nameless.last_seen = router.now();
         nameless.password = Some(Grant::default());
         let resources = sessions.iter().filter_map(|entry| entry.jid.resource());
-        let others = resources.filter(|resource| {
-            devices
-                .iter()
-                .all(|(mark, _)| mark_in(resource) != Some(mark))
-        });
+        let has_device = |resource: &str| {
+            let mut devices = devices.iter();
+            devices.any(|(mark, device)| device.owns(mark, resource))
+        };
+        let others = resources.filter(|resource| !has_device(resource));
         let others =
             others.map(|resource| client(&format!("{SESSION}{resource}"), &nameless, true));
         let mut registrations = push::list(router, account.number)
             .await
             .map_err(|error| stanza_error(&error))?;
-        registrations
-            .retain(|registration| devices.iter().all(|(mark, _)| !registration.is_of(mark)));
+        registrations.retain(|registration| !has_device(&registration.resource));
         let clients = known
             .chain(others)
             .chain(registrations.iter().map(push_client));

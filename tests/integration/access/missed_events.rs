@@ -63,6 +63,23 @@ async fn returning_node_applies_a_recovery_despite_the_opt_out() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn returning_node_closes_a_revoked_device_that_has_set_the_password() {
+    let server = start(Config::default(), 3).await;
+    let mut thief = open(&server, CUT_OFF.0).await;
+    let success = thief.authenticate_phone("juliet", Credential::Password(PASSWORD), true);
+    success.await.expect("an answer").expect("a login");
+    let change = "<query xmlns='jabber:iq:register'>\
+                  <username>juliet</username><password>stolen</password></query>";
+    assert_eq!(thief.set("localhost", change).await, Ok(true));
+    cut_off(&server).await;
+    apply(&server, Event::Revocation).await;
+    server.network().expect("a cluster").heal();
+    sleep(SETTLED).await;
+    thief.drain().await.expect("valid XML");
+    assert!(thief.is_closed);
+}
+
+#[tokio::test(start_paused = true)]
 async fn returning_node_holds_back_a_session_until_the_store_confirms_it() {
     let server = start(Config::default(), 3).await;
     let mut juliet = log_in(&server, CUT_OFF.0, "juliet").await;

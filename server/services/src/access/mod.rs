@@ -15,7 +15,6 @@ use meerkat_config::Config;
 use meerkat_router::Router;
 use meerkat_router::access::{ClosedSessions, Credentials, Denial, SaltDigest, Stage};
 use meerkat_router::session::Session;
-use meerkat_storage::device_mark::mark_in;
 use meerkat_storage::push::PushRecord;
 use meerkat_storage::schema::ACCESS_RECORDS_SCHEMA;
 use meerkat_storage::{Account, StoreError};
@@ -210,11 +209,11 @@ impl Access {
             return Ok(None);
         };
         let unregister = |record: &mut PushRecord| {
-            record.remove(|known| mark_in(&known.device.resource) == Some(mark))
+            record.remove(|known| device.owns(mark, &known.device.resource))
         };
         // As in `end_holdings`, push registrations end before and after the sessions.
         let unregistered = push::change(&router, jid, owner, &unregister).await;
-        let is_own = |entry: &Entry| entry.jid.resource().and_then(mark_in) == Some(mark);
+        let is_own = |entry: &Entry| device.owns(mark, entry.jid.resource().unwrap_or_default());
         let closed = router.end_access(jid, Denial::DeviceRevoked, &is_own).await;
         if unregistered.is_err() || closed != ClosedSessions::default() {
             push::change(&router, jid, owner, &unregister).await?;
@@ -231,7 +230,7 @@ impl Access {
     ) -> Result<(), AccountError> {
         let router = self.router().map_err(AccountError::Store)?;
         let secrets = self.directory.derive_secrets(jid, password).await?;
-        let salt = secrets.first().map(|secret| SaltDigest::of(&secret.salt));
+        let salt = secrets.first().map(|secret| secret.salt.clone());
         let _turn = router.lock_accounts(std::slice::from_ref(jid)).await;
         if let Some(session) = by {
             let verified = router.verify_access(session, Stage::Established).await;
@@ -240,12 +239,12 @@ impl Access {
             }
         }
         self.directory.set_secrets(jid, secrets).await?;
-        if let Some(session) = by {
-            let credentials = session.credentials();
+        if let Some((session, salt)) = by.zip(salt) {
             session.set_credentials(Credentials {
-                salt,
-                ..credentials
+                salt: Some(SaltDigest::of(&salt)),
+                ..session.credentials()
             });
+            self.devices.record_password(session, &salt).await;
         }
         Ok(())
     }

@@ -17,6 +17,7 @@ use meerkat_base::time::{DAY, Millis};
 use meerkat_config::Config;
 use meerkat_router::Router;
 use meerkat_router::access::DeviceLogin;
+use meerkat_router::session::Session;
 use meerkat_storage::device_mark::{MARK_CHARACTERS, mark_in};
 use meerkat_storage::records::{Collection, decode};
 use meerkat_storage::{AccountNumber, StoreError};
@@ -234,6 +235,38 @@ impl Devices {
             token: issued(token),
             device,
         })
+    }
+
+    /// Records the resource of a session whose JID lacks the mark of its device.
+    pub async fn record_resource(&self, session: &Session) {
+        let resource = session.jid.resource();
+        self.update_own(session, |device| {
+            device.resource = resource.map(str::to_owned)
+        })
+        .await;
+    }
+
+    /// Records that a session's device knows the password with this salt, because it has set it.
+    pub(crate) async fn record_password(&self, session: &Session, salt: &[u8]) {
+        let grant = Grant {
+            salt: Some(hex::encode(salt)),
+            until: None,
+        };
+        self.update_own(session, |device| device.password = Some(grant.clone()))
+            .await;
+    }
+
+    /// Changes the record of a session's device, if there is one. A failure must not cost the client
+    /// its login or its new password.
+    async fn update_own(&self, session: &Session, change: impl Fn(&mut Device)) {
+        let (Some(login), Ok(router)) = (session.credentials().device, self.router()) else {
+            return;
+        };
+        let change = |stored: &mut Option<Device>| stored.iter_mut().for_each(&change);
+        let devices = collection(&router, session.account);
+        if let Err(error) = devices.update(&login.mark, change).await {
+            tracing::warn!(jid = %session.jid, %error, "failed to update a device");
+        }
     }
 
     /// Returns the account's devices with their ids, omitting tokens and passwords that have become

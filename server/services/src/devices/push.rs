@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use meerkat_router::Router;
-use meerkat_storage::device_mark::mark_in;
 use meerkat_storage::push::{Extensions, PushRecord, Registration};
 use meerkat_storage::{AccountNumber, StoreError, WriteResult};
 use parking_lot::Mutex;
@@ -54,13 +53,6 @@ pub struct PushSummary {
     pub service: Jid,
     /// The resource of the session that enabled it.
     pub resource: String,
-}
-
-impl PushSummary {
-    /// Returns whether the device with this ID has enabled the registration.
-    pub fn is_of(&self, mark: &str) -> bool {
-        mark_in(&self.resource) == Some(mark)
-    }
 }
 
 /// Lists an account's registrations.

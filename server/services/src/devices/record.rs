@@ -3,8 +3,11 @@
 use meerkat_base::random::random_id;
 use meerkat_base::time::{DAY, Millis};
 use meerkat_config::Config;
+use meerkat_router::Router;
 use meerkat_router::access::{DeviceLogin, Stage};
+use meerkat_storage::device_mark::mark_in;
 use serde::{Deserialize, Serialize};
+use xmpp_core::BareJid;
 use xmpp_core::stream::Inline;
 
 use super::Proof;
@@ -33,6 +36,10 @@ pub struct Device {
     /// The number of revocations. A node that has missed one closes the sessions from before it.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub(super) revocations: u32,
+    /// The resource that the device last bound without its mark. Monal logs in by SASL2, and then
+    /// requests a resource of its own (RFC 6120 section 7.7).
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) resource: Option<String>,
 }
 
 fn is_zero(number: &u32) -> bool {
@@ -81,6 +88,18 @@ impl Device {
     /// Returns true if the device has a current or a newly issued token.
     pub fn has_token(&self) -> bool {
         self.current.is_some() || self.next.is_some()
+    }
+
+    /// Returns whether a session or a push registration with this resource belongs to the device.
+    pub fn owns(&self, mark: &str, resource: &str) -> bool {
+        mark_in(resource) == Some(mark) || self.resource.as_deref() == Some(resource)
+    }
+
+    /// Returns whether the device has a session on any node.
+    pub fn is_connected(&self, router: &Router, account: &BareJid, mark: &str) -> bool {
+        let sessions = router.cluster().find(account);
+        let mut resources = sessions.iter().filter_map(|entry| entry.jid.resource());
+        resources.any(|resource| self.owns(mark, resource))
     }
 
     /// Returns the state that a login remembers.

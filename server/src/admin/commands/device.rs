@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use meerkat_services::devices::{push, sessions_of};
+use meerkat_services::devices::push;
 use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
 
@@ -104,11 +104,12 @@ async fn list(
     let devices = &admin.node.devices;
     let mut registrations = push::list(&admin.node.router, account.number).await?;
     for (id, device) in devices.list(&account.jid, account.number).await? {
-        let own = registrations.extract_if(.., |registration| registration.is_of(&id));
+        let own =
+            registrations.extract_if(.., |registration| device.owns(&id, &registration.resource));
         let push = own.map(|own| own.service.to_string()).collect();
         let entry = DeviceEntry {
             push,
-            connected: !sessions_of(&admin.node.router, &account.jid, &id).is_empty(),
+            connected: device.is_connected(&admin.node.router, &account.jid, &id),
             token: device.has_token(),
             password: device.password.is_some(),
             first_seen: format_utc(device.first_seen),

@@ -167,6 +167,22 @@ async def devices_are_listed_and_revoked():
     return (await server.ctl(f"device list --user {phone.jid}")).splitlines()[0]
 
 
+@short
+async def a_device_that_binds_its_own_resource_is_revoked():
+    """Monal logs in by SASL2 with the password, and does not use Bind 2."""
+    server = await Meerkat().start()
+    phone = Device(server, (await client(server)).user)
+    has(await phone.by_password(inline=""), "<success")
+    has(await phone.ask("<bind xmlns='urn:ietf:params:xml:ns:xmpp-bind'><resource>Monal</resource></bind>"), "/Monal<")
+    has(await phone.ask("<enable xmlns='urn:xmpp:push:0' jid='push.example' node='phone'/>"), "type='result'")
+    [listed] = await server.data(f"device list --user {phone.jid}")
+    assert listed["connected"] and listed["push"] == ["push.example"], listed
+    await server.ctl(f"device revoke --user {phone.jid} --id {listed['id']}")
+    await phone.wire.expect("revoked")
+    [listed] = await server.data(f"device list --user {phone.jid}")
+    assert not listed["connected"] and not listed.get("push"), listed
+
+
 @long
 async def a_wrong_token_tells_nothing_of_accounts():
     server = await Meerkat("auth.failed_logins_per_address = 1000").start()

@@ -397,6 +397,9 @@ impl Negotiator {
         };
         match bound {
             Ok(bound) => {
+                if self.login.revocable.is_none() && self.login.credentials.device.is_some() {
+                    Box::pin(self.c2s.devices.record_resource(&bound.session)).await;
+                }
                 self.negotiation.bound(&bound.session.jid);
                 self.outcome = Some(Outcome::Bound(bound));
             }
