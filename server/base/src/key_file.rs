@@ -1,9 +1,10 @@
-//! Secrets that a single server generates and keeps in its data directory.
+//! Secrets that a server generates and keeps in its data directory.
 
 use std::fs::File;
 use std::io::{self, Write};
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::Path;
+use std::time::SystemTime;
 
 use crate::random::random_id;
 
@@ -23,4 +24,19 @@ pub fn read_or_create(file: &Path) -> io::Result<String> {
         opened.sync_all()?;
     }
     Ok(key)
+}
+
+/// Replaces a secret atomically, and sets its file's modification time.
+pub fn replace(file: &Path, key: &str, modified: SystemTime) -> io::Result<()> {
+    let temporary = file.with_extension("key.new");
+    let mut opened = File::options()
+        .write(true)
+        .create(true)
+        .truncate(true)
+        .mode(0o600)
+        .open(&temporary)?;
+    opened.write_all(key.as_bytes())?;
+    opened.set_modified(modified)?;
+    opened.sync_all()?;
+    std::fs::rename(temporary, file)
 }

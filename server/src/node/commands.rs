@@ -47,6 +47,11 @@ impl CommandHandler for Node {
                 NodeCommand::ActivateBytestream { hash, requester } => {
                     json!(self.socks5.proxy.activate(&hash, requester))
                 }
+                NodeCommand::ExchangeTokenKey(theirs) => {
+                    let key = self.devices.token_key();
+                    key.adopt(theirs);
+                    json!(key.shared())
+                }
             };
             Some(result.to_string())
         })

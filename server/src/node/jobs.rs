@@ -47,6 +47,9 @@ impl Node {
         if let Some(events) = &self.events {
             events.start();
         }
+        if self.devices.token_key().shared().is_some() {
+            tasks.spawn("token key", node().share_token_key());
+        }
         tasks.spawn("certificate reload", self.tls.clone().watch());
         tasks.spawn("ACME", node().order_certificates());
         tasks.spawn("account recheck", self.directory.clone().recheck_sessions());

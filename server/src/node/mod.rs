@@ -19,6 +19,7 @@ pub(crate) mod shared_directories;
 mod start_error;
 #[cfg(test)]
 mod tests;
+mod token_key;
 mod wiring;
 
 use std::path::{Path, PathBuf};

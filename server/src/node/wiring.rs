@@ -5,7 +5,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use arc_swap::ArcSwap;
-use meerkat_base::key_file;
 use meerkat_base::random::random_bytes;
 use meerkat_config::{Config, Secret};
 use meerkat_modules::push::Push;
@@ -14,7 +13,7 @@ use meerkat_router::account_cache::shared::SharedAccounts;
 use meerkat_router::{Domain, Domains, Router, Save, StanzaIds};
 use meerkat_services::accounts::hashing::HashingPool;
 use meerkat_services::accounts::{AccountManager, external};
-use meerkat_services::devices::Devices;
+use meerkat_services::devices::{Devices, TokenKey};
 use meerkat_services::events::{self, Events, Sinks, Webhook};
 use meerkat_services::uploads::{BlobStores, Uploads};
 use meerkat_storage::cold_archive::{ColdFileLimits, TieredStore};
@@ -234,17 +233,11 @@ pub(super) async fn devices(
 ) -> Result<Arc<Devices>, StartError> {
     let config = live.load_full();
     let cluster = plan(&config, data_dir).ok().and_then(|plan| plan.cluster);
-    let outer = match token_key(&config, cluster.as_ref()) {
-        Some(key) => key.reveal().to_owned(),
+    let token_key = match configured_token_key(&config, cluster.as_ref()) {
+        Some(key) => TokenKey::Configured(key.reveal().to_owned()),
         None => {
-            if cluster.is_some() && config.auth.fast.enabled {
-                tracing::warn!(
-                    "FAST tokens are valid only on the node that issued them: set auth.fast.key to the same secret on all nodes"
-                );
-            }
             let file = data_dir.join("fast.key");
-            key_file::read_or_create(&file)
-                .map_err(|source| StartError::FastKey { file, source })?
+            TokenKey::generated(&file).map_err(|source| StartError::FastKey { file, source })?
         }
     };
     let stored = shared_key::<32>(router.store(), "auth.devices").await?;
@@ -253,13 +246,16 @@ pub(super) async fn devices(
         directory.clone(),
         live.clone(),
         &stored,
-        outer.as_bytes(),
+        token_key,
     )))
 }
 
-/// Returns the secret of tokens that all nodes share. With a well-known cookie as that secret, a
+/// Returns the configured secret of tokens. With a well-known cookie as that secret, a
 /// copy of the database would be enough to derive tokens.
-fn token_key<'a>(config: &'a Config, cluster: Option<&'a ClusterPlan>) -> Option<&'a Secret> {
+fn configured_token_key<'a>(
+    config: &'a Config,
+    cluster: Option<&'a ClusterPlan>,
+) -> Option<&'a Secret> {
     let cluster = cluster.filter(|cluster| !cluster.is_cookie_well_known);
     let cookie = cluster.and_then(|cluster| match &cluster.proof {
         membership::Credentials::Cookie(cookie) => Some(cookie),

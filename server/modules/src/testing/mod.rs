@@ -20,7 +20,7 @@ use meerkat_services::access::Access;
 use meerkat_services::accounts::AccountManager;
 use meerkat_services::accounts::hashing::HashingPool;
 use meerkat_services::bytestreams::Proxy;
-use meerkat_services::devices::Devices;
+use meerkat_services::devices::{Devices, TokenKey};
 use meerkat_services::invites::Invites;
 use meerkat_services::uploads::{BlobStores, Uploads};
 use meerkat_storage::disk::Disk;
@@ -141,7 +141,7 @@ impl TestServer {
             directory.clone(),
             live.clone(),
             &[7; 32],
-            &[8; 32],
+            TokenKey::Configured("a token key".to_owned()),
         ));
         let invites = Arc::new(Invites::new(&router, live.clone(), uploads.clone()));
         let access = Access::start(

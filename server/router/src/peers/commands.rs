@@ -7,6 +7,7 @@ use std::time::Duration;
 use cluster::NodeId;
 use futures_util::future::join_all;
 use meerkat_base::future::Fut;
+use meerkat_base::time::Millis;
 use serde::{Deserialize, Serialize};
 use xmpp_core::{BareJid, Jid};
 
@@ -63,6 +64,17 @@ pub enum NodeCommand {
         /// The account that requested the activation.
         requester: BareJid,
     },
+    /// Adopt this key of login tokens if it is older than the node's own, and report the result.
+    ExchangeTokenKey(GeneratedKey),
+}
+
+/// A secret that a node has generated. Keys are ordered by their creation time.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct GeneratedKey {
+    /// The creation time.
+    pub created: Millis,
+    /// The secret.
+    pub secret: String,
 }
 
 /// Executes the [`NodeCommand`]s that a node receives.

@@ -46,7 +46,7 @@ use std::time::Duration;
 use meerkat_telemetry::tasks::Tasks;
 
 use crate::Router;
-pub use commands::{CommandHandler, NodeCommand};
+pub use commands::{CommandHandler, GeneratedKey, NodeCommand};
 pub use orderly_stop::Departure;
 pub use protocol::{
     Audience, PeerMessage, PeerReply, PeerRequest, PushTransition, RemoteDelivery, SessionNumber,

@@ -5,6 +5,7 @@
 
 pub mod push;
 mod record;
+mod token_key;
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, Weak};
@@ -28,6 +29,7 @@ use xmpp_core::{BareJid, Element, date, ns};
 use crate::accounts::AccountManager;
 use record::Token;
 pub use record::{Device, Grant};
+pub use token_key::TokenKey;
 
 const COLLECTION: &str = "device";
 /// The number of accounts read per query.
@@ -39,7 +41,7 @@ pub struct Devices {
     directory: Arc<AccountManager>,
     config: Arc<ArcSwap<Config>>,
     marks: hmac::Key,
-    tokens: hmac::Key,
+    token_key: TokenKey,
 }
 
 /// The credential with which a client has authenticated.
@@ -82,24 +84,26 @@ pub struct RecordedLogin {
 }
 
 impl Devices {
-    /// Creates the service. Device ids derive from `stored_key`. Tokens also depend on `outer_key`,
-    /// which is not stored in the database.
+    /// Creates the service. Device ids derive from `stored_key`. Tokens also depend on `token_key`.
     pub fn new(
         router: &Arc<Router>,
         directory: Arc<AccountManager>,
         config: Arc<ArcSwap<Config>>,
         stored_key: &[u8],
-        outer_key: &[u8],
+        token_key: TokenKey,
     ) -> Devices {
-        let marks = hmac::Key::new(hmac::HMAC_SHA256, stored_key);
-        let tokens = hmac::Key::new(hmac::HMAC_SHA256, hmac::sign(&marks, outer_key).as_ref());
         Devices {
             router: Arc::downgrade(router),
             directory,
             config,
-            marks,
-            tokens,
+            marks: hmac::Key::new(hmac::HMAC_SHA256, stored_key),
+            token_key,
         }
+    }
+
+    /// Returns the key of this node's tokens.
+    pub fn token_key(&self) -> &TokenKey {
+        &self.token_key
     }
 
     /// Returns a device's id, which is the suffix of its resource. It does not reveal the user
@@ -404,8 +408,9 @@ impl Devices {
     }
 
     fn token(&self, account: &BareJid, mark: &str, mechanism: &str, nonce: &str) -> String {
+        let key = hmac::sign(&self.marks, self.token_key.secret().as_bytes());
         URL_SAFE_NO_PAD.encode(hmac::sign(
-            &self.tokens,
+            &hmac::Key::new(hmac::HMAC_SHA256, key.as_ref()),
             [account.as_str(), mark, mechanism, nonce]
                 .join("\0")
                 .as_bytes(),

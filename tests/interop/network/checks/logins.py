@@ -256,3 +256,31 @@ async def a_database_and_the_well_known_cookie_give_no_valid_token():
     (server.folder / "data/fast.key").unlink()
     await server.start()
     has(await phone.by_token(), EXPIRED)
+
+
+@short
+async def a_token_is_valid_on_every_node_with_the_well_known_cookie():
+    first = Meerkat()
+    second = Meerkat(domain=first.domain, pem=first.pem)
+    # With this cookie, peers must have private addresses.
+    peers = ["127.0.2." + node.address.rpartition(".")[2] for node in (first, second)]
+    for node, peer in zip((first, second), peers, strict=True):
+        node.configure(f'cluster = {{ node = "meerkat@{peer}", listen = "{peer}:4369", seeds = ["{peers[0]}:4369"], '
+                       'cookie = "meerkat" }')
+        await node.start()
+    files = [node.folder / "data/fast.key" for node in (first, second)]
+
+    def have_one_key():
+        return files[0].read_text() == files[1].read_text()
+
+    await lab.until(have_one_key, "one token key")
+    phone = await device(first)
+    has(await phone.by_token(node=second), "<bound")
+
+    # A node that has lost its key gets that of the cluster, so the token stays valid.
+    await second.stop()
+    files[1].unlink()
+    await second.start()
+    await lab.until(have_one_key, "the cluster's token key")
+    for node in (first, second):
+        has(await phone.by_token(node=node), "<bound")
