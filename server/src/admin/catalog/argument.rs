@@ -45,12 +45,15 @@ pub enum ArgumentType {
 
 impl Argument {
     /// Returns `None` for an argument that only `meerkatctl` can have.
-    pub(super) fn new(definition: &Arg) -> Option<Argument> {
+    pub(super) fn new(definition: &Arg, command: &clap::Command) -> Option<Argument> {
         let id = definition.get_id().as_str();
         if LOCAL_ARGUMENTS.contains(&id) || has_type::<PathBuf>(definition) {
             return None;
         }
         let type_ = ArgumentType::of(definition);
+        let has_alternative = command
+            .get_arguments()
+            .any(|other| other.get_id() == "external");
         Some(Argument {
             name: match (definition.get_long(), definition.get_value_names()) {
                 (Some(long), _) => camel_case(long),
@@ -58,8 +61,10 @@ impl Argument {
                 (None, _) => camel_case(id),
             },
             is_list: matches!(definition.get_action(), ArgAction::Append),
-            // A password is optional on the command line only because `meerkatctl` prompts for it.
-            is_required: definition.is_required_set() || type_ == ArgumentType::Password,
+            // A password is optional on the command line only because `meerkatctl` prompts for it,
+            // unless an external backend can manage it.
+            is_required: definition.is_required_set()
+                || (type_ == ArgumentType::Password && !has_alternative),
             description: definition
                 .get_help()
                 .map(ToString::to_string)

@@ -92,7 +92,10 @@ impl CatalogEntry {
     fn new(rule: &'static Rule, definition: &clap::Command) -> CatalogEntry {
         let mut command = definition.clone().mut_args(argument::without_file_access);
         command.build();
-        let arguments = command.get_arguments().filter_map(Argument::new).collect();
+        let arguments = command
+            .get_arguments()
+            .filter_map(|argument| Argument::new(argument, &command))
+            .collect();
         let description = command.get_about().map(ToString::to_string);
         let mut parser = definition.clone().mut_args(argument::without_file_access);
         for parent in rule.command.rsplit('/').skip(1).chain([PROGRAM]) {

@@ -153,6 +153,10 @@ async fn review(admin: &Admin, recovery: &Recovery) -> Result<Vec<String>, Refus
          `account exportData`"
             .to_owned(),
     ];
+    if recovery.ended.push_registrations > 0 {
+        let line = "Push notifications: in Siskin and Snikket for iOS, turn them off and on again";
+        lines.push(line.to_owned());
+    }
     if admin.node.config().general.admins.contains(&account.jid) {
         lines.push("The commands that this administrator has run: `audit list`".to_owned());
     }
@@ -185,6 +189,15 @@ fn not_ended(admin: &Admin, recovery: &Recovery, is_external: bool) -> Vec<Strin
             "{} on an unreachable node, which closes them when it returns",
             counted(unreachable, "session")
         ));
+    }
+    // The sessions of a node that is down are not in the session table, so they cannot be counted.
+    let up = admin.node.router.cluster().nodes();
+    for (id, name) in admin.node.membership.names() {
+        if !up.contains(&id) {
+            lines.push(format!(
+                "Any sessions on {name}, which is down and closes them when it returns"
+            ));
+        }
     }
     if relays
         .services

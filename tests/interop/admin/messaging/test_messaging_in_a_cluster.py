@@ -95,6 +95,9 @@ def test_a_stopped_node_routes_nothing_for_a_session_whose_access_has_ended(node
     try:
         eventually(lambda: api.call("session/countUserResources", user=thief.account.jid) == 0, "the node to be declared down")
         eventually(lambda: api.post(f"account/{command}", {"user": thief.account.jid, **arguments}).status == 200, "a leader")
+        if command == "recover":
+            report = api.call("account/recover", user=thief.account.jid, **arguments)
+            assert any("node2@127.0.0.1, which is down" in line for line in report["notEnded"])
         # This input is in the socket when the process continues, before it learns anything from its peers.
         thief.say(romeo.account.jid, "stolen")
         romeo.say(thief.jid, "secret")
