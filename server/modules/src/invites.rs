@@ -101,11 +101,16 @@ impl OnAccountRemoval for InvitesModule {
     fn on_account_removal<'a>(
         &'a self,
         account: &'a BareJid,
-        _: &'a Arc<Router>,
+        router: &'a Arc<Router>,
     ) -> StoreFut<'a, ()> {
         Box::pin(async move {
+            // A reservation was meant for the account's holder. This hook also runs for a name
+            // that is being registered, possibly with that very invitation.
+            let exists = router.store().account(account).await?.is_some();
             self.invites
-                .remove(|_, invite| invite.inviter.as_ref() == Some(account))
+                .remove(|_, invite| {
+                    invite.inviter.as_ref() == Some(account) || (exists && invite.reserves(account))
+                })
                 .await
                 .map(drop)
         })

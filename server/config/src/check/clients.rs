@@ -1,5 +1,7 @@
 //! Validation of the settings for authentication backends, push services and web clients.
 
+use xmpp_core::BareJid;
+
 use super::Check;
 use crate::{AuthBackend, Config, ConfigErrorKind, Uri};
 
@@ -91,6 +93,17 @@ impl Check<'_> {
                 .is_some_and(|secret| secret.reveal().is_empty())
             {
                 self.report(key.into(), ConfigErrorKind::Empty);
+            }
+        }
+        let is_name = |name: &String| {
+            let (local, domain) = name.split_once('@').unwrap_or((name, "localhost"));
+            BareJid::new(Some(local), domain).is_ok()
+        };
+        for (index, name) in config.modules.register.reserved_names.iter().enumerate() {
+            if !is_name(name) {
+                let key = format!("modules.register.reserved_names[{index}]");
+                let wanted = "a username, or a JID such as support@example.com";
+                self.report(key, ConfigErrorKind::Malformed { wanted });
             }
         }
         self.url("general.http_url", &config.general.http_url, WEB);

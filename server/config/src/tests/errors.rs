@@ -409,3 +409,14 @@ fn cluster_credentials_and_timeouts_are_validated() {
     let good = read("[cluster]\ncookie = \"x\"\nseeds = [\"meerkat@a:4369\", \"b\"]\n").unwrap();
     assert_eq!(good.cluster.seeds.len(), 2);
 }
+
+#[test]
+fn a_reserved_name_that_no_user_can_have_is_an_error() {
+    let toml = "modules.register.reserved_names = ['abuse', 'postmaster ', 'info@example.com']";
+    assert_eq!(
+        error_lines(toml, &[]),
+        [
+            "m.toml:1: modules.register.reserved_names[1]: must be a username, or a JID such as support@example.com"
+        ]
+    );
+}
