@@ -76,8 +76,8 @@ settings! {
         now subscription_requests: u32 = 1_000, in 1..=1_000_000;
         /// The maximum number of items in a block list.
         now block_list_items: u32 = 1_000, in 1..=1_000_000;
-        /// The maximum number of offline messages per account. Receipts and other messages without
-        /// content have a second quota of this size. Senders of further messages get an error.
+        /// The maximum number of offline messages per account. Receipts, markers and reactions
+        /// have a second quota of this size. Senders of further messages get an error.
         now offline_messages: u32 = 1_000, in 1..=10_000_000;
         /// The maximum size of an account's vCard.
         now vcard_bytes: u32 = 256 << 10, in 1_024..=16 << 20;

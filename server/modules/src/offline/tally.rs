@@ -6,7 +6,7 @@ use std::num::NonZeroUsize;
 use lru::LruCache;
 use meerkat_storage::{AccountNumber, MessageId, Store, StoreError};
 use parking_lot::Mutex;
-use xmpp_core::Stanza;
+use xmpp_core::{Stanza, ns};
 
 use crate::push::is_shown_to_user;
 
@@ -18,9 +18,9 @@ const PAGES: usize = 160;
 
 #[derive(Clone, Copy)]
 pub enum MessageClass {
-    /// Text, a file, a call or an invitation.
+    /// Text, a file, a call, an invitation or an app's own payload.
     Content,
-    /// A receipt, a marker, a reaction or any other message without content.
+    /// A receipt, a marker, a reaction or an OMEMO key exchange.
     Signal,
 }
 
@@ -36,11 +36,21 @@ struct Tally {
 
 impl MessageClass {
     pub fn of(stanza: &Stanza) -> MessageClass {
-        if is_shown_to_user(stanza) {
-            MessageClass::Content
-        } else {
+        let mut children = stanza.payload.children();
+        if !is_shown_to_user(stanza) && children.any(|child| is_signal(child.name, child.ns)) {
             MessageClass::Signal
+        } else {
+            MessageClass::Content
         }
+    }
+}
+
+fn is_signal(name: &str, namespace: &str) -> bool {
+    match namespace {
+        ns::RECEIPTS => name == "received",
+        ns::CHAT_MARKERS => name != "markable",
+        ns::REACTIONS | ns::OMEMO | ns::OMEMO_LEGACY => true,
+        _ => false,
     }
 }
 
