@@ -200,10 +200,12 @@ async fn search(
         }
         _ => {}
     }
+    // An empty field has its default, which is true.
+    let flag = |var| form.read(var, forms::parse_boolean);
     let searched = [
-        form.boolean("sinname")?,
-        form.boolean("sindescription")?,
-        form.boolean("sinaddress")?.or(form.boolean("sinaddr")?),
+        flag("sinname")?,
+        flag("sindescription")?,
+        flag("sinaddress")?.or(flag("sinaddr")?),
     ];
     let item = |room: &BareJid, listing: Listing| {
         let texts = [&listing.name, &listing.description, room.as_str()]

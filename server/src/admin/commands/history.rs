@@ -71,7 +71,7 @@ pub(super) fn upper_bound(before: Option<&str>) -> Result<Option<Timestamp>, Ref
         return Ok(None);
     };
     Ok(Some(Timestamp {
-        millis: args::time(text)?,
+        millis: xmpp_core::date::parse_clamped(text).map_or_else(|| args::time(text), Ok)?,
         micros: micros(text),
     }))
 }
