@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use ahash::HashMap;
 use cluster::{Entry, SessionId};
+use meerkat_base::time::Millis;
 use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::account_cache::privacy::Traffic;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
@@ -27,16 +28,23 @@ const STATUS_MAX_BYTES: usize = 1024;
 
 pub struct LastActivity {
     started: Instant,
-    /// The status text of each session's unavailable presence. A synchronous lock: nothing is
-    /// awaited under it.
-    statuses: Mutex<HashMap<SessionId, String>>,
+    /// The sessions whose last presence was unavailable. A synchronous lock: nothing is awaited
+    /// under it.
+    unavailable: Mutex<HashMap<SessionId, UnavailablePresence>>,
+}
+
+#[derive(Default)]
+struct UnavailablePresence {
+    status: String,
+    /// The time at which contacts saw the session go offline, until it is stored.
+    seen: Option<Millis>,
 }
 
 impl Default for LastActivity {
     fn default() -> LastActivity {
         LastActivity {
             started: Instant::now(),
-            statuses: Mutex::default(),
+            unavailable: Mutex::default(),
         }
     }
 }
@@ -149,18 +157,32 @@ impl OnSent for LastActivity {
     fn on_sent<'a>(
         &'a self,
         routed: &'a mut RoutedStanza,
-        _: &'a Arc<Router>,
+        router: &'a Arc<Router>,
     ) -> MaybeReady<'a, Verdict> {
         let stanza = &routed.stanza;
-        if let Some(session) = routed.session()
-            && stanza.kind == Kind::Presence
-            && stanza.to.is_none()
-        {
-            match stanza.type_ {
-                Type::Unavailable => self.record_status(session.id, stanza),
-                Type::None => drop(self.statuses.lock().remove(&session.id)),
-                _ => {}
+        let Some(session) = routed.session() else {
+            return MaybeReady::Now(Verdict::Pass);
+        };
+        match (stanza.kind, stanza.type_) {
+            (Kind::Presence, Type::Unavailable) if stanza.to.is_none() => {
+                self.record_unavailable(session, stanza, router.now())
             }
+            (Kind::Presence, Type::None) if stanza.to.is_none() => {
+                drop(self.unavailable.lock().remove(&session.id))
+            }
+            // The request may make the session invisible, which hides the logout at its end.
+            // XEP-0126 section 3.1 has the client send unavailable presence first.
+            (Kind::Iq, Type::Set) if stanza.payload.has_ns(ns::PRIVACY) => {
+                if let Some(write) = self.take_seen_logout(session) {
+                    return MaybeReady::later(async move {
+                        if let Err(error) = router.store().write(write).await {
+                            tracing::debug!(%error, "failed to store the last logout time");
+                        }
+                        Verdict::Pass
+                    });
+                }
+            }
+            _ => {}
         }
         MaybeReady::Now(Verdict::Pass)
     }
@@ -171,7 +193,7 @@ impl OnSent for LastActivity {
 }
 
 impl LastActivity {
-    fn record_status(&self, session: SessionId, stanza: &Stanza) {
+    fn record_unavailable(&self, session: &Session, stanza: &Stanza, now: Millis) {
         let mut status = stanza
             .payload
             .text_of("status", ns::CLIENT)
@@ -179,23 +201,38 @@ impl LastActivity {
         while status.len() > STATUS_MAX_BYTES {
             status.pop();
         }
-        let mut statuses = self.statuses.lock();
-        if status.is_empty() {
-            statuses.remove(&session)
-        } else {
-            statuses.insert(session, status)
-        };
+        let is_visible = |account: Arc<AccountInfo>| !account.is_invisible(session.jid.resource());
+        let is_seen = session.is_available() && session.info.load_full().is_some_and(is_visible);
+        let mut unavailable = self.unavailable.lock();
+        let presence = unavailable.entry(session.id).or_default();
+        presence.status = status;
+        if is_seen {
+            presence.seen = Some(now);
+        }
+    }
+
+    /// Returns the write for a logout that contacts saw while the session stayed connected.
+    fn take_seen_logout(&self, session: &Session) -> Option<Write> {
+        let mut unavailable = self.unavailable.lock();
+        let presence = unavailable.get_mut(&session.id)?;
+        Some(Write::SetLastLogout {
+            owner: session.account,
+            time: presence.seen.take()?,
+            status: presence.status.clone(),
+        })
     }
 }
 
 impl OnSession for LastActivity {
     fn on_transfer_out(&self, session: &Session) -> Option<String> {
-        self.statuses.lock().get(&session.id).cloned()
+        let status = self.unavailable.lock().get(&session.id)?.status.clone();
+        (!status.is_empty()).then_some(status)
     }
 
     fn on_transfer_in(&self, session: &Arc<Session>, status: Option<&str>, _: &Arc<Router>) {
         if let Some(status) = status {
-            self.statuses.lock().insert(session.id, status.to_owned());
+            let mut unavailable = self.unavailable.lock();
+            unavailable.entry(session.id).or_default().status = status.to_owned();
         }
     }
 
@@ -204,7 +241,8 @@ impl OnSession for LastActivity {
         session: &'a Arc<Session>,
         router: &'a Arc<Router>,
     ) -> MaybeReady<'a, ()> {
-        let status = self.statuses.lock().remove(&session.id).unwrap_or_default();
+        let presence = self.unavailable.lock().remove(&session.id);
+        let status = presence.unwrap_or_default().status;
         let account = session.info.load_full();
         let is_invisible = |jid: &Jid| {
             account
