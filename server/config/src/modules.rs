@@ -116,7 +116,7 @@ settings! {
         now min_password_length: u32 = 0, in 0..=128;
         /// Attach rights to names instead of accounts: a user who registers a name gets the
         /// affiliations and subscriptions that were granted to it, and the next holder of a deleted
-        /// name can edit the former one's chat messages and PubSub items. This is insecure.
+        /// name can edit the former one's messages and PubSub items. This is insecure.
         now inherit_rights: bool = false;
     }
 }

@@ -56,7 +56,7 @@ settings! {
         /// becomes members-only or moderated, and when the member's domain is banned.
         now registration_grants_membership: bool = false;
         /// Require members to join with a room's current password before they get its archive,
-        /// inbox entry and notifications. A room adopts this key when its password changes.
+        /// inbox entry and notifications. Applies to passwords that were set while this key was on.
         now members_need_password: bool = true;
         /// When the account of a MUC room's only owner is deleted, make an admin or a member the
         /// owner, and delete a members-only room that has no members left.

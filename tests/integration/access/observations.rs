@@ -23,7 +23,8 @@ impl World {
     /// Learns what became of rooms without an owner. The model allows several outcomes.
     pub async fn observe_succession(&mut self, node: usize) -> Outcome {
         for room in [Room::Hall, Room::Crypt] {
-            if !self.model.has_room(room) || !self.model.owners(room).is_empty() {
+            let owners = self.model.owners(room);
+            if !self.model.has_room(room) || owners.iter().any(|owner| self.model.exists(*owner)) {
                 continue;
             }
             let arguments = json!({"room": room.jid(), "affiliation": "owner"});

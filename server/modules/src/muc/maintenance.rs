@@ -9,15 +9,17 @@ use futures_util::future::join_all;
 use meerkat_config::HostedService;
 use meerkat_router::Router;
 use meerkat_services::events::RoomChange;
-use meerkat_storage::rooms::GUEST;
+use meerkat_storage::records::decode;
+use meerkat_storage::rooms::{AFFILIATION, GUEST};
 use meerkat_storage::{AccountNumber, RoomWrite, StoreError, Write};
 use tokio::time::{Instant, timeout};
 use xmpp_core::{BareJid, Element, ErrorType, Kind, Stanza, Type};
 
+use super::affiliation::Affiliation;
 use super::link::boot_of;
 use super::log::STORED;
 use super::occupant::OccupantSession;
-use super::record::RoomCursor;
+use super::record::{Member, RoomCursor};
 use super::wire::Action;
 use super::{IDLE_TIMEOUT, Rooms};
 
@@ -201,7 +203,9 @@ impl Rooms {
         account: &BareJid,
         router: &Arc<Router>,
     ) -> Result<(), StoreError> {
-        self.occupant_ids.number_new_accounts(router).await?;
+        if !self.inherits_authorship() {
+            self.occupant_ids.number_new_accounts(router).await?;
+        }
         let mut after = AccountNumber(0);
         loop {
             let rooms = router.store().affiliations_of(account, after, 64).await?;
@@ -259,8 +263,8 @@ impl Rooms {
         Ok(())
     }
 
-    /// Removes the rooms of a domain that is no longer served, and the domain's own membership in
-    /// other rooms.
+    /// Removes the rooms of a domain that is no longer served, and the affiliations of the domain
+    /// and its names in other rooms.
     pub async fn remove_all_of(&self, host: &str, router: &Arc<Router>) -> Result<(), StoreError> {
         if let Ok(domain) = BareJid::new(None, host) {
             self.remove_account(&domain, router).await?;
@@ -312,6 +316,34 @@ impl Rooms {
                         .store()
                         .write(Write::for_room(remove, events))
                         .await?;
+                }
+            }
+        }
+        self.remove_names_of(host, router).await
+    }
+
+    /// Removes the names of a removed domain that had no account, which its next tenant would
+    /// inherit. The store has no index by domain, so this reads the members of every room.
+    async fn remove_names_of(&self, host: &str, router: &Arc<Router>) -> Result<(), StoreError> {
+        let config = self.config.load_full();
+        let domains: Vec<String> = config
+            .general
+            .hosts
+            .iter()
+            .flat_map(|served| config.room_domains(served))
+            .collect();
+        for domain in domains {
+            let mut records = RoomCursor::of(router.store(), &domain);
+            while let Some((number, ..)) = records.next().await? {
+                for (key, value) in router.store().items(number, AFFILIATION).await? {
+                    let Ok(name) = BareJid::parse_stored(&key) else {
+                        continue;
+                    };
+                    if name.domain() == host
+                        && decode::<Member>(&value)?.affiliation != Affiliation::Outcast
+                    {
+                        self.remove_account(&name, router).await?;
+                    }
                 }
             }
         }

@@ -1,6 +1,7 @@
 //! The JSON values of a room's items in the store (`server/storage/src/rooms.rs`).
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use meerkat_base::time::Millis;
 use meerkat_router::Router;
@@ -28,7 +29,8 @@ pub struct RoomRecord {
     /// The `config_version` at which the password last changed.
     pub password_version: u64,
     /// Whether members need the password to read the room. Unset if the password was imported or
-    /// set by an earlier release, which did not record who has it.
+    /// set by an earlier release, which did not record who has it. It has no effect while
+    /// `modules.muc.members_need_password` is off.
     pub members_need_password: bool,
     /// Incremented on each affiliation change and, in MUC Light, on each configuration change.
     pub version: u64,
@@ -151,11 +153,16 @@ impl RoomRecord {
 
     /// Returns whether a user with this effective affiliation and entry is known to be able to
     /// enter the room. An owner can read the password in the configuration form.
-    pub(super) fn admits(&self, affiliation: Affiliation, entry: Option<&Member>) -> bool {
+    pub(super) fn admits(
+        &self,
+        affiliation: Affiliation,
+        entry: Option<&Member>,
+        members_need_password: bool,
+    ) -> bool {
         affiliation >= self.min_affiliation()
             && (self.config.password.is_empty()
                 || affiliation == Affiliation::Owner
-                || (affiliation >= Affiliation::Member && !self.members_need_password)
+                || (affiliation >= Affiliation::Member && !members_need_password)
                 || entry.is_some_and(|entry| entry.password_version == Some(self.password_version)))
     }
 
@@ -215,7 +222,7 @@ pub struct ReadableRoom {
 
 /// Returns those of a local account's rooms that it may currently enter (XEP-0313 section 5.1.2).
 pub async fn readable_rooms_of(
-    router: &Router,
+    router: &Arc<Router>,
     account: &BareJid,
 ) -> Result<Vec<ReadableRoom>, StoreError> {
     /// The number of room records that are in memory at a time.
@@ -223,6 +230,7 @@ pub async fn readable_rooms_of(
     let store = router.store();
     let mut rooms = rooms_of(store, account).await?;
     rooms.retain(|(_, room, _)| router.has_rooms_at(room.domain()));
+    let config = Arc::clone(&router.federation().config());
     let mut readable = Vec::new();
     for page in rooms.chunks(RECORDS_PER_READ) {
         let numbers: Vec<_> = page.iter().map(|(number, ..)| *number).collect();
@@ -244,7 +252,9 @@ pub async fn readable_rooms_of(
                 _ => member.affiliation,
             };
             let record = decode::<RoomRecord>(record)?;
-            if record.admits(affiliation, Some(member)) {
+            let needs_password =
+                record.members_need_password && config.modules.muc.members_need_password;
+            if record.admits(affiliation, Some(member), needs_password) {
                 readable.push(ReadableRoom {
                     number: *number,
                     jid: room.clone(),

@@ -44,14 +44,15 @@ impl Room {
                 .any(|(jid, member)| self.is_notified(jid, member))
         {
             let members = || self.members_to_notify();
+            let changes =
+                self.record.version + self.record.config_version + self.unannounced_changes;
             let message = RoomMessage {
                 room: &self.jid,
                 stanza: &message.stanza,
                 sender: &message.sender,
                 mentioned: &concerned,
-                version: self.record.version
-                    + self.record.config_version
-                    + self.unannounced_changes,
+                // A reload can change who is notified without changing the room.
+                version: 2 * changes + u64::from(self.members_need_password()),
                 members: &members,
             };
             for (_, hook) in &self.router.modules().delivered {
@@ -87,7 +88,7 @@ impl Room {
         is_on
             && match member.affiliation {
                 Affiliation::None => member.is_registered() && self.is_subscriber(jid),
-                listed => self.record.admits(listed, Some(member)),
+                listed => self.admits(listed, Some(member)),
             }
     }
 

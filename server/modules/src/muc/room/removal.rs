@@ -29,7 +29,10 @@ impl Room {
             return Ok(());
         }
         let is_only_owner = affiliation == Some(Affiliation::Owner)
-            && self.with_affiliation(Affiliation::Owner).count() == 1;
+            && !self
+                .has_other_owner(&account)
+                .await
+                .map_err(store_unavailable)?;
         let needs_owner = is_only_owner && (self.is_light || self.is_replaced(&account).await?);
         let successor = if needs_owner {
             self.find_successor().await.map_err(store_unavailable)?
@@ -71,6 +74,31 @@ impl Room {
             .await
     }
 
+    /// Returns whether the room has an owner besides `owner`. A local name without an account does
+    /// not count, because it may be misspelled.
+    async fn has_other_owner(&self, owner: &BareJid) -> Result<bool, StoreError> {
+        let others: Vec<BareJid> = self
+            .with_affiliation(Affiliation::Owner)
+            .filter(|(jid, _)| *jid != owner)
+            .take(MAX_SUCCESSOR_LOOKUPS)
+            .map(|(jid, _)| jid.clone())
+            .collect();
+        for jid in &others {
+            if jid.is_domain()
+                || !self.is_local_name(jid)
+                || self.router.store().account(jid).await?.is_some()
+            {
+                return Ok(true);
+            }
+        }
+        // The owners that were not looked up may have an account.
+        Ok(others.len() == MAX_SUCCESSOR_LOOKUPS)
+    }
+
+    fn is_local_name(&self, jid: &BareJid) -> bool {
+        self.router.is_served(jid.domain()) || self.router.domains().is_disabled(jid.domain())
+    }
+
     /// Returns whether the only owner of a MUC room gets a successor. A name without an account does
     /// not, because anyone could register it in order to take over or delete the room.
     async fn is_replaced(&self, owner: &BareJid) -> Result<bool, StanzaError> {
@@ -90,7 +118,7 @@ impl Room {
             // approval. A member without the password is locked out.
             Affiliation::Member => {
                 (self.record.config.members_only || member.nick.is_none())
-                    && self.record.admits(member.affiliation, Some(member))
+                    && self.admits(member.affiliation, Some(member))
             }
             _ => false,
         };
@@ -98,9 +126,7 @@ impl Room {
         candidates
             .sort_by_key(|(_, member)| (Reverse(member.affiliation), member.since, member.changed));
         for (jid, _) in candidates.into_iter().take(MAX_SUCCESSOR_LOOKUPS) {
-            let is_local = self.router.is_served(jid.domain())
-                || self.router.domains().is_disabled(jid.domain());
-            if !is_local {
+            if !self.is_local_name(jid) {
                 return Ok(Some(jid.clone()));
             }
             let account = self.router.store().account(jid).await?;
