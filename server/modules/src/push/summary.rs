@@ -247,10 +247,11 @@ impl Notification {
     }
 
     pub fn is_denied_by(&self, account: &AccountInfo) -> bool {
-        self.author
-            .iter()
-            .chain([&self.from])
-            .any(|sender| account.denies(None, Traffic::Message, sender))
+        account.denies(None, Traffic::Message, &self.from)
+            || self
+                .author
+                .as_ref()
+                .is_some_and(|author| account.hides_author(None, author))
             || self
                 .inviter
                 .as_ref()

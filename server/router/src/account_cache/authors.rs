@@ -28,7 +28,8 @@ impl AccountInfo {
 }
 
 /// Returns the author that a relayed message names: a MUC Light member, the sender of a mediated
-/// invitation (XEP-0045 section 7.8.2), or the publisher of an item (XEP-0060 section 7.1.2.3).
+/// invitation or decline (XEP-0045 section 7.8.2), or the publisher of an item (XEP-0060 section
+/// 7.1.2.3).
 pub fn named_author(stanza: &Stanza) -> Option<Jid> {
     if stanza.kind != Kind::Message {
         return None;
@@ -38,7 +39,10 @@ pub fn named_author(stanza: &Stanza) -> Option<Jid> {
         return nick.contains('@').then(|| Jid::parse(nick).ok())?;
     }
     if let Some(x) = stanza.payload.get("x", ns::MUC_USER) {
-        return Jid::parse(x.find("invite", ns::MUC_USER)?.attribute("from")?).ok();
+        let mediated = x
+            .find("invite", ns::MUC_USER)
+            .or_else(|| x.find("decline", ns::MUC_USER))?;
+        return Jid::parse(mediated.attribute("from")?).ok();
     }
     let event = stanza.payload.get("event", ns::PUBSUB_EVENT)?;
     let items = event.find("items", ns::PUBSUB_EVENT)?;

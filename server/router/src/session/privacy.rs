@@ -4,10 +4,22 @@
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
-use xmpp_core::Stanza;
+use xmpp_core::{Kind, Stanza, ns};
 
 use super::{HAS_PRIVACY_LISTS, Session, State};
 use crate::account_cache::AccountInfo;
+
+/// Returns whether a stanza of a local room is the occupant's own presence (XEP-0045 section 7.14),
+/// which confirms that it has joined or left, even if its list denies the room.
+#[cold]
+pub(super) fn is_self_presence(stanza: &Stanza) -> bool {
+    stanza.kind == Kind::Presence
+        && stanza.payload.get("x", ns::MUC_USER).is_some_and(|x| {
+            x.elements().any(|child| {
+                child.is("status", ns::MUC_USER) && child.attribute("code") == Some("110")
+            })
+        })
+}
 
 impl Session {
     /// Whether the block list, or the privacy list of this session, denies an incoming stanza.

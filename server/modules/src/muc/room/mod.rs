@@ -206,7 +206,7 @@ impl Room {
                     (None, None) => return Ok(Reply::NotJoined),
                 }
             }
-            (Kind::Iq, _) if to.is_full() => return self.iq_to_occupant(actor, stanza, to),
+            (Kind::Iq, _) if to.is_full() => return self.iq_to_occupant(actor, stanza, to).await,
             (Kind::Iq, _) => return self.iq(actor, stanza, request).await,
             (Kind::Message, _) if actor.is_operator && stanza.payload.has_ns(ns::CONFERENCE) => {
                 self.note_direct_invitation(&actor.jid.bare()).await

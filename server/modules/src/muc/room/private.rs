@@ -37,7 +37,14 @@ impl Room {
         let recipient = self
             .occupant_named(to.resource().unwrap_or_default())?
             .clone();
-        self.check_not_blocked(&actor.jid, &recipient).await?;
+        // In a semi-anonymous room, a refusal would show which moderator blocks the sender.
+        if self.record.config.non_anonymous {
+            self.check_not_blocked(&actor.jid, &recipient).await?;
+        } else if recipient.role == Role::Moderator
+            && self.blocks(&recipient.newest().0.jid, &actor.jid).await?
+        {
+            return Ok(());
+        }
         let stanza = self
             .without_forged(stanza)
             .with_from(sender.address.clone());
@@ -79,26 +86,23 @@ impl Room {
         sender: &Jid,
         recipient: &Occupant,
     ) -> Result<(), StanzaError> {
-        let session = &recipient.newest().0;
-        let sees_real_jids = self.record.config.non_anonymous || recipient.role == Role::Moderator;
-        if !sees_real_jids || session.session().is_none() {
-            return Ok(());
+        if self.blocks(&recipient.newest().0.jid, sender).await? {
+            return Err(StanzaError::service_unavailable());
         }
-        let account = self
-            .router
-            .accounts()
-            .find(&recipient.account())
-            .get()
-            .await;
-        match account.map_err(store_unavailable)? {
-            Some(account) if account.hides_author(session.jid.resource(), sender) => {
-                Err(StanzaError::service_unavailable())
-            }
-            _ => Ok(()),
-        }
+        Ok(())
     }
 
-    pub(super) fn iq_to_occupant(&self, actor: &Actor, stanza: &Stanza, to: &Jid) -> Outcome {
+    /// Returns whether `user` is a local account or session that blocks `sender`.
+    pub(super) async fn blocks(&self, user: &Jid, sender: &Jid) -> Result<bool, StanzaError> {
+        if !self.router.is_served(user.domain()) {
+            return Ok(false);
+        }
+        let account = self.router.accounts().find(&user.bare()).get().await;
+        let account = account.map_err(store_unavailable)?;
+        Ok(account.is_some_and(|account| account.hides_author(user.resource(), sender)))
+    }
+
+    pub(super) async fn iq_to_occupant(&self, actor: &Actor, stanza: &Stanza, to: &Jid) -> Outcome {
         let has_namespace = |namespace| stanza.payload.has_ns(namespace);
         let sender = actor.require_occupant().map_err(|error| {
             if has_namespace(ns::DISCO_INFO) || has_namespace(ns::DISCO_ITEMS) {
@@ -115,6 +119,10 @@ impl Room {
         let target = self.occupant_named(to.resource().unwrap_or_default())?;
         if has_namespace(ns::PING) && target.address == sender.address {
             return Ok(Reply::Done);
+        }
+        // In a semi-anonymous room, the refusal would show which moderator blocks the sender.
+        if self.record.config.non_anonymous {
+            self.check_not_blocked(&actor.jid, target).await?;
         }
         let session = &target.newest().0.jid;
         Ok(Reply::Relay {

@@ -30,9 +30,8 @@ impl Room {
         // the membership.
         let is_on = member.is_some_and(|member| member.offline == Some(true));
         // Siskin submits a form with the switch on every join, which must not send a registration
-        // request to the admins.
-        let switch = self
-            .registers_without_approval(actor)
+        // request to the admins. It unregisters only if it finds the switch.
+        let switch = (self.is_registered(actor) || self.registers_without_approval(actor))
             .then(|| boolean_field(OFFLINE, "Notify me of messages while I am offline", is_on));
         let form = forms::form("form", FORM_TYPE)
             .child(
@@ -45,6 +44,11 @@ impl Room {
             .into_iter()
             .flat_map(|nick| [element("registered"), element("username").text(nick)]);
         Ok(element("query").children(registered).child(form))
+    }
+
+    fn is_registered(&self, actor: &Actor) -> bool {
+        let member = self.members.get(&actor.jid.bare());
+        member.is_some_and(Member::is_registered)
     }
 
     /// Returns whether registration needs no approval. For a user who lacks entry or voice, it is a
@@ -85,6 +89,12 @@ impl Room {
                 .reserve(actor, account, affiliation, nick, offline)
                 .await;
         }
+        // A form with the switch updates a registration, and is no request for membership.
+        if offline.is_some() && self.is_registered(actor) {
+            return self
+                .reserve(actor, account, Affiliation::None, nick, offline)
+                .await;
+        }
         let application = forms::form("form", FORM_TYPE)
             .child(field("jid-single", "muc#jid", "Address").child(value(&account)))
             .child(text_field(NICK, "Nick", &nick))
@@ -94,10 +104,26 @@ impl Room {
                 false,
             ));
         let message = self.own_message(Type::None).with_child(&application);
+        // The request carries the applicant's text, so no admin who blocks it gets the request.
+        let present: Vec<_> = self
+            .occupants
+            .values()
+            .filter(|occupant| occupant.affiliation >= Affiliation::Admin)
+            .map(|occupant| occupant.newest().0.jid.clone())
+            .collect();
+        let mut blocking = Vec::new();
+        for admin in present {
+            if self.blocks(&admin, &actor.jid).await? {
+                blocking.push(admin.bare());
+            }
+        }
         self.applicants.truncate(APPLICANTS);
         self.applicants.push_front((nick, account));
         if !self.send_to_matching(
-            |occupant| occupant.affiliation >= Affiliation::Admin,
+            |occupant| {
+                occupant.affiliation >= Affiliation::Admin
+                    && !blocking.contains(&occupant.account())
+            },
             message.clone(),
         ) {
             let admins = self
@@ -108,7 +134,9 @@ impl Room {
                 .map(|(jid, _)| jid.jid())
                 .collect();
             for admin in admins {
-                Box::pin(self.router.send(message.clone().with_to(admin))).await;
+                if !blocking.contains(&admin.bare()) && !self.blocks(&admin, &actor.jid).await? {
+                    Box::pin(self.router.send(message.clone().with_to(admin))).await;
+                }
             }
         }
         Ok(())

@@ -5,7 +5,7 @@ use meerkat_router::retry_later_error;
 use meerkat_storage::pubsub::{NodeChange, PubsubUsage, PubsubWrite, Relation, Removal};
 use meerkat_storage::{StoreError, StoreLimit, Write, WriteResult};
 use meerkat_telemetry::limit::LimitKind;
-use xmpp_core::{BareJid, Condition, ErrorType, Stanza, StanzaError, ns};
+use xmpp_core::{BareJid, Condition, ErrorType, Jid, Stanza, StanzaError, ns};
 
 use super::{Request, store_error};
 use crate::pubsub::access::Affiliation;
@@ -152,9 +152,26 @@ impl Request {
                         u32::from(self.announce(&node, event, audience).await.is_ok())
                 }
                 Effect::Broadcast(message) => self.pubsub.broadcast(message, &self.router),
-                Effect::Message(message) => _ = Box::pin(self.router.send(message)).await,
+                Effect::Message(message) => {
+                    // The message comes from the service, but the requester chose its content.
+                    if let Some(to) = &message.to
+                        && matches!(self.is_blocked_by(to).await, Ok(true))
+                    {
+                        continue;
+                    }
+                    _ = Box::pin(self.router.send(message)).await;
+                }
             }
         }
+    }
+
+    /// Returns whether `jid` belongs to a local account that blocks the requester (XEP-0191).
+    pub(super) async fn is_blocked_by(&self, jid: &Jid) -> Result<bool, StoreError> {
+        if !self.router.is_served(jid.domain()) {
+            return Ok(false);
+        }
+        let account = self.router.accounts().find(&jid.bare()).get().await?;
+        Ok(account.is_some_and(|account| account.hides_author(None, &self.from)))
     }
 
     async fn announce(

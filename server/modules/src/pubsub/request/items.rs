@@ -5,7 +5,7 @@
 
 use meerkat_services::archive::rsm::{self, Page};
 use meerkat_storage::pubsub::{ItemFilter, PubsubItem};
-use xmpp_core::{Element, StanzaError, forms, ns};
+use xmpp_core::{Element, Jid, StanzaError, forms, ns};
 
 use super::{Request, store_error};
 use crate::pubsub::node::Node;
@@ -41,9 +41,27 @@ impl Request {
                 .map_err(|_| forms::unreadable("max_items"))?;
         }
         let (found, set) = self.page_of_items(&node, filter, query).await?;
+        let reader = if self.router.is_served(self.from.domain()) {
+            let account = self.router.accounts().find(&self.from.bare()).get().await;
+            account.map_err(store_error)?
+        } else {
+            None
+        };
+        let mut shown: Vec<Element> = found
+            .iter()
+            .map(|item| node.item_element(item, ns::PUBSUB))
+            .collect();
+        if let Some(reader) = reader {
+            // Only a named publisher is hidden, so that a block identifies no other (XEP-0191).
+            shown.retain(|item| {
+                item.attribute("publisher")
+                    .and_then(|publisher| Jid::parse_stored(publisher).ok())
+                    .is_none_or(|publisher| !reader.hides_author(self.from.resource(), &publisher))
+            });
+        }
         let items = Element::new("items", ns::PUBSUB)
             .attr("node", &node.at.name)
-            .children(found.iter().map(|item| node.item_element(item, ns::PUBSUB)));
+            .children(shown);
         Ok(Element::new("pubsub", ns::PUBSUB)
             .child(items)
             .children(set))

@@ -174,6 +174,10 @@ impl Request {
                     "{jid} may not read the node: make it a member first"
                 )));
             }
+            // Events need not name their publisher, so the block could not hide them later.
+            if state.is_some() && self.is_blocked_by(&jid).await.map_err(store_error)? {
+                continue;
+            }
             let before = self.state_of(&node, &jid).await?.0;
             changes.extend(
                 (visible_state(before.as_deref()) != visible_state(state))

@@ -40,7 +40,7 @@ pub struct MailboxBounds {
     queued_bytes: AtomicUsize,
     /// Notified when half of the mailbox is free again, when the last pending response is complete,
     /// and when the session ends.
-    room: Notify,
+    pub(super) room: Notify,
 }
 
 impl MailboxBounds {
@@ -152,7 +152,9 @@ impl Session {
                 break;
             }
             count += 1;
-            if !self.privacy_list_denies(&delivery.stanza) && state.record_delivered(delivery) {
+            let is_denied = self.privacy_list_denies(&delivery.stanza)
+                && !super::privacy::is_self_presence(&delivery.stanza);
+            if !is_denied && state.record_delivered(delivery) {
                 bytes += delivery.bytes as usize;
                 self.push(&mut state, delivery.clone());
             }
