@@ -27,10 +27,17 @@ impl Router {
             self.server_iqs.answer(&routed.stanza);
             return Handled::Now;
         }
-        let answered = self.answer(&routed, &to).await;
-        self.reply(&routed, answered.result).await;
-        if let Some(behind) = answered.after {
-            behind.await;
+        let IqOutcome { result, mut after } = self.answer(&routed, &to).await;
+        if let Some((session, reply)) = self.reply_if_room(&routed, result) {
+            // The request counts as handled once its reply waits, so the effects of a change must
+            // come first (delivery: no-self-wait).
+            if let Some(effects) = after.take_if(|_| routed.stanza.type_ == Type::Set) {
+                effects.await;
+            }
+            session.put_waiting(reply).await;
+        }
+        if let Some(after) = after {
+            after.await;
         }
         Handled::Now
     }
@@ -38,6 +45,17 @@ impl Router {
     /// Sends the result or error of an IQ to its requester. May wait for space in the requester's
     /// mailbox.
     pub async fn reply(self: &Arc<Self>, routed: &RoutedStanza, result: IqResult) {
+        if let Some((session, reply)) = self.reply_if_room(routed, result) {
+            session.put_waiting(reply).await;
+        }
+    }
+
+    /// Like [`Router::reply`], but returns a reply that has to wait, with its session.
+    fn reply_if_room<'a>(
+        self: &Arc<Self>,
+        routed: &'a RoutedStanza,
+        result: IqResult,
+    ) -> Option<(&'a Arc<Session>, Arc<Delivery>)> {
         match result {
             Ok(element) => {
                 let payload =
@@ -51,7 +69,10 @@ impl Router {
                     // other session.
                     Sender::Session(session) => {
                         let reply = Delivery::new(reply, self.now()).traced(routed.span.context());
-                        session.put_waiting(Arc::new(reply)).await;
+                        let reply = Arc::new(reply);
+                        if session.put_if_room(&reply).is_none() {
+                            return Some((session, reply));
+                        }
                     }
                     Sender::Remote(_) => self.federation().answer(routed.instance(), reply),
                     Sender::Server | Sender::Operator(_) => _ = self.take_answer(&reply),
@@ -61,6 +82,7 @@ impl Router {
                 self.apply_verdict(routed, Verdict::Refuse(error));
             }
         }
+        None
     }
 
     fn iq_to_session(

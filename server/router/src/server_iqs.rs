@@ -143,6 +143,15 @@ impl Router {
         )
     }
 
+    /// Passes on a queued reply to an `expect_answer` request, because the response that holds up
+    /// the session's queue may be waiting for it (delivery: no-self-wait). The stanza must still be
+    /// submitted in its turn, when nothing awaits it any more.
+    pub fn take_answer_early(self: &Arc<Self>, session: &Session, stanza: &Stanza) {
+        if is_answer_for_server(stanza) && !self.is_unverified(session, self.now()) {
+            self.take_answer(&stanza.clone().with_from(session.jid.clone()));
+        }
+    }
+
     /// Passes the reply to an `expect_answer` request to the node that awaits it. Returns `false`
     /// for any other stanza.
     pub(crate) fn take_answer(self: &Arc<Self>, stanza: &Stanza) -> bool {

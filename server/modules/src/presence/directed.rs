@@ -27,6 +27,10 @@ pub fn sent(
     if let Err(error) = priority(stanza) {
         return Verdict::Refuse(error);
     }
+    // Input can be queued behind a response. No unavailable presence would follow it any more.
+    if session.ended().is_some() {
+        return Verdict::Drop;
+    }
     let info = session.info.load();
     let is_subscriber = session.is_available()
         && info

@@ -94,7 +94,8 @@ impl Iq<'_> {
     }
 
     /// Schedules work to run after the reply is in the requester's mailbox, and before the
-    /// requester's next request is handled.
+    /// requester's next request is handled. The work of a `set` is part of its effect, so it runs
+    /// before a reply that has to wait for the client.
     pub fn then(&self, what: impl Future<Output = ()> + Send + 'static) {
         *self.after_reply.lock() = Some(Box::pin(what));
     }

@@ -21,6 +21,8 @@ pub struct SessionControl {
     hibernating: AtomicBool,
     /// The client has indicated that it is inactive (XEP-0352).
     inactive: AtomicBool,
+    /// The task has applied all signals, and can write no stanza until the client acknowledges some.
+    blocked: AtomicBool,
     /// The session's task has finished: queues processed, presence sent, session table updated.
     finished: AtomicBool,
     finish: Notify,
@@ -94,8 +96,24 @@ struct Reader {
 impl SessionControl {
     /// Updates the pending signals, and wakes the session's task.
     pub fn signal(&self, session: &Session, what: impl FnOnce(&mut Signals)) {
-        what(self.signals.lock().get_or_insert_default());
+        let mut signals = self.signals.lock();
+        what(signals.get_or_insert_default());
+        self.blocked.store(false, Ordering::Release);
+        drop(signals);
         session.wake.notify_one();
+    }
+
+    /// Records that the task waits for an acknowledgement, unless a pending signal may bring it.
+    pub fn report_blocked(&self) {
+        let signals = self.signals.lock();
+        self.blocked.store(signals.is_none(), Ordering::Release);
+        drop(signals);
+        self.finish.notify_waiters();
+    }
+
+    /// Waits until the task needs an acknowledgement that it has not been given.
+    pub async fn until_blocked(&self) {
+        self.until(|| self.blocked.load(Ordering::Acquire)).await;
     }
 
     /// Takes the pending signals, if there are any.

@@ -14,7 +14,7 @@ use std::sync::atomic::Ordering;
 use cluster::SessionId;
 use meerkat_base::time::Millis;
 use meerkat_storage::{AccountNumber, MessageId};
-use xmpp_core::{Jid, Kind, Stanza};
+use xmpp_core::{Jid, Kind, Stanza, Type};
 
 use super::delivery::Delivery;
 use super::ids::Ids;
@@ -114,6 +114,8 @@ impl Session {
             }
         }
         state.transfer = Some(Box::new(Transfer::Out { to, flushing }));
+        // A pending response may wait for this space.
+        self.bounds.room.notify_waiters();
         SessionContents {
             mailbox: std::mem::take(&mut state.queue),
             delivered_ids: state.delivered_ids.all(),
@@ -185,12 +187,18 @@ impl Session {
     }
 
     /// Puts a stanza forwarded by the old node, ahead of all that arrived directly.
-    pub fn put_forwarded(&self, delivery: Arc<Delivery>) -> PutResult {
+    pub fn put_forwarded(self: &Arc<Self>, delivery: Arc<Delivery>) -> PutResult {
+        let stanza = &delivery.stanza;
+        let is_reply =
+            stanza.kind == Kind::Iq && matches!(stanza.type_, Type::Result | Type::Error);
+        if delivery.is_requested || is_reply {
+            return self.put_forwarded_response(delivery);
+        }
         let mut state = self.state.lock();
         if state.end.is_some() {
             return PutResult::Gone;
         }
-        if delivery.saved.is_some_and(|id| state.was_given(id)) && !delivery.is_requested {
+        if delivery.saved.is_some_and(|id| state.was_given(id)) {
             PutResult::Accepted
         } else {
             self.queue(&mut state, delivery)
@@ -266,8 +274,8 @@ impl Session {
 
 #[cfg(test)]
 mod tests {
+    use meerkat_base::testing::settle;
     use meerkat_storage::MessageId;
-    use xmpp_core::Type;
 
     use super::*;
     use crate::session::MailboxLimit;
@@ -352,6 +360,26 @@ mod tests {
         assert!(!session.end_backlog());
         assert!(session.end_backlog());
         assert_eq!((session.queued_stanzas(), session.ended()), (5, None));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn reply_that_waits_for_space_is_put_after_the_snapshot() {
+        let session = bare_session("romeo@example.com/orchard");
+        (0..2_049).for_each(|_| assert_eq!(session.put(message()), PutResult::Accepted));
+        tokio::spawn({
+            let session = session.clone();
+            async move { session.put_waiting(message()).await }
+        });
+        settle().await;
+        let contents = session.begin_transfer_out(SessionId {
+            node: cluster::NodeId(2),
+            number: 1,
+        });
+        settle().await;
+        assert_eq!(
+            (contents.mailbox.len(), session.queued_stanzas()),
+            (2_049, 1)
+        );
     }
 
     #[tokio::test]

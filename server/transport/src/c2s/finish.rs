@@ -15,7 +15,7 @@ use tokio::time::Instant;
 use xmpp_core::{Element, ErrorType, Jid, Kind, Stanza, StreamCondition, StreamError, Type, ns};
 
 use super::overload::SHED_WRITE_TIMEOUT;
-use super::resume::try_end_stream;
+use super::resume::{refuse_pending, try_end_stream};
 use super::task::{PendingPing, Task};
 use crate::overload::overloaded;
 
@@ -162,6 +162,7 @@ impl Task {
             .of(SessionState::Connected)
             .add(-1);
         self.session.control.finished();
+        refuse_pending(&self.session);
     }
 
     /// Returns whether a temporary error is still queued. A final `<a/>` without that error would

@@ -37,7 +37,7 @@ pub(super) struct ReadAhead {
 /// The outcome of waiting for the pending responses.
 pub(super) enum Turn {
     Reached,
-    /// The queue is full, and the acknowledgements may come after it.
+    /// The queue is full, and the responses need an acknowledgement that may come after it.
     Overflowed,
     /// The queued stanzas are not counted, so the client sends them again (XEP-0198 section 5).
     Stopped(Stop),
@@ -87,7 +87,13 @@ impl Reader {
             if is_managed && ahead.is_complete {
                 session.announce_close();
             } else if is_managed && is_full {
-                return Turn::Overflowed;
+                // While the responses only wait for the client to read, reading can pause.
+                return tokio::select! {
+                    biased;
+                    () = &mut responded => Turn::Reached,
+                    () = self.stop.notified() => Turn::Stopped(Stop::Requested),
+                    () = session.control.until_blocked() => Turn::Overflowed,
+                };
             }
             if ahead.is_complete || is_full {
                 // From here on, the responses depend only on the client reading them.
@@ -173,6 +179,9 @@ impl Reader {
                 }
                 Some(input) => input,
             };
+            if let Ok(Frame::Stanza(stanza)) = &input {
+                self.router.take_answer_early(&self.session, stanza);
+            }
             ahead.is_complete = match &input {
                 Ok(Frame::Stanza(_) | Frame::Malformed(_)) => false,
                 Ok(Frame::Element(element)) => !element.is("r", ns::SM),

@@ -170,6 +170,16 @@ pub fn attach(
     if let Some(overtaken) = overtaken {
         close_with_conflict(&overtaken.socket);
     }
+    if session.control.is_finished() {
+        refuse_pending(session);
+    }
+}
+
+/// Rejects a resumption that the session's task did not see before it finished.
+pub fn refuse_pending(session: &Session) {
+    if let Some(attach) = session.control.take().and_then(|signals| signals.attach) {
+        refuse(&attach.socket);
+    }
 }
 
 /// Rejects a resumption whose session has just been transferred to another node (XEP-0198

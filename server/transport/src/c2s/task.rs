@@ -178,11 +178,13 @@ impl Task {
                     continue;
                 }
                 WriteOutcome::Stalled(batch) => {
+                    self.report_if_blocked();
                     Box::pin(self.write_rest(*batch)).await;
                     continue;
                 }
             }
             self.report_held_output(0);
+            self.report_if_blocked();
             expire_by(timer.as_mut(), self.deadline());
             tokio::select! {
                 _ = self.session.wake.notified() => {}
@@ -503,6 +505,13 @@ impl Task {
         self.unacknowledged
             .as_ref()
             .is_some_and(|u| u.queue.is_full())
+    }
+
+    /// Tells a reader that has paused that it must look for an acknowledgement.
+    fn report_if_blocked(&self) {
+        if self.is_blocked() {
+            self.session.control.report_blocked();
+        }
     }
 
     fn request_acknowledgement(&mut self, idle: bool, out: &mut Vec<u8>) {

@@ -12,7 +12,8 @@ use std::task::Poll;
 
 use meerkat_base::future::Fut;
 
-use crate::session::{End, MailboxLimit, Session};
+use super::PutResult;
+use crate::session::{Delivery, End, MailboxLimit, Session};
 
 /// A session is ended as too slow when more responses are pending. Its own reader adds only one;
 /// the others follow from changes of the account's block list or privacy lists.
@@ -101,7 +102,28 @@ impl Session {
         self.state.lock().closing != Closing::No
     }
 
+    /// Puts a part of a response that was pending when the session moved to this node. The old node
+    /// sends the rest at once, so each part that does not fit becomes a pending response here.
+    pub(in crate::session) fn put_forwarded_response(
+        self: &Arc<Self>,
+        delivery: Arc<Delivery>,
+    ) -> PutResult {
+        if !self.is_responding()
+            && let Some(put) = self.put_if_room(&delivery)
+        {
+            return put;
+        }
+        let session = self.clone();
+        let put = Box::pin(async move { _ = session.put_waiting(delivery).await });
+        self.queue_response(put, self.bounds.stanzas as usize);
+        PutResult::Accepted
+    }
+
     fn respond_later(self: &Arc<Self>, response: Fut<'static, ()>) {
+        self.queue_response(response, MAX_PENDING_RESPONSES);
+    }
+
+    fn queue_response(self: &Arc<Self>, response: Fut<'static, ()>, limit: usize) {
         let mut state = self.state.lock();
         let Some(pending) = &mut state.responses else {
             state.responses = Some(Box::default());
@@ -110,7 +132,7 @@ impl Session {
             return;
         };
         pending.0.push_back(response);
-        if pending.0.len() >= MAX_PENDING_RESPONSES {
+        if pending.0.len() >= limit {
             drop(state);
             self.end(End::Slow(MailboxLimit::Stanzas));
         }
