@@ -15,6 +15,7 @@ mod events;
 mod missed_events;
 mod model;
 mod observations;
+mod opt_outs;
 mod stream;
 mod world;
 
@@ -23,7 +24,7 @@ use rand::rngs::StdRng;
 use tracing_subscriber::util::SubscriberInitExt;
 
 use events::{Generator, Step};
-use world::World;
+use world::{Adjust, World};
 
 /// The number of random steps that follow a seed's opening.
 const STEPS: usize = 25;
@@ -53,7 +54,7 @@ fn run_seeds(nodes: usize, usual: u64) {
     });
     let mut failed = Vec::new();
     for seed in seeds {
-        let Err(mut failure) = in_paused_time(explore(nodes, seed)) else {
+        let Err(mut failure) = in_paused_time(explore(nodes, seed, |_| {})) else {
             continue;
         };
         if only.is_some() {
@@ -70,10 +71,10 @@ fn run_seeds(nodes: usize, usual: u64) {
     assert!(failed.is_empty(), "the seeds {failed:?} fail");
 }
 
-async fn explore(nodes: usize, seed: u64) -> Result<(), Failure> {
+async fn explore(nodes: usize, seed: u64, adjust: Adjust) -> Result<(), Failure> {
     let without = std::env::var("MEERKAT_WITHOUT").unwrap_or_default();
     let mut generator = Generator::new(StdRng::seed_from_u64(seed), seed, nodes, &without);
-    let mut world = World::start(nodes, false).await;
+    let mut world = World::start(nodes, false, adjust).await;
     for step in generator.opening() {
         world.take(step).await?;
     }
@@ -86,7 +87,7 @@ async fn explore(nodes: usize, seed: u64) -> Result<(), Failure> {
 
 fn replay(nodes: usize, steps: &[Step], is_traced: bool) -> Result<(), Failure> {
     in_paused_time(async {
-        let mut world = World::start(nodes, is_traced).await;
+        let mut world = World::start(nodes, is_traced, |_| {}).await;
         for step in steps {
             world.take(*step).await?;
         }

@@ -6,6 +6,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use cluster::NodeId;
+use meerkat_config::Config;
 use meerkat_tests::test_server::{PASSWORD, TestServer};
 use serde_json::Value;
 use tokio::time::sleep;
@@ -39,6 +40,9 @@ push = { content = "body", grace_seconds = 0, unacknowledged_seconds = 3600 }
 /// The time within which a cluster declares a node down, or takes it back.
 const MEMBERSHIP_CHANGE: Duration = Duration::from_secs(6);
 
+/// Changes the server's configuration, which the model does not see.
+pub type Adjust = fn(&mut Config);
+
 pub struct World {
     pub model: Model,
     server: TestServer,
@@ -62,16 +66,17 @@ pub struct World {
 }
 
 impl World {
-    pub async fn start(nodes: usize, is_traced: bool) -> World {
-        let started = Box::pin(World::try_start(nodes, is_traced)).await;
+    pub async fn start(nodes: usize, is_traced: bool, adjust: Adjust) -> World {
+        let started = Box::pin(World::try_start(nodes, is_traced, adjust)).await;
         started.expect("failed to start the server")
     }
 
-    async fn try_start(nodes: usize, is_traced: bool) -> Outcome<World> {
+    async fn try_start(nodes: usize, is_traced: bool, adjust: Adjust) -> Outcome<World> {
         let mut config = meerkat_config::parse(CONFIGURATION, Path::new("access.toml"), &[])
             .map_err(|problems| problems.to_string())?;
         // A file cannot set so few iterations. Hashing would take most of the test's time.
         config.auth.scram_iterations = 1;
+        adjust(&mut config);
         let server = TestServer::new(config, nodes).await?;
         for node in &server.nodes {
             // This starts the background jobs, one of which removes domains.

@@ -57,6 +57,7 @@ LONGEST = {
 }
 # Rust tests that only the long form runs, by program. Each test or module takes 20 seconds or more.
 SLOW_TESTS = {
+    "tests/access": ["opt_outs::"],
     "tests/stores": ["on_postgres_over_tls::", "on_one_replica", "on_three_replicas"],
     "tests/kafka": ["kill::one_server_on_sqlite", "kill::two_servers_on_postgres", "secure::every_mechanism_over_tls",
                     "full::drop_policy_discards_the_oldest_events_and_chat_continues", "logins::client_certificate_authenticates_to_the_broker",
