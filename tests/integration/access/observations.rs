@@ -77,7 +77,8 @@ impl World {
                     let note = &self.notes[index];
                     let was_queued = self
                         .model
-                        .may_arrive_late(note, device.name(), Some(device));
+                        .may_arrive_late(note, device.name(), Some(device))
+                        || (has_resumed && self.model.may_catch_up(note, device.name()));
                     // A session's own queue may have had the note before the block.
                     let is_withheld = !has_resumed && self.model.is_withheld(note, device.name());
                     (was_queued && !is_withheld && (is_connected || index < first_note)).into()

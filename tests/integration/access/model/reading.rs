@@ -109,6 +109,14 @@ impl Model {
         is_history || self.was_for(note, name)
     }
 
+    /// Returns whether a resumed session may get the note from its MUC Light room's archive. That
+    /// includes a note which a block has hidden, once the block is lifted.
+    pub fn may_catch_up(&self, note: &Note, name: Name) -> bool {
+        self.may_read(name, None, Room::Coven) == Yes
+            && self.in_room_archive(note, name, Room::Coven) == Yes
+            && note.place == Place::Room(Room::Coven)
+    }
+
     /// Returns whether a later block keeps the note from leaving the offline queue.
     pub fn is_withheld(&self, note: &Note, name: Name) -> bool {
         note.place == Place::Chat(name) && self.unless_blocked(note, name, No) == No
