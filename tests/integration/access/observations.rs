@@ -18,6 +18,9 @@ use crate::world::{World, agree};
 type Seen = BTreeSet<usize>;
 
 const NOTE_PREFIX: &str = "note-";
+/// The number of times that the server may settle before a required notification counts as lost.
+/// After a room has moved, its replica on another node can take a minute to attach again.
+const NOTIFICATION_ROUNDS: usize = 450;
 
 impl World {
     /// Learns what became of rooms without an owner. The model allows several outcomes.
@@ -207,7 +210,17 @@ impl World {
         self.settle().await;
         let mut notified = self.notifications().await?;
         // Later messages share a second notification, which waits for the answer to the first.
-        if !notified.is_empty() {
+        let mut has_follower = !notified.is_empty();
+        for _ in 0..NOTIFICATION_ROUNDS {
+            let is_due = |device: Device| {
+                let verdict = |index: usize| self.model.notification(&self.notes[index], device);
+                self.model.gets_push(device)
+                    && !notified.contains_key(&device)
+                    && written.clone().any(|index| verdict(index) == Verdict::Yes)
+            };
+            if !std::mem::take(&mut has_follower) && !Device::all().any(is_due) {
+                break;
+            }
             self.settle().await;
             for (device, seen) in self.notifications().await? {
                 notified.entry(device).or_default().extend(seen);
