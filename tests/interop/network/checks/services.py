@@ -2,11 +2,13 @@
 import asyncio
 import os
 import re
+from pathlib import Path
 
 import lab
 from checks import long, short
 from clients import client
 from devices import Device, attribute, command, device, field, form, has
+from guide import Guide
 from servers import Meerkat
 from wire import chat
 
@@ -117,17 +119,46 @@ async def a_page_does_not_count_cold_messages():
     assert "<count>" not in await juliet.ask(None, last, "<first>", type="set")
 
 
-@long
-async def coturn_takes_the_passwords():
+async def coturn(settings, relay6):
+    """Starts coturn with a configuration file, and returns its name."""
     name, address = lab.new_host("turn")
-    lab.spawn(["turnserver", "-n", "-L", address, "-E", address, "--use-auth-secret", "--static-auth-secret=shared", f"--realm={name}",
-               "--no-cli", "--no-tls", "--no-dtls", "--log-file=stdout", "--pidfile=turn.pid", "--db=turn.db"], lab.FOLDER / "turn.log")
-    server = await Meerkat(f'modules.external_services.services = [{{ kind = "turn", host = "{name}", secret = "shared" }}]').start()
-    service = await (await client(server)).ask(server.domain, "<services xmlns='urn:xmpp:extdisco:2'/>")
+    (folder := lab.FOLDER / name).mkdir()
+    (folder / "turnserver.conf").write_text(settings)
+    lab.spawn(["turnserver", "-c", folder / "turnserver.conf", "-L", address, "-E", address, "-E", relay6, "--no-cli", "--no-tls",
+               "--no-dtls", "--log-file=stdout", "--pidfile=turn.pid", "--db=turn.db"], folder / "log")
     await lab.listens(address, 3478)
-    call = f"turnutils_uclient -y -c -n 2 -p {attribute('port', service)} -u {attribute('username', service)} {attribute('host', service)} -w"
-    has(await asyncio.to_thread(lab.shell, f"{call} {attribute('password', service)}"), "tot_recv_msgs=4")
-    has(await asyncio.to_thread(lab.shell, f"! {call} wrong"), "Cannot complete Allocation")
+    return name
+
+
+@long
+async def the_manuals_coturn_relays_only_to_public_addresses():
+    guide = Guide(Path(__file__).resolve().parents[4] / "docs/features/calls.md")
+    [turn], [services] = (guide.take("STUN and TURN", language) for language in ("ini", "toml"))
+    # Every peer is an address of this network namespace, with an echo server of this check.
+    relay6, public = "2001:db8:70::1", [lab.new_host("peer")[1], "2001:db8:70::2"]
+    private = ["10.70.0.1", "100.70.0.1", "169.254.70.1", "172.31.70.1", "192.0.0.70", "192.168.70.1", "198.19.70.1", "240.70.0.1",
+               "64:ff9b::a46:1", "2002:a46:1::1", "fd70::1"]
+    lab.shell(" && ".join(f"ip address add {address} dev lo" for address in (relay6, public[1], *private)))
+    lab.spawn(["turnutils_peer", *(f"-L{address}" for address in public + private)], lab.FOLDER / "peer.log")
+    host = await coturn(turn.text, relay6)
+    unguarded = await coturn(re.sub("denied-peer-ip=.*|no-multicast-peers", "", turn.text), relay6)
+    server = await Meerkat(services.text.replace("turn.example.com", host)).start()
+    listed = await (await client(server)).ask(server.domain, "<services xmlns='urn:xmpp:extdisco:2' type='turn'/>")
+    assert attribute("host", listed) == host, listed
+
+    async def call(host, peer, password=None):
+        login = f"-p {attribute('port', listed)} -u {attribute('username', listed)} -w {password or attribute('password', listed)}"
+        return await asyncio.to_thread(lab.shell, f"turnutils_uclient -c -n 2 {login} -e {peer} {host} || true")
+
+    has(await call(host, public[0], "wrong"), "Cannot complete Allocation")
+
+    async def reached(host):
+        outputs = await asyncio.gather(*(call(host, peer) for peer in public + private))
+        assert all("tot_recv_msgs=2" in output or "error 403" in output for output in outputs), outputs
+        return [peer for peer, output in zip(public + private, outputs, strict=True) if "tot_recv_msgs=2" in output]
+
+    assert (peers := await reached(unguarded)) == public + private, peers
+    assert (peers := await reached(host)) == public, peers
 
 
 @short
