@@ -139,6 +139,11 @@ impl Membership {
         self.cluster.clone()
     }
 
+    /// Returns true if the server is not part of a cluster, and was not removed from one.
+    pub fn is_standalone(&self) -> bool {
+        matches!(self.kind, ClusterMode::Alone)
+    }
+
     /// Resolves with the reason when the cluster rejects this node. The process must then exit.
     pub async fn until_refused(&self) -> String {
         self.until(|progress| match progress {

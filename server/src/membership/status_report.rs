@@ -167,7 +167,7 @@ impl Membership {
     /// for a single node.
     pub async fn list(&self, sessions: usize) -> Vec<NodeReport> {
         let Ok(inner) = self.inner() else {
-            let is_alone = matches!(self.kind, ClusterMode::Alone);
+            let is_alone = self.is_standalone();
             return vec![NodeReport {
                 id: 0,
                 node: self.name.to_string(),

@@ -48,9 +48,7 @@ impl CommandHandler for Node {
                     json!(self.socks5.proxy.activate(&hash, requester))
                 }
                 NodeCommand::ExchangeTokenKey(theirs) => {
-                    let key = self.devices.token_key();
-                    key.adopt(theirs);
-                    json!(key.shared())
+                    json!(self.devices.token_key().share(Some(theirs)).await)
                 }
             };
             Some(result.to_string())

@@ -47,7 +47,7 @@ impl Node {
         if let Some(events) = &self.events {
             events.start();
         }
-        if self.devices.token_key().shared().is_some() {
+        if self.devices.token_key().is_generated() && !self.membership.is_standalone() {
             tasks.spawn("token key", node().share_token_key());
         }
         tasks.spawn("certificate reload", self.tls.clone().watch());

@@ -8,13 +8,15 @@ use meerkat_storage::Store;
 use meerkat_telemetry::tasks::Tasks;
 use xmpp_core::jid::LegacyAddresses;
 
+use super::has_schema;
+
 /// Every release that supports this schema version can parse JIDs with current Unicode, and all
 /// JIDs of other servers.
 const FIRST_SCHEMA: u32 = 15;
 const CHECK_EVERY: Duration = Duration::from_secs(3);
 
 pub(super) async fn enforce_until_upgraded(store: &Arc<dyn Store>, tasks: &Tasks) {
-    if !is_upgraded(&**store).await {
+    if !has_schema(&**store, FIRST_SCHEMA).await {
         tracing::info!("addresses are limited to Unicode 6.3 until the upgrade is finished");
         tasks.spawn(
             "legacy addresses",
@@ -27,17 +29,10 @@ async fn lift_when_upgraded(legacy: LegacyAddresses, store: Weak<dyn Store>) {
     loop {
         tokio::time::sleep(CHECK_EVERY).await;
         let Some(store) = store.upgrade() else { return };
-        if is_upgraded(&*store).await {
+        if has_schema(&*store, FIRST_SCHEMA).await {
             drop(legacy);
             tracing::info!("addresses are no longer limited to Unicode 6.3");
             return;
         }
     }
-}
-
-async fn is_upgraded(store: &dyn Store) -> bool {
-    store
-        .schema()
-        .await
-        .is_ok_and(|schema| schema.version >= FIRST_SCHEMA)
 }

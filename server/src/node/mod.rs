@@ -427,6 +427,12 @@ impl Node {
     }
 }
 
+/// Returns true if the upgrade to this schema version is finished, and false if that is unknown.
+async fn has_schema(store: &dyn Store, version: u32) -> bool {
+    let schema = store.schema().await;
+    schema.is_ok_and(|schema| schema.version >= version)
+}
+
 fn create_data_dir(folder: &Path) -> Result<(), StartError> {
     crate::data_lock::create_data_dir(folder).map_err(|source| StartError::DataDir {
         folder: folder.to_owned(),

@@ -5,32 +5,45 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use meerkat_router::peers::{GeneratedKey, NodeCommand};
+use meerkat_storage::schema::ACCESS_RECORDS_SCHEMA;
 
-use super::Node;
+use super::{Node, has_schema};
 
+/// The interval at which a node checks whether the upgrade is finished.
+const UPGRADE_INTERVAL: Duration = Duration::from_secs(3);
 /// The interval at which a node that joins looks for the others. Its first clients need their key.
 const JOINING_INTERVAL: Duration = Duration::from_millis(100);
-/// The interval at which a member looks for nodes that have returned or have been upgraded.
+/// The interval at which a member looks for nodes that have returned.
 const MEMBER_INTERVAL: Duration = Duration::from_secs(5);
 
 impl Node {
-    /// Exchanges keys once with each node that comes up. A node of an earlier release fails the
-    /// command, and is asked again.
+    /// Exchanges keys once with each node that comes up, as soon as the upgrade is finished.
     pub(super) async fn share_token_key(self: Arc<Self>) {
+        while !has_schema(self.router.store(), ACCESS_RECORDS_SCHEMA).await {
+            let stopped = tokio::time::timeout(UPGRADE_INTERVAL, self.until_stop_requested());
+            if stopped.await.is_ok() {
+                return;
+            }
+        }
         let (key, own) = (self.devices.token_key(), self.router.node());
+        // This ends the use of a well-known cookie, also in a cluster of one node.
+        key.share(None).await;
         let mut exchanged = BTreeSet::from([own]);
         while !self.is_stopping() {
             let nodes = self.router.cluster().nodes();
             exchanged.retain(|node| *node == own || nodes.contains(node));
             for node in nodes.iter() {
-                let Some(offered) = key.shared().filter(|_| !exchanged.contains(node)) else {
+                if exchanged.contains(node) {
                     continue;
+                }
+                let Some(offered) = key.share(None).await else {
+                    return;
                 };
                 let command = NodeCommand::ExchangeTokenKey(offered);
                 let reply = self.command_on::<Option<GeneratedKey>>(*node, command);
                 if let Some(theirs) = reply.await {
                     exchanged.insert(*node);
-                    theirs.into_iter().for_each(|theirs| key.adopt(theirs));
+                    key.share(theirs).await;
                 }
             }
             let is_member = nodes.contains(&own) && self.router.cluster().hears_leader();

@@ -19,12 +19,13 @@ use meerkat_services::uploads::{BlobStores, Uploads};
 use meerkat_storage::cold_archive::{ColdFileLimits, TieredStore};
 use meerkat_storage::jobs::expiry_clock::ExpiryClock;
 use meerkat_storage::replicated_blobs::ReplicatedBlobs;
+use meerkat_storage::schema::ACCESS_RECORDS_SCHEMA;
 use meerkat_storage::{BlobKind, Cache, Store, StoreError};
 use meerkat_telemetry::metrics::Metrics;
 use sha2::{Digest, Sha256};
 
 use super::StartError;
-use crate::membership::{self, ClusterPlan};
+use crate::membership::{self, Membership};
 
 /// The optional cache that nodes share in addition to the store.
 pub(super) struct SharedCache {
@@ -229,39 +230,41 @@ pub(super) async fn devices(
     router: &Arc<Router>,
     directory: &Arc<AccountManager>,
     live: &Arc<ArcSwap<Config>>,
+    membership: &Membership,
     data_dir: &Path,
 ) -> Result<Arc<Devices>, StartError> {
-    let config = live.load_full();
-    let cluster = plan(&config, data_dir).ok().and_then(|plan| plan.cluster);
-    let token_key = match configured_token_key(&config, cluster.as_ref()) {
-        Some(key) => TokenKey::Configured(key.reveal().to_owned()),
-        None => {
-            let file = data_dir.join("fast.key");
-            TokenKey::generated(&file).map_err(|source| StartError::FastKey { file, source })?
-        }
-    };
-    let stored = shared_key::<32>(router.store(), "auth.devices").await?;
-    Ok(Arc::new(Devices::new(
-        router,
-        directory.clone(),
-        live.clone(),
-        &stored,
-        token_key,
-    )))
+    let key = token_key(&live.load_full(), router.store(), membership, data_dir).await?;
+    let devices = Devices::new(router, directory.clone(), live.clone(), key);
+    Ok(Arc::new(devices))
 }
 
-/// Returns the configured secret of tokens. With a well-known cookie as that secret, a
-/// copy of the database would be enough to derive tokens.
-fn configured_token_key<'a>(
-    config: &'a Config,
-    cluster: Option<&'a ClusterPlan>,
-) -> Option<&'a Secret> {
-    let cluster = cluster.filter(|cluster| !cluster.is_cookie_well_known);
-    let cookie = cluster.and_then(|cluster| match &cluster.proof {
+/// Chooses the secret of tokens. With a well-known cookie as that secret, a copy of the database
+/// is enough to derive tokens, so a cluster keeps it only while it may have older nodes.
+async fn token_key(
+    config: &Config,
+    store: &dyn Store,
+    membership: &Membership,
+    data_dir: &Path,
+) -> Result<TokenKey, StartError> {
+    let stored = shared_key::<32>(store, "auth.devices").await?;
+    let cluster = plan(config, data_dir).ok().and_then(|plan| plan.cluster);
+    let is_well_known = cluster
+        .as_ref()
+        .is_some_and(|plan| plan.is_cookie_well_known);
+    let cookie = cluster.and_then(|cluster| match cluster.proof {
         membership::Credentials::Cookie(cookie) => Some(cookie),
         membership::Credentials::Certificates { .. } => None,
     });
-    config.auth.fast.key.as_ref().or(cookie)
+    let own_cookie = cookie.as_ref().filter(|_| !is_well_known);
+    if let Some(secret) = config.auth.fast.key.as_ref().or(own_cookie) {
+        return Ok(TokenKey::configured(&stored, secret.reveal()));
+    }
+    let may_have_older_nodes =
+        !membership.is_standalone() && store.schema().await?.version < ACCESS_RECORDS_SCHEMA;
+    let former = cookie.as_ref().filter(|_| may_have_older_nodes);
+    let file = data_dir.join("fast.key");
+    TokenKey::generated(&stored, &file, former.map(Secret::reveal))
+        .map_err(|source| StartError::FastKey { file, source })
 }
 
 pub(super) async fn push(

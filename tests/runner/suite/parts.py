@@ -249,8 +249,11 @@ def chaos(source, _programs, binaries, is_long):
 
 
 def upgrade(source, _programs, binaries, _is_long):
-    return [job for commit in RELEASES
-            for job in in_networks(f"upgrade-{commit}", ["--released", released(commit), "upgrade"], 60, source, binaries)]
+    rolling = [job for commit in RELEASES
+               for job in in_networks(f"upgrade-{commit}", ["--released", released(commit), "upgrade"], 60, source, binaries)]
+    tokens = job("upgrade-tokens", ["tests/interop/network/run", "tokens_of_the_well_known_cookie_end_with_the_upgrade"],
+                 folder=source, environment={"MEERKAT_RELEASED": str(released("e7a1fcc9"))})
+    return [*rolling, tokens] if rolling else []
 
 
 def federation(source, _programs, _binaries, is_long):

@@ -140,8 +140,7 @@ impl TestServer {
             &router,
             directory.clone(),
             live.clone(),
-            &[7; 32],
-            TokenKey::Configured("a token key".to_owned()),
+            TokenKey::configured(&[7; 32], "a token key"),
         ));
         let invites = Arc::new(Invites::new(&router, live.clone(), uploads.clone()));
         let access = Access::start(

@@ -11,7 +11,6 @@ use std::collections::BTreeSet;
 use std::sync::{Arc, Weak};
 
 use arc_swap::ArcSwap;
-use aws_lc_rs::hmac;
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use meerkat_base::time::{DAY, Millis};
@@ -40,7 +39,6 @@ pub struct Devices {
     router: Weak<Router>,
     directory: Arc<AccountManager>,
     config: Arc<ArcSwap<Config>>,
-    marks: hmac::Key,
     token_key: TokenKey,
 }
 
@@ -84,19 +82,17 @@ pub struct RecordedLogin {
 }
 
 impl Devices {
-    /// Creates the service. Device ids derive from `stored_key`. Tokens also depend on `token_key`.
+    /// Creates the service.
     pub fn new(
         router: &Arc<Router>,
         directory: Arc<AccountManager>,
         config: Arc<ArcSwap<Config>>,
-        stored_key: &[u8],
         token_key: TokenKey,
     ) -> Devices {
         Devices {
             router: Arc::downgrade(router),
             directory,
             config,
-            marks: hmac::Key::new(hmac::HMAC_SHA256, stored_key),
             token_key,
         }
     }
@@ -109,10 +105,9 @@ impl Devices {
     /// Returns a device's id, which is the suffix of its resource. It does not reveal the user
     /// agent's id.
     pub fn mark(&self, account: &BareJid, agent: &UserAgent) -> String {
-        hex::encode(
-            &hmac::sign(&self.marks, format!("{account}\0{}", agent.id).as_bytes()).as_ref()
-                [..MARK_CHARACTERS / 2],
-        )
+        let device = format!("{account}\0{}", agent.id);
+        let mark = self.token_key.sign_with_stored(device.as_bytes());
+        hex::encode(&mark.as_ref()[..MARK_CHARACTERS / 2])
     }
 
     /// Verifies a token, and also returns the server's proof. It always takes one read and two
@@ -408,13 +403,8 @@ impl Devices {
     }
 
     fn token(&self, account: &BareJid, mark: &str, mechanism: &str, nonce: &str) -> String {
-        let key = hmac::sign(&self.marks, self.token_key.secret().as_bytes());
-        URL_SAFE_NO_PAD.encode(hmac::sign(
-            &hmac::Key::new(hmac::HMAC_SHA256, key.as_ref()),
-            [account.as_str(), mark, mechanism, nonce]
-                .join("\0")
-                .as_bytes(),
-        ))
+        let signed = [account.as_str(), mark, mechanism, nonce].join("\0");
+        URL_SAFE_NO_PAD.encode(self.token_key.sign(signed.as_bytes()))
     }
 
     fn router(&self) -> Result<Arc<Router>, StoreError> {

@@ -5,90 +5,133 @@
 
 use std::io;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::time::{Duration, UNIX_EPOCH};
 
+use arc_swap::ArcSwap;
+use aws_lc_rs::hmac;
 use meerkat_base::key_file;
 use meerkat_base::time::Millis;
 use meerkat_router::peers::GeneratedKey;
-use parking_lot::Mutex;
+use tokio::sync::Mutex;
 
 /// The key of this node's tokens.
-pub enum TokenKey {
-    /// A secret from the configuration, which is never sent to another node.
-    Configured(String),
-    /// A generated key, and its file. The file's modification time is the key's creation time.
-    Generated(Mutex<GeneratedKey>, PathBuf),
+pub struct TokenKey {
+    /// The database's part of the key.
+    stored: hmac::Key,
+    /// The combination of `stored` and the secret in use.
+    combined: ArcSwap<hmac::Key>,
+    /// The generated secret and its file, whose modification time is the secret's creation time.
+    generated: Option<(Mutex<GeneratedKey>, PathBuf)>,
 }
 
 impl TokenKey {
-    /// Reads the key from a file, or generates it.
-    pub fn generated(file: &Path) -> io::Result<TokenKey> {
+    /// Uses a secret from the configuration, which is never sent to another node.
+    pub fn configured(stored: &[u8], secret: &str) -> TokenKey {
+        let stored = hmac::Key::new(hmac::HMAC_SHA256, stored);
+        TokenKey {
+            combined: ArcSwap::new(combine(&stored, secret)),
+            stored,
+            generated: None,
+        }
+    }
+
+    /// Reads the secret from a file, or generates it. A `former` secret, which nodes of an earlier
+    /// release use, takes its place until the first call of [`TokenKey::share`].
+    pub fn generated(stored: &[u8], file: &Path, former: Option<&str>) -> io::Result<TokenKey> {
         let secret = key_file::read_or_create(file)?;
         let age = file.metadata()?.modified()?.duration_since(UNIX_EPOCH);
         let created = age.unwrap_or_default().as_millis() as Millis;
-        let key = GeneratedKey { created, secret };
-        Ok(TokenKey::Generated(Mutex::new(key), file.to_owned()))
+        let mut key = TokenKey::configured(stored, former.unwrap_or(&secret));
+        let generated = Mutex::new(GeneratedKey { created, secret });
+        key.generated = Some((generated, file.to_owned()));
+        Ok(key)
     }
 
-    /// Returns the key for other nodes, or `None` if it is configured.
-    pub fn shared(&self) -> Option<GeneratedKey> {
-        match self {
-            TokenKey::Configured(_) => None,
-            TokenKey::Generated(key, _) => Some(key.lock().clone()),
-        }
+    /// Returns true unless the secret is configured.
+    pub fn is_generated(&self) -> bool {
+        self.generated.is_some()
     }
 
-    /// Replaces a generated key with that of another node, if that is older.
-    pub fn adopt(&self, other: GeneratedKey) {
-        let TokenKey::Generated(key, file) = self else {
-            return;
-        };
+    /// Uses the older of the generated key and that of another node, and returns it. Returns `None`
+    /// if the secret is configured.
+    pub async fn share(&self, other: Option<GeneratedKey>) -> Option<GeneratedKey> {
+        let (key, file) = self.generated.as_ref()?;
         // The lock covers the write, so that the file ends up with the oldest of concurrent keys.
-        let mut key = key.lock();
-        if other >= *key {
-            return;
+        let mut key = key.lock().await;
+        if let Some(older) = other.filter(|other| *other < *key) {
+            if let Err(error) = store(file.clone(), older.clone()).await {
+                tracing::warn!(file = %file.display(), %error, "failed to store the cluster's token key");
+            }
+            *key = older;
         }
-        let created = UNIX_EPOCH + Duration::from_millis(other.created);
-        if let Err(error) = key_file::replace(file, &other.secret, created) {
-            tracing::warn!(file = %file.display(), %error, "failed to store the cluster's token key");
-        }
-        *key = other;
+        self.combined.store(combine(&self.stored, &key.secret));
+        Some(key.clone())
     }
 
-    pub(super) fn secret(&self) -> String {
-        match self {
-            TokenKey::Configured(secret) => secret.clone(),
-            TokenKey::Generated(key, _) => key.lock().secret.clone(),
-        }
+    pub(super) fn sign(&self, data: &[u8]) -> hmac::Tag {
+        hmac::sign(&self.combined.load(), data)
     }
+
+    /// Signs with the database's part alone, which a change of the secret does not affect.
+    pub(super) fn sign_with_stored(&self, data: &[u8]) -> hmac::Tag {
+        hmac::sign(&self.stored, data)
+    }
+}
+
+fn combine(stored: &hmac::Key, secret: &str) -> Arc<hmac::Key> {
+    let key = hmac::sign(stored, secret.as_bytes());
+    Arc::new(hmac::Key::new(hmac::HMAC_SHA256, key.as_ref()))
+}
+
+async fn store(file: PathBuf, key: GeneratedKey) -> io::Result<()> {
+    let created = UNIX_EPOCH + Duration::from_millis(key.created);
+    tokio::task::spawn_blocking(move || key_file::replace(&file, &key.secret, created)).await?
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn key(created: Millis, secret: &str) -> GeneratedKey {
+    const STORED: &[u8] = b"stored";
+
+    fn key(created: Millis, secret: &str) -> Option<GeneratedKey> {
         let secret = secret.to_owned();
-        GeneratedKey { created, secret }
+        Some(GeneratedKey { created, secret })
     }
 
-    #[test]
-    fn oldest_key_is_adopted_and_survives_a_restart() {
+    fn uses(key: &TokenKey, secret: &str) -> bool {
+        key.sign(b"token").as_ref() == TokenKey::configured(STORED, secret).sign(b"token").as_ref()
+    }
+
+    #[tokio::test]
+    async fn oldest_key_is_adopted_and_survives_a_restart() {
         let directory = tempfile::tempdir().unwrap();
         let file = directory.path().join("fast.key");
-        let own = TokenKey::generated(&file).unwrap();
-        own.adopt(key(2_000, "older"));
-        own.adopt(key(3_000, "newer"));
-        assert_eq!(own.secret(), "older");
-        let restarted = TokenKey::generated(&file).unwrap();
-        assert!(restarted.shared() == Some(key(2_000, "older")));
+        let own = TokenKey::generated(STORED, &file, None).unwrap();
+        own.share(key(2_000, "older")).await;
+        own.share(key(3_000, "newer")).await;
+        assert!(uses(&own, "older"));
+        let restarted = TokenKey::generated(STORED, &file, None).unwrap();
+        assert!(uses(&restarted, "older"));
+        assert!(restarted.share(None).await == key(2_000, "older"));
     }
 
-    #[test]
-    fn configured_key_is_neither_shared_nor_replaced() {
-        let own = TokenKey::Configured("configured".to_owned());
-        own.adopt(key(0, "generated"));
-        assert!(own.shared().is_none());
-        assert_eq!(own.secret(), "configured");
+    #[tokio::test]
+    async fn former_secret_is_used_until_the_key_is_shared() {
+        let directory = tempfile::tempdir().unwrap();
+        let file = directory.path().join("fast.key");
+        let own = TokenKey::generated(STORED, &file, Some("cookie")).unwrap();
+        assert!(uses(&own, "cookie"));
+        let shared = own.share(None).await.unwrap();
+        assert_ne!(shared.secret, "cookie");
+        assert!(uses(&own, &shared.secret));
+    }
+
+    #[tokio::test]
+    async fn configured_key_is_neither_shared_nor_replaced() {
+        let own = TokenKey::configured(STORED, "configured");
+        assert!(own.share(key(0, "generated")).await.is_none());
+        assert!(uses(&own, "configured"));
     }
 }

@@ -2,16 +2,19 @@
 import base64
 import hashlib
 import hmac
+import itertools
+import os
 import re
+import signal
 import ssl
 import statistics
 import time
 
 import lab
-from checks import long, short
+from checks import by_name, long, short
 from clients import client
 from devices import BIND, FAST, SASL2, Device, attribute, device, encode, has, text_of
-from servers import Meerkat, meerkats
+from servers import BINARY, Meerkat, Postgres, meerkats
 from wire import FEATURES, SASL, SM, TLS, Wire, chat, context, header
 
 EXPIRED, CAM = "<credentials-expired", "xmlns='urn:xmpp:cam:0'"
@@ -258,29 +261,62 @@ async def a_database_and_the_well_known_cookie_give_no_valid_token():
     has(await phone.by_token(), EXPIRED)
 
 
+def nodes_with_the_well_known_cookie(settings=""):
+    first = Meerkat()
+    nodes = first, Meerkat(domain=first.domain, pem=first.pem)
+    # With this cookie, peers must have private addresses.
+    peers = ["127.0.2." + node.address.rpartition(".")[2] for node in nodes]
+    for node, peer in zip(nodes, peers, strict=True):
+        node.configure(f'{settings}cluster = {{ node = "meerkat@{peer}", listen = "{peer}:4369", seeds = ["{peers[0]}:4369"], '
+                       'cookie = "meerkat" }')
+    return nodes
+
+
+def have_one_key(*nodes):
+    return len({(node.folder / "data/fast.key").read_text() for node in nodes}) == 1
+
+
 @short
 async def a_token_is_valid_on_every_node_with_the_well_known_cookie():
-    first = Meerkat()
-    second = Meerkat(domain=first.domain, pem=first.pem)
-    # With this cookie, peers must have private addresses.
-    peers = ["127.0.2." + node.address.rpartition(".")[2] for node in (first, second)]
-    for node, peer in zip((first, second), peers, strict=True):
-        node.configure(f'cluster = {{ node = "meerkat@{peer}", listen = "{peer}:4369", seeds = ["{peers[0]}:4369"], '
-                       'cookie = "meerkat" }')
-        await node.start()
-    files = [node.folder / "data/fast.key" for node in (first, second)]
-
-    def have_one_key():
-        return files[0].read_text() == files[1].read_text()
-
-    await lab.until(have_one_key, "one token key")
+    first, second = [await node.start() for node in nodes_with_the_well_known_cookie()]
+    await lab.until(lambda: have_one_key(first, second), "one token key")
     phone = await device(first)
     has(await phone.by_token(node=second), "<bound")
 
     # A node that has lost its key gets that of the cluster, so the token stays valid.
     await second.stop()
-    files[1].unlink()
+    (second.folder / "data/fast.key").unlink()
     await second.start()
-    await lab.until(have_one_key, "the cluster's token key")
+    await lab.until(lambda: have_one_key(first, second), "the cluster's token key")
     for node in (first, second):
         has(await phone.by_token(node=node), "<bound")
+
+
+@by_name
+async def tokens_of_the_well_known_cookie_end_with_the_upgrade():
+    """MEERKAT_RELEASED is a server whose tokens derive from any cookie."""
+    nodes = nodes_with_the_well_known_cookie((await Postgres().start()).settings)
+    for node in nodes:
+        node.command[0] = os.environ["MEERKAT_RELEASED"]
+        await node.start()
+    phones = [await device(nodes[0])]
+    for upgraded in nodes:
+        await upgraded.stop(signal.SIGTERM)
+        upgraded.command[0] = BINARY
+        phones.append(await device(await upgraded.start()))
+        for phone, node in itertools.product(phones, nodes):
+            has(await phone.by_token(node=node), "<bound")
+    assert not have_one_key(*nodes)
+
+    await nodes[0].ctl(f"--config {nodes[0].command[2]} db migrate --finish")
+    await lab.until(lambda: have_one_key(*nodes), "one token key")
+    # A node stores an adopted key just before it uses it.
+    for node in nodes:
+        async def is_refused(node=node):
+            return EXPIRED in await phones[0].by_token(node=node)
+        await lab.until(is_refused, "the end of the cookie's tokens")
+    for phone, node in itertools.product(phones, nodes):
+        has(await phone.by_token(node=node), EXPIRED)
+    has(await phones[0].by_password(), "<token")
+    for node in nodes:
+        has(await phones[0].by_token(node=node), "<bound")
