@@ -36,3 +36,12 @@ def test_a_rooms_messages_are_each_read_once(server, admin):
         lambda body: server.call("muc/sendMessageToRoom", room=room, body=body),
         lambda limit, before: admin.query(
             "muc.getRoomMessages", "stanzas { stanza_id timestamp }", room=room, pageSize=limit, before=before))
+
+
+@pytest.mark.parametrize(("before", "count"), [
+    ("0001-01-01T00:00:00Z", 0), ("1970-01-01T00:30:00+01:00", 0), ("9999-12-31T23:59:59Z", 1)])
+def test_any_time_limits_a_query(server, admin, before, count):
+    user = server.account().jid
+    assert admin.mutate("stanza.sendMessage", "id", from_=user, to=f"nobody@{DOMAIN}", body="hello").value
+    page = admin.query("stanza.getLastMessages", "stanzas { stanza_id }", caller=user, before=before)
+    assert len(page.value["stanzas"]) == count

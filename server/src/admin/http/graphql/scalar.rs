@@ -1,7 +1,7 @@
 //! Validates and normalizes the values of scalars, which `priv/graphql/common.graphql` declares.
 
 use serde_json::Value;
-use xmpp_core::{Element, Jid};
+use xmpp_core::{Element, Jid, date};
 
 use crate::admin::commands::history::Timestamp;
 
@@ -85,10 +85,15 @@ fn normalize(scalar: &str, text: &str) -> Result<Option<String>, ScalarError> {
         "NodeName" => name("node_name", Some(text)),
         "NonEmptyString" if text.is_empty() => Err(ScalarError::Empty),
         // RFC 3339 section 5.6 allows lower case and a space, unlike XEP-0082.
-        "DateTime" => match Timestamp::parse(&text.to_ascii_uppercase().replacen(' ', "T", 1)) {
-            Some(time) => Ok(Some(time.to_string())),
-            None => Err(ScalarError::Malformed("datetime")),
-        },
+        "DateTime" => {
+            let text = text.to_ascii_uppercase().replacen(' ', "T", 1);
+            match Timestamp::parse(&text) {
+                Some(time) => Ok(Some(time.to_string())),
+                // A time before 1970 can limit a query, so the command decides.
+                None if date::parse_clamped(&text).is_some() => Ok(Some(text)),
+                None => Err(ScalarError::Malformed("datetime")),
+            }
+        }
         "XmlElement" => {
             let stripped = strip_xml_declaration(text);
             match Element::parse(stripped.unwrap_or(text).as_bytes()) {
