@@ -238,11 +238,9 @@ impl Devices {
 
     /// Records the resource of a session whose JID lacks the mark of its device.
     pub async fn record_resource(&self, session: &Session) {
-        let resource = session.jid.resource();
-        self.update_own(session, |device| {
-            device.resource = resource.map(str::to_owned)
-        })
-        .await;
+        let resource = session.jid.resource().unwrap_or_default();
+        self.update_own(session, |device| device.add_resource(resource))
+            .await;
     }
 
     /// Records that a session's device knows the password with this salt, because it has set it.

@@ -13,6 +13,8 @@ use xmpp_core::stream::Inline;
 use super::Proof;
 
 const HOUR: Millis = DAY / 24;
+/// A device that binds more resources knows the password, so a revocation cannot lock it out anyway.
+const MAX_EARLIER_RESOURCES: usize = 10;
 
 /// The stored record of a device.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -40,6 +42,10 @@ pub struct Device {
     /// requests a resource of its own (RFC 6120 section 7.7).
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) resource: Option<String>,
+    /// The predecessors of `resource`, newest first. They may still have a session or a push
+    /// registration.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(super) earlier_resources: Vec<String>,
 }
 
 fn is_zero(number: &u32) -> bool {
@@ -92,7 +98,17 @@ impl Device {
 
     /// Returns whether a session or a push registration with this resource belongs to the device.
     pub fn owns(&self, mark: &str, resource: &str) -> bool {
-        mark_in(resource) == Some(mark) || self.resource.as_deref() == Some(resource)
+        let mut unmarked = self.resource.iter().chain(&self.earlier_resources);
+        mark_in(resource) == Some(mark) || unmarked.any(|own| own == resource)
+    }
+
+    /// Records a resource that the device has bound without its mark.
+    pub(super) fn add_resource(&mut self, resource: &str) {
+        if let Some(previous) = self.resource.replace(resource.to_owned()) {
+            self.earlier_resources.insert(0, previous);
+        }
+        self.earlier_resources.retain(|earlier| earlier != resource);
+        self.earlier_resources.truncate(MAX_EARLIER_RESOURCES);
     }
 
     /// Returns whether the device has a session on any node.

@@ -186,6 +186,27 @@ async def a_device_that_binds_its_own_resource_is_revoked():
     assert not listed["connected"] and not listed.get("push"), listed
 
 
+@short
+async def every_session_of_a_device_is_revoked():
+    server = await Meerkat().start()
+    phone, wires = Device(server, (await client(server)).user), []
+    renewal = f"<request-token {FAST} mechanism='{phone.mechanism}'/>"
+    for number, is_by_token in enumerate([False, False, True, True]):
+        login = phone.by_token(inline=renewal, fast="invalidate='true'") if is_by_token else phone.by_password(inline="")
+        has(await login, "<success")
+        bound = has(await phone.ask(f"<bind xmlns='urn:ietf:params:xml:ns:xmpp-bind'><resource>{number}</resource></bind>"), "<jid>")
+        # A device remembers few resources, so that of a token's holder must have the device's mark.
+        assert (f"/{number}/" in bound) == is_by_token, bound
+        has(await phone.ask(f"<enable xmlns='urn:xmpp:push:0' jid='push.example' node='{number}'/>"), "type='result'")
+        wires.append(phone.wire)
+    [listed] = await server.data(f"device list --user {phone.jid}")
+    await server.ctl(f"device revoke --user {phone.jid} --id {listed['id']}")
+    for wire in wires:
+        await wire.expect("revoked")
+    [listed] = await server.data(f"device list --user {phone.jid}")
+    assert not listed["connected"] and not listed.get("push"), listed
+
+
 @long
 async def a_wrong_token_tells_nothing_of_accounts():
     server = await Meerkat("auth.failed_logins_per_address = 1000").start()

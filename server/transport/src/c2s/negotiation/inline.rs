@@ -55,9 +55,7 @@ impl Negotiator {
             (None, Some(by_token)) => by_token.needs_token = !inline.invalidate,
             (None, None) => {}
         }
-        self.login.revocable = mark
-            .clone()
-            .filter(|_| self.login.is_by_token() && !inline.invalidate);
+        self.login.revocable = mark.clone().filter(|_| self.login.is_by_token());
         let mut session = None;
         let mut results = Vec::new();
         if let Some(wanted) = &inline.resume {
