@@ -152,6 +152,7 @@ impl Admin {
             administrator,
             is_restricted,
             caller_session: caller.session,
+            caller_login: caller.login.clone(),
             caller_domains: caller.domains.clone(),
             ..self.clone()
         });

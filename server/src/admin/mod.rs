@@ -70,6 +70,8 @@ pub struct Admin {
     caller_domains: Option<Vec<String>>,
     /// The session that has sent the current command. Only [`Admin::run`] sets it.
     caller_session: Option<cluster::SessionId>,
+    /// The credentials of the current HTTP request. Only [`Admin::run`] sets them.
+    caller_login: Option<HttpLogin>,
     logging: Arc<Logging>,
     listening: Listening,
     /// The value of `--config`. The file is located again at each reload.
@@ -100,6 +102,7 @@ impl Admin {
             is_restricted: false,
             caller_domains: None,
             caller_session: None,
+            caller_login: None,
             logging,
             listening,
             config_option,

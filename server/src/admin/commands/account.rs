@@ -396,6 +396,7 @@ async fn change_password(
             access.change_password(&jid, password, by.as_ref()).await?;
         }
     }
+    Box::pin(admin.renew_login(&jid, password)).await;
     account_result(&jid, format!("The password of {jid} was changed"))
 }
 

@@ -48,6 +48,13 @@ def test_a_pending_request_of_a_user_changes_nothing(server, event):
     assert has_password(server, juliet.jid, "the owner's")
 
 
+def test_a_request_goes_on_after_its_own_password_change(server):
+    juliet = server.account()
+    query = {"query": 'mutation { a: account { changePassword(newPassword: "first") } b: account { changePassword(newPassword: "second") } }'}
+    assert post_after(lambda: None, server.ports["graphql-user"], PATH, http.basic(juliet.jid, juliet.password), query) == 200
+    assert has_password(server, juliet.jid, "second")
+
+
 def test_a_pending_request_with_a_revoked_token_changes_nothing(server):
     juliet, name = server.account(), unique("stolen")
     headers = http.bearer(server.ctl("token", "create", "--name", name, "--role", "admin"))
@@ -84,5 +91,8 @@ def test_a_pending_request_of_a_former_administrator_changes_nothing(start_serve
 
     assert change_password(lambda: recover(server, admin), (ADMIN, admin.password)) == 403
     assert change_password(lambda: reload({"general": {"admins": []}}), (ADMIN, "the owner's")) == 403
-    assert change_password(lambda: reload({"admin": {"users": []}}), BACKEND) == 403
+    backend = {"name": BACKEND[0], "password": BACKEND[1], "role": "manage"}
+    for users in [], [{**backend, "role": "monitor"}], [{**backend, "domains": ["other.example"]}]:
+        reload({"admin": {"users": [backend]}})
+        assert change_password(lambda users=users: reload({"admin": {"users": users}}), BACKEND) == 403
     assert has_password(server, juliet.jid, juliet.password)

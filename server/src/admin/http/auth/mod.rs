@@ -5,6 +5,7 @@ mod credentials;
 mod remembered;
 
 use std::net::IpAddr;
+use std::sync::Arc;
 
 use axum::http::StatusCode;
 use axum::http::header::ORIGIN;
@@ -132,7 +133,7 @@ impl AdminSite {
         {
             Some(account) if account.banned.is_none() && node.router.is_served(jid.domain()) => {
                 proved.account = Some(account.number);
-                Ok(HttpLogin::Account(jid.clone(), proved))
+                Ok(HttpLogin::Account(jid.clone(), Arc::new(proved.into())))
             }
             _ => Err(AuthFailure::Wrong),
         }
