@@ -157,7 +157,8 @@ fn text(path: &Path) -> io::Result<Option<String>> {
     }
 }
 
-fn remove(path: &Path) -> io::Result<()> {
+/// Deletes a file, if it exists.
+pub(super) fn remove(path: &Path) -> io::Result<()> {
     match std::fs::remove_file(path) {
         Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error),
         _ => Ok(()),

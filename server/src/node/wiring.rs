@@ -262,7 +262,7 @@ async fn token_key(
     let may_have_older_nodes =
         !membership.is_standalone() && store.schema().await?.version < ACCESS_RECORDS_SCHEMA;
     let former = cookie.as_ref().filter(|_| may_have_older_nodes);
-    let file = data_dir.join("fast.key");
+    let file = data_dir.join(TokenKey::FILE);
     TokenKey::generated(&stored, &file, former.map(Secret::reveal))
         .map_err(|source| StartError::FastKey { file, source })
 }

@@ -8,6 +8,7 @@ use std::time::Duration;
 use cluster::links::ConnectError;
 use futures_util::future::join_all;
 use meerkat_base::time::Clock;
+use meerkat_services::devices::TokenKey;
 use meerkat_storage::replica::{Replica, ReplicaContent, ReplicaParts};
 use meerkat_storage::{ClusterRow, NodeRow, NodeState, StoreError, replicated_blobs};
 use meerkat_telemetry::health::Condition;
@@ -17,7 +18,7 @@ use super::answering::MembershipService;
 use super::calls::Calls;
 use super::protocol::Greeting;
 use super::{greeting, stepping_down};
-use crate::membership::cluster_directory::{ClusterDirectory, JoinState, NodeFile};
+use crate::membership::cluster_directory::{ClusterDirectory, JoinState, NodeFile, remove};
 use crate::membership::force_new_cluster::finish_forced_cluster;
 use crate::membership::joining::{display_name, is_final};
 use crate::membership::opening::{NodeLinks, outside, random_identity};
@@ -225,6 +226,8 @@ impl Starting<'_> {
         let identity = match self.enroll(None, &[]).await {
             Ok(enrolled) => {
                 self.set_data_aside().await?;
+                // The cluster would adopt this key if it is the oldest, and so end all its tokens.
+                remove(&self.opening.data_dir.join(TokenKey::FILE)).map_err(failed)?;
                 let identity = enrolled.cluster.identity;
                 let marker = self.begin_as(enrolled.id, identity, JoinState::Joining)?;
                 Ok(ResolvedIdentity::In(marker, enrolled.members))

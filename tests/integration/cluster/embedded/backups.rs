@@ -141,6 +141,8 @@ fn server_with_accounts_joins_only_with_discard_and_keeps_its_data_aside() {
     assert_eq!(accounts(&other), ["juliet", "romeo"]);
     assert_eq!(up(&primary).len(), 1);
 
+    let (key_file, own_key) = (other.data().join("fast.key"), "ab".repeat(32));
+    std::fs::write(&key_file, &own_key).unwrap();
     other.ctl(&["cluster", "join", &target, "--discard"]).done();
     // Only the restarted process logs this.
     other.wait_for_log("kept this node's previous database");
@@ -149,6 +151,8 @@ fn server_with_accounts_joins_only_with_discard_and_keeps_its_data_aside() {
         until(server, |server| up(server).len() == 2);
         assert_eq!(accounts(server), ["nurse"]);
     }
+    // The cluster must not adopt the token key of the discarded database.
+    assert_ne!(std::fs::read_to_string(&key_file).ok(), Some(own_key));
     let response = get(&other, "http", &path);
     assert!(response.starts_with("HTTP/1.1 404"), "{response}");
 
