@@ -185,6 +185,9 @@ pub enum NodeFilter<'a> {
     OfAccount(AccountNumber),
     /// Nodes with an affiliation or subscription of this JID or one of its resources.
     RelatedTo(&'a BareJid),
+    /// Nodes with an affiliation or subscription of this domain or one of its JIDs. No index covers
+    /// this condition.
+    RelatedToDomain(&'a str),
     /// Nodes that have [`StoredConfig::expires`] set.
     Expiring,
     /// Nodes with an item published at or after this time.

@@ -76,7 +76,7 @@ async fn history(fixture: Fixture) -> Vec<String> {
     let store = fixture.store.pubsub();
     let mut rng = StdRng::seed_from_u64(1);
     let mut lines = Vec::new();
-    for time in 5..120 {
+    for time in 5..160 {
         let mut changes = Vec::new();
         let first = rng.random_range(0..4);
         for name in
@@ -116,6 +116,8 @@ async fn history(fixture: Fixture) -> Vec<String> {
             NodeFilter::OfService(&juliet[0]),
             NodeFilter::OfAccount(account),
             NodeFilter::RelatedTo(&romeo),
+            NodeFilter::RelatedToDomain(romeo.domain()),
+            NodeFilter::RelatedToDomain(&romeo.domain()[1..]),
             NodeFilter::Expiring,
             NodeFilter::PublishedSince(time - 3),
             NodeFilter::PublishedFor(time - 3, &juliet, &romeo),
@@ -127,7 +129,7 @@ async fn history(fixture: Fixture) -> Vec<String> {
             config,
             affiliations,
         }) = store
-            .find_nodes(filters[time as usize % 6], after.as_ref(), 1)
+            .find_nodes(filters[time as usize % filters.len()], after.as_ref(), 1)
             .await
             .expect("reads")
             .pop()

@@ -326,11 +326,14 @@ impl Rooms {
     /// inherit. The store has no index by domain, so this reads the members of every room.
     async fn remove_names_of(&self, host: &str, router: &Arc<Router>) -> Result<(), StoreError> {
         let config = self.config.load_full();
-        let domains: Vec<String> = config
-            .general
-            .hosts
+        let mut hosts = router.domains().disabled.clone();
+        hosts.extend(config.general.hosts.iter().map(|it| it.as_str().to_owned()));
+        let domains: Vec<String> = hosts
             .iter()
-            .flat_map(|served| config.room_domains(served))
+            .flat_map(|other| {
+                [HostedService::Muc, HostedService::MucLight]
+                    .map(|service| config.service_domain(service, other))
+            })
             .collect();
         for domain in domains {
             let mut records = RoomCursor::of(router.store(), &domain);

@@ -109,36 +109,29 @@ impl Pubsub {
     }
 
     /// Removes the names of a removed domain that had no account, which its next tenant would
-    /// inherit. The store has no index by domain, so this reads every node of the other services.
+    /// inherit.
     async fn remove_names_of(self: &Arc<Self>, host: &str, router: &Arc<Router>) -> Done {
         let store = router.store();
-        let config = self.config.load_full();
-        for served in &config.general.hosts {
-            let domain = config.service_domain(HostedService::Pubsub, served);
-            let Ok(service) = BareJid::new(None, &domain) else {
-                continue;
-            };
-            let mut nodes = NodeCursor::of(store, NodeFilter::OfService(&service));
-            while let Some(node) = nodes.next().await? {
-                let subscriptions = store.pubsub().subscriptions(node.at.number, None).await?;
-                let names: Vec<BareJid> = node
-                    .affiliations
-                    .iter()
-                    .filter(|(_, affiliation)| **affiliation != Affiliation::Outcast)
-                    .map(|(jid, _)| jid.clone())
-                    .chain(subscriptions.iter().map(|(jid, _)| jid.bare()))
-                    .filter(|name| name.domain() == host)
-                    .collect();
-                for name in &names {
-                    self.remove_account(name, router).await?;
-                }
+        let mut nodes = NodeCursor::of(store, NodeFilter::RelatedToDomain(host));
+        while let Some(node) = nodes.next().await? {
+            let subscriptions = store.pubsub().subscriptions(node.at.number, None).await?;
+            let names: Vec<BareJid> = node
+                .affiliations
+                .iter()
+                .filter(|(_, affiliation)| **affiliation != Affiliation::Outcast)
+                .map(|(jid, _)| jid.clone())
+                .chain(subscriptions.iter().map(|(jid, _)| jid.bare()))
+                .filter(|name| name.domain() == host)
+                .collect();
+            for name in &names {
+                self.remove_account(name, router).await?;
             }
         }
         Ok(())
     }
 
     /// Removes the service's nodes of a domain that is no longer served, and the domain's names from
-    /// other services.
+    /// all other nodes.
     pub async fn remove_all_of(self: &Arc<Self>, host: &str, router: &Arc<Router>) -> Done {
         self.remove_names_of(host, router).await?;
         let name = self

@@ -289,6 +289,9 @@ impl Node {
             NodeFilter::OfService(service) => self.at.service == *service,
             NodeFilter::OfAccount(account) => self.at.account == Some(account),
             NodeFilter::RelatedTo(bare) => self.entities.keys().any(|(_, jid)| jid.bare() == *bare),
+            NodeFilter::RelatedToDomain(domain) => {
+                self.entities.keys().any(|(_, jid)| jid.domain() == domain)
+            }
             NodeFilter::Expiring => self.config.expires,
             NodeFilter::PublishedSince(time) => {
                 self.items.iter().any(|item| item.published >= time)

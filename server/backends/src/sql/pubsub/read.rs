@@ -40,6 +40,13 @@ impl<S: SqlReader> PubsubStore for SqlReads<S> {
                 ),
                 vec![text(jid)],
             ),
+            NodeFilter::RelatedToDomain(domain) => (
+                by_number(
+                    "number IN (SELECT node FROM pubsub_entity WHERE node > $2
+                    AND (bare = $3 OR substr(bare, length(bare) - length($3)) = '@' || $3))",
+                ),
+                vec![text(domain)],
+            ),
             NodeFilter::Expiring => (by_number("expires = 1"), vec![]),
             NodeFilter::PublishedSince(time) => (
                 by_number("number IN (SELECT node FROM pubsub_item WHERE published >= $3)"),
