@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use cluster::Presence;
 use meerkat_router::account_cache::privacy::Traffic;
-use meerkat_router::account_cache::{AccountInfo, named_author};
+use meerkat_router::account_cache::{AccountInfo, named_authors};
 use meerkat_router::hooks::{RoutedStanza, Verdict};
 use meerkat_router::{Router, is_answer_for_server};
 use xmpp_core::{Element, ErrorType, Jid, Kind, Stanza, StanzaError, Type, ns};
@@ -66,7 +66,7 @@ pub fn inbound(account: &AccountInfo, stanza: &Stanza, router: &Router) -> Verdi
         return Verdict::Pass;
     }
     // A service that relays a message may answer an error by removing the user.
-    if is_answerable(stanza) && named_author(stanza).is_none() {
+    if is_answerable(stanza) && named_authors(stanza).next().is_none() {
         // The same error as for an offline account without offline storage.
         Verdict::Refuse(StanzaError::service_unavailable())
     } else {

@@ -4,6 +4,8 @@ use xmpp_core::{Jid, Kind, Stanza, Type, ns};
 
 use super::AccountInfo;
 use super::privacy::Traffic;
+use crate::forwarded;
+use crate::storable::FORWARDED_MENTIONS;
 
 impl AccountInfo {
     /// Returns whether an incoming stanza is denied, because of its sender or of the author that it
@@ -14,7 +16,7 @@ impl AccountInfo {
             return false;
         };
         self.denies(resource, Traffic::inbound(stanza), from)
-            || named_author(stanza).is_some_and(|author| self.hides_author(resource, &author))
+            || named_authors(stanza).any(|author| self.hides_author(resource, &author))
     }
 
     /// Returns whether messages written by `author` are hidden, whoever relays them. Only an entry
@@ -27,10 +29,24 @@ impl AccountInfo {
     }
 }
 
+/// Returns the JIDs by which a relayed message names its author. A forwarded mention (XEP-0452) has
+/// the occupant's JID and, from a non-anonymous room, the real one.
+pub fn named_authors(stanza: &Stanza) -> impl Iterator<Item = Jid> {
+    let mention = forwarded::unwrap("mentions", FORWARDED_MENTIONS, stanza);
+    let real_jid = mention.as_ref().and_then(|mention| {
+        let user = mention.payload.get("x", ns::MUC_USER)?;
+        Jid::parse(user.find("item", ns::MUC_USER)?.attribute("jid")?).ok()
+    });
+    let occupant = mention.and_then(|mention| mention.from);
+    [named_author(stanza), occupant, real_jid]
+        .into_iter()
+        .flatten()
+}
+
 /// Returns the author that a relayed message names: a MUC Light member, the sender of a mediated
 /// invitation or decline (XEP-0045 section 7.8.2), or the publisher of an item (XEP-0060 section
 /// 7.1.2.3).
-pub fn named_author(stanza: &Stanza) -> Option<Jid> {
+fn named_author(stanza: &Stanza) -> Option<Jid> {
     if stanza.kind != Kind::Message {
         return None;
     }

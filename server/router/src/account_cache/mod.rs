@@ -35,7 +35,7 @@ use parking_lot::Mutex;
 use tokio::time::Instant;
 use xmpp_core::{BareJid, Jid, Kind};
 
-pub use authors::named_author;
+pub use authors::named_authors;
 pub use change::{Change, Confirmation};
 pub use contacts::{Contact, Contacts};
 use preferences::Preferences;

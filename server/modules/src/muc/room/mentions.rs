@@ -132,10 +132,14 @@ impl Room {
         else {
             return;
         };
-        let mentions = Element::new("mentions", FORWARDED_MENTIONS).child(forwarded::with_delay(
-            &message.stanza.clone().with_to(self.jid.jid()),
-            message.time,
-        ));
+        let mut copy = message.stanza.clone().with_to(self.jid.jid());
+        // The real JID, as in the archive, lets a later block discard the queued copy.
+        if self.record.config.non_anonymous {
+            let sender = Element::new("item", ns::MUC_USER).attr("jid", message.sender.as_str());
+            copy = copy.with_child(&Element::new("x", ns::MUC_USER).child(sender));
+        }
+        let mentions = Element::new("mentions", FORWARDED_MENTIONS)
+            .child(forwarded::with_delay(&copy, message.time));
         let notice = self.own_message(Type::None).with_child(&mentions);
         let router = self.router.clone();
         let message = message.clone();

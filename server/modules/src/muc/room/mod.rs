@@ -240,7 +240,7 @@ impl Room {
             _ if message::is_subject(stanza) => self.change_subject(actor, stanza, request).await,
             _ if stanza.type_ == Type::Groupchat => self.retract(actor, stanza, request).await,
             (Some(x), ..) if x.elements().next().is_some() => self.mediate(actor, stanza, &x).await,
-            (_, Some(form), Some(voice::FORM_TYPE)) => self.voice(actor, form),
+            (_, Some(form), Some(voice::FORM_TYPE)) => self.voice(actor, form).await,
             (_, Some(form), Some(register::FORM_TYPE)) => self.approve(actor, form).await,
             _ => Err(StanzaError::bad_request()
                 .with_text("a message to all occupants must have the type groupchat")),

@@ -2,7 +2,7 @@
 //! XEP-0410).
 
 use meerkat_router::retry_later_error;
-use xmpp_core::{Element, ErrorType, Jid, Stanza, StanzaError, Type, ns};
+use xmpp_core::{BareJid, Element, ErrorType, Jid, Stanza, StanzaError, Type, ns};
 
 use super::{Actor, Room};
 use crate::muc::affiliation::Role;
@@ -100,6 +100,21 @@ impl Room {
         let account = self.router.accounts().find(&user.bare()).get().await;
         let account = account.map_err(store_unavailable)?;
         Ok(account.is_some_and(|account| account.hides_author(user.resource(), sender)))
+    }
+
+    /// Returns the accounts of the selected occupants that block `sender`.
+    pub(super) async fn occupants_blocking(
+        &self,
+        is_selected: fn(&Occupant) -> bool,
+        sender: &Jid,
+    ) -> Result<Vec<BareJid>, StanzaError> {
+        let mut blocking = Vec::new();
+        for occupant in self.occupants.values() {
+            if is_selected(occupant) && self.blocks(&occupant.newest().0.jid, sender).await? {
+                blocking.push(occupant.account());
+            }
+        }
+        Ok(blocking)
     }
 
     pub(super) async fn iq_to_occupant(&self, actor: &Actor, stanza: &Stanza, to: &Jid) -> Outcome {

@@ -105,18 +105,9 @@ impl Room {
             ));
         let message = self.own_message(Type::None).with_child(&application);
         // The request carries the applicant's text, so no admin who blocks it gets the request.
-        let present: Vec<_> = self
-            .occupants
-            .values()
-            .filter(|occupant| occupant.affiliation >= Affiliation::Admin)
-            .map(|occupant| occupant.newest().0.jid.clone())
-            .collect();
-        let mut blocking = Vec::new();
-        for admin in present {
-            if self.blocks(&admin, &actor.jid).await? {
-                blocking.push(admin.bare());
-            }
-        }
+        let blocking = self
+            .occupants_blocking(|it| it.affiliation >= Affiliation::Admin, &actor.jid)
+            .await?;
         self.applicants.truncate(APPLICANTS);
         self.applicants.push_front((nick, account));
         if !self.send_to_matching(

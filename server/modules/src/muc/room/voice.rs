@@ -9,7 +9,11 @@ use crate::muc::affiliation::Role;
 pub const FORM_TYPE: &str = "http://jabber.org/protocol/muc#request";
 
 impl Room {
-    pub(super) fn voice(&mut self, actor: &Actor, form: Submitted) -> Result<(), StanzaError> {
+    pub(super) async fn voice(
+        &mut self,
+        actor: &Actor,
+        form: Submitted<'_>,
+    ) -> Result<(), StanzaError> {
         let own = actor.require_occupant()?;
         match form.boolean("muc#request_allow")? {
             Some(_) if !actor.is_moderator() => {
@@ -43,10 +47,15 @@ impl Room {
                     .child(field("jid-single", "muc#jid", "Address").child(value(&actor.jid)))
                     .child(text_field("muc#roomnick", "Nick", own.nick()))
                     .child(boolean_field("muc#request_allow", "Grant voice", false));
-                if !self.send_to_matching(
-                    |occupant| occupant.role == Role::Moderator,
+                let blocking = self
+                    .occupants_blocking(|it| it.role == Role::Moderator, &actor.jid)
+                    .await?;
+                let is_sent = self.send_to_matching(
+                    |it| it.role == Role::Moderator && !blocking.contains(&it.account()),
                     self.own_message(Type::None).with_child(&request),
-                ) {
+                );
+                // An error would reveal the block, and so identify an anonymous moderator.
+                if !is_sent && blocking.is_empty() {
                     return Err(StanzaError::recipient_unavailable()
                         .with_text("no moderator is in the room"));
                 }
