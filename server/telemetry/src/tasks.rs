@@ -1,5 +1,6 @@
 //! Background tasks that the server cannot do without.
 
+use meerkat_base::future::Fut;
 use tokio::sync::watch;
 
 /// Spawns named tasks, and reports when one of them panics. Clones share their state.
@@ -15,6 +16,11 @@ pub struct Tasks {
 impl Tasks {
     /// Spawns a task, and logs its name if it panics. A task that returns is not a failure.
     pub fn spawn(&self, name: &'static str, task: impl Future<Output = ()> + Send + 'static) {
+        self.spawn_boxed(name, Box::pin(task));
+    }
+
+    /// Not generic, because Tokio's task code is compiled four times for each type of future.
+    fn spawn_boxed(&self, name: &'static str, task: Fut<'static, ()>) {
         let task = tokio::spawn(task);
         let panicked = self.panicked.clone();
         tokio::spawn(async move {

@@ -8,8 +8,8 @@ use std::sync::Arc;
 
 use meerkat_storage::{BackendKind, Operation, PoolState, PoolStateGuard, StoreError, observe};
 use parking_lot::Mutex;
-use sqlx::FromRow;
 use sqlx::postgres::{PgArguments, PgConnection, PgRow};
+use sqlx::{Execute, FromRow};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio::time::Instant;
 
@@ -21,6 +21,7 @@ use super::{Options, connect};
 const ATTEMPTS: usize = 3;
 
 pub type Query<'q, T> = sqlx::query::QueryAs<'q, sqlx::Postgres, T, PgArguments>;
+type UntypedQuery<'q> = sqlx::query::Query<'q, sqlx::Postgres, PgArguments>;
 
 pub struct Pool {
     pub options: Arc<Options>,
@@ -135,27 +136,39 @@ impl Pool {
     }
 
     /// Returns all rows of a statement. Retries after a lost connection or a transient error.
-    pub async fn all<'q, T>(&self, query: impl Fn() -> Query<'q, T>) -> Result<Vec<T>, StoreError>
+    pub async fn all<'q, T>(
+        &self,
+        query: impl Fn() -> Query<'q, T> + Send,
+    ) -> Result<Vec<T>, StoreError>
     where
         T: Send + Unpin + for<'r> FromRow<'r, PgRow>,
     {
-        observe(
-            &self.options.context.watch,
+        let context = self.context();
+        let mut query = move || without_row_type(query());
+        let rows = observe(
+            &context.watch,
             Operation::PostgresRead,
-            self.read(query),
+            self.read(&mut query),
         )
-        .await
+        .await?;
+        let decoded = rows.into_iter().map(|row| T::from_row(&row));
+        decoded
+            .collect::<Result<_, _>>()
+            .map_err(|error| context.counted(context.error(&error)))
     }
 
-    async fn read<'q, T>(&self, query: impl Fn() -> Query<'q, T>) -> Result<Vec<T>, StoreError>
-    where
-        T: Send + Unpin + for<'r> FromRow<'r, PgRow>,
-    {
+    /// Not generic, so that the retries and the supervision are compiled once, not for each query.
+    async fn read<'q>(
+        &self,
+        query: &mut (dyn FnMut() -> Result<UntypedQuery<'q>, sqlx::Error> + Send),
+    ) -> Result<Vec<PgRow>, StoreError> {
+        let context = self.context();
         let mut attempt = 1;
         loop {
+            let query = query().map_err(|error| context.counted(context.error(&error)))?;
             let taken = self.acquire().await;
-            let mut taken = taken.map_err(|error| self.options.context.counted(error))?;
-            let rows = query().fetch_all(&mut taken.connection);
+            let mut taken = taken.map_err(|error| context.counted(error))?;
+            let rows = query.fetch_all(&mut taken.connection);
             let error = match self
                 .primary
                 .supervise(taken.backend, self.options.statement_timeout, rows)
@@ -174,14 +187,13 @@ impl Pool {
                 // connections.
                 ErrorClass::Reconnect if self.primary.is_read_only() => {
                     self.release(taken);
-                    return Err(self.context().counted(self.context().error(&error)));
+                    return Err(context.counted(context.error(&error)));
                 }
                 ErrorClass::Reconnect => self.close_idle(),
                 ErrorClass::Retry | ErrorClass::Permanent => self.release(taken),
             }
             if meaning == ErrorClass::Permanent || attempt == ATTEMPTS {
-                let named = &self.options.context;
-                return Err(named.counted(named.error(&error)));
+                return Err(context.counted(context.error(&error)));
             }
             attempt += 1;
         }
@@ -189,7 +201,7 @@ impl Pool {
 
     pub async fn one<'q, T>(
         &self,
-        query: impl Fn() -> Query<'q, T>,
+        query: impl Fn() -> Query<'q, T> + Send,
     ) -> Result<Option<T>, StoreError>
     where
         T: Send + Unpin + for<'r> FromRow<'r, PgRow>,
@@ -202,4 +214,10 @@ impl Pool {
         self.permits.close();
         self.idle.lock().clear();
     }
+}
+
+fn without_row_type<T: Send>(mut query: Query<'_, T>) -> Result<UntypedQuery<'_>, sqlx::Error> {
+    let is_persistent = Execute::persistent(&query);
+    let arguments = query.take_arguments().map_err(sqlx::Error::Encode)?;
+    Ok(sqlx::query_with(query.sql(), arguments.unwrap_or_default()).persistent(is_persistent))
 }

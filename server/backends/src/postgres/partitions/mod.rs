@@ -169,7 +169,7 @@ pub async fn create_partitions(pool: &Pool) -> Result<Vec<String>, StoreError> {
 /// Calls a function of the schema that gives up if it cannot lock the tables quickly.
 async fn retry<'q, T>(
     pool: &Pool,
-    query: impl Fn() -> Query<'q, T>,
+    query: impl Fn() -> Query<'q, T> + Send + Sync,
 ) -> Result<Option<T>, StoreError>
 where
     T: Send + Unpin + for<'r> FromRow<'r, PgRow>,
