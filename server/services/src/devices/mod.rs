@@ -236,11 +236,14 @@ impl Devices {
         })
     }
 
-    /// Records the resource of a session whose JID lacks the mark of its device.
+    /// Records the resource of a session, if it lacks the mark of the session's device.
     pub async fn record_resource(&self, session: &Session) {
         let resource = session.jid.resource().unwrap_or_default();
-        self.update_own(session, |device| device.add_resource(resource))
-            .await;
+        let login = session.credentials().device;
+        if login.is_some_and(|login| mark_in(resource) != Some(login.mark.as_str())) {
+            self.update_own(session, |device| device.add_resource(resource))
+                .await;
+        }
     }
 
     /// Records that a session's device knows the password with this salt, because it has set it.

@@ -207,6 +207,24 @@ async def every_session_of_a_device_is_revoked():
     assert not listed["connected"] and not listed.get("push"), listed
 
 
+@short
+async def a_device_that_resumes_anothers_session_is_revoked():
+    server = await Meerkat().start()
+    first = await device(server)
+    first.wire.abort()
+    second = Device(server, first.user)
+    has(await second.by_password(inline=f"<resume {SM} previd='{first.previd}' h='0'/>"), "<resumed")
+
+    async def connected():
+        listed = await server.data(f"device list --user {first.jid}")
+        return [one["id"] for one in listed if one["connected"] and one["id"] not in first.full]
+
+    await lab.until(connected, "the second device's session")
+    [mark] = await connected()
+    await server.ctl(f"device revoke --user {first.jid} --id {mark}")
+    await second.wire.expect("revoked")
+
+
 @long
 async def a_wrong_token_tells_nothing_of_accounts():
     server = await Meerkat("auth.failed_logins_per_address = 1000").start()

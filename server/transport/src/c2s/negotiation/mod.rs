@@ -60,6 +60,8 @@ pub struct Negotiator {
     outcome: Option<Outcome>,
     /// The session has taken over the connection.
     handed_over: bool,
+    /// The session that this stream has resumed. Another login may have bound its resource.
+    resumed: Option<Arc<Session>>,
 }
 
 /// The result of a successful negotiation.
@@ -120,6 +122,7 @@ impl Negotiator {
             has_registered: false,
             outcome: None,
             handed_over: false,
+            resumed: None,
         }
     }
 
@@ -170,6 +173,9 @@ impl Negotiator {
             self.scanner.take_rest();
             self.socket.close();
             self.socket.linger().await;
+        } else if let Some(session) = &self.resumed {
+            // After the hand-over, so that the resumption does not wait for the store.
+            Box::pin(self.c2s.devices.record_resource(session)).await;
         }
     }
 
@@ -397,7 +403,7 @@ impl Negotiator {
         };
         match bound {
             Ok(bound) => {
-                if self.login.revocable.is_none() && self.login.credentials.device.is_some() {
+                if self.login.credentials.device.is_some() {
                     Box::pin(self.c2s.devices.record_resource(&bound.session)).await;
                 }
                 self.negotiation.bound(&bound.session.jid);
@@ -470,6 +476,7 @@ impl Negotiator {
             Outcome::Resumed { session, previd, h } => {
                 session.client.lock().address = self.peer;
                 resume::attach(&session, self.socket.clone(), generation, previd, h);
+                self.resumed = Some(session.clone());
                 session
             }
         };
