@@ -1,5 +1,6 @@
 """Debian's Prosody."""
 import subprocess
+from pathlib import Path
 
 from support.server import DOMAIN
 from support.waiting import TIMEOUT
@@ -38,8 +39,9 @@ http_external_url = "https://{self.upload}/"
 network_settings = {{ nagle = false }}
 ssl = {{ certificate = "{self.pem}", key = "{self.pem}" }}
 modules_enabled = {{ "roster", "saslauth", "tls", "disco", "blocklist", "bookmarks", "carbons", "pep", "private", "ping",
-  "smacks", "mam", "cloud_notify", "register", "tombstones", "lastlog2", "{vcard}" }}
-modules_disabled = {{ "s2s", "s2s_auth_certs" }}
+  "smacks", "mam", "cloud_notify", "register", "tombstones", "lastlog2", "deferred_stop", "{vcard}" }}
+modules_disabled = {{ "s2s", "s2s_auth_certs", "posix" }}
+plugin_paths = {{ "{Path(__file__).parent}" }}
 admins = {{ "{ROMEO}" }}
 authentication = "{authentication}"
 storage = {storage}
