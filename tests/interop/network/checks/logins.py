@@ -347,7 +347,7 @@ async def tokens_of_the_well_known_cookie_end_with_the_upgrade():
             has(await phone.by_token(node=node), "<bound")
     assert not have_one_key(*nodes)
 
-    await nodes[0].ctl(f"--config {nodes[0].command[2]} db migrate --finish")
+    await nodes[0].ctl(f"db migrate --finish --config {nodes[0].command[2]}")
     await lab.until(lambda: have_one_key(*nodes), "one token key")
     # A node stores an adopted key just before it uses it.
     for node in nodes:
