@@ -50,7 +50,8 @@ def test_a_pending_request_of_a_user_changes_nothing(server, event):
 
 def test_a_request_goes_on_after_its_own_password_change(server):
     juliet = server.account()
-    query = {"query": 'mutation { a: account { changePassword(newPassword: "first") } b: account { changePassword(newPassword: "second") } }'}
+    query = {"query": 'mutation { a: account { changePassword(newPassword: "first") } '
+                      'b: account { changePassword(newPassword: "second") } }'}
     assert post_after(lambda: None, server.ports["graphql-user"], PATH, http.basic(juliet.jid, juliet.password), query) == 200
     assert has_password(server, juliet.jid, "second")
 
