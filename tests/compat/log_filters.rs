@@ -53,7 +53,9 @@ fn modules() -> Vec<String> {
         let (directory, path) = file.split_once("src/")?;
         let name = directory
             .strip_suffix('/')
-            .map_or("server".to_owned(), |name| format!("meerkat_{name}"));
+            .map_or("server".to_owned(), |name| {
+                format!("meerkat_{}", name.replace('-', "_"))
+            });
         let parts = path
             .split('/')
             .filter(|part| !["mod", "lib"].contains(part));

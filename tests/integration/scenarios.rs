@@ -22,7 +22,7 @@ use meerkat_tests::test_server::StoreKind;
 /// - A request sent after presence may be answered before the presence has passed through
 ///   consensus.
 /// - If three clients resume concurrently on two nodes, two may find no session to resume
-///   (`server/src/node/tests/mod.rs`).
+///   (`server/node/src/tests/mod.rs`).
 const ALONE: [&str; 4] = [
     "sasl/failed_logins_of_an_address",
     "sm/resume_count_too_high",

@@ -77,7 +77,7 @@ use session::{Delivery, End, Session, Sessions};
 pub use stanza_id::StanzaIds;
 
 /// The router of one node, with the state and services that routing needs. Built once, in
-/// `server/src/node/assembly.rs`.
+/// `server/node/src/assembly.rs`.
 pub struct Router {
     /// The database.
     store: Arc<dyn Store>,

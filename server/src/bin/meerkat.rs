@@ -2,7 +2,7 @@
 
 use std::process::ExitCode;
 
-use server::allocator::Allocator;
+use meerkat_node::allocator::Allocator;
 
 #[global_allocator]
 static ALLOCATOR: Allocator = Allocator;

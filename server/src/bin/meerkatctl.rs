@@ -3,5 +3,5 @@
 use std::process::ExitCode;
 
 fn main() -> ExitCode {
-    server::ctl::main()
+    meerkat_ctl::main()
 }

@@ -6,11 +6,10 @@ use std::io::{self, ErrorKind, Write};
 use std::path::Path;
 use std::time::Duration;
 
+use meerkat_admin::socket::ControlSocket;
+use meerkat_installation::paths::SOCKET_NAME;
+use meerkat_membership::ClusterDirectory;
 use meerkat_telemetry::health::Health;
-
-use crate::admin::socket::ControlSocket;
-use crate::membership::ClusterDirectory;
-use crate::paths::SOCKET_NAME;
 
 /// The environment variable that is `true` in a process that such a restart has started.
 pub const MARKER: &str = "MEERKAT_RESTARTED_AFTER_LOG_FAILURE";

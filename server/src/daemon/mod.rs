@@ -3,6 +3,7 @@
 //! This code is in the library, not in `bin/meerkat.rs`, because a future is compiled in the crate
 //! that first polls it. The binary would compile the whole server again, in one unit.
 
+mod banner;
 mod check;
 mod disk_recovery;
 mod mongooseim_image;
@@ -13,43 +14,22 @@ use std::process::ExitCode;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use clap::{CommandFactory, Parser};
+use clap::Parser;
+use meerkat_admin::Admin;
+use meerkat_admin::socket::{ControlSocket, SocketError};
 use meerkat_config::{Config, permissions};
+use meerkat_installation::config_file;
+use meerkat_installation::data_lock::DataLock;
+use meerkat_installation::paths::SOCKET_NAME;
+use meerkat_installation::server_arguments::Arguments;
 use meerkat_net::open_files;
+use meerkat_node::{Node, StartError};
 use meerkat_telemetry::health::Health;
 use meerkat_telemetry::logging::{self, Logging};
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::oneshot;
 
 use self::disk_recovery::Recovery;
-use crate::admin::socket::{ControlSocket, SocketError};
-use crate::admin::{Admin, http};
-use crate::data_lock::DataLock;
-use crate::node::{Node, StartError};
-use crate::paths::SOCKET_NAME;
-use crate::{banner, config_file};
-
-/// An XMPP server that saves every message before delivering it. Without arguments, it serves
-/// `localhost`.
-#[derive(Parser)]
-#[command(name = "meerkat", version)]
-struct Arguments {
-    /// The configuration file.
-    #[arg(long, value_name = "FILE")]
-    config: Option<PathBuf>,
-    /// The data directory, which holds the database, the certificate and the control socket.
-    #[arg(long, value_name = "DIR")]
-    data: Option<PathBuf>,
-    /// Check the configuration and exit with 0 if it is valid, or 1 if not. Prints the changed
-    /// settings on a terminal, and all settings as TOML otherwise.
-    #[arg(long)]
-    check: bool,
-}
-
-/// Returns the command-line definition, for completions and the manual page.
-pub fn command() -> clap::Command {
-    Arguments::command()
-}
 
 /// The entry point of `meerkat`.
 pub fn main() -> ExitCode {
@@ -239,7 +219,9 @@ async fn serve(
         arguments.data.clone(),
     );
     for port in admin_ports {
-        node.serve_admin_port(port, |listener| http::routes(admin.clone(), listener));
+        node.serve_admin_port(port, |listener| {
+            meerkat_admin_http::routes(admin.clone(), listener)
+        });
     }
     let commands = tokio::spawn(socket.serve(admin.clone()));
     let mut ended = ExitReason::Stopped;

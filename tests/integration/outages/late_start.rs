@@ -3,10 +3,10 @@
 use std::net::SocketAddr;
 use std::path::Path;
 
+use meerkat_node::Node;
 use meerkat_tests::ports::free_port;
 use meerkat_tests::postgres::PostgresServer;
 use meerkat_tests::speed;
-use server::node::Node;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::time::{Duration, Instant, sleep};

@@ -5,9 +5,9 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
+use meerkat_node::Node;
 use meerkat_storage::{AccountNumber, Store, Write, WriteResult};
 use meerkat_tests::client::{Client, PASSWORD};
-use server::node::Node;
 use tempfile::TempDir;
 use xmpp_core::BareJid;
 use xmpp_core::sasl::{ScramHash, ScramSecret};

@@ -6,9 +6,9 @@ use std::time::Duration;
 
 use meerkat_config::{Config, Limit, MainStore, Secret, TlsMode};
 use meerkat_net::socket::memory::pair;
+use meerkat_node::Node;
 use meerkat_tests::postgres::PostgresServer;
 use meerkat_tests::redis::RedisServer;
-use server::node::Node;
 use tempfile::TempDir;
 use xmpp_core::BareJid;
 

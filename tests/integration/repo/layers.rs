@@ -79,44 +79,28 @@ const RULES: &[Rule] = &[
         reason: "ACME uses no sessions",
     },
     Rule {
-        layer: "server/src/setup",
-        except: &[],
-        never: &["crate::node", "meerkat_router", "meerkat_storage"],
-        reason: "setup runs in meerkatctl, outside the server",
-    },
-    Rule {
-        layer: "server/src/ctl",
+        layer: "server/ctl/src",
         except: &[
-            "server/src/ctl/db/error.rs",
-            "server/src/ctl/db/execute.rs",
-            "server/src/ctl/db/force_new_cluster.rs",
-            "server/src/ctl/db/status.rs",
-            "server/src/ctl/kubernetes/api.rs",
-            "server/src/ctl/migrate/destination.rs",
+            "server/ctl/src/db/error.rs",
+            "server/ctl/src/db/execute.rs",
+            "server/ctl/src/db/force_new_cluster.rs",
+            "server/ctl/src/db/status.rs",
+            "server/ctl/src/kubernetes/api.rs",
+            "server/ctl/src/migrate/destination.rs",
         ],
-        never: &[
-            "crate::node",
-            "meerkat_router",
-            "meerkat_storage",
-            "tokio::",
-        ],
+        never: &["meerkat_storage", "tokio::"],
         reason: "meerkatctl reaches a running server only through the control socket",
     },
     Rule {
-        layer: "server/src/admin/commands",
+        layer: "server/admin/src/commands",
         except: &[],
-        never: &[
-            "admin::socket",
-            "admin::ad_hoc",
-            "admin::http",
-            "crate::ctl",
-        ],
+        never: &["crate::socket", "crate::ad_hoc"],
         reason: "a command must work through every front end",
     },
     Rule {
         layer: "server/src/daemon",
         except: &[],
-        never: &["crate::ctl"],
+        never: &["meerkat_ctl"],
         reason: "the server does not depend on meerkatctl",
     },
     Rule {
@@ -127,50 +111,31 @@ const RULES: &[Rule] = &[
     },
 ];
 
-/// The crates below `server/`, and those that each may depend on.
-const CRATES: &[(&str, &[&str])] = &[
-    ("base", &[]),
-    ("config", &["base"]),
-    ("storage", &["base"]),
-    ("sources", &["base"]),
-    ("convert", &["base", "config", "sources"]),
-    ("net", &["base", "config"]),
-    ("telemetry", &["base", "config", "storage", "net"]),
-    ("backends", &["base", "config", "storage", "net"]),
-    ("router", &["base", "config", "storage", "net", "telemetry"]),
+/// The crates below `server/`, and those that each may depend on. `NAME+` also allows what `NAME`
+/// may depend on.
+const CRATES: &[(&str, &str)] = &[
+    ("base", ""),
+    ("config", "base"),
+    ("storage", "base"),
+    ("sources", "base"),
+    ("convert", "config+ sources"),
+    ("net", "config+"),
+    ("telemetry", "net+ storage"),
+    ("backends", "net+ storage"),
+    ("router", "telemetry+"),
+    ("services", "router+"),
+    ("transport", "services+"),
+    ("modules", "services+"),
+    ("import", "config+ storage router services modules sources"),
+    ("installation", "net+ convert services"),
+    ("membership", "services+ backends"),
+    ("node", "membership+ transport modules installation"),
+    ("doctor", "node+"),
+    ("admin", "doctor+ sources"),
+    ("admin-http", "config+ services transport admin"),
     (
-        "services",
-        &["base", "config", "storage", "net", "telemetry", "router"],
-    ),
-    (
-        "transport",
-        &[
-            "base",
-            "config",
-            "storage",
-            "net",
-            "telemetry",
-            "router",
-            "services",
-        ],
-    ),
-    (
-        "modules",
-        &[
-            "base",
-            "config",
-            "storage",
-            "net",
-            "telemetry",
-            "router",
-            "services",
-        ],
-    ),
-    (
-        "import",
-        &[
-            "base", "config", "storage", "router", "services", "modules", "sources",
-        ],
+        "ctl",
+        "installation+ backends+ sources import membership doctor admin",
     ),
 ];
 
@@ -198,7 +163,7 @@ fn crates_depend_only_on_lower_layers() {
         .filter(|file| file.ends_with("Cargo.toml"))
         .count();
     assert_eq!(count, CRATES.len() + 1, "add each new crate to CRATES");
-    for (name, lower) in CRATES {
+    for (name, _) in CRATES {
         let manifest = root().join("server").join(name).join("Cargo.toml");
         let manifest = fs::read_to_string(manifest).expect("a manifest");
         for line in manifest
@@ -207,7 +172,7 @@ fn crates_depend_only_on_lower_layers() {
         {
             let dependency = line.split(['.', ' ']).next().unwrap_or_default();
             let is_allowed = match dependency.strip_prefix("meerkat-") {
-                Some(other) => lower.contains(&other),
+                Some(other) => may_depend(name, other),
                 None if DRIVERS.iter().any(|driver| dependency.starts_with(driver)) => {
                     *name == "backends" || (*name, dependency) == ("sources", "sqlx")
                 }
@@ -306,6 +271,14 @@ impl A {
         .map(|(_, line)| line.trim())
         .collect();
     assert_eq!(lines, ["use a;", "impl A {", "fn b() {}", "}"]);
+}
+
+fn may_depend(name: &str, other: &str) -> bool {
+    let (_, lower) = CRATES.iter().find(|row| row.0 == name).expect("a crate");
+    lower.split(' ').any(|lower| match lower.strip_suffix('+') {
+        Some(lower) => lower == other || may_depend(lower, other),
+        None => lower == other,
+    })
 }
 
 /// Returns the numbered lines that are neither comments nor part of a `#[cfg(test)]` item.

@@ -6,11 +6,11 @@ use std::sync::Arc;
 
 use meerkat_base::time::Clock;
 use meerkat_config::{C2sListener, Config, HttpListener, HttpTls, S2sListener, Tables};
+use meerkat_node::{ClusterParts, Node};
 use meerkat_services::uploads::{Slot, SlotRequest};
 use meerkat_storage::memory::MemoryStore;
 use meerkat_storage::{AccountNumber, Store, Users, Write, WriteResult};
 use meerkat_telemetry::metrics::Metrics;
-use server::node::{ClusterParts, Node};
 use tempfile::TempDir;
 use xmpp_core::BareJid;
 

@@ -8,8 +8,8 @@ use cluster::{
     Cluster, Disk, Member, MemberParts, MemoryDisk, MessageReceiver, NodeAddress, NodeId,
     SessionTable, Settings,
 };
+use meerkat_node::ClusterParts;
 use meerkat_router::peers::{PeerReceiver, on_server_runtime};
-use server::node::ClusterParts;
 
 /// Timeout for forming the cluster.
 const TIMEOUT: Duration = Duration::from_secs(20);

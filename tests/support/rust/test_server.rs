@@ -7,16 +7,16 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use cluster::transport::MemoryNetwork;
+use meerkat_admin::embedded::Operator;
 use meerkat_backends::sqlite::Options;
 use meerkat_base::time::Clock;
 use meerkat_config::{Config, TlsMode};
 use meerkat_net::socket::memory::pair;
+use meerkat_node::{ClusterParts, Node};
 use meerkat_storage::memory::MemoryStore;
 use meerkat_storage::{RosterItem, Store, Subscription, Write, WriteResult};
 use meerkat_telemetry::metrics::Metrics;
 use serde_json::Value;
-use server::Operator;
-use server::node::{ClusterParts, Node};
 use sqlx::sqlite::SqliteConnectOptions;
 use sqlx::{ConnectOptions, Connection as _};
 use tempfile::TempDir;

@@ -7,13 +7,13 @@ use tracing::{Metadata, Subscriber};
 use tracing_subscriber::Layer;
 use tracing_subscriber::layer::Context;
 
-use super::former_targets::former_target;
+use super::former_targets::current_and_former;
 
 /// The targets of Meerkat's own code. `server` also matches the `meerkat_*` crates, through their
 /// former targets.
 const OWN: &[&str] = &["server", "xmpp_core", "cluster"];
 
-/// The log level of each target. The longest prefix of its current or its former name applies.
+/// The log level of each target. The longest prefix of its current or a former name applies.
 #[derive(Debug)]
 pub struct TargetFilter {
     default: LevelFilter,
@@ -50,8 +50,7 @@ impl TargetFilter {
 
     /// Returns the most verbose level that is logged for a target.
     pub fn level(&self, target: &str) -> LevelFilter {
-        let former = former_target(target);
-        let names = [target, former.as_deref().unwrap_or(target)];
+        let names = current_and_former(target);
         self.prefixes
             .iter()
             .filter(|(prefix, _)| names.iter().any(|name| name.starts_with(prefix)))

@@ -4,10 +4,12 @@
 //! that logs, add a row here.
 
 /// Pairs of a current module path and its former one. A row also covers the submodules, and the
-/// longest match applies.
+/// longest match applies. A module that has moved twice has a row for each move.
 #[rustfmt::skip]
 const MOVED: &[(&str, &str)] = &[
     ("cluster::links::connecting", "cluster::links::calling"),
+    ("meerkat_admin", "server::admin"),
+    ("meerkat_admin_http", "server::admin::http"),
     ("meerkat_backends", "server::plugins"),
     ("meerkat_backends::auth::http", "server::plugins::http_auth"),
     ("meerkat_backends::auth::jwt", "server::plugins::jwt"),
@@ -18,7 +20,11 @@ const MOVED: &[(&str, &str)] = &[
     ("meerkat_base", "server"),
     ("meerkat_config", "server::config"),
     ("meerkat_convert", "server::convert"),
+    ("meerkat_ctl", "server::ctl"),
+    ("meerkat_doctor", "server::doctor"),
     ("meerkat_import", "server::import"),
+    ("meerkat_installation", "server"),
+    ("meerkat_membership", "server::membership"),
     ("meerkat_modules", "server::modules"),
     ("meerkat_modules::muc", "server::muc"),
     ("meerkat_modules::muc::inbound", "server::muc::entrance"),
@@ -27,6 +33,7 @@ const MOVED: &[(&str, &str)] = &[
     ("meerkat_modules::push", "server::push"),
     ("meerkat_net", "server"),
     ("meerkat_net::tls::diagnose", "server::tls::examine"),
+    ("meerkat_node", "server::node"),
     ("meerkat_router", "server::router"),
     ("meerkat_router::account_cache", "server::accounts"),
     ("meerkat_router::federation", "server::router::routes"),
@@ -60,9 +67,12 @@ const MOVED: &[(&str, &str)] = &[
     ("server::node::wiring", "server::node::parts"),
 ];
 
-/// Returns the target that earlier releases used for a module, or `None` if the module has not
-/// moved.
-pub fn former_target(target: &str) -> Option<String> {
+/// Returns a module's target, followed by those that earlier releases used for it.
+pub fn current_and_former(target: &str) -> Vec<String> {
+    std::iter::successors(Some(target.to_owned()), |later| former_target(later)).collect()
+}
+
+fn former_target(target: &str) -> Option<String> {
     let matches = MOVED.iter().filter_map(|(current, former)| {
         let rest = target.strip_prefix(current)?;
         (rest.is_empty() || rest.starts_with("::")).then_some((former, rest))

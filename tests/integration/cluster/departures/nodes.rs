@@ -4,7 +4,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use ::server::node::Node;
+use ::meerkat_node::Node;
 use cluster::{NodeId, Presence};
 use meerkat_base::time::Clock;
 use meerkat_router::Router;

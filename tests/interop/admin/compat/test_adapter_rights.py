@@ -8,7 +8,7 @@ import pytest
 from support import http
 from support.server import ADMIN, DOMAIN, OTHER_DOMAIN, SUBDOMAIN, unique
 
-SOURCES = Path(__file__).parents[4] / "server/src/admin/http"
+SOURCES = Path(__file__).parents[4] / "server/admin-http/src"
 ROLES = ["monitor", "manage", "admin"]
 
 

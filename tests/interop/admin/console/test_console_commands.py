@@ -15,7 +15,7 @@ def test_every_file_is_served_under_the_policy(server):
     names = {str(file.relative_to(SOURCE)) for file in SOURCE.rglob("*.*")} - {"lib/types.js"}
     for name in names:
         response = http.request(server.ports["api"], "GET", "/console/" + name.removesuffix("index.html"))
-        assert response.status == 200, f"add {name} to server/src/admin/http/console.rs"
+        assert response.status == 200, f"add {name} to server/admin-http/src/console.rs"
         assert "default-src 'self'; frame-ancestors 'none'" in response.headers["Content-Security-Policy"]
     for port in (server.http_port, server.ports["ejabberd"]):
         assert http.request(port, "GET", "/console/main.js").status == 404

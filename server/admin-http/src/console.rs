@@ -1,0 +1,100 @@
+//! Serves the web console from `priv/console`. It is a static client of the HTTP API, so its files
+//! need no credentials.
+
+use std::sync::Arc;
+
+use axum::Router;
+use axum::http::header::{CONTENT_SECURITY_POLICY, CONTENT_TYPE, REFERRER_POLICY};
+use axum::response::{IntoResponse, Redirect, Response};
+use axum::routing::get;
+
+use super::AdminSite;
+
+/// With Trusted Types, the browser itself refuses to parse a string as markup.
+const POLICY: &str = "default-src 'self'; frame-ancestors 'none'; base-uri 'none'; \
+                      form-action 'none'; require-trusted-types-for 'script'";
+
+macro_rules! files {
+    ($($name:literal),* $(,)?) => {
+        &[$(($name, include_str!(concat!("../../../priv/console/", $name)))),*]
+    };
+}
+
+/// The name and the content of each file.
+const FILES: &[(&str, &str)] = files![
+    "console.css",
+    "index.html",
+    "lib/api.js",
+    "lib/catalog.js",
+    "lib/counters.js",
+    "lib/dom.js",
+    "lib/domains.js",
+    "lib/format.js",
+    "lib/router.js",
+    "lib/session.js",
+    "logo.svg",
+    "main.js",
+    "pages/account-actions.js",
+    "pages/account.js",
+    "pages/accounts.js",
+    "pages/audit.js",
+    "pages/certificates.js",
+    "pages/cluster.js",
+    "pages/command.js",
+    "pages/commands.js",
+    "pages/domains.js",
+    "pages/federation.js",
+    "pages/health.js",
+    "pages/index.js",
+    "pages/invitations.js",
+    "pages/overview.js",
+    "pages/reports.js",
+    "pages/room-settings.js",
+    "pages/room.js",
+    "pages/rooms.js",
+    "pages/sign-in.js",
+    "pages/tokens.js",
+    "pages/webhooks.js",
+    "ui/chart.js",
+    "ui/dialog.js",
+    "ui/fields.js",
+    "ui/form.js",
+    "ui/icons.js",
+    "ui/links.js",
+    "ui/loader.js",
+    "ui/parts.js",
+    "ui/qr-code.js",
+    "ui/result.js",
+    "ui/shell.js",
+    "ui/table.js",
+    "ui/theme.js",
+    "ui/toast.js",
+];
+
+pub(super) fn routes() -> Router<Arc<AdminSite>> {
+    // The location is relative, so that a reverse proxy can add a path prefix.
+    let redirect = get(|| async { Redirect::temporary("console/") });
+    let mut routes = Router::new()
+        .route("/", redirect.clone())
+        .route("/console", redirect);
+    for &(name, content) in FILES {
+        let path = format!("/console/{}", name.trim_end_matches("index.html"));
+        routes = routes.route(&path, get(move || async move { respond(name, content) }));
+    }
+    routes
+}
+
+fn respond(name: &str, content: &'static str) -> Response {
+    let content_type = match name.rsplit('.').next() {
+        Some("html") => "text/html; charset=utf-8",
+        Some("css") => "text/css; charset=utf-8",
+        Some("svg") => "image/svg+xml",
+        _ => "text/javascript; charset=utf-8",
+    };
+    let headers = [
+        (CONTENT_TYPE, content_type),
+        (CONTENT_SECURITY_POLICY, POLICY),
+        (REFERRER_POLICY, "no-referrer"),
+    ];
+    (headers, content).into_response()
+}

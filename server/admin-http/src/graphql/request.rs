@@ -1,0 +1,65 @@
+//! Reads the parameters of a request from its URL or its body.
+
+use axum::body::Body;
+use axum::http::Uri;
+use meerkat_base::percent;
+use serde_json::{Map, Value};
+
+use super::error::RequestError;
+use crate::body;
+
+/// The parameters of a GraphQL request.
+pub struct Parameters {
+    pub query: String,
+    pub operation_name: Option<String>,
+    pub variables: Map<String, Value>,
+}
+
+impl Parameters {
+    pub fn from_url(url: &Uri) -> Result<Parameters, RequestError> {
+        let decode = |text: &str| {
+            percent::decode(&text.replace('+', " ")).ok_or(RequestError::InvalidQueryString)
+        };
+        let mut parameters = Map::new();
+        let pairs = url.query().unwrap_or_default().split('&');
+        for pair in pairs.filter(|pair| !pair.is_empty()) {
+            let (name, value) = pair.split_once('=').unwrap_or((pair, ""));
+            if name.is_empty() {
+                return Err(RequestError::InvalidQueryString);
+            }
+            parameters.insert(decode(name)?, decode(value)?.into());
+        }
+        Parameters::new(parameters)
+    }
+
+    pub async fn from_body(body: Body) -> Result<Parameters, RequestError> {
+        match body::read_json(body).await? {
+            Value::Object(parameters) => Parameters::new(parameters),
+            _ => Err(RequestError::InvalidBody),
+        }
+    }
+
+    fn new(mut parameters: Map<String, Value>) -> Result<Parameters, RequestError> {
+        let variables = match parameters.remove("variables").unwrap_or_default() {
+            Value::String(text) => {
+                serde_json::from_str(&text).map_err(|_| RequestError::InvalidVariables)?
+            }
+            variables => variables,
+        };
+        let variables = match variables {
+            Value::Object(variables) => variables,
+            Value::Null => Map::new(),
+            _ => return Err(RequestError::InvalidVariables),
+        };
+        let mut text = |name: &str| match parameters.remove(name).unwrap_or_default() {
+            Value::String(text) => Ok(Some(text).filter(|text| !text.is_empty())),
+            Value::Null => Ok(None),
+            _ => Err(RequestError::InvalidBody),
+        };
+        Ok(Parameters {
+            query: text("query")?.ok_or(RequestError::NoQuery)?,
+            operation_name: text("operationName")?,
+            variables,
+        })
+    }
+}

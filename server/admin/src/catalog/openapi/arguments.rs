@@ -1,0 +1,84 @@
+//! The schema of a command's request body.
+
+use serde_json::{Map, Value, json};
+
+use crate::catalog::{Argument, ArgumentType, CatalogEntry};
+use crate::rule::{Rule, Target};
+
+/// Sentences of the help texts that start with one of these apply only to the shell.
+const SHELL_ADVICE: [&str; 2] = ["Exit code", "Other users of this machine"];
+
+pub fn schema(entry: &CatalogEntry) -> Value {
+    let arguments = entry.arguments.iter();
+    let properties = arguments
+        .clone()
+        .map(|argument| (argument.name.clone(), property(argument, entry.rule)));
+    let required = arguments.filter(|argument| argument.is_required);
+    json!({
+        "type": "object",
+        "properties": properties.collect::<Map<_, _>>(),
+        "required": required.map(|argument| &argument.name).collect::<Vec<_>>(),
+        "additionalProperties": false,
+        // The keys of `properties` are sorted, but a form should follow the command line.
+        "x-meerkat-order": entry.arguments.iter().map(|argument| &argument.name).collect::<Vec<_>>(),
+    })
+}
+
+pub fn without_shell_advice(help: &str) -> String {
+    let applies = |sentence: &&str| {
+        !SHELL_ADVICE
+            .iter()
+            .any(|advice| sentence.starts_with(advice))
+    };
+    help.split(". ")
+        .filter(applies)
+        .collect::<Vec<_>>()
+        .join(". ")
+}
+
+fn property(argument: &Argument, rule: &Rule) -> Value {
+    let mut schema = match &argument.type_ {
+        ArgumentType::Boolean => json!({ "type": "boolean" }),
+        ArgumentType::Integer => json!({ "type": "integer" }),
+        ArgumentType::Text => json!({ "type": "string" }),
+        ArgumentType::Password => json!({ "type": "string", "format": "password" }),
+        ArgumentType::Choice(choices) => json!({ "type": "string", "enum": choices }),
+        ArgumentType::Json => json!({}),
+    };
+    if argument.is_list {
+        schema = json!({ "type": "array", "items": schema });
+    } else if let [default] = argument.definition.get_default_values() {
+        let text = default.to_string_lossy();
+        schema["default"] = match argument.type_ {
+            ArgumentType::Text | ArgumentType::Choice(_) => json!(text),
+            _ => serde_json::from_str(&text).expect("the default is a JSON value"),
+        };
+    }
+    schema["description"] = match argument.definition.get_value_names() {
+        Some([name]) if name == "FILE" => {
+            format!("{} (the contents, not a path)", argument.summary())
+        }
+        _ => without_shell_advice(&argument.description),
+    }
+    .into();
+    if let Some(scope) = rule
+        .targets
+        .iter()
+        .find_map(|target| scope(target, &argument.name))
+    {
+        schema["x-meerkat-scope"] = scope.into();
+    }
+    schema
+}
+
+/// Returns how the rights check treats an argument, if `target` names it.
+fn scope(target: &Target, name: &str) -> Option<&'static str> {
+    let (path, scope) = match *target {
+        Target::Recorded(_) => return None,
+        Target::Account(path) | Target::StanzaSender(path) => (path, "account"),
+        Target::Scope(path)
+        | Target::AccountParts { domain: path, .. }
+        | Target::Invitee { domain: path, .. } => (path, "domain"),
+    };
+    (path.split('.').next() == Some(name)).then_some(scope)
+}

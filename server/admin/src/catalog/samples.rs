@@ -1,0 +1,51 @@
+//! Generates valid commands from the catalog, for tests that cover every command.
+
+use super::{Argument, ArgumentType, CatalogEntry};
+use crate::AdminCommand;
+
+const VALUES: [&str; 5] = [
+    "juliet@example.com",
+    "1",
+    "info",
+    "key=value",
+    "2026-01-31T12:00:00Z",
+];
+const JSON_VALUES: [&str; 5] = [
+    r#"["juliet@example.com"]"#,
+    r#"[{"jid":"juliet@example.com"}]"#,
+    r#"[{"key":"key","value":"value"}]"#,
+    "{}",
+    "[]",
+];
+
+/// Returns the command with each combination of arguments that it accepts.
+pub fn commands(entry: &CatalogEntry) -> impl Iterator<Item = AdminCommand> {
+    let values: Vec<_> = entry.arguments.iter().map(|a| (a, value(a))).collect();
+    let optional = values.iter().filter(|(a, _)| !a.is_required).count();
+    (0..1u32 << optional.min(8)).filter_map(move |combination| {
+        let mut bits = (0..).map(|bit: u32| combination >> (bit % 8) & 1 == 1);
+        let chosen = values
+            .iter()
+            .filter(|(argument, _)| argument.is_required || bits.next() == Some(true));
+        entry.parse(chosen.cloned().collect()).ok()
+    })
+}
+
+fn value(argument: &Argument) -> String {
+    let candidates = match &argument.type_ {
+        ArgumentType::Boolean => return "true".to_owned(),
+        ArgumentType::Choice(choices) => return choices[0].clone(),
+        ArgumentType::Json => JSON_VALUES,
+        _ => VALUES,
+    };
+    let parser = argument.definition.get_value_parser().clone();
+    let command = clap::Command::new("sample").arg(clap::Arg::new("value").value_parser(parser));
+    let is_valid = |value: &&str| {
+        let words = ["sample", *value];
+        command.clone().try_get_matches_from(words).is_ok()
+    };
+    let valid = candidates.into_iter().find(is_valid);
+    valid
+        .unwrap_or_else(|| panic!("no sample value is valid for {}", argument.name))
+        .to_owned()
+}

@@ -1,0 +1,118 @@
+//! `meerkatctl externalServices ...`: External Service Discovery (XEP-0215), for backends that give
+//! TURN credentials to their own clients.
+
+use std::fmt;
+
+use serde::{Deserialize, Serialize};
+use xmpp_core::Element;
+use xmpp_core::date::{format_utc, parse_utc};
+
+use super::account_data::require_feature;
+use super::args;
+use crate::rule::Effect::ReadPrivate;
+use crate::rule::Rule;
+use crate::rule::Target::Scope;
+use crate::{Admin, Dispatcher, ItemSender, Refusal};
+
+const EXTERNAL_SERVICES: &str = "urn:xmpp:extdisco:2";
+
+/// The commands of `meerkatctl externalServices`.
+#[derive(Serialize, Deserialize, clap::Subcommand)]
+#[serde(rename_all = "camelCase")]
+#[command(rename_all = "camelCase")]
+pub enum ExternalServicesCommand {
+    /// List the STUN and TURN servers, with new temporary credentials
+    GetServices(GetServices),
+}
+
+pub(super) const RULES: &[Rule] = &[Rule::manage(
+    "externalServices/getServices",
+    ReadPrivate,
+    &[Scope("domain")],
+)
+.ad_hoc(false)];
+
+/// Arguments of `getServices`.
+#[derive(Serialize, Deserialize, clap::Args)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct GetServices {
+    /// A domain that this server hosts
+    #[arg(long)]
+    pub domain: String,
+    /// List only the services of this type, such as stun or turn
+    #[arg(long = "type", value_name = "TYPE")]
+    #[serde(rename = "type")]
+    pub type_: Option<String>,
+}
+
+/// A STUN or TURN server.
+#[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct ExternalService {
+    host: String,
+    #[serde(rename = "type")]
+    type_: String,
+    port: u16,
+    transport: String,
+    username: Option<String>,
+    password: Option<String>,
+    /// The time at which the credentials expire, in seconds since the Unix epoch.
+    expires: Option<u64>,
+}
+
+impl fmt::Display for ExternalService {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}:{}  {}", self.host, self.port, self.type_)?;
+        write!(f, ", {}", self.transport)?;
+        if let (Some(username), Some(password)) = (&self.username, &self.password) {
+            write!(f, ", username {username}, password {password}")?;
+        }
+        match self.expires {
+            Some(seconds) => write!(f, ", expires {}", format_utc(seconds * 1000)),
+            None => Ok(()),
+        }
+    }
+}
+
+impl ExternalServicesCommand {
+    pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
+        match self {
+            Self::GetServices(arguments) => to.list(|admin, items| list(admin, arguments, items)),
+        }
+    }
+}
+
+async fn list(
+    admin: &Admin,
+    GetServices { domain, type_ }: GetServices,
+    mut items: ItemSender<'_, ExternalService>,
+) -> Result<(), Refusal> {
+    let needs = "an entry in modules.external_services.services";
+    require_feature(admin, EXTERNAL_SERVICES, needs)?;
+    args::served_domain(admin, &domain)?;
+    let config = admin.node.config();
+    let now = admin.node.router.now();
+    let elements = meerkat_modules::service_elements(&config, EXTERNAL_SERVICES, now);
+    let services: Vec<_> = elements.map(|element| describe(&element)).collect();
+    for service in services {
+        if type_.as_ref().is_none_or(|wanted| *wanted == service.type_) {
+            items.send(service).await?;
+        }
+    }
+    Ok(())
+}
+
+fn describe(service: &Element) -> ExternalService {
+    let text = |name| service.attribute(name).map(str::to_owned);
+    let port = service.attribute("port").and_then(|port| port.parse().ok());
+    let expires = service.attribute("expires").and_then(parse_utc);
+    ExternalService {
+        host: text("host").unwrap_or_default(),
+        type_: text("type").unwrap_or_default(),
+        port: port.unwrap_or_default(),
+        transport: text("transport").unwrap_or_default(),
+        username: text("username"),
+        password: text("password"),
+        expires: expires.map(|time| time / 1000),
+    }
+}

@@ -1,0 +1,221 @@
+//! `meerkatctl invite ...`
+
+use std::fmt;
+
+use meerkat_storage::invites::Invite;
+use serde::{Deserialize, Serialize};
+use xmpp_core::date::format_utc;
+
+use super::args;
+use super::qr_code::QrCode;
+use super::text::{attributes, display_message, field, flag};
+use crate::rule::Effect::{Change, Read};
+use crate::rule::Rule;
+use crate::rule::Target::{Invitee, Scope};
+use crate::{Admin, Code, Dispatcher, ItemSender, Refusal};
+
+/// The commands of `meerkatctl invite`.
+#[derive(Serialize, Deserialize, clap::Subcommand)]
+#[serde(rename_all = "camelCase")]
+pub enum InviteCommand {
+    /// Create an invitation link with which users register an account and choose their password
+    Create {
+        /// A domain that this server hosts
+        #[arg(long)]
+        domain: String,
+        /// Reserve this username (the part before the @); otherwise the user chooses one
+        #[arg(long)]
+        username: Option<String>,
+        /// The number of accounts that the invitation can create
+        #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..), conflicts_with = "username")]
+        uses: u32,
+        /// Also return the link as a QR code
+        #[arg(long)]
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        qr: bool,
+    },
+    /// List the open invitations
+    List {
+        /// Only the invitations to this domain
+        #[arg(long)]
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        domain: Option<String>,
+    },
+    /// Revoke an invitation
+    Revoke {
+        /// The invitation id, as shown by `invite list`
+        #[arg(long)]
+        id: String,
+        /// Revoke it only if it is an invitation to this domain
+        #[arg(long)]
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        domain: Option<String>,
+    },
+}
+
+pub(super) const RULES: &[Rule] = &[
+    Rule::manage(
+        "invite/create",
+        Change,
+        &[Invitee {
+            username: "username",
+            domain: "domain",
+        }],
+    ),
+    Rule::manage("invite/list", Read, &[Scope("domain")]),
+    Rule::manage("invite/revoke", Change, &[Scope("domain")]),
+];
+
+/// The result of `invite create`. Its message has the links, one per line.
+#[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct NewInvite {
+    pub uri: String,
+    /// The URL of the landing page, if there is an HTTP listener.
+    pub page: Option<String>,
+    pub expires: String,
+    pub message: String,
+    /// The QR code of `page`, or of `uri` if there is no page. Present only if it was requested.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    qr: Option<QrCode>,
+}
+
+impl fmt::Display for NewInvite {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.message)?;
+        self.qr.iter().try_for_each(|code| write!(f, "\n{code}"))
+    }
+}
+
+/// An entry of `invite list`.
+#[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct InviteEntry {
+    pub id: String,
+    pub domain: String,
+    inviter: Option<String>,
+    pub username: Option<String>,
+    registers: bool,
+    subscribes: bool,
+    expires: String,
+    uses: u32,
+}
+
+impl fmt::Display for InviteEntry {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let attributes = attributes([
+            field("domain", &self.domain),
+            field("expires", &self.expires),
+            field("inviter", self.inviter.as_deref().unwrap_or_default()),
+            flag("registers", self.registers),
+            flag("subscribes", self.subscribes),
+            field("username", self.username.as_deref().unwrap_or_default()),
+            field("uses", &self.uses.to_string()),
+        ]);
+        write!(f, "{}  {attributes}", self.id)
+    }
+}
+
+/// The result of `invite revoke`.
+#[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct RevokedInvite {
+    message: String,
+}
+
+display_message!(RevokedInvite);
+
+impl InviteCommand {
+    pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
+        match self {
+            Self::Create {
+                domain,
+                username,
+                uses,
+                qr,
+            } => to.single(move |admin| create(admin, domain, username, uses, qr)),
+            Self::List { domain } => to.list(|admin, items| list(admin, domain, items)),
+            Self::Revoke { id, domain } => to.single(|admin| revoke(admin, id, domain)),
+        }
+    }
+}
+
+async fn create(
+    admin: &Admin,
+    domain: String,
+    username: Option<String>,
+    uses: u32,
+    with_qr: bool,
+) -> Result<NewInvite, Refusal> {
+    let invite = Invite {
+        domain: args::domain(&domain)?,
+        username,
+        uses,
+        registers: true,
+        inviter: admin.administrator.clone(),
+        needs_admin: admin.administrator.is_some(),
+        ..Invite::default()
+    };
+    let invites = &admin.node.invites;
+    let link = invites
+        .create(invite)
+        .await
+        .map_err(Refusal::from_service)?;
+    let message = match &link.page {
+        Some(page) => format!("{page}\n{}", link.uri),
+        None => link.uri.clone(),
+    };
+    let qr = with_qr.then(|| QrCode::encode(link.page.as_ref().unwrap_or(&link.uri)));
+    Ok(NewInvite {
+        qr: qr.flatten(),
+        uri: link.uri,
+        page: link.page,
+        expires: format_utc(link.expires),
+        message,
+    })
+}
+
+async fn list(
+    admin: &Admin,
+    domain: Option<String>,
+    mut items: ItemSender<'_, InviteEntry>,
+) -> Result<(), Refusal> {
+    let domain = domain.as_deref().map(args::domain).transpose()?;
+    let mut invites = admin.node.invites.list().await?;
+    invites.retain(|(_, invite)| is_to(invite, domain.as_deref()));
+    for (id, invite) in invites {
+        let entry = InviteEntry {
+            id,
+            domain: invite.domain,
+            inviter: invite.inviter.map(|jid| jid.to_string()),
+            username: invite.username,
+            registers: invite.registers,
+            subscribes: invite.subscribes,
+            expires: format_utc(invite.expires),
+            uses: invite.uses,
+        };
+        items.send(entry).await?;
+    }
+    Ok(())
+}
+
+async fn revoke(
+    admin: &Admin,
+    id: String,
+    domain: Option<String>,
+) -> Result<RevokedInvite, Refusal> {
+    let domain = domain.as_deref().map(args::domain).transpose()?;
+    let is_named = |known: &str, invite: &Invite| known == id && is_to(invite, domain.as_deref());
+    let invites = &admin.node.invites;
+    if invites.remove(is_named).await? == 0 {
+        let why = format!("there is no invitation {id}");
+        return Err(Refusal::new(Code::NotFound, why));
+    }
+    Ok(RevokedInvite {
+        message: format!("The invitation {id} was revoked"),
+    })
+}
+
+fn is_to(invite: &Invite, domain: Option<&str>) -> bool {
+    domain.is_none_or(|domain| invite.domain == domain)
+}

@@ -1,0 +1,493 @@
+//! `meerkatctl muc ...`: MUC rooms, with MongooseIM's command names. Most commands send a stanza to
+//! the room with owner privileges. Those in `occupant.rs` have only the rights of their user.
+
+mod config;
+mod create;
+mod list;
+pub mod messages;
+pub(super) mod missing;
+mod mongooseim_config;
+mod occupant;
+pub(super) mod target;
+mod user_view;
+
+use std::fmt;
+
+use meerkat_base::random::random_id;
+use meerkat_modules::muc::affiliation::{Affiliation, Role};
+use meerkat_modules::muc::operator::NO_TOMBSTONE;
+use serde::{Deserialize, Serialize};
+use xmpp_core::{BareJid, Element, Stanza, Type, ns};
+
+use self::messages::MessagePage;
+use self::missing::MissingAccounts;
+use self::target::Target;
+use super::text::{attributes, display_message, field, one_line};
+use super::{account_lookup, args};
+use crate::rule::Effect::{Change, Read, ReadPrivate, Send};
+use crate::rule::Rule;
+use crate::rule::Target::{Account, Recorded, Scope};
+use crate::{Admin, Code, Dispatcher, ItemSender, Refusal};
+
+/// The commands of `meerkatctl muc`.
+#[derive(Serialize, Deserialize, clap::Subcommand)]
+#[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
+#[command(rename_all = "camelCase")]
+pub enum MucCommand {
+    /// Create a persistent room
+    CreateInstantRoom(create::CreateRoom),
+    /// Destroy a room and its archive, and notify its occupants
+    DeleteRoom {
+        #[command(flatten)]
+        room: Room,
+        #[command(flatten)]
+        reason: Reason,
+        /// Let any user re-create the room by joining it, which otherwise fails for 30 days
+        #[arg(long)]
+        #[serde(default)]
+        release: bool,
+    },
+    /// List rooms, including hidden ones, with the cluster node that owns each
+    ListRooms(list::ListRooms),
+    /// Count the rooms of a MUC service, including hidden ones
+    CountRooms {
+        /// The MUC service, such as conference.example.com
+        #[arg(long, value_name = "DOMAIN")]
+        muc_domain: String,
+    },
+    /// List a room's occupants
+    ListRoomUsers(Room),
+    /// List a room's owners, admins, members and outcasts
+    ListRoomAffiliations {
+        #[command(flatten)]
+        room: Room,
+        /// List only this affiliation
+        #[arg(long, ignore_case = true)]
+        affiliation: Option<Affiliation>,
+    },
+    /// Set the affiliation of a JID; an outcast is banned
+    SetUserAffiliation {
+        #[command(flatten)]
+        room: Room,
+        /// An account, or a whole domain
+        #[arg(long, value_name = "JID")]
+        user: String,
+        /// The new affiliation
+        #[arg(long, ignore_case = true)]
+        affiliation: Affiliation,
+    },
+    /// Set the role of an occupant
+    SetUserRole {
+        #[command(flatten)]
+        room: Room,
+        /// The occupant's nickname
+        #[arg(long)]
+        nick: String,
+        /// The new role
+        #[arg(long, ignore_case = true)]
+        role: Role,
+    },
+    /// Kick an occupant from a room
+    KickUser {
+        #[command(flatten)]
+        room: Room,
+        /// The occupant's nickname
+        #[arg(long)]
+        nick: String,
+        #[command(flatten)]
+        reason: Reason,
+    },
+    /// Invite a user; an invitation to a members-only room grants membership
+    InviteUser {
+        #[command(flatten)]
+        room: Room,
+        /// The JID of the inviter
+        #[arg(long, value_name = "JID")]
+        sender: String,
+        /// The JID of the invitee
+        #[arg(long, value_name = "JID")]
+        recipient: String,
+        #[command(flatten)]
+        reason: Reason,
+        /// Send a direct invitation (XEP-0249) from the inviter, which grants no membership
+        #[arg(long)]
+        #[serde(default)]
+        direct: bool,
+        /// If a direct invitation is rejected, send the error to the inviter instead of failing
+        #[arg(long)]
+        #[serde(default)]
+        bounce: bool,
+    },
+    /// Send a message to a room
+    SendMessageToRoom {
+        #[command(flatten)]
+        room: Room,
+        /// The full JID of a session that is in the room [default: the room itself]
+        #[arg(long, value_name = "JID")]
+        from: Option<String>,
+        /// The message body
+        #[arg(long)]
+        body: String,
+        /// Apply the sender's own rights: fail unless it is in the room and has voice. The sender
+        /// may then be a bare JID, and an owner's bare JID need not be in the room
+        #[arg(long, requires = "from")]
+        #[serde(default)]
+        as_user: bool,
+    },
+    /// Send a private message from one occupant to another
+    SendPrivateMessage(occupant::PrivateMessage),
+    /// Make a session join a room
+    EnterRoom(occupant::EnterRoom),
+    /// Make a session leave a room
+    ExitRoom(occupant::ExitRoom),
+    /// Print the newest messages of a room's archive
+    GetRoomMessages {
+        #[command(flatten)]
+        room: Room,
+        #[command(flatten)]
+        page: MessagePage,
+    },
+    /// Print the fields of a room's configuration
+    GetRoomConfig(Room),
+    /// Change fields of a room's configuration
+    ChangeRoomConfiguration(config::ChangeConfig),
+}
+
+pub(super) const RULES: &[Rule] = &[
+    Rule::manage(
+        "muc/createInstantRoom",
+        Change,
+        &[
+            Scope("room"),
+            Account("owner"),
+            Recorded("affiliations.jid"),
+        ],
+    ),
+    Rule::manage("muc/deleteRoom", Change, &[Scope("room")]),
+    Rule::manage(
+        "muc/listRooms",
+        Read,
+        &[Scope("mucDomain"), Account("from")],
+    ),
+    Rule::manage("muc/countRooms", Read, &[Scope("mucDomain")]),
+    Rule::manage("muc/listRoomUsers", Read, &[Scope("room")]),
+    Rule::manage("muc/listRoomAffiliations", Read, &[Scope("room")]),
+    Rule::manage(
+        "muc/setUserAffiliation",
+        Change,
+        &[Scope("room"), Recorded("user")],
+    ),
+    Rule::manage(
+        "muc/setUserRole",
+        Change,
+        &[Scope("room"), Recorded("nick")],
+    ),
+    Rule::manage("muc/kickUser", Change, &[Scope("room"), Recorded("nick")]),
+    Rule::manage(
+        "muc/inviteUser",
+        Send,
+        &[Scope("room"), Account("sender"), Recorded("recipient")],
+    ),
+    Rule::manage(
+        "muc/sendMessageToRoom",
+        Send,
+        &[Scope("room"), Account("from")],
+    ),
+    // These three have only the user's own rights, so the room may be in another domain.
+    Rule::manage(
+        "muc/sendPrivateMessage",
+        Send,
+        &[Recorded("room"), Account("from"), Recorded("toNick")],
+    ),
+    Rule::manage(
+        "muc/enterRoom",
+        Change,
+        &[Recorded("room"), Account("user"), Recorded("nick")],
+    ),
+    Rule::manage("muc/exitRoom", Change, &[Recorded("room"), Account("user")]),
+    Rule::manage("muc/getRoomMessages", ReadPrivate, &[Scope("room")]),
+    Rule::manage("muc/getRoomConfig", Read, &[Scope("room")]),
+    Rule::manage("muc/changeRoomConfiguration", Change, &[Scope("room")]),
+];
+
+/// The room that a command names.
+#[derive(Serialize, Deserialize, clap::Args)]
+pub struct Room {
+    /// The room's JID, such as hall@conference.example.com
+    #[arg(long, value_name = "JID")]
+    room: String,
+}
+
+/// The optional reason of a command.
+#[derive(Serialize, Deserialize, clap::Args)]
+pub struct Reason {
+    /// The reason, shown to the affected users
+    #[arg(long)]
+    reason: Option<String>,
+}
+
+/// An entry of `listRoomUsers` or `listRoomAffiliations`.
+#[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct RoomUserEntry {
+    jid: String,
+    affiliation: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    nick: Option<String>,
+    /// Only an occupant has a role.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    role: Option<String>,
+}
+
+impl fmt::Display for RoomUserEntry {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let attributes = attributes([
+            field("affiliation", &self.affiliation),
+            field("nick", self.nick.as_deref().unwrap_or_default()),
+            field("role", self.role.as_deref().unwrap_or_default()),
+        ]);
+        write!(f, "{}  {}", self.jid, one_line(&attributes))
+    }
+}
+
+/// The result of a command that changes a room or sends to it.
+#[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub(super) struct RoomChange {
+    /// The room.
+    jid: String,
+    #[serde(flatten)]
+    missing: MissingAccounts,
+    message: String,
+}
+
+display_message!(RoomChange);
+
+impl RoomChange {
+    /// Adds those of the users that have no account to the result.
+    pub(super) async fn report_missing(mut self, admin: &Admin, users: &[BareJid]) -> RoomChange {
+        self.missing = MissingAccounts::among(admin, users).await;
+        self.message += &self.missing.warning();
+        self
+    }
+}
+
+impl MucCommand {
+    pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
+        match self {
+            Self::CreateInstantRoom(arguments) => {
+                to.single(|admin| create::create(admin, arguments))
+            }
+            Self::DeleteRoom {
+                room,
+                reason,
+                release,
+            } => to.single(move |admin| delete(admin, room, reason, release)),
+            Self::ListRooms(arguments) => {
+                to.list(|admin, items| list::list(admin, arguments, items))
+            }
+            Self::CountRooms { muc_domain } => to.single(|admin| list::count(admin, muc_domain)),
+            Self::ListRoomUsers(room) => to.list(|admin, items| list_occupants(admin, room, items)),
+            Self::ListRoomAffiliations { room, affiliation } => {
+                to.list(move |admin, items| list_affiliations(admin, room, affiliation, items))
+            }
+            Self::SetUserAffiliation {
+                room,
+                user,
+                affiliation,
+            } => to.single(move |admin| set_affiliation(admin, room, user, affiliation)),
+            Self::SetUserRole { room, nick, role } => {
+                to.single(move |admin| set_role(admin, room, nick, role))
+            }
+            Self::KickUser { room, nick, reason } => {
+                to.single(|admin| kick(admin, room, nick, reason))
+            }
+            Self::InviteUser {
+                room,
+                sender,
+                recipient,
+                reason,
+                direct: false,
+                ..
+            } => to.single(|admin| invite(admin, room, sender, recipient, reason)),
+            Self::InviteUser {
+                room,
+                sender,
+                recipient,
+                reason,
+                direct: true,
+                bounce,
+            } => to.single(move |admin| {
+                occupant::invite(admin, room, sender, recipient, reason, bounce)
+            }),
+            Self::SendMessageToRoom {
+                room,
+                from,
+                body,
+                as_user,
+            } => to.single(move |admin| send_message(admin, room, from, body, as_user)),
+            Self::SendPrivateMessage(arguments) => {
+                to.single(|admin| occupant::send_private_message(admin, arguments))
+            }
+            Self::EnterRoom(arguments) => to.single(|admin| occupant::enter(admin, arguments)),
+            Self::ExitRoom(arguments) => to.single(|admin| occupant::exit(admin, arguments)),
+            Self::GetRoomMessages { room, page } => {
+                to.single(|admin| async move { messages::read(room.find(admin)?, page).await })
+            }
+            Self::GetRoomConfig(room) => to.single(|admin| config::show(admin, room)),
+            Self::ChangeRoomConfiguration(arguments) => {
+                to.single(|admin| config::change(admin, arguments))
+            }
+        }
+    }
+}
+
+async fn delete(
+    admin: &Admin,
+    room: Room,
+    reason: Reason,
+    release: bool,
+) -> Result<RoomChange, Refusal> {
+    let destroy = reason.append_to(Element::new("destroy", ns::MUC_OWNER));
+    let destroy = destroy.attr_opt(NO_TOMBSTONE, release.then_some("true"));
+    room.find(admin)?.set(destroy, "destroyed").await
+}
+
+async fn list_occupants(
+    admin: &Admin,
+    room: Room,
+    mut items: ItemSender<'_, RoomUserEntry>,
+) -> Result<(), Refusal> {
+    for occupant in room.find(admin)?.visible_occupants().await? {
+        items.send(occupant).await?;
+    }
+    Ok(())
+}
+
+async fn list_affiliations(
+    admin: &Admin,
+    room: Room,
+    only: Option<Affiliation>,
+    mut items: ItemSender<'_, RoomUserEntry>,
+) -> Result<(), Refusal> {
+    let room = room.find(admin)?;
+    let wanted = only.map_or(Affiliation::LISTED.to_vec(), |only| vec![only]);
+    // A user gets the lists that it may read, and an error if it may read none.
+    let (mut has_read, mut denial) = (false, None);
+    for affiliation in wanted {
+        match room.list("affiliation", affiliation.as_str()).await {
+            Err(refusal) if refusal.code == Code::NotAllowed => denial = Some(refusal),
+            users => {
+                has_read = true;
+                for user in users? {
+                    items.send(user).await?;
+                }
+            }
+        }
+    }
+    denial.filter(|_| !has_read).map_or(Ok(()), Err)
+}
+
+async fn set_affiliation(
+    admin: &Admin,
+    room: Room,
+    user: String,
+    affiliation: Affiliation,
+) -> Result<RoomChange, Refusal> {
+    let user = args::address(&user)?.bare();
+    let listed = Vec::from_iter((affiliation != Affiliation::None).then(|| user.clone()));
+    let affiliation = affiliation.as_str();
+    let item = Element::new("item", ns::MUC_ADMIN)
+        .attr("jid", user.as_str())
+        .attr("affiliation", affiliation);
+    let outcome = format!("{user} has the affiliation {affiliation}");
+    let change = room.find(admin)?.set(item, &outcome).await?;
+    Ok(change.report_missing(admin, &listed).await)
+}
+
+async fn set_role(
+    admin: &Admin,
+    room: Room,
+    nick: String,
+    role: Role,
+) -> Result<RoomChange, Refusal> {
+    let item = Element::new("item", ns::MUC_ADMIN)
+        .attr("nick", &nick)
+        .attr("role", role.as_str());
+    let outcome = format!("{nick} has the role {}", role.as_str());
+    room.find(admin)?.set(item, &outcome).await
+}
+
+async fn kick(
+    admin: &Admin,
+    room: Room,
+    nick: String,
+    reason: Reason,
+) -> Result<RoomChange, Refusal> {
+    let item = Element::new("item", ns::MUC_ADMIN)
+        .attr("nick", &nick)
+        .attr("role", "none");
+    let outcome = format!("{nick} was kicked");
+    room.find(admin)?
+        .set(reason.append_to(item), &outcome)
+        .await
+}
+
+async fn invite(
+    admin: &Admin,
+    room: Room,
+    sender: String,
+    recipient: String,
+    reason: Reason,
+) -> Result<RoomChange, Refusal> {
+    let invite = reason.append_to(Element::new("invite", ns::MUC_USER).attr("to", &recipient));
+    let message =
+        Stanza::message(Type::None).with_child(&Element::new("x", ns::MUC_USER).child(invite));
+    let outcome = format!("{recipient} was invited");
+    let room = room.find(admin)?;
+    // The room reports an invalid JID.
+    if let Ok(recipient) = args::address(&recipient) {
+        account_lookup::provision(admin, &recipient).await?;
+    }
+    room.send(Some(sender), message, &outcome).await
+}
+
+async fn send_message(
+    admin: &Admin,
+    room: Room,
+    from: Option<String>,
+    body: String,
+    as_user: bool,
+) -> Result<RoomChange, Refusal> {
+    let message = Stanza::message(Type::Groupchat)
+        .with_id(&random_id())
+        .with_child(&Element::new("body", ns::CLIENT).text(&body));
+    let room = room.find(admin)?;
+    match from {
+        Some(from) if as_user => match occupant::find_speaker(&room, &from).await? {
+            occupant::Speaker::Session(session) => {
+                room.send_as(session, room.jid.jid(), message).await?;
+                Ok(room.change("sent"))
+            }
+            occupant::Speaker::AbsentOwner => room.send(Some(from), message, "sent").await,
+        },
+        _ => room.send(from, message, "sent").await,
+    }
+}
+
+impl Room {
+    fn find<'a>(&self, admin: &'a Admin) -> Result<Target<'a>, Refusal> {
+        let jid = target::room_jid(&self.room)?;
+        target::check_service(admin, jid.domain())?;
+        Ok(Target { admin, jid })
+    }
+}
+
+impl Reason {
+    fn append_to(self, parent: Element) -> Element {
+        let reason = self
+            .reason
+            .map(|reason| Element::new("reason", parent.ns()).text(&reason));
+        parent.children(reason)
+    }
+}

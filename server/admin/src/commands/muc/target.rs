@@ -1,0 +1,196 @@
+//! Sends the stanzas of an operator's command to a room, and reads the room's responses.
+
+use meerkat_modules::muc::affiliation::Role;
+use meerkat_modules::muc::operator::StoredRoom;
+use meerkat_storage::Store;
+use xmpp_core::{BareJid, Condition, Element, Jid, Stanza, StanzaError, Type, ns};
+
+use super::{RoomChange, RoomUserEntry};
+use crate::commands::{args, as_user, stanza};
+use crate::{Admin, Code, Refusal, Subject};
+
+/// A MUC or MUC Light room whose JID has been validated.
+pub struct Target<'a> {
+    pub admin: &'a Admin,
+    pub jid: BareJid,
+}
+
+impl Target<'_> {
+    pub fn store(&self) -> &dyn Store {
+        self.admin.node.router.store()
+    }
+
+    /// Reads the room from the store. Fails if it does not exist.
+    pub async fn stored(&self) -> Result<StoredRoom, Refusal> {
+        let stored = StoredRoom::read(self.store(), &self.jid).await?;
+        stored.ok_or_else(|| {
+            let why = format!("the room {} does not exist", self.jid);
+            Refusal::new(Code::NotFound, why).about(Subject::Room)
+        })
+    }
+
+    /// Sends a stanza with owner privileges, from the room itself by default. Returns the payload
+    /// of the reply. In a user's command, it is the user's own stanza instead, without privileges.
+    pub async fn request(
+        &self,
+        from: Option<Jid>,
+        stanza: Stanza,
+    ) -> Result<Option<Element>, Refusal> {
+        if let Some(user) = &self.admin.user {
+            return self.request_as(user, stanza).await;
+        }
+        let node = &self.admin.node;
+        let from = from.unwrap_or_else(|| self.jid.jid());
+        let stanza = stanza::validated(&stanza, self.admin)?;
+        let request = node.rooms.command(&self.jid, from, stanza, &node.router);
+        match request.await {
+            Ok(reply) => Ok(reply),
+            Err(error) => Err(self.explain(error).await),
+        }
+    }
+
+    /// Routes a stanza as if a user had sent it, so the room applies that user's rights.
+    pub async fn send_as(&self, from: Jid, to: Jid, stanza: Stanza) -> Result<(), Refusal> {
+        let stanza = stanza::validated(&stanza.with_from(from).with_to(to), self.admin)?;
+        match as_user::submit(self.admin, stanza).await {
+            Ok(()) => Ok(()),
+            Err(error) => Err(self.explain_to_user(error).await),
+        }
+    }
+
+    /// Converts a room's error for a stanza that had only a user's rights.
+    pub(super) async fn explain_to_user(&self, error: StanzaError) -> Refusal {
+        use Condition::{Forbidden, Gone, NotAllowed, NotAuthorized, RegistrationRequired};
+
+        let is_denied = matches!(
+            error.condition,
+            Forbidden | Gone | NotAllowed | NotAuthorized | RegistrationRequired
+        );
+        let refusal = self.explain(error).await;
+        Refusal {
+            code: if is_denied {
+                Code::NotAllowed
+            } else {
+                refusal.code
+            },
+            ..refusal
+        }
+    }
+
+    /// Converts a room's error. The condition `item-not-found` can mean the room or a user in it.
+    async fn explain(&self, error: StanzaError) -> Refusal {
+        let refusal = Refusal::from_service(error);
+        if refusal.code != Code::NotFound {
+            return refusal;
+        }
+        match self.stored().await {
+            Ok(_) => refusal.about(Subject::Occupant),
+            Err(missing) => missing,
+        }
+    }
+
+    pub(super) async fn get(&self, query: Element) -> Result<Element, Refusal> {
+        let iq = Stanza::iq(Type::Get, "operator").with_child(&query);
+        Ok(self.request(None, iq).await?.unwrap_or(query))
+    }
+
+    /// Sends an admin or owner request with this child.
+    pub async fn set(&self, child: Element, outcome: &str) -> Result<RoomChange, Refusal> {
+        let namespace = if child.ns() == ns::MUC_ADMIN {
+            ns::MUC_ADMIN
+        } else {
+            ns::MUC_OWNER
+        };
+        let query = Element::new("query", namespace).child(child);
+        let iq = Stanza::iq(Type::Set, "operator").with_child(&query);
+        self.send(None, iq, outcome).await
+    }
+
+    pub(super) async fn send(
+        &self,
+        from: Option<String>,
+        stanza: Stanza,
+        outcome: &str,
+    ) -> Result<RoomChange, Refusal> {
+        let from = from.as_deref().map(args::address).transpose()?;
+        self.request(from, stanza).await?;
+        if self.admin.user.is_none() {
+            tracing::info!(room = %self.jid, "operator ran a room command: {outcome}");
+        }
+        Ok(self.change(outcome))
+    }
+
+    /// Returns the result of a command that succeeded.
+    pub fn change(&self, outcome: &str) -> RoomChange {
+        RoomChange {
+            jid: self.jid.to_string(),
+            missing: Default::default(),
+            message: format!("{}: {outcome}", self.jid),
+        }
+    }
+
+    pub(super) async fn occupants(&self) -> Result<Vec<RoomUserEntry>, Refusal> {
+        let mut occupants = Vec::new();
+        for role in Role::PRESENT {
+            occupants.extend(self.list("role", role.as_str()).await?);
+        }
+        Ok(occupants)
+    }
+
+    /// Returns the users with one role or affiliation. The room's limits bound their number.
+    pub(super) async fn list(
+        &self,
+        attribute: &str,
+        value: &str,
+    ) -> Result<Vec<RoomUserEntry>, Refusal> {
+        let mut users = Vec::new();
+        let mut after = Some(String::new());
+        while let Some(last) = after {
+            let set =
+                Element::new("set", ns::RSM).child(Element::new("after", ns::RSM).text(&last));
+            let query = Element::new("query", ns::MUC_ADMIN)
+                .child(Element::new("item", ns::MUC_ADMIN).attr(attribute, value))
+                .child(set);
+            let page = self.get(query).await?;
+            after = page
+                .find("set", ns::RSM)
+                .and_then(|set| set.find("last", ns::RSM))
+                .map(Element::content);
+            let items = page.elements().filter(|item| item.name() == "item");
+            users.extend(items.map(describe_user));
+        }
+        Ok(users)
+    }
+}
+
+/// Parses the JID of a room.
+pub fn room_jid(text: &str) -> Result<BareJid, Refusal> {
+    let jid = BareJid::parse(text).ok().filter(|jid| !jid.is_domain());
+    jid.ok_or_else(|| {
+        let why = format!("{text} is not a room JID (NAME@SERVICE)");
+        Refusal::new(Code::BadAddress, why)
+    })
+}
+
+pub(super) fn check_service(admin: &Admin, domain: &str) -> Result<(), Refusal> {
+    if admin.node.router.has_rooms_at(domain) {
+        return Ok(());
+    }
+    let why = format!("this server has no MUC service at {domain}; see modules.muc.domain");
+    let subject = if admin.node.config().modules.muc.enabled {
+        Subject::RoomService
+    } else {
+        Subject::Module
+    };
+    Err(Refusal::new(Code::NotServed, why).about(subject))
+}
+
+fn describe_user(item: &Element) -> RoomUserEntry {
+    let attribute = |name| item.attribute(name).map(str::to_owned);
+    RoomUserEntry {
+        jid: attribute("jid").unwrap_or_default(),
+        affiliation: attribute("affiliation").unwrap_or_default(),
+        nick: attribute("nick"),
+        role: attribute("role"),
+    }
+}

@@ -1,0 +1,182 @@
+//! Lists, adds and removes the members of a MUC Light room, and sends their messages.
+
+use std::fmt;
+
+use meerkat_base::random::random_id;
+use meerkat_modules::muc::affiliation::Affiliation;
+use serde::{Deserialize, Serialize};
+use xmpp_core::{BareJid, Element, Stanza, Type, ns};
+
+use super::{LightRoom, find_user, namespace, provision_user, set_request};
+use crate::commands::muc::RoomChange;
+use crate::commands::muc::target::Target;
+use crate::commands::{account_lookup, args};
+use crate::{Admin, Code, ItemSender, Refusal, Subject};
+
+/// Arguments of `inviteUser`.
+#[derive(Serialize, Deserialize, clap::Args)]
+#[serde(deny_unknown_fields)]
+pub struct Invitation {
+    #[command(flatten)]
+    room: LightRoom,
+    /// The member who adds the user, and whose rights apply
+    #[arg(long, value_name = "JID")]
+    sender: String,
+    /// The user to add
+    #[arg(long, value_name = "JID")]
+    recipient: String,
+}
+
+/// Arguments of `kickUser`.
+#[derive(Serialize, Deserialize, clap::Args)]
+#[serde(deny_unknown_fields)]
+pub struct Kick {
+    #[command(flatten)]
+    room: LightRoom,
+    /// The member to remove
+    #[arg(long, value_name = "JID")]
+    user: String,
+}
+
+/// Arguments of `sendMessageToRoom`.
+#[derive(Serialize, Deserialize, clap::Args)]
+#[serde(deny_unknown_fields)]
+pub struct RoomMessage {
+    #[command(flatten)]
+    room: LightRoom,
+    /// The member who sends the message
+    #[arg(long, value_name = "JID")]
+    from: String,
+    /// The message body
+    #[arg(long)]
+    body: String,
+}
+
+/// A member of a MUC Light room.
+#[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub(super) struct RoomMember {
+    jid: String,
+    /// `OWNER` or `MEMBER`.
+    affiliation: String,
+}
+
+impl RoomMember {
+    pub fn new((jid, affiliation): (String, Affiliation)) -> RoomMember {
+        let affiliation = affiliation.as_str().to_ascii_uppercase();
+        RoomMember { jid, affiliation }
+    }
+}
+
+impl fmt::Display for RoomMember {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let affiliation = self.affiliation.to_ascii_lowercase();
+        write!(f, "{}  affiliation {affiliation}", self.jid)
+    }
+}
+
+pub(super) async fn list(
+    admin: &Admin,
+    room: LightRoom,
+    mut items: ItemSender<'_, RoomMember>,
+) -> Result<(), Refusal> {
+    let room = room.find(admin)?;
+    room.check_member().await?;
+    for member in room.stored().await?.members(room.store()).await? {
+        items.send(RoomMember::new(member)).await?;
+    }
+    Ok(())
+}
+
+pub(super) async fn invite(admin: &Admin, arguments: Invitation) -> Result<RoomChange, Refusal> {
+    let sender = provision_user(admin, &arguments.sender).await?.jid;
+    let room = arguments.room.find(admin)?;
+    let recipient = args::account(args::address(&arguments.recipient)?.bare_str())?;
+    if !is_member(&room, &sender).await? {
+        return Err(not_a_member(Code::NotAllowed, &room, &sender));
+    }
+    account_lookup::provision(admin, &recipient.jid()).await?;
+    // The room would reject the request for a member, and would demote an owner.
+    if is_member(&room, &recipient).await? {
+        let change = room.change(&format!("{recipient} is already a member"));
+        return Ok(change.report_missing(admin, &[recipient]).await);
+    }
+    let request = affiliation_request(&recipient, Affiliation::Member);
+    let outcome = send_as_member(&room, &sender, request).await;
+    match (outcome, is_member(&room, &recipient).await?) {
+        // An error means that a concurrent request has added the user.
+        (_, true) => {
+            let change = room.change(&format!("{recipient} was added"));
+            Ok(change.report_missing(admin, &[recipient]).await)
+        }
+        (Err(refusal), false) => Err(refusal),
+        // The room skips such a user without an error (MUC Light section 4.5).
+        (Ok(()), false) => {
+            let why = format!("{recipient} was not added: it has blocked the room or {sender}");
+            Err(Refusal::new(Code::NotAllowed, why).about(Subject::Account))
+        }
+    }
+}
+
+pub(super) async fn kick(admin: &Admin, arguments: Kick) -> Result<RoomChange, Refusal> {
+    let room = arguments.room.find(admin)?;
+    let user = args::address(&arguments.user)?.bare();
+    room.check_member().await?;
+    // A member needs no local account, so the account is checked only to report the exact cause.
+    if !is_member(&room, &user).await? {
+        if admin.user.is_none() && admin.node.router.is_served(user.domain()) {
+            find_user(admin, user.as_str()).await?;
+        }
+        return Err(not_a_member(Code::NotFound, &room, &user));
+    }
+    let request = affiliation_request(&user, Affiliation::None);
+    room.request(None, request).await?;
+    Ok(room.change(&format!("{user} was removed")))
+}
+
+pub(super) async fn send_message(
+    admin: &Admin,
+    arguments: RoomMessage,
+) -> Result<RoomChange, Refusal> {
+    let sender = provision_user(admin, &arguments.from).await?.jid;
+    let room = arguments.room.find(admin)?;
+    let message = Stanza::message(Type::Groupchat)
+        .with_id(&random_id())
+        .with_child(&Element::new("body", ns::CLIENT).text(&arguments.body));
+    send_as_member(&room, &sender, message).await?;
+    Ok(room.change("sent"))
+}
+
+/// Sends a member's stanza to the room.
+pub(super) async fn send_as_member(
+    room: &Target<'_>,
+    member: &BareJid,
+    stanza: Stanza,
+) -> Result<(), Refusal> {
+    match room.send_as(member.jid(), room.jid.jid(), stanza).await {
+        // To other users, the room claims not to exist (MUC Light section 7.1).
+        Err(refusal) if refusal.subject == Some(Subject::Occupant) => {
+            Err(not_a_member(Code::NotAllowed, room, member))
+        }
+        outcome => outcome,
+    }
+}
+
+async fn is_member(room: &Target<'_>, user: &BareJid) -> Result<bool, Refusal> {
+    let stored = room.stored().await?;
+    Ok(stored.affiliation_of(room.store(), user).await? >= Affiliation::Member)
+}
+
+fn not_a_member(code: Code, room: &Target<'_>, user: &BareJid) -> Refusal {
+    let why = format!("{user} is not a member of {}", room.jid);
+    Refusal::new(code, why).about(Subject::Occupant)
+}
+
+/// MUC Light section 5.4.
+fn affiliation_request(user: &BareJid, affiliation: Affiliation) -> Stanza {
+    let namespace = namespace("affiliations");
+    let change = Element::new("user", &namespace)
+        .attr("affiliation", affiliation.as_str())
+        .text(user.as_str());
+    set_request(&namespace, [change])
+}

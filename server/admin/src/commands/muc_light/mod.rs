@@ -1,0 +1,213 @@
+//! `meerkatctl muc_light ...`: MUC Light rooms, with MongooseIM's command and option names.
+//!
+//! Reads go to the store. A change is a MUC Light request to the room, so its members receive the
+//! same notifications as for a client's request.
+
+mod blocking;
+mod list;
+mod members;
+mod room;
+
+use meerkat_base::random::random_id;
+use meerkat_config::HostedService;
+use meerkat_modules::muc::operator::LIGHT;
+use meerkat_services::accounts::AccountError;
+use serde::{Deserialize, Serialize};
+use xmpp_core::{Element, Stanza, Type};
+
+use super::muc::messages::{self, MessagePage};
+use super::muc::target::{Target, room_jid};
+use super::{account_lookup, args};
+use crate::rule::Effect::{Change, Read, ReadPrivate, Send};
+use crate::rule::Rule;
+use crate::rule::Target::{Account, Recorded, Scope};
+use crate::{Admin, Code, Dispatcher, Refusal, Subject};
+
+/// The commands of `meerkatctl muc_light`.
+#[derive(Serialize, Deserialize, clap::Subcommand)]
+#[serde(rename_all = "camelCase")]
+#[command(rename_all = "camelCase")]
+pub enum MucLightCommand {
+    /// Create a room with an owner as its only member
+    CreateRoom(room::CreateRoom),
+    /// Change a room's name, subject or other fields on behalf of a member
+    ChangeRoomConfiguration(room::ChangeConfig),
+    /// Delete a room and its archive, and notify its members
+    DeleteRoom(LightRoom),
+    /// Print a room's configuration and members
+    GetRoomConfig(LightRoom),
+    /// Add a user to a room on behalf of a member
+    InviteUser(members::Invitation),
+    /// Remove a member from a room
+    KickUser(members::Kick),
+    /// Send a message to a room on behalf of a member
+    SendMessageToRoom(members::RoomMessage),
+    /// Print the newest messages of a room's archive
+    GetRoomMessages {
+        #[command(flatten)]
+        room: LightRoom,
+        #[command(flatten)]
+        page: MessagePage,
+    },
+    /// List a room's members
+    ListRoomUsers(LightRoom),
+    /// List the rooms of which an account is a member
+    ListUserRooms(LightUser),
+    /// List the rooms of a MUC Light service
+    ListRooms {
+        #[command(flatten)]
+        #[serde(flatten)]
+        rooms: list::RoomFilter,
+        #[command(flatten)]
+        #[serde(flatten)]
+        page: super::page::PageArgs,
+    },
+    /// Count the rooms of a MUC Light service
+    CountRooms(list::RoomFilter),
+    /// List the rooms and users that may not add an account to a room
+    GetBlockingList(LightUser),
+    /// Add entries to an account's MUC Light block list, or remove them
+    SetBlockingList(blocking::SetBlocking),
+}
+
+pub(super) const RULES: &[Rule] = &[
+    Rule::manage(
+        "muc_light/createRoom",
+        Change,
+        &[Scope("mucDomain"), Account("owner"), Recorded("id")],
+    ),
+    Rule::manage(
+        "muc_light/changeRoomConfiguration",
+        Change,
+        &[Scope("room"), Account("owner")],
+    ),
+    Rule::manage("muc_light/deleteRoom", Change, &[Scope("room")]),
+    Rule::manage("muc_light/getRoomConfig", Read, &[Scope("room")]),
+    // These two have only the sender's own rights, so the room may be in another domain.
+    Rule::manage(
+        "muc_light/inviteUser",
+        Change,
+        &[Recorded("room"), Account("sender"), Recorded("recipient")],
+    ),
+    Rule::manage(
+        "muc_light/sendMessageToRoom",
+        Send,
+        &[Recorded("room"), Account("from")],
+    ),
+    Rule::manage(
+        "muc_light/kickUser",
+        Change,
+        &[Scope("room"), Recorded("user")],
+    ),
+    Rule::manage("muc_light/getRoomMessages", ReadPrivate, &[Scope("room")]),
+    Rule::manage("muc_light/listRoomUsers", Read, &[Scope("room")]),
+    Rule::manage("muc_light/listUserRooms", Read, &[Account("user")]),
+    Rule::manage("muc_light/listRooms", Read, &[Scope("mucDomain")]),
+    Rule::manage("muc_light/countRooms", Read, &[Scope("mucDomain")]),
+    Rule::manage("muc_light/getBlockingList", Read, &[Account("user")]),
+    Rule::manage("muc_light/setBlockingList", Change, &[Account("user")]),
+];
+
+/// The room that a command names.
+#[derive(Serialize, Deserialize, clap::Args)]
+pub struct LightRoom {
+    /// The room's JID, such as team@muclight.example.com
+    #[arg(long, value_name = "JID")]
+    room: String,
+}
+
+/// The account that a command names.
+#[derive(Serialize, Deserialize, clap::Args)]
+pub struct LightUser {
+    /// The account's JID
+    #[arg(long, value_name = "JID")]
+    user: String,
+}
+
+impl MucLightCommand {
+    pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
+        match self {
+            Self::CreateRoom(arguments) => to.single(|admin| room::create(admin, arguments)),
+            Self::ChangeRoomConfiguration(arguments) => {
+                to.single(|admin| room::configure(admin, arguments))
+            }
+            Self::DeleteRoom(room) => to.single(|admin| room::delete(admin, room)),
+            Self::GetRoomConfig(room) => to.single(|admin| room::show(admin, room)),
+            Self::InviteUser(arguments) => to.single(|admin| members::invite(admin, arguments)),
+            Self::KickUser(arguments) => to.single(|admin| members::kick(admin, arguments)),
+            Self::SendMessageToRoom(arguments) => {
+                to.single(|admin| members::send_message(admin, arguments))
+            }
+            Self::GetRoomMessages { room, page } => {
+                to.single(|admin| async move { messages::read(room.find(admin)?, page).await })
+            }
+            Self::ListRoomUsers(room) => to.list(|admin, items| members::list(admin, room, items)),
+            Self::ListUserRooms(user) => to.list(|admin, items| list::of_user(admin, user, items)),
+            Self::ListRooms { rooms, page } => {
+                to.list(|admin, items| list::of_service(admin, rooms, page, items))
+            }
+            Self::CountRooms(rooms) => to.single(|admin| list::count(admin, rooms)),
+            Self::GetBlockingList(user) => {
+                to.list(|admin, items| blocking::list(admin, user, items))
+            }
+            Self::SetBlockingList(arguments) => to.single(|admin| blocking::set(admin, arguments)),
+        }
+    }
+}
+
+impl LightRoom {
+    fn find<'a>(&self, admin: &'a Admin) -> Result<Target<'a>, Refusal> {
+        let jid = room_jid(&self.room)?;
+        check_service(admin, jid.domain())?;
+        Ok(Target { admin, jid })
+    }
+}
+
+fn check_enabled(admin: &Admin) -> Result<(), Refusal> {
+    if admin.node.config().modules.muc_light.enabled {
+        return Ok(());
+    }
+    let why = "MUC Light is disabled; set modules.muc_light.enabled";
+    Err(Refusal::new(Code::Disabled, why))
+}
+
+fn check_service(admin: &Admin, domain: &str) -> Result<(), Refusal> {
+    check_enabled(admin)?;
+    if admin
+        .node
+        .router
+        .has_service_at(domain, HostedService::MucLight)
+    {
+        return Ok(());
+    }
+    let why =
+        format!("this server has no MUC Light service at {domain}; see modules.muc_light.domain");
+    Err(Refusal::new(Code::NotServed, why).about(Subject::RoomService))
+}
+
+/// Looks up a user's account. The JID may have a resource, as MongooseIM allows.
+async fn find_user(admin: &Admin, text: &str) -> Result<meerkat_storage::Account, Refusal> {
+    check_enabled(admin)?;
+    let jid = args::account(args::address(text)?.bare_str())?;
+    args::served_domain(admin, jid.domain())?;
+    let found = account_lookup::find(admin, &jid).await?;
+    found.ok_or_else(|| AccountError::Missing(jid).into())
+}
+
+/// Like [`find_user`], for a command that stores data. See [`account_lookup::provision`].
+async fn provision_user(admin: &Admin, text: &str) -> Result<meerkat_storage::Account, Refusal> {
+    check_enabled(admin)?;
+    account_lookup::provision(admin, &args::address(text)?).await?;
+    find_user(admin, text).await
+}
+
+/// Returns the namespace of a kind of request, such as `create`.
+fn namespace(request: &str) -> String {
+    format!("{LIGHT}#{request}")
+}
+
+/// Builds an IQ of type `set`. Its ID is unique, because the room's notifications repeat it.
+fn set_request(namespace: &str, children: impl IntoIterator<Item = Element>) -> Stanza {
+    let query = Element::new("query", namespace).children(children);
+    Stanza::iq(Type::Set, &random_id()).with_child(&query)
+}

@@ -1,0 +1,123 @@
+//! `meerkatctl server ...`, and `status`, `version` and `stop`, which need no category.
+
+pub mod doctor_report;
+mod lifecycle;
+mod logging;
+mod maintenance;
+mod reload;
+mod status;
+
+use serde::{Deserialize, Serialize};
+
+use super::{cluster, host_types};
+use crate::Dispatcher;
+use crate::rule::Effect::{Change, Read};
+use crate::rule::Rule;
+use crate::rule::Target::Recorded;
+use lifecycle::{restart, stop};
+pub use logging::SetLoglevel;
+use logging::{log_level, set_log_level};
+use maintenance::{diagnose, finish_upgrade, flush};
+pub use reload::{ChangedSetting, ReloadResult};
+pub use status::Status;
+
+/// The commands of `meerkatctl server`.
+#[derive(Serialize, Deserialize, clap::Subcommand)]
+#[serde(rename_all = "camelCase")]
+#[command(rename_all = "camelCase")]
+pub enum ServerCommand {
+    /// Show the server's domains, listeners and health
+    Status {},
+    /// Print the server's version
+    Version {},
+    /// Print the current log level
+    GetLoglevel {},
+    /// Set the log level until the next restart or reload
+    SetLoglevel(SetLoglevel),
+    /// Reload the configuration, and report which changes were applied and which need a restart
+    Reload {},
+    /// Check the installation and suggest fixes
+    Doctor {},
+    /// Show the main counters and gauges of every node
+    Counters {},
+    /// Print a link to the web console, with an admin token that is valid for eight hours
+    Console {},
+    /// Finish the database upgrade; earlier releases cannot use the database afterwards
+    FinishUpgrade {},
+    /// Write pending in-memory changes to the SQLite database, for example before a disk snapshot
+    Flush {},
+    /// Stop gracefully, and start again in the same process with the current configuration
+    Restart {},
+    /// Stop gracefully: close all streams and flush pending writes
+    Stop {},
+    /// List the host types of the domains, with the enabled modules under MongooseIM's names
+    HostTypes {},
+    /// Like `cluster join`, with MongooseIM's option
+    JoinCluster(NodeOption),
+    /// Like `cluster leave`
+    LeaveCluster {},
+    /// Like `cluster remove --force`, with MongooseIM's option
+    RemoveFromCluster(NodeOption),
+    /// Like `cluster remove`, with MongooseIM's option
+    RemoveNode(NodeOption),
+}
+
+pub(super) const RULES: &[Rule] = &[
+    Rule::monitor("server/status", &[]),
+    Rule::monitor("server/version", &[]),
+    Rule::monitor("server/getLoglevel", &[]),
+    Rule::admin("server/setLoglevel", Change, &[Recorded("level")]).ad_hoc(true),
+    Rule::admin("server/reload", Change, &[]),
+    Rule::admin("server/doctor", Read, &[]),
+    Rule::monitor("server/counters", &[]),
+    Rule::admin("server/console", Change, &[]),
+    Rule::admin("server/finishUpgrade", Change, &[]),
+    Rule::admin("server/flush", Read, &[]),
+    Rule::admin("server/restart", Change, &[]),
+    Rule::admin("server/stop", Change, &[]),
+    Rule::monitor("server/hostTypes", &[]).ad_hoc(false),
+    Rule::admin("server/joinCluster", Change, &[Recorded("node")]),
+    Rule::admin("server/leaveCluster", Change, &[]),
+    Rule::admin("server/removeFromCluster", Change, &[Recorded("node")]),
+    Rule::admin("server/removeNode", Change, &[Recorded("node")]),
+];
+
+/// Arguments of `joinCluster`, `removeFromCluster` and `removeNode`.
+#[derive(Serialize, Deserialize, clap::Args)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct NodeOption {
+    /// The node's name, such as meerkat@meerkat-0
+    #[arg(long)]
+    pub node: String,
+}
+
+impl ServerCommand {
+    pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
+        match self {
+            Self::Status {} => to.single(status::status),
+            Self::Version {} => to.single(|_| status::version()),
+            Self::GetLoglevel {} => to.single(log_level),
+            Self::SetLoglevel(SetLoglevel { level }) => {
+                to.single(move |admin| set_log_level(admin, level))
+            }
+            Self::Reload {} => to.check(reload::reload),
+            Self::Doctor {} => to.single(diagnose),
+            Self::Counters {} => to.list(super::counters::list),
+            Self::Console {} => to.single(super::console::create_link),
+            Self::FinishUpgrade {} => to.single(finish_upgrade),
+            Self::Flush {} => to.single(flush),
+            Self::Restart {} => to.single(restart),
+            Self::Stop {} => to.single(|_| stop()),
+            Self::HostTypes {} => to.list(host_types::list),
+            Self::JoinCluster(NodeOption { node }) => {
+                to.single(|admin| cluster::join(admin, node, false))
+            }
+            Self::LeaveCluster {} => to.single(cluster::leave),
+            Self::RemoveFromCluster(NodeOption { node }) => {
+                to.single(|admin| cluster::remove(admin, cluster::RemoveNode { node, force: true }))
+            }
+            Self::RemoveNode(NodeOption { node }) => to
+                .single(|admin| cluster::remove(admin, cluster::RemoveNode { node, force: false })),
+        }
+    }
+}

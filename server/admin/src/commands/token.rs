@@ -1,0 +1,249 @@
+//! `meerkatctl token ...`
+
+use std::fmt;
+
+use clap::builder::{PossibleValuesParser, TypedValueParser};
+use meerkat_base::time::Millis;
+use meerkat_config::AdminRole;
+use meerkat_config::words::Word;
+use meerkat_services::admin_tokens::{self, StoredToken};
+use serde::{Deserialize, Serialize};
+use xmpp_core::date::format_utc;
+
+use super::args;
+use super::text::{attributes, display_message, field, flag};
+use crate::rule::Effect::{Change, Read};
+use crate::rule::Rule;
+use crate::rule::Target::Recorded;
+use crate::{Admin, Code, Dispatcher, ItemSender, Refusal};
+
+const MAX_TOKENS: usize = 10_000;
+const MAX_DOMAINS: usize = 100;
+const MAX_NAME_BYTES: usize = 64;
+const HOUR: Millis = 3_600_000;
+
+/// The commands of `meerkatctl token`.
+#[derive(Serialize, Deserialize, clap::Subcommand)]
+#[serde(rename_all = "camelCase")]
+pub enum TokenCommand {
+    /// Create a token for the HTTP API. It is shown only once
+    Create(CreateToken),
+    /// List the tokens, without their secrets
+    List {},
+    /// Revoke a token. Other nodes may accept it for five more seconds
+    Revoke {
+        /// The token's name
+        #[arg(long)]
+        name: String,
+    },
+}
+
+pub(super) const RULES: &[Rule] = &[
+    Rule::admin(
+        "token/create",
+        Change,
+        &[Recorded("name"), Recorded("role"), Recorded("domain")],
+    ),
+    Rule::admin("token/list", Read, &[]),
+    Rule::admin("token/revoke", Change, &[Recorded("name")]),
+];
+
+/// Arguments of `token create`.
+#[derive(Serialize, Deserialize, clap::Args)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct CreateToken {
+    /// The name in the audit log, of letters, digits, dots, hyphens and underscores
+    #[arg(long)]
+    pub name: String,
+    /// The token's role
+    #[arg(long, value_parser = PossibleValuesParser::new(AdminRole::WORDS).map(String::from))]
+    pub role: String,
+    /// Limit the role to this domain and its services; all domains if omitted
+    #[arg(long)]
+    pub domain: Vec<String>,
+    /// The number of days until the token expires; never if omitted
+    #[arg(long, value_parser = clap::value_parser!(u32).range(1..=36_500))]
+    pub days: Option<u32>,
+    /// The number of hours until the token expires
+    #[arg(long, conflicts_with = "days", value_parser = clap::value_parser!(u32).range(1..=876_000))]
+    pub hours: Option<u32>,
+}
+
+/// The result of `token create`. Its text is only the token, for `TOKEN=$(meerkatctl ...)`.
+#[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct NewToken {
+    /// The token's name.
+    pub name: String,
+    /// The secret, for the header `Authorization: Bearer`.
+    pub token: String,
+    /// The time of expiry, or null if the token does not expire.
+    pub expires: Option<String>,
+}
+
+impl fmt::Display for NewToken {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.token)
+    }
+}
+
+/// An entry of `token list`.
+#[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct TokenEntry {
+    name: String,
+    role: String,
+    /// The domains to which the role is limited, or null if it is not limited.
+    domains: Option<Vec<String>>,
+    created: String,
+    expires: Option<String>,
+    expired: bool,
+}
+
+impl fmt::Display for TokenEntry {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let attributes = attributes([
+            field("role", &self.role),
+            field(
+                "domains",
+                &self.domains.as_deref().unwrap_or_default().join(" "),
+            ),
+            field("created", &self.created),
+            field("expires", self.expires.as_deref().unwrap_or_default()),
+            flag("expired", self.expired),
+        ]);
+        write!(f, "{}  {attributes}", self.name)
+    }
+}
+
+/// The result of `token revoke`.
+#[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct RevokedToken {
+    name: String,
+    message: String,
+}
+
+display_message!(RevokedToken);
+
+impl TokenCommand {
+    pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
+        match self {
+            Self::Create(arguments) => to.single(|admin| create(admin, arguments)),
+            Self::List {} => to.list(list),
+            Self::Revoke { name } => to.single(|admin| revoke(admin, name)),
+        }
+    }
+}
+
+pub(super) async fn create(admin: &Admin, arguments: CreateToken) -> Result<NewToken, Refusal> {
+    let router = &admin.node.router;
+    let token = admin_tokens::generate();
+    let record = new_record(admin, &arguments, &token)?;
+    let name = arguments.name;
+    check_name(&name)?;
+    make_room(admin).await?;
+    let insert = |stored: &mut Option<StoredToken>| {
+        let is_free = stored
+            .as_ref()
+            .is_none_or(|old| old.has_expired(record.created));
+        if is_free {
+            *stored = Some(record.clone());
+        }
+        is_free
+    };
+    if !admin_tokens::update(router, &name, insert).await? {
+        let why = format!("the token {name} already exists");
+        return Err(Refusal::new(Code::Exists, why));
+    }
+    admin.tokens.invalidate().await;
+    Ok(NewToken {
+        name,
+        token,
+        expires: record.expires.map(format_utc),
+    })
+}
+
+fn new_record(admin: &Admin, arguments: &CreateToken, token: &str) -> Result<StoredToken, Refusal> {
+    let bad = |why: String| Err(Refusal::new(Code::BadRequest, why));
+    if arguments.role.parse::<AdminRole>().is_err() {
+        return bad(format!("there is no role {}", arguments.role));
+    }
+    if arguments.domain.len() > MAX_DOMAINS {
+        return bad(format!("a token can have at most {MAX_DOMAINS} domains"));
+    }
+    let domains = arguments.domain.iter();
+    let domains = domains.map(|domain| args::served_domain(admin, domain));
+    let domains: Vec<String> = domains.collect::<Result<_, _>>()?;
+    let days = arguments.days.map(|days| Millis::from(days) * 24);
+    let hours = days.or(arguments.hours.map(Millis::from));
+    let now = admin.node.router.now();
+    Ok(StoredToken {
+        hash: admin_tokens::hash(token),
+        role: arguments.role.clone(),
+        domains: (!domains.is_empty()).then_some(domains),
+        created: now,
+        expires: hours.map(|hours| now + hours * HOUR),
+    })
+}
+
+fn check_name(name: &str) -> Result<(), Refusal> {
+    let is_allowed = |c: char| c.is_ascii_alphanumeric() || ".-_".contains(c);
+    if (1..=MAX_NAME_BYTES).contains(&name.len()) && name.chars().all(is_allowed) {
+        return Ok(());
+    }
+    let why = format!(
+        "a token's name must have 1 to {MAX_NAME_BYTES} ASCII letters, digits, dots, hyphens or underscores"
+    );
+    Err(Refusal::new(Code::BadRequest, why))
+}
+
+/// Deletes the expired tokens, and fails if too many remain.
+async fn make_room(admin: &Admin) -> Result<(), Refusal> {
+    let router = &admin.node.router;
+    let now = router.now();
+    let mut valid = 0;
+    for (name, token) in admin_tokens::read(router.store()).await? {
+        if token.has_expired(now) {
+            let delete = |stored: &mut Option<StoredToken>| {
+                stored.take_if(|token| token.has_expired(now));
+            };
+            admin_tokens::update(router, &name, delete).await?;
+        } else {
+            valid += 1;
+        }
+    }
+    if valid >= MAX_TOKENS {
+        let why = format!("there can be at most {MAX_TOKENS} tokens");
+        return Err(Refusal::new(Code::Limit, why));
+    }
+    Ok(())
+}
+
+async fn list(admin: &Admin, mut items: ItemSender<'_, TokenEntry>) -> Result<(), Refusal> {
+    let router = &admin.node.router;
+    for (name, token) in admin_tokens::read(router.store()).await? {
+        let entry = TokenEntry {
+            name,
+            expired: token.has_expired(router.now()),
+            role: token.role,
+            domains: token.domains,
+            created: format_utc(token.created),
+            expires: token.expires.map(format_utc),
+        };
+        items.send(entry).await?;
+    }
+    Ok(())
+}
+
+async fn revoke(admin: &Admin, name: String) -> Result<RevokedToken, Refusal> {
+    check_name(&name)?;
+    let delete = |stored: &mut Option<StoredToken>| stored.take().is_some();
+    if !admin_tokens::update(&admin.node.router, &name, delete).await? {
+        let why = format!("there is no token {name}");
+        return Err(Refusal::new(Code::NotFound, why));
+    }
+    admin.tokens.invalidate().await;
+    let message = format!("The token {name} was revoked");
+    Ok(RevokedToken { name, message })
+}

@@ -1,0 +1,124 @@
+//! `meerkatctl vcard ...`: vcard-temp (XEP-0054), as the JSON object of MongooseIM's API.
+
+mod fields;
+
+use std::fmt;
+
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value};
+use xmpp_core::{Element, Type, ns};
+
+use super::account::User;
+use super::account_data::{hosted_account, provision_account, query_as, require_feature};
+use super::json_arg::Json;
+use super::text::one_line;
+use super::{args, as_user};
+use crate::rule::Effect::{Change, Read};
+use crate::rule::{Rule, Target};
+use crate::{Admin, Code, Dispatcher, Refusal};
+
+/// The commands of `meerkatctl vcard`.
+#[derive(Serialize, Deserialize, clap::Subcommand)]
+#[serde(rename_all = "camelCase")]
+#[command(rename_all = "camelCase")]
+pub enum VcardCommand {
+    /// Show an account's vCard
+    GetVcard(User),
+    /// Replace an account's vCard
+    SetVcard(SetVcard),
+}
+
+pub(super) const RULES: &[Rule] = &[
+    Rule::manage("vcard/getVcard", Read, &[Target::Account("user")]),
+    Rule::manage("vcard/setVcard", Change, &[Target::Account("user")]),
+];
+
+/// Arguments of `setVcard`.
+#[derive(Serialize, Deserialize, clap::Args)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct SetVcard {
+    /// The account's JID
+    #[arg(long, value_name = "JID")]
+    pub user: String,
+    /// The vCard as a JSON object, with keys such as formattedName, nickname and email
+    #[arg(long, value_name = "JSON")]
+    pub vcard: Json<Map<String, Value>>,
+}
+
+/// A vCard, with keys such as `formattedName`, `nickname` and `email`. Empty fields are omitted.
+#[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct Vcard(
+    #[cfg_attr(test, schemars(schema_with = "fields::schema::of_card"))] Map<String, Value>,
+);
+
+impl fmt::Display for Vcard {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let line = |(key, value): (&String, &Value)| match value {
+            Value::String(text) => format!("{key}  {}", one_line(text)),
+            other => format!("{key}  {}", one_line(&other.to_string())),
+        };
+        let lines: Vec<String> = self.0.iter().map(line).collect();
+        f.write_str(&lines.join("\n"))
+    }
+}
+
+impl VcardCommand {
+    pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
+        match self {
+            Self::GetVcard(User { user }) => to.single(|admin| get(admin, user)),
+            Self::SetVcard(arguments) => to.single(|admin| set(admin, arguments)),
+        }
+    }
+}
+
+async fn get(admin: &Admin, user: String) -> Result<Vcard, Refusal> {
+    require_module(admin)?;
+    let jid = args::account(&user)?;
+    args::served_domain(admin, jid.domain())?;
+    let card = match &admin.user {
+        Some(reader) => as_user::get(admin, reader, &jid, Element::new("vCard", ns::VCARD)).await?,
+        None => read(admin, &hosted_account(admin, &user).await?).await?,
+    };
+    if card.elements().next().is_none() {
+        let why = format!("{jid} has no vCard");
+        return Err(Refusal::new(Code::NotFound, why));
+    }
+    Ok(Vcard(fields::to_json(&card)))
+}
+
+async fn set(admin: &Admin, SetVcard { user, vcard }: SetVcard) -> Result<Vcard, Refusal> {
+    require_module(admin)?;
+    let card = fields::to_xml(&vcard.0)
+        .map_err(|error| Refusal::new(Code::BadRequest, error.to_string()))?;
+    let account = provision_account(admin, &user).await?;
+    query_as(admin, &account, Type::Set, &card).await?;
+    let mut stored = read(admin, &account).await?;
+    // The avatar (XEP-0398) survives a vCard without a photo, so that a backend which only sets
+    // names does not delete it. An empty list is an explicit request.
+    let removes_photo = vcard.0.get("photo") == Some(&Value::Array(Vec::new()));
+    if removes_photo && stored.find("PHOTO", ns::VCARD).is_some() {
+        query_as(admin, &account, Type::Set, &avatar_removal()).await?;
+        stored = read(admin, &account).await?;
+    }
+    Ok(Vcard(fields::to_json(&stored)))
+}
+
+async fn read(admin: &Admin, account: &meerkat_storage::Account) -> Result<Element, Refusal> {
+    let empty = Element::new("vCard", ns::VCARD);
+    let card = query_as(admin, account, Type::Get, &empty).await?;
+    Ok(card.unwrap_or(empty))
+}
+
+/// Builds the request that disables an avatar (XEP-0084 section 3.5).
+fn avatar_removal() -> Element {
+    let metadata = Element::new("metadata", ns::AVATAR_METADATA);
+    let publish = Element::new("publish", ns::PUBSUB)
+        .attr("node", ns::AVATAR_METADATA)
+        .child(Element::new("item", ns::PUBSUB).child(metadata));
+    Element::new("pubsub", ns::PUBSUB).child(publish)
+}
+
+fn require_module(admin: &Admin) -> Result<(), Refusal> {
+    require_feature(admin, ns::VCARD, "modules.vcard.enabled")
+}

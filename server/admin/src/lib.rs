@@ -1,0 +1,126 @@
+//! Admin commands: the operations of `meerkatctl` on a running server, and their front ends.
+//!
+//! `commands` has one file per category, with each command's arguments, rule, result type and
+//! handler. Commands know nothing of the front ends, such as `socket` and the crate `admin-http`.
+//! These find a command in the `catalog` and call [`Admin::run`], which checks the caller's `rights`
+//! and writes the `audit` log. The client of the socket is the crate `ctl`.
+
+mod ad_hoc;
+mod audit;
+mod call;
+mod caller;
+pub mod catalog;
+pub mod commands;
+mod dispatch;
+pub mod embedded;
+mod invocation;
+mod login;
+pub mod password;
+mod refusal;
+mod reload;
+#[cfg(test)]
+pub(crate) mod result_schemas;
+mod rights;
+pub mod rule;
+pub mod socket;
+mod tokens;
+mod user_limits;
+mod user_rules;
+
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::Duration;
+
+use meerkat_node::{Listening, Node};
+use meerkat_telemetry::logging::Logging;
+use xmpp_core::BareJid;
+
+use audit::AuditLog;
+pub use call::CollectedList;
+pub use caller::{Caller, Interface};
+pub use commands::AdminCommand;
+pub use dispatch::{CheckResult, Completion, Dispatcher, ItemSender, Output, ResultType};
+pub use login::HttpLogin;
+pub use refusal::{Code, Refusal, Subject};
+use tokens::TokenCache;
+use user_limits::UserLimits;
+
+/// How long a stopping server tries to store its last audit records.
+const AUDIT_FLUSH_TIMEOUT: Duration = Duration::from_millis(500);
+
+/// The server state that commands operate on.
+#[derive(Clone)]
+pub struct Admin {
+    /// The server.
+    pub node: Arc<Node>,
+    audit: Arc<AuditLog>,
+    /// The API tokens that were used recently.
+    pub tokens: Arc<TokenCache>,
+    user_limits: Arc<UserLimits>,
+    /// The account whose user runs the current command, or `None` for an operator. Only
+    /// [`Admin::run`] sets it. See `user_rules` for what it requires of a handler.
+    user: Option<BareJid>,
+    /// The account in `general.admins` that runs the current command from its client. Only
+    /// [`Admin::run`] sets it.
+    administrator: Option<BareJid>,
+    /// Whether the caller of the current command lacks the role `admin` for all domains. Only
+    /// [`Admin::run`] sets it. See [`Admin::is_protected`].
+    is_restricted: bool,
+    /// The domains to which the caller of the current command is limited. Only [`Admin::run`] sets
+    /// them.
+    caller_domains: Option<Vec<String>>,
+    /// The session that has sent the current command. Only [`Admin::run`] sets it.
+    caller_session: Option<cluster::SessionId>,
+    /// The credentials of the current HTTP request. Only [`Admin::run`] sets them.
+    caller_login: Option<HttpLogin>,
+    logging: Arc<Logging>,
+    listening: Listening,
+    /// The value of `--config`. The file is located again at each reload.
+    config_option: Option<PathBuf>,
+    /// The value of `--data`, which overrides the configuration file.
+    data_option: Option<PathBuf>,
+}
+
+impl Admin {
+    /// Creates the state, and offers the commands to administrators as ad-hoc commands.
+    pub fn new(
+        node: Arc<Node>,
+        logging: Arc<Logging>,
+        listening: Listening,
+        config_option: Option<PathBuf>,
+        data_option: Option<PathBuf>,
+    ) -> Arc<Admin> {
+        let audit = Arc::new(AuditLog::new(node.router.shared_store()));
+        let writer = audit.clone().write_continuously();
+        node.tasks().spawn("audit log", writer);
+        let admin = Arc::new(Admin {
+            node,
+            audit,
+            tokens: Arc::default(),
+            user_limits: Arc::default(),
+            user: None,
+            administrator: None,
+            is_restricted: false,
+            caller_domains: None,
+            caller_session: None,
+            caller_login: None,
+            logging,
+            listening,
+            config_option,
+            data_option,
+        });
+        let _ = admin
+            .node
+            .router
+            .modules()
+            .operator_commands
+            .set(Arc::new(ad_hoc::OperatorCommands(Arc::downgrade(&admin))));
+        admin
+    }
+
+    /// Stores the queued audit records. Call it before the node stops and closes its store.
+    pub async fn stop(&self) {
+        // The records are in the server's log in any case.
+        let _ = tokio::time::timeout(AUDIT_FLUSH_TIMEOUT, self.audit.flush()).await;
+    }
+}

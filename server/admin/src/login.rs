@@ -1,0 +1,85 @@
+//! The credentials of an HTTP request, which are checked again before each of its commands. Its
+//! body can arrive long after its headers, and can contain many commands.
+
+use std::sync::Arc;
+
+use meerkat_config::Secret;
+use meerkat_router::access::{Credentials, SaltDigest, Stage};
+use parking_lot::Mutex;
+use xmpp_core::BareJid;
+
+use super::{Admin, Caller, Code, Refusal};
+
+/// The credentials that a caller has proved.
+#[derive(Debug, Clone)]
+pub enum HttpLogin {
+    /// The password of an XMPP account. The request itself may replace it.
+    Account(BareJid, Arc<Mutex<Credentials>>),
+    /// An API token, by its hash.
+    Token(String),
+    /// The name and the password of a user in `[[admin.users]]`.
+    User(String, Secret),
+    /// The admin password of a domain, by its salt.
+    Domain(String, Vec<u8>),
+}
+
+impl Admin {
+    /// Fails with `Code::Forbidden` if the caller's credentials are no longer valid, or now have
+    /// other rights.
+    pub(super) async fn check_login(&self, caller: &Caller) -> Result<(), Refusal> {
+        let router = &self.node.router;
+        let is_valid = match &caller.login {
+            None => true,
+            Some(HttpLogin::Account(jid, credentials)) => {
+                let has_role =
+                    caller.account.is_some() || self.node.config().general.admins.contains(jid);
+                let credentials = credentials.lock().clone();
+                let denial = self
+                    .node
+                    .access
+                    .denial(jid, &credentials, Stage::Established);
+                has_role && Box::pin(denial).await?.is_none()
+            }
+            Some(HttpLogin::Token(hash)) => {
+                let found = self.tokens.find(router.store(), hash).await?;
+                found.is_some_and(|named| {
+                    !named.1.has_expired(router.now()) && named.1.domains == caller.domains
+                })
+            }
+            Some(HttpLogin::User(name, password)) => {
+                let config = self.node.config();
+                config.admin.users.iter().any(|user| {
+                    let domains = user.domains.as_ref();
+                    let domains: Option<Vec<String>> =
+                        domains.map(|all| all.iter().map(ToString::to_string).collect());
+                    user.name == *name
+                        && user.password.reveal() == password.reveal()
+                        && user.role == caller.role
+                        && domains == caller.domains
+                })
+            }
+            Some(HttpLogin::Domain(domain, salt)) => {
+                let secret = meerkat_services::domains::read_admin_secret(router.store(), domain);
+                router.is_served(domain) && secret.await?.is_some_and(|now| now.salt == *salt)
+            }
+        };
+        if is_valid {
+            return Ok(());
+        }
+        let why = "the credentials of this request are no longer valid";
+        Err(Refusal::new(Code::Forbidden, why))
+    }
+
+    /// Lets a request go on after it has changed the password of its own account.
+    pub(super) async fn renew_login(&self, jid: &BareJid, password: &str) {
+        // The salt is read before the password is checked, so that it is not that of a later reset.
+        if let Some(HttpLogin::Account(own, credentials)) = &self.caller_login
+            && own == jid
+            && let Ok(Some(secrets)) = self.node.router.store().secrets(jid).await
+            && let Some(secret) = secrets.by_hash.first()
+            && let Ok(true) = self.node.directory.check_password(jid, password).await
+        {
+            credentials.lock().salt = Some(SaltDigest::of(&secret.salt));
+        }
+    }
+}

@@ -1,0 +1,142 @@
+//! Runs the database commands and prints their results. Most of them do not contact a server.
+
+use std::io::{self, IsTerminal, Write};
+use std::path::Path;
+use std::process::ExitCode;
+
+use meerkat_admin::commands::cluster::Bootstrap;
+use meerkat_admin::commands::server::ServerCommand;
+use meerkat_admin::socket::protocol::Line;
+use meerkat_admin::{AdminCommand, Code, Refusal};
+
+use crate::connection::Connection;
+use crate::db::error::DatabaseError;
+use crate::db::{self, DatabaseCommand};
+use crate::failure::{self, Failure, UsageError};
+use crate::json::{self, ResultPath};
+
+/// Runs `cluster bootstrap` for a stopped server.
+pub fn bootstrap_offline(
+    arguments: &Bootstrap,
+    as_json: bool,
+    path: &ResultPath,
+    out: &mut impl Write,
+) -> Result<ExitCode, Failure> {
+    let refused =
+        |error: DatabaseError| Failure::Refused(Refusal::new(Code::BadRequest, error.to_string()));
+    let message = db::force_new_cluster(&arguments.place, arguments.force).map_err(refused)?;
+    if as_json {
+        json::done(out, path, &message.into())
+    } else {
+        writeln!(out, "{message}")
+    }
+    .map_err(Failure::Output)?;
+    Ok(ExitCode::SUCCESS)
+}
+
+/// Has a running server finish the upgrade, because it holds its SQLite file exclusively. Returns
+/// false if no server is running, in which case the caller finishes it.
+fn finish_by_server(socket: &Path) -> Result<bool, Failure> {
+    let Ok(mut connection) = Connection::open(socket) else {
+        return Ok(false);
+    };
+    connection.send(&AdminCommand::Server(ServerCommand::FinishUpgrade {}))?;
+    match connection.next()? {
+        Line::Refused(Refusal {
+            code: Code::BadRequest,
+            ..
+        }) => {
+            let why = "the running server is an earlier release, which cannot use the database once the upgrade is finished: upgrade the server first";
+            Err(Failure::Refused(Refusal::new(Code::Unavailable, why)))
+        }
+        Line::Refused(refusal) => Err(Failure::Refused(refusal)),
+        Line::Done(_) | Line::Item(_) | Line::End(_) => Ok(true),
+    }
+}
+
+/// Has a running server flush its acknowledgements, which reach the database with a short delay, so
+/// that the backup includes them. An earlier release lacks this command, so its backup may list the
+/// most recently delivered messages as pending.
+fn flush_server(socket: &Path) -> Result<(), Failure> {
+    let Ok(mut connection) = Connection::open(socket) else {
+        return Ok(());
+    };
+    connection.send(&AdminCommand::Server(ServerCommand::Flush {}))?;
+    match connection.next()? {
+        Line::Refused(refusal) if refusal.code != Code::BadRequest => {
+            Err(Failure::Refused(refusal))
+        }
+        _ => Ok(()),
+    }
+}
+
+/// A terminal would corrupt an archive, and so would JSON on the same stream.
+fn check_streams(command: &DatabaseCommand, as_json: bool) -> Result<(), UsageError> {
+    if command.writes_archive() && as_json {
+        Err(UsageError::ArchiveWithJson)
+    } else if command.writes_archive() && io::stdout().is_terminal() {
+        Err(UsageError::ArchiveToTerminal)
+    } else if command.reads_archive() && io::stdin().is_terminal() {
+        Err(UsageError::ArchiveFromTerminal)
+    } else {
+        Ok(())
+    }
+}
+
+/// Fails if the server is running, because it would keep using its in-memory cluster state.
+fn require_stopped(socket: &Path) -> Result<(), Failure> {
+    match Connection::open(socket) {
+        Ok(_) => {
+            let why = format!(
+                "a server is running on {}: stop it, then run this command again",
+                socket.display()
+            );
+            Err(Failure::Refused(Refusal::new(Code::Unavailable, why)))
+        }
+        Err(Failure::NoServer { error, .. }) if error.kind() != io::ErrorKind::PermissionDenied => {
+            Ok(())
+        }
+        Err(failure) => Err(failure),
+    }
+}
+
+pub fn run(
+    mut command: DatabaseCommand,
+    socket: &Path,
+    as_json: bool,
+    path: &ResultPath,
+    out: &mut impl Write,
+) -> Result<ExitCode, Failure> {
+    let refused =
+        |error: DatabaseError| Failure::Refused(Refusal::new(Code::Unavailable, error.to_string()));
+    check_streams(&command, as_json)?;
+    if matches!(command, DatabaseCommand::ForgetCluster(_)) {
+        require_stopped(socket)?;
+    }
+    if command.finishes_upgrade_of_file() && finish_by_server(socket)? {
+        command = command.to_status();
+    }
+    if matches!(command, DatabaseCommand::Backup { .. }) {
+        flush_server(socket)?;
+    }
+    let writes_archive = command.writes_archive();
+    let outcome = command.run().map_err(refused)?;
+    if writes_archive {
+        outcome.lines.iter().for_each(|line| eprintln!("{line}"));
+        return Ok(ExitCode::SUCCESS);
+    }
+    if as_json {
+        json::done(out, path, &outcome.result)
+    } else {
+        outcome
+            .lines
+            .iter()
+            .try_for_each(|line| writeln!(out, "{line}"))
+    }
+    .map_err(Failure::Output)?;
+    Ok(if outcome.is_failure {
+        failure::REFUSED.into()
+    } else {
+        ExitCode::SUCCESS
+    })
+}

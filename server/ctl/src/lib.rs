@@ -1,0 +1,454 @@
+//! `meerkatctl`: the administration tool. It parses the command line into an `admin` command, sends
+//! that to the local server's control socket, and prints the response as text or JSON.
+
+#![warn(missing_docs)]
+
+mod cluster;
+mod connection;
+mod convert;
+mod db;
+mod doctor;
+mod export;
+mod failure;
+mod import;
+mod json;
+mod kubernetes;
+mod launch;
+mod lifecycle;
+mod locate;
+mod manual;
+mod migrate;
+mod password;
+mod portable;
+mod print;
+mod progress_bar;
+mod setup;
+mod terminal;
+
+use std::io::{self, Write};
+use std::path::{Path, PathBuf};
+use std::process::ExitCode;
+
+use clap::{CommandFactory, FromArgMatches, Parser, Subcommand, ValueEnum};
+use clap_complete::Shell;
+use meerkat_admin::AdminCommand;
+use meerkat_admin::commands::account::AccountCommand;
+use meerkat_admin::commands::cluster::{ClusterCommand, Join, Leave, RemoveNode};
+use meerkat_admin::commands::server::ServerCommand;
+use meerkat_admin::socket::protocol::Line;
+use meerkat_installation::paths::ConfigArgs;
+
+use connection::Connection;
+use db::DatabaseCommand;
+use failure::Failure;
+use json::ResultPath;
+use manual::ManualPage;
+use print::Presentation;
+
+/// Administer the Meerkat server on this machine.
+#[derive(Parser)]
+#[command(name = "meerkatctl", version, after_help = AFTER_HELP, arg_required_else_help = true)]
+pub struct Arguments {
+    /// The server's control socket [default: ctl.sock in the data directory]
+    #[arg(
+        long,
+        global = true,
+        value_name = "PATH",
+        env = "MEERKAT_CTL",
+        display_order = 1000
+    )]
+    socket: Option<PathBuf>,
+    /// Print JSON: {"data":{CATEGORY:{COMMAND:RESULT}}}, or {"errors":[...]}
+    #[arg(long, global = true, display_order = 1001)]
+    json: bool,
+    #[command(subcommand)]
+    task: Task,
+}
+
+const AFTER_HELP: &str = "\
+Exit codes: 0 success; 1 failure, with the reason on standard error; 2 invalid usage; 3 server not reachable.
+If a password is not on the command line, meerkatctl prompts for it or reads it from standard input.";
+
+#[derive(Subcommand)]
+enum Task {
+    /// Set up a server for a real domain: configuration, DNS records, certificate and the first
+    /// administrator
+    Setup(Box<meerkat_installation::setup::Options>),
+    #[command(flatten)]
+    Admin(AdminCommand),
+    /// The database, without a running server: status, migrate, check, copy, backup, restore
+    #[command(subcommand)]
+    Db(DatabaseCommand),
+    /// Convert the configuration of another server
+    #[command(subcommand)]
+    Config(convert::ConfigCommand),
+    /// Import a whole installation from MongooseIM, ejabberd, Prosody or XEP-0227 into an empty
+    /// database, without a running server
+    Import(migrate::ImportArgs),
+    /// Export the accounts of a domain in the portable format of XEP-0227
+    Export(portable::ExportArgs),
+    /// Check the installation and suggest fixes: configuration, DNS, certificates, ports, services
+    /// and system limits
+    Doctor(ConfigArgs),
+    /// Print a link to the web console, with an admin token that is valid for eight hours
+    Console,
+    /// Alias of `cluster join`
+    #[command(name = "join_cluster")]
+    JoinCluster(Join),
+    /// Alias of `cluster leave`
+    #[command(name = "leave_cluster")]
+    LeaveCluster(Leave),
+    /// Alias of `cluster remove --force`
+    #[command(name = "remove_from_cluster")]
+    RemoveFromCluster(RemoveNode),
+    /// Start the server in the background, and wait until it responds
+    Start(launch::Start),
+    /// Run the server in the foreground, with its log on the terminal
+    #[command(visible_alias = "foreground")]
+    Live(ConfigArgs),
+    /// Restart the running server, and wait until it responds again
+    Restart(launch::Watch),
+    /// Wait until the server is ready and has joined its cluster
+    Started {
+        #[command(flatten)]
+        place: ConfigArgs,
+        /// The maximum time to wait
+        #[arg(long, value_name = "SECONDS", default_value_t = 60)]
+        timeout: u64,
+    },
+    /// Show the server's domains, listeners and health
+    Status(ConfigArgs),
+    /// Stop the server gracefully, and wait until it has stopped
+    Stop {
+        #[command(flatten)]
+        place: ConfigArgs,
+        /// Return without waiting for the server to stop
+        #[arg(long)]
+        no_wait: bool,
+    },
+    /// Wait until the server has stopped
+    Stopped(launch::Watch),
+    /// Print the versions of meerkatctl and the server
+    Version,
+    /// Print a shell completion script; source it, or save it in the shell's completion directory
+    Completions {
+        shell: Shell,
+        /// The program to generate completions for
+        #[arg(value_enum, default_value_t = Program::Meerkatctl)]
+        program: Program,
+    },
+    /// Print a manual page, for `man -l -`
+    Manual {
+        #[arg(value_enum)]
+        page: ManualPage,
+    },
+}
+
+#[derive(Clone, Copy, ValueEnum)]
+enum Program {
+    Meerkat,
+    Meerkatctl,
+}
+
+/// Parses the command line. An option's value may start with a hyphen, as passwords and message
+/// bodies can.
+fn parse() -> Result<Arguments, clap::Error> {
+    fn takes_any(command: clap::Command) -> clap::Command {
+        let command = command.mut_args(|argument| {
+            if !argument.is_positional() && argument.get_action().takes_values() {
+                argument.allow_hyphen_values(true)
+            } else {
+                argument
+            }
+        });
+        command.mut_subcommands(takes_any)
+    }
+    let mut command = takes_any(Arguments::command());
+    let matches = command.try_get_matches_from_mut(std::env::args_os())?;
+    Arguments::from_arg_matches(&matches).map_err(|error| error.format(&mut command))
+}
+
+/// The entry point of `meerkatctl`.
+pub fn main() -> ExitCode {
+    let mut arguments = match parse() {
+        Ok(arguments) => arguments,
+        Err(error) => {
+            if error.use_stderr() && std::env::args_os().any(|argument| argument == "--json") {
+                // If printing fails, the exit code still reports the error.
+                let _ = json::usage(&mut io::stdout().lock(), &error.to_string());
+            }
+            error.exit()
+        }
+    };
+    let is_compatible = is_called_as_mongooseimctl();
+    arguments.json |= is_compatible && matches!(arguments.task, Task::Admin(_));
+    let ignores_answer = is_compatible && arguments.task.is_yes_or_no();
+    let socket = arguments
+        .socket
+        .clone()
+        .or_else(|| arguments.task.socket())
+        .unwrap_or_else(locate::socket);
+    let path = arguments.task.path();
+    let mut out = io::BufWriter::new(io::stdout().lock());
+    let outcome = perform(arguments.task, &socket, arguments.json, &mut out);
+    let outcome = outcome.and_then(|code| out.flush().map(|()| code).map_err(Failure::Output));
+    match outcome {
+        Ok(_) if ignores_answer => ExitCode::SUCCESS,
+        Ok(code) => code,
+        Err(failure) => {
+            if arguments.json {
+                // If printing fails, the exit code still reports the error.
+                let _ = json::failure(&mut out, &path, &failure).and_then(|()| out.flush());
+            }
+            failure.report()
+        }
+    }
+}
+
+/// Returns whether the program was started through a link with the name of MongooseIM's tool, whose
+/// scripts read JSON and expect a negative answer to exit with 0.
+fn is_called_as_mongooseimctl() -> bool {
+    let program = std::env::args_os().next().unwrap_or_default();
+    Path::new(&program).ends_with("mongooseimctl")
+}
+
+fn perform(
+    task: Task,
+    socket: &Path,
+    json: bool,
+    out: &mut impl Write,
+) -> Result<ExitCode, Failure> {
+    let path = task.path();
+    match task {
+        Task::Start(start) => launch::print(launch::start(&start, socket)?, json, &path, out),
+        Task::Live(place) => launch::live(&place, socket),
+        Task::Restart(watch) => launch::print(launch::restart(&watch, socket)?, json, &path, out),
+        Task::Stopped(watch) => launch::print(launch::stopped(&watch, socket)?, json, &path, out),
+        Task::Started { timeout, .. } => lifecycle::started(socket, timeout, json, &path, out),
+        Task::Stop { no_wait, .. } => lifecycle::stop(socket, no_wait, json, &path, out),
+        Task::Status(_) => run_command(
+            AdminCommand::Server(ServerCommand::Status {}),
+            socket,
+            json,
+            out,
+        ),
+        Task::Version => {
+            if !json {
+                writeln!(out, "meerkatctl {}", env!("CARGO_PKG_VERSION"))
+                    .map_err(Failure::Output)?;
+                out.flush().map_err(Failure::Output)?;
+            }
+            run_command(
+                AdminCommand::Server(ServerCommand::Version {}),
+                socket,
+                json,
+                out,
+            )
+        }
+        Task::Admin(AdminCommand::Account(AccountCommand::ImportUsers(arguments))) => {
+            import::import(&arguments.filename, socket, json, &path, out)
+        }
+        Task::Admin(AdminCommand::Account(AccountCommand::ExportData(arguments))) => {
+            export::export(arguments, socket, json, &path, out)
+        }
+        Task::Admin(AdminCommand::Server(ServerCommand::Stop {})) => {
+            lifecycle::stop(socket, false, json, &path, out)
+        }
+        Task::Admin(AdminCommand::Server(ServerCommand::Doctor {})) => {
+            doctor::run(&ConfigArgs::default(), socket, json, &path, out)
+        }
+        Task::Admin(AdminCommand::Cluster(ClusterCommand::Drain(arguments))) if arguments.stop => {
+            let command = AdminCommand::Cluster(ClusterCommand::Drain(arguments));
+            lifecycle::drain_and_stop(&command, socket, json, &path, out)
+        }
+        Task::Admin(AdminCommand::Cluster(ClusterCommand::Drain(arguments)))
+            if arguments.kubernetes =>
+        {
+            kubernetes::before_stop(socket, json, out)
+        }
+        Task::Admin(AdminCommand::Cluster(ClusterCommand::Bootstrap(arguments)))
+            if Connection::open(socket).is_err() =>
+        {
+            db::output::bootstrap_offline(&arguments, json, &path, out)
+        }
+        Task::Admin(AdminCommand::Cluster(ClusterCommand::Certificate(arguments))) => {
+            cluster::certificate(&arguments, json, &path, out)
+        }
+        Task::Admin(command) => run_command(command, socket, json, out),
+        Task::Console => run_command(
+            AdminCommand::Server(ServerCommand::Console {}),
+            socket,
+            json,
+            out,
+        ),
+        Task::JoinCluster(arguments) => run_command(
+            AdminCommand::Cluster(ClusterCommand::Join(arguments)),
+            socket,
+            json,
+            out,
+        ),
+        Task::LeaveCluster(arguments) => run_command(
+            AdminCommand::Cluster(ClusterCommand::Leave(arguments)),
+            socket,
+            json,
+            out,
+        ),
+        Task::RemoveFromCluster(arguments) => {
+            let remove = RemoveNode {
+                force: true,
+                ..arguments
+            };
+            run_command(
+                AdminCommand::Cluster(ClusterCommand::Remove(remove)),
+                socket,
+                json,
+                out,
+            )
+        }
+        Task::Setup(options) => setup::run(&options, socket, json, &path, out),
+        Task::Db(command) => db::output::run(command, socket, json, &path, out),
+        Task::Config(command) => convert::run(&command, json, &path, out),
+        Task::Import(arguments) => migrate::run(&arguments, json, &path, out),
+        Task::Export(arguments) => portable::run(&arguments, socket, json, &path, out),
+        Task::Doctor(place) => doctor::run(&place, socket, json, &path, out),
+        Task::Completions { shell, program } => {
+            let mut command = match program {
+                Program::Meerkat => meerkat_installation::server_arguments::command(),
+                Program::Meerkatctl => Arguments::command(),
+            };
+            let name = command.get_name().to_owned();
+            let mut text = Vec::new();
+            clap_complete::generate(shell, &mut command, name, &mut text);
+            out.write_all(&text).map_err(Failure::Output)?;
+            Ok(ExitCode::SUCCESS)
+        }
+        Task::Manual { page } => {
+            let text = manual::page(page).map_err(Failure::Output)?;
+            out.write_all(text.as_bytes()).map_err(Failure::Output)?;
+            Ok(ExitCode::SUCCESS)
+        }
+    }
+}
+
+/// Sends one command, and prints its response as it arrives.
+fn run_command(
+    mut command: AdminCommand,
+    socket: &Path,
+    json: bool,
+    out: &mut impl Write,
+) -> Result<ExitCode, Failure> {
+    // Connect first, so that there is no password prompt if the server is not running.
+    let mut connection = Connection::open(socket)?;
+    password::fill(&mut command)?;
+    let path = json::path(&command);
+    let is_stream = path.is_stream();
+    connection.send(&command)?;
+    // JSON output is the response itself, so it keeps the fields that only a newer server knows.
+    let present = print::presenter(command);
+    let mut items = 0u64;
+    loop {
+        match connection.next()? {
+            Line::Item(item) => {
+                if json && is_stream {
+                    // A list that never ends cannot be one document, so each item is its own.
+                    json::done(out, &path, &item)
+                } else if json {
+                    json::item(out, &path, items, &item)
+                } else {
+                    let text = present(&item).text.unwrap_or_default();
+                    writeln!(out, "{}", terminal::escape(&text))
+                }
+                .map_err(Failure::Output)?;
+                if is_stream {
+                    out.flush().map_err(Failure::Output)?;
+                } else {
+                    items += 1;
+                }
+            }
+            Line::End(_) => {
+                if json {
+                    json::end(out, &path, items).map_err(Failure::Output)?;
+                }
+                return Ok(ExitCode::SUCCESS);
+            }
+            Line::Done(result) => {
+                let Presentation { text, failure } = present(&result);
+                if json {
+                    json::done(out, &path, &result).map_err(Failure::Output)?;
+                } else if let Some(text) = text {
+                    writeln!(out, "{text}").map_err(Failure::Output)?;
+                }
+                let Some(reason) = failure else {
+                    return Ok(ExitCode::SUCCESS);
+                };
+                out.flush().map_err(Failure::Output)?;
+                eprintln!("{reason}");
+                return Ok(failure::REFUSED.into());
+            }
+            // After list items have been printed, a second JSON document must not be started.
+            Line::Refused(refusal) if items > 0 => return Err(Failure::Interrupted(refusal)),
+            Line::Refused(refusal) => return Err(Failure::Refused(refusal)),
+        }
+    }
+}
+
+impl Task {
+    /// Returns whether the exit code is the answer to a question, rather than a failure.
+    fn is_yes_or_no(&self) -> bool {
+        matches!(
+            self,
+            Task::Admin(AdminCommand::Account(
+                AccountCommand::CheckUser { .. } | AccountCommand::CheckPassword { .. }
+            ))
+        )
+    }
+
+    /// Returns the control socket that `--config` or `--data` implies.
+    fn socket(&self) -> Option<PathBuf> {
+        match self {
+            Task::Db(command) => command.place().socket(),
+            Task::Doctor(place)
+            | Task::Live(place)
+            | Task::Status(place)
+            | Task::Started { place, .. }
+            | Task::Stop { place, .. } => place.socket(),
+            Task::Start(start) => start.place.socket(),
+            Task::Restart(watch) | Task::Stopped(watch) => watch.place.socket(),
+            Task::Setup(options) => options.place.socket(),
+            Task::Admin(AdminCommand::Cluster(ClusterCommand::Bootstrap(arguments))) => {
+                arguments.place.socket()
+            }
+            _ => None,
+        }
+    }
+
+    /// Returns the path of the result in the JSON output.
+    fn path(&self) -> ResultPath {
+        match self {
+            Task::Admin(command) => json::path(command),
+            Task::Db(command) => ResultPath::new("db", command.name()),
+            Task::Config(_) => ResultPath::new("config", "convert"),
+            Task::Import(_) => ResultPath::new("server", "import"),
+            Task::Export(_) => ResultPath::new("server", "export"),
+            Task::Doctor(_) => ResultPath::new("server", "doctor"),
+            Task::Console => ResultPath::new("server", "console"),
+            Task::Setup(_) => ResultPath::new("server", "setup"),
+            Task::JoinCluster(_) => ResultPath::new("cluster", "join"),
+            Task::LeaveCluster(_) => ResultPath::new("cluster", "leave"),
+            Task::RemoveFromCluster(_) => ResultPath::new("cluster", "remove"),
+            Task::Start(_) => ResultPath::new("server", "start"),
+            Task::Live(_) => ResultPath::new("server", "live"),
+            Task::Restart(_) => ResultPath::new("server", "restart"),
+            Task::Stopped(_) => ResultPath::new("server", "stopped"),
+            Task::Started { .. } => ResultPath::new("server", "started"),
+            Task::Status(_) => ResultPath::new("server", "status"),
+            Task::Stop { .. } => ResultPath::new("server", "stop"),
+            Task::Version => ResultPath::new("server", "version"),
+            Task::Completions { .. } => ResultPath::new("server", "completions"),
+            Task::Manual { .. } => ResultPath::new("server", "manual"),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,84 @@
+//! Prompts for a password that is not on the command line, or reads it from standard input.
+
+use std::io::{self, BufRead, IsTerminal};
+
+use meerkat_admin::AdminCommand;
+use meerkat_admin::commands::account::AccountCommand;
+use meerkat_admin::commands::domain::DomainCommand;
+use meerkat_admin::password::Password;
+use meerkat_base::text_encoding::decode;
+
+use super::failure::UsageError;
+
+/// Limit on the input line, well above the length of any password.
+const MAX_LINE_BYTES: u64 = 64 * 1024;
+
+/// Adds the password to a command that needs one and has none.
+pub fn fill(command: &mut AdminCommand) -> Result<(), UsageError> {
+    let (password, from_stdin, is_new) = match command {
+        AdminCommand::Account(command) => match command {
+            AccountCommand::RegisterUser(it) => (&mut it.password, it.password_stdin, true),
+            AccountCommand::ChangeUserPassword(it) => {
+                (&mut it.new_password, it.password_stdin, true)
+            }
+            AccountCommand::Recover(it) if !it.external => {
+                (&mut it.password, it.password_stdin, true)
+            }
+            AccountCommand::CheckPassword(it) => (&mut it.password, it.password_stdin, false),
+            _ => return Ok(()),
+        },
+        AdminCommand::Domain(DomainCommand::SetDomainPassword(it)) => {
+            (&mut it.password, it.password_stdin, true)
+        }
+        _ => return Ok(()),
+    };
+    if password.is_none() {
+        let stdin = io::stdin();
+        *password = Some(if from_stdin || !stdin.is_terminal() {
+            read(stdin.lock())?
+        } else {
+            prompt_for_password(is_new)?
+        });
+    }
+    Ok(())
+}
+
+/// Reads a password from the first line of the input.
+fn read(input: impl BufRead) -> Result<Password, UsageError> {
+    let mut bytes = Vec::new();
+    let read = input.take(MAX_LINE_BYTES).read_until(b'\n', &mut bytes);
+    read.map_err(UsageError::PasswordInput)?;
+    let text = decode(&bytes).map_err(|_| UsageError::PasswordEncoding)?;
+    match text.trim_end_matches(['\n', '\r']) {
+        "" => Err(UsageError::EmptyPassword),
+        password => Ok(Password::new(password.to_owned())),
+    }
+}
+
+/// Prompts for a password. A new password must be typed twice, because the input is not echoed.
+fn prompt_for_password(is_new: bool) -> Result<Password, UsageError> {
+    let prompt = |text| rpassword::prompt_password(text).map_err(UsageError::PasswordPrompt);
+    let password = prompt("Password: ")?;
+    if is_new && prompt("Retype password: ")? != password {
+        return Err(UsageError::PasswordMismatch);
+    }
+    Ok(Password::new(password))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_first_line_is_the_password() {
+        let password = |input: &str| read(input.as_bytes()).ok().map(|it| it.as_str().to_owned());
+        assert_eq!(
+            password("wherefore art\r\nthou\n").as_deref(),
+            Some("wherefore art")
+        );
+        assert_eq!(password(" \t").as_deref(), Some(" \t"));
+        assert_eq!(password("\u{feff}thou\r\n").as_deref(), Some("thou"));
+        assert_eq!(password(""), None);
+        assert_eq!(password("\nthou"), None);
+    }
+}

@@ -1,0 +1,87 @@
+//! Checks `general.admins`.
+
+use meerkat_base::finding::Finding;
+use meerkat_config::{Config, Environment};
+use meerkat_node::Node;
+use xmpp_core::BareJid;
+
+use super::dns::is_local_name;
+
+const CHECK: &str = "administrator";
+const MAX_ADMINS: usize = 32;
+
+pub async fn diagnose(config: &Config, node: Option<&Node>) -> Vec<Finding> {
+    let general = &config.general;
+    if general.admins.is_empty() {
+        let public = general
+            .hosts
+            .iter()
+            .find(|host| !is_local_name(host.as_str()));
+        return vec![
+            match public.filter(|_| general.environment == Environment::Production) {
+                Some(domain) => Finding::warning(
+                    CHECK,
+                    "no administrator is configured, so no client can administer the server or receive spam reports",
+                    format!("set general.admins = [\"admin@{domain}\"], and create that account"),
+                ),
+                None => Finding::ok(
+                    CHECK,
+                    "no administrator is configured; a test server needs none",
+                ),
+            },
+        ];
+    }
+    let mut findings = Vec::new();
+    for admin in general.admins.iter().take(MAX_ADMINS) {
+        let Some(node) = node else {
+            findings.push(Finding::ok(CHECK, format!("{admin} is configured")));
+            continue;
+        };
+        if !node.router.is_served(admin.domain()) {
+            let seen = format!("{admin} is not on a served domain, so it cannot run commands");
+            findings.push(Finding::warning(
+                CHECK,
+                seen,
+                "use a local account in general.admins",
+            ));
+            continue;
+        }
+        findings.push(match node.directory.find(admin).await {
+            Ok(Some(_)) => Finding::ok(CHECK, format!("{admin} has an account")),
+            Ok(None) => diagnose_missing(admin, config, node).await,
+            // The `store` check reports the error.
+            Err(_) => Finding::ok(CHECK, format!("{admin} is configured")),
+        });
+    }
+    findings
+}
+
+async fn diagnose_missing(admin: &BareJid, config: &Config, node: &Node) -> Finding {
+    if node.directory.is_external(admin.domain()) {
+        return Finding::ok(CHECK, format!("{admin} gets an account at the first login"));
+    }
+    let modules = &config.modules;
+    let has_self_service =
+        modules.invites.enabled || (modules.register.enabled && modules.register.open);
+    if has_self_service && !modules.register.protect_admins {
+        return Finding::warning(
+            CHECK,
+            format!(
+                "{admin} has no account, and a user who registers this name becomes an administrator"
+            ),
+            "create the account with `meerkatctl account registerUser`, or set modules.register.protect_admins = true",
+        );
+    }
+    // The `store` check reports an error.
+    if node.invites.is_reserved(admin).await.unwrap_or(false) {
+        return Finding::ok(
+            CHECK,
+            format!("{admin} has no account yet, and an open invitation reserves the name"),
+        );
+    }
+    Finding::warning(
+        CHECK,
+        format!("{admin} has no account"),
+        "create it with `meerkatctl account registerUser` or `meerkatctl invite create --username`, or remove it from general.admins",
+    )
+}

@@ -1,0 +1,179 @@
+//! Checks the cluster configuration, this node's advertised address, and connectivity to the other
+//! nodes.
+
+use std::net::{IpAddr, SocketAddr};
+use std::path::Path;
+use std::time::Duration;
+
+use meerkat_base::finding::Finding;
+use meerkat_config::Config;
+use meerkat_membership::{ClusterPlan, NodeReport, PeerNode, Plan, Role};
+use meerkat_node::Node;
+use tokio::net::TcpStream;
+
+const CHECK: &str = "cluster";
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
+const SET_COOKIE: &str =
+    "set CLUSTER_COOKIE (or cluster.cookie) to the same long random secret on all nodes";
+
+pub async fn diagnose(config: &Config, data_dir: &Path, node: Option<&Node>) -> Vec<Finding> {
+    let Plan {
+        name,
+        cluster: part,
+        ..
+    } = match meerkat_membership::read_plan(&config.cluster, data_dir) {
+        Ok(plan) => plan,
+        Err(error) => {
+            return vec![Finding::failed(
+                CHECK,
+                error.to_string(),
+                "correct this setting: the server cannot start with it",
+            )];
+        }
+    };
+    let Some(part) = part else { return Vec::new() };
+    let (is_shared, can_replicate) = {
+        let backend = meerkat_backends::backend(config, data_dir);
+        (backend.is_shared(), backend.can_replicate())
+    };
+    let mut findings = Vec::new();
+    if part.is_cookie_well_known {
+        let seen = if can_replicate {
+            "the cluster cookie is a well-known default, so any host on this node's subnet can join its cluster and \
+             copy the whole database"
+        } else {
+            "the cluster cookie is a well-known default, so only private addresses are allowed as peers"
+        };
+        findings.push(Finding::warning(CHECK, seen, SET_COOKIE));
+    }
+    if !is_shared && !can_replicate {
+        findings.push(Finding::warning(
+            CHECK,
+            format!(
+                "{name} uses neither a shared nor a replicated database (storage.main), so no other node can join it"
+            ),
+            "set storage.main to \"sqlite\" or \"postgres\" on all nodes",
+        ));
+    }
+    if can_replicate && let Some(node) = node {
+        let report = node.membership.local_report();
+        if report.state == "alone" && part.is_cookie_well_known {
+            // This replaces the warning above, which does not apply to a server that admits no node.
+            findings = vec![Finding::warning(
+                CHECK,
+                format!(
+                    "the cluster cookie is a well-known default and the database was created outside a cluster, so \
+                     {name} runs alone and admits no node"
+                ),
+                SET_COOKIE,
+            )];
+        } else if report.nodes == 2 {
+            findings.push(Finding::warning(
+                CHECK,
+                "a cluster of two nodes has no failover: only one node votes, and the other cannot use the database \
+                 without it",
+                "add a third node",
+            ));
+        }
+    }
+    let mut configured = others(&part);
+    if let Some(node) = node {
+        findings.extend(check_membership(node).await);
+        let members = node.membership.list(0).await;
+        for member in members.iter().filter(|member| !member.own) {
+            if member.state == "down" {
+                configured.retain(|other| other.address != member.address);
+                findings.push(down_member(member));
+            }
+        }
+    }
+    findings.extend(check_advertised_address(&part).await);
+    for other in configured {
+        findings.extend(check_peer(&other).await);
+    }
+    if findings.is_empty() {
+        findings.push(Finding::ok(
+            CHECK,
+            format!("{name} at {}: all known nodes are reachable", part.address),
+        ));
+    }
+    findings
+}
+
+async fn check_membership(node: &Node) -> Option<Finding> {
+    let report = node.membership.status().await;
+    let (seen, advice) = match report.reason {
+        Some(reason) => ("this node takes no part in the cluster", reason),
+        None => ("the cluster has no quorum", report.advice?),
+    };
+    Some(Finding::failed(CHECK, seen, advice))
+}
+
+fn down_member(member: &NodeReport) -> Finding {
+    let NodeReport { node, address, .. } = member;
+    Finding::warning(
+        CHECK,
+        format!("{node} is down or unreachable at {address}"),
+        format!(
+            "check that it is running and that the firewall allows its port; if it is permanently lost, run \
+             `meerkatctl cluster remove {node}`"
+        ),
+    )
+}
+
+/// Checks that other nodes can use the advertised address.
+async fn check_advertised_address(part: &ClusterPlan) -> Option<Finding> {
+    let found: Vec<IpAddr> = match meerkat_membership::lookup(&part.address).await {
+        Ok(found) => found.iter().map(SocketAddr::ip).collect(),
+        Err(error) => {
+            return Some(Finding::warning(
+                CHECK,
+                format!(
+                    "failed to resolve the advertised address {}: {error}",
+                    part.address
+                ),
+                "set cluster.advertise (or NODE_HOST) to a name that all nodes can resolve",
+            ));
+        }
+    };
+    let is_only_member = found
+        .iter()
+        .all(|address| address.is_loopback() || address.is_unspecified());
+    is_only_member.then(|| {
+        Finding::warning(
+            CHECK,
+            format!(
+                "the advertised address {} is not reachable from other machines",
+                part.address
+            ),
+            "set cluster.advertise to an address of this machine",
+        )
+    })
+}
+
+fn others(part: &ClusterPlan) -> Vec<PeerNode> {
+    let with = match &part.role {
+        Role::Joins(other) => Some(other.clone()),
+        Role::Primary | Role::Any | Role::NeverJoins => None,
+    };
+    with.into_iter().chain(part.seeds.iter().cloned()).collect()
+}
+
+async fn check_peer(other: &PeerNode) -> Option<Finding> {
+    let name = other
+        .name
+        .as_ref()
+        .map_or_else(|| other.address.clone(), ToString::to_string);
+    let connecting =
+        async { TcpStream::connect(&*meerkat_membership::lookup(&other.address).await?).await };
+    let error = match tokio::time::timeout(CONNECT_TIMEOUT, connecting).await {
+        Ok(Ok(_)) => return None,
+        Ok(Err(error)) => error.to_string(),
+        Err(_) => format!("no response within {} s", CONNECT_TIMEOUT.as_secs()),
+    };
+    Some(Finding::warning(
+        CHECK,
+        format!("{name} is unreachable at {}: {error}", other.address),
+        "if that node should be up, check that it is running and that the firewall allows its port",
+    ))
+}

@@ -1,0 +1,179 @@
+//! `meerkatctl doctor`: checks everything that a server needs, and reports each finding with advice
+//! on how to fix it.
+//!
+//! A running server checks itself, with its own resource limits and ports. Otherwise `meerkatctl`
+//! runs the checks from the configuration that a server would read. Stores and external services
+//! are checked by their backends (`diagnose::all`).
+
+#![warn(missing_docs)]
+
+mod acme;
+mod admin_api;
+mod administrator;
+mod authentication;
+mod cluster;
+mod credentials;
+mod dns;
+mod features;
+mod filter;
+mod listeners;
+mod machine;
+mod probe_client;
+mod s2s;
+mod settings;
+mod tracing;
+mod webhooks;
+
+use std::path::{Path, PathBuf};
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
+
+use futures_util::future::join_all;
+use meerkat_backends::maintenance::diagnose;
+use meerkat_base::finding::Finding;
+use meerkat_config::Config;
+use meerkat_installation::paths::ConfigArgs;
+use meerkat_net::tls;
+use meerkat_node::{Listening, Node};
+
+/// Overall timeout for checking one service, in addition to the service's own timeouts.
+const SERVICE_TIMEOUT: Duration = Duration::from_secs(30);
+
+/// The installation that is checked.
+struct Subject<'a> {
+    config: &'a Config,
+    /// The configuration without the domains added at run time, whose certificates need not be in
+    /// files.
+    configured: &'a Config,
+    data_dir: &'a Path,
+    /// The listeners of the running server.
+    listening: Option<&'a Listening>,
+    node: Option<&'a Node>,
+}
+
+/// Runs the checks in the running server.
+pub async fn check_running_server(
+    node: &Node,
+    listening: &Listening,
+    config_option: Option<&Path>,
+    data_option: Option<&Path>,
+) -> Vec<Finding> {
+    let config = &node.config();
+    let configured = &node.configured();
+    let data_dir = &node.data_dir;
+    let mut findings = settings::of_server(configured, config_option, data_option);
+    let subject = Subject {
+        config,
+        configured,
+        data_dir,
+        listening: Some(listening),
+        node: Some(node),
+    };
+    findings.extend(Box::pin(diagnose(&subject)).await);
+    findings.extend(node.examine_shared_directories().await);
+    findings
+}
+
+/// Runs the checks in `meerkatctl`, when no server is running. Fails only if the async runtime
+/// cannot be started.
+pub fn check_offline(config_args: &ConfigArgs) -> std::io::Result<Vec<Finding>> {
+    // Install the process-wide default TLS provider.
+    let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
+    let runtime = tokio::runtime::Builder::new_current_thread()
+        .enable_all()
+        .build()?;
+    let (config, mut findings) = settings::of_file(config_args);
+    if let Some(config) = config {
+        let data_dir: PathBuf = config_args.data_dir(&config);
+        let mut config = config;
+        meerkat_backends::resolve_paths(&mut config, data_dir.clone());
+        let subject = Subject {
+            config: &config,
+            configured: &config,
+            data_dir: &data_dir,
+            listening: None,
+            node: None,
+        };
+        findings.extend(runtime.block_on(diagnose(&subject)));
+    }
+    Ok(findings)
+}
+
+async fn diagnose(subject: &Subject<'_>) -> Vec<Finding> {
+    let Subject {
+        config,
+        configured,
+        data_dir,
+        listening,
+        node,
+    } = subject;
+    let services = diagnose::all(config, data_dir)
+        .into_iter()
+        .map(|service| async {
+            let limited = tokio::time::timeout(SERVICE_TIMEOUT, service).await;
+            limited.unwrap_or_else(|_| {
+                let seen = format!(
+                    "the check of a service timed out after {} s",
+                    SERVICE_TIMEOUT.as_secs()
+                );
+                vec![Finding::failed(
+                    "service",
+                    seen,
+                    "check whether the service is hanging",
+                )]
+            })
+        });
+    let events = node.and_then(|node| node.events.as_deref());
+    let (names, ports, services, cluster, collector, backends, features, admins, webhooks, filter) = tokio::join!(
+        dns::diagnose(config),
+        listeners::diagnose(config, *listening),
+        join_all(services),
+        cluster::diagnose(config, data_dir, *node),
+        tracing::diagnose(&config.tracing),
+        Box::pin(authentication::diagnose(config)),
+        Box::pin(features::diagnose(subject)),
+        Box::pin(administrator::diagnose(config, *node)),
+        Box::pin(webhooks::diagnose(config, events)),
+        Box::pin(filter::diagnose(&config.modules.filter))
+    );
+    let now = SystemTime::now()
+        .duration_since(UNIX_EPOCH)
+        .unwrap_or_default();
+    let mut findings = credentials::diagnose(config);
+    findings.extend(names);
+    findings.extend(tls::diagnose_certificates(
+        &config.tls,
+        &configured.general.hosts,
+        data_dir,
+        now,
+    ));
+    findings.extend(acme::diagnose(config, *node).await);
+    findings.extend(ports);
+    findings.extend(features);
+    findings.extend(admins);
+    findings.extend(services.into_iter().flatten());
+    findings.extend(webhooks);
+    findings.extend(filter);
+    findings.extend(backends);
+    findings.extend(cluster);
+    findings.extend(collector);
+    findings.extend(machine::diagnose(config, data_dir, listening.is_some()));
+    findings.extend(
+        node.and_then(Node::memory_report)
+            .map(machine::memory_budget),
+    );
+    findings
+}
+
+/// Loads the configuration as a server started here would.
+fn read(
+    option: Option<&Path>,
+    data_option: Option<&Path>,
+) -> (
+    Option<PathBuf>,
+    Result<Config, meerkat_config::ConfigErrors>,
+) {
+    let environment = meerkat_config::environment();
+    let file = meerkat_config::config_file(option, data_option, &environment);
+    let config = meerkat_installation::config_file::load(file.as_deref(), &environment);
+    (file, config)
+}

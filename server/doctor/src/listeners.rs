@@ -1,0 +1,326 @@
+//! Checks the listeners: connects to each port of a running server, or otherwise checks that the
+//! ports can be bound.
+
+use std::io;
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, TcpListener};
+
+use meerkat_base::finding::{Finding, Level};
+use meerkat_config::{Config, HttpTls, Listen, TlsMode};
+use meerkat_node::Listening;
+use tokio::time::Instant;
+
+use super::probe_client;
+
+pub async fn diagnose(config: &Config, listening: Option<&Listening>) -> Vec<Finding> {
+    match listening {
+        Some(listening) => of_server(config, listening).await,
+        None => of_configuration(config),
+    }
+}
+
+async fn of_server(config: &Config, listening: &Listening) -> Vec<Finding> {
+    let host = config
+        .general
+        .hosts
+        .first()
+        .map(|host| host.as_str())
+        .unwrap_or("localhost");
+    let mut findings = Vec::new();
+    for (index, (address, tls)) in listening.c2s.iter().enumerate() {
+        let description = format!("c2s {address}");
+        let expects_proxy_header = config.listen.c2s.get(index).is_some_and(|settings| {
+            settings
+                .proxy_protocol_from
+                .iter()
+                .any(|from| from.contains(local_address(*address).ip()))
+        });
+        if expects_proxy_header {
+            findings.push(Finding::ok(
+                description,
+                "listening; not tested, because it requires the PROXY protocol",
+            ));
+            continue;
+        }
+        findings.push(
+            timed_finding(
+                description,
+                &format!("listen.c2s[{index}]"),
+                clients(local_address(*address), *tls, host),
+            )
+            .await,
+        );
+    }
+    findings.extend(super::s2s::diagnose(config, listening).await);
+    for (index, (address, tls)) in listening.http.iter().enumerate() {
+        let key = format!("listen.http[{index}]");
+        if config
+            .listen
+            .http
+            .get(index)
+            .is_some_and(|listener| listener.redirect)
+        {
+            findings.push(
+                timed_finding(
+                    format!("http {address}"),
+                    &key,
+                    redirect(local_address(*address), host),
+                )
+                .await,
+            );
+            continue;
+        }
+        findings.push(
+            timed_finding(
+                format!("http {address}"),
+                &key,
+                http(local_address(*address), *tls, host),
+            )
+            .await,
+        );
+    }
+    findings.extend(super::admin_api::diagnose(config, listening));
+    for (index, address) in listening.metrics.iter().enumerate() {
+        let key = format!("listen.metrics[{index}]");
+        let (check, address) = (format!("metrics {address}"), local_address(*address));
+        findings.push(match is_ready(address).await {
+            // The listener has answered, so the advice for a failed connection would mislead.
+            Ok(false) => Finding::failed(
+                check,
+                "the server is not ready",
+                "run `meerkatctl status` for the reason",
+            ),
+            Ok(true) => timed_finding(check, &key, metrics(address)).await,
+            Err(error) => timed_finding(check, &key, async { Err(error) }).await,
+        });
+    }
+    if listening.metrics.len() < config.listen.metrics.len() {
+        findings.push(Finding::warning(
+            "metrics",
+            "the default port was in use at start-up, so /metrics, /healthz and /readyz are not served on it",
+            "set another port in [[listen.metrics]] and restart; Prometheus' node exporter also uses 9100",
+        ));
+    }
+    findings
+}
+
+async fn timed_finding(
+    check: String,
+    key: &str,
+    talking: impl Future<Output = io::Result<String>>,
+) -> Finding {
+    let started = Instant::now();
+    match talking.await {
+        Ok(seen) => Finding::ok(
+            check,
+            format!("{seen}, in {} ms", started.elapsed().as_millis()),
+        ),
+        Err(error) => Finding::failed(
+            check,
+            error.to_string(),
+            format!(
+                "check the server's log and {key}, and that no firewall blocks local connections"
+            ),
+        ),
+    }
+}
+
+/// Opens a client stream and reads its features, over TLS if the port offers it (RFC 6120 sections
+/// 4 and 5).
+async fn clients(address: SocketAddr, mode: TlsMode, host: &str) -> io::Result<String> {
+    let mut stream = probe_client::connect(address).await?;
+    let header = format!(
+        "<?xml version='1.0'?><stream:stream xmlns='jabber:client' xmlns:stream='http://etherx.jabber.org/streams' to='{host}' version='1.0'>"
+    );
+    const FEATURES: &str = "</stream:features>";
+    match mode {
+        TlsMode::None => {
+            probe_client::send_and_expect(&mut stream, &header, FEATURES).await?;
+            Ok("stream without TLS".to_owned())
+        }
+        TlsMode::Direct => {
+            let mut stream = probe_client::tls(stream, host).await?;
+            probe_client::send_and_expect(&mut stream, &header, FEATURES).await?;
+            Ok(format!("{}, stream", version(&stream)))
+        }
+        TlsMode::Starttls | TlsMode::StarttlsOptional => {
+            let offered = probe_client::send_and_expect(&mut stream, &header, FEATURES).await?;
+            if !offered.contains("<starttls") {
+                return Err(io::Error::other("the port does not offer STARTTLS"));
+            }
+            probe_client::send_and_expect(
+                &mut stream,
+                "<starttls xmlns='urn:ietf:params:xml:ns:xmpp-tls'/>",
+                "<proceed",
+            )
+            .await?;
+            let mut stream = probe_client::tls(stream, host).await?;
+            probe_client::send_and_expect(&mut stream, &header, FEATURES).await?;
+            Ok(format!("stream, STARTTLS, {}, stream", version(&stream)))
+        }
+    }
+}
+
+fn version(stream: &tokio_rustls::client::TlsStream<tokio::net::TcpStream>) -> String {
+    stream
+        .get_ref()
+        .1
+        .protocol_version()
+        .and_then(|version| version.as_str())
+        .unwrap_or("TLS")
+        .replace('v', " ")
+        .replace('_', ".")
+}
+
+async fn redirect(address: SocketAddr, host: &str) -> io::Result<String> {
+    let request = format!(
+        "GET / HTTP/1.1\r\nHost: {}\r\nConnection: close\r\n\r\n",
+        meerkat_net::tls::ascii(host)
+    );
+    probe_client::send_and_expect(
+        &mut probe_client::connect(address).await?,
+        &request,
+        "HTTP/1.1 307",
+    )
+    .await?;
+    Ok("HTTP, redirects to HTTPS".to_owned())
+}
+
+/// Fetches host-meta (XEP-0156).
+async fn http(address: SocketAddr, tls: HttpTls, host: &str) -> io::Result<String> {
+    const META: &str = "http://docs.oasis-open.org/ns/xri/xrd-1.0";
+    let stream = probe_client::connect(address).await?;
+    let request =
+        format!("GET /.well-known/host-meta HTTP/1.1\r\nHost: {host}\r\nConnection: close\r\n\r\n");
+    match tls {
+        HttpTls::None => {
+            let mut stream = stream;
+            probe_client::send_and_expect(&mut stream, &request, META).await?;
+            Ok("HTTP, host-meta".to_owned())
+        }
+        HttpTls::Direct => {
+            let mut stream = probe_client::tls(stream, host).await?;
+            let version = version(&stream);
+            probe_client::send_and_expect(&mut stream, &request, META).await?;
+            Ok(format!("{version}, HTTP, host-meta"))
+        }
+    }
+}
+
+async fn metrics(address: SocketAddr) -> io::Result<String> {
+    get(address, "/metrics", "meerkat_connections").await?;
+    Ok("metrics, ready".to_owned())
+}
+
+async fn is_ready(address: SocketAddr) -> io::Result<bool> {
+    let response = get(address, "/readyz", "\r\n\r\n").await?;
+    Ok(response.starts_with("HTTP/1.1 200"))
+}
+
+/// Sends a GET request, and reads the response up to `expected`.
+async fn get(address: SocketAddr, path: &str, expected: &str) -> io::Result<String> {
+    let request = format!("GET {path} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n");
+    let mut stream = probe_client::connect(address).await?;
+    probe_client::send_and_expect(&mut stream, &request, expected).await
+}
+
+/// Returns the address at which this machine can connect to its own listener.
+pub(super) fn local_address(address: SocketAddr) -> SocketAddr {
+    let ip = match address.ip() {
+        IpAddr::V4(ip) if ip.is_unspecified() => Ipv4Addr::LOCALHOST.into(),
+        // The listener also accepts IPv4, which works on machines without IPv6.
+        IpAddr::V6(ip) if ip.is_unspecified() => Ipv4Addr::LOCALHOST.into(),
+        ip => ip,
+    };
+    SocketAddr::new(ip, address.port())
+}
+
+/// Checks that the configured ports can be bound. Used when no server is running.
+fn of_configuration(config: &Config) -> Vec<Finding> {
+    let listen = &config.listen;
+    let c2s = listen
+        .c2s
+        .iter()
+        .map(|listener| ("c2s", listener.ip, listener.port));
+    let http = listen
+        .http
+        .iter()
+        .map(|listener| ("http", listener.ip, listener.port));
+    let metrics = listen
+        .metrics
+        .iter()
+        .map(|at| (check_bind("metrics", at.ip, at.port), at.is_optional()));
+    let needed = c2s
+        .chain(http)
+        .map(|(kind, ip, port)| check_bind(kind, ip, port));
+    let default = Listen::default();
+    let s2s = listen
+        .s2s
+        .iter()
+        .map(|at| (check_bind("s2s", at.ip, at.port), listen.s2s == default.s2s));
+    let components = listen.component.iter().map(|at| {
+        (
+            check_bind("component", at.ip, at.port),
+            listen.component == default.component,
+        )
+    });
+    let admin = listen.admin.iter().map(|at| {
+        (
+            check_bind("admin", at.ip, at.port),
+            listen.admin == default.admin,
+        )
+    });
+    // If a default port is in use, the server starts without that listener.
+    let lenient = |(finding, is_default): (Finding, bool)| {
+        if is_default {
+            Finding {
+                level: finding.level.min(Level::Warning),
+                ..finding
+            }
+        } else {
+            finding
+        }
+    };
+    needed
+        .chain(
+            metrics
+                .chain(s2s)
+                .chain(components)
+                .chain(admin)
+                .map(lenient),
+        )
+        .collect()
+}
+
+fn check_bind(kind: &str, ip: IpAddr, port: u16) -> Finding {
+    let address = SocketAddr::new(ip, port);
+    let check = format!("{kind} {address}");
+    let bound = match TcpListener::bind(address) {
+        // Without IPv6, the server listens on IPv4 only.
+        Err(_) if ip == Ipv6Addr::UNSPECIFIED && !has_ipv6() => {
+            TcpListener::bind((Ipv4Addr::UNSPECIFIED, port))
+        }
+        bound => bound,
+    };
+    let advice = match &bound {
+        Ok(_) => return Finding::ok(check, "the port is free; the server is not running"),
+        Err(error) if error.kind() == io::ErrorKind::AddrInUse => {
+            "another program is using the port (`ss -ltnp` shows which): stop it, or use another port"
+        }
+        Err(error) if error.kind() == io::ErrorKind::PermissionDenied => {
+            "ports below 1024 are privileged: set AmbientCapabilities=CAP_NET_BIND_SERVICE, or use another port"
+        }
+        Err(error) if error.kind() == io::ErrorKind::AddrNotAvailable => {
+            "no interface of this machine has that address: correct the address"
+        }
+        Err(_) => "use another address or port",
+    };
+    let error = bound
+        .err()
+        .map(|error| error.to_string())
+        .unwrap_or_default();
+    Finding::failed(check, error, format!("listen.{kind}: {advice}"))
+}
+
+fn has_ipv6() -> bool {
+    TcpListener::bind((Ipv6Addr::LOCALHOST, 0)).is_ok()
+}

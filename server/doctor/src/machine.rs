@@ -1,0 +1,189 @@
+//! Checks the machine: the data directory and its disk, memory, and the open file limit.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use meerkat_base::finding::Finding;
+use meerkat_base::memory_pressure::OverloadStage;
+use meerkat_config::permissions::{self, Denied};
+use meerkat_config::{Config, IgnoredPostgresUrl};
+use meerkat_net::open_files::{Budget, Limits};
+use meerkat_node::MemoryReport;
+
+const MEGABYTE: u64 = 1 << 20;
+/// Thresholds below which a check warns or fails.
+const DISK_WARNING: u64 = 1024 * MEGABYTE;
+const DISK_FAILED: u64 = 64 * MEGABYTE;
+const INODES_FAILED: u64 = 1_000;
+const MEMORY_WARNING: u64 = 256 * MEGABYTE;
+const OPEN_FILES_FAILED: u64 = 256;
+
+pub fn diagnose(config: &Config, data_dir: &Path, is_server: bool) -> Vec<Finding> {
+    let ignored = config.storage.ignored_postgres_url(data_dir);
+    let mut findings = Vec::from_iter(
+        ignored
+            .map(|ignored| Finding::warning("store", ignored.cause(), IgnoredPostgresUrl::ADVICE)),
+    );
+    findings.extend(disk(data_dir, permissions::audit(config, data_dir)));
+    findings.extend(memory());
+    findings.push(open_files(config, is_server));
+    findings
+}
+
+fn disk(data_dir: &Path, denied: Option<Denied>) -> Vec<Finding> {
+    // A directory that does not exist yet will be created on the disk of its nearest ancestor.
+    // The last ancestor of a relative path is empty, and stands for the working directory.
+    let mut ancestors = data_dir.ancestors().map(|folder| {
+        if folder.as_os_str().is_empty() {
+            Path::new(".")
+        } else {
+            folder
+        }
+    });
+    let Some(folder) = ancestors.find(|folder| folder.is_dir()) else {
+        return vec![Finding::failed(
+            "disk",
+            format!("{} cannot be created", data_dir.display()),
+            "specify another data directory",
+        )];
+    };
+    let mut findings = vec![free_space(data_dir, folder)];
+    if let Some(denied) = denied {
+        findings.push(Finding::failed("disk", denied.to_string(), denied.advice()));
+    } else if let Err(error) = try_to_write(folder) {
+        findings.push(Finding::failed(
+            "disk",
+            format!("{} is not writable: {error}", folder.display()),
+            "make the server's user its owner, or specify another directory with --data or general.data_dir",
+        ));
+    }
+    findings
+}
+
+fn free_space(data_dir: &Path, folder: &Path) -> Finding {
+    let about = match rustix::fs::statvfs(folder) {
+        Ok(about) => about,
+        Err(error) => {
+            return Finding::warning(
+                "disk",
+                format!("{}: {error}", folder.display()),
+                "check the data directory's disk",
+            );
+        }
+    };
+    let free = about.f_bavail * about.f_frsize;
+    let all = about.f_blocks * about.f_frsize;
+    // Some file systems allocate inodes on demand, and report a total of zero.
+    let inodes = about.f_favail;
+    let all_inodes = about.f_files;
+    let percent = |part: u64, of: u64| (part * 100).checked_div(of).unwrap_or(100);
+    let seen = format!(
+        "{}: {} MiB free ({} %){}",
+        data_dir.display(),
+        free / MEGABYTE,
+        percent(free, all),
+        if all_inodes == 0 {
+            String::new()
+        } else {
+            format!(", {inodes} inodes free ({} %)", percent(inodes, all_inodes))
+        }
+    );
+    let advice = "free some space, or move the data directory (general.data_dir) to a larger disk: on a full disk no messages are saved, and senders get a temporary error";
+    let few_inodes = all_inodes > 0 && inodes < INODES_FAILED;
+    if free < DISK_FAILED || few_inodes {
+        Finding::failed("disk", seen, advice)
+    } else if free < DISK_WARNING
+        || percent(free, all) < 5
+        || (all_inodes > 0 && percent(inodes, all_inodes) < 5)
+    {
+        Finding::warning("disk", seen, advice)
+    } else {
+        Finding::ok("disk", seen)
+    }
+}
+
+fn try_to_write(folder: &Path) -> std::io::Result<()> {
+    let file: PathBuf = folder.join(format!(".doctor-{}", std::process::id()));
+    let written = fs::write(&file, b"Does it take this?\n");
+    // Removal fails if the file was never created.
+    let _ = fs::remove_file(&file);
+    written
+}
+
+fn memory() -> Option<Finding> {
+    let text = fs::read_to_string("/proc/meminfo").ok()?;
+    let bytes = |name: &str| -> Option<u64> {
+        let line = text.lines().find_map(|line| line.strip_prefix(name))?;
+        Some(line.split_whitespace().next()?.parse::<u64>().ok()? << 10)
+    };
+    let free = bytes("MemAvailable:")?;
+    let all = bytes("MemTotal:")?;
+    let seen = format!("{} of {} MiB are free", free / MEGABYTE, all / MEGABYTE);
+    Some(if free < MEMORY_WARNING {
+        Finding::warning(
+            "memory",
+            seen,
+            "an idle session uses about 3 to 11 KB: add memory, or lower limits.connections",
+        )
+    } else {
+        Finding::ok("memory", seen)
+    })
+}
+
+/// Checks the memory budget of a running server.
+pub fn memory_budget(report: MemoryReport) -> Finding {
+    const CHECK: &str = "memory budget";
+    let (used, budget) = (report.used_bytes / MEGABYTE, report.budget_bytes / MEGABYTE);
+    let seen = format!("{used} of {budget} MiB are in use");
+    let advice =
+        "raise the memory limit or limits.memory_bytes, or add a node (docs/operate/overload.md)";
+    match report.stage {
+        OverloadStage::Normal => Finding::ok(CHECK, seen),
+        OverloadStage::Caches | OverloadStage::Hibernating => {
+            Finding::warning(CHECK, format!("{seen}, and load is being shed"), advice)
+        }
+        OverloadStage::Logins | OverloadStage::Critical => {
+            Finding::failed(CHECK, format!("{seen}, and new logins are refused"), advice)
+        }
+    }
+}
+
+fn open_files(config: &Config, is_server: bool) -> Finding {
+    let budget = Budget::of(config);
+    let Limits { soft, hard } = Limits::current();
+    // The server raises its soft limit to the hard limit at start-up.
+    let (subject, limit) = if is_server {
+        ("this server", soft)
+    } else {
+        ("a server started from this shell", hard)
+    };
+    let seen = format!(
+        "{subject} can open {limit} files, enough for about {} connections; limits.connections = {}",
+        budget.capacity(limit),
+        config.limits.connections
+    );
+    if is_server && budget.is_exhausted(limit) {
+        Finding::failed(
+            "limits",
+            format!("{seen}; the limit is reached, and new connections are rejected"),
+            budget.advice(),
+        )
+    } else if limit < OPEN_FILES_FAILED {
+        Finding::failed("limits", seen, budget.advice())
+    } else if budget.fits(limit) {
+        Finding::ok("limits", seen)
+    } else {
+        Finding::warning("limits", seen, budget.advice())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn missing_relative_data_directory_is_checked_on_the_current_disk() {
+        let findings = format!("{:?}", disk(Path::new("missing/data"), None));
+        assert!(findings.contains("free"), "{findings}");
+    }
+}

@@ -1,0 +1,85 @@
+//! Checks that the configuration is valid, and that it matches the running server's.
+
+use std::path::Path;
+
+use meerkat_base::finding::Finding;
+use meerkat_config::Config;
+use meerkat_installation::paths::ConfigArgs;
+
+use super::read;
+
+const CHECK: &str = "configuration";
+
+/// Compares the current file with the running configuration. Both options are those that the server
+/// was started with.
+pub fn of_server(
+    running: &Config,
+    option: Option<&Path>,
+    data_option: Option<&Path>,
+) -> Vec<Finding> {
+    let (file, config) = read(option, data_option);
+    let name = name(file.as_deref());
+    let mut now = match config {
+        Ok(config) => config,
+        Err(problems) => {
+            return error_findings(
+                &problems,
+                "the running server is not affected, but correct this before the next restart",
+            );
+        }
+    };
+    let data_dir = meerkat_config::data_dir(data_option, &meerkat_config::environment(), &now);
+    meerkat_backends::resolve_paths(&mut now, data_dir);
+    let changes = meerkat_config::diff(running, &now);
+    if changes.is_empty() {
+        return vec![Finding::ok(
+            CHECK,
+            format!("{name}: valid, and in use by the server"),
+        )];
+    }
+    let keys: Vec<&str> = changes.iter().map(|change| change.key.as_str()).collect();
+    vec![Finding::warning(
+        CHECK,
+        format!(
+            "{name}: valid, but changed since the server loaded it: {}",
+            keys.join(", ")
+        ),
+        "run `meerkatctl server reload`, which applies the changes and reports those that need a restart",
+    )]
+}
+
+/// Checks the file that a server would read.
+pub fn of_file(config_args: &ConfigArgs) -> (Option<Config>, Vec<Finding>) {
+    let (file, config) = read(config_args.config_option(), config_args.data_option());
+    match config {
+        Ok(config) => {
+            let seen = format!(
+                "{}: valid; no server is running, so these are the results that it would get",
+                name(file.as_deref())
+            );
+            (Some(config), vec![Finding::ok(CHECK, seen)])
+        }
+        Err(problems) => (
+            None,
+            error_findings(
+                &problems,
+                "correct this setting: the server cannot start with it",
+            ),
+        ),
+    }
+}
+
+fn error_findings(problems: &meerkat_config::ConfigErrors, advice: &str) -> Vec<Finding> {
+    problems
+        .0
+        .iter()
+        .map(|problem| Finding::failed(CHECK, problem.to_string(), advice))
+        .collect()
+}
+
+fn name(file: Option<&Path>) -> String {
+    file.map_or_else(
+        || "no file (using the defaults)".to_owned(),
+        |file| file.display().to_string(),
+    )
+}

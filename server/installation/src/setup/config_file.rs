@@ -1,0 +1,121 @@
+//! The configuration file that setup writes.
+
+use std::fs::{self, Permissions};
+use std::io;
+use std::os::unix::fs::{MetadataExt, PermissionsExt, lchown};
+use std::path::Path;
+
+use meerkat_base::atomic_file;
+use meerkat_config::Secret;
+use sha2::{Digest, Sha256};
+use xmpp_core::BareJid;
+
+use super::Options;
+
+/// SHA-256 of packaging/meerkat.toml in each release. Only these files are replaced.
+const PACKAGED: &[&str] = &[
+    "b4b7492fa21dd7246a3d8fe95a6051bdfd8f6db3fddab5d71a54883f0fe52b08",
+    "ec12c19d41aa53e248d7c7e3f5f058501a46af43aa0d740dc2dd748cca766d0f",
+];
+const HTTPS_PORT: u16 = 5443;
+pub const CHALLENGE_PORT: u16 = 80;
+
+pub fn is_packaged(contents: &[u8]) -> bool {
+    PACKAGED.contains(&hex::encode(Sha256::digest(contents)).as_str())
+}
+
+/// Renders the configuration. `host` is in ASCII, and `None` if it equals the domain.
+/// `has_local_metrics` keeps the metrics listener of the replaced file.
+pub fn render(
+    options: &Options,
+    admin: &BareJid,
+    host: Option<&str>,
+    has_local_metrics: bool,
+) -> String {
+    let line = |key: &str, value: Option<&str>| {
+        value
+            .map(|value| format!("{key} = {}\n", quoted(value)))
+            .unwrap_or_default()
+    };
+    let ca = options
+        .acme_ca
+        .as_ref()
+        .map(|file| std::path::absolute(file).unwrap_or_else(|_| file.clone()));
+    let mut text = format!(
+        "# Written by `meerkatctl setup`. meerkat.toml(5) describes all keys, and `meerkat --check` validates this file.\n\n\
+         [general]\nhosts = [{}]\nadmins = [{}]\n",
+        quoted(admin.domain()),
+        quoted(admin.as_ref())
+    );
+    text += &line(
+        "http_url",
+        host.map(|host| format!("https://{host}:{HTTPS_PORT}"))
+            .as_deref(),
+    );
+    text += "\n[tls.acme]\nenabled = true\n";
+    text += &line("contact", options.email.as_deref());
+    text += &line("directory", options.acme_directory.as_deref());
+    text += &line("ca", ca.as_deref().map(Path::to_string_lossy).as_deref());
+    text += &line("dns_hook", options.dns_hook.as_deref());
+    if options.dns_hook.is_none() {
+        let port = options.http_port.unwrap_or(CHALLENGE_PORT);
+        text += &format!(
+            "\n# ACME challenges. Other requests are redirected to HTTPS.\n[[listen.http]]\nport = {port}\nredirect = true\n"
+        );
+    }
+    text += &format!(
+        "\n# Uploads, invitations and the web client.\n[[listen.http]]\nport = {HTTPS_PORT}\ntls = \"direct\"\n"
+    );
+    text += "\n# Users cannot register the name of a deleted account, or choose a short password.\n\
+             [modules.register]\nkeep_deleted_days = 365\nmin_password_length = 8\n";
+    if has_local_metrics {
+        text += "\n[[listen.metrics]]\nip = \"127.0.0.1\"\n";
+    }
+    text
+}
+
+/// Writes the file so that the server can read it, regardless of the user and the umask that setup
+/// runs with.
+pub fn write(file: &Path, text: &str, options: &Options, data_dir: &Path) -> io::Result<()> {
+    let has_password = options
+        .dns_hook
+        .as_ref()
+        .is_some_and(|url| Secret::new(url).to_string() != *url);
+    let mode = if has_password { 0o640 } else { 0o644 };
+    let directory = file.parent().unwrap_or(Path::new("."));
+    if !directory.exists() {
+        fs::create_dir_all(directory)?;
+        fs::set_permissions(
+            directory,
+            Permissions::from_mode(if directory == data_dir { 0o700 } else { 0o755 }),
+        )?;
+    }
+    atomic_file::write(file, text.as_bytes(), mode)?;
+    fs::set_permissions(file, Permissions::from_mode(mode))?;
+    if rustix::process::geteuid().is_root() {
+        let owner = fs::metadata(directory)?;
+        let servers_group = fs::metadata(data_dir).map_or(owner.gid(), |data| data.gid());
+        lchown(file, Some(owner.uid()), Some(servers_group))?;
+    }
+    Ok(())
+}
+
+fn quoted(text: &str) -> String {
+    toml::Value::from(text).to_string()
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn the_file_of_the_current_package_is_recognised() {
+        let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../../packaging/meerkat.toml");
+        let contents = std::fs::read(file).unwrap();
+        assert!(
+            super::is_packaged(&contents),
+            "add the SHA-256 of {file} to PACKAGED"
+        );
+        assert!(!super::is_packaged(
+            &[&contents[..], b"# A note.\n"].concat()
+        ));
+    }
+}
