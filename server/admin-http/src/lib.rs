@@ -23,11 +23,12 @@ use axum::http::HeaderValue;
 use axum::http::header::{CACHE_CONTROL, CONTENT_TYPE, X_CONTENT_TYPE_OPTIONS};
 use axum::middleware::map_response_with_state;
 use axum::response::Response;
+use meerkat_admin::{Admin, Code, Refusal};
+use meerkat_base::task::Task;
 use meerkat_config::{AdminListener, AdminService};
 use tokio::sync::Semaphore;
 
 use self::auth::RememberedPasswords;
-use meerkat_admin::{Admin, Code, Refusal};
 
 /// The content types of responses that never end.
 const STREAM_TYPES: [&str; 2] = ["application/x-ndjson", "text/event-stream"];
@@ -114,7 +115,7 @@ impl AdminSite {
     ) -> impl Future<Output = Result<T, Refusal>> + use<T, F> {
         let permit = self.running.clone().try_acquire_owned();
         let task = permit.map(|permit| {
-            tokio::spawn(async move {
+            Task::isolated("HTTP command").spawn(async move {
                 let _permit = permit;
                 work.await
             })

@@ -31,6 +31,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
+use meerkat_base::task::Task;
 use meerkat_node::{Listening, Node};
 use meerkat_telemetry::logging::Logging;
 use xmpp_core::BareJid;
@@ -92,7 +93,7 @@ impl Admin {
     ) -> Arc<Admin> {
         let audit = Arc::new(AuditLog::new(node.router.shared_store()));
         let writer = audit.clone().write_continuously();
-        node.tasks().spawn("audit log", writer);
+        Task::job("audit log").spawn(writer);
         let admin = Arc::new(Admin {
             node,
             audit,

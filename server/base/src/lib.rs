@@ -1,5 +1,5 @@
-//! Small utilities that the other server crates share: time, futures, randomness, rate limiters and
-//! text encodings.
+//! Small utilities that the other server crates share: time, futures, tasks, randomness, rate
+//! limiters and text encodings.
 //!
 //! This crate does not depend on the configuration, storage or XMPP.
 
@@ -14,6 +14,7 @@ pub mod percent;
 pub mod random;
 pub mod rate_limit;
 pub mod string_enum;
+pub mod task;
 #[doc(hidden)]
 pub mod testing;
 pub mod text_encoding;

@@ -139,6 +139,7 @@ mod tests {
         let folder = tempfile::TempDir::new().unwrap();
         let socket = folder.path().join("ctl.sock");
         let listener = UnixListener::bind(&socket).unwrap();
+        #[expect(clippy::disallowed_methods, reason = "the peer of a blocking client")]
         std::thread::spawn(move || {
             let mut kept = Vec::new();
             for (number, stream) in listener.incoming().enumerate() {

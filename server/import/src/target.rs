@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
+use meerkat_base::task::Task;
 use meerkat_storage::import::{
     Appended, ImportBatch, ImportTarget, ImportedItem, ImportedMessage, Importer,
 };
@@ -104,7 +105,8 @@ impl Target {
         }
         self.queued_bytes += bytes;
         let task = async move { task.await.map(|()| bytes) };
-        self.tasks.spawn_on(task, self.runtime.handle());
+        let _context = self.runtime.enter();
+        Task::isolated("import write").spawn_in(&mut self.tasks, task);
         Ok(())
     }
 
@@ -220,7 +222,8 @@ impl Target {
         let batch = std::mem::take(&mut self.batch);
         if let Some(opened) = self.opened.clone().filter(|_| batch.rows > 0) {
             let append = async move { batch.write(&*opened.importer).await };
-            self.appending = Some(self.runtime.spawn(append));
+            self.appending =
+                Some(Task::isolated("import append").spawn_on(self.runtime.handle(), append));
         }
         Ok(())
     }

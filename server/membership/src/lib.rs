@@ -39,6 +39,7 @@ use std::sync::{Arc, OnceLock};
 
 use cluster::links::Links;
 use cluster::{Cluster, Member, NodeId};
+use meerkat_base::task::Task;
 use meerkat_config::NodeName;
 use meerkat_storage::{NodeRow, Store};
 use meerkat_telemetry::health::Condition;
@@ -213,8 +214,8 @@ impl Membership {
 
 impl ClusterNode {
     fn spawn_tasks(self: &Arc<Self>) {
-        tokio::spawn(joining::run(self.clone()));
-        tokio::spawn(upgrading::run(self.clone()));
+        Task::job("membership").spawn(joining::run(self.clone()));
+        Task::job("cluster upgrade").spawn(upgrading::run(self.clone()));
     }
 
     async fn until_over(&self) {

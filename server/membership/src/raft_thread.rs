@@ -1,8 +1,15 @@
 //! A dedicated thread for Raft, so that load elsewhere never delays a heartbeat.
 
+use std::sync::Once;
+
+use meerkat_base::task::{Task, supervise_threads};
 use parking_lot::Mutex;
 use tokio::runtime::Handle;
 use tokio::sync::oneshot;
+
+const NAME: &str = "raft";
+/// The thread on which the crate `cluster` writes the log.
+const LOG_THREAD_NAME: &str = "raft-log";
 
 pub struct RaftThread {
     pub handle: Handle,
@@ -11,14 +18,20 @@ pub struct RaftThread {
 }
 
 impl RaftThread {
+    #[expect(
+        clippy::disallowed_methods,
+        reason = "the thread is supervised by its name"
+    )]
     pub fn start() -> std::io::Result<RaftThread> {
+        static SUPERVISION: Once = Once::new();
+        SUPERVISION.call_once(|| supervise_threads(&[NAME, LOG_THREAD_NAME]));
         let runtime = tokio::runtime::Builder::new_current_thread()
             .enable_all()
             .build()?;
         let handle = runtime.handle().clone();
         let (stop, stopped) = oneshot::channel();
         std::thread::Builder::new()
-            .name("raft".to_owned())
+            .name(NAME.to_owned())
             .spawn(move || {
                 // A stop signal and a dropped sender both stop the thread.
                 let _ = runtime.block_on(stopped);
@@ -35,6 +48,9 @@ impl RaftThread {
         &self,
         work: impl Future<Output = T> + Send + 'static,
     ) -> Option<T> {
-        self.handle.spawn(work).await.ok()
+        Task::isolated("Raft call")
+            .spawn_on(&self.handle, work)
+            .await
+            .ok()
     }
 }

@@ -7,6 +7,7 @@ use std::time::Duration;
 use ahash::HashMap;
 use arc_swap::ArcSwap;
 use futures_util::future::join_all;
+use meerkat_base::task::Task;
 use meerkat_config::{Component, Config, DelegatedNamespace};
 use meerkat_router::federation::{Destination, RouteEvent};
 use meerkat_router::hooks::registry::{Module, RegistryBuilder};
@@ -120,7 +121,7 @@ impl Delegation {
                     // The answer may need a reply that follows on the requester's own stream
                     // (delivery: no-self-wait).
                     let (module, request, router) = (self.clone(), request.clone(), router.clone());
-                    tokio::spawn(async move {
+                    Task::isolated("delegated discovery").spawn(async move {
                         module.answer_info(&request, host, is_domain, &router).await
                     });
                     MaybeReady::Now(Verdict::Done)
@@ -283,7 +284,7 @@ fn forward(request: Stanza, host: Jid, manager: Jid, router: &Arc<Router>) -> Op
         payload: xmpp_core::Payload::empty(),
         ..request
     };
-    tokio::spawn(async move {
+    Task::isolated("delegated request").spawn(async move {
         let outer = expected
             .with_timeout()
             .await

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use arc_swap::ArcSwap;
 use cluster::{LostSession, Presence};
+use meerkat_base::task::Task;
 use meerkat_config::{Component, Config, MessageAccess, PresenceAccess, Privileges};
 use meerkat_router::federation::{Destination, RouteEvent};
 use meerkat_router::hooks::registry::{Module, RegistryBuilder};
@@ -147,7 +148,7 @@ fn send_iq(
     let router = router.clone();
     let outer = outer.clone();
     let instance = routed.instance().cloned();
-    tokio::spawn(async move {
+    Task::isolated("privileged request").spawn(async move {
         let id = inner.id.clone();
         router
             .send(inner.with_from(account).with_to(to).with_id(expected.id()))
@@ -232,7 +233,7 @@ impl OnRemote for Privilege {
         let router = router.clone();
         let name = name.clone();
         let access = component.privileges.presence;
-        tokio::spawn(async move {
+        Task::isolated("privileged presence").spawn(async move {
             for slice in sessions.chunks(BATCH_SESSIONS) {
                 tokio::time::sleep(PAUSE).await;
                 slice

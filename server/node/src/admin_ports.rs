@@ -4,6 +4,7 @@
 use std::net::SocketAddr;
 use std::sync::Arc;
 
+use meerkat_base::task::Task;
 use meerkat_config::{AdminListener, Limit, Listen};
 use meerkat_net::open_files::Budget;
 use meerkat_transport::admission::Admission;
@@ -73,7 +74,7 @@ impl Node {
             )
         };
         let accepting = port.listener.run(pacing, self.stopping.subscribe(), serve);
-        self.tasks.spawn("admin listener", accepting);
+        Task::job("admin listener").spawn(accepting);
     }
 
     /// Returns the limits on the connections and failed logins of the admin listeners.

@@ -9,6 +9,7 @@
 use std::alloc::{GlobalAlloc, Layout};
 use std::ffi::c_void;
 
+use meerkat_base::task::Task;
 use mimalloc::MiMalloc;
 use tokio::runtime::Handle;
 
@@ -76,7 +77,7 @@ pub(crate) fn release_free_memory() {
     let runtime = Handle::current();
     // A task cannot be bound to a worker, but repeated calls reach all that are active.
     for _ in 0..runtime.metrics().num_workers() {
-        runtime.spawn(async { mi_collect(false) });
+        Task::isolated("memory release").spawn_on(&runtime, async { mi_collect(false) });
     }
 }
 

@@ -128,7 +128,6 @@ impl<'a> Assembly<'a> {
         let node = Arc::new(Node {
             candidacy: router.cluster().next_session(),
             membership: cluster.membership,
-            tasks: cluster.monitoring.tasks.clone(),
             monitoring: cluster.monitoring,
             cold: storage.cold,
             router,
@@ -226,7 +225,7 @@ impl<'a> Assembly<'a> {
                 .with_import_border(storage.import_border),
             accounts,
         };
-        let router = Router::new(parts, &cluster.monitoring.tasks);
+        let router = Router::new(parts);
         router.federation().set_config(config.clone());
         Ok(router)
     }

@@ -6,6 +6,7 @@ use std::sync::{Arc, LazyLock, Weak};
 use std::time::Duration;
 
 use cluster::{Entry, Presence, RESERVED_DOMAIN, SessionId};
+use meerkat_base::task::Task;
 use meerkat_router::Router;
 use meerkat_router::federation::WIRE_VERSION;
 use meerkat_storage::{Failover, Lineage, StoreError};
@@ -50,14 +51,12 @@ impl Node {
     /// Starts the failover tasks. Does nothing if the store does not support failover.
     pub(super) fn follow_failovers(self: &Arc<Self>, generation: Option<watch::Receiver<u64>>) {
         if let Some(generation) = generation {
-            self.tasks.spawn(
-                "database agreement",
-                agree_on_database(Arc::downgrade(&self.router), self.stopping.subscribe()),
-            );
-            self.tasks.spawn(
-                "failover reload",
-                reload_on_new_generation(Arc::downgrade(self), generation),
-            );
+            Task::job("database agreement").spawn(agree_on_database(
+                Arc::downgrade(&self.router),
+                self.stopping.subscribe(),
+            ));
+            Task::job("failover reload")
+                .spawn(reload_on_new_generation(Arc::downgrade(self), generation));
         }
     }
 

@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use cluster::{CANDIDATES, Presence};
+use meerkat_base::task::Task;
 use meerkat_base::time;
 use meerkat_config::Config;
 use meerkat_router::federation::WIRE_VERSION;
@@ -24,22 +25,21 @@ const CLAIM_RETRY_DELAY: Duration = Duration::from_millis(250);
 impl Node {
     /// Spawns the background jobs.
     pub(super) fn spawn_jobs(self: &Arc<Self>, config: &Config) {
-        let tasks = &self.tasks;
         let node = || self.clone();
-        tasks.spawn("route maintenance", node().own_routes());
-        tasks.spawn("stored domains", node().follow_domains());
+        Task::job("route maintenance").spawn(node().own_routes());
+        Task::job("stored domains").spawn(node().follow_domains());
         if config.modules.push.enabled {
             let recovery = self.push.clone().recover(self.router.clone());
-            tasks.spawn("push recovery", recovery);
+            Task::job("push recovery").spawn(recovery);
         }
         let cleanup = self
             .uploads
             .clone()
             .run_cleanup(self.job_lease(Job::Expiry));
-        tasks.spawn("upload cleanup", cleanup);
+        Task::job("upload cleanup").spawn(cleanup);
         if let Some(blobs) = self.uploads.backends.replicated() {
             let replication = blobs.clone().run(self.router.shared_store());
-            tasks.spawn("upload replication", replication);
+            Task::job("upload replication").spawn(replication);
         }
         if let Some(cold) = &self.cold {
             self.spawn_cold_archive_job(cold);
@@ -48,19 +48,19 @@ impl Node {
             events.start();
         }
         if self.devices.token_key().is_generated() && !self.membership.is_standalone() {
-            tasks.spawn("token key", node().share_token_key());
+            Task::job("token key").spawn(node().share_token_key());
         }
-        tasks.spawn("certificate reload", self.tls.clone().watch());
-        tasks.spawn("ACME", node().order_certificates());
-        tasks.spawn("account recheck", self.directory.clone().recheck_sessions());
-        tasks.spawn("node removal", node().close_sessions_on_removal());
-        tasks.spawn("broadcasts", node().run_broadcasts());
-        tasks.spawn("store health", node().watch_store());
-        tasks.spawn("expiry clock", node().keep_expiry_clock());
-        tasks.spawn("partitions", node().daily(Job::Partitions));
-        tasks.spawn("retention", node().daily(Job::Retention));
-        tasks.spawn("schema upgrade", node().finish_upgrade());
-        tasks.spawn("shared directories", node().watch_shared_directories());
+        Task::job("certificate reload").spawn(self.tls.clone().watch());
+        Task::job("ACME").spawn(node().order_certificates());
+        Task::job("account recheck").spawn(self.directory.clone().recheck_sessions());
+        Task::job("node removal").spawn(node().close_sessions_on_removal());
+        Task::job("broadcasts").spawn(node().run_broadcasts());
+        Task::job("store health").spawn(node().watch_store());
+        Task::job("expiry clock").spawn(node().keep_expiry_clock());
+        Task::scheduled_job("partitions").spawn(node().daily(Job::Partitions));
+        Task::scheduled_job("retention").spawn(node().daily(Job::Retention));
+        Task::job("schema upgrade").spawn(node().finish_upgrade());
+        Task::job("shared directories").spawn(node().watch_shared_directories());
     }
 
     /// Returns a handle to this node's lease on a job. The lease is not acquired yet.
@@ -82,7 +82,7 @@ impl Node {
             before,
             self.stopping.subscribe(),
         );
-        self.tasks.spawn("cold archive", work);
+        Task::scheduled_job("cold archive").spawn(work);
     }
 
     async fn order_certificates(self: Arc<Self>) {

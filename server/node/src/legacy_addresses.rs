@@ -4,8 +4,8 @@
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
+use meerkat_base::task::Task;
 use meerkat_storage::Store;
-use meerkat_telemetry::tasks::Tasks;
 use xmpp_core::jid::LegacyAddresses;
 
 use super::has_schema;
@@ -15,13 +15,13 @@ use super::has_schema;
 const FIRST_SCHEMA: u32 = 15;
 const CHECK_EVERY: Duration = Duration::from_secs(3);
 
-pub(super) async fn enforce_until_upgraded(store: &Arc<dyn Store>, tasks: &Tasks) {
+pub(super) async fn enforce_until_upgraded(store: &Arc<dyn Store>) {
     if !has_schema(&**store, FIRST_SCHEMA).await {
         tracing::info!("addresses are limited to Unicode 6.3 until the upgrade is finished");
-        tasks.spawn(
-            "legacy addresses",
-            lift_when_upgraded(LegacyAddresses::enforce(), Arc::downgrade(store)),
-        );
+        Task::job("legacy addresses").spawn(lift_when_upgraded(
+            LegacyAddresses::enforce(),
+            Arc::downgrade(store),
+        ));
     }
 }
 

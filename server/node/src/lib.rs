@@ -34,6 +34,7 @@ use std::time::Duration;
 use arc_swap::ArcSwap;
 use cluster::{Cluster, SessionId};
 use meerkat_base::future::Fut;
+use meerkat_base::task::Task;
 use meerkat_base::time::Clock;
 use meerkat_config::{Config, NodeName};
 use meerkat_membership::{Membership, MembershipParts, Plan};
@@ -57,7 +58,6 @@ use meerkat_storage::jobs::expiry_clock::ExpiryClock;
 use meerkat_telemetry::health::{Condition, Health};
 use meerkat_telemetry::labels::Queue;
 use meerkat_telemetry::metrics::Metrics;
-use meerkat_telemetry::tasks::Tasks;
 use meerkat_transport::c2s::C2s;
 use meerkat_transport::component::Components;
 use meerkat_transport::http::Http;
@@ -124,8 +124,6 @@ pub struct Node {
     /// The conditions that decide `/readyz`.
     pub health: Health,
     monitoring: Monitoring,
-    /// The listeners and the background jobs.
-    tasks: Tasks,
     /// The data directory, which may be a relative path.
     pub data_dir: PathBuf,
     /// The time at which the node was built, from which its uptime is measured.
@@ -250,7 +248,7 @@ impl Node {
         if store.replica().is_some() {
             let _ = joining.send(monitoring.health.clone());
         }
-        legacy_addresses::enforce_until_upgraded(&store, &monitoring.tasks).await;
+        legacy_addresses::enforce_until_upgraded(&store).await;
         let cluster = ClusterParts::planned(&config, data_dir, plan, &store, monitoring).await?;
         let node = Node::build(
             config,
@@ -284,7 +282,7 @@ impl Node {
     pub fn listen(self: &Arc<Self>) -> Result<Listening, StartError> {
         let config = self.config.load_full();
         if !config.listen.s2s.is_empty() {
-            self.tasks.spawn("route opener", self.s2s.clone().start());
+            Task::job("route opener").spawn(self.s2s.clone().start());
         }
         let listening = self.open_ports(&config)?;
         self.uploads
@@ -292,17 +290,6 @@ impl Node {
         self.spawn_jobs(&config);
         self.listeners_condition.good();
         Ok(listening)
-    }
-
-    /// Waits until a listener or a background job has panicked, and returns its name. The node's
-    /// owner must then call `stop`, because nothing restarts the task.
-    pub async fn until_task_panics(&self) -> &'static str {
-        self.tasks.until_panic().await
-    }
-
-    /// Returns the node's listeners and background jobs, to add further ones.
-    pub fn tasks(&self) -> &Tasks {
-        &self.tasks
     }
 
     /// Returns whether a stop has been requested.

@@ -5,11 +5,11 @@
 use std::net::SocketAddr;
 use std::sync::{Arc, OnceLock, Weak};
 
+use meerkat_base::task::Task;
 use meerkat_config::Config;
 use meerkat_telemetry::health::Health;
 use meerkat_telemetry::http::{MetricsSource, serve};
 use meerkat_telemetry::metrics::Metrics;
-use meerkat_telemetry::tasks::Tasks;
 use meerkat_transport::listener::listen;
 use parking_lot::Mutex;
 
@@ -19,8 +19,6 @@ use super::{Node, StartError};
 #[derive(Default)]
 pub struct Monitoring {
     pub health: Health,
-    /// The node's tasks, of which these listeners are the first.
-    pub(super) tasks: Tasks,
     /// The node whose metrics are sampled, once it has been built.
     node: Arc<OnceLock<Weak<Node>>>,
     open: Mutex<Option<Vec<SocketAddr>>>,
@@ -64,8 +62,7 @@ impl Monitoring {
                 refresh: Arc::new(look),
             };
             let serving = serve(listener, shown, self.health.clone());
-            self.tasks
-                .spawn("metrics listener", async move { _ = serving.await });
+            Task::job("metrics listener").spawn(async move { _ = serving.await });
             addresses.push(address);
         }
         *self.open.lock() = Some(addresses.clone());

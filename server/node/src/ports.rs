@@ -4,6 +4,7 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 
 use meerkat_base::rate_limit::token_bucket::Rate;
+use meerkat_base::task::Task;
 use meerkat_config::{AdminListener, Config, HttpTls, Limit, Listen, Network, S2sTls, TlsMode};
 use meerkat_net::open_files::Budget;
 use meerkat_transport::admission::pacing::AcceptPacing;
@@ -224,9 +225,7 @@ impl Ports<'_> {
         let closing = self.node.closing.subscribe();
         let pressure = self.node.router.memory_pressure().clone();
         let pacing = AcceptPacing::new(connections_per_second, pressure, self.node.metrics.clone());
-        self.node
-            .tasks
-            .spawn(name, listener.run(pacing, closing, serve));
+        Task::job(name).spawn(listener.run(pacing, closing, serve));
     }
 }
 

@@ -9,6 +9,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use cluster::Presence;
+use meerkat_base::task::Task;
 use meerkat_storage::subscription::{Effect, RosterDelta, SubscriptionType};
 use meerkat_storage::{
     AccountNumber, InDoubtCommit, RosterItem, RosterVersion, StoreError, Write, WriteResult,
@@ -65,7 +66,7 @@ impl Router {
             .collect();
         change.end(&written, &more).await;
         if let Err(StoreError::InDoubt(doubt)) = &written {
-            tokio::spawn(
+            Task::isolated("unsettled account change").spawn(
                 self.clone()
                     .apply_if_committed(doubt.clone(), accounts.to_vec()),
             );

@@ -98,7 +98,7 @@ impl Router {
     fn spawn_backlog_reader(self: &Arc<Self>, session: &Arc<Session>) {
         let router = self.clone();
         let session = session.clone();
-        tokio::spawn(async move {
+        session.clone().spawn_part("offline queue", async move {
             loop {
                 let Err(error) = router.read_backlog(&session).await else {
                     if session.end_backlog() {

@@ -49,11 +49,11 @@ use arc_swap::ArcSwap;
 use cluster::{Cluster, NodeId};
 use meerkat_base::future::MaybeReady;
 use meerkat_base::memory_pressure::MemoryPressure;
+use meerkat_base::task::Task;
 use meerkat_base::time::{Clock, Millis};
 use meerkat_config::ServiceDomains;
 use meerkat_storage::{Store, StoreError};
 use meerkat_telemetry::metrics::Metrics;
-use meerkat_telemetry::tasks::Tasks;
 use meerkat_telemetry::traces::Tracer;
 use tokio::sync::{Semaphore, mpsc, watch};
 use xmpp_core::{BareJid, Condition, ErrorType, Jid, Kind, Stanza, StanzaError, Type};
@@ -156,7 +156,7 @@ pub enum Handled {
 impl Router {
     /// Creates the router and spawns its background tasks, so it needs a Tokio runtime. Call
     /// `set_modules` before routing any stanza.
-    pub fn new(parts: RouterParts, tasks: &Tasks) -> Arc<Router> {
+    pub fn new(parts: RouterParts) -> Arc<Router> {
         let RouterParts {
             store,
             cluster,
@@ -196,15 +196,9 @@ impl Router {
         });
         router.accounts.set_peers(PeerInvalidation::of(&router));
         let max_delay = router.store.commit_delay();
-        tasks.spawn(
-            "commit queue",
-            commit::run(Arc::downgrade(&router), pending, max_delay),
-        );
-        router.peers().spawn_tasks(tasks);
-        tasks.spawn(
-            "cluster contact",
-            access::watch_contact(Arc::downgrade(&router)),
-        );
+        Task::job("commit queue").spawn(commit::run(Arc::downgrade(&router), pending, max_delay));
+        router.peers().spawn_tasks();
+        Task::job("cluster contact").spawn(access::watch_contact(Arc::downgrade(&router)));
         router
     }
 

@@ -10,6 +10,7 @@ use std::sync::Arc;
 
 use cluster::{Entry, Presence};
 use meerkat_base::random::random_id;
+use meerkat_base::task::Task;
 use tokio::sync::{mpsc, oneshot};
 use xmpp_core::{BareJid, Jid, Kind, Stanza};
 
@@ -89,7 +90,7 @@ impl Observer {
         let (opened, result) = oneshot::channel();
         let (router, account) = (router.clone(), account.clone());
         // The task leaves the session table in order, also if the caller is cancelled.
-        tokio::spawn(async move {
+        Task::isolated("observer").spawn(async move {
             let session = match router.bind_observer(&account, mode, bounds).await {
                 Ok(session) => session,
                 Err(error) => return drop(opened.send(Err(error))),

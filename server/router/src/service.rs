@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use meerkat_base::task::Task;
 use meerkat_config::{HostedService, ServiceDomains};
 use meerkat_storage::in_doubt::Outcome;
 use meerkat_storage::{MessageId, StoreError};
@@ -167,7 +168,7 @@ impl Router {
             Err(StoreError::InDoubt(doubt)) => {
                 let router = self.clone();
                 let recipient = to.bare();
-                tokio::spawn(async move {
+                Task::isolated("unsettled message").spawn(async move {
                     if let Outcome::Committed(_) = doubt.outcome().await {
                         router.deliver_original(&recipient);
                     }

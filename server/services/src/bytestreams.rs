@@ -10,6 +10,7 @@ use std::time::Duration;
 use ahash::HashMap;
 use arc_swap::ArcSwap;
 use meerkat_base::rate_limit::token_bucket::{Rate, TokenBucket};
+use meerkat_base::task::Task;
 use meerkat_config::Config;
 use meerkat_telemetry::limit::LimitKind;
 use meerkat_telemetry::metrics::Metrics;
@@ -144,7 +145,7 @@ impl Proxy {
         waiting.remove(hash);
         active.push(requester.clone());
         let proxy = self.clone();
-        tokio::spawn(async move {
+        Task::isolated("file transfer").spawn(async move {
             relay(one, other, settings.bytes_per_second.at_most()).await;
             proxy
                 .active

@@ -17,6 +17,7 @@ use std::time::{Duration, Instant};
 use clap::Parser;
 use meerkat_admin::Admin;
 use meerkat_admin::socket::{ControlSocket, SocketError};
+use meerkat_base::task::{self, Task};
 use meerkat_config::{Config, permissions};
 use meerkat_installation::config_file;
 use meerkat_installation::data_lock::DataLock;
@@ -88,7 +89,13 @@ pub fn main() -> ExitCode {
         }
     };
     let ended = runtime.block_on(serve(&arguments, config, &data_dir, logging));
+    // Read before the runtime shuts down, which can make a task panic.
+    let panicked = task::fatal_panic();
     finish(runtime);
+    if let Some(task) = panicked {
+        eprintln!("meerkat: the background task \"{task}\" panicked");
+        return ExitCode::FAILURE;
+    }
     match ended {
         Ok(ExitReason::Stopped) => ExitCode::SUCCESS,
         Ok(ExitReason::Restart) => restart(false),
@@ -197,6 +204,7 @@ async fn serve(
     let node = tokio::select! {
         node = Node::open_observed(config, data_dir, joining) => node?,
         stop = serve_while_joining(health, data_dir) => return Ok(stop?),
+        _ = task::until_fatal_panic() => return Ok(ExitReason::Stopped),
         _ = terminate.recv() => return Ok(ExitReason::Stopped),
         _ = interrupt.recv() => return Ok(ExitReason::Stopped),
     };
@@ -223,7 +231,7 @@ async fn serve(
             meerkat_admin_http::routes(admin.clone(), listener)
         });
     }
-    let commands = tokio::spawn(socket.serve(admin.clone()));
+    let commands = Task::job("control socket").spawn(socket.serve(admin.clone()));
     let mut ended = ExitReason::Stopped;
     loop {
         tokio::select! {
@@ -238,10 +246,7 @@ async fn serve(
                 };
                 break;
             }
-            task = node.until_task_panics() => {
-                ended = ExitReason::Failed(format!("the background task \"{task}\" panicked"));
-                break;
-            }
+            _ = task::until_fatal_panic() => break,
             _ = terminate.recv() => break,
             _ = interrupt.recv() => break,
             () = node.until_stop_requested() => break,
@@ -250,13 +255,16 @@ async fn serve(
         }
     }
     admin.stop().await;
-    node.stop().await;
+    tokio::select! {
+        () = node.stop() => {}
+        () = until_stop_is_overdue() => tracing::warn!("failed to stop in time after a panic; exiting anyway"),
+    }
     // Remove the socket only after all writes are flushed: `meerkatctl stop` waits for that.
     commands.abort();
     let _ = commands.await;
     if node.is_restart_requested() {
         ended = ExitReason::Restart;
-    } else if let ExitReason::ReplicaLogFailed(_) = ended {
+    } else if let (ExitReason::ReplicaLogFailed(_), None) = (&ended, task::fatal_panic()) {
         tokio::select! {
             recovery = disk_recovery::wait(data_dir, started.elapsed()) => match recovery {
                 Recovery::Restart => ended = ExitReason::Recovered,
@@ -268,6 +276,13 @@ async fn serve(
         }
     }
     Ok(ended)
+}
+
+/// Limits the stop after a fatal panic, because it may wait for the task that has died.
+async fn until_stop_is_overdue() {
+    const TIMEOUT: Duration = Duration::from_secs(5);
+    task::until_fatal_panic().await;
+    tokio::time::sleep(TIMEOUT).await;
 }
 
 /// Serves the control socket for a node whose wait for its cluster drags on, until a stop request.

@@ -166,6 +166,7 @@ impl AsyncWrite for Connection {
 
 #[cfg(test)]
 mod tests {
+    use meerkat_base::task::Task;
     use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
     use super::*;
@@ -178,7 +179,7 @@ mod tests {
             let metrics = metrics.clone();
             Arc::new(move || metrics.connections.set(7))
         };
-        tokio::spawn(serve(
+        Task::isolated("test").spawn(serve(
             listener,
             MetricsSource {
                 metrics,

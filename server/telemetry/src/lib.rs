@@ -1,4 +1,4 @@
-//! Observability: logging, metrics, traces, health checks, and the panics of background tasks.
+//! Observability: logging, metrics, traces and health checks.
 //!
 //! This crate does not call sessions or stores. They record into `metrics::Metrics` and report to
 //! `health::Health`.
@@ -27,7 +27,6 @@ mod pubsub;
 pub mod push;
 pub mod replica;
 mod rooms;
-pub mod tasks;
 #[cfg(test)]
 mod tests;
 pub mod traces;

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use hyper::header::CONTENT_TYPE;
 use hyper::{HeaderMap, Request, Uri};
+use meerkat_base::task::Task;
 use meerkat_config::Tracing;
 use meerkat_net::http_client::{HttpClient, HttpError};
 use opentelemetry_proto::tonic::collector::trace::v1::{
@@ -105,7 +106,7 @@ impl Exporter {
             metrics: metrics.clone(),
             is_failing: false,
         };
-        tokio::spawn(task.run(spans, stop));
+        Task::job("trace export").spawn(task.run(spans, stop));
         Arc::new(Exporter {
             queue,
             metrics,

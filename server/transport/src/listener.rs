@@ -7,6 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use meerkat_base::rate_limit::window::RateLimit;
+use meerkat_base::task::Task;
 use meerkat_config::{Limit, Network};
 use meerkat_net::proxy_protocol;
 use meerkat_telemetry::metrics::Metrics;
@@ -157,13 +158,13 @@ impl Listener {
                     _ = stopping.changed() => return,
                 };
                 match slot {
-                    Some(slot) => tokio::spawn(slot.serve(serve(arrival))),
-                    None => tokio::spawn(serve(arrival)),
+                    Some(slot) => Task::isolated("connection").spawn(slot.serve(serve(arrival))),
+                    None => Task::isolated("connection").spawn(serve(arrival)),
                 };
             } else if let Some(waiting) = &mut self.health_checks {
                 make_room(waiting).await;
                 let serve = serve.clone();
-                waiting.push_back(tokio::spawn(async move {
+                waiting.push_back(Task::isolated("health check").spawn(async move {
                     let answer = async {
                         if arrival.is_health_check().await {
                             Box::pin(serve(arrival)).await;

@@ -10,6 +10,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
+use meerkat_base::task::Task;
 use meerkat_telemetry::health::Health;
 use socket2::{Domain, SockAddr, Socket, Type};
 use tokio::net::UnixListener;
@@ -105,7 +106,7 @@ impl ControlSocket {
             };
             let admin = admin.clone();
             let permit = permits.clone().try_acquire_owned();
-            tokio::spawn(async move {
+            Task::isolated("control connection").spawn(async move {
                 let served = match permit {
                     Ok(_permit) => connection::serve(admin, stream).await,
                     Err(_) => connection::refuse(stream).await,

@@ -14,6 +14,7 @@ use aws_credential_types::Credentials;
 use aws_credential_types::provider::error::CredentialsError;
 use aws_credential_types::provider::{ProvideCredentials, future};
 use aws_smithy_runtime_api::client::http::SharedHttpClient;
+use meerkat_base::task::Task;
 use parking_lot::Mutex;
 use tokio::time::{Instant, timeout};
 
@@ -93,7 +94,7 @@ impl Chain {
         if is_due && let Ok(turn) = self.0.loading.clone().try_lock_owned() {
             // A separate task, so that a caller's timeout does not cancel the load.
             let shared = self.0.clone();
-            tokio::spawn(async move {
+            Task::isolated("AWS credentials").spawn(async move {
                 shared.refresh().await;
                 drop(turn);
             });

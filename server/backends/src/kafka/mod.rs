@@ -151,6 +151,7 @@ impl Kafka {
     }
 
     /// Drops a producer on another thread, because dropping it blocks briefly.
+    #[expect(clippy::disallowed_methods, reason = "nothing depends on this thread")]
     fn drop_in_background(&self, producer: Option<Arc<ThreadedProducer<DurableContext>>>) {
         if let Some(producer) = producer {
             std::thread::spawn(move || drop(producer));

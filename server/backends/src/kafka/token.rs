@@ -9,6 +9,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use meerkat_base::task::Task;
 use meerkat_base::text_encoding;
 use meerkat_config::KafkaOauth;
 use rdkafka::client::OAuthToken;
@@ -156,8 +157,9 @@ impl Tokens {
     pub fn wait_for_token(self: &Arc<Self>) -> Result<OAuthToken, Arc<TokenError>> {
         let tokens = self.clone();
         let (sender, receiver) = mpsc::sync_channel(1);
-        self.runtime
-            .spawn(async move { _ = sender.send(tokens.token().await) });
+        Task::isolated("Kafka token").spawn_on(&self.runtime, async move {
+            _ = sender.send(tokens.token().await)
+        });
         let limit = TOKEN_LIMIT + Duration::from_millis(500);
         let token = receiver
             .recv_timeout(limit)

@@ -6,6 +6,7 @@
 use std::collections::HashSet;
 use std::sync::Arc;
 
+use meerkat_base::task::Task;
 use meerkat_storage::{StoreError, WriteResult};
 use sqlx::postgres::PgConnection;
 use tokio::sync::{mpsc, oneshot};
@@ -32,7 +33,7 @@ pub struct Logouts(mpsc::Sender<(Logout, Reply)>);
 impl Logouts {
     pub fn start(changes: Changes, pool: Arc<Pool>) -> Logouts {
         let (sender, queue) = mpsc::channel(pool.options.max_queued_writes.max(1));
-        tokio::spawn(run(queue, changes, pool));
+        Task::job("logout writer").spawn(run(queue, changes, pool));
         Logouts(sender)
     }
 

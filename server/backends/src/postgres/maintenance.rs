@@ -5,6 +5,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use meerkat_base::task::Task;
 use meerkat_storage::StoreError;
 use tokio::sync::{Notify, watch};
 use tokio::task::JoinSet;
@@ -44,15 +45,19 @@ impl Maintenance {
     pub fn start(pool: Arc<Pool>, write_state: Arc<WriteState>, due: Arc<Notify>) -> Maintenance {
         let mut tasks = JoinSet::new();
         let closing = watch::Sender::new(false);
-        tasks.spawn(write_acks(
-            pool.clone(),
-            write_state,
-            due,
-            closing.subscribe(),
-        ));
-        tasks.spawn(until_closed(closing.subscribe(), sweep(pool.clone())));
+        Task::job("acknowledgement writer").spawn_in(
+            &mut tasks,
+            write_acks(pool.clone(), write_state, due, closing.subscribe()),
+        );
+        Task::job("database cleanup").spawn_in(
+            &mut tasks,
+            until_closed(closing.subscribe(), sweep(pool.clone())),
+        );
         if pool.options.full_text {
-            tasks.spawn(until_closed(closing.subscribe(), index_words(pool.clone())));
+            Task::job("full-text index").spawn_in(
+                &mut tasks,
+                until_closed(closing.subscribe(), index_words(pool.clone())),
+            );
         }
         Maintenance {
             pool,

@@ -53,6 +53,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use meerkat_base::future::Fut;
+use meerkat_base::task::Task;
 use meerkat_base::time::Millis;
 use meerkat_storage::*;
 use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore, mpsc, oneshot};
@@ -163,7 +164,7 @@ impl Postgres {
             jobs,
             write_state.clone(),
         );
-        tokio::spawn(writer.run(maintenance, monitors));
+        Task::job("PostgreSQL writer").spawn(writer.run(maintenance, monitors));
         let changes = Changes::new(pool.clone(), boot, options);
         Ok(Postgres {
             jobs: sender,

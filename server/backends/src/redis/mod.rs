@@ -17,6 +17,7 @@ use std::time::Duration;
 
 use arc_swap::ArcSwapOption;
 use bytes::Bytes;
+use meerkat_base::task::Task;
 use meerkat_storage::cache::{
     Attempt, Cache, CacheAction, CacheError, CacheFut, CacheIdentity, CacheOutcome, FailureCounter,
     FailureCounts, Lookup, Token,
@@ -84,9 +85,9 @@ impl Redis {
             timeouts: AtomicU32::new(0),
             lost: Notify::new(),
         });
-        tokio::spawn(maintain_connection(Arc::downgrade(&redis)));
+        Task::job("Redis connection").spawn(maintain_connection(Arc::downgrade(&redis)));
         if let Some(sentinels) = Sentinels::of(&redis.options) {
-            tokio::spawn(follow_primary(Arc::downgrade(&redis), sentinels));
+            Task::job("Redis Sentinel").spawn(follow_primary(Arc::downgrade(&redis), sentinels));
         }
         redis
     }

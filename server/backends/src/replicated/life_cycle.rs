@@ -7,6 +7,7 @@ use std::sync::atomic::Ordering;
 use bytes::Bytes;
 use cluster::{NodeId, ReadError};
 use meerkat_base::future::Fut;
+use meerkat_base::task::Task;
 use meerkat_storage::replica::{
     PeerCalls, PeerService, Replica, ReplicaContent, ReplicaParts, ReplicaStatus,
 };
@@ -122,15 +123,17 @@ impl Replica for ReplicatedStore {
         if self.cluster.set(parts).is_err() {
             return;
         }
-        self.tasks.lock().push(tokio::spawn(async move {
-            if let Some(cluster) = store.cluster.get() {
-                tokio::join!(
-                    applier::run(&store, cluster),
-                    proposer::run(&store, cluster),
-                    store.barriers.run(&cluster.log),
-                );
-            }
-        }));
+        self.tasks
+            .lock()
+            .push(Task::job("replication").spawn(async move {
+                if let Some(cluster) = store.cluster.get() {
+                    tokio::join!(
+                        applier::run(&store, cluster),
+                        proposer::run(&store, cluster),
+                        store.barriers.run(&cluster.log),
+                    );
+                }
+            }));
     }
 
     fn until_ready(&self) -> Fut<'_, ()> {

@@ -26,6 +26,7 @@ use aws_sdk_s3::primitives::{ByteStream, SdkBody};
 use futures_util::stream;
 use meerkat_base::finding::Finding;
 use meerkat_base::future::Fut;
+use meerkat_base::task::Task;
 use meerkat_storage::*;
 use tokio::runtime::Handle;
 use tokio::time::{Instant, timeout, timeout_at};
@@ -329,7 +330,7 @@ impl Drop for DeleteOnDrop {
             return;
         };
         let wait = self.wait;
-        runtime.spawn(async move {
+        Task::isolated("S3 deletion").spawn_on(&runtime, async move {
             for seconds in REMOVED_AFTER {
                 tokio::time::sleep(Duration::from_secs(seconds)).await;
                 if timeout(wait, delete.clone().send())

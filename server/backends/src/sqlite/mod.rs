@@ -51,6 +51,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use meerkat_base::future::Fut;
+use meerkat_base::task::Task;
 use meerkat_base::time::Millis;
 use meerkat_storage::impl_local_nodes;
 use meerkat_storage::leases::LocalLeases;
@@ -171,7 +172,7 @@ impl Sqlite {
             pause: None,
             lock: Some(lock),
         };
-        tokio::spawn(writer.run());
+        Task::job("SQLite writer").spawn(writer.run());
         let room = Arc::new(Semaphore::new(waiting_bytes));
         Ok(Sqlite {
             subscriptions: subscriptions::start(sender.clone()),
@@ -217,7 +218,7 @@ impl Sqlite {
             None => answered.await.ok(),
             // Spawned, because the write is committed even if the caller is cancelled.
             Some(guard) => {
-                let committed = tokio::spawn(async move {
+                let committed = Task::isolated("SQLite write").spawn(async move {
                     let _guard = guard;
                     answered.await.ok()
                 });

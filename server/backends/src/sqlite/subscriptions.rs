@@ -6,6 +6,7 @@
 
 use std::time::Duration;
 
+use meerkat_base::task::Task;
 use meerkat_storage::WriteResult;
 use tokio::sync::{mpsc, oneshot};
 
@@ -23,7 +24,7 @@ pub type Subscription = (Change, Reply<WriteResult>);
 /// Starts the task, which exits when the returned queue is dropped.
 pub fn start(jobs: mpsc::Sender<Job>) -> mpsc::Sender<Subscription> {
     let (sender, queue) = mpsc::channel(jobs.max_capacity());
-    tokio::spawn(run(queue, jobs));
+    Task::job("subscription writer").spawn(run(queue, jobs));
     sender
 }
 

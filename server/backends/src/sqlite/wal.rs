@@ -14,6 +14,7 @@
 //! only up to its first hole. After an I/O error, nothing is therefore written until the whole log
 //! has been checkpointed.
 
+use meerkat_base::task::Task;
 use sqlx::{Connection, SqliteConnection};
 use tokio::task::JoinHandle;
 
@@ -143,7 +144,7 @@ impl Wal {
         }
         let options = options.clone();
         let kept = self.connection.take();
-        self.checkpoint = Some(tokio::spawn(async move {
+        self.checkpoint = Some(Task::essential("WAL checkpoint").spawn(async move {
             let mut connection = match kept {
                 Some(connection) => connection,
                 None => options.connect().await?,

@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use cluster::links::ConnectError;
 use futures_util::future::join_all;
+use meerkat_base::task::Task;
 use meerkat_base::time::Clock;
 use meerkat_services::devices::TokenKey;
 use meerkat_storage::replica::{Replica, ReplicaContent, ReplicaParts};
@@ -108,8 +109,8 @@ pub async fn open(
         calls,
     });
     node.spawn_tasks();
-    tokio::spawn(greeting::run(node.clone(), service));
-    tokio::spawn(stepping_down::run(node.clone()));
+    Task::job("peer greetings").spawn(greeting::run(node.clone(), service));
+    Task::job("leadership transfer").spawn(stepping_down::run(node.clone()));
     until_readable(&node, replica, &store).await?;
     Ok(ClusterMode::In(node))
 }

@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use meerkat_base::task::Task;
 use meerkat_router::Router;
 use meerkat_router::hooks::{RoutedStanza, Verdict};
 use meerkat_router::session::Delivery;
@@ -90,7 +91,7 @@ impl LeaveRequests {
         let request = routed.stanza.clone();
         let session = session.clone();
         let router = router.clone();
-        tokio::spawn(async move {
+        Task::isolated("blocking request").spawn(async move {
             let error = match router.send_and_wait(request.clone()).await {
                 Some(answer) => answer
                     .error()

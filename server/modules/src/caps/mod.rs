@@ -14,6 +14,7 @@ use std::sync::{Arc, Weak};
 use ahash::HashMap;
 use arc_swap::ArcSwap;
 use bytes::Bytes;
+use meerkat_base::task::Task;
 use meerkat_config::Config;
 use meerkat_router::Router;
 use meerkat_router::hooks::registry::{Module, ModuleRegistry, RegistryBuilder, Scope};
@@ -416,7 +417,7 @@ impl CapsResolver {
                 pending.insert(announced.key.clone(), PendingAnnouncers::default());
                 let this = self.clone();
                 let router = router.clone();
-                tokio::spawn(async move {
+                Task::isolated("capabilities query").spawn(async move {
                     this.resolve(announcer, &announced, &router).await;
                     this.process_postponed(max, &router);
                 });

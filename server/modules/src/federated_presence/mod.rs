@@ -11,6 +11,7 @@ use std::sync::{Arc, Once, Weak};
 use std::time::Duration;
 
 use cluster::{LostSession, Presence};
+use meerkat_base::task::Task;
 use meerkat_router::Router;
 use meerkat_router::federation::{Destination, RouteEvent, Signal};
 use meerkat_router::hooks::registry::{Module, RegistryBuilder};
@@ -62,12 +63,14 @@ impl OnRemote for FederatedPresence {
     fn on_route(&self, destination: &Destination, event: RouteEvent, router: &Arc<Router>) {
         if let Destination::Server(pair) = destination {
             self.pings.call_once(|| {
-                _ = tokio::spawn(self.clone().ping_idle_domains(Arc::downgrade(router)))
+                _ = Task::job("idle domain pings")
+                    .spawn(self.clone().ping_idle_domains(Arc::downgrade(router)))
             });
-            tokio::spawn(
-                self.clone()
-                    .handle_route_event(pair.clone(), event, router.clone()),
-            );
+            Task::isolated("route event").spawn(self.clone().handle_route_event(
+                pair.clone(),
+                event,
+                router.clone(),
+            ));
         }
     }
 
@@ -276,7 +279,7 @@ impl FederatedPresence {
         });
         let mut count = 0;
         for (occupant, _) in rooms {
-            tokio::spawn(self.clone().self_ping(
+            Task::isolated("self-ping").spawn(self.clone().self_ping(
                 pair.clone(),
                 occupant.clone(),
                 session.clone(),
@@ -334,7 +337,7 @@ impl FederatedPresence {
             };
             for pair in self.seen.lock().take_idle(IDLE_TIMEOUT) {
                 let router = router.clone();
-                tokio::spawn(async move {
+                Task::isolated("domain ping").spawn(async move {
                     let error = ping(&pair.ours, &pair.theirs, &router).await;
                     if let Some(Condition::RemoteServerNotFound | Condition::RemoteServerTimeout) =
                         error

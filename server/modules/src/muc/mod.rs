@@ -41,6 +41,7 @@ use ahash::{HashMap, HashSet};
 use arc_swap::ArcSwap;
 use cluster::{NodeId, SessionId};
 use meerkat_base::rate_limit::window::RateLimit;
+use meerkat_base::task::Task;
 use meerkat_base::topic::Topic;
 use meerkat_config::{Config, HostedService, ServiceDomains};
 use meerkat_router::federation::WIRE_VERSION;
@@ -135,7 +136,7 @@ impl Rooms {
             is_stopped: AtomicBool::new(false),
             reloads: AtomicU64::new(0),
         });
-        tokio::spawn(maintenance::watch_cluster(
+        Task::job("room placement").spawn(maintenance::watch_cluster(
             Arc::downgrade(&rooms),
             Arc::downgrade(router),
         ));

@@ -4,6 +4,7 @@
 use std::sync::Arc;
 
 use meerkat_base::percent;
+use meerkat_base::task::Task;
 use meerkat_router::Router;
 use meerkat_router::hooks::{IqResult, RoutedStanza};
 use xmpp_core::{Element, Jid, Stanza, StanzaError, Type, ns};
@@ -34,7 +35,7 @@ impl Rooms {
         let is_filtered =
             is_pep || (routed.stanza.payload.has_ns(ns::VCARD) && !self.is_non_anonymous(&from));
         let router = router.clone();
-        tokio::spawn(async move {
+        Task::isolated("relayed request").spawn(async move {
             let to = if is_pep { to.to_bare() } else { to };
             let answer = router
                 .send_and_wait(routed.stanza.clone().with_from(from).with_to(to.clone()))

@@ -1,3 +1,4 @@
+use meerkat_base::task::Task;
 use meerkat_config::Config;
 use meerkat_router::{Handled, Save};
 use meerkat_storage::{OfflineQueue, StoreError};
@@ -100,7 +101,7 @@ async fn quota_applies_only_to_offline_recipients() {
 async fn all_send(senders: Vec<Client>, message: &str) -> Vec<Client> {
     let send = |sender: Client| {
         let message = message.to_owned();
-        tokio::spawn(async move {
+        Task::isolated("test").spawn(async move {
             sender.send(&message).await;
             sender
         })

@@ -1,3 +1,4 @@
+use meerkat_base::task::Task;
 use meerkat_storage::Subscription;
 
 use crate::testing::{Client, TestServer};
@@ -518,7 +519,7 @@ async fn large_roster_does_not_overflow_mailbox() {
     let romeo = server.bind(ORCHARD).await;
     let session = romeo.session.clone();
     let router = server.router.clone();
-    let submitted = tokio::spawn(async move {
+    let submitted = Task::isolated("test").spawn(async move {
         let presence =
             xmpp_core::Stanza::presence(xmpp_core::Type::None).with_from(session.jid.clone());
         router.submit(&session, presence).await;

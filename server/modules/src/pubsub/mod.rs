@@ -24,6 +24,7 @@ use std::time::Duration;
 
 use arc_swap::ArcSwap;
 use meerkat_base::rate_limit::window::RateLimit;
+use meerkat_base::task::Task;
 use meerkat_config::Config;
 use meerkat_router::Router;
 use parking_lot::Mutex;
@@ -70,7 +71,7 @@ impl Pubsub {
             is_targeting: AtomicBool::new(false),
             publishes,
         });
-        tokio::spawn(events::close_gaps(
+        Task::job("PubSub recovery").spawn(events::close_gaps(
             Arc::downgrade(&pubsub),
             Arc::downgrade(router),
         ));

@@ -27,6 +27,7 @@ use std::sync::Arc;
 
 use arc_swap::ArcSwap;
 use cluster::{Entry, SessionId};
+use meerkat_base::task::Task;
 use meerkat_base::time::Millis;
 use meerkat_config::Config;
 use meerkat_router::Router;
@@ -205,7 +206,7 @@ impl Push {
         let push = self.clone();
         let message = message.clone();
         let router = router.clone();
-        tokio::spawn(async move {
+        Task::isolated("push lookup").spawn(async move {
             for jid in accounts.iter().filter(|jid| router.is_served(jid.domain())) {
                 match router.accounts().find(jid).get().await {
                     Ok(Some(account)) => {

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use ahash::HashMap;
 use meerkat_base::rate_limit::window::RateLimit;
+use meerkat_base::task::Task;
 use meerkat_base::time::{DAY, Millis};
 use meerkat_router::Router;
 use meerkat_router::session::{Delivery, Session};
@@ -79,7 +80,7 @@ pub fn add(
             registration,
             ..PendingNotification::default()
         };
-        tokio::spawn(run(
+        Task::isolated("push notification").spawn(run(
             push.clone(),
             account.clone(),
             registration,

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use meerkat_base::task::Task;
 use meerkat_router::hooks::{IqResult, Registrant};
 use meerkat_router::{Router, stanza_error};
 use meerkat_services::invites::is_from_operator;
@@ -62,7 +63,7 @@ impl Register {
         let own = jid.clone();
         let password = password.to_owned();
         // Use a separate task, because the stream may close midway.
-        let created = tokio::spawn(async move {
+        let created = Task::isolated("registration").spawn(async move {
             if !invites
                 .change_uses(&token, -1)
                 .await

@@ -116,7 +116,7 @@ impl TestServer {
             stanza_ids: StanzaIds::new(&[7; 16]),
             accounts: Accounts::new(store.clone(), 1000, None),
         };
-        let router = Router::new(parts, &Default::default());
+        let router = Router::new(parts);
         let config = Arc::new(config);
         router.federation().set_config(config.clone());
         let live = Arc::new(ArcSwap::new(config.clone()));

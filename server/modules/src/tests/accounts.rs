@@ -1,3 +1,4 @@
+use meerkat_base::task::Task;
 use meerkat_config::Mechanism as Offered;
 use meerkat_router::session::End;
 use meerkat_services::accounts::*;
@@ -378,7 +379,8 @@ async fn removal_waits_for_the_locks_of_contacts() {
         .lock_accounts(&[jid("juliet@example.com")])
         .await;
     let directory = server.directory.clone();
-    let removal = tokio::spawn(async move { directory.remove(&jid("romeo@example.com")).await });
+    let removal = Task::isolated("test")
+        .spawn(async move { directory.remove(&jid("romeo@example.com")).await });
     tokio::time::sleep(std::time::Duration::from_secs(60)).await;
     assert!(
         !removal.is_finished(),

@@ -5,6 +5,7 @@ use std::io;
 use std::net::SocketAddr;
 use std::time::Duration;
 
+use meerkat_base::task::Task;
 use tokio::net::TcpStream;
 use tokio::task::JoinSet;
 use tokio::time::timeout;
@@ -47,7 +48,7 @@ where
     let mut failure = E::from(io::Error::other("there is no address to connect to"));
     loop {
         if let Some(attempt) = attempts.next() {
-            running.spawn(attempt);
+            Task::isolated("connection attempt").spawn_in(&mut running, attempt);
         }
         match timeout(ATTEMPT_DELAY, running.join_next()).await {
             Ok(Some(Ok(Ok(connected)))) => return Ok(connected),

@@ -11,6 +11,7 @@ use hyper::server::conn::http2;
 use hyper::service::service_fn;
 use hyper::{Request, Response, StatusCode};
 use hyper_util::rt::{TokioExecutor, TokioIo};
+use meerkat_base::task::Task;
 use rustls_pki_types::PrivateKeyDer;
 use tokio::net::TcpListener;
 use tokio::task::JoinSet;
@@ -36,7 +37,7 @@ async fn a_burst_shares_one_connection_and_sees_response_headers() {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let url = format!("https://{}/", listener.local_addr().unwrap());
     let connections = Arc::new(AtomicUsize::new(0));
-    tokio::spawn(throttle(
+    Task::isolated("test").spawn(throttle(
         listener,
         TlsAcceptor::from(Arc::new(tls)),
         connections.clone(),
@@ -50,7 +51,7 @@ async fn a_burst_shares_one_connection_and_sees_response_headers() {
     for _ in 0..40 {
         let client = client.clone();
         let request = Request::post(&url);
-        burst.spawn(async move {
+        Task::isolated("test").spawn_in(&mut burst, async move {
             client
                 .exchange_with_headers(request, Bytes::new(), 100)
                 .await
@@ -89,6 +90,7 @@ async fn throttle(listener: TcpListener, tls: TlsAcceptor, connections: Arc<Atom
                     .unwrap(),
             )
         });
-        tokio::spawn(http2::Builder::new(TokioExecutor::new()).serve_connection(stream, service));
+        Task::isolated("test")
+            .spawn(http2::Builder::new(TokioExecutor::new()).serve_connection(stream, service));
     }
 }

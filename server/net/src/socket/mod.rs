@@ -320,6 +320,7 @@ impl Write for NonBlocking<'_> {
 
 #[cfg(test)]
 mod tests {
+    use meerkat_base::task::Task;
     use tokio::io::{AsyncReadExt, AsyncWriteExt};
     use tokio::net::TcpListener;
 
@@ -335,7 +336,7 @@ mod tests {
         assert_eq!(server.try_read(&mut [0; 100]).unwrap(), 100);
         server.write_all(b"</stream:stream>").await.unwrap();
         server.close();
-        let server = tokio::spawn(async move { server.linger().await });
+        let server = Task::isolated("test").spawn(async move { server.linger().await });
 
         // This exceeds both kernel buffers, so it completes only if the server reads.
         client.write_all(&vec![b'x'; 8_000_000]).await.unwrap();
@@ -350,7 +351,7 @@ mod tests {
     async fn lingering_stops_for_a_client_that_keeps_sending() {
         let (mut client, server) = sockets().await;
         server.close();
-        let server = tokio::spawn(async move { server.linger().await });
+        let server = Task::isolated("test").spawn(async move { server.linger().await });
         let mut sent = 0;
         while client.write_all(&[b'x'; 100_000]).await.is_ok() {
             sent += 100_000;

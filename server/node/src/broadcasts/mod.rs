@@ -14,6 +14,7 @@ use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use meerkat_base::task::Task;
 use meerkat_storage::StoreError;
 use tokio::sync::{Notify, RwLock};
 use tokio::task::JoinHandle;
@@ -118,7 +119,8 @@ impl Node {
                 broadcast.progress.node.clone_from(&name);
                 broadcast.progress.started.get_or_insert(self.router.now());
                 if store.save_progress(&mut broadcast).await? {
-                    let worker = tokio::spawn(worker::run(self.clone(), broadcast));
+                    let worker =
+                        Task::isolated("broadcast").spawn(worker::run(self.clone(), broadcast));
                     seen.workers.insert(id, worker);
                 }
             }

@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use bytes::Bytes;
+use meerkat_base::task::Task;
 use meerkat_base::time::{Clock, DAY};
 use meerkat_services::accounts::AccountError;
 use meerkat_storage::memory::MemoryStore;
@@ -87,7 +88,7 @@ async fn a_step_that_outlasts_the_lease_keeps_it() {
     store.delay_reads(Duration::from_secs(100));
     nodes
         .iter()
-        .for_each(|node| _ = tokio::spawn(node.clone().daily(Job::Retention)));
+        .for_each(|node| _ = Task::isolated("test").spawn(node.clone().daily(Job::Retention)));
     until_messages_left(&store, 0).await;
     let holder = &nodes[0].holder;
     let lease = store
@@ -108,12 +109,12 @@ async fn the_next_holder_continues_at_the_cursor() {
     let first = node(&store, &directory).await;
     let second = node(&store, &directory).await;
     store.delay(Duration::from_secs(1));
-    let job = tokio::spawn(first.daily(Job::Retention));
+    let job = Task::isolated("test").spawn(first.daily(Job::Retention));
     until_messages_left(&store, 20).await;
     job.abort();
 
     let began = Instant::now();
-    tokio::spawn(second.daily(Job::Retention));
+    Task::isolated("test").spawn(second.daily(Job::Retention));
     until_messages_left(&store, 0).await;
     // The lease expires after 90 s. Starting over would cost one write for each of 280 accounts on
     // top of that.

@@ -18,6 +18,7 @@ use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
 use meerkat_base::memory_pressure::OverloadStage;
+use meerkat_base::task::Task;
 
 use super::Node;
 use budget::{BudgetSource, Usage};
@@ -51,7 +52,7 @@ impl Node {
         let mut monitor = Monitor::default();
         let first_interval = monitor.check(self);
         let node = Arc::downgrade(self);
-        self.tasks.spawn("memory monitor", async move {
+        Task::essential("memory monitor").spawn(async move {
             // The runtime drops this sender when it shuts down, which ends the thread.
             let (_running, stopped) = mpsc::channel::<Infallible>();
             let run = move || monitor.run(&node, &stopped, first_interval);

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use cluster::NodeId;
+use meerkat_base::task::Task;
 use tokio::time::Instant;
 use xmpp_core::ns;
 
@@ -54,7 +55,7 @@ async fn interrupted_bind_leaves_no_session() {
         pause(100).await;
         let begun = Instant::now();
         let node = servers.nodes[1].clone();
-        let stopping = tokio::spawn(async move {
+        let stopping = Task::isolated("test").spawn(async move {
             if stops {
                 node.stop().await;
             }

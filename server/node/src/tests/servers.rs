@@ -12,6 +12,7 @@ use cluster::{
     Disk, EncodedMessage, Member, MemberParts, MemoryDisk, MessageReceiver, NodeAddress, NodeId,
     SessionTable, Settings,
 };
+use meerkat_base::task::Task;
 use meerkat_base::time::Clock;
 use meerkat_config::{Config, TlsMode};
 use meerkat_net::socket::memory::pair;
@@ -213,7 +214,7 @@ impl Servers {
 
     pub async fn authenticate(&self, node: usize, name: &str) -> Client {
         let (server, client) = pair(([192, 0, 2, 1], 5000).into());
-        tokio::spawn(
+        Task::isolated("test").spawn(
             self.nodes[node]
                 .c2s
                 .clone()

@@ -3,6 +3,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use meerkat_base::task::Task;
+
 use super::{SETTLED, Servers, bare, pause};
 
 #[tokio::test(start_paused = true)]
@@ -77,7 +79,7 @@ async fn stopping_node_hands_its_sessions_to_another() {
     assert_eq!(juliet.all().await.last().map(String::as_str), Some("one"));
     let node = servers.nodes[0].clone();
     let began = tokio::time::Instant::now();
-    let stopping = tokio::spawn(async move { node.stop().await });
+    let stopping = Task::isolated("test").spawn(async move { node.stop().await });
     assert!(juliet.ends_with("system-shutdown").await);
     romeo.message("juliet@localhost", "two").await;
     pause(100).await;

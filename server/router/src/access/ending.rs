@@ -4,6 +4,7 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use cluster::{Entry, SessionId};
+use meerkat_base::task::Task;
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep, timeout, timeout_at};
 use xmpp_core::BareJid;
@@ -78,7 +79,7 @@ impl Router {
         {
             session.end_with(denial.end(), Some(denial.text()));
         }
-        tokio::spawn(kick(Arc::downgrade(self), entry.clone(), denial))
+        Task::isolated("session kick").spawn(kick(Arc::downgrade(self), entry.clone(), denial))
     }
 }
 

@@ -17,6 +17,7 @@ use std::time::Duration;
 
 use cluster::{LostSession, SessionId};
 use futures_util::future::join_all;
+use meerkat_base::task::Task;
 use meerkat_base::time::Millis;
 use meerkat_storage::{StoreError, StoreFut};
 use xmpp_core::{Jid, Kind, Stanza, Type};
@@ -154,7 +155,7 @@ impl Router {
         self.access.contact.record_break();
         let mut left = self.release_verified(kept).await;
         let router = Arc::downgrade(self);
-        tokio::spawn(async move {
+        Task::essential("session verification").spawn(async move {
             while !left.is_empty() {
                 tokio::time::sleep(RETRY_DELAY).await;
                 let Some(router) = router.upgrade() else {

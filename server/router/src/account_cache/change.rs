@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use meerkat_base::task::Task;
 use meerkat_storage::subscription::RosterDelta;
 use meerkat_storage::{StoreError, Write, WriteResult};
 use smallvec::SmallVec;
@@ -82,7 +83,7 @@ impl Change<'_> {
             // The write may be committed after the invalidations below.
             let unsettled = self.accounts.renewal.unsettled_write();
             let doubt = doubt.clone();
-            tokio::spawn(async move {
+            Task::isolated("unsettled write").spawn(async move {
                 doubt.outcome().await;
                 drop(unsettled);
             });
@@ -139,7 +140,9 @@ impl Change<'_> {
         } else {
             let more = more.to_vec();
             // Spawned, because the caller may be cancelled.
-            let _ = tokio::spawn(async move { shared.end(begun, &more).await }).await;
+            let _ = Task::isolated("cache invalidation")
+                .spawn(async move { shared.end(begun, &more).await })
+                .await;
         }
     }
 }

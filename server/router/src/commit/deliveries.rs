@@ -5,6 +5,7 @@
 
 use std::sync::Arc;
 
+use meerkat_base::task::Task;
 use tokio::runtime::Handle;
 use tokio::task::JoinSet;
 
@@ -38,15 +39,16 @@ impl Deliveries {
         let stanzas = std::mem::replace(batch, Vec::with_capacity(batch.len()));
         for mut group in groups::split(stanzas, count, PendingStanza::order_keys) {
             let router = router.clone();
-            self.tasks
-                .spawn(async move { router.decide_batch(&mut group) });
+            Task::essential("delivery").spawn_in(&mut self.tasks, async move {
+                router.decide_batch(&mut group)
+            });
         }
     }
 
     /// Waits until the latest batch is delivered.
     pub async fn finish(&mut self) {
         while let Some(result) = self.tasks.join_next().await {
-            // The panic must reach the commit task, which is watched and stops the server.
+            // No later batch may overtake the one that failed.
             if let Err(error) = result
                 && let Ok(panic) = error.try_into_panic()
             {

@@ -118,6 +118,7 @@ impl Pace {
 
 #[cfg(test)]
 mod tests {
+    use meerkat_base::task::Task;
     use tokio::time::sleep;
 
     use super::*;
@@ -143,7 +144,7 @@ mod tests {
     /// and the delay of its first message in milliseconds.
     async fn batches(pauses: Vec<u64>) -> Vec<(usize, u128)> {
         let (sender, mut queue) = mpsc::channel(2 * BATCH);
-        tokio::spawn(async move {
+        Task::isolated("test").spawn(async move {
             for pause in pauses {
                 if pause > 0 {
                     sleep(Duration::from_millis(pause)).await;

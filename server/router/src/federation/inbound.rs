@@ -10,6 +10,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::task::{Context, Waker};
 
 use ahash::{HashMap, RandomState};
+use meerkat_base::task::Task;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 use xmpp_core::{Jid, Kind, Stanza};
@@ -195,11 +196,12 @@ impl RemoteInbound {
         self.state.lock().busy.insert(lane, VecDeque::new());
         let inbound = self.clone();
         let router = router.clone();
-        tokio::spawn(async move {
-            routing.as_mut().await;
+        Task::isolated("inbound lane").spawn(async move {
+            let one_stanza = Task::isolated("inbound stanza");
+            let _ = one_stanza.catch(routing.as_mut()).await;
             while let Some((stanza, place)) = inbound.next_in(lane) {
                 routing.set(inbound.clone().route(router.clone(), stanza, place));
-                routing.as_mut().await;
+                let _ = one_stanza.catch(routing.as_mut()).await;
             }
         });
     }
@@ -318,6 +320,10 @@ impl Receipt {
 
 impl Drop for Receipt {
     fn drop(&mut self) {
+        // A stanza whose routing has panicked may not be saved, so it must not be acknowledged.
+        if std::thread::panicking() {
+            self.abandon();
+        }
         let inbound = &self.inbound;
         let place = &self.place;
         let deferred = self.deferred.get_mut().take();

@@ -8,6 +8,7 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use futures_util::future::join_all;
+use meerkat_base::task::Task;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 use tokio::time::Instant;
@@ -125,7 +126,7 @@ impl Peers<'_> {
                 // Spawned, because the hooks may wait for mailbox space.
                 let router = self.router.clone();
                 let session = session.clone();
-                tokio::spawn(async move {
+                Task::isolated("missed push").spawn(async move {
                     for (_, hook) in &router.modules().session {
                         hook.on_missed_push(&session, &router).get().await;
                     }

@@ -43,7 +43,7 @@ mod undelivered;
 use std::sync::Arc;
 use std::time::Duration;
 
-use meerkat_telemetry::tasks::Tasks;
+use meerkat_base::task::Task;
 
 use crate::Router;
 pub use commands::{CommandHandler, GeneratedKey, NodeCommand};
@@ -82,12 +82,12 @@ impl<'a> Peers<'a> {
     }
 
     /// Spawns the background tasks, which end when the router is dropped.
-    pub(crate) fn spawn_tasks(self, tasks: &Tasks) {
+    pub(crate) fn spawn_tasks(self) {
         let router = || Arc::downgrade(self.router);
-        tasks.spawn("peer retry queue", retry_queue::run(router()));
-        tasks.spawn("presence checks", presence_checks::run(router()));
-        tasks.spawn("invalidation audit", invalidation_audit::run(router()));
-        tasks.spawn("missed pushes", missed_pushes::run(router()));
+        Task::job("peer retry queue").spawn(retry_queue::run(router()));
+        Task::job("presence checks").spawn(presence_checks::run(router()));
+        Task::job("invalidation audit").spawn(invalidation_audit::run(router()));
+        Task::job("missed pushes").spawn(missed_pushes::run(router()));
     }
 
     fn state(self) -> &'a PeerState {

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use cluster::{LostSession, Presence, SessionId};
 use futures_util::future::join_all;
+use meerkat_base::task::Task;
 
 use super::{NodeCommand, Peers};
 use crate::SessionLocation;
@@ -58,7 +59,8 @@ impl Peers<'_> {
         // Spawned, so that messages do not wait for all the presence below.
         let router = self.router.clone();
         let expected = kept.clone();
-        tokio::spawn(async move { router.peers().deliver_expected_backlogs(expected).await });
+        Task::essential("backlogs after a return")
+            .spawn(async move { router.peers().deliver_expected_backlogs(expected).await });
         // A domain may have been disabled or removed, which ends its sessions and rooms. A command
         // for this node has no timeout.
         let node = self.router.node;

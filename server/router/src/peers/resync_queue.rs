@@ -4,6 +4,7 @@
 
 use std::collections::BTreeSet;
 
+use meerkat_base::task::Task;
 use parking_lot::Mutex;
 use xmpp_core::BareJid;
 
@@ -89,7 +90,7 @@ impl Peers<'_> {
             return;
         }
         let router = self.router.clone();
-        tokio::spawn(async move {
+        Task::essential("resync queue").spawn(async move {
             while let Some(next) = router.peers.resync_queue.next() {
                 match next {
                     Next::RecheckBacklogs => router.peers().recheck_backlogs().await,

@@ -12,6 +12,7 @@ use cluster::{ClusterError, NodeId, SessionId};
 use futures_util::StreamExt;
 use futures_util::future::join_all;
 use futures_util::stream::FuturesUnordered;
+use meerkat_base::task::Task;
 use parking_lot::Mutex;
 use smallvec::SmallVec;
 use tokio::sync::oneshot;
@@ -400,7 +401,7 @@ impl Peers<'_> {
     pub fn finish_transfer_in_time(self, session: &Arc<Session>) {
         let router = Arc::downgrade(self.router);
         let session = session.clone();
-        tokio::spawn(async move {
+        Task::isolated("transfer timeout").spawn(async move {
             tokio::time::sleep(FORWARDING_TIMEOUT).await;
             if let Some(router) = router.upgrade() {
                 router.peers().finish_transfer_in(&session, true);

@@ -2,6 +2,7 @@
 //! log, so longer work runs in separate tasks.
 
 use cluster::{Boot, Entry, Events, LostSession, NodeId, SessionId, WillingChange};
+use meerkat_base::task::Task;
 use xmpp_core::Jid;
 
 use super::PeerReceiver;
@@ -48,8 +49,9 @@ impl Events for PeerReceiver {
         let ends = router.peers().begin_node_down(node, &gone);
         let departure = router.peers().take_departure(node, &claims, &gone);
         let bouncing = router.clone();
-        tokio::spawn(async move { bouncing.peers().bounce_iqs_to(node).await });
-        tokio::spawn(async move {
+        Task::isolated("IQ bounces")
+            .spawn(async move { bouncing.peers().bounce_iqs_to(node).await });
+        Task::essential("node failure").spawn(async move {
             let peers = router.peers();
             peers.handle_node_down(node, departure, gone, ends).await
         });
@@ -88,7 +90,8 @@ impl Events for PeerReceiver {
     fn rejoined(&self, _boot: Boot, kept: &[SessionId]) {
         let Some(router) = self.router() else { return };
         let kept = kept.to_vec();
-        tokio::spawn(async move { router.peers().resync_after_return(kept).await });
+        Task::essential("node return")
+            .spawn(async move { router.peers().resync_after_return(kept).await });
     }
 
     fn became_willing(&self, entry: &Entry) {
@@ -111,6 +114,7 @@ impl Events for PeerReceiver {
         if let Some(next) = first.next_willing {
             router.send_backlog_to(next);
         }
-        tokio::spawn(async move { router.peers().repair_table_presence(session).await });
+        Task::isolated("presence repair")
+            .spawn(async move { router.peers().repair_table_presence(session).await });
     }
 }

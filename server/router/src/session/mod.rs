@@ -27,6 +27,7 @@ use std::sync::{Arc, OnceLock};
 
 use arc_swap::ArcSwapOption;
 use cluster::SessionId;
+use meerkat_base::task::Task;
 use meerkat_base::time::Millis;
 use meerkat_net::local_origin::LocalOrigin;
 use meerkat_storage::{AccountNumber, MessageId};
@@ -533,6 +534,21 @@ impl Session {
     /// Returns the reason that was passed to `kick` or `end_with`.
     pub fn end_reason(&self) -> Option<String> {
         self.state.lock().access.as_ref()?.end_reason.clone()
+    }
+
+    /// Spawns work without which the session would hang, so that a panic in it ends the session.
+    pub(crate) fn spawn_part(
+        self: &Arc<Self>,
+        name: &'static str,
+        work: impl Future<Output = ()> + Send + 'static,
+    ) {
+        let session = self.clone();
+        let work = Task::isolated(name).catch(Box::pin(work));
+        Task::isolated("session").spawn(async move {
+            if work.await.is_err() {
+                session.end(End::Lost);
+            }
+        });
     }
 
     /// Returns why the session ended, or `None` if it has not.

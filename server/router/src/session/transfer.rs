@@ -274,6 +274,7 @@ impl Session {
 
 #[cfg(test)]
 mod tests {
+    use meerkat_base::task::Task;
     use meerkat_base::testing::settle;
     use meerkat_storage::MessageId;
 
@@ -366,7 +367,7 @@ mod tests {
     async fn reply_that_waits_for_space_is_put_after_the_snapshot() {
         let session = bare_session("romeo@example.com/orchard");
         (0..2_049).for_each(|_| assert_eq!(session.put(message()), PutResult::Accepted));
-        tokio::spawn({
+        Task::isolated("test").spawn({
             let session = session.clone();
             async move { session.put_waiting(message()).await }
         });

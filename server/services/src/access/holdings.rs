@@ -5,6 +5,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use cluster::Entry;
+use meerkat_base::task::Task;
 use meerkat_router::access::{ClosedSessions, Denial};
 use meerkat_router::session::Session;
 use meerkat_storage::push::{PushRecord, Registration};
@@ -54,7 +55,8 @@ impl Access {
             }),
             Err(error) => {
                 tracing::warn!(jid = %account.jid, %error, "failed to remove an account's push registrations, invitations and upload slots; retrying");
-                tokio::spawn(self.clone().retry_removal(account.clone(), kept));
+                Task::isolated("removal retry")
+                    .spawn(self.clone().retry_removal(account.clone(), kept));
                 Err(error)
             }
         }

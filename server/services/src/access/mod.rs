@@ -11,6 +11,7 @@ use std::sync::{Arc, Weak};
 
 use arc_swap::ArcSwap;
 use cluster::Entry;
+use meerkat_base::task::Task;
 use meerkat_config::Config;
 use meerkat_router::Router;
 use meerkat_router::access::{ClosedSessions, Credentials, Denial, SaltDigest, Stage};
@@ -264,5 +265,8 @@ async fn uninterrupted<T: Send + 'static>(
     event: impl Future<Output = Result<T, AccountError>> + Send + 'static,
 ) -> Result<T, AccountError> {
     let stopped = |_| Err(AccountError::Store(StoreError::server_stopped()));
-    tokio::spawn(Box::pin(event)).await.unwrap_or_else(stopped)
+    Task::isolated("access change")
+        .spawn(event)
+        .await
+        .unwrap_or_else(stopped)
 }

@@ -90,6 +90,7 @@ mod tests {
     use std::sync::mpsc::{Receiver, Sender, channel};
     use std::time::Duration;
 
+    use meerkat_base::task::Task;
     use tokio::task::{JoinHandle, yield_now};
     use tokio::time::Instant;
 
@@ -106,7 +107,7 @@ mod tests {
         let (signal, started) = channel();
         let (end, may_end) = channel();
         let passwords = passwords.clone();
-        let running = tokio::spawn(async move {
+        let running = Task::isolated("test").spawn(async move {
             let job = move || {
                 signal.send(()).unwrap();
                 may_end.recv().unwrap();
@@ -177,7 +178,8 @@ mod tests {
         let passwords = Arc::new(HashingPool::new(1, 1));
         for _ in 0..3 {
             let failing = passwords.clone();
-            let job = tokio::spawn(async move { failing.run(|| panic!("on purpose")).await });
+            let job = Task::isolated("test")
+                .spawn(async move { failing.run(|| panic!("on purpose")).await });
             assert!(job.await.unwrap_err().is_panic());
         }
         assert_eq!(passwords.run(|| 7).await, Ok(7));

@@ -29,6 +29,7 @@ use std::sync::atomic::AtomicU64;
 use std::time::Duration;
 
 use futures_util::future::join_all;
+use meerkat_base::task::Task;
 use meerkat_base::time::Millis;
 use meerkat_router::StanzaIds;
 use meerkat_storage::events::EventStream;
@@ -168,7 +169,7 @@ impl Events {
     /// Starts sending the outbox and the best-effort events to the sinks.
     pub fn start(self: &Arc<Self>) {
         let events = self.clone();
-        let running = tokio::spawn(async move {
+        let running = Task::job("events").spawn(async move {
             let webhooks: Vec<_> = events.webhooks.iter().map(Webhook::send_offers).collect();
             tokio::join!(
                 events.relay(),

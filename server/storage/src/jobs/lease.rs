@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use meerkat_base::random::random_bytes;
+use meerkat_base::task::Task;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep};
 
@@ -99,7 +100,7 @@ impl JobLease {
         let holder = self.holder.clone();
         let (duration, interval) = (self.duration, self.renewal_interval());
         let mut task = JoinSet::new();
-        task.spawn(async move {
+        Task::isolated("lease renewal").spawn_in(&mut task, async move {
             loop {
                 sleep(interval).await;
                 if let Err(error) = store.lease(job, &holder, duration).await {

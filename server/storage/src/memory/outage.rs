@@ -4,6 +4,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use meerkat_base::task::Task;
 use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 
@@ -70,7 +71,7 @@ impl MemoryStore {
             return ids.ok_or(error);
         }
         let (doubt, resolver) = InDoubtCommit::new(error.reason(), None);
-        tokio::spawn(async move {
+        Task::isolated("commit lookup").spawn(async move {
             let _ = healed.changed().await;
             resolver.resolve(ids.map_or(Outcome::Aborted, Outcome::Committed));
         });

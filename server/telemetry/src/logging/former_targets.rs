@@ -18,6 +18,7 @@ const MOVED: &[(&str, &str)] = &[
     ("meerkat_backends::s3::credentials", "server::plugins::s3::keys"),
     ("meerkat_backends::sqlite::wal", "server::plugins::sqlite::log"),
     ("meerkat_base", "server"),
+    ("meerkat_base::task::panics", "meerkat_telemetry::tasks"),
     ("meerkat_config", "server::config"),
     ("meerkat_convert", "server::convert"),
     ("meerkat_ctl", "server::ctl"),

@@ -88,6 +88,7 @@ impl RefusalSlot {
 
 #[cfg(test)]
 mod tests {
+    use meerkat_base::task::Task;
     use tokio::time::Instant;
 
     use super::*;
@@ -97,7 +98,7 @@ mod tests {
         let slots = Arc::new(Semaphore::new(1));
         let slot = RefusalSlot(slots.clone().acquire_owned().await.unwrap());
         let start = Instant::now();
-        tokio::spawn(slot.serve(async move {
+        Task::isolated("test").spawn(slot.serve(async move {
             on_start();
             std::future::pending::<()>().await;
         }));

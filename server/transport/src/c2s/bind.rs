@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use cluster::{AccountSessions, ClusterError};
 use meerkat_base::random::random_id;
+use meerkat_base::task::Task;
 use meerkat_config::{Config, Conflict};
 use meerkat_router::access::{Credentials, Denial, Stage};
 use meerkat_router::account_cache::AccountInfo;
@@ -30,7 +31,7 @@ pub async fn bind(
     peer: ClientConnection,
     credentials: Credentials,
 ) -> Result<BoundSession, StanzaError> {
-    let binding = tokio::spawn(async move {
+    let binding = Task::isolated("bind").spawn(async move {
         match router.accounts().find(&wanted.bare()).get().await {
             Ok(Some(account)) => {
                 open(
@@ -77,7 +78,9 @@ impl Drop for BoundSession {
         if let Ok(runtime) = Handle::try_current() {
             let router = self.router.clone();
             let session = self.session.clone();
-            runtime.spawn(async move { end_without_task(&router, &session, End::Lost).await });
+            Task::isolated("session cleanup").spawn_on(&runtime, async move {
+                end_without_task(&router, &session, End::Lost).await
+            });
         }
     }
 }

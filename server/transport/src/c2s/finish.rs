@@ -16,13 +16,13 @@ use xmpp_core::{Element, ErrorType, Jid, Kind, Stanza, StreamCondition, StreamEr
 
 use super::overload::SHED_WRITE_TIMEOUT;
 use super::resume::{refuse_pending, try_end_stream};
-use super::task::{PendingPing, Task};
+use super::task::{PendingPing, SessionTask};
 use crate::overload::overloaded;
 
 /// Timeout for the final write to a closing stream.
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(2);
 
-impl Task {
+impl SessionTask {
     /// Returns the time of the task's next timer, such as the end of hibernation or the next ping
     /// to an idle client.
     pub(super) fn deadline(&self) -> Instant {

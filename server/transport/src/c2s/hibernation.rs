@@ -12,13 +12,13 @@ use xmpp_core::sm::{self, HandledTooHigh};
 use xmpp_core::{Kind, StreamCondition, StreamError, ns};
 
 use super::resume::{close_with_conflict, extended_seconds, try_end_stream};
-use super::task::{Connection, Task};
+use super::task::{Connection, SessionTask};
 
 /// A long hibernation is extended in steps, so that it ends soon after the device's push
 /// registration does.
 const EXTENSION: Duration = Duration::from_secs(600);
 
-impl Task {
+impl SessionTask {
     pub(super) fn acknowledged(&mut self, h: u32) {
         let Some(unacknowledged) = &mut self.unacknowledged else {
             return;

@@ -240,7 +240,7 @@ mod tests {
     use meerkat_router::session::Session;
 
     use super::reader::Reader;
-    use super::task::Task;
+    use super::task::SessionTask;
 
     /// Limits the memory of an idle session, apart from its socket. If a future has grown, it holds
     /// rarely needed state: box that state. Tokio adds 104 bytes to a future, and rounds the sum up
@@ -253,8 +253,8 @@ mod tests {
         let sizes = [
             ("the reader", size_of::<Reader>(), 448),
             ("the reader's future", future(Reader::run), 152),
-            ("the task", size_of::<Task>(), 224),
-            ("the task's future", future(Task::run), 280),
+            ("the task", size_of::<SessionTask>(), 224),
+            ("the task's future", future(SessionTask::run), 280),
             ("the session", size_of::<Session>(), 624),
         ];
         for (name, bytes, limit) in sizes {

@@ -7,7 +7,7 @@ use meerkat_router::session::End;
 use tokio::time::timeout;
 
 use super::reader::Reader;
-use super::task::Task;
+use super::task::SessionTask;
 
 /// The unsent data that the kernel may hold for a connection under memory pressure. Further output
 /// stays in the session, where it is visible and can be shed.
@@ -37,7 +37,7 @@ impl Reader {
     }
 }
 
-impl Task {
+impl SessionTask {
     /// Reports the unacknowledged output, and `unwritten` further bytes.
     #[inline]
     pub(super) fn report_held_output(&self, unwritten: usize) {

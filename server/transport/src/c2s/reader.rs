@@ -9,6 +9,7 @@ use std::task::Poll;
 
 use meerkat_base::memory_pressure::THROTTLED_READ_BYTES;
 use meerkat_base::rate_limit::token_bucket::TokenBucket;
+use meerkat_base::task::Task;
 use meerkat_net::socket::{Socket, buffers};
 use meerkat_router::session::{Delivery, End, Session};
 use meerkat_router::{Handled, Router};
@@ -70,8 +71,11 @@ impl Reader {
         }
         let stopped = loop {
             // Boxed: processing a stanza needs ten times the memory of an idle connection.
-            if let Some(stop) = Box::pin(self.process_input()).await {
-                break stop;
+            let processing = Box::pin(self.process_input());
+            match Task::isolated("session input").catch(processing).await {
+                Ok(None) => {}
+                Ok(Some(stop)) => break stop,
+                Err(_) => break self.fail(&StreamError::new(StreamCondition::InternalServerError)),
             }
             // The reader can be stopped only here, so a stanza is never abandoned midway.
             if let Some(stop) = self.until_readable().await {

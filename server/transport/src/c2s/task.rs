@@ -11,6 +11,7 @@ use std::pin::{Pin, pin};
 use std::sync::Arc;
 use std::time::Duration;
 
+use meerkat_base::task::Task;
 use meerkat_base::time::Millis;
 use meerkat_net::socket::{Socket, buffers};
 use meerkat_router::Router;
@@ -55,7 +56,7 @@ pub struct TaskSettings {
     pub held_bytes: usize,
 }
 
-pub struct Task {
+pub struct SessionTask {
     pub(super) c2s: Arc<C2s>,
     pub(super) router: Arc<Router>,
     pub(super) session: Arc<Session>,
@@ -109,16 +110,16 @@ struct Batch {
     messages: Vec<Arc<Delivery>>,
 }
 
-impl Task {
+impl SessionTask {
     pub fn new(
         c2s: Arc<C2s>,
         session: Arc<Session>,
         settings: Arc<TaskSettings>,
         connection: Connection,
-    ) -> Task {
-        Task {
+    ) -> SessionTask {
+        SessionTask {
             connection: Some(connection),
-            ..Task::without_connection(c2s, session, settings)
+            ..SessionTask::without_connection(c2s, session, settings)
         }
     }
 
@@ -127,9 +128,9 @@ impl Task {
         c2s: Arc<C2s>,
         session: Arc<Session>,
         settings: Arc<TaskSettings>,
-    ) -> Task {
+    ) -> SessionTask {
         let router = c2s.router.clone();
-        Task {
+        SessionTask {
             c2s,
             router,
             session,
@@ -155,20 +156,34 @@ impl Task {
             .sessions
             .of(SessionState::Connected)
             .add(1);
+        let served = Task::isolated("session output").catch(self.serve()).await;
+        // As after a lost connection, the messages go to another session or the offline queue.
+        let end = served.unwrap_or_else(|_| {
+            self.session.end(End::Lost);
+            Some(End::Lost)
+        });
+        match end {
+            Some(end) => Box::pin(self.finish(end)).await,
+            None => Box::pin(self.forward()).await,
+        }
+    }
+
+    /// Writes until the session ends. Returns `None` if it has moved to another node.
+    async fn serve(&mut self) -> Option<End> {
         // One timer for the whole session. Deadlines usually move later, which needs no reset until
         // it fires.
         let mut timer = pin!(tokio::time::sleep_until(self.deadline()));
-        let end = loop {
+        loop {
             self.apply_signals();
             if let Some(end) = self.session.ended() {
-                break end;
+                return Some(end);
             }
             if self
                 .transfer_out
                 .as_ref()
                 .is_some_and(|leaving| leaving.has_moved)
             {
-                return Box::pin(self.forward()).await;
+                return None;
             }
             match self.write_due() {
                 WriteOutcome::Nothing => {}
@@ -195,8 +210,7 @@ impl Task {
                     timer.as_mut().reset(deadline);
                 }
             }
-        };
-        Box::pin(self.finish(end)).await;
+        }
     }
 
     /// Applies the signals from the reader and other tasks.

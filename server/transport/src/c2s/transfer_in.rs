@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use cluster::ClusterError;
+use meerkat_base::task::Task;
 use meerkat_router::access::{Credentials, Stage};
 use meerkat_router::peers::ReceivedSession;
 use meerkat_router::session::transfer::SessionSnapshot;
@@ -16,7 +17,7 @@ use xmpp_core::sm::{Outgoing, Resume, SmId};
 use super::C2s;
 use super::resume::HAND_OVER_TIMEOUT;
 use super::settings::Settings;
-use super::task::{Task, Unacknowledged};
+use super::task::{SessionTask, Unacknowledged};
 
 /// Transfers a session to this node. Returns `None` if no live node has it, or if the transfer did
 /// not complete in time.
@@ -40,7 +41,11 @@ pub async fn take_over(
         transfer.session.set_credentials(credentials);
         transfer.claim().await
     };
-    tokio::spawn(Box::pin(taken_over)).await.ok().flatten()
+    Task::isolated("session transfer")
+        .spawn(taken_over)
+        .await
+        .ok()
+        .flatten()
 }
 
 /// A session whose snapshot has arrived, but which the session table has not assigned to this node
@@ -125,7 +130,7 @@ impl TransferIn {
             Err(ClusterError::NoQuorum) => {
                 // The claim may still commit. That is too late for the client, so the session then
                 // ends here.
-                tokio::spawn(async move {
+                Task::isolated("session transfer").spawn(async move {
                     if router.peers().close_and_check_arrived(&session).await {
                         session.end(End::Lost);
                         self.start_session();
@@ -170,7 +175,7 @@ impl TransferIn {
         router
             .peers()
             .record_directed_from(&session, &snapshot.directed_from);
-        let mut task = Task::without_connection(c2s, session.clone(), settings.task.clone());
+        let mut task = SessionTask::without_connection(c2s, session.clone(), settings.task.clone());
         let bounds = (
             settings.task.unacknowledged_stanzas,
             settings.task.unacknowledged_bytes,
@@ -191,7 +196,7 @@ impl TransferIn {
         task.hibernates_until = Some(Instant::now() + resume);
         task.hibernated = Some(snapshot.hibernated_from..u64::MAX);
         task.set_hibernating(true);
-        tokio::spawn(Box::new(task).run());
+        Task::isolated("session").spawn(Box::new(task).run());
         router.peers().finish_transfer_in_time(&session);
         for (name, hook) in &router.modules().session {
             let known = snapshot

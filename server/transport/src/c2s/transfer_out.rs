@@ -13,7 +13,7 @@ use tokio::time::Instant;
 use xmpp_core::{StreamCondition, StreamError};
 
 use super::resume::{HAND_OVER_TIMEOUT, close_with_conflict};
-use super::task::Task;
+use super::task::SessionTask;
 
 /// How much longer stanzas are forwarded for nodes that have not learned of the transfer.
 const FORWARDING_GRACE: Duration = Duration::from_secs(5);
@@ -26,7 +26,7 @@ pub(super) struct TransferOut {
     pub has_moved: bool,
 }
 
-impl Task {
+impl SessionTask {
     /// Sends a snapshot of the session, if it is resumable. Its stanzas stay queued here.
     pub(super) fn transfer_out(&mut self, leave: TransferRequest) {
         let TransferRequest {

@@ -4,6 +4,7 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use meerkat_base::task::Task;
 use meerkat_config::TlsMode;
 use meerkat_net::local_origin::LocalOrigin;
 use meerkat_net::socket::Socket;
@@ -67,7 +68,7 @@ impl C2s {
         self.router.metrics().connections_accepted.add(1);
         let settings = self.settings.load_full();
         let until = settings.unauthenticated_until();
-        tokio::spawn(
+        Task::isolated("connection").spawn(
             Negotiator::new(
                 self.clone(),
                 settings,

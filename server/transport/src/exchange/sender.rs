@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::FutureExt;
+use meerkat_base::task::Task;
 use meerkat_base::time::Millis;
 use meerkat_net::xml_stream::StreamEnd;
 use meerkat_router::backlog::add_delay;
@@ -185,9 +186,8 @@ impl Sender {
             let router = router.clone();
             let route = route.clone();
             let error = StanzaError::policy_violation().with_text(text);
-            tokio::spawn(
-                async move { router.federation().give_up(&route, &delivery, &error).await },
-            );
+            Task::isolated("bounce")
+                .spawn(async move { router.federation().give_up(&route, &delivery, &error).await });
             return;
         }
         delivery

@@ -4,6 +4,7 @@
 use std::net::SocketAddr;
 use std::time::Duration;
 
+use meerkat_base::task::Task;
 use meerkat_config::{Policy, S2sTls};
 use meerkat_net::socket::Socket;
 use meerkat_net::tls::{PeerCertificate, TrustError, ascii};
@@ -342,7 +343,7 @@ fn may_be_our_certificate(failure: &ConnectError) -> bool {
 
 fn close_stream(mut xml: XmlStream, end: Option<&StreamEnd>) {
     xml.write_end(end.and_then(StreamEnd::sent));
-    tokio::spawn(async move { xml.disconnect().await });
+    Task::isolated("disconnect").spawn(async move { xml.disconnect().await });
 }
 
 impl Security {

@@ -5,6 +5,7 @@ use std::io::ErrorKind;
 use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
+use meerkat_base::task::Task;
 use meerkat_config::S2sTls;
 use meerkat_net::dns::{DnsError, Srv, is_public};
 use meerkat_net::tls::ascii;
@@ -109,7 +110,7 @@ impl S2s {
         let mut failure = ConnectError::PrivateAddress;
         loop {
             if let Some(address) = addresses.next() {
-                attempts.spawn(async move {
+                Task::isolated("connection attempt").spawn_in(&mut attempts, async move {
                     (address, timeout(within, TcpStream::connect(address)).await)
                 });
             }

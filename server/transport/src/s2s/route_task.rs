@@ -14,6 +14,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use cluster::Presence;
+use meerkat_base::task::Task;
 use meerkat_base::time::{DAY, Millis};
 use meerkat_config::Policy;
 use meerkat_net::xml_stream::{RECEIVING_TIMEOUT, StreamEnd};
@@ -85,17 +86,21 @@ impl RouteTask {
             poison,
             stored_reached: 0,
         };
-        tokio::spawn(Box::new(task).run());
+        Task::isolated("route").spawn(Box::new(task).run());
     }
 
     /// Runs the route. Every idle route holds this future, so all steps except `send_on` are boxed.
     async fn run(mut self: Box<Self>) {
+        let _ = Task::isolated("route output").catch(self.serve()).await;
+        Box::pin(self.end()).await;
+    }
+
+    async fn serve(&mut self) {
         let mut continues = Box::pin(self.claim()).await;
         while continues && let Some(stream) = Box::pin(self.find_stream()).await {
             let detached = self.send_on(&stream).await;
             continues = Box::pin(self.after_stream(detached, stream.since)).await;
         }
-        Box::pin(self.end()).await;
     }
 
     /// Claims the route for this node. Returns false if another node has it.

@@ -10,6 +10,7 @@ use std::time::SystemTime;
 use ldap3::{
     LdapConnAsync, LdapConnSettings, LdapError, Scope, SearchEntry, StdStream, ldap_escape,
 };
+use meerkat_base::task::Task;
 use meerkat_config::{AuthBackend, LdapSettings, Uri};
 use meerkat_net::http_client::happy_eyeballs::{connect, race};
 use meerkat_net::http_client::{AddressPolicy, tls_config};
@@ -133,7 +134,7 @@ impl Ldap {
         }
         let (connection, mut ldap) = race(attempts).await?;
         let mut driver = JoinSet::new();
-        driver.spawn(connection.drive());
+        Task::isolated("LDAP connection").spawn_in(&mut driver, connection.drive());
         if let Some(own) = &self.settings.password {
             ldap.simple_bind(bind_dn, own.reveal()).await?.success()?;
         }

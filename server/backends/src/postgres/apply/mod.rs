@@ -15,6 +15,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicI32, Ordering};
 use std::time::Duration;
 
+use meerkat_base::task::Task;
 use meerkat_storage::subscription::PartyJid;
 use meerkat_storage::{
     ColdChange, InDoubtCommit, Operation, QueueFull, StoreError, Write, WriteResult,
@@ -103,7 +104,7 @@ impl Changes {
     async fn run(&self, change: Change) -> Result<WriteResult, StoreError> {
         let place = self.0.reserve_queue_slot()?;
         let inner = self.0.clone();
-        let written = tokio::spawn(async move {
+        let written = Task::essential("PostgreSQL write").spawn(async move {
             let _place = place;
             inner.write(change).await
         });
@@ -274,11 +275,10 @@ impl Inner {
                 tracing::error!(%error, "the outcome of a commit is unknown");
                 let (doubt, resolver) =
                     InDoubtCommit::new(failed(&error).error.reason(), Some(written));
-                self.lookups.lock().spawn(in_doubt_commit::resolve(
-                    primary.clone(),
-                    commit,
-                    resolver,
-                ));
+                Task::essential("commit lookup").spawn_in(
+                    &mut self.lookups.lock(),
+                    in_doubt_commit::resolve(primary.clone(), commit, resolver),
+                );
                 Err(FailedAttempt {
                     connection_lost: true,
                     retryable: false,

@@ -18,6 +18,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use meerkat_base::future::Fut;
+use meerkat_base::task::Task;
 use meerkat_storage::{Failover, Lineage, StoreError};
 use parking_lot::Mutex;
 use sqlx::postgres::PgConnection;
@@ -130,13 +131,13 @@ impl Primary {
         let mut session = Some(session);
         let mut monitors = JoinSet::new();
         for host in 0..primary.options.hosts.len() {
-            monitors.spawn(monitor::run(
-                primary.clone(),
-                host,
-                session.take_if(|_| host == first),
-            ));
+            Task::job("database monitor").spawn_in(
+                &mut monitors,
+                monitor::run(primary.clone(), host, session.take_if(|_| host == first)),
+            );
         }
-        monitors.spawn(primary.clone().save_state_regularly());
+        Task::job("database state file")
+            .spawn_in(&mut monitors, primary.clone().save_state_regularly());
         Ok((primary, monitors))
     }
 

@@ -8,6 +8,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use meerkat_base::task::Task;
 use meerkat_storage::replica::PeerCallHandler;
 use meerkat_storage::{StoreError, StoreFut};
 use parking_lot::Mutex;
@@ -86,7 +87,7 @@ impl ReplicatedStore {
             _ if own < at_least => {}
             _ => {
                 *state = SourceState::Writing;
-                tokio::spawn(self.clone().write_and_serve(own));
+                Task::essential("database copy").spawn(self.clone().write_and_serve(own));
             }
         }
         Ok(None)

@@ -5,6 +5,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use meerkat_base::task::Task;
 use meerkat_base::time::Millis;
 use meerkat_router::Router;
 use meerkat_router::federation::REMOTE_OCCUPANT_TIMEOUT;
@@ -174,7 +175,7 @@ impl Replica {
         let handle = handle.clone();
         let last = self.view.log.floor.saved;
         let max = self.rooms.config.load().modules.muc.catch_up.into();
-        tokio::spawn(async move {
+        Task::isolated("room catch-up").spawn(async move {
             let page = read(room, after, last, max, &router).await;
             if page.is_err() {
                 tokio::time::sleep(READ_RETRY_DELAY).await;

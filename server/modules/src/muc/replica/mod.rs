@@ -15,6 +15,7 @@ use std::time::Duration;
 
 use ahash::HashMap;
 use cluster::NodeId;
+use meerkat_base::task::Task;
 use meerkat_router::session::{End, Session};
 use meerkat_router::{Router, Undecided, in_doubt};
 use parking_lot::Mutex;
@@ -116,11 +117,23 @@ pub fn spawn(rooms: Arc<Rooms>, router: Arc<Router>, room: BareJid) -> Arc<Repli
         inbox: Inbox::new(),
         state: Mutex::new(replica),
     });
-    tokio::spawn(run(handle.clone()));
+    Task::isolated("room replica").spawn(run(handle.clone()));
     handle
 }
 
 async fn run(handle: Arc<ReplicaHandle>) {
+    while Task::isolated("room delivery")
+        .catch(serve(&handle))
+        .await
+        .is_err()
+    {
+        handle.state.lock().recover();
+        tokio::time::sleep(RETRY).await;
+        handle.inbox.wake.notify_one();
+    }
+}
+
+async fn serve(handle: &Arc<ReplicaHandle>) {
     let mut timer = std::pin::pin!(sleep_until(Instant::now() + REQUEST_TIMEOUT));
     loop {
         tokio::select! {
@@ -128,7 +141,7 @@ async fn run(handle: Arc<ReplicaHandle>) {
             () = handle.inbox.wake.notified() => tokio::task::coop::consume_budget().await,
             () = &mut timer => {}
         }
-        let Some(due) = handle.state.lock().work(&handle) else {
+        let Some(due) = handle.state.lock().work(handle) else {
             return;
         };
         if timer.is_elapsed() || due < timer.deadline() {
@@ -231,6 +244,14 @@ impl Replica {
                 }
             }
             (ToReplica::Detached(_) | ToReplica::Slice(_), _) => {}
+        }
+    }
+
+    /// After a panic, fails the requests that may have caused it, and asks for a new snapshot.
+    fn recover(&mut self) {
+        self.detach(RETRY);
+        while !self.pending.is_empty() {
+            self.complete_request(Err(in_doubt()));
         }
     }
 

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeSet;
 
+use meerkat_base::task::Task;
 use meerkat_router::forwarded;
 use meerkat_router::hooks::{RoomMembers, RoomMessage};
 use meerkat_router::storable::FORWARDED_MENTIONS;
@@ -144,7 +145,7 @@ impl Room {
         let router = self.router.clone();
         let message = message.clone();
         let without_real_jids = self.without_real_jids(absent.iter());
-        tokio::spawn(async move {
+        Task::isolated("mentions").spawn(async move {
             for account in absent {
                 if router.is_served(account.domain())
                     && let Ok(info) = router.accounts().find(&account).get().await

@@ -4,6 +4,7 @@
 use std::sync::Arc;
 
 use ahash::HashMap;
+use meerkat_base::task::Task;
 use meerkat_storage::outbox::RoomEvent;
 use meerkat_storage::records::{decode, encode};
 use meerkat_storage::rooms::{AFFILIATION, GUEST, ROOM};
@@ -36,7 +37,7 @@ impl Claims {
     pub fn start(store: Arc<dyn Store>) -> Claims {
         let (sender, mut requests) =
             mpsc::channel::<(BareJid, oneshot::Sender<Claimed>)>(16 * CLAIM_BATCH_SIZE);
-        tokio::spawn(async move {
+        Task::job("room claims").spawn(async move {
             let mut batch = Vec::new();
             while requests.recv_many(&mut batch, CLAIM_BATCH_SIZE).await > 0 {
                 let rooms: Vec<BareJid> = batch.iter().map(|(room, _)| room.clone()).collect();

@@ -9,6 +9,7 @@ use std::collections::{BTreeSet, VecDeque};
 use std::time::Duration;
 
 use cluster::NodeId;
+use meerkat_base::task::Task;
 use meerkat_base::time::Millis;
 use tokio::sync::oneshot;
 use tokio::time::Instant;
@@ -134,7 +135,7 @@ impl Room {
         let (complete, completion) = oneshot::channel();
         unconfirmed.barrier = Some((newest, completion));
         let (router, inbox) = (self.router.clone(), self.inbox.clone());
-        tokio::spawn(async move {
+        Task::isolated("room barrier").spawn(async move {
             router.peers().until_table_includes(newest).await;
             let _ = complete.send(());
             inbox.wake.notify_one();

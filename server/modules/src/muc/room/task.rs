@@ -10,6 +10,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use meerkat_base::rate_limit::window::RateLimit;
+use meerkat_base::task::Task;
 use meerkat_router::Router;
 use tokio::time::{Instant, sleep, sleep_until};
 use xmpp_core::BareJid;
@@ -66,7 +67,7 @@ pub fn spawn(rooms: Arc<Rooms>, router: Arc<Router>, jid: BareJid) -> Arc<RoomIn
         invitation_rate: RateLimit::per(Duration::from_secs(60)),
         empty_since: Instant::now(),
     };
-    tokio::spawn(Box::new(room).run());
+    Task::isolated("room").spawn(Box::new(room).run());
     inbox
 }
 
@@ -75,6 +76,13 @@ impl Room {
     /// is boxed.
     async fn run(mut self: Box<Self>) {
         self.router.metrics().rooms.rooms.add(1);
+        // After a panic, the replicas attach again, which reloads the room as after a node failure
+        // (delivery: room-survives).
+        let _ = Task::isolated("room requests").catch(self.serve()).await;
+        self.end();
+    }
+
+    async fn serve(&mut self) {
         let mut maintenance_due = Instant::now() + MAINTENANCE_INTERVAL;
         let mut timer = std::pin::pin!(sleep_until(maintenance_due));
         loop {
@@ -101,7 +109,7 @@ impl Room {
             }
             let is_sent = self.flush();
             if self.tenure == Tenure::Ended || (self.replicas.is_empty() && !self.is_abandoned()) {
-                return self.end();
+                return;
             }
             if !self.postponed.is_empty() || !self.changed_remote_occupants.is_empty() {
                 maintenance_due = maintenance_due.min(Instant::now() + SHORT_DELAY);

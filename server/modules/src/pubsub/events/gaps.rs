@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use ahash::{HashMap, HashSet};
 use cluster::{Boot, LostSession, NodeId};
+use meerkat_base::task::Task;
 use meerkat_base::time::Millis;
 use meerkat_router::Router;
 use parking_lot::Mutex;
@@ -246,7 +247,7 @@ impl Pubsub {
 
     /// Replaces the remote listeners that were lost with another cluster node.
     pub fn restore_remote_listeners(&self, router: &Arc<Router>) {
-        tokio::spawn(probe_remote_contacts(router.clone()));
+        Task::isolated("contact probes").spawn(probe_remote_contacts(router.clone()));
     }
 
     /// Returns whether some event of this cluster node may not have reached all of its recipients.

@@ -16,6 +16,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ahash::HashMap;
+use meerkat_base::task::Task;
 use meerkat_base::time::Millis;
 use meerkat_router::Router;
 use meerkat_router::hooks::ClientFeatures;
@@ -191,7 +192,8 @@ impl Listener {
         router: &Arc<Router>,
     ) -> &'a mut Backlog {
         state.backlog.get_or_insert_with(|| {
-            tokio::spawn(self.clone().serve(pubsub.clone(), router.clone()));
+            Task::isolated("PubSub backlog")
+                .spawn(self.clone().serve(pubsub.clone(), router.clone()));
             Box::default()
         })
     }

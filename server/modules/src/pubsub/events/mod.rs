@@ -17,6 +17,7 @@ use std::sync::atomic::Ordering;
 
 use ahash::HashSet;
 use cluster::NodeId;
+use meerkat_base::task::Task;
 use meerkat_base::time::Millis;
 use meerkat_router::Router;
 use meerkat_router::account_cache::AccountInfo;
@@ -279,7 +280,7 @@ impl Pubsub {
         drop(order);
         router.metrics().pubsub.events.add(count as u64);
         if event.name == ns::AVATAR_METADATA && !router.sessions_of(&event.service).is_empty() {
-            tokio::spawn(
+            Task::isolated("avatar change").spawn(
                 self.clone()
                     .broadcast_avatar_change(event.service.clone(), router.clone()),
             );

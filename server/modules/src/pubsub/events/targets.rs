@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use cluster::{AccountSessions, NodeId};
+use meerkat_base::task::Task;
 use meerkat_base::time::Millis;
 use meerkat_router::Router;
 use parking_lot::Mutex;
@@ -170,7 +171,8 @@ impl Pubsub {
             return self.open_gap_everywhere(sent.event.time, router);
         }
         if queue.bytes == 0 {
-            tokio::spawn(self.clone().confirm_events(router.clone()));
+            Task::essential("PubSub confirmations")
+                .spawn(self.clone().confirm_events(router.clone()));
         }
         queue.bytes += sent.bytes();
         queue.events.push(sent);

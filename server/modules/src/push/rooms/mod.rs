@@ -13,6 +13,7 @@ mod round;
 use std::sync::Arc;
 
 use ahash::HashMap;
+use meerkat_base::task::Task;
 use meerkat_router::Router;
 use parking_lot::Mutex;
 use tokio::sync::Semaphore;
@@ -67,7 +68,11 @@ impl Push {
         router: &Arc<Router>,
     ) -> &'a mut Round {
         rounds.entry(room.clone()).or_insert_with(|| {
-            tokio::spawn(self.clone().run_rounds(side, room.clone(), router.clone()));
+            Task::isolated("room push").spawn(self.clone().run_rounds(
+                side,
+                room.clone(),
+                router.clone(),
+            ));
             Round::default()
         })
     }

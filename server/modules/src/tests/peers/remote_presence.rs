@@ -4,6 +4,7 @@
 use std::time::Duration;
 
 use cluster::NodeId;
+use meerkat_base::task::Task;
 
 use crate::testing::{Client, TestCluster};
 
@@ -235,7 +236,7 @@ async fn client_that_changed_nodes_stays_available_despite_a_stale_table() {
     let again = cluster.nodes[2].bind("romeo@example.com/orchard").await;
     romeo.end().await;
     // Spawned, because the presence probe to Juliet's node gets no reply.
-    let visible = tokio::spawn(async move {
+    let visible = Task::isolated("test").spawn(async move {
         again.send("<presence><show>chat</show></presence>").await;
         again
     });

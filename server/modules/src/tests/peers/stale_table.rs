@@ -5,6 +5,7 @@
 use std::time::Duration;
 
 use cluster::Cluster;
+use meerkat_base::task::Task;
 use meerkat_router::session::End;
 
 use crate::testing::{Client, TestCluster, bare};
@@ -18,7 +19,7 @@ async fn received_text(client: &mut Client) -> String {
 /// Ends the session in the background, as its own task would, because that waits for the table.
 fn end_in_background(client: Client) {
     client.session.end(End::Closed);
-    tokio::spawn(async move { client.end().await });
+    Task::isolated("test").spawn(async move { client.end().await });
 }
 
 /// Exhausts every node's task limit for requests from other nodes.

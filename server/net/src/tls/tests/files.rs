@@ -1,6 +1,7 @@
 use std::io::Write;
 use std::sync::Mutex;
 
+use meerkat_base::task::Task;
 use rustls::version::TLS13;
 
 use super::super::watch::OnInvalidPair;
@@ -150,7 +151,7 @@ async fn watcher_detects_a_change_within_its_interval() {
     let bench = Fixture::new();
     let pair = bench.pair("a", &["montague.example"]);
     let tls = Arc::new(bench.start(vec![pair.clone()]));
-    let watch = tokio::spawn(tls.clone().watch());
+    let watch = Task::isolated("test").spawn(tls.clone().watch());
     tokio::time::sleep(Duration::from_secs(15)).await;
     fs::write(
         &pair.certificate,
@@ -177,7 +178,7 @@ async fn a_reload_changes_the_interval_at_once() {
         ..settings(vec![pair.clone()])
     };
     let tls = Arc::new(bench.start_with(&rare));
-    let watch = tokio::spawn(tls.clone().watch());
+    let watch = Task::isolated("test").spawn(tls.clone().watch());
     tokio::time::sleep(Duration::from_secs(1)).await;
     assert_eq!(
         tls.reload(&settings(vec![pair.clone()]), &hosts(&["montague.example"]))

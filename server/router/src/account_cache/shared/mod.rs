@@ -26,6 +26,7 @@ use std::time::Duration;
 
 use aws_lc_rs::hmac;
 use futures_util::future::join_all;
+use meerkat_base::task::Task;
 use meerkat_storage::cache::{Lookup, Token};
 use meerkat_storage::{Cache, Store};
 use tokio::sync::Semaphore;
@@ -105,7 +106,7 @@ impl SharedAccounts {
         largest_bytes: usize,
     ) -> Arc<SharedAccounts> {
         let agreement = CacheSwitch::new(store, cache.clone());
-        tokio::spawn(CacheSwitch::run(agreement.clone()));
+        Task::job("shared cache switch").spawn(CacheSwitch::run(agreement.clone()));
         let key = hmac::Key::new(hmac::HMAC_SHA256, secret);
         let begun_lifetime = BEGUN_LIFETIME.max(statement_limit * 2);
         let unanswered = Arc::new(Semaphore::new(MAX_UNANSWERED));
@@ -230,7 +231,7 @@ impl SharedAccounts {
             return;
         };
         let this = self.clone();
-        tokio::spawn(async move {
+        Task::isolated("cache invalidation").spawn(async move {
             let _place = place;
             let give_up = Instant::now() + this.begun_lifetime;
             while !with_retries(|| this.send_begin(&begun)).await && Instant::now() < give_up {

@@ -7,6 +7,7 @@ use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
 use cluster::{MessageReceiver, NodeId};
+use meerkat_base::task::Task;
 use meerkat_base::time::Millis;
 use tokio::sync::Semaphore;
 use xmpp_core::{Jid, Kind, Stanza, Type};
@@ -52,7 +53,7 @@ impl PeerReceiver {
             tracing::warn!("too many concurrent tasks for other nodes: dropping a request");
             return false;
         };
-        tokio::spawn(async move {
+        Task::isolated("peer request").spawn(async move {
             work.await;
             drop(permit);
         });
@@ -213,7 +214,7 @@ impl MessageReceiver for PeerReceiver {
             }
         };
         // None of these messages may be dropped, so this single task bypasses the task limit.
-        tokio::spawn(work);
+        Task::essential("returned peer messages").spawn(work);
     }
 }
 

@@ -128,7 +128,7 @@ impl Session {
         let Some(pending) = &mut state.responses else {
             state.responses = Some(Box::default());
             drop(state);
-            tokio::spawn(self.clone().complete_responses(response));
+            self.spawn_part("responses", self.clone().complete_responses(response));
             return;
         };
         pending.0.push_back(response);

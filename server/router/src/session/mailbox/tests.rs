@@ -1,5 +1,6 @@
 use std::time::Duration;
 
+use meerkat_base::task::Task;
 use meerkat_base::testing::settle;
 use xmpp_core::Stanza;
 
@@ -30,7 +31,7 @@ async fn a_full_mailbox_ends_the_session_and_takes_nothing_more() {
 async fn waiting_put_completes_when_half_is_free_or_the_session_ends() {
     for ends in [false, true] {
         let session = filled(2049);
-        let waiting = tokio::spawn({
+        let waiting = Task::isolated("test").spawn({
             let session = session.clone();
             async move { session.put_waiting(message()).await }
         });

@@ -9,6 +9,7 @@ use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;
 
 use futures_util::future::join_all;
+use meerkat_base::task::Task;
 use tokio::task::{JoinError, JoinSet};
 use xmpp_core::BareJid;
 use xmpp_core::sasl::{PreparedPassword, ScramHash, ScramSecret};
@@ -178,7 +179,7 @@ impl AccountManager {
                 imported.record(in_flight.join_next().await);
             }
             let this = self.clone();
-            in_flight.spawn(async move {
+            Task::isolated("account import").spawn_in(&mut in_flight, async move {
                 let lines: Vec<usize> = some.iter().map(|row| row.line).collect();
                 lines
                     .into_iter()

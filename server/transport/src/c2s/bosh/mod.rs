@@ -12,6 +12,7 @@ use std::time::Duration;
 use ahash::HashMap;
 use cluster::NodeId;
 use meerkat_base::random::random_id;
+use meerkat_base::task::Task;
 use meerkat_router::peers::{NodeCommand, PEER_REQUEST_TIMEOUT};
 use meerkat_telemetry::limit::LimitKind;
 use parking_lot::Mutex;
@@ -99,7 +100,7 @@ impl C2s {
             self.bosh.dispatch(request);
             answer
         });
-        tokio::spawn(async move {
+        Task::isolated("BOSH response").spawn(async move {
             let body = async { answer?.await.map_err(|_| "item-not-found") }
                 .await
                 .unwrap_or_else(terminate);
@@ -225,7 +226,7 @@ impl C2s {
             None,
         );
         let c2s = self.clone();
-        tokio::spawn(async move {
+        Task::isolated("BOSH session").spawn(async move {
             session.run(requests).await;
             c2s.bosh.by_sid.lock().remove(&sid);
             drop(permit);
@@ -248,12 +249,13 @@ impl C2s {
         // Use a separate task, so that the command is cleaned up even if the client disconnects.
         if is_up()
             && matches!(
-                tokio::spawn(async move {
-                    own.peers()
-                        .command(node, &request, PEER_REQUEST_TIMEOUT)
-                        .await
-                })
-                .await,
+                Task::isolated("BOSH relay")
+                    .spawn(async move {
+                        own.peers()
+                            .command(node, &request, PEER_REQUEST_TIMEOUT)
+                            .await
+                    })
+                    .await,
                 Ok(Some(_))
             )
         {

@@ -13,6 +13,7 @@ use std::time::Duration;
 
 use meerkat_base::random::random_bytes;
 use meerkat_base::rate_limit::token_bucket::TokenBucket;
+use meerkat_base::task::Task;
 use meerkat_config::TlsMode;
 use meerkat_net::local_origin::LocalOrigin;
 use meerkat_net::socket::{Socket, buffers};
@@ -29,7 +30,7 @@ use xmpp_core::{BareJid, Condition, Jid, StreamCondition, StreamError, Type};
 use super::bind::{BoundSession, bind};
 use super::reader::Reader;
 use super::settings::{ListenerRate, Settings};
-use super::task::{Connection, Task};
+use super::task::{Connection, SessionTask};
 use super::{C2s, resume};
 use crate::admission::Permit;
 use crate::overload::refuse_login;
@@ -469,8 +470,9 @@ impl Negotiator {
                     generation,
                 };
                 let settings = self.settings.task.clone();
-                let task = Task::new(self.c2s.clone(), session.clone(), settings, connection);
-                tokio::spawn(Box::new(task).run());
+                let task =
+                    SessionTask::new(self.c2s.clone(), session.clone(), settings, connection);
+                Task::isolated("session").spawn(Box::new(task).run());
                 session
             }
             Outcome::Resumed { session, previd, h } => {
@@ -502,6 +504,6 @@ impl Negotiator {
             bucket: TokenBucket::new(self.rate.resolve(&self.settings.config)),
             _permit: self.permit.take(),
         };
-        tokio::spawn(Box::new(reader).run());
+        Task::isolated("session reader").spawn(Box::new(reader).run());
     }
 }

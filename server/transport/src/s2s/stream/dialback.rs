@@ -1,6 +1,7 @@
 //! Dialback on an open stream (XEP-0220), in all three roles: initiating, receiving and
 //! authoritative server.
 
+use meerkat_base::task::Task;
 use meerkat_net::xml_stream::StreamEnd;
 use meerkat_telemetry::limit::LimitKind;
 use xmpp_core::s2s::dialback::{Dialback, Verdict, unsolicited};
@@ -99,7 +100,7 @@ impl Stream {
         let handle = self.handle.clone();
         let pair = pair.clone();
         let id = self.id.clone();
-        tokio::spawn(async move {
+        Task::isolated("dialback").spawn(async move {
             tokio::select! {
                 verified = s2s.verify(&pair, id, key) => handle.send(Command::Verified(pair.clone(), verified)),
                 _ = handle.ended.wait() => {}

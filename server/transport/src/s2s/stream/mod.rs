@@ -7,6 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use meerkat_base::random::random_id;
+use meerkat_base::task::Task;
 use meerkat_config::Policy;
 use meerkat_net::xml_stream::{NEGOTIATION_TIMEOUT, StreamEnd, XmlStream};
 use meerkat_router::federation::destination::route_address;
@@ -98,7 +99,7 @@ impl Stream {
             Step::Dialback(dialback) => stream.handle_dialback(dialback),
             _ => Err(StreamEnd::unauthenticated()),
         };
-        tokio::spawn(stream.run(added));
+        Task::isolated("s2s stream").spawn(stream.run(added));
     }
 
     /// Starts the task of an outgoing stream.
@@ -133,7 +134,7 @@ impl Stream {
             proof: established.proof,
             verification,
         });
-        tokio::spawn(stream.run(added));
+        Task::isolated("s2s stream").spawn(stream.run(added));
         handle
     }
 
@@ -183,7 +184,13 @@ impl Stream {
     }
 
     async fn run(mut self: Box<Self>, added: Result<(), StreamEnd>) {
-        let Err(end) = self.serve(added).await;
+        let end = match Task::isolated("s2s exchange")
+            .catch(self.serve(added))
+            .await
+        {
+            Ok(Err(end)) => end,
+            Err(_) => StreamEnd::Fault(StreamError::new(StreamCondition::InternalServerError)),
+        };
         Box::pin(self.finish(end)).await;
     }
 

@@ -15,6 +15,7 @@ mod unavailable_once;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use meerkat_base::task::Task;
 use meerkat_router::Handled;
 use xmpp_core::{Kind, Type};
 
@@ -218,7 +219,7 @@ impl Simulation {
             .extract_if(.., |player| player.client.session.ended().is_some());
         for player in ended.collect::<Vec<_>>() {
             let ending = player.client.handle();
-            tokio::spawn(async move { ending.end().await });
+            Task::isolated("test").spawn(async move { ending.end().await });
             self.past.push(player);
         }
     }

@@ -5,6 +5,7 @@ mod service;
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
+use meerkat_base::task::Task;
 use meerkat_storage::memory::MemoryStore;
 use meerkat_storage::{AccountNumber, SmallTableWrite, Store, StoreError, Write, WriteResult};
 use parking_lot::Mutex;
@@ -359,7 +360,7 @@ async fn run_with_faults(seed: u64, careless: bool) -> usize {
     let mut tasks = Vec::new();
     for node in [0, 0, 1, 1, 2, 2] {
         let fixture = fixture.clone();
-        tasks.push(tokio::spawn(async move {
+        tasks.push(Task::isolated("test").spawn(async move {
             while Instant::now() < end {
                 fixture.read(node, &format!("seed {seed}")).await;
                 sleep(fixture.nodes[node].1.micros(10_000)).await;
@@ -368,7 +369,7 @@ async fn run_with_faults(seed: u64, careless: bool) -> usize {
     }
     for node in 0..3 {
         let fixture = fixture.clone();
-        tasks.push(tokio::spawn(async move {
+        tasks.push(Task::isolated("test").spawn(async move {
             while Instant::now() < end {
                 sleep(fixture.nodes[node].1.micros(1_000_000)).await;
                 fixture.block(node).await;

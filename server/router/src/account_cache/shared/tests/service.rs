@@ -6,6 +6,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use bytes::Bytes;
+use meerkat_base::task::Task;
 use meerkat_storage::cache::{
     Attempt, Cache, CacheError, CacheFut, CacheIdentity, FailureCounter, FailureCounts, Lookup,
     Token,
@@ -155,7 +156,7 @@ impl Wire {
             ConnectionState::Disconnected => Err(CacheError::Failed("reset".to_owned())),
             ConnectionState::Unresponsive => {
                 if self.random.lock().random_bool(0.5) {
-                    tokio::spawn(async move {
+                    Task::isolated("test").spawn(async move {
                         sleep(late).await;
                         ask();
                     });
