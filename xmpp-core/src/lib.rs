@@ -5,6 +5,7 @@
 
 #![warn(missing_docs)]
 
+pub mod backoff;
 pub mod component;
 pub mod date;
 pub mod forms;

@@ -9,6 +9,7 @@ use std::time::Duration;
 use tokio::net::TcpStream;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout};
+use xmpp_core::backoff::Backoff;
 
 use super::handshake::{self, EstablishedLink};
 use super::hello::{ConnectionKind, Hello};
@@ -102,7 +103,7 @@ pub async fn maintain_connection(
     generation: u64,
 ) {
     let mut watched_address = peer_link.address.subscribe();
-    let mut backoff = Backoff::new(
+    let mut backoff = Jittered::new(
         &inner.bounds,
         inner.incarnation ^ u64::from(peer_link.node.0),
     );
@@ -131,8 +132,8 @@ pub async fn maintain_connection(
                 let error = run_link(&inner, &peer_link, link, kind, &mut watched_address).await;
                 tracing::debug!(node = %peer.name, ?kind, %error, "outgoing cluster link closed");
                 // Keep backing off if the link failed soon after it was established.
-                if begin.elapsed() >= backoff.max {
-                    backoff.reset();
+                if begin.elapsed() >= backoff.delays.limit() {
+                    backoff.delays.reset();
                 }
             }
             Err(error) => {
@@ -179,7 +180,7 @@ fn handle_connect_error(
     peer_link: &PeerLink,
     peer: &NodeAddress,
     error: &ConnectError,
-    backoff: &mut Backoff,
+    backoff: &mut Jittered,
     kind: ConnectionKind,
 ) {
     if kind == ConnectionKind::Raft {
@@ -208,30 +209,22 @@ fn handle_connect_error(
 }
 
 /// Exponential reconnect backoff, with jitter so that nodes do not reconnect in lockstep.
-struct Backoff {
-    min: Duration,
-    max: Duration,
-    next: Duration,
+struct Jittered {
+    delays: Backoff,
     rng_state: u64,
 }
 
-impl Backoff {
-    fn new(bounds: &Bounds, seed: u64) -> Backoff {
+impl Jittered {
+    fn new(bounds: &Bounds, seed: u64) -> Jittered {
         let (min, max) = bounds.pause;
-        Backoff {
-            min,
-            max,
-            next: min,
+        Jittered {
+            delays: Backoff::new(min, max),
             rng_state: seed,
         }
     }
 
-    fn reset(&mut self) {
-        self.next = self.min;
-    }
-
     fn set_to_max(&mut self) {
-        self.next = self.max;
+        self.delays.raise_to(self.delays.limit());
     }
 
     /// Returns a delay between 50% and 100% of the current backoff, and doubles the backoff.
@@ -242,9 +235,8 @@ impl Backoff {
             .wrapping_mul(6_364_136_223_846_793_005)
             .wrapping_add(1_442_695_040_888_963_407);
         let part = (self.rng_state >> 40) as u32 % 1000;
-        let pause = self.next / 2 + self.next / 2 * part / 1000;
-        self.next = (self.next * 2).min(self.max);
-        pause
+        let half = self.delays.next_delay() / 2;
+        half + half * part / 1000
     }
 }
 
@@ -254,13 +246,13 @@ mod tests {
 
     #[test]
     fn backoff_grows_from_50_ms_to_a_second() {
-        let mut backoff = Backoff::new(&Bounds::default(), 7);
+        let mut backoff = Jittered::new(&Bounds::default(), 7);
         for max in [50, 100, 200, 400, 800, 1000, 1000] {
             let next = backoff.next();
             let max = Duration::from_millis(max);
             assert!((max / 2..=max).contains(&next), "{next:?} of {max:?}");
         }
-        backoff.reset();
-        assert!(backoff.next() <= backoff.min);
+        backoff.delays.reset();
+        assert!(backoff.next() <= Duration::from_millis(50));
     }
 }

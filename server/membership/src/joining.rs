@@ -11,6 +11,7 @@ use cluster::links::{ConnectError, ProbeReply, Reason};
 use cluster::transport::Transport;
 use cluster::{NodeAddress, NodeId};
 use meerkat_storage::{NodeRow, NodeState, StoreError};
+use xmpp_core::backoff::Backoff;
 
 use super::cluster_directory::{JoinState, NodeFile};
 use super::log_position::LogPosition;
@@ -20,7 +21,7 @@ use super::plan::{ClusterPlan, PeerNode, Role};
 use super::{ClusterNode, JoinProgress, lookup, print_startup_line};
 
 /// Initial and maximum delay between two rounds of probes.
-const RETRY_DELAY: (Duration, Duration) = (Duration::from_millis(200), Duration::from_secs(5));
+const RETRY: Backoff = Backoff::new(Duration::from_millis(200), Duration::from_secs(5));
 /// Timeout for probing one node.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(3);
 /// Timeout for a join request, after which it is retried.
@@ -89,7 +90,7 @@ async fn join(inner: &ClusterNode) -> Joined {
             display_name(other)
         ));
     }
-    let mut pause = RETRY_DELAY.0;
+    let mut backoff = RETRY;
     let mut awaited = AwaitedAddresses::default();
     loop {
         let members = members(inner).await.unwrap_or_default();
@@ -111,15 +112,14 @@ async fn join(inner: &ClusterNode) -> Joined {
             Ok(JoinAttempt::Waiting) => {
                 let message = waits_for(&members);
                 // Log once, if the wait drags on.
-                if pause < RETRY_DELAY.1 && pause * 2 >= RETRY_DELAY.1 {
+                if (RETRY.limit() / 2..RETRY.limit()).contains(&backoff.peek()) {
                     tracing::warn!("{message}");
                 }
                 inner.condition.bad(message);
             }
             Err(error) => inner.condition.bad(format!("joining the cluster: {error}")),
         }
-        tokio::time::sleep(pause).await;
-        pause = (pause * 2).min(RETRY_DELAY.1);
+        tokio::time::sleep(backoff.next_delay()).await;
     }
 }
 
@@ -141,7 +141,7 @@ async fn join_through_sponsors(inner: &ClusterNode) {
         if inner.member.is_removed() {
             return inner.mark_removed("was removed while it was joining the cluster");
         }
-        tokio::time::sleep(RETRY_DELAY.0).await;
+        tokio::time::sleep(RETRY.peek()).await;
     }
 }
 

@@ -58,6 +58,7 @@ use meerkat_base::time::Millis;
 use meerkat_storage::*;
 use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore, mpsc, oneshot};
 use tokio::time::Instant;
+use xmpp_core::backoff::Backoff;
 
 use crate::sql::executor::SqlReads;
 use crate::sql::import::ImportBorder;
@@ -76,8 +77,8 @@ use spans::Spans;
 use write_state::WriteState;
 use writer::{Job, SaveConditions, SaveRequest, Writer};
 
-/// The maximum delay between connection attempts at startup.
-const RETRY_AT_MOST: Duration = Duration::from_secs(5);
+/// The delays between connection attempts at startup.
+const RETRY: Backoff = Backoff::new(Duration::from_millis(200), Duration::from_secs(5));
 
 /// The store backed by a PostgreSQL database. It is shut down by `Store::close`.
 pub struct Postgres {
@@ -117,14 +118,13 @@ impl Postgres {
     }
 
     async fn open_with_retries(options: Options) -> Result<Postgres, StoreError> {
-        let mut pause = Duration::from_millis(200);
+        let mut backoff = RETRY;
         loop {
             // Boxed because the future is large and is needed only at startup.
             match Box::pin(Postgres::open_now(options.clone(), Purpose::Serve)).await {
                 Err(OpenError::Unavailable(error) | OpenError::Busy(error)) => {
-                    tracing::warn!(%error, retry_in = ?pause, "waiting for the database to become available");
-                    tokio::time::sleep(pause).await;
-                    pause = (pause * 2).min(RETRY_AT_MOST);
+                    tracing::warn!(%error, retry_in = ?backoff.peek(), "waiting for the database to become available");
+                    tokio::time::sleep(backoff.next_delay()).await;
                 }
                 Err(OpenError::Permanent(error)) => return Err(error),
                 Ok(store) => return Ok(store),

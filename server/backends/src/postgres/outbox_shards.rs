@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use meerkat_storage::outbox::{ShardSet, ShardedOutbox};
 use meerkat_storage::{Job, Lease, MessageId, OutboxPosition, OutboxRow, StoreFut, Upgrade};
+use xmpp_core::backoff::Backoff;
 
 use super::Postgres;
 
@@ -54,8 +55,7 @@ const FIRST_UNPUBLISHED: &str =
 const WRITERS: &str = "SELECT virtualtransaction FROM pg_locks
     WHERE relation = 'outbox'::regclass AND mode = 'RowExclusiveLock' AND granted
         AND database = (SELECT oid FROM pg_database WHERE datname = current_database())";
-const FIRST_WRITERS_POLL: Duration = Duration::from_millis(5);
-const MAX_WRITERS_POLL: Duration = Duration::from_millis(250);
+const WRITERS_POLL: Backoff = Backoff::new(Duration::from_millis(5), Duration::from_millis(250));
 
 impl ShardedOutbox for Postgres {
     fn can_be_shared<'a>(&'a self) -> StoreFut<'a, bool> {
@@ -142,10 +142,9 @@ impl ShardedOutbox for Postgres {
         Box::pin(async move {
             let query = || sqlx::query_as(WRITERS);
             let mut awaited: Vec<(String,)> = self.pool.all(query).await?;
-            let mut pause = FIRST_WRITERS_POLL;
+            let mut backoff = WRITERS_POLL;
             while !awaited.is_empty() {
-                tokio::time::sleep(pause).await;
-                pause = (pause * 2).min(MAX_WRITERS_POLL);
+                tokio::time::sleep(backoff.next_delay()).await;
                 let running: Vec<(String,)> = self.pool.all(query).await?;
                 awaited.retain(|writer| running.contains(writer));
             }

@@ -27,6 +27,7 @@ use redis::aio::MultiplexedConnection;
 use redis::{FromRedisValue, RedisError, Script, ScriptInvocation, Value, cmd, pipe};
 use tokio::sync::Notify;
 use tokio::time::Instant;
+use xmpp_core::backoff::Backoff;
 
 use link::Link;
 pub use options::Options;
@@ -36,8 +37,7 @@ const PING_EVERY: Duration = Duration::from_millis(100);
 /// The interval at which the Sentinels are queried for a new primary.
 const FOLLOW_EVERY: Duration = Duration::from_secs(1);
 /// The minimum and maximum delay between connection attempts.
-const MIN_RETRY_DELAY: Duration = Duration::from_millis(50);
-const MAX_RETRY_DELAY: Duration = Duration::from_secs(1);
+const RETRY: Backoff = Backoff::new(Duration::from_millis(50), Duration::from_secs(1));
 /// The number of consecutive timeouts after which Redis is bypassed.
 const MAX_TIMEOUTS: u32 = 3;
 /// The time after which an unresponsive connection is replaced.
@@ -340,7 +340,7 @@ impl Cache for Redis {
 
 /// Connects, pings and reconnects until the cache is dropped.
 async fn maintain_connection(redis: Weak<Redis>) {
-    let mut retry = MIN_RETRY_DELAY;
+    let mut backoff = RETRY;
     let mut told = false;
     let mut silent_since = None;
     while let Some(redis) = redis.upgrade() {
@@ -355,7 +355,8 @@ async fn maintain_connection(redis: Weak<Redis>) {
                     redis.timeouts.store(0, Ordering::Relaxed);
                     redis.is_bypassed.store(false, Ordering::Relaxed);
                     redis.link.store(Some(Arc::new(link)));
-                    (retry, told, silent_since) = (MIN_RETRY_DELAY, false, None);
+                    backoff.reset();
+                    (told, silent_since) = (false, None);
                 }
                 Err(why) => {
                     if !std::mem::replace(&mut told, true) {
@@ -365,8 +366,7 @@ async fn maintain_connection(redis: Weak<Redis>) {
                         );
                     }
                     drop(redis);
-                    tokio::time::sleep(retry).await;
-                    retry = (retry * 2).min(MAX_RETRY_DELAY);
+                    tokio::time::sleep(backoff.next_delay()).await;
                 }
             }
             continue;

@@ -5,6 +5,7 @@ use std::time::Duration;
 use cluster::links::{ConnectError, Reason};
 use meerkat_storage::{ClusterRow, NodeRow};
 use tokio::time::{Instant, sleep};
+use xmpp_core::backoff::Backoff;
 
 use super::calls::CallError;
 use super::protocol::{Applicant, Enrollment, MembershipRequest};
@@ -12,7 +13,7 @@ use super::starting::Starting;
 use crate::joining::{display_name, is_final, join_candidates};
 use crate::{OpenError, PeerNode};
 
-const RETRY_DELAY: (Duration, Duration) = (Duration::from_millis(100), Duration::from_secs(2));
+const RETRY: Backoff = Backoff::new(Duration::from_millis(100), Duration::from_secs(2));
 /// The member commits the new id before it responds.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(6);
 /// A wait of this length is logged.
@@ -42,7 +43,7 @@ impl Starting<'_> {
             predecessor: marker.map(|marker| (marker.identity, marker.id)),
         });
         let mut warn_at = Some(Instant::now() + LONG_WAIT);
-        let mut pause = RETRY_DELAY.0;
+        let mut backoff = RETRY;
         loop {
             let mut refusal: Option<(String, Reason)> = None;
             let mut obstacle = None;
@@ -86,8 +87,7 @@ impl Starting<'_> {
                 tracing::warn!("{message}");
             }
             self.condition.bad(message);
-            sleep(pause).await;
-            pause = (pause * 2).min(RETRY_DELAY.1);
+            sleep(backoff.next_delay()).await;
         }
     }
 

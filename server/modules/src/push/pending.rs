@@ -15,6 +15,7 @@ use parking_lot::Mutex;
 use tokio::sync::Notify;
 use tokio::time::{sleep, timeout};
 use xmpp_core::BareJid;
+use xmpp_core::backoff::Backoff;
 
 use super::Push;
 use super::read::ReadProgress;
@@ -28,7 +29,7 @@ const CALL_ACK_TIMEOUT: Millis = 2_000;
 /// Minimum interval between two notifications to a device, so that a flood of messages causes few.
 const MIN_SEND_INTERVAL: Duration = Duration::from_millis(100);
 const SILENT_PUSH_INTERVAL: Duration = Duration::from_secs(900);
-const MAX_RETRY_DELAY: Duration = Duration::from_secs(3_600);
+const RETRY: Backoff = Backoff::new(FIRST_RETRY, Duration::from_secs(3_600));
 
 pub struct PendingNotifications {
     /// Lock order: before a session's state.
@@ -107,7 +108,7 @@ async fn run(
     changed: Arc<Notify>,
     router: Arc<Router>,
 ) {
-    let mut pause = FIRST_RETRY;
+    let mut backoff = RETRY;
     loop {
         let silence = Millis::from(push.config.load().modules.push.unacknowledged_seconds) * 1000;
         match push
@@ -128,17 +129,17 @@ async fn run(
                 ))
                 .await;
                 let Err(RetryAfter(shortest)) = sent else {
-                    pause = FIRST_RETRY;
+                    backoff.reset();
                     sleep(MIN_SEND_INTERVAL).await;
                     continue;
                 };
                 push.pending
                     .requeue(&account, registration, notification, unacknowledged);
                 // A new message triggers an earlier retry, but not earlier than the service allows.
-                pause = pause.max(shortest);
+                backoff.raise_to(shortest);
+                let pause = backoff.next_delay();
                 sleep(with_jitter(shortest)).await;
                 let _ = timeout(with_jitter(pause - shortest), changed.notified()).await;
-                pause = MAX_RETRY_DELAY.min(pause * 2);
             }
         }
     }

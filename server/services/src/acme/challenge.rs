@@ -7,6 +7,7 @@ use instant_acme::{
     AuthorizationState, AuthorizationStatus, ChallengeStatus, ChallengeType, Order,
 };
 use tokio::time::{Instant, sleep};
+use xmpp_core::backoff::Backoff;
 
 use super::AcmeError;
 use super::dns_hook::{DnsHook, TextRecord};
@@ -14,8 +15,7 @@ use super::error::describe;
 use super::record::Records;
 
 const VALIDATION_TIMEOUT: Duration = Duration::from_secs(120);
-const FIRST_POLL: Duration = Duration::from_millis(250);
-const LONGEST_POLL: Duration = Duration::from_secs(5);
+const POLL: Backoff = Backoff::new(Duration::from_millis(250), Duration::from_secs(5));
 
 pub enum Solver<'a> {
     /// HTTP-01. The key authorizations are written to the store, so that any node can serve them.
@@ -134,7 +134,7 @@ impl Solver<'_> {
 /// failing names.
 async fn await_validation(order: &mut Order) -> Result<(), AcmeError> {
     let deadline = Instant::now() + VALIDATION_TIMEOUT;
-    let mut pause = FIRST_POLL;
+    let mut backoff = POLL;
     let mut rejected = BTreeMap::new();
     let mut authorizations = order.authorizations();
     while let Some(authorization) = authorizations.next().await {
@@ -145,8 +145,7 @@ async fn await_validation(order: &mut Order) -> Result<(), AcmeError> {
             if Instant::now() >= deadline {
                 return Err(AcmeError::Timeout("the CA's validation"));
             }
-            sleep(pause).await;
-            pause = (pause * 2).min(LONGEST_POLL);
+            sleep(backoff.next_delay()).await;
         }
         if authorization.status != AuthorizationStatus::Valid {
             rejected.insert(

@@ -23,6 +23,7 @@ use meerkat_router::federation::{Route, RouteEvent, Signal};
 use meerkat_storage::{MessageId, Write};
 use tokio::sync::oneshot;
 use tokio::time::{Instant, sleep, sleep_until};
+use xmpp_core::backoff::Backoff;
 use xmpp_core::s2s::Pair;
 use xmpp_core::{StreamCondition, StreamError};
 
@@ -169,7 +170,8 @@ impl RouteTask {
     /// left to send.
     async fn pause(&mut self, outage: &mut Outage) -> Option<()> {
         let settings = &self.s2s.config().s2s;
-        let longest = SECOND * settings.retry_seconds.min(1 << (self.attempts - 1).min(20));
+        let longest =
+            Backoff::new(SECOND, SECOND * settings.retry_seconds).delay_after(self.attempts);
         let started = Instant::now();
         let route = self.route.clone();
         let until = started + longest.mul_f64(rand::random_range(0.75..=1.0));

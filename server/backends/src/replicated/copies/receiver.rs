@@ -13,6 +13,7 @@ use sha2::{Digest, Sha256};
 use tokio::fs::{self, File};
 use tokio::io::AsyncWriteExt;
 use tokio::time::{Instant, sleep, timeout};
+use xmpp_core::backoff::Backoff;
 
 use super::{CopyOffer, CopyRequest, codec_error, file_error, incoming_path};
 use crate::replicated::{QUORUM_TIMEOUT, ReplicatedStore, since_epoch};
@@ -24,7 +25,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(50);
 const PREPARE_TIMEOUT: Duration = Duration::from_secs(3600);
 /// The number of attempts for one block, so that a broken connection does not restart the copy.
 const BLOCK_ATTEMPTS: u32 = 5;
-const RETRY_DELAY: (Duration, Duration) = (Duration::from_millis(100), Duration::from_secs(5));
+const RETRY: Backoff = Backoff::new(Duration::from_millis(100), Duration::from_secs(5));
 
 impl ReplicatedStore {
     /// Replaces the file, however long that takes. A damaged file is kept under another name.
@@ -35,17 +36,16 @@ impl ReplicatedStore {
     ) {
         self.status.lock().is_copying = true;
         self.position.send_replace(0);
-        let mut pause = RETRY_DELAY.0;
+        let mut backoff = RETRY;
         while let Err(error) = self.copy_from_any(cluster, is_damaged).await {
             let _ = fs::remove_file(incoming_path(&self.options)).await;
-            if pause >= RETRY_DELAY.1 / 4 {
+            if backoff.peek() >= RETRY.limit() / 4 {
                 let reason = Some(error.reason());
                 if std::mem::replace(&mut self.status.lock().error, reason.clone()) != reason {
                     tracing::warn!(%error, "failed to fetch a copy of the database, retrying");
                 }
             }
-            sleep(pause).await;
-            pause = (pause * 2).min(RETRY_DELAY.1);
+            sleep(backoff.next_delay()).await;
         }
         self.record_copy();
     }
@@ -222,7 +222,7 @@ async fn read_block(
     loop {
         match call(cluster, source, &CopyRequest::Read { sum, offset }).await {
             Ok(block) if block.is_empty() => return Err(failed("ended early")),
-            Err(_) if attempt < BLOCK_ATTEMPTS => sleep(RETRY_DELAY.0 * (1 << attempt)).await,
+            Err(_) if attempt < BLOCK_ATTEMPTS => sleep(RETRY.delay_after(attempt + 1)).await,
             block => return block,
         }
         attempt += 1;

@@ -14,6 +14,7 @@ use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{AccountNumber, MessageId, StoreError};
 use meerkat_telemetry::limit::LimitKind;
 use tokio::time::Instant;
+use xmpp_core::backoff::Backoff;
 use xmpp_core::{Jid, Type};
 
 use super::follower::{Follower, FollowerStatus, Gap};
@@ -25,8 +26,7 @@ use crate::muc::occupant::{
 };
 
 /// Bounds of the exponential backoff for followers that accepted nothing.
-const MIN_BACKOFF: Duration = Duration::from_millis(2);
-const MAX_BACKOFF: Duration = Duration::from_millis(500);
+const BACKOFF: Backoff = Backoff::new(Duration::from_millis(2), Duration::from_millis(500));
 const PAGE: usize = 64;
 const READ_RETRY_DELAY: Duration = Duration::from_secs(1);
 /// How long a remote occupant's removal notice stays queued while its server is unreachable.
@@ -39,7 +39,8 @@ pub struct CatchUp {
     /// Whether any follower may have a backlog.
     pub has_backlogs: bool,
     next: Option<Instant>,
-    pause: Duration,
+    /// The number of attempts since a follower last accepted something.
+    attempts: u32,
     is_reading: bool,
     page: Option<Page>,
 }
@@ -69,7 +70,7 @@ impl Replica {
     pub fn schedule_catch_up(&mut self) {
         self.catch_up.has_backlogs = true;
         self.catch_up.next = None;
-        self.catch_up.pause = Duration::ZERO;
+        self.catch_up.attempts = 0;
     }
 
     pub(super) fn receive_page(&mut self, page: Page) {
@@ -148,14 +149,14 @@ impl Replica {
             .filter(|follower| follower.backlog.is_some())
             .peekable();
         catch_up.has_backlogs = lagging.peek().is_some();
-        catch_up.pause = if has_moved {
-            MIN_BACKOFF
+        catch_up.attempts = if has_moved {
+            1
         } else {
-            (catch_up.pause * 2).clamp(MIN_BACKOFF, MAX_BACKOFF)
+            catch_up.attempts.saturating_add(1)
         };
         catch_up.next = lagging
             .any(|follower| !follower.is_hibernating())
-            .then(|| now + catch_up.pause);
+            .then(|| now + BACKOFF.delay_after(catch_up.attempts));
         catch_up.next
     }
 

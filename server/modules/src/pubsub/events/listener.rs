@@ -22,6 +22,7 @@ use meerkat_router::Router;
 use meerkat_router::hooks::ClientFeatures;
 use meerkat_router::session::Session;
 use parking_lot::Mutex;
+use xmpp_core::backoff::Backoff;
 use xmpp_core::{BareJid, Jid};
 
 use super::catch_up::{CatchUpReader, PendingRead};
@@ -42,8 +43,7 @@ const MAX_REPEAT_DELAY: Millis = 60_000;
 const MAX_EVENT_DELAY: Millis = 600_000;
 /// Allows for the delay between an item's timestamp and its commit, and for clock skew.
 pub const MARGIN: Millis = 5_000;
-const MIN_BACKOFF: Duration = Duration::from_millis(5);
-const MAX_BACKOFF: Duration = Duration::from_secs(1);
+const BACKOFF: Backoff = Backoff::new(Duration::from_millis(5), Duration::from_secs(1));
 
 pub struct Listener {
     pub jid: Jid,
@@ -199,18 +199,16 @@ impl Listener {
     }
 
     async fn serve(self: Arc<Self>, pubsub: Arc<Pubsub>, router: Arc<Router>) {
-        let mut pause = MIN_BACKOFF;
+        let mut backoff = BACKOFF;
         loop {
             match self.next_step(&router) {
                 Step::End => return,
                 Step::Read(pending, info) => self.run_reads(&pending, info, &pubsub, &router).await,
                 Step::Wait { has_moved } => {
-                    pause = if has_moved {
-                        MIN_BACKOFF
-                    } else {
-                        MAX_BACKOFF.min(pause * 2)
-                    };
-                    tokio::time::sleep(pause).await;
+                    if has_moved {
+                        backoff.reset();
+                    }
+                    tokio::time::sleep(backoff.next_delay()).await;
                 }
             }
         }
@@ -282,7 +280,7 @@ impl Listener {
                 }
             }
             drop(permit);
-            tokio::time::sleep(MAX_BACKOFF).await;
+            tokio::time::sleep(BACKOFF.limit()).await;
         }
     }
 

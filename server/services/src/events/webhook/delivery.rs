@@ -7,6 +7,7 @@ use meerkat_net::http_client::HttpError;
 use meerkat_storage::events::Event;
 use parking_lot::Mutex;
 use tokio::time::{Instant, sleep};
+use xmpp_core::backoff::Backoff;
 
 use super::Webhook;
 use super::endpoint::WebhookRequest;
@@ -17,8 +18,7 @@ use crate::events::relay::now;
 pub(super) const MAX_EVENTS: usize = 100;
 /// The maximum size of the events in a request. With the JSON around them, it is at most 1 MiB.
 pub(super) const MAX_EVENTS_BYTES: usize = (1 << 20) - 2 * MAX_EVENTS;
-pub(super) const FIRST_RETRY_DELAY: Duration = Duration::from_secs(1);
-pub(super) const MAX_RETRY_DELAY: Duration = Duration::from_secs(5 * 60);
+pub(super) const RETRY: Backoff = Backoff::new(Duration::from_secs(1), Duration::from_secs(5 * 60));
 /// The interval at which an unchanged error is logged again.
 const LOG_INTERVAL: Duration = Duration::from_secs(5 * 60);
 
@@ -82,11 +82,11 @@ impl Webhook {
         progress: &Mutex<SinkProgress>,
         is_final: fn(StatusCode) -> bool,
     ) -> Outcome {
-        let mut delay = FIRST_RETRY_DELAY;
+        let mut backoff = RETRY;
         loop {
             let error = match self.endpoint.post(request).await {
                 Ok(status) if status.is_success() => {
-                    if delay > FIRST_RETRY_DELAY && self.logged.lock().take().is_some() {
+                    if backoff != RETRY && self.logged.lock().take().is_some() {
                         tracing::info!(webhook = self.name(), "webhook available again");
                     }
                     return Outcome::Confirmed;
@@ -96,8 +96,7 @@ impl Webhook {
                 Err(error) => error.to_string(),
             };
             self.record_failure(&error, progress);
-            sleep(delay).await;
-            delay = (delay * 2).min(MAX_RETRY_DELAY);
+            sleep(backoff.next_delay()).await;
         }
     }
 

@@ -14,7 +14,7 @@ use meerkat_storage::events::Event;
 use tokio::time::Instant;
 
 use super::Webhook;
-use super::delivery::{FIRST_RETRY_DELAY, MAX_EVENTS, MAX_RETRY_DELAY, Outcome, is_rejection};
+use super::delivery::{MAX_EVENTS, Outcome, RETRY, is_rejection};
 use super::endpoint::WebhookRequest;
 
 /// The maximum number of concurrent requests.
@@ -54,10 +54,9 @@ impl LastFailure {
     /// A receiver that has confirmed another form since this failure needs no backoff.
     fn retry_time(self, confirmed_round: u64) -> Instant {
         if confirmed_round > self.round {
-            return self.time + FIRST_RETRY_DELAY;
+            return self.time + RETRY.delay_after(1);
         }
-        let delay = FIRST_RETRY_DELAY * 2_u32.saturating_pow(self.attempts - 1);
-        self.time + delay.min(MAX_RETRY_DELAY)
+        self.time + RETRY.delay_after(self.attempts)
     }
 }
 
