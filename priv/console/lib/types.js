@@ -50,6 +50,7 @@
  *   "s2s/list": Stream,
  *   "s2s/status": Stream,
  *   "server/counters": {node: string, counters: Counters | null},
+ *   "server/jobs": Job,
  *   "session/listUserSessions": Session,
  *   "token/list": Token,
  *   "upload/list": Upload,
@@ -112,6 +113,10 @@
  *   id: string, domain: string, inviter: string | null, username: string | null, registers: boolean, expires: string,
  *   uses: number,
  * }} Invitation
+ *
+ * @typedef {{
+ *   name: string, state: string, lastRun: string | null, lastError: string | null, lastErrorTime: string | null,
+ * }} Job
  *
  * @typedef {{uri: string, page: string | null, expires: string, qr?: string[]}} NewInvitation
  *

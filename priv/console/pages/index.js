@@ -9,6 +9,7 @@ import { commandsPage } from "./commands.js";
 import { domainsPage } from "./domains.js";
 import { federationPage, remoteDomainPage } from "./federation.js";
 import { invitationsPage } from "./invitations.js";
+import { jobsPage } from "./jobs.js";
 import { overviewPage } from "./overview.js";
 import { reportsPage } from "./reports.js";
 import { roomPage } from "./room.js";
@@ -53,6 +54,7 @@ export const SECTIONS = [
         detail: remoteDomainPage },
       { name: "cluster", title: "Cluster", icon: "cluster", needs: "cluster/list", render: clusterPage },
       { name: "webhooks", title: "Webhooks", icon: "webhooks", needs: "events/status", render: webhooksPage },
+      { name: "jobs", title: "Jobs", icon: "jobs", needs: "server/jobs", render: jobsPage },
     ],
   },
   {

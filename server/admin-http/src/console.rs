@@ -47,6 +47,7 @@ const FILES: &[(&str, &str)] = files![
     "pages/health.js",
     "pages/index.js",
     "pages/invitations.js",
+    "pages/jobs.js",
     "pages/overview.js",
     "pages/reports.js",
     "pages/room-settings.js",

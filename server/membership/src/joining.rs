@@ -10,6 +10,7 @@ use std::time::Duration;
 use cluster::links::{ConnectError, ProbeReply, Reason};
 use cluster::transport::Transport;
 use cluster::{NodeAddress, NodeId};
+use meerkat_base::task::job;
 use meerkat_storage::{NodeRow, NodeState, StoreError};
 use xmpp_core::backoff::Backoff;
 
@@ -321,6 +322,7 @@ async fn rejoin(inner: &ClusterNode) {
     inner.condition.bad("rejoining the cluster: no quorum yet");
     loop {
         if let Err(error) = sync_with_database(inner).await {
+            job::record_error(&error);
             tracing::debug!(%error, "failed to read the cluster members from the database");
         }
         let member = inner.member.clone();
@@ -333,6 +335,7 @@ async fn rejoin(inner: &ClusterNode) {
             return inner.mark_up();
         }
         if let Err(error) = check_still_member(inner).await {
+            job::record_error(&error);
             tracing::debug!(%error, "failed to read the cluster members from the database");
         }
     }
@@ -373,6 +376,7 @@ async fn watch_membership(inner: &ClusterNode) {
                     .await
             }
             Err(error) => {
+                job::record_error(&error);
                 tracing::debug!(%error, "failed to read the cluster members from the database")
             }
         }

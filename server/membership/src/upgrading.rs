@@ -8,6 +8,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use cluster::{ClusterStatus, NodeStatus, UpgradeError};
+use meerkat_base::task::job;
 use meerkat_storage::{Store, StoreError};
 
 use super::{ActionError, ClusterMode, ClusterNode, Membership};
@@ -50,6 +51,7 @@ impl ClusterNode {
             Ok(true) => {}
             Ok(false) => return DATABASE_POLL_INTERVAL,
             Err(error) => {
+                job::record_error(&error);
                 tracing::debug!(%error, "failed to check whether the database upgrade is finished");
                 return DATABASE_POLL_INTERVAL;
             }

@@ -6,7 +6,7 @@ use std::sync::{Arc, LazyLock, Weak};
 use std::time::Duration;
 
 use cluster::{Entry, Presence, RESERVED_DOMAIN, SessionId};
-use meerkat_base::task::Task;
+use meerkat_base::task::{Task, job};
 use meerkat_router::Router;
 use meerkat_router::federation::WIRE_VERSION;
 use meerkat_storage::{Failover, Lineage, StoreError};
@@ -68,7 +68,10 @@ impl Node {
             let health = store.health().await;
             match &health {
                 Ok(()) => self.store_condition.good(),
-                Err(error) => self.store_condition.bad(error.to_string()),
+                Err(error) => {
+                    job::record_error(error);
+                    self.store_condition.bad(error.to_string());
+                }
             }
             match changed {
                 Some(changed) => {
@@ -101,6 +104,7 @@ async fn reload_on_new_generation(node: Weak<Node>, mut generation: watch::Recei
         node.rooms.reload();
         node.pubsub.clear_caches();
         while let Err(error) = node.reload_from_database().await {
+            job::record_error(&error);
             tracing::debug!(%error, "failed to reload after a database failover");
             if timeout(RETRY_EVERY, node.until_stop_requested())
                 .await

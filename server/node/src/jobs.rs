@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use cluster::{CANDIDATES, Presence};
-use meerkat_base::task::Task;
+use meerkat_base::task::{Task, job};
 use meerkat_base::time;
 use meerkat_config::Config;
 use meerkat_router::federation::WIRE_VERSION;
@@ -107,7 +107,10 @@ impl Node {
             match finished {
                 Ok(schema) if schema.is_finished() => return,
                 Ok(schema) => tracing::debug!(%schema, "older servers may still use the database"),
-                Err(error) => tracing::warn!(%error, "failed to finish the schema upgrade"),
+                Err(error) => {
+                    job::record_error(&error);
+                    tracing::warn!(%error, "failed to finish the schema upgrade");
+                }
             }
         }
     }
@@ -161,6 +164,7 @@ impl Node {
     async fn keep_expiry_clock(self: Arc<Self>) {
         while !self.is_stopping() {
             if let Err(error) = self.expiry.save(self.router.store()).await {
+                job::record_error(&error);
                 tracing::debug!(%error, "failed to record the expiry clock");
             }
             tokio::time::sleep(EXPIRY_CLOCK_INTERVAL).await;

@@ -4,6 +4,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use meerkat_base::task::job;
 use meerkat_config::{Config, Domain};
 use meerkat_net::tls::{CertificateError, StoredIdentity};
 use meerkat_router::session::End;
@@ -197,6 +198,7 @@ impl Node {
             // A notification about an invitation may have been missed too.
             let _ = self.invites.list().await;
             if let Err(error) = self.remove_domains().await {
+                job::record_error(&error);
                 tracing::debug!(%error, "failed to reload or remove stored domains");
             }
         }

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use hyper::header::CONTENT_TYPE;
 use hyper::{HeaderMap, Request, Uri};
-use meerkat_base::task::Task;
+use meerkat_base::task::{Task, job};
 use meerkat_config::Tracing;
 use meerkat_net::http_client::{HttpClient, HttpError};
 use opentelemetry_proto::tonic::collector::trace::v1::{
@@ -190,6 +190,9 @@ impl ExportTask {
     }
 
     fn log_change(&mut self, error: Option<&HttpError>) {
+        if let Some(error) = error {
+            job::record_error(error);
+        }
         let url = &self.collector.url;
         match (
             std::mem::replace(&mut self.is_failing, error.is_some()),

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use meerkat_base::rate_limit::window::RateLimit;
-use meerkat_base::task::Task;
+use meerkat_base::task::{Task, job};
 use meerkat_config::{Limit, Network};
 use meerkat_net::proxy_protocol;
 use meerkat_telemetry::metrics::Metrics;
@@ -137,6 +137,7 @@ impl Listener {
                 Ok(accepted) => accepted,
                 Err(error) => {
                     if logged_errors.take(0u8, 1) {
+                        job::record_error(&error);
                         tracing::warn!(%error, port, "failed to accept a connection");
                     }
                     tokio::time::sleep(ACCEPT_PAUSE).await;
@@ -228,7 +229,10 @@ impl AcceptedConnection {
         let admitted = admitted.map_err(|limit| refuse(peer, limit)).ok()?;
         let received = proxy_protocol::receive(stream, peer, &accepting.proxies).await;
         let (stream, peer) = received
-            .map_err(|error| tracing::debug!(%peer, %error, "failed to read the PROXY header"))
+            .map_err(|error| {
+                job::record_error(&error);
+                tracing::debug!(%peer, %error, "failed to read the PROXY header");
+            })
             .ok()?;
         if proxies.iter().any(|network| network.contains(peer.ip())) {
             return Some((stream, peer, admitted));

@@ -10,6 +10,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::Duration;
 
+use meerkat_base::task::job;
 use meerkat_storage::{Store, StoreError};
 use tokio::sync::Notify;
 
@@ -83,6 +84,7 @@ impl AuditLog {
         loop {
             self.has_records.notified().await;
             while let Err(error) = self.flush().await {
+                job::record_error(&error);
                 tracing::debug!(%error, "failed to store audit records; retrying");
                 tokio::time::sleep(RETRY_DELAY).await;
             }

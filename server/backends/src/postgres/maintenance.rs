@@ -5,7 +5,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use meerkat_base::task::Task;
+use meerkat_base::task::{Task, job};
 use meerkat_storage::StoreError;
 use tokio::sync::{Notify, watch};
 use tokio::task::JoinSet;
@@ -98,6 +98,7 @@ async fn write_acks(
         let is_last_round = *closing.borrow();
         while write_state.has_acks() {
             if let Err(error) = write_batch_of_acks(&pool, &write_state).await {
+                job::record_error(&error);
                 tracing::debug!(%error, "failed to write acknowledgements");
                 if *closing.borrow() {
                     return;
@@ -135,6 +136,7 @@ async fn write_batch_of_acks(pool: &Pool, write_state: &WriteState) -> Result<()
 async fn index_words(pool: Arc<Pool>) {
     loop {
         let has_more = text::fill(&pool).await.unwrap_or_else(|error| {
+            job::record_error(&error);
             tracing::debug!(%error, "failed to update the full-text index");
             false
         });
@@ -155,6 +157,7 @@ async fn sweep(pool: Arc<Pool>) {
             ORDER BY number LIMIT 1 FOR UPDATE SKIP LOCKED
         ) AS gone";
     if let Err(error) = delete_old_commit_records(&pool).await {
+        job::record_error(&error);
         tracing::debug!(%error, "failed to delete old commit records");
     }
     let mut has_more = false;
@@ -171,6 +174,7 @@ async fn sweep(pool: Arc<Pool>) {
         {
             Ok(swept) => swept.is_some(),
             Err(error) => {
+                job::record_error(&error);
                 tracing::debug!(%error, "failed to delete the messages of a removed account");
                 false
             }

@@ -16,6 +16,7 @@ use std::ops::Range;
 use std::sync::Arc;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
+use meerkat_base::task::job;
 use meerkat_base::time::Millis;
 use meerkat_storage::in_doubt::Outcome;
 use meerkat_storage::{
@@ -475,6 +476,7 @@ impl Writer {
         let watch = &self.primary.options.context.watch;
         watch.operation_finished(Operation::PostgresSave, begun.elapsed(), false);
         watch.failed(error);
+        job::record_error(error);
         if self.failed.as_ref().is_none_or(|(last, _)| last != error) {
             tracing::error!(%error, "failed to write to the store");
         }

@@ -17,7 +17,7 @@ use std::time::Duration;
 
 use arc_swap::ArcSwapOption;
 use bytes::Bytes;
-use meerkat_base::task::Task;
+use meerkat_base::task::{Task, job};
 use meerkat_storage::cache::{
     Attempt, Cache, CacheAction, CacheError, CacheFut, CacheIdentity, CacheOutcome, FailureCounter,
     FailureCounts, Lookup, Token,
@@ -359,6 +359,7 @@ async fn maintain_connection(redis: Weak<Redis>) {
                     (told, silent_since) = (false, None);
                 }
                 Err(why) => {
+                    job::record_error(&why);
                     if !std::mem::replace(&mut told, true) {
                         tracing::warn!(
                             "{} is unavailable: {why}; falling back to the database",

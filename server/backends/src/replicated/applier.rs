@@ -7,6 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use cluster::{ReadError, RecordPage};
+use meerkat_base::task::job;
 use meerkat_storage::StoreError;
 use meerkat_storage::replica::ReplicaParts;
 use tokio::time::{Instant, sleep};
@@ -76,6 +77,7 @@ pub async fn run(store: &ReplicatedStore, cluster: &ReplicaParts) {
             store.replace_file(cluster, is_damaged).await;
             continue;
         }
+        job::record_error(&error);
         if reason != last_logged {
             tracing::error!(%error, "failed to apply the cluster's writes, retrying");
             last_logged.clone_from(&reason);

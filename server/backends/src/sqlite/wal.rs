@@ -14,7 +14,7 @@
 //! only up to its first hole. After an I/O error, nothing is therefore written until the whole log
 //! has been checkpointed.
 
-use meerkat_base::task::Task;
+use meerkat_base::task::{Task, job};
 use sqlx::{Connection, SqliteConnection};
 use tokio::task::JoinHandle;
 
@@ -63,6 +63,7 @@ impl Wal {
             .as_database_error()
             .and_then(|error| error.code()?.parse::<u32>().ok());
         if code.is_some_and(|code| code & 0xff == SQLITE_IOERR) && !self.may_have_a_hole {
+            job::record_error(&error);
             tracing::warn!(%error, "disk I/O error: writes are suspended until the WAL is checkpointed");
             self.may_have_a_hole = true;
         }
@@ -102,6 +103,7 @@ impl Wal {
             .is_some_and(JoinHandle::is_finished)
             && let Err(error) = self.checkpoint_ended().await
         {
+            job::record_error(&error);
             tracing::debug!(%error, "failed to checkpoint the WAL");
             self.failed(&error);
         }

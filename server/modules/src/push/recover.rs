@@ -7,6 +7,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use meerkat_base::task::job;
 use meerkat_base::time::Millis;
 use meerkat_router::Router;
 use meerkat_storage::push::PushRecord;
@@ -151,6 +152,7 @@ impl Push {
             }
             let scope = recovery.claim_scan(&work, &router);
             while let Err(error) = self.recover_all(&work, scope, until, &router).await {
+                job::record_error(&error);
                 tracing::debug!(%error, "failed to recover missed push notifications; retrying");
                 sleep(RETRY_DELAY).await;
             }

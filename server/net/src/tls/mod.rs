@@ -24,6 +24,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use arc_swap::ArcSwap;
+use meerkat_base::task::job;
 use meerkat_config::Domain;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
@@ -274,6 +275,7 @@ impl Tls {
 
 fn log_errors(errors: &[CertificateError]) {
     for error in errors {
+        job::record_error(&error);
         tracing::error!("{error}; keeping the previous certificate");
     }
 }

@@ -14,7 +14,7 @@ use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use meerkat_base::task::Task;
+use meerkat_base::task::{Task, job};
 use meerkat_storage::StoreError;
 use tokio::sync::{Notify, RwLock};
 use tokio::task::JoinHandle;
@@ -84,6 +84,7 @@ impl Node {
                 Ok(()) if seen.revisions.is_empty() => IDLE_POLL_INTERVAL,
                 Ok(()) => ACTIVE_POLL_INTERVAL,
                 Err(error) => {
+                    job::record_error(&error);
                     tracing::debug!(%error, "failed to check for broadcasts");
                     ACTIVE_POLL_INTERVAL
                 }

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use meerkat_base::task::job;
 use meerkat_base::time::Millis;
 use meerkat_config::Config;
 use meerkat_services::accounts::names;
@@ -69,9 +70,11 @@ impl Node {
                 next = Instant::now();
             } else if next <= Instant::now() {
                 next = Instant::now() + jobs::DAILY_INTERVAL;
+                job::record_run();
                 if let Err(error) = self.run_daily(&mut turn, job).await {
                     turn.invalidate();
                     next = Instant::now() + jobs::RETRY_DELAY;
+                    job::record_error(&error);
                     tracing::warn!(%error, job = job.name(), "failed to run a daily job");
                 }
             }

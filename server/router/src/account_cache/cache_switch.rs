@@ -27,6 +27,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use meerkat_base::task::job;
 use meerkat_storage::cache::{CacheIdentity, Token};
 use meerkat_storage::{Cache, Store, StoreError, Write};
 use parking_lot::Mutex;
@@ -168,6 +169,7 @@ impl CacheSwitch {
         drop(this);
         while let Some(this) = weak.upgrade() {
             if let Err(error) = this.poll_once().await {
+                job::record_error(&error);
                 tracing::debug!(%error, "failed to poll the shared cache switch");
             }
             drop(this);
@@ -218,6 +220,7 @@ impl CacheSwitch {
         identity: CacheIdentity,
     ) -> Result<(), StoreError> {
         if let Err(error) = self.cache.clear(identity).await {
+            job::record_error(&error);
             tracing::debug!(%error, "failed to clear the shared cache");
             return Ok(());
         }

@@ -4,6 +4,7 @@
 use std::time::Duration;
 
 use cluster::{LostSession, RESERVED_DOMAIN, SessionId};
+use meerkat_base::task::job;
 use meerkat_base::time::{DAY, Millis};
 use meerkat_storage::{Account, AccountPager, MessageId, StoreError, Write};
 use xmpp_core::StanzaError;
@@ -22,10 +23,10 @@ impl Federation<'_> {
     /// Runs the sweep periodically. Never returns.
     pub async fn sweep_routes(self) {
         loop {
-            let swept = self
-                .sweep()
-                .await
-                .inspect_err(|error| tracing::debug!(%error, "failed to sweep routes"));
+            let swept = self.sweep().await.inspect_err(|error| {
+                job::record_error(&error);
+                tracing::debug!(%error, "failed to sweep routes");
+            });
             let pause = if swept.is_ok() { INTERVAL } else { AFTER_ERROR };
             let _ = tokio::time::timeout(pause, self.state().sweep_now.notified()).await;
         }

@@ -11,6 +11,7 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use cluster::NodeId;
+use meerkat_base::task::job;
 use meerkat_storage::{StoreError, WriteCounts, WriterId};
 use tokio::time::Instant;
 
@@ -42,7 +43,10 @@ pub async fn run(router: Weak<Router>) {
         if strong.accounts.shared().is_none() {
             match strong.peers().audit(&mut previous).await {
                 Ok(has_passed) => strong.accounts.renewal.record_audit(begun, has_passed),
-                Err(error) => tracing::debug!(%error, "failed to audit the account cache"),
+                Err(error) => {
+                    job::record_error(&error);
+                    tracing::debug!(%error, "failed to audit the account cache");
+                }
             }
         }
         drop(strong);

@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
+use meerkat_base::task::job;
 use xmpp_core::BareJid;
 
 use super::{AccountError, AccountManager, AccountResult};
@@ -30,6 +31,7 @@ impl AccountManager {
             for jid in accounts {
                 // A backend outage closes no sessions.
                 if let Err(error) = self.recheck(&jid).await {
+                    job::record_error(&error);
                     tracing::debug!(%jid, %error, "failed to recheck an account");
                 }
             }

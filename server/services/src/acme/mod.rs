@@ -24,6 +24,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use arc_swap::ArcSwap;
+use meerkat_base::task::job;
 use meerkat_base::time::Millis;
 use meerkat_config::Config;
 use meerkat_net::tls::Tls;
@@ -94,6 +95,7 @@ impl Acme {
             let pause = match Box::pin(self.round(&mut lease)).await {
                 Ok(pause) => pause,
                 Err(error) => {
+                    job::record_error(&error);
                     tracing::debug!(%error, "failed to read or write the ACME records");
                     Some(BUSY_PAUSE)
                 }
@@ -175,6 +177,7 @@ impl Acme {
         let seal_key = match self.seal_keys.current(&config) {
             Ok(seal_key) => seal_key,
             Err(error) => {
+                job::record_error(&error);
                 tracing::error!(%error, "failed to order certificates");
                 return Ok(Some(POLL_INTERVAL));
             }
@@ -276,9 +279,10 @@ impl Acme {
             let identities = pairs.iter().filter_map(|(domain, (chain, key))| {
                 let parsed = tls.parse_identity(domain, chain, key.as_bytes());
                 parsed
-                    .inspect_err(
-                        |error| tracing::error!(%error, "failed to load an ACME certificate"),
-                    )
+                    .inspect_err(|error| {
+                        job::record_error(&error);
+                        tracing::error!(%error, "failed to load an ACME certificate");
+                    })
                     .ok()
             });
             tls.set_issued(identities.collect());

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use instant_acme::CertificateIdentifier;
+use meerkat_base::task::job;
 use meerkat_base::time::Millis;
 use meerkat_config::{Config, Secret};
 use meerkat_net::dns::Zone;
@@ -455,6 +456,7 @@ impl Renewal<'_> {
     fn record_failure(&self, record: &mut Record, error: &AcmeError, retry_after: Millis) {
         let domain = &self.wanted.domain;
         let message = error.to_string();
+        job::record_error(&format_args!("{domain}: {error}"));
         let pause = if let AcmeError::Unresolved(_) = error {
             if record.error.as_ref() != Some(&message) {
                 tracing::warn!(

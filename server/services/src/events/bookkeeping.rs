@@ -3,6 +3,7 @@
 
 use std::time::Duration;
 
+use meerkat_base::task::job;
 use meerkat_config::KAFKA_SINK;
 use meerkat_storage::records::{decode, encode};
 use meerkat_storage::{Job, Lease, OutboxPosition, StoreError, Write};
@@ -31,6 +32,7 @@ impl Events {
     pub(super) async fn keep_cursors(&self) {
         loop {
             if let Err(error) = self.sync_cursors().await {
+                job::record_error(&error);
                 tracing::debug!(%error, "failed to read or update the cursors of the outbox");
             }
             sleep(MIN_SYNC_INTERVAL).await;
@@ -149,6 +151,7 @@ impl Events {
                 // This fails only without a sender, which `self` owns.
                 let _ = cursors.changed().await;
             } else if let Err(error) = self.delete_up_to(lease, lowest).await {
+                job::record_error(&error);
                 tracing::debug!(%error, "failed to delete processed rows from the outbox");
                 sleep(RETRY_DELAY).await;
             } else {
@@ -181,6 +184,7 @@ impl Events {
             // This fails only without a sender, which `self` owns.
             let _ = cursors.wait_for(Cursors::has_webhooks).await.map(drop);
             if let Err(error) = self.settle().await {
+                job::record_error(&error);
                 tracing::debug!(%error, "failed to read the end of the outbox");
                 sleep(RETRY_DELAY).await;
             }

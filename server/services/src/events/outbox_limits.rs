@@ -5,6 +5,7 @@
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
+use meerkat_base::task::job;
 use meerkat_storage::outbox::{OutboxLimits, WhenFull};
 use meerkat_storage::{OutboxDeletion, OutboxSize, Write, WriteResult};
 use tokio::time::{Instant, sleep};
@@ -46,6 +47,7 @@ impl Events {
                 && let Ok(size) = self.store.outbox_size().await
                 && let Err(error) = self.measure_sinks(&size).await
             {
+                job::record_error(&error);
                 tracing::debug!(%error, "failed to measure the backlogs of the sinks");
             }
             pause_after(started).await;
@@ -117,6 +119,7 @@ impl Events {
                 Ok(WriteResult::Deleted(deleted)) => deleted,
                 Ok(_) => return,
                 Err(error) => {
+                    job::record_error(&error);
                     return tracing::warn!(%error, "failed to discard events from the outbox");
                 }
             };

@@ -11,6 +11,7 @@
 use std::ops::ControlFlow;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
+use meerkat_base::task::job;
 use meerkat_base::time::Millis;
 use meerkat_base::topic::Topic;
 use meerkat_config::KAFKA_SINK;
@@ -50,6 +51,7 @@ impl Events {
             Ok(()) => {}
             Err(StoreError::Conflict(_)) => return ControlFlow::Break(()),
             Err(error) => {
+                job::record_error(&error);
                 tracing::debug!(%error, "failed to read or update the outbox");
                 sleep(RETRY_DELAY).await;
             }
@@ -198,6 +200,7 @@ impl Events {
         self.kafka_progress
             .lock()
             .record_error(now(), reason.to_owned());
+        job::record_error(&reason);
         if self.metrics.record_error(reason) {
             tracing::error!("event stream unavailable; events are queued in the outbox: {reason}");
         }

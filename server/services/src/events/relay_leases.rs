@@ -11,6 +11,7 @@ use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
 use futures_util::future::join_all;
+use meerkat_base::task::job;
 use meerkat_storage::{Job, Lease, StoreError};
 use tokio::time::{Instant, sleep, timeout};
 
@@ -59,7 +60,10 @@ impl Events {
                     *self.lease.lock() = None;
                 }
                 Ok(None) => {}
-                Err(error) => tracing::debug!(%error, "failed to acquire the outbox lease"),
+                Err(error) => {
+                    job::record_error(&error);
+                    tracing::debug!(%error, "failed to acquire the outbox lease");
+                }
             }
             sleep(RETRY_DELAY).await;
         }
@@ -118,6 +122,7 @@ impl Events {
     /// Reads the cursors that the previous holder of a lease has left.
     async fn reload_cursors(&self) {
         while let Err(error) = self.sync_cursors().await {
+            job::record_error(&error);
             tracing::warn!(%error, "failed to read or update the cursors of the outbox");
             sleep(RETRY_DELAY).await;
         }
@@ -175,7 +180,10 @@ impl Events {
             match self.acquire(lease.job).await {
                 Ok(Some(renewed)) if renewed.epoch == lease.epoch => {}
                 Ok(_) => return,
-                Err(error) => return tracing::debug!(%error, "failed to renew the outbox lease"),
+                Err(error) => {
+                    job::record_error(&error);
+                    return tracing::debug!(%error, "failed to renew the outbox lease");
+                }
             }
         }
     }

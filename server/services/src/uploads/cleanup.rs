@@ -6,6 +6,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use meerkat_base::task::job;
 use meerkat_storage::jobs::lease::JobLease;
 use meerkat_storage::{AccountNumber, BlobName, Lease, StoreError, Write};
 
@@ -28,6 +29,7 @@ impl Uploads {
                 Ok(removed) => tracing::info!(removed, "removed expired uploads"),
                 Err(error) => {
                     job_lease.invalidate();
+                    job::record_error(&error);
                     tracing::warn!(%error, "failed to remove expired uploads");
                 }
             }
@@ -55,6 +57,7 @@ impl Uploads {
     async fn remove_partial(&self) {
         for blobs in self.backends.all() {
             if let Err(error) = blobs.remove_partial(2 * UPLOAD_TIMEOUT).await {
+                job::record_error(&error);
                 tracing::warn!(%error, "failed to clean up interrupted uploads");
             }
         }

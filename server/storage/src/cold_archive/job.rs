@@ -4,6 +4,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use meerkat_base::task::job;
 use meerkat_base::time::Millis;
 use tokio::sync::watch;
 use tokio::time::Instant;
@@ -39,6 +40,7 @@ impl TieredStore {
             }
             pause = lease::POLL_INTERVAL;
             if turn.acquire().await.is_ok_and(|lease| lease.is_some()) {
+                job::record_run();
                 let done = self.run_maintenance(&mut turn, now(), &before, &mut next_move);
                 // The future is dropped at shutdown. The job can be interrupted safely after any
                 // step.
@@ -48,6 +50,7 @@ impl TieredStore {
                 };
                 if let Err(error) = done {
                     turn.invalidate();
+                    job::record_error(&error);
                     tracing::warn!(%error, "failed to run the cold archive job; will retry");
                     pause = RETRY_DELAY.min(lease::POLL_INTERVAL * 4);
                 }

@@ -4,6 +4,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
+use meerkat_base::task::job;
 use tokio::time::Instant;
 
 use super::{ReplicatedBlobs, ownership};
@@ -68,7 +69,10 @@ impl ReplicatedBlobs {
                     }
                     was_missing = missing;
                 }
-                Err(error) => tracing::warn!(%error, "failed to synchronize the upload directory"),
+                Err(error) => {
+                    job::record_error(&error);
+                    tracing::warn!(%error, "failed to synchronize the upload directory");
+                }
             }
             min_age = MIN_ORPHAN_AGE;
             let pause = begun.elapsed().saturating_mul(PAUSE_FACTOR);
@@ -108,6 +112,7 @@ impl ReplicatedBlobs {
                 match self.fetch(&name, row.size).await {
                     Ok(()) => report.fetched += 1,
                     Err(error) => {
+                        job::record_error(&error);
                         tracing::debug!(%name, %error, "failed to fetch an upload");
                         report.missing += 1;
                     }

@@ -6,8 +6,8 @@ from . import http
 
 PAGES = {
     "": "Overview", "accounts": "Accounts", "invitations": "Invitations", "rooms": "Rooms", "reports": "Spam reports",
-    "domains": "Domains", "federation": "Federation", "cluster": "Cluster", "webhooks": "Webhooks", "tokens": "API tokens",
-    "audit": "Audit log", "commands": "Commands",
+    "domains": "Domains", "federation": "Federation", "cluster": "Cluster", "webhooks": "Webhooks", "jobs": "Jobs",
+    "tokens": "API tokens", "audit": "Audit log", "commands": "Commands",
 }
 
 

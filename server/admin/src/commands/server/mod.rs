@@ -1,6 +1,7 @@
 //! `meerkatctl server ...`, and `status`, `version` and `stop`, which need no category.
 
 pub mod doctor_report;
+mod jobs;
 mod lifecycle;
 mod logging;
 mod maintenance;
@@ -40,6 +41,8 @@ pub enum ServerCommand {
     Doctor {},
     /// Show the main counters and gauges of every node
     Counters {},
+    /// List this node's background jobs, with their last run and last error
+    Jobs {},
     /// Print a link to the web console, with an admin token that is valid for eight hours
     Console {},
     /// Finish the database upgrade; earlier releases cannot use the database afterwards
@@ -70,6 +73,7 @@ pub(super) const RULES: &[Rule] = &[
     Rule::admin("server/reload", Change, &[]),
     Rule::admin("server/doctor", Read, &[]),
     Rule::monitor("server/counters", &[]),
+    Rule::monitor("server/jobs", &[]),
     Rule::admin("server/console", Change, &[]),
     Rule::admin("server/finishUpgrade", Change, &[]),
     Rule::admin("server/flush", Read, &[]),
@@ -103,6 +107,7 @@ impl ServerCommand {
             Self::Reload {} => to.check(reload::reload),
             Self::Doctor {} => to.single(diagnose),
             Self::Counters {} => to.list(super::counters::list),
+            Self::Jobs {} => to.list(|_, items| jobs::list(items)),
             Self::Console {} => to.single(super::console::create_link),
             Self::FinishUpgrade {} => to.single(finish_upgrade),
             Self::Flush {} => to.single(flush),

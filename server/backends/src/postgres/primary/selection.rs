@@ -1,5 +1,6 @@
 //! Selects the target host from the monitors' observations (delivery: one-database).
 
+use meerkat_base::task::job;
 use meerkat_storage::{Lineage, Mismatch, StoreError};
 use tokio::time::Instant;
 
@@ -39,6 +40,7 @@ impl Primary {
         {
             match self.stalls.resolve(&mut session.connection).await {
                 Err(error) if classify(&error) == ErrorClass::Permanent => {
+                    job::record_error(&error);
                     tracing::warn!(%error, "failed to check for stalled database backends");
                 }
                 resolved => resolved?,
@@ -211,10 +213,12 @@ impl Primary {
     ) {
         let error = self.error_of(host, &rejection);
         if self.is_target(host) {
+            job::record_error(&error);
             tracing::warn!(host = self.options.address(host), %error, "lost the database primary");
         } else if matches!(rejection, Rejection::Refused(_))
             && rejections[host].as_ref() != Some(&rejection)
         {
+            job::record_error(&error);
             tracing::warn!(%error, "refused a database host");
         }
         rejections[host] = Some(rejection);

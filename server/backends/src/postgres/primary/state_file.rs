@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use meerkat_base::atomic_file;
+use meerkat_base::task::job;
 use meerkat_storage::{Lineage, StoreError};
 use serde::{Deserialize, Serialize};
 use tokio::time::timeout;
@@ -70,6 +71,7 @@ impl Primary {
             let _writing = WRITING.lock();
             let json = serde_json::to_vec(&state).unwrap_or_default();
             if let Err(error) = atomic_file::write(&file, &json, 0o644) {
+                job::record_error(&error);
                 tracing::warn!(file = %file.display(), %error, "failed to record which database this node uses");
             }
         };

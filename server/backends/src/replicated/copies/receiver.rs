@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use cluster::NodeId;
+use meerkat_base::task::job;
 use meerkat_storage::replica::{PeerService, ReplicaParts};
 use meerkat_storage::{Store, StoreError};
 use sha2::{Digest, Sha256};
@@ -42,6 +43,7 @@ impl ReplicatedStore {
             if backoff.peek() >= RETRY.limit() / 4 {
                 let reason = Some(error.reason());
                 if std::mem::replace(&mut self.status.lock().error, reason.clone()) != reason {
+                    job::record_error(&error);
                     tracing::warn!(%error, "failed to fetch a copy of the database, retrying");
                 }
             }
@@ -58,6 +60,7 @@ impl ReplicatedStore {
             Ok(()) => self.record_copy(),
             Err(error) => {
                 let _ = fs::remove_file(incoming_path(&self.options)).await;
+                job::record_error(&error);
                 tracing::warn!(%error, "failed to fetch a copy of the database, keeping the damaged one");
                 self.status.lock().is_copying = false;
             }

@@ -202,7 +202,7 @@ async fn rejected_write_does_not_affect_its_batch() {
     let mut tasks = tokio::task::JoinSet::new();
     for number in 0..200 {
         let store = store.clone();
-        tasks.spawn(async move {
+        Task::isolated("test").spawn_in(&mut tasks, async move {
             // Every second account already exists.
             let name = if number % 2 == 0 {
                 "romeo".to_owned()

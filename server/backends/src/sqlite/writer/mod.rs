@@ -11,6 +11,7 @@ use std::pin::{Pin, pin};
 use std::sync::Arc;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
+use meerkat_base::task::job;
 use meerkat_base::time::Millis;
 use meerkat_storage::{
     AccountNumber, BackendKind, MessageId, NewMessage, Operation, QueueFull, StoreError,
@@ -163,6 +164,7 @@ impl Writer {
                 self.write_logouts().await;
             }
             if let Err(error) = self.work().await {
+                job::record_error(&error);
                 tracing::debug!(%error, "store maintenance failed and will be retried");
                 self.log.failed(&error);
                 self.connection = None;
@@ -467,6 +469,7 @@ impl Writer {
     fn record_failure(&mut self, error: &sqlx::Error) -> StoreError {
         self.log.failed(error);
         let error = self.context.error(error);
+        job::record_error(&error);
         if self.failed.as_ref() != Some(&error) {
             tracing::error!(%error, "failed to write to the store");
         }

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use hyper::StatusCode;
+use meerkat_base::task::job;
 use meerkat_net::http_client::HttpError;
 use meerkat_storage::events::Event;
 use parking_lot::Mutex;
@@ -103,6 +104,7 @@ impl Webhook {
     /// Records a failed request that will be repeated.
     pub(super) fn record_failure(&self, error: &str, progress: &Mutex<SinkProgress>) {
         self.metrics.failed_requests.add(1);
+        job::record_error(&format_args!("webhook {}: {error}", self.name()));
         if self.record_error(error, progress) {
             tracing::error!(webhook = self.name(), %error, "failed to deliver to a webhook");
         }

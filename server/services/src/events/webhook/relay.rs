@@ -1,5 +1,6 @@
 //! Sends the outbox rows after a webhook's cursor, and advances the cursor with each response.
 
+use meerkat_base::task::job;
 use meerkat_config::WebhookFormat;
 use meerkat_storage::events::Event;
 use meerkat_storage::outbox::ShardSet;
@@ -30,6 +31,7 @@ impl Events {
                 // This fails only without a sender, which `self` owns.
                 let _ = changes.changed().await;
             } else if let Err(error) = self.relay_rows(webhook, cursor, settled).await {
+                job::record_error(&error);
                 tracing::debug!(%error, webhook = webhook.name(), "failed to read the outbox");
                 sleep(RETRY_DELAY).await;
             }
@@ -91,6 +93,7 @@ impl Events {
                     }
                     Err(error) => {
                         let name = webhook.name();
+                        job::record_error(&error);
                         tracing::debug!(%error, webhook = name, "failed to read the outbox");
                         sleep(RETRY_DELAY).await;
                     }
