@@ -4,7 +4,6 @@ use std::fmt;
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::path::PathBuf;
 use std::str::FromStr;
-use std::time::Duration;
 
 use crate::values::Secret;
 
@@ -70,21 +69,6 @@ impl Cluster {
     /// variables can also provide them.
     pub fn is_enabled(&self) -> bool {
         self.cookie.is_some() || self.ca.is_some()
-    }
-
-    /// Converts the timeouts and sizes to the settings of the `cluster` crate.
-    pub fn settings(&self) -> cluster::Settings {
-        let millis = |millis: u32| Duration::from_millis(millis.into());
-        cluster::Settings {
-            heartbeat: millis(self.heartbeat_ms),
-            election_min: millis(self.election_min_ms),
-            election_max: millis(self.election_max_ms),
-            node_timeout: millis(self.node_timeout_ms),
-            quorum_wait: millis(self.quorum_wait_ms),
-            replace_voter_after: Duration::from_secs(self.replace_voter_seconds.into()),
-            voters: self.voters.map(|voters| voters as usize),
-            snapshot_after_bytes: self.snapshot_bytes,
-        }
     }
 }
 

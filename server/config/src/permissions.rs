@@ -11,12 +11,15 @@ use rustix::process::{getegid, geteuid};
 
 use crate::Config;
 
+/// The file in the data directory that holds the generated key of login tokens.
+pub const TOKEN_KEY_FILE: &str = "fast.key";
+
 /// The entries of the data directory that the server writes, besides those that the configuration
 /// can move.
 const WRITTEN: [&str; 3] = ["cluster", "cluster/node.json", "tls"];
 /// The entries that the server only reads.
 const READ: [&str; 4] = [
-    "fast.key",
+    TOKEN_KEY_FILE,
     "database.json",
     "tls/self-signed.crt",
     "tls/self-signed.key",

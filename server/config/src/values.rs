@@ -99,9 +99,11 @@ impl FromStr for Domain {
     type Err = ();
 
     fn from_str(text: &str) -> Result<Self, ()> {
+        /// The domain of the cluster's own entries in the session table.
+        const RESERVED: &str = "meerkat.invalid";
         let prepared = xmpp_core::jid::prepare_domain(text).ok();
         prepared
-            .filter(|name| name != cluster::RESERVED_DOMAIN)
+            .filter(|name| name != RESERVED)
             .map(Domain)
             .ok_or(())
     }

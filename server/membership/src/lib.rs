@@ -28,6 +28,7 @@ mod node_identity;
 mod opening;
 mod operator_actions;
 mod plan;
+mod raft_settings;
 mod raft_thread;
 mod removed_node;
 mod replicated;

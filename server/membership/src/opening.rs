@@ -24,6 +24,7 @@ use super::cluster_directory::{ClusterDirectory, JoinState, NodeFile};
 use super::error::UnsharedStore;
 use super::node_identity::{NodeIdentity, decide_identity};
 use super::plan::{ClusterPlan, Credentials, Plan, Role};
+use super::raft_settings::raft_settings;
 use super::raft_thread::RaftThread;
 use super::removed_node::RemovedNode;
 use super::{
@@ -377,7 +378,7 @@ impl NodeLinks {
             disk: Disk::Folder(directory.log(marker.id)),
             transport: links.clone(),
             sender: links.clone(),
-            settings: config.cluster.settings(),
+            settings: raft_settings(&config.cluster),
             seed: u64::from_le_bytes(seed),
             start: incarnation,
             table,

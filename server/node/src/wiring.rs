@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use arc_swap::ArcSwap;
 use meerkat_base::random::random_bytes;
+use meerkat_config::permissions::TOKEN_KEY_FILE;
 use meerkat_config::{Config, Secret};
 use meerkat_membership::Membership;
 use meerkat_modules::push::Push;
@@ -265,7 +266,7 @@ async fn token_key(
     let may_have_older_nodes =
         !membership.is_standalone() && store.schema().await?.version < ACCESS_RECORDS_SCHEMA;
     let former = cookie.as_ref().filter(|_| may_have_older_nodes);
-    let file = data_dir.join(TokenKey::FILE);
+    let file = data_dir.join(TOKEN_KEY_FILE);
     TokenKey::generated(&stored, &file, former.map(Secret::reveal))
         .map_err(|source| StartError::FastKey { file, source })
 }

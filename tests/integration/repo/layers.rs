@@ -128,8 +128,11 @@ const CRATES: &[(&str, &str)] = &[
     ("modules", "services+"),
     ("import", "config+ storage router services modules sources"),
     ("installation", "net+ convert services"),
-    ("membership", "services+ backends"),
-    ("node", "membership+ transport modules installation"),
+    ("membership", "router+ backends"),
+    (
+        "node",
+        "membership+ services transport modules installation",
+    ),
     ("doctor", "node+"),
     ("admin", "doctor+ sources"),
     ("admin-http", "config+ services transport admin"),
@@ -176,7 +179,7 @@ fn crates_depend_only_on_lower_layers() {
                 None if DRIVERS.iter().any(|driver| dependency.starts_with(driver)) => {
                     *name == "backends" || (*name, dependency) == ("sources", "sqlx")
                 }
-                None => dependency != "server",
+                None => dependency != "server" && (*name, dependency) != ("config", "cluster"),
             };
             assert!(is_allowed, "{name} must not depend on {dependency}");
         }

@@ -371,15 +371,34 @@ impl Check<'_> {
         {
             self.report("cluster.cookie".into(), ConfigErrorKind::Empty);
         }
-        if let Err(cluster::BadSetting(wanted)) = cluster.settings().check() {
-            let word = wanted.split(':').next().unwrap_or_default();
-            let key = match word {
-                "replace_voter_after" => "replace_voter_seconds".to_owned(),
-                "snapshot_after_bytes" => "snapshot_bytes".to_owned(),
-                "voters" => "voters".to_owned(),
-                time => format!("{time}_ms"),
-            };
-            let wanted = wanted.split_once(": ").map_or(wanted, |(_, wanted)| wanted);
+        let rules = [
+            (
+                cluster.election_min_ms >= cluster.heartbeat_ms.saturating_mul(3),
+                "election_min_ms",
+                "at least 3 heartbeats",
+            ),
+            (
+                cluster.election_max_ms > cluster.election_min_ms,
+                "election_max_ms",
+                "more than election_min",
+            ),
+            (
+                cluster.node_timeout_ms >= cluster.election_max_ms,
+                "node_timeout_ms",
+                "from election_max to 60 s",
+            ),
+            (
+                cluster.replace_voter_seconds.saturating_mul(1_000) >= cluster.node_timeout_ms,
+                "replace_voter_seconds",
+                "at least node_timeout",
+            ),
+            (
+                matches!(cluster.voters, None | Some(1 | 3 | 5)),
+                "voters",
+                "1, 3 or 5",
+            ),
+        ];
+        if let Some((_, key, wanted)) = rules.into_iter().find(|(holds, ..)| !holds) {
             self.report(
                 format!("cluster.{key}"),
                 ConfigErrorKind::Malformed { wanted },

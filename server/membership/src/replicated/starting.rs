@@ -9,7 +9,7 @@ use cluster::links::ConnectError;
 use futures_util::future::join_all;
 use meerkat_base::task::Task;
 use meerkat_base::time::Clock;
-use meerkat_services::devices::TokenKey;
+use meerkat_config::permissions::TOKEN_KEY_FILE;
 use meerkat_storage::replica::{Replica, ReplicaContent, ReplicaParts};
 use meerkat_storage::{ClusterRow, NodeRow, NodeState, StoreError, replicated_blobs};
 use meerkat_telemetry::health::Condition;
@@ -228,7 +228,7 @@ impl Starting<'_> {
             Ok(enrolled) => {
                 self.set_data_aside().await?;
                 // The cluster would adopt this key if it is the oldest, and so end all its tokens.
-                remove(&self.opening.data_dir.join(TokenKey::FILE)).map_err(failed)?;
+                remove(&self.opening.data_dir.join(TOKEN_KEY_FILE)).map_err(failed)?;
                 let identity = enrolled.cluster.identity;
                 let marker = self.begin_as(enrolled.id, identity, JoinState::Joining)?;
                 Ok(ResolvedIdentity::In(marker, enrolled.members))

@@ -26,9 +26,6 @@ pub struct TokenKey {
 }
 
 impl TokenKey {
-    /// The name of the generated secret's file in the data directory.
-    pub const FILE: &str = "fast.key";
-
     /// Uses a secret from the configuration, which is never sent to another node.
     pub fn configured(stored: &[u8], secret: &str) -> TokenKey {
         let stored = hmac::Key::new(hmac::HMAC_SHA256, stored);

@@ -3,6 +3,8 @@
 
 use std::path::{Path, PathBuf};
 
+use meerkat_config::permissions::TOKEN_KEY_FILE;
+
 use super::copying::{self, ScratchDir, Transfer, chown_like, copy_dir, is_empty, sync_dirs};
 use super::{LocalData, archive};
 use crate::maintenance::backup::{
@@ -14,8 +16,6 @@ use crate::sqlite::{self, backup as database, suffixed};
 /// another.
 const DATABASE_FILES: [&str; 4] = ["", "-wal", "-journal", "-shm"];
 const REPLACED: &str = ".replaced";
-/// A restored database may contain revoked tokens, which the old key would make valid again.
-const TOKEN_KEY: &str = "fast.key";
 /// A file in the TLS directory. It decrypts private keys in the database, so it is replaced
 /// together with the database.
 const SEAL_KEY: &str = "seal.key";
@@ -180,7 +180,8 @@ impl Target<'_> {
         }
         let files = DATABASE_FILES
             .map(|suffix| (suffixed(&self.database, suffix), suffixed(&aside, suffix)));
-        let key = self.data_dir.join(TOKEN_KEY);
+        // A restored database may contain revoked tokens, which the old key would make valid again.
+        let key = self.data_dir.join(TOKEN_KEY_FILE);
         let all = files
             .into_iter()
             .chain([(key.clone(), suffixed(&key, REPLACED))]);
