@@ -96,8 +96,15 @@ where
     F: Future + Send + 'static,
     F::Output: Send + 'static,
 {
-    match CURRENT_PROCESS.try_with(Stall::clone) {
-        Ok(stall) => tokio::spawn(CURRENT_PROCESS.scope(stall.clone(), stall.gate(future))),
-        Err(_) => tokio::spawn(future),
+    spawn_boxed(Box::pin(future))
+}
+
+/// Tokio's task code is compiled four times for each type of future.
+fn spawn_boxed<T: Send + 'static>(
+    mut future: Pin<Box<dyn Future<Output = T> + Send>>,
+) -> JoinHandle<T> {
+    if let Ok(stall) = CURRENT_PROCESS.try_with(Stall::clone) {
+        future = Box::pin(CURRENT_PROCESS.scope(stall.clone(), stall.gate(future)));
     }
+    tokio::spawn(future)
 }

@@ -5,6 +5,7 @@
 
 mod codec;
 mod force_new_cluster;
+mod log;
 mod log_memory;
 mod log_redb;
 mod machine;

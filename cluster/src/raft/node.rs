@@ -13,11 +13,12 @@ use openraft::{ChangeMembers, Config, ReadPolicy, SnapshotPolicy};
 use parking_lot::Mutex;
 use tokio::time::Instant;
 
+use super::log::Log;
 use super::log_redb::{FlushProgress, find_damage};
 use super::machine::{ApplyObserver, StateMachine};
 use super::message::Request;
 use super::network::RaftNetwork;
-use super::records::{LogReader, ReadError, RecordPage};
+use super::records::{ReadError, RecordPage};
 use super::serve::{SnapshotReceiver, serve};
 use super::snapshots::SnapshotStore;
 use super::{LogError, NodeAddress, Proposal, RedbLog, Runtime, Types};
@@ -77,7 +78,7 @@ pub(crate) struct RaftNode {
     /// `None` in simulations, which use an in-memory log.
     on_disk: Option<FlushProgress>,
     /// `None` once the node has stopped, because a reader keeps the log's file open.
-    reader: Mutex<Option<LogReader>>,
+    reader: Mutex<Option<Log>>,
 }
 
 pub(crate) struct RaftParts {
@@ -140,26 +141,18 @@ impl RaftNode {
             snapshots: store.clone(),
         };
         let stop = |error: &dyn std::fmt::Display| StartError::Raft(error.to_string());
-        let mut on_disk = None;
-        let reader;
-        let started = match disk {
-            Disk::Memory(disk) => {
-                reader = LogReader::Memory(disk.log.clone());
-                let machine = StateMachine::open(table, store.clone(), applied)
-                    .map_err(StartError::Snapshot)?;
-                let start = Raft::new(raft_id, config, links, disk.log.clone(), machine);
-                Runtime::scope(seed, start).await
-            }
+        let (log, on_disk) = match disk {
+            Disk::Memory(disk) => (Log::Memory(disk.log.clone()), None),
             Disk::Folder(folder) => {
                 let log = open_log(folder).await?;
-                on_disk = Some(log.flush_progress());
-                reader = LogReader::Disk(log.clone());
-                let machine = StateMachine::open(table, store.clone(), applied)
-                    .map_err(StartError::Snapshot)?;
-                let start = Raft::new(raft_id, config, links, log, machine);
-                Runtime::scope(seed, start).await
+                let progress = log.flush_progress();
+                (Log::Disk(log), Some(progress))
             }
         };
+        let reader = log.clone();
+        let machine =
+            StateMachine::open(table, store.clone(), applied).map_err(StartError::Snapshot)?;
+        let started = Runtime::scope(seed, Raft::new(raft_id, config, links, log, machine)).await;
         let raft = started.map_err(|error| stop(&error))?;
         let incoming = Arc::new(SnapshotReceiver::new(store.clone()));
         let led = Mutex::new(Instant::now());

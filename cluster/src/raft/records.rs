@@ -14,9 +14,9 @@ use bytes::Bytes;
 use openraft::EntryPayload;
 use openraft::storage::RaftLogReader;
 
-use super::log_memory::MemoryLog;
+use super::log::Log;
 use super::node::open_log;
-use super::{Entry, Proposal, RedbLog};
+use super::{Entry, Proposal};
 
 const MARKER: u8 = 0;
 
@@ -52,20 +52,10 @@ pub(crate) fn is_record(payload: &[u8]) -> bool {
     payload.first() == Some(&MARKER)
 }
 
-/// Read access to either kind of log.
-#[derive(Clone)]
-pub(super) enum LogReader {
-    Memory(MemoryLog),
-    Disk(RedbLog),
-}
-
-impl LogReader {
+impl Log {
     /// Reads a limited number of the entries after `after`, up to `last`, which must exist.
-    pub async fn page(self, after: u64, last: u64) -> Result<RecordPage, ReadError> {
-        let entries = match self {
-            LogReader::Memory(mut log) => log.limited_get_log_entries(after + 1, last + 1).await,
-            LogReader::Disk(mut log) => log.limited_get_log_entries(after + 1, last + 1).await,
-        }?;
+    pub async fn page(mut self, after: u64, last: u64) -> Result<RecordPage, ReadError> {
+        let entries = self.limited_get_log_entries(after + 1, last + 1).await?;
         if entries.is_empty() {
             return Err(ReadError::Purged);
         }

@@ -8,6 +8,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use cluster::{Presence, SessionId};
+use meerkat_base::future::Fut;
 use meerkat_base::random::random_id;
 use meerkat_base::rate_limit::token_bucket::{Rate, TokenBucket};
 use meerkat_config::{Component, Config, ConnectionPolicy};
@@ -58,41 +59,47 @@ impl Components {
 
     /// Authenticates an accepted connection, and exchanges stanzas on it until it closes. `rate`
     /// limits its input.
-    pub async fn serve(self: Arc<Self>, arrival: AcceptedConnection, rate: Option<Rate>) {
-        let Some((stream, address, _permit)) =
-            arrival.admit(&self.admission, self.router.metrics()).await
-        else {
-            return;
-        };
-        set_tcp_timeout(&stream, SENDING_TIMEOUT);
-        let mut xml = XmlStream::new(Socket::Plain(stream), ns::COMPONENT);
-        let id = random_id();
-        let handshake = timeout(
-            NEGOTIATION_TIMEOUT,
-            self.handshake(&mut xml, &id, address.ip()),
-        )
-        .await;
-        let claimed = match handshake.unwrap_or_else(|_| Err(StreamEnd::unauthenticated())) {
-            Ok(component) => self.claim(&component).await.map(|route| (component, route)),
-            Err(end) => Err(end),
-        };
-        match claimed {
-            Ok((component, route)) => {
-                tracing::info!(name = %component.name, %address, "component connected");
-                Box::pin(self.exchange(xml, &component, &route, rate)).await;
-            }
-            Err(end) => {
-                if let Some(error) = end.sent() {
-                    tracing::info!(%address, "component rejected: {error}");
-                    self.router.metrics().stream_error(error);
+    pub fn serve(
+        self: Arc<Self>,
+        arrival: AcceptedConnection,
+        rate: Option<Rate>,
+    ) -> Fut<'static, ()> {
+        Box::pin(async move {
+            let Some((stream, address, _permit)) =
+                arrival.admit(&self.admission, self.router.metrics()).await
+            else {
+                return;
+            };
+            set_tcp_timeout(&stream, SENDING_TIMEOUT);
+            let mut xml = XmlStream::new(Socket::Plain(stream), ns::COMPONENT);
+            let id = random_id();
+            let handshake = timeout(
+                NEGOTIATION_TIMEOUT,
+                self.handshake(&mut xml, &id, address.ip()),
+            )
+            .await;
+            let claimed = match handshake.unwrap_or_else(|_| Err(StreamEnd::unauthenticated())) {
+                Ok(component) => self.claim(&component).await.map(|route| (component, route)),
+                Err(end) => Err(end),
+            };
+            match claimed {
+                Ok((component, route)) => {
+                    tracing::info!(name = %component.name, %address, "component connected");
+                    Box::pin(self.exchange(xml, &component, &route, rate)).await;
                 }
-                if !xml.scanner.header_seen() {
-                    component::write_header(None, &id, &mut xml.out);
+                Err(end) => {
+                    if let Some(error) = end.sent() {
+                        tracing::info!(%address, "component rejected: {error}");
+                        self.router.metrics().stream_error(error);
+                    }
+                    if !xml.scanner.header_seen() {
+                        component::write_header(None, &id, &mut xml.out);
+                    }
+                    xml.write_end(end.sent());
+                    xml.disconnect().await;
                 }
-                xml.write_end(end.sent());
-                xml.disconnect().await;
             }
-        }
+        })
     }
 
     /// Performs the handshake of section 3, and returns the component's configuration.

@@ -141,50 +141,52 @@ impl C2s {
     }
 
     /// Serves an accepted connection until it is bound or closed.
-    pub async fn serve(
+    pub fn serve(
         self: Arc<Self>,
         arrival: AcceptedConnection,
         mode: TlsMode,
         rate: ListenerRate,
-    ) {
-        self.router.metrics().connections_accepted.add(1);
-        let settings = self.settings.load_full();
-        let until = settings.unauthenticated_until();
-        let Some((stream, peer, permit)) =
-            arrival.admit(&self.admission, self.router.metrics()).await
-        else {
-            return;
-        };
-        let (socket, tls) = match mode {
-            TlsMode::Direct => {
-                let handshake = tokio::select! {
-                    biased;
-                    handshake = self.tls.accept(stream, None, true, until - Instant::now()) => handshake,
-                    () = self.memory_pressure().until_login_is_cut_off() => {
-                        return drop(refuse_login(self.metrics()));
-                    }
-                };
-                match handshake {
-                    Ok(accepted) => (
-                        Socket::tls(accepted.socket, accepted.connection),
-                        Some(accepted.info),
-                    ),
-                    Err(AcceptError::TimedOut) => {
-                        return self.refuse(peer, LimitKind::UnauthenticatedSeconds);
-                    }
-                    Err(error) => {
-                        return tracing::debug!(%peer, %error, "the TLS handshake failed");
+    ) -> Fut<'static, ()> {
+        Box::pin(async move {
+            self.router.metrics().connections_accepted.add(1);
+            let settings = self.settings.load_full();
+            let until = settings.unauthenticated_until();
+            let Some((stream, peer, permit)) =
+                arrival.admit(&self.admission, self.router.metrics()).await
+            else {
+                return;
+            };
+            let (socket, tls) = match mode {
+                TlsMode::Direct => {
+                    let handshake = tokio::select! {
+                        biased;
+                        handshake = self.tls.accept(stream, None, true, until - Instant::now()) => handshake,
+                        () = self.memory_pressure().until_login_is_cut_off() => {
+                            return drop(refuse_login(self.metrics()));
+                        }
+                    };
+                    match handshake {
+                        Ok(accepted) => (
+                            Socket::tls(accepted.socket, accepted.connection),
+                            Some(accepted.info),
+                        ),
+                        Err(AcceptError::TimedOut) => {
+                            return self.refuse(peer, LimitKind::UnauthenticatedSeconds);
+                        }
+                        Err(error) => {
+                            return tracing::debug!(%peer, %error, "the TLS handshake failed");
+                        }
                     }
                 }
-            }
-            TlsMode::Starttls | TlsMode::StarttlsOptional | TlsMode::None => {
-                (Socket::Plain(stream), None)
-            }
-        };
-        Negotiator::new(self, settings, socket, tls, peer, mode, Some(permit))
-            .with_rate(rate)
-            .run(until)
-            .await;
+                TlsMode::Starttls | TlsMode::StarttlsOptional | TlsMode::None => {
+                    (Socket::Plain(stream), None)
+                }
+            };
+            Negotiator::new(self, settings, socket, tls, peer, mode, Some(permit))
+                .with_rate(rate)
+                .run(until)
+                .await;
+        })
     }
 
     /// Returns how close the process is to its memory budget.

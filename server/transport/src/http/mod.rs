@@ -33,6 +33,7 @@ use hyper::body::Incoming;
 use hyper::service::{Service, service_fn};
 use hyper_util::rt::{TokioIo, TokioTimer};
 use hyper_util::service::TowerToHyperService;
+use meerkat_base::future::Fut;
 use meerkat_config::{Config, HttpListener, HttpTls, UrlPath};
 use meerkat_net::socket::Socket;
 use meerkat_services::acme::Acme;
@@ -156,31 +157,35 @@ impl Http {
     }
 
     /// Serves an accepted connection until it ends.
-    pub async fn serve(
+    pub fn serve(
         self: Arc<Self>,
         arrival: AcceptedConnection,
         settings: Arc<HttpListener>,
         stopping: watch::Receiver<bool>,
-    ) {
-        let router = if settings.redirect {
-            &self.redirecting_router
-        } else {
-            &self.router
-        };
-        self.serve_routes(arrival, settings, &self.admission, router, stopping)
-            .await;
+    ) -> Fut<'static, ()> {
+        Box::pin(async move {
+            let router = if settings.redirect {
+                &self.redirecting_router
+            } else {
+                &self.router
+            };
+            self.serve_routes(arrival, settings, &self.admission, router, stopping)
+                .await;
+        })
     }
 
     /// Serves a connection of an admin listener, which has its own routes.
-    pub async fn serve_admin(
+    pub fn serve_admin(
         self: Arc<Self>,
         arrival: AcceptedConnection,
         settings: Arc<HttpListener>,
         router: Router,
         stopping: watch::Receiver<bool>,
-    ) {
-        self.serve_routes(arrival, settings, &self.admin_admission, &router, stopping)
-            .await;
+    ) -> Fut<'static, ()> {
+        Box::pin(async move {
+            self.serve_routes(arrival, settings, &self.admin_admission, &router, stopping)
+                .await;
+        })
     }
 
     async fn serve_routes(

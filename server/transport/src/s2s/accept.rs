@@ -4,6 +4,7 @@
 use std::net::SocketAddr;
 use std::sync::{Arc, OnceLock};
 
+use meerkat_base::future::Fut;
 use meerkat_base::random::random_id;
 use meerkat_config::{Policy, S2sTls};
 use meerkat_net::socket::Socket;
@@ -35,54 +36,57 @@ struct IncomingPeer<'a> {
 
 impl S2s {
     /// Negotiates an accepted connection, and then starts the task of its stream.
-    pub async fn serve(self: Arc<Self>, arrival: AcceptedConnection, tls: S2sTls) {
-        let config = self.config();
-        let until = Instant::now()
-            + NEGOTIATION_TIMEOUT.min(std::time::Duration::from_secs(
-                config.limits.unauthenticated_seconds.into(),
-            ));
-        let Some((stream, address, permit)) =
-            arrival.admit(&self.admission, self.router.metrics()).await
-        else {
-            return;
-        };
-        set_tcp_timeout(&stream, RECEIVING_TIMEOUT);
-        let mut xml = XmlStream::new(Socket::Plain(stream), ns::SERVER);
-        let mut incoming = Incoming::new(tls == S2sTls::Direct, config.s2s.stanza_bytes as usize);
-        let overload_slot = OnceLock::new();
-        let mut caller = IncomingPeer {
-            s2s: &self,
-            address,
-            certificate: None,
-            security: None,
-            overload_slot: &overload_slot,
-        };
-        let cut_off = async {
-            self.router.memory_pressure().until_login_is_cut_off().await;
-            if overload_slot.get().is_some() {
-                std::future::pending::<()>().await;
-            }
-        };
-        let negotiated = tokio::select! {
-            biased;
-            negotiated = timeout_at(until, caller.negotiate(&mut xml, &mut incoming, tls)) => negotiated,
-            () = cut_off => Ok(Err(refuse_login(self.router.metrics()).into())),
-        };
-        let end = match (negotiated, caller.security.take()) {
-            (Ok(Ok(step)), Some(security)) => {
-                let permits = (permit, overload_slot.into_inner());
-                return Stream::accept(&self, xml, incoming, security, step, until, permits);
-            }
-            (Ok(Err(end)), _) => end,
-            _ => StreamEnd::unauthenticated(),
-        };
-        tracing::debug!(%address, "failed to negotiate an incoming s2s stream: {end}");
-        end.sent()
-            .into_iter()
-            .for_each(|error| self.router.metrics().stream_error(error));
-        incoming.prepare_error(&caller, &mut xml.out);
-        xml.write_end(end.sent());
-        xml.disconnect().await;
+    pub fn serve(self: Arc<Self>, arrival: AcceptedConnection, tls: S2sTls) -> Fut<'static, ()> {
+        Box::pin(async move {
+            let config = self.config();
+            let until = Instant::now()
+                + NEGOTIATION_TIMEOUT.min(std::time::Duration::from_secs(
+                    config.limits.unauthenticated_seconds.into(),
+                ));
+            let Some((stream, address, permit)) =
+                arrival.admit(&self.admission, self.router.metrics()).await
+            else {
+                return;
+            };
+            set_tcp_timeout(&stream, RECEIVING_TIMEOUT);
+            let mut xml = XmlStream::new(Socket::Plain(stream), ns::SERVER);
+            let mut incoming =
+                Incoming::new(tls == S2sTls::Direct, config.s2s.stanza_bytes as usize);
+            let overload_slot = OnceLock::new();
+            let mut caller = IncomingPeer {
+                s2s: &self,
+                address,
+                certificate: None,
+                security: None,
+                overload_slot: &overload_slot,
+            };
+            let cut_off = async {
+                self.router.memory_pressure().until_login_is_cut_off().await;
+                if overload_slot.get().is_some() {
+                    std::future::pending::<()>().await;
+                }
+            };
+            let negotiated = tokio::select! {
+                biased;
+                negotiated = timeout_at(until, caller.negotiate(&mut xml, &mut incoming, tls)) => negotiated,
+                () = cut_off => Ok(Err(refuse_login(self.router.metrics()).into())),
+            };
+            let end = match (negotiated, caller.security.take()) {
+                (Ok(Ok(step)), Some(security)) => {
+                    let permits = (permit, overload_slot.into_inner());
+                    return Stream::accept(&self, xml, incoming, security, step, until, permits);
+                }
+                (Ok(Err(end)), _) => end,
+                _ => StreamEnd::unauthenticated(),
+            };
+            tracing::debug!(%address, "failed to negotiate an incoming s2s stream: {end}");
+            end.sent()
+                .into_iter()
+                .for_each(|error| self.router.metrics().stream_error(error));
+            incoming.prepare_error(&caller, &mut xml.out);
+            xml.write_end(end.sent());
+            xml.disconnect().await;
+        })
     }
 
     /// Checks whether a stream between the two domains is allowed.
