@@ -40,19 +40,25 @@ pub fn assert_generated_file(file: &str, expected: &str, variable: &str) {
 /// Like [`assert_generated_file`], for the part of a page between `<!-- REGION:begin -->` and
 /// `<!-- REGION:end -->`.
 pub fn assert_generated(page: &str, region: &str, expected: &str, variable: &str) {
-    let text = read(page);
-    let begin = format!("<!-- {region}:begin -->\n");
-    let end = format!("<!-- {region}:end -->");
-    let (before, rest) = text.split_once(&begin).expect("the start of the region");
-    let (_, after) = rest.split_once(&end).expect("the end of the region");
-    assert_generated_file(
-        page,
-        &format!("{before}{begin}{expected}{end}{after}"),
-        variable,
-    );
+    let text = replace_region(&read(page), region, expected);
+    assert_generated_file(page, &text, variable);
 }
 
-fn read(file: &str) -> String {
+/// Returns `text` with `content` between the two markers of a region. Panics if one is missing.
+pub fn replace_region(text: &str, region: &str, content: &str) -> String {
+    let begin = format!("<!-- {region}:begin -->\n");
+    let end = format!("<!-- {region}:end -->");
+    let (before, rest) = text
+        .split_once(&begin)
+        .unwrap_or_else(|| panic!("the page lacks {begin}"));
+    let (_, after) = rest
+        .split_once(&end)
+        .unwrap_or_else(|| panic!("the page lacks {end}"));
+    format!("{before}{begin}{content}{end}{after}")
+}
+
+/// Returns the content of a file of the repository.
+pub fn read(file: &str) -> String {
     fs::read_to_string(workspace().join(file))
         .unwrap_or_else(|error| panic!("failed to read {file}: {error}"))
 }

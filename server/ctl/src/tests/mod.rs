@@ -1,3 +1,5 @@
+mod command_tables;
+
 use std::collections::BTreeSet;
 
 use clap::CommandFactory;
@@ -29,7 +31,7 @@ fn command_line_definition_is_consistent() {
 
 #[test]
 fn command_names_are_stable() {
-    let expected: BTreeSet<&str> = include_str!("command_names.txt").lines().collect();
+    let expected: BTreeSet<&str> = include_str!("../command_names.txt").lines().collect();
     let commands = commands();
     let actual: BTreeSet<&str> = commands.iter().map(String::as_str).collect();
     let different: Vec<_> = expected.symmetric_difference(&actual).collect();
