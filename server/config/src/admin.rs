@@ -95,6 +95,12 @@ impl AdminService {
         AdminService::GraphqlDomain,
         AdminService::GraphqlUser,
     ];
+
+    /// Returns whether this build includes the service. The default listener names GraphQL even
+    /// in a build without it.
+    pub fn is_compiled(self) -> bool {
+        cfg!(feature = "graphql") || !Self::GRAPHQL.contains(&self)
+    }
 }
 
 words! {

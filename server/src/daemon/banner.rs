@@ -5,7 +5,7 @@ use std::fmt::Write;
 use std::io::IsTerminal;
 use std::path::{Path, PathBuf};
 
-use meerkat_config::Config;
+use meerkat_config::{AdminListener, Config};
 use meerkat_installation::paths::SOCKET_NAME;
 use meerkat_net::tls::Source;
 use meerkat_node::listener_text::{describe_address, describe_tls, local_address, url};
@@ -85,16 +85,11 @@ pub fn welcome(node: &Node, listening: &Listening, socket: &Path) -> String {
         }
     }
     for (address, listener) in &listening.admin {
-        let services: Vec<&str> = listener
-            .serves
-            .iter()
-            .map(|service| service.as_str())
-            .collect();
         let _ = writeln!(
             text,
             "  admin     {} ({})",
             url(address, listener.tls),
-            services.join(", ")
+            compiled_services(listener).join(", ")
         );
     }
     for address in &listening.metrics {
@@ -163,6 +158,15 @@ pub fn welcome(node: &Node, listening: &Listening, socket: &Path) -> String {
         );
     }
     text
+}
+
+fn compiled_services(listener: &AdminListener) -> Vec<&str> {
+    listener
+        .serves
+        .iter()
+        .filter(|service| service.is_compiled())
+        .map(|service| service.as_str())
+        .collect()
 }
 
 fn absolute(path: &Path) -> PathBuf {
@@ -266,6 +270,16 @@ mod tests {
             .iter()
             .map(|(name, value)| (name.into(), value.into()))
             .collect()
+    }
+
+    #[test]
+    fn graphql_is_listed_only_if_it_is_compiled() {
+        let expected: &[&str] = if cfg!(feature = "graphql") {
+            &["api", "console", "graphql"]
+        } else {
+            &["api", "console"]
+        };
+        assert_eq!(compiled_services(&AdminListener::default()), expected);
     }
 
     #[test]

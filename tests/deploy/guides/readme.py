@@ -65,7 +65,8 @@ def check_conversation(guide, checkout):
 
     server, log = open_terminal(start, "server")
     wait_for(start.text.splitlines()[-1], log)
-    lines = log.read_text().replace(str(checkout), ".").splitlines()
+    # The page shows the default build, and the binaries under test have all features.
+    lines = log.read_text().replace(str(checkout), ".").replace(", graphql)", ")").splitlines()
     # Only a debug build has the line about the build.
     missing = [line for line in output_of(start) if line not in lines and not line.startswith("  build ")]
     assert not missing, f"the server does not print {missing}:\n{log.read_text()}"

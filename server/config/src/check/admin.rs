@@ -56,8 +56,7 @@ impl Check<'_> {
             );
         } else if serves(AdminService::Console) && !serves(AdminService::Api) {
             self.malformed(key, "a list with \"api\", which the console needs");
-        } else if schemas > 0
-            && !cfg!(feature = "graphql")
+        } else if !listener.serves.iter().all(|service| service.is_compiled())
             && listener.serves != AdminListener::default().serves
         {
             self.report(
