@@ -1,5 +1,5 @@
-//! Tests the model itself. Each opt-out key restores a fault (docs/operate/upgrade.md, "Security
-//! fixes"), which the model must find.
+//! Tests the model itself. Each opt-out key restores a fault (CHANGELOG.md, "Security fixes"),
+//! which the model must find.
 
 use crate::world::Adjust;
 use crate::{explore, in_paused_time};
