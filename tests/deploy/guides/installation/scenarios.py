@@ -285,6 +285,7 @@ async def main(template, release, *names):
     if all(results) and not names:
         tools, _made_the_release = GUIDE.take(BUILD)
         print(f"not run: {tools.place}: the build tools are installed already")
+        GUIDE.skip("Build only the binaries", "it compiles the project from a remote repository")
         GUIDE.assert_covered()
     return int(not all(results))
 
