@@ -1,7 +1,7 @@
 """The fixtures that all tests share."""
 import pytest
-from support.server import Server
-from support.xmpp import Sessions
+from meerkat_tests.server import Server
+from meerkat_tests.xmpp import Sessions
 
 
 @pytest.fixture(scope="session")

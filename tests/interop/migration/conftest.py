@@ -10,7 +10,7 @@ from moving.target import Target  # noqa: E402
 @pytest.fixture(scope="session")
 def postgres():
     """A PostgreSQL server that all tests share. Each test creates its own databases."""
-    from moving.databases import PostgresServer
+    from meerkat_tests.databases import PostgresServer
     with PostgresServer() as server:
         yield server
 
@@ -18,7 +18,7 @@ def postgres():
 @pytest.fixture(scope="session")
 def mariadb():
     """A MariaDB server that all tests share. Each test creates its own databases."""
-    from moving.databases import MariaDbServer
+    from meerkat_tests.databases import MariaDbServer
     with MariaDbServer() as server:
         yield server
 

@@ -4,11 +4,11 @@ import re
 import statistics
 import subprocess
 
+from meerkat_tests import http
+from meerkat_tests.ejabberd import Ejabberd
+from meerkat_tests.server import DOMAIN, Server
+from meerkat_tests.waiting import eventually
 from recipient import Recipient
-from support import http
-from support.ejabberd import Ejabberd
-from support.server import DOMAIN, Server
-from support.waiting import eventually
 
 RECIPIENTS, CONNECTIONS = 20, 64
 USERS = ["sender", *(f"user{number}" for number in range(RECIPIENTS))]

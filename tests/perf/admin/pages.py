@@ -1,9 +1,9 @@
 """The latency of a page, and the server's memory, with a million each of accounts, MUC rooms and MUC Light rooms."""
 import statistics
 
+from meerkat_tests.server import DOMAIN, Server
 from support.large_database import add_copies, copy_jid, resident_megabytes, timed_call
 from support.rooms import LIGHT_SERVICE, MUC_SERVICE, light_room, muc_room
-from support.server import DOMAIN, Server
 
 COPIES, PAGE, SAMPLES = 1_000_000, 100, 50
 

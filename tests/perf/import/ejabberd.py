@@ -6,11 +6,11 @@ from itertools import chain
 
 import terms
 from installation import END, MUC_HOST, SECOND, VCARD, Stanzas, payload
+from meerkat_tests.server import DOMAIN
 from moving.ejabberd import SCHEMAS
 from moving.mongooseim.content import ITERATIONS, node_options, scram
 from moving.mongooseim.erlang import Atom, proplist, xmlel
 from sources import Source, SqlSource, copy
-from support.server import DOMAIN
 
 SALT, STORED_KEY, SERVER_KEY = scram("sha1")
 RECORDS = {

@@ -6,7 +6,7 @@ from base64 import b64encode
 from dataclasses import dataclass
 from typing import NamedTuple
 
-from support.server import DOMAIN
+from meerkat_tests.server import DOMAIN
 
 MUC_HOST = f"conference.{DOMAIN}"
 CONTACTS, CHAT_PARTNERS, ROOM_MEMBERS = 30, 6, 20

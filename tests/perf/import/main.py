@@ -13,8 +13,8 @@ from typing import NamedTuple
 
 from ejabberd import EjabberdDump, EjabberdSql
 from installation import CONTACTS, Installation
+from meerkat_tests.databases import PostgresServer
 from mongooseim import MongooseIm
-from moving.databases import PostgresServer
 from moving.target import Target
 from prosody import ProsodyFiles
 

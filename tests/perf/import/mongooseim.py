@@ -4,11 +4,11 @@ import zlib
 
 import terms
 from installation import END, MUC_HOST, SENDER, VCARD, Stanzas, payload
+from meerkat_tests.server import DOMAIN
 from moving.client import MUC
 from moving.mongooseim.content import ITERATIONS, ROOM_OPTIONS, node_options, scram
 from moving.mongooseim.erlang import xmlel
 from sources import SqlSource, copy
-from support.server import DOMAIN
 
 # The columns that the import reads, and the primary key. Columns without a type are text.
 TABLES = {

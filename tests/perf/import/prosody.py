@@ -7,9 +7,9 @@ from functools import cache
 from xml.dom import minidom
 
 from installation import END, MUC_HOST, RECIPIENT, SECOND, SENDER, VCARD, Stanzas, payload, pep_nodes
+from meerkat_tests.server import DOMAIN
 from moving.mongooseim.content import ITERATIONS, scram
 from sources import Source
-from support.server import DOMAIN
 
 CONTACT = {"name": "A friend", "subscription": "both", "groups": {"Friends": True}}
 NODE = {"subscribers": {}, "affiliations": {}, "config": {"access_model": "open"}}

@@ -5,7 +5,7 @@ import shutil
 import subprocess
 from contextlib import contextmanager
 
-from moving.databases import PostgresServer
+from meerkat_tests.databases import PostgresServer
 
 
 class Source:

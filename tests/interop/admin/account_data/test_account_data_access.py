@@ -1,9 +1,9 @@
 """Rights and disabled modules in GraphQL, after the groups `domain_admin` and `not_configured` of MongooseIM's
 graphql_*_SUITE.erl for these categories."""
 import pytest
-from support import http
+from meerkat_tests import http
+from meerkat_tests.server import ADMIN, DOMAIN, OTHER_DOMAIN, SUBDOMAIN
 from support.graphql import Enum, GraphQL
-from support.server import ADMIN, DOMAIN, OTHER_DOMAIN, SUBDOMAIN
 
 LONG_AGO = "1971-01-01T00:00:00Z"
 MODULES = {"last": "mod_last", "inbox": "mod_inbox", "offline": "mod_offline", "vcard": "mod_vcard", "private": "mod_private",

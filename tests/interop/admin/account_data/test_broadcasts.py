@@ -5,10 +5,10 @@ from datetime import datetime
 
 import pytest
 import speed
+from meerkat_tests.server import DOMAIN, OTHER_DOMAIN, SUBDOMAIN, Server
+from meerkat_tests.waiting import eventually
 from ports import free_port
 from support.graphql import Enum, GraphQL
-from support.server import DOMAIN, OTHER_DOMAIN, SUBDOMAIN, Server
-from support.waiting import eventually
 
 FIELDS = """id name domain messageSubject messageBody senderJid messageRate recipientGroup executionState abortionReason
             recipientCount recipientsProcessed ownerNode createTimestamp startTimestamp stopTimestamp"""

@@ -4,9 +4,9 @@ import sqlite3
 from contextlib import closing
 
 import pytest
+from meerkat_tests.server import DOMAIN, OTHER_DOMAIN, SUBDOMAIN
+from meerkat_tests.waiting import eventually
 from support.graphql import GraphQL
-from support.server import DOMAIN, OTHER_DOMAIN, SUBDOMAIN
-from support.waiting import eventually
 
 INBOX = "erlang-solutions.com:xmpp:inbox:0"
 

@@ -3,9 +3,9 @@ import json
 from datetime import UTC, datetime, timedelta
 
 import pytest
+from meerkat_tests.server import ADMIN, DOMAIN, OTHER_DOMAIN, SUBDOMAIN, unique
+from meerkat_tests.waiting import eventually
 from support.graphql import GraphQL
-from support.server import ADMIN, DOMAIN, OTHER_DOMAIN, SUBDOMAIN, unique
-from support.waiting import eventually
 
 LAST = "user timestamp status"
 OLD = "2020-02-03T04:05:06.000000Z"

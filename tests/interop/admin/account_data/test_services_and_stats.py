@@ -6,10 +6,10 @@ import time
 from urllib.parse import parse_qs, urlsplit
 
 import pytest
-from support import http
+from meerkat_tests import http
+from meerkat_tests.server import DOMAIN, OTHER_DOMAIN, Server
+from meerkat_tests.waiting import eventually
 from support.graphql import GraphQL
-from support.server import DOMAIN, OTHER_DOMAIN, Server
-from support.waiting import eventually
 
 TURN_SECRET = "the secret of the TURN server"
 SERVICES = [{"kind": "stun", "host": "stun.example.com"},

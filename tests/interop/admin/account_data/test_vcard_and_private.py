@@ -4,8 +4,8 @@ import base64
 import hashlib
 import json
 
+from meerkat_tests.server import DOMAIN
 from support.graphql import GraphQL
-from support.server import DOMAIN
 
 IMAGE = b"not quite a PNG"
 PHOTO = {"type": "image/png", "binValue": base64.b64encode(IMAGE).decode()}

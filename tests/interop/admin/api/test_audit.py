@@ -1,5 +1,5 @@
 """The audit log."""
-from support.server import ADMIN, DOMAIN, OTHER_DOMAIN
+from meerkat_tests.server import ADMIN, DOMAIN, OTHER_DOMAIN
 
 COMMANDS = "http://jabber.org/protocol/commands"
 

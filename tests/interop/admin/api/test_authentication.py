@@ -1,8 +1,8 @@
 """Tokens, passwords and trusted networks."""
 import pytest
+from meerkat_tests import http
+from meerkat_tests.server import BACKEND, DOMAIN, unique
 from ports import free_port
-from support import http
-from support.server import BACKEND, DOMAIN, unique
 
 
 def status(port, headers=None):

@@ -2,8 +2,8 @@
 import socket
 
 import pytest
-from support import http
-from support.server import DOMAIN, OTHER_DOMAIN, unique
+from meerkat_tests import http
+from meerkat_tests.server import DOMAIN, OTHER_DOMAIN, unique
 
 
 def test_backend_registers_an_account_and_sends_it_a_message(server, log_in):

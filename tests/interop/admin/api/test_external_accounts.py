@@ -8,10 +8,10 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from urllib.parse import parse_qs
 
 import pytest
+from meerkat_tests.server import DOMAIN, OTHER_DOMAIN, Account, Server, unique
+from meerkat_tests.waiting import eventually
 from support.graphql import GraphQL, as_user
 from support.rooms import light_room, refusal
-from support.server import DOMAIN, OTHER_DOMAIN, Account, Server, unique
-from support.waiting import eventually
 
 HTTP_DOMAIN, JWT_DOMAIN = DOMAIN, OTHER_DOMAIN
 JWT_SECRET = "the secret that signs the tokens of these tests"

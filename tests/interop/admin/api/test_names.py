@@ -1,10 +1,10 @@
 """Names and passwords on the front ends that scenarios do not reach, and after the removal of a domain."""
 import pytest
+from meerkat_tests.dns import EmptyNameServer
+from meerkat_tests.server import ADMIN, DOMAIN, unique
+from meerkat_tests.waiting import eventually
 from support.browser import Browser
 from support.graphql import as_user
-from support.name_server import EmptyNameServer
-from support.server import ADMIN, DOMAIN, unique
-from support.waiting import eventually
 
 PUBSUB = "http://jabber.org/protocol/pubsub"
 SERVICE = f"pubsub.{DOMAIN}"

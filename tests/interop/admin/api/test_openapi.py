@@ -1,8 +1,8 @@
 """The OpenAPI document."""
 import pytest
+from meerkat_tests import http
+from meerkat_tests.openapi import DOCUMENT, OPERATIONS
 from openapi_spec_validator import OpenAPIV31SpecValidator
-from support import http
-from support.openapi import DOCUMENT, OPERATIONS
 
 
 def test_document_is_served_and_has_every_command(server):

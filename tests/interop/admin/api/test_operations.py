@@ -8,11 +8,11 @@ from urllib.parse import urlencode
 
 import pytest
 import speed
+from meerkat_tests import http
+from meerkat_tests.server import Server
+from meerkat_tests.waiting import eventually
 from ports import free_port
-from support import http
-from support.server import Server
 from support.streams import MessageStream
-from support.waiting import eventually
 
 
 def test_subscriptions_disable_the_buffering_of_a_proxy(server):

@@ -3,9 +3,9 @@ import json
 import socket
 
 import pytest
-from support import http
+from meerkat_tests import http
+from meerkat_tests.server import ADMIN, BACKEND, DOMAIN, unique
 from support.graphql import PATH
-from support.server import ADMIN, BACKEND, DOMAIN, unique
 
 
 def post_after(event, port, path, headers, body):

@@ -5,10 +5,10 @@ from dataclasses import replace
 from pathlib import Path
 
 from guide import Guide
-from support import http
-from support.server import DOMAIN
+from meerkat_tests import http
+from meerkat_tests.server import DOMAIN
+from meerkat_tests.waiting import eventually
 from support.streams import MessageStream
-from support.waiting import eventually
 
 HARDENING = Path(__file__).resolve().parents[4] / "docs/operate/hardening.md"
 UPLOAD = "urn:xmpp:http:upload:0"

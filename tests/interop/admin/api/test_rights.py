@@ -1,7 +1,7 @@
 """Every command of the HTTP API, for every role: allowed in the caller's domain, and refused in another."""
 import pytest
-from support.openapi import OPERATIONS, arguments_of
-from support.server import ADMIN, DOMAIN, OTHER_DOMAIN, SUBDOMAIN, Server
+from meerkat_tests.openapi import OPERATIONS, arguments_of
+from meerkat_tests.server import ADMIN, DOMAIN, OTHER_DOMAIN, SUBDOMAIN, Server
 
 ROLES = ["monitor", "manage", "admin"]
 # These lists repeat the rules on purpose, so that a rule cannot get weaker unnoticed.

@@ -1,7 +1,7 @@
 """A token must not apply to a later domain with the same name."""
 import pytest
-from support.server import DOMAIN, unique
-from support.waiting import eventually
+from meerkat_tests.server import DOMAIN, unique
+from meerkat_tests.waiting import eventually
 
 
 def status(server, token, domain):

@@ -5,8 +5,8 @@ from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
-from support import http
-from support.server import ADMIN, DOMAIN, OTHER_DOMAIN, SUBDOMAIN, unique
+from meerkat_tests import http
+from meerkat_tests.server import ADMIN, DOMAIN, OTHER_DOMAIN, SUBDOMAIN, unique
 
 SOURCES = Path(__file__).parents[4] / "server/admin-http/src"
 ROLES = ["monitor", "manage", "admin"]

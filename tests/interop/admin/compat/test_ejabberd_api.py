@@ -3,10 +3,10 @@ import re
 from datetime import datetime
 
 import pytest
-from support import http
-from support.ejabberd import Ejabberd
-from support.server import DOMAIN, Account, unique
-from support.waiting import eventually
+from meerkat_tests import http
+from meerkat_tests.ejabberd import Ejabberd
+from meerkat_tests.server import DOMAIN, Account, unique
+from meerkat_tests.waiting import eventually
 
 ROOMS = f"conference.{DOMAIN}"
 NOWHERE = "nowhere.invalid"

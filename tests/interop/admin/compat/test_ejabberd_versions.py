@@ -1,8 +1,8 @@
 """The parts of ejabberd's HTTP API that Debian's ejabberd cannot confirm. The answers were read from ejabberd 26.07."""
 import pytest
+from meerkat_tests import http
+from meerkat_tests.server import ADMIN, BACKEND, DOMAIN, unique
 from ports import free_port
-from support import http
-from support.server import ADMIN, BACKEND, DOMAIN, unique
 
 ROOMS = f"conference.{DOMAIN}"
 

@@ -8,9 +8,9 @@ from contextlib import suppress
 from pathlib import Path
 
 import pytest
+from meerkat_tests.server import Server
+from meerkat_tests.waiting import TIMEOUT
 from ports import free_port
-from support.server import Server
-from support.waiting import TIMEOUT
 
 PROGRAM = Path(os.environ["MEERKAT_BIN"]).with_name("meerkatctl")
 

@@ -3,10 +3,10 @@ import time
 from urllib.parse import quote
 
 import pytest
-from support import http
+from meerkat_tests import http
+from meerkat_tests.server import BACKEND, DOMAIN, unique
+from meerkat_tests.waiting import eventually
 from support.rooms import full_jid, join, muc_room
-from support.server import BACKEND, DOMAIN, unique
-from support.waiting import eventually
 
 NOWHERE = "nowhere.invalid"
 NOBODY = f"nobody@{DOMAIN}"

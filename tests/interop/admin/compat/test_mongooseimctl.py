@@ -5,8 +5,8 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from support.server import DOMAIN
-from support.waiting import TIMEOUT
+from meerkat_tests.server import DOMAIN
+from meerkat_tests.waiting import TIMEOUT
 
 
 @pytest.mark.long

@@ -1,8 +1,8 @@
 """The fixtures of the console's tests."""
 import pytest
+from meerkat_tests.dns import EmptyNameServer
+from meerkat_tests.server import Server
 from support.browser import Browser
-from support.name_server import EmptyNameServer
-from support.server import Server
 
 
 @pytest.fixture(scope="session")

@@ -1,8 +1,8 @@
 """Signing in and out, and what restricted callers see."""
 import pytest
+from meerkat_tests.server import BACKEND, DOMAIN, OTHER_DOMAIN, unique
 from support.browser import console_url
 from support.console import PAGES, report
-from support.server import BACKEND, DOMAIN, OTHER_DOMAIN, unique
 
 pytestmark = pytest.mark.long
 

@@ -1,7 +1,7 @@
 """The main actions of the console. Each test checks their effect through the API."""
 import pytest
+from meerkat_tests.server import DOMAIN, OTHER_DOMAIN, SUBDOMAIN, unique
 from support.console import join, upload
-from support.server import DOMAIN, OTHER_DOMAIN, SUBDOMAIN, unique
 
 pytestmark = pytest.mark.long
 

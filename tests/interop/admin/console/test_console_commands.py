@@ -4,9 +4,9 @@ from datetime import UTC, datetime
 from pathlib import Path
 
 import pytest
-from support import http
+from meerkat_tests import http
+from meerkat_tests.server import DOMAIN, OTHER_DOMAIN, SUBDOMAIN, unique
 from support.console import report, upload
-from support.server import DOMAIN, OTHER_DOMAIN, SUBDOMAIN, unique
 
 SOURCE = Path(__file__).parents[4] / "priv/console"
 

@@ -2,8 +2,8 @@
 import base64
 
 import pytest
+from meerkat_tests.waiting import eventually
 from ports import free_port
-from support.waiting import eventually
 
 pytestmark = pytest.mark.long
 

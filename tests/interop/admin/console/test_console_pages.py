@@ -2,9 +2,9 @@
 from urllib.parse import quote
 
 import pytest
+from meerkat_tests.server import DOMAIN, unique
 from support.browser import PHONE
 from support.console import PAGES, join, report, upload
-from support.server import DOMAIN, unique
 
 MARKUP = "<img src=x onerror=alert(1)><b>bold"
 

@@ -3,6 +3,7 @@ import xml.etree.ElementTree as ET
 from contextlib import closing
 
 import pytest
+from meerkat_tests.server import Server, unique
 from standardwebhooks import Webhook
 from support.filter_service import ALLOW, HANG_UP, FilterService, Held
 from support.messages import (
@@ -17,7 +18,6 @@ from support.messages import (
     results,
     send,
 )
-from support.server import Server, unique
 from support.webhook_receiver import Receiver, body_of
 
 XHTML = "<html xmlns='http://jabber.org/protocol/xhtml-im'><body xmlns='http://www.w3.org/1999/xhtml'>{}</body></html>"

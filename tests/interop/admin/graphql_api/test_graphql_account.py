@@ -4,9 +4,9 @@ The expected answers are from MongooseIM's big_tests/tests/graphql_{account,bloc
 src/mongoose_account_api.erl and mod_blocklist_api.erl.
 """
 import pytest
+from meerkat_tests.server import DOMAIN, unique
+from meerkat_tests.waiting import eventually
 from support.graphql import GraphQL
-from support.server import DOMAIN, unique
-from support.waiting import eventually
 
 NOBODY, FOREIGNER = f"nobody@{DOMAIN}", "nobody@unknown.example"
 

@@ -3,11 +3,11 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 
 import pytest
+from meerkat_tests import http
+from meerkat_tests.server import Server
+from meerkat_tests.waiting import eventually
 from ports import free_port
-from support import http
 from support.graphql import GraphQL
-from support.server import Server
-from support.waiting import eventually
 
 pytestmark = pytest.mark.long
 NAMES = [f"node{number}@127.0.0.1" for number in range(3)]

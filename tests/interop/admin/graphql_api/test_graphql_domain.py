@@ -6,10 +6,10 @@ src/domain/mongoose_domain_api.erl.
 import json
 
 import pytest
-from support import http
+from meerkat_tests import http
+from meerkat_tests.server import BACKEND, DOMAIN, OTHER_DOMAIN, unique
+from meerkat_tests.waiting import eventually
 from support.graphql import GraphQL
-from support.server import BACKEND, DOMAIN, OTHER_DOMAIN, unique
-from support.waiting import eventually
 
 FIELDS = "domain hostType status"
 PASSWORD = "password of the domain ✓"

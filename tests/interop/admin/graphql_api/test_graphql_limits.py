@@ -2,8 +2,8 @@
 import http.client
 
 import pytest
+from meerkat_tests.server import DOMAIN, unique
 from support.graphql import PATH, GraphQL
-from support.server import DOMAIN, unique
 
 
 def repeated(template, count):

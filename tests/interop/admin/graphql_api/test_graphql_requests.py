@@ -11,9 +11,10 @@ from urllib.parse import urlencode
 
 import graphql
 import pytest
-from support import graphql_shapes, http
+from meerkat_tests import http
+from meerkat_tests.server import BACKEND, DOMAIN, unique
+from support import graphql_shapes
 from support.graphql import PATH, GraphQL
-from support.server import BACKEND, DOMAIN, unique
 
 CHECK_AUTH = "{ checkAuth { domain authType authStatus } }"
 CHECK_USER = "query Check($user: JID!) { account { checkUser(user: $user) { exist } } }"

@@ -4,9 +4,10 @@ from pathlib import Path
 
 import graphql
 import pytest
-from support import graphql_shapes, http
+from meerkat_tests import http
+from meerkat_tests.server import ADMIN, DOMAIN, OTHER_DOMAIN, SUBDOMAIN, Server
+from support import graphql_shapes
 from support.graphql import Enum, GraphQL, Result, document
-from support.server import ADMIN, DOMAIN, OTHER_DOMAIN, SUBDOMAIN, Server
 
 pytestmark = pytest.mark.long
 

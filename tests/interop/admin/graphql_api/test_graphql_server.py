@@ -2,8 +2,8 @@
 import json
 
 import pytest
+from meerkat_tests.waiting import TIMEOUT, eventually
 from support.graphql import Enum, GraphQL
-from support.waiting import TIMEOUT, eventually
 
 NODE_LISTS = "__typename ... on MnesiaListResponse { key result } ... on MnesiaIntResponse { number: result }"
 

@@ -6,10 +6,10 @@ from urllib.parse import urlencode
 
 import pytest
 import speed
-from support import http
+from meerkat_tests import http
+from meerkat_tests.server import BACKEND, DOMAIN, OTHER_DOMAIN
+from meerkat_tests.waiting import TIMEOUT, eventually
 from support.graphql import PATH, GraphQL
-from support.server import BACKEND, DOMAIN, OTHER_DOMAIN
-from support.waiting import TIMEOUT, eventually
 
 MESSAGES = "stanza.subscribeForMessages"
 SUBSCRIPTION = f'subscribeForMessages(caller: "nobody@{DOMAIN}") {{ stanza }}'

@@ -1,8 +1,8 @@
 """The callers of the GraphQL API."""
 import pytest
-from support import http
+from meerkat_tests import http
+from meerkat_tests.server import DOMAIN
 from support.graphql import GraphQL
-from support.server import DOMAIN
 
 
 @pytest.fixture(scope="session")

@@ -4,10 +4,10 @@ MongooseIM's subscription is a session without presence (`do_open_session` in sr
 presence delivers the offline queue (src/mod_presence.erl). Messages that were queued earlier therefore stay there.
 """
 import pytest
+from meerkat_tests.server import DOMAIN
+from meerkat_tests.waiting import eventually
 from support.graphql import as_user
-from support.server import DOMAIN
 from support.streams import MessageStream, observers
-from support.waiting import eventually
 
 
 def say(server, to, body):

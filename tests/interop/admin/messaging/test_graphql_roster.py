@@ -4,8 +4,8 @@ The cases follow MongooseIM's big_tests/tests/graphql_roster_SUITE.erl. The code
 extensions from src/graphql/admin/mongoose_graphql_roster_admin_{query,mutation}.erl.
 """
 import pytest
+from meerkat_tests.server import DOMAIN, OTHER_DOMAIN
 from support.graphql import Enum
-from support.server import DOMAIN, OTHER_DOMAIN
 
 MISSING, FOREIGN = f"missing@{DOMAIN}", "abc@abc"
 CONNECT, DISCONNECT = Enum("CONNECT"), Enum("DISCONNECT")

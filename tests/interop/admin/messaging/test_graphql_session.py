@@ -4,8 +4,8 @@ The cases follow MongooseIM's big_tests/tests/graphql_session_SUITE.erl. The cod
 and the other extensions from src/graphql/admin/mongoose_graphql_session_admin_{query,mutation}.erl.
 """
 import pytest
+from meerkat_tests.server import DOMAIN, OTHER_DOMAIN
 from support.graphql import Enum, GraphQL
-from support.server import DOMAIN, OTHER_DOMAIN
 
 MISSING = f"missing@{DOMAIN}"
 AVAILABLE = Enum("AVAILABLE")

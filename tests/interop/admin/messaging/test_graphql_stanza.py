@@ -8,11 +8,11 @@ import time
 import xml.etree.ElementTree as ET
 
 import pytest
+from meerkat_tests.server import DOMAIN, OTHER_DOMAIN
+from meerkat_tests.waiting import eventually
 from support.graphql import GraphQL
 from support.messages import error_of, received
-from support.server import DOMAIN, OTHER_DOMAIN
 from support.streams import observers
-from support.waiting import eventually
 
 MISSING = f"missing@{DOMAIN}"
 MAP = "sender timestamp stanza_id stanza"

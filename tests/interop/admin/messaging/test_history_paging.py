@@ -3,8 +3,8 @@ from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime, timedelta
 
 import pytest
+from meerkat_tests.server import DOMAIN
 from support.rooms import muc_room
-from support.server import DOMAIN
 
 pytestmark = pytest.mark.long
 COUNT = 200

@@ -6,11 +6,11 @@ from contextlib import ExitStack
 from pathlib import Path
 
 import pytest
+from meerkat_tests.server import ADMIN, DOMAIN, unique
+from meerkat_tests.waiting import TIMEOUT, eventually
 from support.messages import send
 from support.rooms import light_room
-from support.server import ADMIN, DOMAIN, unique
 from support.streams import MessageStream, observers
-from support.waiting import TIMEOUT, eventually
 
 
 def say(server, to, body, **arguments):

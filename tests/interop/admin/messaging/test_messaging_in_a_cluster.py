@@ -4,12 +4,12 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 
 import pytest
+from meerkat_tests.server import DOMAIN, Server
+from meerkat_tests.waiting import eventually
 from ports import free_port
 from support.messages import send
 from support.rooms import light_room
-from support.server import DOMAIN, Server
 from support.streams import MessageStream, observers
-from support.waiting import eventually
 
 pytestmark = pytest.mark.long
 

@@ -2,12 +2,12 @@
 import re
 
 import pytest
-from support import http
+from meerkat_tests import http
+from meerkat_tests.server import DOMAIN
+from meerkat_tests.waiting import eventually
 from support.graphql import GraphQL, as_user
 from support.messages import change, create_room
 from support.rooms import await_text, full_jid, refusal
-from support.server import DOMAIN
-from support.waiting import eventually
 
 pytestmark = pytest.mark.long
 

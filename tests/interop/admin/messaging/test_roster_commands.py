@@ -2,8 +2,8 @@
 import json
 
 import pytest
+from meerkat_tests.server import DOMAIN
 from support.rooms import refusal
-from support.server import DOMAIN
 
 
 def test_mongooseimctl_syntax_and_exit_codes(server):

@@ -2,9 +2,9 @@
 import xml.etree.ElementTree as ET
 
 import pytest
+from meerkat_tests.server import DOMAIN, OTHER_DOMAIN, unique
 from support.messages import LIGHT, create_room, received
 from support.rooms import await_text, refusal
-from support.server import DOMAIN, OTHER_DOMAIN, unique
 
 
 def message(sender, to, body, **others):

@@ -6,10 +6,10 @@ mod_muc_api.erl, and the other extensions those of src/graphql/admin/mongoose_gr
 import xml.etree.ElementTree as ET
 
 import pytest
-from support import http
+from meerkat_tests import http
+from meerkat_tests.server import DOMAIN, OTHER_DOMAIN, SUBDOMAIN, unique
 from support.graphql import Enum, GraphQL
 from support.rooms import MUC_SERVICE, await_subject, await_text, full_jid, join, muc_room
-from support.server import DOMAIN, OTHER_DOMAIN, SUBDOMAIN, unique
 
 DESCRIPTION = "jid title private usersNumber"
 # A value for each setting that differs from the default.

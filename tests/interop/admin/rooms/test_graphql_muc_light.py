@@ -7,10 +7,10 @@ import re
 import xml.etree.ElementTree as ET
 
 import pytest
-from support import http
+from meerkat_tests import http
+from meerkat_tests.server import DOMAIN, OTHER_DOMAIN, SUBDOMAIN, unique
 from support.graphql import Enum, GraphQL
 from support.rooms import LIGHT_SERVICE, light_room
-from support.server import DOMAIN, OTHER_DOMAIN, SUBDOMAIN, unique
 
 ROOM = "jid name subject participants { jid affiliation } options { key value }"
 MESSAGES = "limit stanzas { sender timestamp stanza_id stanza }"

@@ -2,8 +2,8 @@
 import json
 
 import pytest
+from meerkat_tests.server import DOMAIN, OTHER_DOMAIN, unique
 from support.rooms import MUC_SERVICE, await_subject, await_text, full_jid, join, light_room, muc_room, refusal, transcript
-from support.server import DOMAIN, OTHER_DOMAIN, unique
 
 
 def test_occupants_receive_the_same_stanzas_as_for_a_clients_own(server, log_in):

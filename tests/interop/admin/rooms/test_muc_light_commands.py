@@ -2,8 +2,8 @@
 import json
 
 import pytest
+from meerkat_tests.server import unique
 from support.rooms import LIGHT, LIGHT_SERVICE, await_text, light_room, refusal, transcript
-from support.server import unique
 
 
 def test_members_receive_the_same_stanzas_as_for_a_clients_requests(server, log_in):

@@ -4,10 +4,10 @@ from contextlib import ExitStack
 from dataclasses import replace
 
 import pytest
+from meerkat_tests.server import SUBDOMAIN, Server, unique
 from ports import free_port
 from support.graphql import as_user
 from support.rooms import await_subject, await_text, full_jid, light_room, muc_room
-from support.server import SUBDOMAIN, Server, unique
 
 pytestmark = pytest.mark.long
 NODES = 3

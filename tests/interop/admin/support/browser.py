@@ -3,7 +3,7 @@ import json
 import subprocess
 from pathlib import Path
 
-from .waiting import TIMEOUT
+from meerkat_tests.waiting import TIMEOUT
 
 DRIVER = Path(__file__).parents[1] / "console/driver.mjs"
 DESKTOP, PHONE = (1280, 800), (360, 740)

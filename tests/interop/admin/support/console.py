@@ -2,7 +2,7 @@
 from urllib.parse import urlsplit
 from xml.sax.saxutils import escape, quoteattr
 
-from . import http
+from meerkat_tests import http
 
 PAGES = {
     "": "Overview", "accounts": "Accounts", "invitations": "Invitations", "rooms": "Rooms", "reports": "Spam reports",

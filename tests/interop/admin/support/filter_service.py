@@ -6,7 +6,7 @@ import threading
 from dataclasses import dataclass
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
-from .waiting import TIMEOUT, eventually
+from meerkat_tests.waiting import TIMEOUT, eventually
 
 ALLOW = {"action": "allow"}
 # Closes the connection without a response.

@@ -3,8 +3,8 @@ import http.client
 import json
 from urllib.parse import urlencode
 
-from . import http as plain
-from .server import BACKEND
+from meerkat_tests import http as plain
+from meerkat_tests.server import BACKEND
 
 PATH = "/api/graphql"
 

@@ -5,7 +5,7 @@ import time
 from contextlib import closing
 from pathlib import Path
 
-from . import http
+from meerkat_tests import http
 
 
 def copy_jid(number, domain):

@@ -2,7 +2,7 @@
 import re
 import xml.etree.ElementTree as ET
 
-from .server import DOMAIN, unique
+from meerkat_tests.server import DOMAIN, unique
 
 MUC = "http://jabber.org/protocol/muc"
 LIGHT = "urn:xmpp:muclight:0"

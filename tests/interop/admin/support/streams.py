@@ -2,7 +2,7 @@
 import http.client
 import json
 
-from . import http as plain
+from meerkat_tests import http as plain
 
 OBSERVER = "/meerkat-observer-"
 

@@ -10,9 +10,8 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from urllib.parse import parse_qsl
 from xml.etree import ElementTree
 
+from meerkat_tests.waiting import TIMEOUT, eventually
 from standardwebhooks import Webhook
-
-from .waiting import TIMEOUT, eventually
 
 
 def new_secret():

@@ -4,12 +4,13 @@ from pathlib import Path
 
 import graphql
 import pytest
-from support import graphql_shapes, http
+from meerkat_tests import http
+from meerkat_tests.server import BACKEND, DOMAIN, unique
+from meerkat_tests.waiting import eventually
+from support import graphql_shapes
 from support.filter_service import FilterService
 from support.graphql import GraphQL, as_user
 from support.rooms import MUC_SERVICE, light_room
-from support.server import BACKEND, DOMAIN, unique
-from support.waiting import eventually
 
 CHECK_AUTH = "{ checkAuth { username authStatus } }"
 WRONG = (401, "wrong_credentials")

@@ -1,8 +1,8 @@
 """The user API's categories other than rooms. The cases are the `user_*` ones of MongooseIM 6.8.0's
 big_tests/tests/graphql_CATEGORY_SUITE.erl, and the codes those of its `*_api.erl` modules."""
 import pytest
+from meerkat_tests.server import DOMAIN
 from support.graphql import Enum, GraphQL, as_user
-from support.server import DOMAIN
 
 NOBODY = f"nobody@{DOMAIN}"
 PAST = "2022-04-17T12:58:30.000000Z"

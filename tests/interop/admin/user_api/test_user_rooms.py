@@ -2,9 +2,9 @@
 big_tests/tests/graphql_muc_SUITE.erl and graphql_muc_light_SUITE.erl. The codes are those of mod_muc_api.erl and
 mod_muc_light_api.erl."""
 import pytest
+from meerkat_tests.server import DOMAIN, SUBDOMAIN, unique
 from support.graphql import Enum, as_user
 from support.rooms import LIGHT_SERVICE, MUC, MUC_SERVICE, await_subject, await_text, full_jid, join, light_room, muc_room
-from support.server import DOMAIN, SUBDOMAIN, unique
 
 MESSAGES = "stanzas { stanza }"
 PASSWORD = "open sesame"

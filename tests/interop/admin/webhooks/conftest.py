@@ -1,6 +1,6 @@
 """Receivers and a PostgreSQL server for the tests of webhooks."""
 import pytest
-from support.postgres import Postgres
+from meerkat_tests.postgres import Postgres
 from support.webhook_receiver import Receiver
 
 

@@ -6,7 +6,7 @@ import threading
 import pytest
 import tomli_w
 import trustme
-from support.waiting import TIMEOUT, eventually
+from meerkat_tests.waiting import TIMEOUT, eventually
 from support.webhook_receiver import new_secret, sink, wait_until_drained
 
 VALID = {"name": "crm", "url": "https://user:hidden@127.0.0.1:1/hidden?hidden", "secret": new_secret()}

@@ -5,8 +5,8 @@ from concurrent.futures import ThreadPoolExecutor
 from http.client import HTTPException
 
 import pytest
+from meerkat_tests.waiting import eventually
 from ports import free_port
-from support.waiting import eventually
 from support.webhook_receiver import body_of, sink, wait_until_drained
 
 pytestmark = pytest.mark.long

@@ -7,11 +7,11 @@ from types import SimpleNamespace
 
 import jsonschema
 import pytest
+from meerkat_tests import http
+from meerkat_tests.server import DOMAIN, OTHER_DOMAIN, Server, unique
+from meerkat_tests.waiting import TIMEOUT, eventually
 from ports import free_port
 from standardwebhooks import WebhookVerificationError
-from support import http
-from support.server import DOMAIN, OTHER_DOMAIN, Server, unique
-from support.waiting import TIMEOUT, eventually
 from support.webhook_receiver import Receiver, body_of, new_secret, sink
 
 SCHEMA = json.loads((Path(__file__).parents[4] / "priv/events.schema.json").read_text())

@@ -1,6 +1,6 @@
 """In MongooseIM's format, a message that always fails is dropped, but an outage loses nothing."""
 import pytest
-from support.waiting import eventually
+from meerkat_tests.waiting import eventually
 from support.webhook_receiver import sink, wait_until_drained
 
 

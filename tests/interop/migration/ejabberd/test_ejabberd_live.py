@@ -4,9 +4,9 @@ import subprocess
 from contextlib import closing, suppress
 
 import pytest
+from meerkat_tests.server import DOMAIN
 from moving.client import Clients
 from moving.ejabberd import Ejabberd
-from support.server import DOMAIN
 
 pytestmark = pytest.mark.long
 

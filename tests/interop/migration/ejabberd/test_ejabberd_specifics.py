@@ -3,10 +3,10 @@ import xml.etree.ElementTree as ET
 from types import SimpleNamespace
 
 import pytest
+from meerkat_tests.server import DOMAIN
 from moving.client import PUBSUB, Clients, StanzaError, form, form_values
 from moving.ejabberd import Ejabberd
 from moving.target import Target
-from support.server import DOMAIN
 
 pytestmark = pytest.mark.long
 

@@ -4,10 +4,10 @@ import subprocess
 from pathlib import Path
 
 import pytest
+from meerkat_tests.server import DOMAIN
 from moving import proof
 from moving.ejabberd import Ejabberd
 from moving.prosody import Prosody
-from support.server import DOMAIN
 
 pytestmark = [pytest.mark.long, pytest.mark.filterwarnings("ignore::DeprecationWarning:slixmpp_omemo")]
 

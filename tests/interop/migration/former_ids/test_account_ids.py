@@ -5,10 +5,10 @@ import subprocess
 import uuid
 
 import pytest
+from meerkat_tests.waiting import TIMEOUT
 from moving.client import MAM, PUBSUB, StanzaError
 from moving.xep0227 import JULIET, PASSWORD, ROMEO, SID, archive, delay, document, message, stanza_ids, user
 from ports import free_port
-from support.waiting import TIMEOUT
 
 STORES = ["sqlite", pytest.param("postgres", marks=pytest.mark.long)]
 COLD = {"modules": {"mam": {"cold": {"store": "disk"}}}}

@@ -2,9 +2,9 @@
 import xml.etree.ElementTree as ET
 
 import pytest
+from meerkat_tests.server import DOMAIN
 from moving.client import MUC, form
 from moving.xep0227 import JULIET, PASSWORD, ROMEO, stanza_ids
-from support.server import DOMAIN
 
 pytestmark = pytest.mark.long
 

@@ -4,10 +4,10 @@ from contextlib import contextmanager
 from dataclasses import replace
 
 import pytest
+from meerkat_tests.server import DOMAIN
+from meerkat_tests.waiting import TIMEOUT, eventually
 from moving.mongooseim import content as c
 from moving.mongooseim import erlang, mnesia, sql
-from support.server import DOMAIN
-from support.waiting import TIMEOUT, eventually
 
 pytestmark = pytest.mark.long
 

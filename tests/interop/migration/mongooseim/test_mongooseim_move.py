@@ -1,10 +1,10 @@
 """Moves a whole MongooseIM installation."""
 import pytest
+from meerkat_tests import http
+from meerkat_tests.server import DOMAIN
 from moving.client import StanzaError, form_values
 from moving.mongooseim import checks, erlang, mnesia, sql
 from moving.mongooseim import content as c
-from support import http
-from support.server import DOMAIN
 
 SINCE_VERSION_5 = ["domain_settings", "domain_admins", "blocklist", "pubsub_node", "pubsub_item", "pubsub_subscription"]
 WITHOUT_DOMAIN = ["users", "last", "rostergroups", "roster_version", "privacy_list", "privacy_default_list", "private_storage"]

@@ -4,8 +4,8 @@ from dataclasses import dataclass
 from datetime import datetime
 from xml.sax.saxutils import escape, quoteattr
 
-from support.server import Account, unique
-from support.xmpp import Sessions
+from meerkat_tests.server import Account, unique
+from meerkat_tests.xmpp import Sessions
 
 MAM = "urn:xmpp:mam:2"
 MUC = "http://jabber.org/protocol/muc"
@@ -47,7 +47,7 @@ class Page:
 
 
 class Client:
-    """Adds IQs, MAM queries and rooms to the attributes of `support.xmpp.Session`."""
+    """Adds IQs, MAM queries and rooms to the attributes of `meerkat_tests.xmpp.Session`."""
 
     def __init__(self, session):
         self._session = session

@@ -3,8 +3,8 @@ import json
 import subprocess
 from pathlib import Path
 
-from support import ejabberd
-from support.server import DOMAIN, _merge
+from meerkat_tests import ejabberd
+from meerkat_tests.server import DOMAIN, _merge
 
 from .old_server import OldServer
 
@@ -17,7 +17,7 @@ class Ejabberd(ejabberd.Ejabberd, OldServer):
     kind, upload_path = "ejabberd", "/upload"
 
     def __init__(self, folder, database=None, has_new_schema=False, settings=None):
-        """`database` is None for Mnesia, "sqlite", or an empty `moving.databases.Database`."""
+        """`database` is None for Mnesia, "sqlite", or an empty `meerkat_tests.databases.Database`."""
         super().__init__(folder)
         self.http_port, self.database, self.has_new_schema = self.port, database, has_new_schema
         self.dump_file, self.docroot, self.sqlite = folder / "ejabberd.dump", folder / "upload", folder / "ejabberd.db"

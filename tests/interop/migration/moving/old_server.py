@@ -5,9 +5,9 @@ import subprocess
 from types import SimpleNamespace
 
 import trustme
+from meerkat_tests.server import DOMAIN
+from meerkat_tests.waiting import TIMEOUT, eventually
 from ports import free_port
-from support.server import DOMAIN
-from support.waiting import TIMEOUT, eventually
 
 
 class OldServer:

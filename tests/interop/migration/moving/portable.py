@@ -2,9 +2,10 @@
 import base64
 
 import pytest
+from meerkat_tests.server import DOMAIN
+
 from moving.client import PUBSUB, StanzaError, form
 from moving.xep0227 import JULIET, PASSWORD, ROMEO
-from support.server import DOMAIN
 
 NURSE = f"кормилица@{DOMAIN}"
 USERS = ["juliet", "romeo", "кормилица"]

@@ -2,8 +2,8 @@
 import subprocess
 from pathlib import Path
 
-from support.server import DOMAIN
-from support.waiting import TIMEOUT
+from meerkat_tests.server import DOMAIN
+from meerkat_tests.waiting import TIMEOUT
 
 from .old_server import OldServer
 from .proof.people import ROMEO

@@ -4,7 +4,7 @@ import os
 import subprocess
 from pathlib import Path
 
-from support.server import Server, _merge
+from meerkat_tests.server import Server, _merge
 
 IMPORT_TIMEOUT = 180
 MEERKATCTL = Path(os.environ["MEERKAT_BIN"]).with_name("meerkatctl")

@@ -1,7 +1,7 @@
 """Generates XEP-0227 documents."""
 from datetime import UTC, datetime, timedelta
 
-from support.server import DOMAIN
+from meerkat_tests.server import DOMAIN
 
 JULIET, ROMEO = f"juliet@{DOMAIN}", f"romeo@{DOMAIN}"
 PASSWORD = "wherefore art thou"

@@ -3,7 +3,7 @@ import time
 from urllib.parse import quote
 
 import pytest
-from support import http
+from meerkat_tests import http
 
 CONTENT = b"0123456789" * 60_000
 FILES = {"a/Grüße +1.JPG": CONTENT, "b/page.html": b"<script/>", "c/empty": b""}

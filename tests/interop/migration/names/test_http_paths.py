@@ -1,7 +1,7 @@
 """Web clients find WebSocket and BOSH at the paths of the previous server."""
 import pytest
-from support import http
-from support.server import DOMAIN
+from meerkat_tests import http
+from meerkat_tests.server import DOMAIN
 
 UPGRADE = {"Connection": "Upgrade", "Upgrade": "websocket", "Sec-WebSocket-Version": "13",
            "Sec-WebSocket-Key": "dGhlIHNhbXBsZSBub25jZQ==", "Sec-WebSocket-Protocol": "xmpp"}

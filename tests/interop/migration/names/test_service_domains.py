@@ -1,9 +1,9 @@
 """Services keep the domains that they had on the previous server."""
 import pytest
+from meerkat_tests import http
+from meerkat_tests.server import BACKEND, DOMAIN, OTHER_DOMAIN, SUBDOMAIN, Server
+from meerkat_tests.waiting import eventually
 from moving.client import PUBSUB, StanzaError
-from support import http
-from support.server import BACKEND, DOMAIN, OTHER_DOMAIN, SUBDOMAIN, Server
-from support.waiting import eventually
 
 # This name is not below its served domain, and looks like a MUC Light service of another one.
 ROOMS = f"muclight.{DOMAIN}"

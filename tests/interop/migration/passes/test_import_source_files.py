@@ -5,9 +5,9 @@ import subprocess
 from contextlib import closing, contextmanager
 
 import pytest
+from meerkat_tests.waiting import eventually
 from moving.generated import JULIET, user, write_export
 from moving.target import IMPORT_TIMEOUT
-from support.waiting import eventually
 
 pytestmark = pytest.mark.long
 

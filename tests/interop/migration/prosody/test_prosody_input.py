@@ -4,9 +4,9 @@ from base64 import b64decode
 from contextlib import closing
 
 import pytest
+from meerkat_tests.server import DOMAIN
 from moving.client import MUC, StanzaError, form_values
 from moving.mongooseim.content import ITERATIONS, PASSWORD, scram
-from support.server import DOMAIN
 
 pytestmark = pytest.mark.long
 

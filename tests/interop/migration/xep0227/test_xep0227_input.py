@@ -1,7 +1,7 @@
 """`meerkatctl import xep-0227` with unusual and damaged files."""
 import pytest
+from meerkat_tests.server import DOMAIN
 from moving.xep0227 import JULIET, PASSWORD, archive, document, message, user
-from support.server import DOMAIN
 
 ARCHIVE = archive((f"id-{number}", 1_704_100_001_000_000, message(f"secret {number}")) for number in range(2))
 VALID = document(user("juliet", ARCHIVE)).encode()

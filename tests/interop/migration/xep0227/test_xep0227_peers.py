@@ -5,12 +5,12 @@ import subprocess
 from pathlib import Path
 
 import pytest
+from meerkat_tests.server import DOMAIN
+from meerkat_tests.waiting import TIMEOUT
 from moving import portable
 from moving.ejabberd import Ejabberd
 from moving.prosody import Prosody
 from moving.xep0227 import PASSWORD
-from support.server import DOMAIN
-from support.waiting import TIMEOUT
 
 pytestmark = pytest.mark.long
 

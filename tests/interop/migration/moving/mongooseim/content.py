@@ -4,7 +4,7 @@ import hmac
 import time
 from base64 import b32hexencode, b64encode
 
-from support.server import DOMAIN
+from meerkat_tests.server import DOMAIN
 
 from .erlang import Atom
 

@@ -1,5 +1,5 @@
 """The Mnesia tables. Each is a list of its field names, followed by its rows."""
-from support.server import DOMAIN
+from meerkat_tests.server import DOMAIN
 
 from . import content as c
 from .content import at

@@ -2,7 +2,7 @@
 import json
 from functools import cache
 
-from support.server import DOMAIN
+from meerkat_tests.server import DOMAIN
 
 from ..client import MUC
 from . import content as c

@@ -4,7 +4,7 @@
 """
 from dataclasses import dataclass
 
-from support.server import _merge
+from meerkat_tests.server import _merge
 
 from . import afterwards, content, questions
 from .people import PASSWORDS, People

@@ -3,8 +3,8 @@ import base64
 from urllib.parse import urlsplit
 from xml.sax.saxutils import escape
 
-from support import http
-from support.server import DOMAIN, unique
+from meerkat_tests import http
+from meerkat_tests.server import DOMAIN, unique
 
 from ..client import MAM, MUC, PUBSUB, form
 from . import push_service

@@ -1,5 +1,5 @@
 """The accounts of the proof."""
-from support.server import DOMAIN
+from meerkat_tests.server import DOMAIN
 
 from ..client import Clients
 

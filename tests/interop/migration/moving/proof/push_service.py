@@ -3,9 +3,9 @@ import hashlib
 import re
 import socket
 
+from meerkat_tests.server import DOMAIN
+from meerkat_tests.waiting import TIMEOUT
 from ports import free_port
-from support.server import DOMAIN
-from support.waiting import TIMEOUT
 
 NAME = f"gateway.{DOMAIN}"
 SECRET = "secret of the push service"

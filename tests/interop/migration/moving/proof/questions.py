@@ -1,7 +1,7 @@
 """The questions that both servers get. Answers omit only what the protocol leaves to the server, such as the order of a set."""
 from urllib.parse import urlsplit
 
-from support import http
+from meerkat_tests import http
 
 from ..client import MAM, MUC, PUBSUB, StanzaError, form_values
 from . import content

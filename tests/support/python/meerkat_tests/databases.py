@@ -8,9 +8,10 @@ from pathlib import Path
 
 import trustme
 from ports import free_port
-from support.postgres import Postgres
-from support.server import unique
-from support.waiting import TIMEOUT, eventually
+
+from .postgres import Postgres
+from .server import unique
+from .waiting import TIMEOUT, eventually
 
 
 @dataclass(frozen=True)

@@ -1,4 +1,4 @@
-"""Debian's ejabberd on loopback, with the domains and the administrator of `support.server`."""
+"""Debian's ejabberd on loopback, with the domains and the administrator of `meerkat_tests.server`."""
 import glob
 import json
 import os
