@@ -1,5 +1,6 @@
 """The fixtures that all tests share."""
 import pytest
+from meerkat_tests.databases import MariaDbServer, PostgresServer
 
 pytest.register_assert_rewrite("moving")
 
@@ -10,7 +11,6 @@ from moving.target import Target  # noqa: E402
 @pytest.fixture(scope="session")
 def postgres():
     """A PostgreSQL server that all tests share. Each test creates its own databases."""
-    from meerkat_tests.databases import PostgresServer
     with PostgresServer() as server:
         yield server
 
@@ -18,7 +18,6 @@ def postgres():
 @pytest.fixture(scope="session")
 def mariadb():
     """A MariaDB server that all tests share. Each test creates its own databases."""
-    from meerkat_tests.databases import MariaDbServer
     with MariaDbServer() as server:
         yield server
 

@@ -141,8 +141,7 @@ def test_a_broadcast_resumes_after_a_restart(start_server, is_crash):
     # Interrupt the second batch.
     eventually(lambda: sum(archived(server, accounts)) >= 6, "the second batch")
     if is_crash:
-        server.process.kill()
-        server.process.wait()
+        server.kill()
     server.stop()
     assert "a broadcast has ended" not in server.log_text()
     server.start()

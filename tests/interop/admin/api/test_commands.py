@@ -20,8 +20,7 @@ def test_acknowledged_message_survives_a_kill(start_server, log_in):
     server = start_server()
     juliet = server.account("juliet")
     server.call("stanza/sendMessage", **{"from": DOMAIN, "to": juliet.jid, "body": "saved first"})
-    server.process.kill()
-    server.process.wait()
+    server.kill()
     server.start()
     log_in(juliet).hears("saved first")
 

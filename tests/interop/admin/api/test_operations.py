@@ -66,10 +66,9 @@ def test_a_restart_is_refused_if_a_file_is_unreadable(start_server, tmp_path):
 @pytest.mark.long
 def test_a_restore_warns_of_revoked_tokens(start_server, tmp_path):
     server = start_server()
-    ctl = [server.process.args[0] + "ctl", "db"]
-    places = ["--config", server.folder / "meerkat.toml", "--data", server.data]
     backup = tmp_path / "backup"
-    subprocess.run([*ctl, "backup", *places, backup], check=True, timeout=http.TIMEOUT)
+    subprocess.run(server.offline_command("db", "backup", backup), check=True, timeout=http.TIMEOUT)
     server.stop()
-    output = subprocess.check_output([*ctl, "restore", *places, "--replace", backup], text=True, timeout=http.TIMEOUT)
+    restore = server.offline_command("db", "restore", "--replace", backup)
+    output = subprocess.check_output(restore, text=True, timeout=http.TIMEOUT)
     assert "revoked after the backup are valid again" in output and "meerkatctl token list" in output

@@ -12,17 +12,12 @@ from meerkat_tests.server import Server
 from meerkat_tests.waiting import TIMEOUT
 from ports import free_port
 
-PROGRAM = Path(os.environ["MEERKAT_BIN"]).with_name("meerkatctl")
-
 
 class Installation(Server):
     """A configured server, which only meerkatctl starts."""
 
-    def command(self, *words):
-        return [PROGRAM, *words, "--config", self.folder / "meerkat.toml", "--data", self.data]
-
     def run(self, *words):
-        return subprocess.run(self.command(*words), capture_output=True, text=True, timeout=3 * TIMEOUT)
+        return subprocess.run(self.offline_command(*words), capture_output=True, text=True, timeout=3 * TIMEOUT)
 
     def pid(self):
         return json.loads(self.run("status", "--json").stdout)["data"]["server"]["status"]["pid"]
@@ -131,7 +126,7 @@ def test_start_follows_a_crash_or_a_stop_at_once(installation):
 @pytest.mark.long
 @pytest.mark.parametrize("word", ["live", "foreground"])
 def test_live_becomes_the_server(installation, word):
-    with subprocess.Popen(installation.command(word), stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as live:
+    with subprocess.Popen(installation.offline_command(word), stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as live:
         try:
             assert installation.run("started").returncode == 0
             assert installation.pid() == live.pid

@@ -1,10 +1,9 @@
 """meerkatctl under the name of MongooseIM's tool, whose output and exit codes are in src/ejabberd_ctl.erl."""
 import json
-import os
 import subprocess
-from pathlib import Path
 
 import pytest
+from meerkat_tests.programs import MEERKATCTL
 from meerkat_tests.server import DOMAIN
 from meerkat_tests.waiting import TIMEOUT
 
@@ -12,7 +11,7 @@ from meerkat_tests.waiting import TIMEOUT
 @pytest.mark.long
 def test_a_link_prints_json_and_exits_with_0_for_a_negative_answer(server, tmp_path):
     link, juliet, nobody = tmp_path / "mongooseimctl", server.account().jid, f"nobody@{DOMAIN}"
-    link.symlink_to(Path(os.environ["MEERKAT_BIN"]).with_name("meerkatctl"))
+    link.symlink_to(MEERKATCTL)
 
     def run(*words):
         command = [link, "--socket", server.data / "ctl.sock", "account", *words]

@@ -1,10 +1,10 @@
 """A filter service that hangs, is down or responds with nonsense."""
-import os
 import subprocess
 import time
 
 import pytest
 import speed
+from meerkat_tests.programs import MEERKAT
 from meerkat_tests.server import Server, unique
 from meerkat_tests.waiting import eventually
 from ports import free_port
@@ -195,7 +195,7 @@ def test_concurrent_requests_are_limited(service, start, log_in):
 )
 def test_a_bad_configuration_is_reported_without_its_secrets(tmp_path, keys, key):
     Server(tmp_path, {"modules": {"filter": keys}})
-    command = [os.environ["MEERKAT_BIN"], "--config", tmp_path / "meerkat.toml", "--data", tmp_path / "data", "--check"]
+    command = [MEERKAT, "--config", tmp_path / "meerkat.toml", "--data", tmp_path / "data", "--check"]
     done = subprocess.run(command, capture_output=True, text=True, timeout=30)
     assert done.returncode != 0
     assert f"modules.filter.{key}" in done.stderr

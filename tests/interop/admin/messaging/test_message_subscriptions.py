@@ -1,9 +1,7 @@
 """`stanza subscribeForMessages` over the HTTP API and in meerkatctl."""
 import json
-import os
 import subprocess
 from contextlib import ExitStack
-from pathlib import Path
 
 import pytest
 from meerkat_tests.server import ADMIN, DOMAIN, unique
@@ -44,8 +42,7 @@ def test_observed_message_survives_a_kill(start_server, log_in, settings):
     with MessageStream(server, juliet.jid) as stream:
         say(server, juliet.jid, "Kept")
         assert stream.body() == "Kept"
-        server.process.kill()
-        server.process.wait()
+        server.kill()
     server.start()
     log_in(juliet).hears("Kept")
 
@@ -140,8 +137,7 @@ def test_stalled_reader_loses_its_subscription_but_no_message(start_server):
 def test_meerkatctl_prints_each_message_until_the_server_stops(start_server, is_json):
     server = start_server()
     juliet = server.account("juliet")
-    program = Path(os.environ["MEERKAT_BIN"]).with_name("meerkatctl")
-    command = [program, "--socket", server.data / "ctl.sock", "stanza", "subscribeForMessages", "--caller", juliet.jid]
+    command = server.ctl_command("stanza", "subscribeForMessages", "--caller", juliet.jid)
 
     def subscribe():
         process = subprocess.Popen(command + ["--json"] * is_json, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)

@@ -179,8 +179,7 @@ def test_events_survive_a_crash_while_the_receiver_is_down(start_server):
         room = f"hall@conference.{DOMAIN}"
         server.call("muc/createInstantRoom", room=room, owner=server.account("romeo").jid)
         server.call("muc/deleteRoom", room=room)
-        server.process.kill()
-        server.process.wait()
+        server.kill()
         receiver.respond = lambda _: 204
         server.start()
         assert kinds(history(receiver, room)) == ["created", "affiliation-changed", "destroyed"]

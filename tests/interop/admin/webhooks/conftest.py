@@ -1,6 +1,6 @@
 """Receivers and a PostgreSQL server for the tests of webhooks."""
 import pytest
-from meerkat_tests.postgres import Postgres
+from meerkat_tests.databases import PostgresServer
 from support.webhook_receiver import Receiver
 
 
@@ -19,5 +19,5 @@ def start_receiver():
 
 @pytest.fixture
 def postgres_url():
-    with Postgres() as server:
+    with PostgresServer() as server:
         yield f"postgres://{server.user}:{server.password}@127.0.0.1:{server.port}/postgres?sslmode=disable"

@@ -1,11 +1,11 @@
 """Invalid settings, changes to the list of webhooks while events are queued, and slow or dead receivers."""
-import os
 import subprocess
 import threading
 
 import pytest
 import tomli_w
 import trustme
+from meerkat_tests.programs import MEERKAT
 from meerkat_tests.waiting import TIMEOUT, eventually
 from support.webhook_receiver import new_secret, sink, wait_until_drained
 
@@ -14,7 +14,7 @@ VALID = {"name": "crm", "url": "https://user:hidden@127.0.0.1:1/hidden?hidden", 
 
 def check(folder, webhooks):
     (folder / "meerkat.toml").write_text(tomli_w.dumps({"webhook": webhooks}))
-    command = [os.environ["MEERKAT_BIN"], "--config", folder / "meerkat.toml", "--data", folder / "data", "--check"]
+    command = [MEERKAT, "--config", folder / "meerkat.toml", "--data", folder / "data", "--check"]
     done = subprocess.run(command, capture_output=True, text=True, timeout=TIMEOUT)
     output = done.stdout + done.stderr
     assert "hidden" not in output and VALID["secret"] not in output
@@ -162,8 +162,7 @@ def test_webhook_continues_after_a_copy_to_postgres(start_server, start_receiver
     send("before")
     wait_until_drained(server)
     server.stop()
-    program = os.environ["MEERKAT_BIN"] + "ctl"
-    command = [program, "db", "copy", "--config", server.folder / "meerkat.toml", "--data", server.data]
+    command = server.offline_command("db", "copy")
     subprocess.run([*command, "--from", "sqlite", "--to", "postgres"], check=True, timeout=4 * TIMEOUT)
     settings["storage"]["main"] = "postgres"
     restart(server, settings)

@@ -95,8 +95,7 @@ def test_killed_relay_loses_and_reorders_nothing(request, start_server, start_re
             victim, delivered = relay(nodes), len(healthy.requests)
             load.wait_for_more()
             eventually(lambda delivered=delivered: len(healthy.requests) > delivered, "deliveries", PATIENCE)
-            victim.process.kill()
-            victim.process.wait()
+            victim.kill()
             if is_cluster:
                 load.wait_for_more()
             victim.start()

@@ -6,8 +6,8 @@ import tomllib
 from pathlib import Path
 
 import pytest
+from meerkat_tests.programs import MEERKAT, MEERKATCTL
 from moving.client import PUBSUB, StanzaError
-from moving.target import MEERKATCTL
 
 MONGOOSEIM = """
 general = {{hosts = ["example.com"], default_server_domain = "example.com"}}
@@ -30,7 +30,7 @@ def run(*command):
 
 
 def check(file):
-    return run(os.environ["MEERKAT_BIN"], "--check", "--config", file)
+    return run(MEERKAT, "--check", "--config", file)
 
 
 def test_server_starts_and_reloads_with_mongooseim_toml(new_target, log_in, monkeypatch):

@@ -1,10 +1,10 @@
 """The imported messages of an account keep their archive IDs."""
 import json
-import os
 import subprocess
 import uuid
 
 import pytest
+from meerkat_tests.programs import MEERKAT
 from meerkat_tests.waiting import TIMEOUT
 from moving.client import MAM, PUBSUB, StanzaError
 from moving.xep0227 import JULIET, PASSWORD, ROMEO, SID, archive, delay, document, message, stanza_ids, user
@@ -179,7 +179,7 @@ def test_server_refuses_an_unfinished_import(new_target, export, log_in, store, 
     cluster = {"node": "first@127.0.0.1", "listen": f"127.0.0.1:{free_port()}", "cookie": "the secret of this cluster"}
     target = new_target({"cluster": cluster} if is_clustered else None, store)
     target.import_from("xep-0227", export)
-    command = [os.environ["MEERKAT_BIN"], "--config", target.config, "--data", target.data]
+    command = [MEERKAT, "--config", target.config, "--data", target.data]
     done = subprocess.run(command, capture_output=True, text=True, timeout=TIMEOUT)
     assert done.returncode == 1 and "--finish" in done.stderr
     target.import_from("xep-0227", export, "--finish")

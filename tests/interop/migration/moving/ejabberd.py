@@ -4,7 +4,7 @@ import subprocess
 from pathlib import Path
 
 from meerkat_tests import ejabberd
-from meerkat_tests.server import DOMAIN, _merge
+from meerkat_tests.server import DOMAIN, merge
 
 from .old_server import OldServer
 
@@ -25,7 +25,7 @@ class Ejabberd(ejabberd.Ejabberd, OldServer):
         self.config = json.loads((folder / "ejabberd.yml").read_text())
         self.config["listen"][1]["request_handlers"][self.upload_path] = "mod_http_upload"
         for changes in ({"hosts": [DOMAIN], "modules": self._modules()}, self._prepare_storage(), settings or {}):
-            self.config = _merge(self.config, changes)
+            self.config = merge(self.config, changes)
         self._write_config()
 
     @property
@@ -55,9 +55,9 @@ class Ejabberd(ejabberd.Ejabberd, OldServer):
             return
         OldServer.stop(self)
         self._write_config(listen=[])
-        self.launch(f'ejabberd_ctl:process(["dump", "{self.dump_file}"]), init:stop()')
+        self.process = self.spawn_node(f'ejabberd_ctl:process(["dump", "{self.dump_file}"]), init:stop()')
         try:
-            assert self.process.wait(ejabberd.START_TIMEOUT) == 0, self.log.read_text(errors="replace")
+            assert self.process.wait(self.start_timeout) == 0, self.log_text()
         except subprocess.TimeoutExpired:
             self.process.kill()
             raise

@@ -2,8 +2,11 @@
 import subprocess
 from pathlib import Path
 
+from meerkat_tests.certificates import Certificates
+from meerkat_tests.daemon import is_listening, spawn
 from meerkat_tests.server import DOMAIN
 from meerkat_tests.waiting import TIMEOUT
+from ports import free_port
 
 from .old_server import OldServer
 from .proof.people import ROMEO
@@ -12,6 +15,7 @@ DRIVERS = {"postgres": "PostgreSQL", "mysql": "MySQL"}
 
 
 class Prosody(OldServer):
+    program, start_timeout = "Prosody", 120
     kind, upload_path = "prosody", "/file_share"
     # An early pass leaves out recent messages, and PostgreSQL moves only past months to the cold archive.
     days_behind = 70
@@ -22,7 +26,8 @@ class Prosody(OldServer):
         super().__init__(folder)
         self.data, self.config, self.database = folder / "data", folder / "prosody.cfg.lua", database
         self.data.mkdir()
-        self.command = ["prosody", "--config", self.config, "-F"]
+        self.starttls, self.http_port = free_port(), free_port()
+        self.certificates = Certificates(folder, [DOMAIN])
         self.config.write_text(f"""
 local time = os.time
 os.time = function(date) return date and time(date) or time() - {self.days_behind} * 86400 end
@@ -37,7 +42,7 @@ http_ports = {{ {self.http_port} }}
 https_ports = {{}}
 http_external_url = "https://{self.upload}/"
 network_settings = {{ nagle = false }}
-ssl = {{ certificate = "{self.pem}", key = "{self.pem}" }}
+ssl = {{ certificate = "{self.certificates.pem}", key = "{self.certificates.pem}" }}
 modules_enabled = {{ "roster", "saslauth", "tls", "disco", "blocklist", "bookmarks", "carbons", "pep", "private", "ping",
   "smacks", "mam", "cloud_notify", "register", "tombstones", "lastlog2", "deferred_stop", "{vcard}" }}
 modules_disabled = {{ "s2s", "s2s_auth_certs", "posix" }}
@@ -54,6 +59,12 @@ Component "{self.pubsub}" "pubsub"
 Component "{self.upload}" "{upload}"
 http_paths = {{ upload = "{self.upload_path}" }}
 """)
+
+    def launch(self):
+        return spawn(["prosody", "--config", self.config, "-F"], self.log, cwd=self.folder)
+
+    def is_ready(self):
+        return all(is_listening(self.address, port) for port in (self.starttls, self.http_port))
 
     def register(self, user, password):
         command = ["prosodyctl", "--config", self.config, "register", user, DOMAIN, password]

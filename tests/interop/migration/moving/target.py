@@ -1,13 +1,10 @@
 """The Meerkat that an installation moves to."""
 import json
-import os
 import subprocess
-from pathlib import Path
 
-from meerkat_tests.server import Server, _merge
+from meerkat_tests.server import Server, merge
 
 IMPORT_TIMEOUT = 180
-MEERKATCTL = Path(os.environ["MEERKAT_BIN"]).with_name("meerkatctl")
 
 
 class Target(Server):
@@ -15,16 +12,15 @@ class Target(Server):
 
     def __init__(self, folder, settings=None, postgres_url=None):
         self.postgres_url = postgres_url
-        self.config = folder / "meerkat.toml"
         super().__init__(folder, settings)
         self.log.touch()
 
     def configure(self, settings=None):
         storage = {"main": "postgres", "postgres": {"url": self.postgres_url}} if self.postgres_url else {}
-        super().configure(_merge({"storage": storage}, settings or {}))
+        super().configure(merge({"storage": storage}, settings or {}))
 
     def import_command(self, kind, *arguments):
-        return [MEERKATCTL, "import", kind, *arguments, "--config", self.config, "--data", self.data]
+        return self.offline_command("import", kind, *arguments)
 
     def run_import(self, kind, *arguments):
         """Runs `meerkatctl import`, and returns the completed process."""

@@ -4,7 +4,7 @@ from datetime import timedelta
 
 import pytest
 from moving.generated import LAST_MONTH, PASSWORD, ROMEO, SETTINGS, archive, archived, user, write_export
-from moving.target import MEERKATCTL, Target
+from moving.target import Target
 
 pytestmark = pytest.mark.long
 
@@ -16,7 +16,7 @@ def twelve_years(tmp_path):
 
 
 def db(target, *words):
-    return subprocess.run([MEERKATCTL, "db", *words, "--config", target.config, "--data", target.data], check=True, timeout=60)
+    return subprocess.run(target.offline_command("db", *words), check=True, timeout=60)
 
 
 def assert_archive_continues(target, log_in):

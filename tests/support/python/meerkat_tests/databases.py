@@ -1,5 +1,6 @@
 """Temporary PostgreSQL and MariaDB servers. Both offer TLS."""
 import getpass
+import os
 import shutil
 import subprocess
 import tempfile
@@ -9,9 +10,12 @@ from pathlib import Path
 import trustme
 from ports import free_port
 
-from .postgres import Postgres
+from .certificates import Certificates
+from .daemon import Daemon, spawn
 from .server import unique
-from .waiting import TIMEOUT, eventually
+from .waiting import TIMEOUT
+
+KEEPER = Path(__file__).parents[3] / "runner/services/postgres.sh"
 
 
 @dataclass(frozen=True)
@@ -53,24 +57,54 @@ class DatabaseServer:
         return done.stdout.strip()
 
 
-class PostgresServer(Postgres, DatabaseServer):
-    scheme = "postgres"
+class PostgresServer(DatabaseServer):
+    """The server stops when its keeper's input is closed, so it never outlives the tests."""
+
+    scheme, user, password = "postgres", "meerkat", "secret"
     create_reader = "CREATE USER {0.user} PASSWORD '{0.password}'; GRANT SELECT ON ALL TABLES IN SCHEMA public TO {0.user}"
+
+    def __enter__(self):
+        self.programs = max(Path("/usr/lib/postgresql").glob("*/bin"), key=lambda path: int(path.parent.name))
+        self.port, leaf = free_port(), trustme.CA().issue_cert("localhost")
+        certificate, key = leaf.cert_chain_pems[0].bytes().decode(), leaf.private_key_pem.bytes().decode()
+        arguments = [self.programs, str(self.port), "fsync = off", certificate, key, ""]
+        self._keeper = subprocess.Popen(
+            ["bash", "-c", KEEPER.read_text(), "postgres.sh", *arguments], stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+            text=True, bufsize=1, cwd="/", user="postgres" if os.geteuid() == 0 else None, env={"PATH": os.environ["PATH"]})
+        self._keeper.stdout.readline()
+        self.start()
+        return self
+
+    def __exit__(self, *_):
+        self._keeper.communicate(timeout=TIMEOUT)
+
+    def start(self):
+        self._command("start")
+
+    def stop(self):
+        self._command("stop")
 
     def client(self, database):
         url = Database(self, database or "postgres", self.port, self.user, self.password).url
         return [self.programs / "psql", "-XqAt", "-F", "\t", "-v", "ON_ERROR_STOP=1", url]
 
+    def _command(self, word):
+        self._keeper.stdin.write(f"{word}\n")
+        assert self._keeper.stdout.readline() == "done\n"
 
-class MariaDbServer(DatabaseServer):
+
+class MariaDbServer(Daemon, DatabaseServer):
+    program = "MariaDB"
     scheme, user, password = "mysql", "meerkat", "secret"
     create_reader = "CREATE USER {0.user} IDENTIFIED BY '{0.password}'; GRANT SELECT ON {0.name}.* TO {0.user}"
 
-    def __enter__(self):
-        self.folder, self.port = Path(tempfile.mkdtemp(prefix="mariadb-")), free_port()
-        trustme.CA().issue_cert("localhost").private_key_and_cert_chain_pem.write_to_path(self.folder / "tls.pem")
+    def __init__(self):
+        super().__init__(Path(tempfile.mkdtemp(prefix="mariadb-")))
+        self.port, self._pem = free_port(), Certificates(self.folder, ["localhost"]).pem
         self._options = ["--no-defaults", f"--datadir={self.folder}/data", "--skip-name-resolve", "--debug-no-sync",
                          "--innodb-log-file-size=8M", "--innodb-flush-log-at-trx-commit=0", "--innodb-flush-method=nosync"]
+
+    def __enter__(self):
         install = ["mariadb-install-db", *self._options, "--skip-test-db", "--auth-root-authentication-method=normal"]
         subprocess.run(install, check=True, capture_output=True)
         self.start()
@@ -81,24 +115,18 @@ class MariaDbServer(DatabaseServer):
         self.stop()
         shutil.rmtree(self.folder)
 
-    def start(self):
+    def launch(self):
         # `setpriv` ends the server even if the tests are killed.
         command = ["setpriv", "--pdeathsig=KILL", "/usr/sbin/mariadbd", *self._options, f"--user={getpass.getuser()}",
                    f"--bind-address={Database.host}", f"--port={self.port}", f"--socket={self.folder}/socket",
-                   f"--ssl-cert={self.folder}/tls.pem", f"--ssl-key={self.folder}/tls.pem", "--character-set-server=utf8mb4"]
-        with open(self.folder / "log", "wb") as log:
-            self.process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
-        eventually(self._is_ready, "MariaDB to start")
+                   f"--ssl-cert={self._pem}", f"--ssl-key={self._pem}", "--character-set-server=utf8mb4"]
+        # `is_ready` must not find the line of an earlier start.
+        self.log.unlink(missing_ok=True)
+        return spawn(command, self.log)
 
-    def stop(self):
-        self.process.terminate()
-        self.process.wait(TIMEOUT)
+    def is_ready(self):
+        return "ready for connections" in self.log_text()
 
     def client(self, database):
         return ["mariadb", "--no-defaults", f"--socket={self.folder}/socket", "--user=root", "--skip-ssl", "--batch",
                 "--skip-column-names", "--default-character-set=utf8mb4", database or "mysql"]
-
-    def _is_ready(self):
-        log = (self.folder / "log").read_text()
-        assert self.process.poll() is None, log
-        return "ready for connections" in log

@@ -4,7 +4,7 @@ import http.client
 import json
 from dataclasses import dataclass
 
-TIMEOUT = 30
+from .waiting import TIMEOUT
 
 
 @dataclass

@@ -1,17 +1,16 @@
 """The real server, with three domains and a listener for each admin service."""
 import itertools
-import os
 import subprocess
 from dataclasses import dataclass
-from pathlib import Path
-from types import SimpleNamespace
 
 import tomli_w
-import trustme
 from ports import free_port
 
 from . import http, openapi
-from .waiting import TIMEOUT, eventually
+from .certificates import Certificates
+from .daemon import Daemon, spawn
+from .programs import MEERKAT, MEERKATCTL
+from .waiting import TIMEOUT
 
 DOMAIN = "example.com"
 OTHER_DOMAIN = "other.example"
@@ -52,29 +51,24 @@ class Account:
         return self.jid.partition("@")[2]
 
 
-class Server:
+class Server(Daemon):
     address = "127.0.0.1"
 
     def __init__(self, folder, settings=None, prefix=()):
         """`settings` is merged into the default configuration, table by table. `prefix` is a command that runs the server."""
-        self.prefix = prefix
-        folder.mkdir(parents=True, exist_ok=True)
-        self.folder, self.data, self.log = folder, folder / "data", folder / "log"
+        super().__init__(folder)
+        self.prefix, self.config, self.data = prefix, folder / "meerkat.toml", folder / "data"
         self.starttls, self.http_port, self.metrics_port = free_port(), free_port(), free_port()
         self.ports = {name: free_port() for name in LISTENERS}
         # Passwords, tokens and message bodies, which must not appear in the log.
         self.secrets = {BACKEND[1]}
-        self.certificates = SimpleNamespace(ca=folder / "ca.pem")
-        self.process = self.token = None
-        authority = trustme.CA()
-        authority.cert_pem.write_to_path(self.certificates.ca)
-        names = [*DOMAINS, *(f"*.{domain}" for domain in DOMAINS), self.address]
-        authority.issue_cert(*names).private_key_and_cert_chain_pem.write_to_path(folder / "server.pem")
+        self.certificates = Certificates(folder, DOMAINS, [self.address])
+        self.token = None
         self.configure(settings)
 
     def configure(self, settings=None):
         """Writes the configuration file, for the next start or reload."""
-        pem = str(self.folder / "server.pem")
+        pem = str(self.certificates.pem)
         defaults = {
             "general": {"hosts": DOMAINS, "admins": [ADMIN]},
             "tls": {"certificates": [{"certificate": pem, "key": pem}]},
@@ -89,47 +83,35 @@ class Server:
                 "admin": [{"port": self.ports[name], "serves": serves} for name, serves in LISTENERS.items()],
             },
         }
-        (self.folder / "meerkat.toml").write_text(tomli_w.dumps(_merge(defaults, settings or {})))
+        self.config.write_text(tomli_w.dumps(merge(defaults, settings or {})))
+
+    def launch(self):
+        return spawn([*self.prefix, MEERKAT, "--config", self.config, "--data", self.data], self.log)
+
+    def is_ready(self):
+        return http.request(self.metrics_port, "GET", "/readyz").status == 200 and (self.data / "ctl.sock").exists()
 
     def start(self):
-        command = [*self.prefix, os.environ["MEERKAT_BIN"], "--config", self.folder / "meerkat.toml", "--data", self.data]
-        with open(self.log, "ab") as log:
-            self.process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
-        eventually(self._is_ready, "the server to start")
+        super().start()
         self.token = self.token or self.create_token("admin")
         return self
-
-    def stop(self):
-        if self.process and self.process.poll() is None:
-            self.process.terminate()
-            self.process.wait(TIMEOUT)
-
-    def __enter__(self):
-        return self.start()
-
-    def __exit__(self, *_):
-        self.stop()
-
-    def _is_ready(self):
-        assert self.process.poll() is None, f"the server exited:\n{self.log_text()}"
-        try:
-            return http.request(self.metrics_port, "GET", "/readyz").status == 200 and (self.data / "ctl.sock").exists()
-        except OSError:
-            return False
-
-    def log_text(self):
-        return self.log.read_text(errors="replace")
 
     def assert_no_secrets_in_log(self):
         text = self.log_text()
         assert [secret for secret in self.secrets if secret in text] == []
         assert "panicked" not in text
 
+    def ctl_command(self, *words):
+        """Returns a command line of meerkatctl for the running server."""
+        return [MEERKATCTL, "--socket", self.data / "ctl.sock", *words]
+
+    def offline_command(self, *words):
+        """Returns a command line of meerkatctl that needs no running server, such as `db` or `import`."""
+        return [MEERKATCTL, *words, "--config", self.config, "--data", self.data]
+
     def run_ctl(self, *words, **options):
         """Runs meerkatctl, and returns the completed process."""
-        program = Path(os.environ["MEERKAT_BIN"]).with_name("meerkatctl")
-        command = [program, "--socket", self.data / "ctl.sock", *words]
-        return subprocess.run(command, capture_output=True, text=True, timeout=TIMEOUT, **options)
+        return subprocess.run(self.ctl_command(*words), capture_output=True, text=True, timeout=TIMEOUT, **options)
 
     def ctl(self, *words):
         """Runs meerkatctl, which must succeed, and returns its output."""
@@ -166,8 +148,8 @@ class Server:
         return account
 
 
-def _merge(defaults, changes):
+def merge(defaults, changes):
     merged = dict(defaults)
     for key, value in changes.items():
-        merged[key] = _merge(merged[key], value) if isinstance(merged.get(key), dict) else value
+        merged[key] = merge(merged[key], value) if isinstance(merged.get(key), dict) else value
     return merged

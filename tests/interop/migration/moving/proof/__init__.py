@@ -4,7 +4,7 @@
 """
 from dataclasses import dataclass
 
-from meerkat_tests.server import _merge
+from meerkat_tests.server import merge
 
 from . import afterwards, content, questions
 from .people import PASSWORDS, People
@@ -46,7 +46,7 @@ def target_settings(old):
 def move_and_compare(old, seen, new_target, store="sqlite"):
     """Imports a stopped `OldServer` without loss, and requires the same answers. Returns the target and the report."""
     push = PushService()
-    target = new_target(_merge(target_settings(old), push.settings), store)
+    target = new_target(merge(target_settings(old), push.settings), store)
     report = target.import_from(old.kind, *old.sources(), "--finish")
     assert report["losses"] == []
     with People(target.start()) as people, push:
