@@ -5,7 +5,7 @@ import zlib
 import terms
 from installation import END, MUC_HOST, SENDER, VCARD, Stanzas, payload
 from meerkat_tests.server import DOMAIN
-from moving.client import MUC
+from meerkat_tests.xmpp import MUC
 from moving.mongooseim.content import ITERATIONS, ROOM_OPTIONS, node_options, scram
 from moving.mongooseim.erlang import xmlel
 from sources import SqlSource, copy

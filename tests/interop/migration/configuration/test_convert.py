@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 from meerkat_tests.programs import MEERKAT, MEERKATCTL
-from moving.client import PUBSUB, StanzaError
+from meerkat_tests.xmpp import PUBSUB, StanzaError
 
 MONGOOSEIM = """
 general = {{hosts = ["example.com"], default_server_domain = "example.com"}}

@@ -4,7 +4,8 @@ from types import SimpleNamespace
 
 import pytest
 from meerkat_tests.server import DOMAIN
-from moving.client import PUBSUB, Clients, StanzaError, form, form_values
+from meerkat_tests.xmpp import PUBSUB, StanzaError, form, form_values
+from moving.client import Clients
 from moving.ejabberd import Ejabberd
 from moving.target import Target
 

@@ -6,7 +6,7 @@ import uuid
 import pytest
 from meerkat_tests.programs import MEERKAT
 from meerkat_tests.waiting import TIMEOUT
-from moving.client import MAM, PUBSUB, StanzaError
+from meerkat_tests.xmpp import MAM, PUBSUB, StanzaError
 from moving.xep0227 import JULIET, PASSWORD, ROMEO, SID, archive, delay, document, message, stanza_ids, user
 from ports import free_port
 

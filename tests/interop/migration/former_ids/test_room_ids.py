@@ -3,7 +3,7 @@ import xml.etree.ElementTree as ET
 
 import pytest
 from meerkat_tests.server import DOMAIN
-from moving.client import MUC, form
+from meerkat_tests.xmpp import MUC, form
 from moving.xep0227 import JULIET, PASSWORD, ROMEO, stanza_ids
 
 pytestmark = pytest.mark.long

@@ -2,7 +2,7 @@
 import pytest
 from meerkat_tests import http
 from meerkat_tests.server import DOMAIN
-from moving.client import StanzaError, form_values
+from meerkat_tests.xmpp import StanzaError, form_values
 from moving.mongooseim import checks, erlang, mnesia, sql
 from moving.mongooseim import content as c
 

@@ -4,7 +4,7 @@ import hashlib
 import hmac
 from datetime import UTC, datetime, timedelta
 
-from .client import MAM, PUBSUB, form
+from meerkat_tests.xmpp import MAM, PUBSUB, form
 
 PASSWORD = "wherefore art thou"
 ROMEO, JULIET, NURSE = (f"{name}@example.com" for name in ("romeo", "juliet", "nurse"))

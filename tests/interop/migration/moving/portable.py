@@ -3,8 +3,8 @@ import base64
 
 import pytest
 from meerkat_tests.server import DOMAIN
+from meerkat_tests.xmpp import PUBSUB, StanzaError, form
 
-from moving.client import PUBSUB, StanzaError, form
 from moving.xep0227 import JULIET, PASSWORD, ROMEO
 
 NURSE = f"кормилица@{DOMAIN}"

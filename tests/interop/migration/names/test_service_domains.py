@@ -3,7 +3,7 @@ import pytest
 from meerkat_tests import http
 from meerkat_tests.server import BACKEND, DOMAIN, OTHER_DOMAIN, SUBDOMAIN, Server
 from meerkat_tests.waiting import eventually
-from moving.client import PUBSUB, StanzaError
+from meerkat_tests.xmpp import PUBSUB, StanzaError
 
 # This name is not below its served domain, and looks like a MUC Light service of another one.
 ROOMS = f"muclight.{DOMAIN}"

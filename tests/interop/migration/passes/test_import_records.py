@@ -1,6 +1,6 @@
 """Records that overlap or exceed a limit, which the real servers' tests do not produce."""
 import pytest
-from moving.client import PUBSUB, StanzaError
+from meerkat_tests.xmpp import PUBSUB, StanzaError
 from moving.generated import JULIET, NURSE, PASSWORD, ROMEO, SETTINGS, node, roster, user, write_export
 
 pytestmark = pytest.mark.long

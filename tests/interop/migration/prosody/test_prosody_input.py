@@ -5,7 +5,7 @@ from contextlib import closing
 
 import pytest
 from meerkat_tests.server import DOMAIN
-from moving.client import MUC, StanzaError, form_values
+from meerkat_tests.xmpp import MUC, StanzaError, form_values
 from moving.mongooseim.content import ITERATIONS, PASSWORD, scram
 
 pytestmark = pytest.mark.long

@@ -1,8 +1,8 @@
 """Moves from a real Prosody."""
 import pytest
 from meerkat_tests.server import DOMAIN
+from meerkat_tests.xmpp import MUC, StanzaError
 from moving import proof
-from moving.client import MUC, StanzaError
 from moving.proof import content
 from moving.proof.people import JULIET, ROMEO, STRANGER, People
 from moving.prosody import Prosody

@@ -7,8 +7,8 @@ import xml.etree.ElementTree as ET
 
 import pytest
 from meerkat_tests.server import DOMAIN
+from meerkat_tests.xmpp import PUBSUB, form
 from moving import portable
-from moving.client import PUBSUB, form
 from moving.portable import NURSE, start_meerkat
 from moving.xep0227 import JULIET, PASSWORD, ROMEO, archive, document, message, stanza_ids, user
 

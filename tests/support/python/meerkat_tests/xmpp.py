@@ -1,9 +1,53 @@
-"""Blocking XMPP sessions, on the slixmpp client of tests/interop/clients."""
+"""Blocking XMPP sessions, on the slixmpp client of tests/interop/clients. That directory must be on the module path."""
 import asyncio
 import inspect
 import threading
+import xml.etree.ElementTree as ET
+from dataclasses import dataclass
+from datetime import datetime
+from xml.sax.saxutils import escape, quoteattr
 
 from harness.slix import Slixmpp
+
+from .server import unique
+
+MAM = "urn:xmpp:mam:2"
+MUC = "http://jabber.org/protocol/muc"
+PUBSUB = "http://jabber.org/protocol/pubsub"
+
+
+class StanzaError(AssertionError):
+    """The server returned an error stanza."""
+
+    def __init__(self, stanza):
+        super().__init__(str(stanza))
+        self.condition = stanza.xml.find("{*}error/{urn:ietf:params:xml:ns:xmpp-stanzas}*").tag.partition("}")[2]
+
+
+@dataclass
+class Archived:
+    """One result of a MAM query."""
+    id: str
+    time: datetime
+    message: ET.Element
+
+    @property
+    def body(self):
+        return self.message.findtext("{*}body")
+
+
+@dataclass
+class Page:
+    messages: list[Archived]
+    is_complete: bool
+
+    @property
+    def ids(self):
+        return [message.id for message in self.messages]
+
+    @property
+    def bodies(self):
+        return [message.body for message in self.messages]
 
 
 class Session:
@@ -21,6 +65,47 @@ class Session:
     def sync(self):
         """Returns once the server has processed all earlier stanzas of this session."""
         self.ask("get", "<ping xmlns='urn:xmpp:ping'/>", self.account.domain)
+
+    def get(self, payload, to=None):
+        """Sends an IQ, and returns the child of its result, or None. Raises `StanzaError`."""
+        return self._request("get", payload, to)
+
+    def set(self, payload, to=None):
+        return self._request("set", payload, to)
+
+    def mam(self, to=None, fields=None, **paging):
+        """Queries an archive. `paging` has the children of RSM's <set/>: `max`, `after` and `before`."""
+        query_id, since = unique("query"), len(self.stanzas)
+        rsm = "".join(f"<{name}>{escape(str(value))}</{name}>" for name, value in paging.items())
+        rsm = rsm and f"<set xmlns='http://jabber.org/protocol/rsm'>{rsm}</set>"
+        fin = self.set(f"<query xmlns='{MAM}' queryid='{query_id}'>{form(MAM, fields or {})}{rsm}</query>", to)
+        results = [result for stanza in self.stanzas[since:] for result in stanza.xml.findall(f"*[@queryid='{query_id}'][@id]")]
+        return Page([_archived(result) for result in results], fin.get("complete") == "true")
+
+    def items(self, service, node):
+        """Returns the <item/> elements of a PEP or PubSub node."""
+        return self.get(f"<pubsub xmlns='{PUBSUB}'><items node={quoteattr(node)}/></pubsub>", service).findall("*/{*}item")
+
+    def join(self, room, nick, password=None):
+        """Enters a room, and returns its stanzas up to and including the subject. Raises `StanzaError`."""
+        since = len(self.stanzas)
+        secret = f"<password>{escape(password)}</password>" if password else ""
+        self.send(f"<presence xmlns='jabber:client' to={quoteattr(f'{room}/{nick}')}><x xmlns='{MUC}'>{secret}</x></presence>")
+
+        def is_last(stanza):
+            is_subject = stanza.text("subject") is not None and stanza.body is None
+            return stanza.sender.startswith(room) and (stanza.type == "error" or is_subject)
+
+        last = self.sees(is_last, f"the subject of {room}", since=since)
+        if last.type == "error":
+            raise StanzaError(last)
+        return [stanza for stanza in self.stanzas[since:] if stanza.sender.startswith(room)]
+
+    def _request(self, type, payload, to):
+        reply = self.ask(type, payload, to)
+        if reply.type == "error":
+            raise StanzaError(reply)
+        return reply.xml.find("*")
 
 
 class Sessions:
@@ -61,3 +146,21 @@ class Sessions:
 
     def _run(self, coroutine):
         return asyncio.run_coroutine_threadsafe(coroutine, self._loop).result()
+
+
+def form(form_type, fields):
+    """Returns a submitted data form with one value for each field."""
+    values = "".join(f"<field var='{name}'><value>{escape(str(value))}</value></field>" for name, value in fields.items())
+    hidden = f"<field var='FORM_TYPE' type='hidden'><value>{form_type}</value></field>"
+    return f"<x xmlns='jabber:x:data' type='submit'>{hidden}{values}</x>"
+
+
+def form_values(parent):
+    """Returns the values of each field of the data form in `parent`."""
+    fields = parent.iter("{jabber:x:data}field")
+    return {field.get("var"): [value.text or "" for value in field.findall("{*}value")] for field in fields}
+
+
+def _archived(result):
+    stamp = result.find("{*}forwarded/{*}delay").get("stamp")
+    return Archived(result.get("id"), datetime.fromisoformat(stamp), result.find("{*}forwarded/{*}message"))

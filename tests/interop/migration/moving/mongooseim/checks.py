@@ -2,8 +2,8 @@
 import xml.etree.ElementTree as ET
 
 import pytest
+from meerkat_tests.xmpp import MAM, MUC, PUBSUB, StanzaError, form, form_values
 
-from ..client import MAM, MUC, PUBSUB, StanzaError, form, form_values
 from . import content as c
 from .content import archive_id
 

@@ -3,8 +3,8 @@ import json
 from functools import cache
 
 from meerkat_tests.server import DOMAIN
+from meerkat_tests.xmpp import MUC
 
-from ..client import MUC
 from . import content as c
 from .content import at, chat, payload, row_id
 from .erlang import Atom, encode, xmlel

@@ -5,8 +5,8 @@ from xml.sax.saxutils import escape
 
 from meerkat_tests import http
 from meerkat_tests.server import DOMAIN, unique
+from meerkat_tests.xmpp import MAM, MUC, PUBSUB, form
 
-from ..client import MAM, MUC, PUBSUB, form
 from . import push_service
 from .people import JULIET, NURSE, ROMEO, STRANGER
 

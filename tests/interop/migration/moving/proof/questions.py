@@ -2,8 +2,8 @@
 from urllib.parse import urlsplit
 
 from meerkat_tests import http
+from meerkat_tests.xmpp import MAM, MUC, PUBSUB, StanzaError, form_values
 
-from ..client import MAM, MUC, PUBSUB, StanzaError, form_values
 from . import content
 from .people import JULIET, NURSE, ROMEO
 
