@@ -13,6 +13,7 @@ import sys
 import time
 import uuid
 
+from meerkat_tests.waiting import poll
 from slixmpp import ClientXMPP
 
 PACE_SECONDS = 0.1
@@ -35,21 +36,21 @@ async def main(password, *users):
             await speaker.say(listener, f"line {len(messages) + 1}")
             await asyncio.sleep(PACE_SECONDS)
 
-    async def settle():
-        deadline = time.monotonic() + TIMEOUT_SECONDS
-        while not all(map(is_settled, messages.values())) and not errors and time.monotonic() < deadline:
-            for speaker in pair:
-                speaker.request_acknowledgement()
-            await asyncio.sleep(PACE_SECONDS)
+    def has_settled():
+        if errors or all(map(is_settled, messages.values())):
+            return True
+        for speaker in pair:
+            speaker.request_acknowledgement()
+        return False
 
     await talk(MARGIN_MESSAGES)
-    await settle()
+    await poll(has_settled, TIMEOUT_SECONDS, PACE_SECONDS)
     print("the clients are talking", flush=True)
     end_of_input = asyncio.create_task(asyncio.to_thread(sys.stdin.read))
     while not end_of_input.done():
         await talk(1)
     await talk(MARGIN_MESSAGES)
-    await settle()
+    await poll(has_settled, TIMEOUT_SECONDS, PACE_SECONDS)
     await asyncio.sleep(LINGER_SECONDS)
     print(json.dumps({"messages": list(messages.values()), "errors": errors}), flush=True)
     for speaker in pair:

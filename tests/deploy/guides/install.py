@@ -22,8 +22,6 @@ def installed(name):
 
 def main():
     """Downloads what the scenarios need, and then leaves this machine's network."""
-    target = Path(os.environ.get("CARGO_TARGET_DIR", TESTS.parent / "target"))
-    os.environ["MEERKAT_BIN"] = os.path.abspath(os.environ.get("MEERKAT_BIN", target / "debug/meerkat"))
     os.environ["MEERKAT_TESTS_PEBBLE"] = installed("pebble")
     folders = ("deploy/guides", "support/python", "interop/network")
     os.environ["PYTHONPATH"] = os.pathsep.join(str(TESTS / name) for name in folders)

@@ -5,11 +5,9 @@ import shutil
 import subprocess
 import sys
 import tempfile
-import time
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[3]
-SERVER = Path(os.environ.get("MEERKAT_BIN", ROOT / "target/debug/meerkat")).resolve()
 TIMEOUT_SECONDS = 120
 ENVIRONMENT = {"PATH": "/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LANG": "C.UTF-8"}
 OVERLAID = ["/etc", "/usr/bin", "/usr/local/bin", "/var/lib", "/var/backups", "/var/log"]
@@ -17,6 +15,8 @@ WORK_VARIABLE = "GUIDE_SANDBOX"
 
 sys.path.insert(0, str(ROOT / "tests/support/python"))
 from guide import Guide  # noqa: E402
+from meerkat_tests.programs import MEERKAT  # noqa: E402
+from meerkat_tests.waiting import eventually  # noqa: E402
 
 
 def read_guide(page):
@@ -57,7 +57,7 @@ def install_binaries(directory):
         target = Path(directory) / name
         target.parent.mkdir(parents=True, exist_ok=True)
         target.touch()
-        subprocess.run(["mount", "--bind", "-o", "ro", SERVER.with_name(name), target], check=True)
+        subprocess.run(["mount", "--bind", "-o", "ro", MEERKAT.with_name(name), target], check=True)
 
 
 def install_script(name, text):
@@ -77,7 +77,4 @@ def shell(script, stdin="", **options):
 
 def wait_for(text, file):
     """Waits until a file that another process writes contains the text."""
-    deadline = time.monotonic() + TIMEOUT_SECONDS
-    while text not in file.read_text():
-        assert time.monotonic() < deadline, f"{text!r} is not in {file.name}:\n{file.read_text()}"
-        time.sleep(0.05)
+    eventually(lambda: text in file.read_text(), lambda: f"{text!r} in {file.name}:\n{file.read_text()}", TIMEOUT_SECONDS)

@@ -1,10 +1,10 @@
 """A stand-in for cert-manager, and the custom resources that the chart can create."""
 import base64
-import subprocess
 import tempfile
 from pathlib import Path
 
 from api import Watched
+from meerkat_tests.openssl import self_sign
 
 KINDS = {"Certificate": "cert-manager.io", "ServiceMonitor": "monitoring.coreos.com", "PrometheusRule": "monitoring.coreos.com"}
 
@@ -33,9 +33,3 @@ def start(api):
                  {"metadata": {"name": spec["secretName"]}, "type": "kubernetes.io/tls", "data": data})
 
     Watched(api, "/apis/cert-manager.io/v1/certificates", issue).start()
-
-
-def self_sign(names, certificate, key):
-    subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
-                    "-subj", f"/CN={names[0]}", "-addext", "subjectAltName=" + ",".join(f"DNS:{name}" for name in names),
-                    "-out", certificate, "-keyout", key], check=True, capture_output=True)

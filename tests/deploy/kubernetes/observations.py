@@ -3,6 +3,7 @@ import re
 import time
 from itertools import pairwise
 
+from meerkat_tests.waiting import eventually
 from operations import say
 
 
@@ -59,7 +60,5 @@ def is_cluster(operator, count, name="meerkat", namespace="default", node_name="
 
 def until(what, holds, seconds):
     began = time.monotonic()
-    while not holds():
-        assert time.monotonic() - began < seconds, f"not within {seconds} s: {what}"
-        time.sleep(0.2)
+    eventually(holds, repr(what), seconds, interval=0.2)
     say(f"{what}: after {time.monotonic() - began:.1f} s")

@@ -3,6 +3,7 @@ import asyncio
 from contextlib import closing
 
 from client import CLIENT, PASSWORD, SM, Client
+from meerkat_tests.waiting import until
 from observations import is_cluster, pods, were_one_by_one
 from releases import CHART
 
@@ -59,8 +60,11 @@ async def send_offline_message(address, body):
     with closing(await Client.login(address, "sender0")) as client:
         await client.bind("offline")
         client.send(f"<message to='juliet@localhost' type='chat'><body>{body}</body></message>")
-        while (await client.ask("<r xmlns='urn:xmpp:sm:3'/>", SM + "a")).get("h") != "1":
-            await asyncio.sleep(0.05)
+
+        async def is_acknowledged():
+            return (await client.ask("<r xmlns='urn:xmpp:sm:3'/>", SM + "a")).get("h") == "1"
+
+        await until(is_acknowledged, "the acknowledgement")
         client.send("</stream:stream>")
 
 

@@ -3,15 +3,15 @@ import collections
 
 import stanzas
 from load import NEWS, ROOMS
-from stream import Stream
-from waiting import PATIENCE_SECONDS, eventually
+from meerkat_tests.waiting import poll
+from timing import PATIENCE_SECONDS
 
 
 async def audit(load, node, report, boundary):
     """Reports the counts, and a failure for each loss or duplicate that the `boundary` does not excuse."""
     ledger = load.ledger
-    await eventually(lambda: all(is_delivered(entry, load) or boundary.may_lose(entry) for entry in ledger.acknowledged()),
-                     PATIENCE_SECONDS)
+    await poll(lambda: all(is_delivered(entry, load) or boundary.may_lose(entry) for entry in ledger.acknowledged()),
+               PATIENCE_SECONDS)
     stored = await read_stores(load, node)
     entries = list(ledger.entries.values())
 
@@ -57,7 +57,7 @@ async def read_stores(load, node):
     """Returns how often each token occurs, for each account's archive, each room's archive and the PubSub node."""
     stored = {}
     for client in load.clients:
-        stream = await Stream.session(node, client.user)
+        stream = await node.log_in(client.user)
         stored[client.jid] = await stanzas.read_archive(stream)
     for room in ROOMS:
         stored[room] = await stanzas.read_archive(stream, room)

@@ -3,7 +3,7 @@ import asyncio
 import itertools
 
 import speed
-from waiting import now
+from timing import now
 
 RESUME_SECONDS = 3
 # The time that a node may take to notice that it cannot save.

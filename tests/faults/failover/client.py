@@ -6,9 +6,9 @@ import logging
 
 import stanzas
 from ledger import Delivery
-from nodes import DOMAIN
-from stream import Refused, Stream, name, text
-from waiting import now
+from meerkat_tests.stream import Refused, name, text
+from nodes import DOMAIN, PASSWORD
+from timing import now
 
 SM = "xmlns='urn:xmpp:sm:3'"
 RETRY_SECONDS = 0.25
@@ -49,8 +49,8 @@ class Client:
         for node in itertools.cycle(self._nodes):
             self.node, stream = node, None
             try:
-                stream = await Stream.open(self.node)
-                await stream.authenticate(self.user)
+                stream = await node.connect()
+                await stream.authenticate(self.user, PASSWORD)
                 if not await self._resume(stream):
                     await self._bind(stream)
                 while True:

@@ -1,6 +1,7 @@
 """The faults. Each takes the old primary out of service and returns the time at which it stopped serving."""
 from history import stored_tokens
-from waiting import eventually, now, until
+from meerkat_tests.waiting import poll
+from timing import now, until
 
 # The time until the leader key expires. It exceeds the 5 s after which a node gives up on a commit in doubt.
 OUTAGE_SECONDS = 6
@@ -73,7 +74,7 @@ async def _hold_commits(database):
     waiting = "(SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep')"
     await until(lambda: database.old.holds(f"{waiting} > 0"), "a commit that waits for the replica")
     # A second one makes it likely that both a message and a PubSub item are in doubt.
-    await eventually(lambda: database.old.holds(f"{waiting} > 1"), 0.5)
+    await poll(lambda: database.old.holds(f"{waiting} > 1"), 0.5)
 
 
 async def rejoin(database):

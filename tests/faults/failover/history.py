@@ -2,7 +2,7 @@
 import dataclasses
 
 from ledger import TOKEN
-from waiting import until
+from timing import until
 
 
 @dataclasses.dataclass

@@ -3,7 +3,7 @@ import collections
 import dataclasses
 import re
 
-from waiting import now
+from timing import now
 
 # Each message and item carries a unique token, which is also recognizable in the database.
 TOKEN = re.compile(r"(?:chat|room|item)-\d{6}")

@@ -5,9 +5,9 @@ import itertools
 import stanzas
 from client import Client
 from ledger import Ledger
+from meerkat_tests.waiting import poll
 from nodes import DOMAIN
-from stream import Stream
-from waiting import PATIENCE_SECONDS, eventually, now, until
+from timing import PATIENCE_SECONDS, now, until
 
 ROOMS = [f"hall{number}@conference.{DOMAIN}" for number in range(2)]
 # The load publishes a new item each time. Only `PubSubProbe` publishes to `STATUS`.
@@ -53,19 +53,19 @@ class Load:
             senders = [entry.sender for entry in self.ledger.acknowledged(sent_after=began)]
             return all(senders.count(client.jid) >= count for client in self.clients)
 
-        return await eventually(has_progressed, seconds)
+        return await poll(has_progressed, seconds)
 
     async def pause(self):
         """Stops sending, and gives outstanding answers time to arrive."""
         self.is_paused = True
-        await eventually(self.is_answered, PATIENCE_SECONDS)
+        await poll(self.is_answered, PATIENCE_SECONDS)
 
     def is_answered(self):
         return all(entry.is_answered for entry in self.ledger.entries.values())
 
     async def _create_accounts(self):
         for client in self.clients:
-            stream = await Stream.session(client.node, client.user, register=True)
+            stream = await client.node.log_in(client.user, register=True)
             for topic in (NEWS, STATUS) if client.room else ():
                 if client is self.roaming[0]:
                     await stream.ask("set", stanzas.create_topic(topic), stanzas.PUBSUB)

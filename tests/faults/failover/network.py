@@ -5,6 +5,8 @@ import signal
 import subprocess
 from pathlib import Path
 
+from meerkat_tests import daemon
+
 # The address of the test process itself: clients, probes and etcd.
 DRIVER = "192.0.2.254"
 # Data directories live in the private tmpfs that `isolate` mounts, so a busy disk cannot distort the timings.
@@ -26,9 +28,7 @@ def create_bridge():
 
 
 def spawn(command, log):
-    with log.open("a") as output:
-        return subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=output, stderr=output, cwd=SCRATCH,
-                                env={"PATH": os.environ["PATH"], "LANG": "C.UTF-8", "NO_COLOR": "1"})
+    return daemon.spawn(command, log, cwd=SCRATCH, env={"PATH": os.environ["PATH"], "LANG": "C.UTF-8", "NO_COLOR": "1"})
 
 
 class Host:

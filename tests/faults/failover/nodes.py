@@ -1,21 +1,25 @@
 """Three Meerkat nodes that form one cluster."""
+import itertools
 import json
-import os
 import re
 
 import web
-from network import SCRATCH, Host, run
-from waiting import until
+from meerkat_tests import openssl
+from meerkat_tests.programs import MEERKAT
+from meerkat_tests.stream import Stream
+from network import SCRATCH, Host
+from timing import until
 
 DOMAIN = "example.test"
+PASSWORD = "secret"
 # The third-party clients use this port. The load uses port 5222, without TLS.
 STARTTLS_PORT = 5224
 CERTIFICATE, KEY = SCRATCH / "certificate.pem", SCRATCH / "key.pem"
+_resources = itertools.count()
 
 
 def create_nodes(database_url, logs):
-    run(f"openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout {KEY} -out {CERTIFICATE} "
-        f"-subj /CN={DOMAIN} -addext subjectAltName=DNS:{DOMAIN}")
+    openssl.self_sign([DOMAIN], CERTIFICATE, KEY)
     nodes = [Node(f"node{number}", number, logs) for number in (1, 2, 3)]
     for node in nodes:
         node.configure(database_url, nodes)
@@ -50,7 +54,7 @@ cluster.cookie = "the cookie of the failover tests"
 """)
 
     def start(self):
-        self._process = self.spawn(os.environ["MEERKAT_BIN"], "--config", self.folder / "meerkat.toml")
+        self._process = self.spawn(MEERKAT, "--config", self.folder / "meerkat.toml")
 
     async def stop(self):
         self._process.terminate()
@@ -68,6 +72,18 @@ cluster.cookie = "the cookie of the failover tests"
     async def until_ready(self):
         await until(lambda: not self.is_running() or self.is_ready(), f"{self.name} to be ready")
         assert self.is_running(), f"{self.name} exited: {self.log.read_text()[-1000:]}"
+
+    async def connect(self):
+        return await Stream.open(self.address, 5222, DOMAIN)
+
+    async def log_in(self, user, register=False):
+        """Opens a bound session that sends no presence."""
+        stream = await self.connect()
+        if register:
+            await stream.register(user, PASSWORD)
+        await stream.authenticate(user, PASSWORD)
+        await stream.bind(f"probe{next(_resources)}")
+        return stream
 
     async def counter(self, name):
         _, text = await web.request(self.address, 9100, "/metrics")

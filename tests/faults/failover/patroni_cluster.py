@@ -5,7 +5,7 @@ import shutil
 import sql
 import web
 from network import DRIVER, SCRATCH, Host, spawn
-from waiting import now, until
+from timing import now, until
 
 PROGRAMS = "/usr/lib/postgresql/15/bin"
 AS_POSTGRES = ["setpriv", "--reuid=postgres", "--regid=postgres", "--init-groups"]
@@ -40,7 +40,7 @@ class Server(Host):
         """Waits until the server accepts a commit, and returns that time."""
         # Emitting a transactional message writes WAL, so the commit waits for a synchronous standby like any other.
         commit = "CASE WHEN pg_is_in_recovery() THEN false ELSE pg_logical_emit_message(true, 'probe', '') IS NOT NULL END"
-        await until(lambda: self.holds(commit), f"a commit on {self.name}", 60)
+        await until(lambda: self.holds(commit), f"a commit on {self.name}", timeout=60)
         return now()
 
     async def has_role(self, role):

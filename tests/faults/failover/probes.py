@@ -7,9 +7,9 @@ import contextlib
 
 import stanzas
 from load import STATUS
+from meerkat_tests.stream import Refused
 from nodes import DOMAIN
-from stream import Refused, Stream
-from waiting import happens_in_time
+from timing import happens_in_time
 
 ROSTER = "jabber:iq:roster"
 
@@ -26,7 +26,7 @@ class AccountProbe:
     async def during_lag(self):
         async def create(node, users):
             for user in users:
-                self._sessions[user] = await Stream.session(node, user, register=True)
+                self._sessions[user] = await node.log_in(user, register=True)
 
         users = [f"early{number}" for number in range(self.LOST_ACCOUNTS)]
         await asyncio.gather(*(create(node, users[number::3]) for number, node in enumerate(self._lab.nodes)))
@@ -36,7 +36,7 @@ class AccountProbe:
         late = {}
         for node in self._lab.nodes:
             user = f"late-{node.name}"
-            late[user] = await Stream.session(node, user, register=True)
+            late[user] = await node.log_in(user, register=True)
             await self._write(user, late[user])
         intruders = []
         for user, stream in self._sessions.items():
@@ -73,16 +73,16 @@ class RosterProbe:
         self._nodes, self._user = lab.nodes, lab.load.pinned[0].user
 
     async def during_lag(self):
-        stream = await Stream.session(self._nodes[0], self._user)
+        stream = await self._nodes[0].log_in(self._user)
         await self._add_contacts(stream, "early")
         roster = await stream.ask("get", f"<query xmlns='{ROSTER}' ver=''/>")
         self._version, self._contacts = roster[0].get("ver"), self._contacts_in(roster)
 
     async def after_failover(self, report):
         # The same number of changes brings a counter that went back to the same value again.
-        await self._add_contacts(await Stream.session(self._nodes[1], self._user), "late")
+        await self._add_contacts(await self._nodes[1].log_in(self._user), "late")
         for node in self._nodes:
-            stream = await Stream.session(node, self._user)
+            stream = await node.log_in(self._user)
             answer = await stream.ask("get", f"<query xmlns='{ROSTER}' ver='{self._version}'/>")
             actual = self._contacts_in(await stream.ask("get", f"<query xmlns='{ROSTER}'/>"))
             # An empty result means that the cached roster is valid, apart from the pushes that follow it.
@@ -118,6 +118,6 @@ class PubSubProbe:
         report.check(not missed, f"{len(missed)} of {len(tokens)} publishes after the failover did not reach all subscribers")
 
     async def _publish(self, node, tokens):
-        stream = await Stream.session(node, self._load.roaming[0].user)
+        stream = await node.log_in(self._load.roaming[0].user)
         for token in tokens:
             await stream.ask("set", stanzas.publish(STATUS, "current", token), stanzas.PUBSUB)

@@ -5,17 +5,16 @@ import ssl
 
 import faults
 from network import SCRATCH
-from nodes import CERTIFICATE, DOMAIN, STARTTLS_PORT
+from nodes import CERTIFICATE, DOMAIN, PASSWORD, STARTTLS_PORT
 from slixmpp import ClientXMPP
-from stream import PASSWORD, Stream
-from waiting import PATIENCE_SECONDS, until
+from timing import PATIENCE_SECONDS, until
 
 ROMEO, JULIET = f"romeo@{DOMAIN}", f"juliet@{DOMAIN}"
 
 
 async def chat_across_switchover(lab, report):
     for user in ("romeo", "juliet"):
-        await Stream.session(lab.nodes[0], user, register=True)
+        await lab.nodes[0].log_in(user, register=True)
     await lab.database.until_replicated()
     romeo, juliet = GoSendxmpp(lab.nodes[0], report), Slixmpp(lab.nodes[1], report)
     lab.tasks.start(romeo.listen())

@@ -1,6 +1,7 @@
 """After the failover, the old primary comes back unfenced and writable while Meerkat nodes restart."""
 from history import stored_tokens
-from waiting import eventually, until
+from meerkat_tests.waiting import poll
+from timing import until
 
 # A node that accepts the old primary is ready well within this time after it starts.
 OBSERVATION_SECONDS = 5
@@ -26,7 +27,7 @@ async def return_old_primary(lab, report):
     node.drop_postgres_from(new)
     node.start()
     await until(node.is_alive, f"{node.name} to start")
-    report.check(not await eventually(node.is_ready, OBSERVATION_SECONDS), "a node that reached only the old primary was ready")
+    report.check(not await poll(node.is_ready, OBSERVATION_SECONDS), "a node that reached only the old primary was ready")
     node.heal()
     await node.until_ready()
     report.check(await lab.load.progress(3, 20), "clients made no progress after the node reached the new primary again")

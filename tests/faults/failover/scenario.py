@@ -8,7 +8,7 @@ from audit import audit
 from history import Boundary, received_tokens, stored_tokens
 from probes import AccountProbe, PubSubProbe, RosterProbe
 from returning import return_old_primary
-from waiting import happens_in_time
+from timing import happens_in_time
 
 log = logging.getLogger(__name__)
 

@@ -5,6 +5,8 @@ import socket
 import time
 import urllib.request
 
+from meerkat_tests.waiting import retry
+
 from . import check
 
 SESSIONS = 15_000
@@ -67,7 +69,8 @@ def get(url):
 
 def next_health_check(server):
     """Waits for the result of Docker's next health check."""
-    previous = server.inspect()["State"]["Health"]["Log"][-1]
-    while (latest := server.inspect()["State"]["Health"]["Log"][-1]) == previous:
-        time.sleep(0.5)
-    return latest
+    def latest():
+        return server.inspect()["State"]["Health"]["Log"][-1]
+
+    previous = latest()
+    return retry(lambda: (result := latest()) != previous and result, "the next health check")

@@ -9,7 +9,7 @@ from harness.client import Client
 from harness.conversation import Conversation, clock
 from harness.docker import PATIENCE, docker
 from harness.lab import COOKIE
-from harness.waiting import until
+from meerkat_tests.waiting import retry
 
 from . import check
 from .cluster import assert_one_cluster, running_db_nodes
@@ -169,7 +169,7 @@ def partition_heals_without_a_database(lab):
 
     lab.disconnect(isolated)
     wait_for_failover(majority)
-    until(f"{isolated.host} to lose its quorum", lambda: not cluster_status(isolated)["quorum"], PATIENCE)
+    retry(lambda: not cluster_status(isolated)["quorum"], f"{isolated.host} to lose its quorum", PATIENCE)
     assert_chat(*majority)
     write_missed_data(majority[0])
 
@@ -195,7 +195,7 @@ def wait_for_cluster(*nodes):
 
     for node in nodes:
         node.wait_until_ready()
-    until("all nodes to be up", lambda: all(is_complete(cluster_status(node)) for node in nodes), PATIENCE)
+    retry(lambda: all(is_complete(cluster_status(node)) for node in nodes), "all nodes to be up", PATIENCE)
     assert_one_cluster(*nodes)
 
 
@@ -206,12 +206,12 @@ def wait_for_failover(survivors):
     def has_failed_over(node):
         return cluster_status(node)["leader"] in names and set(running_db_nodes(node)) == names
 
-    until("a new leader", lambda: all(map(has_failed_over, survivors)), PATIENCE)
+    retry(lambda: all(map(has_failed_over, survivors)), "a new leader", PATIENCE)
 
 
 def split_by_role(nodes):
     """Returns the leader, and a list of the other nodes."""
-    name = until("a leader", lambda: cluster_status(nodes[0])["leader"], PATIENCE)
+    name = retry(lambda: cluster_status(nodes[0])["leader"], "a leader", PATIENCE)
     leader = next(node for node in nodes if name == f"meerkat@{node.host}")
     return leader, [node for node in nodes if node is not leader]
 

@@ -13,8 +13,8 @@ from harness import images, users
 from harness.docker import docker
 from harness.internet import ACME_DIRECTORY
 from harness.users import PASSWORD
-from harness.waiting import until
 from harness.workstation import run_with_password
+from meerkat_tests.waiting import retry
 from prometheus import Prometheus
 
 DOMAIN = "example.org"
@@ -92,7 +92,7 @@ class ComposeGuide:
             ctl = "meerkatctl --socket ../meerkat-data/ctl.sock"
             self.terminal.run(f"{ctl} started --timeout 120")
             self.terminal.run(f"{ctl} account registerUser --domain localhost --username nurse --password '{PASSWORD}'")
-            until("S3", lambda: urllib.request.urlopen("http://localhost:10005/minio/health/cluster", timeout=5)).close()
+            retry(lambda: urllib.request.urlopen("http://localhost:10005/minio/health/cluster", timeout=5), "S3").close()
             self.early_upload = users.upload("nurse")
             assert_publishes_events("nurse", "nurse")
             self.terminal.run(f"{ctl} stop")
@@ -127,7 +127,7 @@ class ComposeGuide:
         config = self.settings.with_name("monitoring") / "alertmanager.yml"
         config.write_text(re.sub(r"(?ms)^receivers:.*?\n\n", f"{receivers.text}\n", config.read_text()))
         self.terminal.run(restart.script)
-        assert "webhook_configs" in until("Alertmanager", lambda: alertmanager("status"))["config"]["original"]
+        assert "webhook_configs" in retry(lambda: alertmanager("status"), "Alertmanager")["config"]["original"]
         Prometheus("http://localhost:19091").wait_for("count(up == 1) == 6")
         assert "grafana" in docker("ps", "--filter", "status=running", "--format", "{{.Names}}")
 
@@ -136,7 +136,7 @@ class ComposeGuide:
         self.terminal.run("docker compose stop meerkat-1")
         users.chat("romeo", "juliet", "Good night", ports=(6222, 7222))
         users.upload("romeo", 6222).assert_served()
-        alerts = until("an alert", lambda: alertmanager("alerts?filter=alertname%3DInstanceDown"))
+        alerts = retry(lambda: alertmanager("alerts?filter=alertname%3DInstanceDown"), "an alert")
         assert [alert["labels"]["instance"] for alert in alerts] == ["meerkat-1:9100"], alerts
 
     def kafka_login(self):
@@ -159,7 +159,7 @@ class ComposeGuide:
             config.write(f'directory = "{ACME_DIRECTORY}"\nca = "/member/{self.internet.acme_ca.name}"\n')
         run_with_password(self.terminal, apply)
         ca = self.internet.root_ca
-        certificates = {until(f"a certificate on port {port}", lambda port=port: users.certificate(DOMAIN, port, ca))
+        certificates = {retry(lambda port=port: users.certificate(DOMAIN, port, ca), f"a certificate on port {port}")
                         for port in (5223, 6223, 7223, 5270, 6270, 7270)}
         assert len(certificates) == 1, "the nodes ordered a certificate each"
         self.certificate = users.certificate(DOMAIN, 5270, ca, f"conference.{DOMAIN}")
@@ -195,7 +195,7 @@ def assert_publishes_events(sender, recipient, kafka_options=(), **where):
     text = secrets.token_hex(8)
     users.chat(sender, recipient, text, **where)
     read = [*KAFKA, "-C", "-t", "meerkat.message.accepted", "-e", *kafka_options]
-    until("the message's event", lambda: text in subprocess.run(read, capture_output=True, text=True, timeout=120).stdout)
+    retry(lambda: text in subprocess.run(read, capture_output=True, text=True, timeout=120).stdout, "the message's event")
 
 
 def login(password):

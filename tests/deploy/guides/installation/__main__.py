@@ -7,6 +7,7 @@ import tempfile
 from pathlib import Path
 
 from guide import Guide
+from meerkat_tests.programs import MEERKAT
 
 from .paths import BUILD, CHECKOUT, PAGE
 
@@ -19,7 +20,7 @@ def make_release(work):
     binaries = work / "binaries"
     binaries.mkdir()
     for name in ("meerkat", "meerkatctl"):
-        subprocess.check_call(["strip", "-o", binaries / name, Path(os.environ["MEERKAT_BIN"]).with_name(name)])
+        subprocess.check_call(["strip", "-o", binaries / name, MEERKAT.with_name(name)])
     command = Guide(PAGE).take(BUILD)[-1].script.strip()
     environment = os.environ | {"DPKG_DEB_COMPRESSOR_TYPE": "none", "SOURCE_DATE_EPOCH": "1767225600"}
     subprocess.check_call(f"{command} --binaries {binaries} --into {work}/release", shell=True, cwd=CHECKOUT, env=environment)

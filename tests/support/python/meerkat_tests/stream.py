@@ -1,13 +1,10 @@
-"""One XMPP client connection: XML parsing, login, and requests without stream management."""
+"""A client connection without TLS that sends nothing by itself, for tests that control acknowledgements and reconnection."""
 import asyncio
 import base64
 import collections
 import itertools
 from xml.etree import ElementTree
 
-from nodes import DOMAIN
-
-PASSWORD = "secret"
 ANSWER_SECONDS = 20
 _ids = itertools.count()
 
@@ -27,33 +24,23 @@ def text(element):
 class Stream:
     """Every method raises `OSError` if the stream ends or the server does not answer in time."""
 
-    def __init__(self, reader, writer):
-        self._reader, self._writer = reader, writer
+    def __init__(self, reader, writer, domain):
+        self._reader, self._writer, self._domain = reader, writer, domain
         # Stanzas that arrived while `ask` waited for its answer.
         self.others = []
 
     @classmethod
-    async def open(cls, node):
-        stream = cls(*await asyncio.wait_for(asyncio.open_connection(node.address, 5222), ANSWER_SECONDS))
+    async def open(cls, address, port, domain):
+        stream = cls(*await asyncio.wait_for(asyncio.open_connection(address, port), ANSWER_SECONDS), domain)
         await stream._restart()
         return stream
 
-    @classmethod
-    async def session(cls, node, user, register=False):
-        """Opens a bound session that sends no presence."""
-        stream = await cls.open(node)
-        if register:
-            await stream.register(user)
-        await stream.authenticate(user)
-        await stream.bind(f"probe{next(_ids)}")
-        return stream
-
-    async def register(self, user):
+    async def register(self, user, password):
         await self.ask("set", f"<query xmlns='jabber:iq:register'><username>{user}</username>"
-                              f"<password>{PASSWORD}</password></query>")
+                              f"<password>{password}</password></query>")
 
-    async def authenticate(self, user):
-        response = base64.b64encode(f"\0{user}\0{PASSWORD}".encode()).decode()
+    async def authenticate(self, user, password):
+        response = base64.b64encode(f"\0{user}\0{password}".encode()).decode()
         answer = await self.exchange(f"<auth xmlns='urn:ietf:params:xml:ns:xmpp-sasl' mechanism='PLAIN'>{response}</auth>")
         if name(answer) != "success":
             raise Refused(text(answer))
@@ -100,7 +87,7 @@ class Stream:
     async def _restart(self):
         self._parser, self._elements, self._open = ElementTree.XMLPullParser(("start", "end")), collections.deque(), []
         await self.exchange("<stream:stream xmlns='jabber:client' xmlns:stream='http://etherx.jabber.org/streams' "
-                            f"version='1.0' to='{DOMAIN}'>")
+                            f"version='1.0' to='{self._domain}'>")
 
     def _parse(self, data):
         self._parser.feed(data)
