@@ -12,6 +12,7 @@ import time
 from pathlib import Path
 
 from faults import FAULTS
+from meerkat_tests.runner import Runner
 from report import Report, table
 
 HERE = Path(__file__).resolve().parent
@@ -36,19 +37,17 @@ def main():
     if not cases:
         parser.error(f"no such case; the cases are: {', '.join(' '.join(case) for case in LONG)}")
 
-    reports = []
+    runner, reports = Runner(), []
     with tempfile.TemporaryDirectory(prefix="meerkat-failover-") as temporary:
         logs = (arguments.keep or Path(temporary)).resolve()
         with concurrent.futures.ThreadPoolExecutor(arguments.jobs) as pool:
             for report, seconds in pool.map(lambda case: run_case(*case, logs), cases):
-                print(f"{'FAILED' if report.failures else 'ok':6} {report.mode} {report.fault} ({seconds:.0f} s)")
-                print("".join(f"       {line}\n" for line in report.notes + report.failures), end="", flush=True)
+                details = "\n".join(report.notes + report.failures)
+                runner.record(f"{report.mode} {report.fault}", not report.failures, seconds, details)
                 reports.append(report)
     if rows := [report for report in reports if report.fault in FAULTS]:
         print(f"\n{table(rows)}\n")
-    failed = sum(bool(report.failures) for report in reports)
-    print(f"{len(reports) - failed} passed, {failed} failed")
-    return int(failed > 0)
+    return runner.finish()
 
 
 def select(names):

@@ -7,13 +7,12 @@ import shutil
 import signal
 import ssl
 import sys
-import time
-import traceback
 from dataclasses import dataclass, field
 from pathlib import Path
 
 import lab
 from guide import Guide
+from meerkat_tests.runner import Runner
 from servers import Prosody
 
 from . import internet, users
@@ -254,21 +253,18 @@ SCENARIOS = {three_steps: "example.org", web_site: "xmpp.example.org", dns_hook:
              certbot: "example.org", certbot_dns: "xmpp.example.org"}
 
 
-async def passes(scenario, template, release, zone):
-    started = time.monotonic()
+async def run_scenario(runner, scenario, template, release, zone):
     with contextlib.ExitStack() as cleanup:
         lab.CLEANUP.set(cleanup)
         zone.clear()
         machine = await Machine(template, release, SCENARIOS[scenario]).boot()
         prosody = await Prosody().start()
-        try:
+
+        def logs():
+            return machine.as_root("journalctl --no-pager --unit meerkat --lines 20") + prosody.log()[-2000:]
+
+        with runner.case(scenario.__name__, logs):
             await scenario(World(machine, zone, prosody))
-        except Exception:
-            journal = machine.as_root("journalctl --no-pager --unit meerkat --lines 20")
-            print(f"FAILED  {scenario.__name__}\n{traceback.format_exc()}{journal}{prosody.log()[-2000:]}", flush=True)
-            return False
-    print(f"ok      {scenario.__name__} ({time.monotonic() - started:.0f} s)", flush=True)
-    return True
 
 
 async def main(template, release, *names):
@@ -281,13 +277,16 @@ async def main(template, release, *names):
         zone = await internet.start()
         # The machine's network moves from the loopback interface to its uplink.
         lab.shell(f"ip address delete {GATEWAY}/24 dev lo")
-        results = [await passes(known[name], Path(template), Path(release), zone) for name in names or known]
-    if all(results) and not names:
+        runner = Runner()
+        for name in names or known:
+            await run_scenario(runner, known[name], Path(template), Path(release), zone)
+    if not runner.failed and not names:
         tools, _made_the_release = GUIDE.take(BUILD)
         print(f"not run: {tools.place}: the build tools are installed already")
         GUIDE.skip("Build only the binaries", "it compiles the project from a remote repository")
         GUIDE.assert_covered()
-    return int(not all(results))
+    # tests/deploy/guides/run prints the totals, in which this guide is one test.
+    return int(runner.failed > 0)
 
 
 if __name__ == "__main__":
