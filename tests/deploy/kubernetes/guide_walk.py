@@ -16,9 +16,9 @@ from concurrent.futures import ThreadPoolExecutor
 from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
-from cert_manager import self_sign
 from client import PASSWORD, Client
 from guide import Guide
+from meerkat_tests.openssl import self_sign
 from observations import is_cluster, pods, until
 from operations import HELMS, say
 

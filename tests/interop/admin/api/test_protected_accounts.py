@@ -1,8 +1,8 @@
 """Commands for a whole domain leave the accounts in general.admins alone, unless the caller has all rights."""
 import pytest
+from meerkat_tests.messages import archive
 from meerkat_tests.server import DOMAIN
 from meerkat_tests.waiting import eventually
-from support.messages import archive
 
 pytestmark = pytest.mark.long
 CONVERSATION = "erlang-solutions.com:xmpp:inbox:0#conversation"

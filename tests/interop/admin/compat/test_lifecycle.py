@@ -126,7 +126,8 @@ def test_start_follows_a_crash_or_a_stop_at_once(installation):
 @pytest.mark.long
 @pytest.mark.parametrize("word", ["live", "foreground"])
 def test_live_becomes_the_server(installation, word):
-    with subprocess.Popen(installation.offline_command(word), stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as live:
+    command = installation.offline_command(word)
+    with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as live:
         try:
             assert installation.run("started").returncode == 0
             assert installation.pid() == live.pid

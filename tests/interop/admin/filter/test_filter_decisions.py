@@ -3,10 +3,7 @@ import xml.etree.ElementTree as ET
 from contextlib import closing
 
 import pytest
-from meerkat_tests.server import Server, unique
-from standardwebhooks import Webhook
-from support.filter_service import ALLOW, HANG_UP, FilterService, Held
-from support.messages import (
+from meerkat_tests.messages import (
     archive,
     change,
     create_light_room,
@@ -18,6 +15,9 @@ from support.messages import (
     results,
     send,
 )
+from meerkat_tests.server import Server, unique
+from standardwebhooks import Webhook
+from support.filter_service import ALLOW, HANG_UP, FilterService, Held
 from support.webhook_receiver import Receiver, body_of
 
 XHTML = "<html xmlns='http://jabber.org/protocol/xhtml-im'><body xmlns='http://www.w3.org/1999/xhtml'>{}</body></html>"

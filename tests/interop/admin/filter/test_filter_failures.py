@@ -4,12 +4,12 @@ import time
 
 import pytest
 import speed
+from meerkat_tests.messages import archive, error_of, metric
 from meerkat_tests.programs import MEERKAT
 from meerkat_tests.server import Server, unique
 from meerkat_tests.waiting import eventually
 from ports import free_port
 from support.filter_service import ALLOW, FilterService, Held
-from support.messages import archive, error_of, metric
 
 UNAVAILABLE = ("wait", "resource-constraint", "the server's message filter is unavailable; try again later")
 CIRCUIT_OPEN = "meerkat_filter_circuit_open"

@@ -8,10 +8,10 @@ import time
 import xml.etree.ElementTree as ET
 
 import pytest
+from meerkat_tests.messages import error_of, received
 from meerkat_tests.server import DOMAIN, OTHER_DOMAIN
 from meerkat_tests.waiting import eventually
 from support.graphql import GraphQL
-from support.messages import error_of, received
 from support.streams import observers
 
 MISSING = f"missing@{DOMAIN}"

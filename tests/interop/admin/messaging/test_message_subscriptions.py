@@ -4,9 +4,9 @@ import subprocess
 from contextlib import ExitStack
 
 import pytest
+from meerkat_tests.messages import send
 from meerkat_tests.server import ADMIN, DOMAIN, unique
 from meerkat_tests.waiting import TIMEOUT, eventually
-from support.messages import send
 from support.rooms import light_room
 from support.streams import MessageStream, observers
 

@@ -4,10 +4,10 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 
 import pytest
+from meerkat_tests.messages import send
 from meerkat_tests.server import DOMAIN, Server
 from meerkat_tests.waiting import eventually
 from ports import free_port
-from support.messages import send
 from support.rooms import light_room
 from support.streams import MessageStream, observers
 

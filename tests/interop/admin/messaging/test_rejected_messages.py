@@ -3,10 +3,10 @@ import re
 
 import pytest
 from meerkat_tests import http
+from meerkat_tests.messages import change, create_room
 from meerkat_tests.server import DOMAIN
 from meerkat_tests.waiting import eventually
 from support.graphql import GraphQL, as_user
-from support.messages import change, create_room
 from support.rooms import await_text, full_jid, refusal
 
 pytestmark = pytest.mark.long

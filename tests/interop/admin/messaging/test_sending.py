@@ -2,8 +2,8 @@
 import xml.etree.ElementTree as ET
 
 import pytest
+from meerkat_tests.messages import LIGHT, create_room, received
 from meerkat_tests.server import DOMAIN, OTHER_DOMAIN, unique
-from support.messages import LIGHT, create_room, received
 from support.rooms import await_text, refusal
 
 

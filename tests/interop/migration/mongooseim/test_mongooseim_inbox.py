@@ -1,10 +1,10 @@
 """Inbox entries whose last message differs from the archive's."""
 import pytest
+from meerkat_tests.messages import send
 from meerkat_tests.server import DOMAIN
 from moving.mongooseim import content as c
 from moving.mongooseim import sql
 from moving.mongooseim.checks import conversations
-from support.messages import send
 
 pytestmark = pytest.mark.long
 

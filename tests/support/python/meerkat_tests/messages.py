@@ -1,8 +1,8 @@
-"""Messages and rooms, for the sessions of `meerkat_tests.xmpp`."""
-from meerkat_tests import http
-from meerkat_tests.server import DOMAIN, unique
+"""Messages and rooms, for the sessions of `xmpp.py`."""
+from . import http
+from .server import DOMAIN, unique
+from .xmpp import MUC
 
-MUC = "http://jabber.org/protocol/muc"
 LIGHT = "urn:xmpp:muclight:0"
 STANZAS = "{urn:ietf:params:xml:ns:xmpp-stanzas}"
 
