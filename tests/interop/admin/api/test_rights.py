@@ -9,8 +9,8 @@ MONITOR_COMMANDS = """
     account/countOnlineUsers account/countUsers blocklist/userCount certificate/list cets/systemInfo cluster/list
     cluster/status domain/allDomains domain/details domain/domainDetails domain/domainsByHostType domain/list
     events/status last/countActiveUsers mnesia/running_db_nodes mnesia/systemInfo s2s/list s2s/status server/counters
-    server/jobs server/getLoglevel server/hostTypes server/status server/version session/countSessions session/countUsersWithStatus
-    stat/domainStats stat/globalStats
+    server/jobs server/getLoglevel server/hostTypes server/status server/version session/countSessions
+    session/countUsersWithStatus stat/domainStats stat/globalStats
 """.split()
 ADMIN_CATEGORIES = {"audit", "certificate", "cluster", "domain", "server", "token"}
 MANAGE_EXCEPTIONS = {"cluster/sessions"}
