@@ -39,9 +39,12 @@ def main():
     folder = cache.folder()
     with cache.locked(folder):
         began = time.monotonic()
-        packages.install(chosen or parts.PARTS, is_long)
+        # A test run installs the packages of the other parts while it compiles.
+        wanted = chosen or parts.PARTS
+        packages.install(wanted if given.cargo or given.install else {"lint"} & set(wanted), is_long)
         target = folder / f"target-{compiler()}"
         cache.clean(folder, target)
+        cache.seed(target, Path(os.environ.get("CARGO_TARGET_DIR", cache.CHECKOUT / "target")))
         cache.mirror(folder / "source")
         os.environ["CARGO_TARGET_DIR"] = str(target)
         if given.cargo:

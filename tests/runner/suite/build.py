@@ -5,8 +5,9 @@ import subprocess
 from dataclasses import dataclass
 from pathlib import Path
 
-# C libraries are two thirds of their time in the optimiser and in writing debug symbols. Kafka's does not heed the profile.
-C = {"CFLAGS": "-O1 -g0"}
+# librdkafka ignores the profile, and spends most of its build on `-g -O2`. This replaces those flags for `make` alone:
+# CFLAGS would also recompile the C libraries that the tests share with `cargo run`.
+C = {"GNUMAKEFLAGS": r"CPPFLAGS=-fPIC\ -I."}
 # `cargo test` with Clippy as the compiler, which refuses warnings: what it has looked at is what is run. `cargo clippy`
 # keeps nothing that can run, and would compile everything for itself. It hands its arguments over in the same variable.
 CLIPPY = {

@@ -42,6 +42,26 @@ def clean(cache, target):
     os.utime(target)
 
 
+def seed(target, own_target):
+    """Starts an empty `target` with the dependencies that `cargo run` has compiled in `own_target`. Cargo uses those whose
+    compiler, features and profile match."""
+    if (target / "debug").exists() or not (own_target / "debug/deps").is_dir():
+        return
+    print(f"tests/run: reuses the dependencies in {own_target}", flush=True)
+    workspace = [f"{prefix}{name}*" for prefix in ("", "lib") for name in ("meerkat", "server-", "cluster-", "xmpp?core-")]
+    partial = target / "debug.partial"
+    shutil.rmtree(partial, ignore_errors=True)
+    # Fingerprints first: a crate that is still being compiled then counts as missing.
+    for part in (".fingerprint", "build", "deps"):
+        try:
+            shutil.copytree(own_target / "debug" / part, partial / part, symlinks=True, ignore=shutil.ignore_patterns(*workspace))
+        except OSError as error:
+            print(f"tests/run: failed to copy them, and compiles them again: {error}", flush=True)
+            shutil.rmtree(partial, ignore_errors=True)
+            return
+    partial.rename(target / "debug")
+
+
 def thin(target, artifacts):
     """Where it has become too much, only what was just built stays, and of each crate the state that was compiled last."""
     if _size(target) <= LARGEST_TARGET:

@@ -7,6 +7,7 @@ from dataclasses import replace
 from pathlib import Path
 
 import cache
+import packages
 import thresholds
 from build import C, build
 from schedule import Job
@@ -120,7 +121,7 @@ def run(chosen, is_long, source, schedule):
         for commit in RELEASES:
             released(commit)
     services = Services(source)
-    preparing = Preparing(source, wanted, services)
+    preparing = Preparing(source, wanted, is_long, services)
     preparing.start()
     try:
         # Nothing runs examples and benchmarks: the long form has Clippy look at them.
@@ -162,14 +163,16 @@ def released(commit):
 class Preparing(threading.Thread):
     """What the tests need beside the compiled programs."""
 
-    def __init__(self, source, parts, services):
+    def __init__(self, source, parts, is_long, services):
         super().__init__(daemon=True)
         self._source, self._services, self._failure = source, services, None
+        self._parts, self._is_long = parts, is_long
         self._tools = dict.fromkeys(tool for part in parts for tool in TOOLS.get(part, []))
         self._with_services = "unit" in parts or "speed" in parts
 
     def run(self):
         try:
+            packages.install(self._parts, self._is_long)
             places = {tool: install(self._source, tool) for tool in self._tools}
             if self._with_services:
                 self._services.start(places["kafka"], places["s3"])
