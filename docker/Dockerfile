@@ -46,7 +46,7 @@ RUN for package in xmpp-core cluster server server/*/ tests tests/perf/load; do 
       mkdir -p $package/src && touch $package/src/lib.rs && sed -i '/^\[\[/,/^$/d; /^path = /d' $package/Cargo.toml || exit; \
     done && mkdir server/src/bin && echo 'fn main() {}' >server/src/bin/meerkat.rs
 ARG FEATURES=full
-ENV CARGO_PROFILE_DIST_DEBUG=false CARGO_PROFILE_DIST_STRIP=symbols
+ENV CARGO_PROFILE_DIST_STRIP=symbols
 # The secret `ca` is for networks whose proxy uses a private CA.
 RUN --mount=type=secret,id=ca \
     if [ -e /run/secrets/ca ]; then export CARGO_HTTP_CAINFO=/run/secrets/ca; fi && \
