@@ -32,7 +32,10 @@ impl AccountInfo {
 /// Returns the JIDs by which a relayed message names its author. A forwarded mention (XEP-0452) has
 /// the occupant's JID and, from a non-anonymous room, the real one.
 pub fn named_authors(stanza: &Stanza) -> impl Iterator<Item = Jid> {
-    let mention = forwarded::unwrap("mentions", FORWARDED_MENTIONS, stanza);
+    let may_be_mention = stanza.kind == Kind::Message && stanza.type_ != Type::Groupchat;
+    let mention = may_be_mention
+        .then(|| forwarded::unwrap("mentions", FORWARDED_MENTIONS, stanza))
+        .flatten();
     let real_jid = mention.as_ref().and_then(|mention| {
         let user = mention.payload.get("x", ns::MUC_USER)?;
         Jid::parse(user.find("item", ns::MUC_USER)?.attribute("jid")?).ok()
