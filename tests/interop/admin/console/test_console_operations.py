@@ -59,4 +59,6 @@ def test_failing_route_and_webhook_show_their_errors(start_server, name_server, 
     browser.visit("webhooks")
     browser.sees("Deliveries fail")
     assert "1 row" in browser.text()
+    browser.visit("jobs")
+    browser.sees("webhook crm", within="table")
     assert browser.problems() == []
