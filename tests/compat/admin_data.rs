@@ -7,14 +7,14 @@ use std::time::Duration;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD as BASE64;
+use meerkat_tests::process::server::ProcessServer;
 use serde_json::{Value, json};
 use tokio::net::TcpListener;
 use tokio::runtime::Runtime;
 
-use crate::recorded::{Kept, lacks, text};
-use crate::replies::get_with_headers;
-use crate::server::Server;
-use crate::stored_data::upload_is_served;
+use crate::compat::recorded::{Kept, lacks, text};
+use crate::compat::replies::get_with_headers;
+use crate::compat::stored_data::upload_is_served;
 
 /// The server may have to wait for the relay's lease.
 const EVENT_TIMEOUT: Duration = Duration::from_secs(60);
@@ -23,7 +23,7 @@ pub fn is_recorded(version: &Path) -> bool {
     version.join("sqlite-token.txt").is_file()
 }
 
-pub fn is_in_effect(server: &Server, version: &Path, store: &str) {
+pub fn is_in_effect(server: &ProcessServer, version: &Path, store: &str) {
     let status = server.json(&["status"]);
     let request = |listener: usize, path: &str, credentials: String| {
         let address = status["server"]["status"]["admin"][listener]["address"].as_str();

@@ -1,13 +1,13 @@
 //! The records of `tests/compat/app_data.py`. An export shows that they are stored; these checks
 //! show that the server still interprets them correctly.
 
-use crate::client::Client;
-use crate::server::Server;
+use meerkat_tests::client::BlockingClient;
+use meerkat_tests::process::server::ProcessServer;
 
 const ROOM: &str = "feast@conference.localhost";
 
-pub fn is_in_effect(server: &Server) {
-    let login = |name, resource| Client::login(server.client_port(), name, resource);
+pub fn is_in_effect(server: &ProcessServer) {
+    let login = |name, resource| BlockingClient::login(server.client_port(), name, resource);
     let mut capulet = login("capulet", "hall");
     let mut peter = login("peter", "kitchen");
 
@@ -81,7 +81,7 @@ pub fn is_in_effect(server: &Server) {
 
 /// Sends an IQ and returns everything received up to the end of the response. A ping marks that
 /// end.
-pub fn send_iq(client: &mut Client, attributes: &str, payload: &str) -> String {
+pub fn send_iq(client: &mut BlockingClient, attributes: &str, payload: &str) -> String {
     client.send(&format!("<iq {attributes} id='request'>{payload}</iq>"));
     let received = client.read_until("id='request'");
     client.send("<iq type='get' id='end'><ping xmlns='urn:xmpp:ping'/></iq>");

@@ -1,8 +1,9 @@
 //! The archive of `tests/compat/imported_data.py`.
 
-use crate::app_data::send_iq;
-use crate::client::Client;
-use crate::server::Server;
+use meerkat_tests::client::BlockingClient;
+use meerkat_tests::process::server::ProcessServer;
+
+use crate::compat::app_data::send_iq;
 
 /// The account that only versions with `meerkatctl import` have.
 pub const ACCOUNT: &str = "apothecary@localhost";
@@ -13,8 +14,8 @@ const FORMER_IDS: [&str; 4] = [
     "last",
 ];
 
-pub fn former_ids_are_valid(server: &Server) {
-    let mut client = Client::login(server.client_port(), "apothecary", "shop");
+pub fn former_ids_are_valid(server: &ProcessServer) {
+    let mut client = BlockingClient::login(server.client_port(), "apothecary", "shop");
     for (known, next) in FORMER_IDS.iter().zip(&FORMER_IDS[1..]) {
         let query = format!(
             "<query xmlns='urn:xmpp:mam:2'><set xmlns='http://jabber.org/protocol/rsm'>\

@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::process::Command;
 
+use meerkat_tests::process::server::{ProcessServer, binaries, run};
 use serde_json::Value;
 
-use crate::recorded::{Kept, lacks, text, versions};
-use crate::server::{Server, binaries, run};
+use crate::compat::recorded::{Kept, lacks, text, versions};
 
 #[test]
 fn commands_and_their_options_still_exist() {
@@ -119,7 +119,7 @@ fn configuration_keys_are_still_accepted() {
         });
         // Nodes authenticate with either certificates or a cookie, not both.
         let all: Vec<&str> = lines.filter(|line| *line != "cookie = \"...\"").collect();
-        let server = Server::absent();
+        let server = ProcessServer::absent();
         let config = server.file("meerkat.toml", &all.join("\n"));
         let mut check = Command::new(&binaries().server);
         check.arg("--check").arg("--config").arg(config);

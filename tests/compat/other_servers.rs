@@ -1,22 +1,28 @@
 //! The current `meerkatctl` against the servers of other releases, which a mock socket plays.
 
+use std::collections::HashSet;
 use std::io::{BufRead, BufReader, Write};
 use std::os::unix::net::UnixListener;
 
+use meerkat_tests::process::server::{CommandOutput, tool};
 use serde_json::{Value, json};
 
-use crate::recorded::{text, versions};
-use crate::server::{CommandOutput, tool};
+use crate::compat::recorded::{text, versions};
 
 /// Commands whose recorded output is not simply the server's response.
 const COMPOSED_BY_THE_TOOL: [&str; 4] = ["db", "importUsers", "exportData", "stop"];
 
 #[test]
 fn results_of_earlier_releases_are_printed_as_text() {
+    // Most responses are the same in several releases.
+    let mut seen = HashSet::new();
     for version in versions() {
         let transcript = text(&version, "replies.txt");
         let lines: Vec<&str> = transcript.lines().collect();
         for exchange in lines.chunks(2) {
+            if !seen.insert(exchange.concat()) {
+                continue;
+            }
             let words: Vec<String> = serde_json::from_str(exchange[0]).expect("a command");
             let words: Vec<&str> = words.iter().map(String::as_str).collect();
             let output: Value = serde_json::from_str(exchange[1]).expect("JSON");

@@ -2,9 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
+use meerkat_tests::process::server::{CommandOutput, ProcessServer, tool};
 use serde_json::Value;
-
-use crate::server::{Server, tool};
 
 /// Returns the directories of all recorded versions.
 pub fn versions() -> Vec<PathBuf> {
@@ -29,9 +28,18 @@ const INPUT: &str = "nurse,localhost,secret\n";
 
 /// Replays every command of a transcript. Returns a description of each response that lacks
 /// recorded data.
-pub fn replay_commands(server: &Server, version: &Path, name: &str, kept: Kept) -> Vec<String> {
+pub fn replay_commands(
+    server: &ProcessServer,
+    version: &Path,
+    name: &str,
+    kept: Kept,
+) -> Vec<String> {
+    compare(&run_commands(server, version, name), version, name, kept)
+}
+
+/// Returns the lines of a transcript, in which commands and responses alternate.
+pub fn transcript(version: &Path, name: &str) -> Vec<Value> {
     let transcript = text(version, name);
-    let config = version.join("sqlite.toml");
     let lines: Vec<Value> = transcript
         .lines()
         .map(|line| serde_json::from_str(line).expect("a line of JSON"))
@@ -40,8 +48,13 @@ pub fn replay_commands(server: &Server, version: &Path, name: &str, kept: Kept) 
         !lines.is_empty() && lines.len().is_multiple_of(2),
         "{name}: expected alternating command and response lines"
     );
-    let mut missing = Vec::new();
-    for exchange in lines.chunks(2) {
+    lines
+}
+
+pub fn run_commands(server: &ProcessServer, version: &Path, name: &str) -> Vec<CommandOutput> {
+    let config = version.join("sqlite.toml");
+    let mut outputs = Vec::new();
+    for exchange in transcript(version, name).chunks(2) {
         let words = exchange[0]
             .as_array()
             .expect("a command")
@@ -69,14 +82,21 @@ pub fn replay_commands(server: &Server, version: &Path, name: &str, kept: Kept) 
         } else {
             server.ctl_with_input(&[&words[..], &["--json"]].concat(), INPUT)
         };
+        outputs.push(output);
+    }
+    outputs
+}
+
+/// Returns a description of each output that lacks data of the transcript's response.
+pub fn compare(outputs: &[CommandOutput], version: &Path, name: &str, kept: Kept) -> Vec<String> {
+    let mut missing = Vec::new();
+    for (exchange, output) in transcript(version, name).chunks(2).zip(outputs) {
         let now = serde_json::from_str(&output.out).unwrap_or(Value::Null);
         let lost = lacks(&exchange[1], &now, kept);
         missing.extend(lost.map(|lost| {
             format!(
                 "{}: {lost}; output: {}{}",
-                words.join(" "),
-                output.out,
-                output.error
+                exchange[0], output.out, output.error
             )
         }));
     }

@@ -1,30 +1,42 @@
 //! Output that scripts read: the JSON of `meerkatctl`, and the HTTP endpoints.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashMap};
 use std::io::{Read, Write};
 use std::net::TcpStream;
 use std::path::Path;
 
-use crate::client::Client;
-use crate::recorded::{Kept, replay_commands, text, versions};
-use crate::server::Server;
+use meerkat_tests::client::BlockingClient;
+use meerkat_tests::process::server::ProcessServer;
+
+use crate::compat::recorded::{Kept, compare, run_commands, text, transcript, versions};
 
 /// Starts the current server with the configuration that was used to record `version`.
-fn start(version: &Path) -> Server {
+fn start(version: &Path) -> ProcessServer {
     let config = version.join("sqlite.toml");
-    Server::start_with(&[("MEERKAT_CONFIG", config.to_str().expect("UTF-8"))])
+    ProcessServer::start_with(&[("MEERKAT_CONFIG", config.to_str().expect("UTF-8"))])
 }
 
 #[test]
 fn json_output_keeps_its_keys() {
+    // Versions with the same configuration and commands share one run.
+    let mut runs = HashMap::new();
     for version in versions() {
-        let server = start(&version);
-        server.account("juliet");
-        let port = server.client_port();
-        let _sessions =
-            ["balcony", "chamber"].map(|resource| Client::login(port, "juliet", resource));
+        let commands: Vec<_> = transcript(&version, "replies.txt")
+            .into_iter()
+            .step_by(2)
+            .collect();
+        let outputs = runs
+            .entry((text(&version, "sqlite.toml"), commands))
+            .or_insert_with(|| {
+                let server = start(&version);
+                server.account("juliet");
+                let port = server.client_port();
+                let _sessions = ["balcony", "chamber"]
+                    .map(|resource| BlockingClient::login(port, "juliet", resource));
+                run_commands(&server, &version, "replies.txt")
+            });
         assert_eq!(
-            replay_commands(&server, &version, "replies.txt", Kept::Keys),
+            compare(outputs, &version, "replies.txt", Kept::Keys),
             [""; 0],
             "{}",
             version.display()
@@ -66,7 +78,7 @@ fn metrics_and_http_paths_still_exist() {
 }
 
 /// Returns the address of the first `http` or `metrics` listener.
-pub fn address(server: &Server, port: &str) -> String {
+pub fn address(server: &ProcessServer, port: &str) -> String {
     let first = server.json(&["status"])["server"]["status"][port][0].take();
     first
         .as_str()

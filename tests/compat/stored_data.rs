@@ -5,20 +5,20 @@ use std::process::Command;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD as BASE64;
+use meerkat_tests::client::BlockingClient;
 use meerkat_tests::ports::free_port;
-use meerkat_tests::postgres::PostgresServer;
+use meerkat_tests::process::server::{ProcessServer, tool};
+use meerkat_tests::services::postgres::PostgresServer;
 use sasl::client::Mechanism;
 use sasl::client::mechanisms::Scram;
 use sasl::common::ChannelBinding;
 use sasl::common::scram::{Sha1, Sha256};
 
-use crate::admin_data::{self, WebhookReceiver};
-use crate::app_data;
-use crate::client::Client;
-use crate::imported_data;
-use crate::recorded::{Kept, replay_commands, text, versions};
-use crate::replies::{address, get};
-use crate::server::{Server, tool};
+use crate::compat::admin_data::{self, WebhookReceiver};
+use crate::compat::app_data;
+use crate::compat::imported_data;
+use crate::compat::recorded::{Kept, replay_commands, text, versions};
+use crate::compat::replies::{address, get};
 
 #[test]
 fn old_sqlite_data_directory_opens_with_all_data() {
@@ -51,7 +51,7 @@ fn old_sqlite_server_becomes_the_first_node_and_the_second_has_all_data() {
         ("NODE_HOST", "second"),
         ("CLUSTER_WITH", "meerkat@127.9.139.1"),
     ]);
-    let mut second = Server::absent();
+    let mut second = ProcessServer::absent();
     second.run(&variables);
     second.started();
     second.wait_for_log("installed a copy of the database");
@@ -102,7 +102,7 @@ fn old_postgres_database_opens_with_all_data() {
 /// requires `db accept` after a restore (docs/operate/backup.md).
 fn accept(url: &str) {
     let config = format!("[storage]\nmain = 'postgres'\n[storage.postgres]\nurl = '{url}'\n");
-    let folder = Server::absent();
+    let folder = ProcessServer::absent();
     let config = folder.file("meerkat.toml", &config);
     tool(
         &["db", "accept", "--config", config.to_str().expect("UTF-8")],
@@ -112,8 +112,8 @@ fn accept(url: &str) {
 }
 
 /// Starts the current server on a copy of the version's data directory.
-pub fn open(version: &Path, store: &str, variables: &[(&str, &str)]) -> Server {
-    let mut server = Server::absent();
+pub fn open(version: &Path, store: &str, variables: &[(&str, &str)]) -> ProcessServer {
+    let mut server = ProcessServer::absent();
     let mut tar = Command::new("tar");
     tar.arg("-xzf")
         .arg(version.join(format!("{store}.tar.gz")))
@@ -132,7 +132,7 @@ pub fn open(version: &Path, store: &str, variables: &[(&str, &str)]) -> Server {
     server
 }
 
-fn finds_everything(version: &Path, store: &str, variables: &[(&str, &str)]) -> Server {
+fn finds_everything(version: &Path, store: &str, variables: &[(&str, &str)]) -> ProcessServer {
     let webhook = admin_data::is_recorded(version).then(WebhookReceiver::start);
     let mut variables = variables.to_vec();
     variables.extend(webhook.iter().flat_map(WebhookReceiver::variables));
@@ -146,7 +146,7 @@ fn finds_everything(version: &Path, store: &str, variables: &[(&str, &str)]) -> 
 }
 
 /// Checks all data that the version has recorded, and adds a message to it.
-fn has_everything(server: &Server, version: &Path, store: &str) {
+fn has_everything(server: &ProcessServer, version: &Path, store: &str) {
     let missing = replay_commands(server, version, &format!("{store}.txt"), Kept::Values);
     assert_eq!(missing, [""; 0], "{} with {store}", version.display());
     passwords_still_work(server);
@@ -173,8 +173,8 @@ fn has_everything(server: &Server, version: &Path, store: &str) {
     }
 }
 
-fn room_state_is_kept(server: &Server) {
-    let mut nurse = Client::login(server.client_port(), "nurse", "kitchen");
+fn room_state_is_kept(server: &ProcessServer) {
+    let mut nurse = BlockingClient::login(server.client_port(), "nurse", "kitchen");
     let join = "<x xmlns='http://jabber.org/protocol/muc'/>";
     nurse.send(&format!(
         "<presence to='ball@conference.localhost/Angelica'>{join}</presence>"
@@ -187,13 +187,13 @@ fn room_state_is_kept(server: &Server) {
 }
 
 /// Logs in to accounts that each have credentials for only one SCRAM mechanism.
-fn passwords_still_work(server: &Server) {
+fn passwords_still_work(server: &ProcessServer) {
     let port = server.client_port();
     let none = || ChannelBinding::None;
     let mut sha1 = Scram::<Sha1>::new("sha1", "secret", none()).expect("a random nonce");
     let mut sha256 = Scram::<Sha256>::new("sha256", "secret", none()).expect("a random nonce");
     for mechanism in [&mut sha1 as &mut dyn Mechanism, &mut sha256] {
-        let mut client = Client::connected(port, "localhost");
+        let mut client = BlockingClient::connected(port, "localhost");
         let name = mechanism.name().to_owned();
         let message = BASE64.encode(mechanism.initial());
         let sasl = "xmlns='urn:ietf:params:xml:ns:xmpp-sasl'";
@@ -210,7 +210,7 @@ fn passwords_still_work(server: &Server) {
             .expect("a valid server signature");
     }
     // The `sasl` crate does not support SHA-512, so use PLAIN.
-    Client::authenticated(port, "sha512");
+    BlockingClient::authenticated(port, "sha512");
 }
 
 fn content(element: &str) -> Vec<u8> {
@@ -223,12 +223,12 @@ fn content(element: &str) -> Vec<u8> {
 }
 
 /// Downloads a file whose content is its name.
-pub fn upload_is_served(server: &Server, name: &str) {
+pub fn upload_is_served(server: &ProcessServer, name: &str) {
     let (head, file) = get(&address(server, "http"), &path_of_upload(server, name));
     assert_eq!(file, name, "{head}");
 }
 
-fn path_of_upload(server: &Server, name: &str) -> String {
+fn path_of_upload(server: &ProcessServer, name: &str) -> String {
     let files = &server.json(&["upload", "list"])["upload"]["list"];
     let mut urls = files
         .as_array()
@@ -243,8 +243,8 @@ fn path_of_upload(server: &Server, name: &str) -> String {
 
 /// Checks over XMPP: Juliet's offline messages, a pending subscription request, her whole MAM
 /// archive including the cold part, and full-text search.
-fn juliet_receives_offline_messages(server: &Server) {
-    let mut juliet = Client::login(server.client_port(), "juliet", "balcony");
+fn juliet_receives_offline_messages(server: &ProcessServer) {
+    let mut juliet = BlockingClient::login(server.client_port(), "juliet", "balcony");
     juliet.appear();
     let mut received = String::new();
     while ![

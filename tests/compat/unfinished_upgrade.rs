@@ -3,12 +3,12 @@
 
 use std::path::Path;
 
+use meerkat_tests::client::BlockingClient;
+use meerkat_tests::process::server::tool;
 use serde_json::Value;
 
-use crate::app_data::send_iq;
-use crate::client::Client;
-use crate::server::tool;
-use crate::stored_data::open;
+use crate::compat::app_data::send_iq;
+use crate::compat::stored_data::open;
 
 const PRIVACY_LIST: &str = "<query xmlns='jabber:iq:privacy'><list name='quiet'>\
                             <item action='deny' order='1'><message/></item></list></query>";
@@ -20,7 +20,7 @@ const CONTACT: &str =
 fn privacy_lists_and_new_jids_wait_for_the_finished_upgrade() {
     let version = Path::new(env!("CARGO_MANIFEST_DIR")).join("compat/6676382");
     let mut server = open(&version, "sqlite", &[]);
-    let mut romeo = Client::login(server.client_port(), "romeo", "orchard");
+    let mut romeo = BlockingClient::login(server.client_port(), "romeo", "orchard");
     let refusal = send_iq(&mut romeo, "type='set'", PRIVACY_LIST);
     assert!(
         refusal.contains("type='wait'") && refusal.contains("upgrade"),
@@ -59,7 +59,7 @@ fn privacy_lists_and_new_jids_wait_for_the_finished_upgrade() {
     server.run(&[("MEERKAT_CONFIG", config)]);
     server.started();
     succeeds(
-        &mut Client::login(server.client_port(), "romeo", "orchard"),
+        &mut BlockingClient::login(server.client_port(), "romeo", "orchard"),
         CONTACT,
     );
 }
@@ -76,12 +76,12 @@ fn features_of_the_earlier_release_stay_available_during_the_upgrade() {
     assert_eq!(status["schema"], 18, "{status}");
     assert!(status["preparedSchema"].as_u64() > Some(18), "{status}");
 
-    let mut romeo = Client::login(server.client_port(), "romeo", "orchard");
+    let mut romeo = BlockingClient::login(server.client_port(), "romeo", "orchard");
     succeeds(&mut romeo, PRIVACY_LIST);
     succeeds(&mut romeo, CONTACT);
 }
 
-fn succeeds(client: &mut Client, payload: &str) {
+fn succeeds(client: &mut BlockingClient, payload: &str) {
     let answer = send_iq(client, "type='set'", payload);
     assert!(!answer.contains("<error"), "{payload}: {answer}");
 }

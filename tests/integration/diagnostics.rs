@@ -6,9 +6,9 @@ use std::path::Path;
 use meerkat_backends::maintenance::diagnose;
 use meerkat_base::finding::{Finding, Level};
 use meerkat_config::{Config, Secret, parse};
-use meerkat_tests::kafka::KafkaServer;
-use meerkat_tests::redis::{Kind, RedisServer};
-use meerkat_tests::s3::S3Server;
+use meerkat_tests::services::kafka::KafkaServer;
+use meerkat_tests::services::redis::{Kind, RedisServer};
+use meerkat_tests::services::s3::S3Server;
 use tempfile::TempDir;
 
 /// Returns the findings for one service.

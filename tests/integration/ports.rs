@@ -54,7 +54,7 @@ fn a_range_without_a_usable_port_is_reported() {
         let mut child = Command::new(std::env::current_exe().expect("this program"));
         child.args([
             "--exact",
-            "threads_get_distinct_ports_outside_the_ephemeral_range",
+            "ports::threads_get_distinct_ports_outside_the_ephemeral_range",
         ]);
         let output = child
             .env("MEERKAT_PORTS", format!("{first}-{last}"))

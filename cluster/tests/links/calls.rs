@@ -8,7 +8,7 @@ use cluster::Fut;
 use cluster::links::{CALL_MAX_BYTES, CallHandler, ConnectError, LinksParts, Proof, Reason};
 use parking_lot::Mutex;
 
-use crate::mesh::{Node, TIMEOUT, node, parts};
+use crate::links::mesh::{Node, TIMEOUT, node, parts};
 
 /// Echoes each request except `hang` and `overflow`, and records the callers' cluster identities.
 #[derive(Default)]

@@ -8,7 +8,7 @@ use std::time::Duration;
 use cluster::links::{Bounds, LinksParts};
 use cluster::{EncodedMessage, MessageSender, NodeId};
 
-use crate::mesh::{FaultProxy, Node, node, parts, random_up_to, until};
+use crate::links::mesh::{FaultProxy, Node, node, parts, random_up_to, until};
 
 const MESSAGES: u32 = 6000;
 

@@ -22,7 +22,7 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::watch;
 use tokio_rustls::{TlsAcceptor, TlsConnector, client, server};
 
-use crate::mesh::{Node, TIMEOUT, node, parts, until};
+use crate::links::mesh::{Node, TIMEOUT, node, parts, until};
 
 /// Returns the hello of a version 1 node. Only the connection kind and the node id vary.
 fn hello(kind: u8, id: u8) -> Vec<u8> {

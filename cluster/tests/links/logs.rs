@@ -8,8 +8,10 @@ use cluster::links::{Bounds, LinksParts, Proof};
 use cluster::wire::READS;
 use parking_lot::Mutex;
 use tokio::sync::watch;
+use tracing_subscriber::filter::{LevelFilter, Targets};
+use tracing_subscriber::prelude::*;
 
-use crate::mesh::{node, parts, until};
+use crate::links::mesh::{node, parts, until};
 
 /// Returns the captured log output of all nodes in this process.
 fn lines() -> &'static Arc<Mutex<Vec<u8>>> {
@@ -20,7 +22,11 @@ fn lines() -> &'static Arc<Mutex<Vec<u8>>> {
         let log = tracing_subscriber::fmt()
             .with_ansi(false)
             .with_writer(move || Lines(writer.clone()));
-        let _ = log.try_init();
+        // Under `cargo test`, the simulation shares this process, and its Raft log lines are many.
+        let targets = Targets::new()
+            .with_default(LevelFilter::INFO)
+            .with_target("openraft", LevelFilter::OFF);
+        let _ = log.finish().with(targets).try_init();
         lines
     })
 }

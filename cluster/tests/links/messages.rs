@@ -7,7 +7,7 @@ use cluster::transport::Transport;
 use cluster::wire::READS;
 use cluster::{EncodedMessage, MessageSender, NodeAddress, NodeId};
 
-use crate::mesh::{FaultProxy, TIMEOUT, node, pair, parts, text, until};
+use crate::links::mesh::{FaultProxy, TIMEOUT, node, pair, parts, text, until};
 
 /// Returns the number of queued or unacknowledged messages for the only peer.
 fn queued(links: &Links) -> usize {

@@ -8,7 +8,7 @@ use cluster::links::{ConnectError, LinksParts, ProbeReply, Proof, Reason};
 use cluster::transport::{Transport, TransportError};
 use cluster::{MessageSender, NodeId};
 
-use crate::mesh::{Node, TIMEOUT, node, parts, text, until};
+use crate::links::mesh::{Node, TIMEOUT, node, parts, text, until};
 
 const DAY: Duration = Duration::from_secs(86_400);
 
@@ -242,8 +242,8 @@ async fn peers_get_not_ready_until_handlers_are_attached() {
     })
     .await;
     two.attach(
-        std::sync::Arc::new(crate::mesh::Echo),
-        std::sync::Arc::new(crate::mesh::Inbox::default()),
+        std::sync::Arc::new(crate::links::mesh::Echo),
+        std::sync::Arc::new(crate::links::mesh::Inbox::default()),
     );
     until("it is ready", || one.links.status()[0].is_raft_connected).await;
     two.stop();

@@ -9,7 +9,7 @@ use cluster::transport::{Answers, Transport, TransportError};
 use cluster::{Fut, NodeId};
 use tokio::time::Instant;
 
-use crate::mesh::{FaultProxy, Inbox, TIMEOUT, node, pair, parts, until};
+use crate::links::mesh::{FaultProxy, Inbox, TIMEOUT, node, pair, parts, until};
 
 #[tokio::test]
 async fn responses_match_their_requests_in_any_order() {

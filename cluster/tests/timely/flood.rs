@@ -11,7 +11,7 @@ use cluster::transport::Transport;
 use cluster::{EncodedMessage, MessageSender, NodeId};
 use tokio::runtime::Runtime;
 
-use crate::mesh::{TIMEOUT, node, parts};
+use crate::links::mesh::{TIMEOUT, node, parts};
 use crate::speed;
 
 fn one_thread() -> Runtime {
@@ -24,7 +24,7 @@ fn one_thread() -> Runtime {
 
 #[test]
 fn heartbeats_pass_a_message_flood_in_time() {
-    let _permit = crate::TEST_LOCK.blocking_lock();
+    let _permit = crate::timely::TEST_LOCK.blocking_lock();
     let raft = one_thread();
     let messages = one_thread();
     let with_threads = |number| LinksParts {

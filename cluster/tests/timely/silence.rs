@@ -4,12 +4,12 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-use crate::mesh::{FaultProxy, node, parts, until};
+use crate::links::mesh::{FaultProxy, node, parts, until};
 use crate::speed;
 
 #[tokio::test]
 async fn unresponsive_peer_is_detected_in_time() {
-    let _permit = crate::TEST_LOCK.lock().await;
+    let _permit = crate::timely::TEST_LOCK.lock().await;
     let one = node(parts(1));
     let two = node(parts(2));
     let between = FaultProxy::to(two.address()).await;

@@ -21,8 +21,6 @@ pub mod preflight;
 mod settings;
 pub mod shared_directories;
 mod start_error;
-#[cfg(test)]
-mod tests;
 mod token_key;
 mod wiring;
 

@@ -195,9 +195,9 @@ async fn enter(
     held: Option<Held>,
 ) -> Option<(Client, Held)> {
     let mut client =
-        Client::authenticate(world.addresses[node], &format!("receiver{pair}")).await?;
+        Client::authenticated(world.addresses[node], &format!("receiver{pair}")).await?;
     if let Some(mut held) = held {
-        if client.resume(&held.id, held.handled).await?.is_some() {
+        if client.resume(&held.id, held.handled).await.ok()?.is_some() {
             world.resumed.fetch_add(1, Ordering::Relaxed);
             world
                 .resumed_elsewhere
@@ -207,9 +207,9 @@ async fn enter(
         }
         world.not_resumed.fetch_add(1, Ordering::Relaxed);
     }
-    client.bind("r").await?;
+    client.bind("r").await.ok()?;
     world.binds.fetch_add(1, Ordering::Relaxed);
-    let id = client.enable("resume='true'").await?;
+    let id = client.enable("resume='true'").await.ok()?;
     client.send("<presence/>").await;
     Some((
         client,

@@ -17,7 +17,7 @@ use meerkat_backends::sqlite::{self, Sqlite};
 use meerkat_storage::{Store, Write};
 use meerkat_tests::client::{Client, PASSWORD};
 use meerkat_tests::ports::free_port;
-use meerkat_tests::postgres::PostgresServer;
+use meerkat_tests::services::postgres::PostgresServer;
 use tokio::net::TcpStream;
 use tokio::sync::Mutex;
 use tokio::time::{sleep, timeout};

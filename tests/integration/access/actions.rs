@@ -7,11 +7,11 @@ use meerkat_tests::xml::Node;
 use serde_json::json;
 use tokio::time::sleep;
 
-use crate::cast::{Affiliation, Device, Name, Room, VERONA};
-use crate::events::Event;
-use crate::model::Verdict;
-use crate::stream::{Credential, Outcome, Stream, descendants};
-use crate::world::{STEWARD, World};
+use crate::access::cast::{Affiliation, Device, Name, Room, VERONA};
+use crate::access::events::Event;
+use crate::access::model::Verdict;
+use crate::access::stream::{Credential, Outcome, Stream, descendants};
+use crate::access::world::{STEWARD, World};
 
 const MUC: &str = "http://jabber.org/protocol/muc";
 const MUC_LIGHT: &str = "urn:xmpp:muclight:0";

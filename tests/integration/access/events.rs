@@ -6,8 +6,8 @@ use rand::Rng;
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
 
-use crate::cast::{Affiliation, Device, Name, Room};
-use crate::model::{Model, Verdict};
+use crate::access::cast::{Affiliation, Device, Name, Room};
+use crate::access::model::{Model, Verdict};
 
 /// The first name or device is the one that acts. The operator acts where a comment says so.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -6,14 +6,15 @@ use std::time::Duration;
 
 use cluster::NodeId;
 use meerkat_config::Config;
-use meerkat_tests::test_server::{PASSWORD, TestServer};
+use meerkat_tests::client::PASSWORD;
+use meerkat_tests::in_process::server::InProcessServer;
 use meerkat_tests::xml::CLIENT;
 use serde_json::{Value, json};
 use tokio::time::sleep;
 use xmpp_core::BareJid;
 
-use crate::cast::VERONA;
-use crate::stream::{Credential, Stream, descendants};
+use crate::access::cast::VERONA;
+use crate::access::stream::{Credential, Stream, descendants};
 
 const JULIET: &str = "juliet@localhost";
 /// The index and the ID of the node that is cut off.
@@ -179,7 +180,7 @@ async fn miss(event: Event, by_token: bool, config: Config) {
     assert_eq!(bodies(&mut nurse, "still here").await, 1, "{case}");
 }
 
-async fn apply(server: &TestServer, event: Event) {
+async fn apply(server: &InProcessServer, event: Event) {
     let run = async |name: &str, arguments: Value| {
         let reply = server.command(0, name, arguments).await;
         reply.unwrap_or_else(|refusal| panic!("{name}: {refusal}"))
@@ -219,9 +220,9 @@ async fn apply(server: &TestServer, event: Event) {
     };
 }
 
-async fn start(mut config: Config, nodes: usize) -> TestServer {
+async fn start(mut config: Config, nodes: usize) -> InProcessServer {
     config.auth.scram_iterations = 1;
-    let server = TestServer::new(config, nodes).await.expect("a server");
+    let server = InProcessServer::new(config, nodes).await.expect("a server");
     for name in ["juliet", "romeo", "nurse"] {
         let jid = BareJid::new(Some(name), "localhost").expect("a JID");
         server.create_account(&jid).await.expect("an account");
@@ -229,7 +230,7 @@ async fn start(mut config: Config, nodes: usize) -> TestServer {
     server
 }
 
-async fn cut_off(server: &TestServer) {
+async fn cut_off(server: &InProcessServer) {
     // Initial presence has to reach the session table first.
     sleep(server.step()).await;
     let network = server.network().expect("a cluster");
@@ -238,14 +239,14 @@ async fn cut_off(server: &TestServer) {
     assert!(!server.node().router.cluster().nodes().contains(&CUT_OFF.1));
 }
 
-async fn open(server: &TestServer, node: usize) -> Stream {
+async fn open(server: &InProcessServer, node: usize) -> Stream {
     let peer = SocketAddr::from((Ipv4Addr::new(192, 0, 2, 1), 50000));
     let connection = server.connect_encrypted(node, peer);
     let stream = Stream::open(connection, "localhost", None).await;
     stream.expect("a stream")
 }
 
-async fn log_in(server: &TestServer, node: usize, name: &str) -> Stream {
+async fn log_in(server: &InProcessServer, node: usize, name: &str) -> Stream {
     let mut stream = open(server, node).await;
     assert_eq!(stream.authenticate(name, PASSWORD).await, Ok(true));
     assert_eq!(stream.bind("desk").await, Ok(true));
@@ -254,7 +255,7 @@ async fn log_in(server: &TestServer, node: usize, name: &str) -> Stream {
 }
 
 /// Returns a token of Juliet's phone, which is then offline.
-async fn token(server: &TestServer) -> String {
+async fn token(server: &InProcessServer) -> String {
     let mut phone = open(server, 0).await;
     let success = phone.authenticate_phone("juliet", Credential::Password(PASSWORD), true);
     let success = success.await.expect("an answer").expect("a login");

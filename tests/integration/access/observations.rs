@@ -7,12 +7,12 @@ use std::ops::Range;
 use meerkat_tests::xml::Node;
 use serde_json::json;
 
-use crate::actions::preauth;
-use crate::cast::{Device, Name, Room};
-use crate::events::Event;
-use crate::model::{Note, Place, Verdict};
-use crate::stream::{Outcome, Stream, descendants};
-use crate::world::{World, agree};
+use crate::access::actions::preauth;
+use crate::access::cast::{Device, Name, Room};
+use crate::access::events::Event;
+use crate::access::model::{Note, Place, Verdict};
+use crate::access::stream::{Outcome, Stream, descendants};
+use crate::access::world::{World, agree};
 
 /// The indexes of notes.
 type Seen = BTreeSet<usize>;

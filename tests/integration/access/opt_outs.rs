@@ -1,8 +1,8 @@
 //! Tests the model itself. Each opt-out key restores a fault (CHANGELOG.md, "Security fixes"),
 //! which the model must find.
 
-use crate::world::Adjust;
-use crate::{explore, in_paused_time};
+use crate::access::world::Adjust;
+use crate::access::{explore, in_paused_time};
 
 /// The seeds that the part `storms` runs with all fixes enabled.
 const SEEDS: u64 = 200;

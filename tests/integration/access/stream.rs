@@ -6,12 +6,12 @@ use std::time::Duration;
 use aws_lc_rs::hmac;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD as BASE64;
-use meerkat_tests::actor::{Connection, SM};
-use meerkat_tests::xml::{CLIENT, Node, Received, STREAM};
+use meerkat_tests::client::{Client, requests};
+use meerkat_tests::xml::{Node, Received, STREAM};
+use xmpp_core::ns::{SASL, SM};
 
 pub type Outcome<T = ()> = Result<T, String>;
 
-const SASL: &str = "urn:ietf:params:xml:ns:xmpp-sasl";
 const SASL2: &str = "urn:xmpp:sasl:2";
 const FAST: &str = "urn:xmpp:fast:0";
 const HASHED_TOKEN: &str = "HT-SHA-256-NONE";
@@ -31,7 +31,7 @@ pub struct Resumption {
 }
 
 pub struct Stream {
-    connection: Connection,
+    client: Client,
     domain: &'static str,
     /// The stream's name in the trace, if there is one.
     traced_as: Option<String>,
@@ -43,12 +43,12 @@ pub struct Stream {
 
 impl Stream {
     pub async fn open(
-        connection: Connection,
+        client: Client,
         domain: &'static str,
         traced_as: Option<String>,
     ) -> Outcome<Stream> {
         let mut stream = Stream {
-            connection,
+            client,
             domain,
             traced_as,
             unread: Vec::new(),
@@ -60,18 +60,14 @@ impl Stream {
     }
 
     async fn restart(&mut self) -> Outcome {
-        self.connection.restart();
-        let header = format!(
-            "<stream:stream xmlns='{CLIENT}' xmlns:stream='{STREAM}' to='{}' version='1.0'>",
-            self.domain
-        );
+        self.client.restart();
+        let header = requests::header(self.domain);
         self.ask(&header, is_features).await.map(drop)
     }
 
     /// Tries a password. Only a stream that goes on to bind needs the restart of `authenticate`.
     pub async fn try_password(&mut self, user: &str, password: &str) -> Outcome<bool> {
-        let response = BASE64.encode(format!("\0{user}\0{password}"));
-        let request = format!("<auth xmlns='{SASL}' mechanism='PLAIN'>{response}</auth>");
+        let request = requests::plain(user, password);
         let answer = self.ask(&request, |node| node.ns == SASL).await?;
         Ok(answer.is_some_and(|answer| answer.name == "success"))
     }
@@ -130,15 +126,13 @@ impl Stream {
     }
 
     pub async fn bind(&mut self, resource: &str) -> Outcome<bool> {
-        let request = format!(
-            "<bind xmlns='urn:ietf:params:xml:ns:xmpp-bind'><resource>{resource}</resource></bind>"
-        );
+        let request = requests::bind(resource);
         self.set(self.domain, &request).await
     }
 
     /// Enables resumption, and sends initial presence.
     pub async fn go_online(&mut self) -> Outcome {
-        let request = format!("<enable xmlns='{SM}' resume='true'/>");
+        let request = requests::enable("resume='true'");
         let answer = self.ask(&request, |node| node.ns == SM).await?;
         let id = answer.as_ref().and_then(|answer| answer.attribute("id"));
         let id = id
@@ -151,7 +145,7 @@ impl Stream {
 
     pub async fn resume(&mut self, session: Resumption) -> Outcome<bool> {
         let Resumption { id, received } = &session;
-        let request = format!("<resume xmlns='{SM}' previd='{id}' h='{received}'/>");
+        let request = requests::resume(id, u64::from(*received));
         let answer = self.ask(&request, |node| node.ns == SM).await?;
         self.resumption = Some(session);
         Ok(answer.is_some_and(|answer| answer.name == "resumed"))
@@ -191,7 +185,7 @@ impl Stream {
         if let Some(name) = &self.traced_as {
             println!("{name} > {text}");
         }
-        let _ = self.connection.send(text.as_bytes()).await;
+        self.client.send(text).await;
     }
 
     /// Returns the unread stanzas, including all that have arrived by now.
@@ -215,7 +209,7 @@ impl Stream {
 
     async fn next(&mut self, within: Duration) -> Outcome<Option<Node>> {
         while !self.is_closed {
-            let Some(received) = self.connection.next(within).await? else {
+            let Some(received) = self.client.receive(within).await? else {
                 break;
             };
             if let Some(name) = &self.traced_as {

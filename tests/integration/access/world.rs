@@ -7,15 +7,16 @@ use std::time::Duration;
 
 use cluster::NodeId;
 use meerkat_config::Config;
-use meerkat_tests::test_server::{PASSWORD, TestServer};
+use meerkat_tests::client::PASSWORD;
+use meerkat_tests::in_process::server::InProcessServer;
 use serde_json::Value;
 use tokio::time::sleep;
 
-use crate::Failure;
-use crate::cast::{Device, HOME, Name, Room};
-use crate::events::Step;
-use crate::model::{Model, Note, Verdict};
-use crate::stream::{Outcome, Resumption, Stream};
+use crate::access::Failure;
+use crate::access::cast::{Device, HOME, Name, Room};
+use crate::access::events::Step;
+use crate::access::model::{Model, Note, Verdict};
+use crate::access::stream::{Outcome, Resumption, Stream};
 
 /// The session of an account to which no event happens. It is every device's push service.
 pub const STEWARD: &str = "steward@localhost/desk";
@@ -45,7 +46,7 @@ pub type Adjust = fn(&mut Config);
 
 pub struct World {
     pub model: Model,
-    server: TestServer,
+    server: InProcessServer,
     is_traced: bool,
     pub steps: Vec<Step>,
     pub steward: Stream,
@@ -74,10 +75,8 @@ impl World {
     async fn try_start(nodes: usize, is_traced: bool, adjust: Adjust) -> Outcome<World> {
         let mut config = meerkat_config::parse(CONFIGURATION, Path::new("access.toml"), &[])
             .map_err(|problems| problems.to_string())?;
-        // A file cannot set so few iterations. Hashing would take most of the test's time.
-        config.auth.scram_iterations = 1;
         adjust(&mut config);
-        let server = TestServer::new(config, nodes).await?;
+        let server = InProcessServer::new(config, nodes).await?;
         for node in &server.nodes {
             // This starts the background jobs, one of which removes domains.
             node.listen().map_err(|error| error.to_string())?;
@@ -188,7 +187,7 @@ impl World {
 }
 
 async fn open(
-    server: &TestServer,
+    server: &InProcessServer,
     node: usize,
     domain: &'static str,
     traced_as: Option<String>,

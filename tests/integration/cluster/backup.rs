@@ -3,12 +3,11 @@
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 
-use meerkat_tests::postgres::PostgresServer;
+use meerkat_tests::client::BlockingClient;
+use meerkat_tests::process::cluster::{ProcessCluster, stop, until, up};
+use meerkat_tests::process::server::{CommandOutput, ProcessServer, tool};
+use meerkat_tests::services::postgres::PostgresServer;
 use tempfile::TempDir;
-
-use crate::client::Client;
-use crate::process_cluster::{ProcessCluster, stop, until, up};
-use crate::server::{CommandOutput, Server, tool};
 
 /// Returns the page's first block of commands that contains `word`.
 fn commands(word: &str) -> String {
@@ -33,7 +32,7 @@ fn folder() -> TempDir {
     folder
 }
 
-fn forget_cluster(server: &Server) -> CommandOutput {
+fn forget_cluster(server: &ProcessServer) -> CommandOutput {
     tool(
         &[
             "db",
@@ -53,7 +52,7 @@ fn cluster_recovers_from_a_dump_older_than_one_of_its_nodes() {
         .iter()
         .for_each(|name| servers[0].account(name));
     let send = |text: &str, at| {
-        let mut romeo = Client::login(at, "romeo", "orchard");
+        let mut romeo = BlockingClient::login(at, "romeo", "orchard");
         romeo.send(&format!(
             "<message to='juliet@localhost' type='chat'><body>{text}</body></message>"
         ));
@@ -99,7 +98,7 @@ fn cluster_recovers_from_a_dump_older_than_one_of_its_nodes() {
         server.started();
         until(server, |server| up(server).len() == 3);
     }
-    let mut juliet = Client::login(servers[2].client_port(), "juliet", "balcony");
+    let mut juliet = BlockingClient::login(servers[2].client_port(), "juliet", "balcony");
     juliet.appear();
     send("new", servers[1].client_port());
     let received = juliet.read_until("new");
@@ -126,7 +125,7 @@ fn another_identity_is_final_only_when_no_other_node_is_joining() {
         ("MASTER_ORDINAL", "1"),
         ("MEERKAT__CLUSTER__SEEDS", &*seeds),
     ];
-    let [mut first, mut second, mut third] = [(); 3].map(|()| Server::absent());
+    let [mut first, mut second, mut third] = [(); 3].map(|()| ProcessServer::absent());
     nodes.run(&mut first, 1, &plain);
     first.started();
     stop(&mut first);

@@ -1,8 +1,8 @@
 //! Changing the cookie (docs/operate/cluster.md, "Changing the cookie").
 
-use crate::client::Client;
-use crate::process_cluster::{ProcessCluster, stop, until, up};
-use crate::server::Server;
+use meerkat_tests::client::BlockingClient;
+use meerkat_tests::process::cluster::{ProcessCluster, stop, until, up};
+use meerkat_tests::process::server::ProcessServer;
 
 #[test]
 fn the_cookie_changes_with_a_stop_of_all_nodes() {
@@ -18,9 +18,9 @@ fn the_cookie_changes_with_a_stop_of_all_nodes() {
             &[("CLUSTER_COOKIE", "what all of them know from now on")],
         );
     }
-    servers.iter().for_each(Server::started);
+    servers.iter().for_each(ProcessServer::started);
     for server in &servers {
         until(server, |server| up(server) == members);
-        Client::login(server.client_port(), "juliet", "balcony");
+        BlockingClient::login(server.client_port(), "juliet", "balcony");
     }
 }

@@ -2,14 +2,14 @@
 
 use std::path::Path;
 
-use crate::findings::finding;
-use crate::http::{http_request, slot};
-use crate::process_cluster::{ProcessCluster, kill_and_lose_the_disk, stop, until, up};
-use crate::server::Server;
+use meerkat_tests::process::cluster::{ProcessCluster, kill_and_lose_the_disk, stop, until, up};
+use meerkat_tests::process::findings::finding;
+use meerkat_tests::process::http::{http_request, slot};
+use meerkat_tests::process::server::ProcessServer;
 
 const COLD_ON_DISK: (&str, &str) = ("MEERKAT__MODULES__MAM__COLD__STORE", "disk");
 
-fn run_with(nodes: &ProcessCluster, server: &mut Server, number: u8, uploads: &Path) {
+fn run_with(nodes: &ProcessCluster, server: &mut ProcessServer, number: u8, uploads: &Path) {
     nodes.run(
         server,
         number,
@@ -24,11 +24,11 @@ fn run_with(nodes: &ProcessCluster, server: &mut Server, number: u8, uploads: &P
 #[test]
 fn separate_directories_are_reported() {
     let nodes = ProcessCluster::new(71);
-    let mut servers = [Server::absent(), Server::absent()];
+    let mut servers = [ProcessServer::absent(), ProcessServer::absent()];
     for (number, server) in (0..).zip(&mut servers) {
         nodes.run(server, number, &[COLD_ON_DISK]);
     }
-    servers.iter().for_each(Server::started);
+    servers.iter().for_each(ProcessServer::started);
     for (server, other) in servers.iter().zip([1, 0]) {
         for directory in ["uploads", "cold"] {
             let warning = format!(
@@ -65,10 +65,10 @@ fn a_shared_directory_stays_shared_until_a_node_gets_a_copy() {
     let folder = tempfile::TempDir::new().expect("a directory");
     let shared = folder.path().join("shared");
     let copy = folder.path().join("copy");
-    let mut first = Server::absent();
-    let mut second = Server::absent();
+    let mut first = ProcessServer::absent();
+    let mut second = ProcessServer::absent();
     run_with(&nodes, &mut first, 0, &shared);
-    let sees = |server: &Server, text: &str| {
+    let sees = |server: &ProcessServer, text: &str| {
         until(server, |server| {
             up(server).len() == 2 && finding(server, "shared uploads").contains(text)
         });

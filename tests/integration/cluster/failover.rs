@@ -1,21 +1,20 @@
 //! Nodes that lose their database or find the wrong one (delivery: unanswered-commit,
 //! one-database).
 
-use meerkat_tests::postgres::{PostgresServer, ReplicatedPair};
+use meerkat_tests::client::BlockingClient;
+use meerkat_tests::process::cluster::{ProcessCluster, stop, until, up};
+use meerkat_tests::process::server::ProcessServer;
 use meerkat_tests::proxy::{Fault, Proxy, Route};
-
-use crate::client::Client;
-use crate::process_cluster::{ProcessCluster, stop, until, up};
-use crate::server::Server;
+use meerkat_tests::services::postgres::{PostgresServer, ReplicatedPair};
 
 const URL: &str = "MEERKAT__STORAGE__POSTGRES__URL";
 
-fn until_logged(server: &Server, text: &str) {
+fn until_logged(server: &ProcessServer, text: &str) {
     until(server, |server| server.log().contains(text));
 }
 
-fn managed(server: &Server, name: &str, resource: &str) -> Client {
-    let mut client = Client::login(server.client_port(), name, resource);
+fn managed(server: &ProcessServer, name: &str, resource: &str) -> BlockingClient {
+    let mut client = BlockingClient::login(server.client_port(), name, resource);
     client.send("<enable xmlns='urn:xmpp:sm:3' resume='true'/>");
     client.read_until("<enabled");
     client
@@ -44,9 +43,11 @@ fn retry_on_another_node(nodes: ProcessCluster, fault: Fault) {
     let port = PostgresServer::shared().port();
     let proxy = Proxy::start(port);
     let healthy = nodes.start(0);
-    let mut cut_off = Server::absent();
+    let mut cut_off = ProcessServer::absent();
     nodes.run(&mut cut_off, 1, &[(URL, &proxy.url(&nodes.url))]);
-    [&healthy, &cut_off].into_iter().for_each(Server::started);
+    [&healthy, &cut_off]
+        .into_iter()
+        .for_each(ProcessServer::started);
     ["juliet", "romeo"]
         .iter()
         .for_each(|name| healthy.account(name));
@@ -73,7 +74,7 @@ fn retry_on_another_node(nodes: ProcessCluster, fault: Fault) {
     romeo.send(&message("the end"));
     romeo.read_until("h='1'");
 
-    let mut juliet = Client::login(cut_off.client_port(), "juliet", "balcony");
+    let mut juliet = BlockingClient::login(cut_off.client_port(), "juliet", "balcony");
     juliet.appear();
     assert_eq!(
         juliet.read_until("the end").matches("unanswered").count(),
@@ -131,7 +132,11 @@ fn a_node_that_finds_only_the_old_primary_is_not_ready() {
     servers[2].started();
     until(&servers[2], |server| up(server).len() == 3);
     servers[2].account("juliet");
-    drop(Client::login(servers[0].client_port(), "juliet", "balcony"));
+    drop(BlockingClient::login(
+        servers[0].client_port(),
+        "juliet",
+        "balcony",
+    ));
 }
 
 #[test]
@@ -153,7 +158,11 @@ fn a_node_that_starts_on_a_physical_copy_does_not_switch_the_cluster_to_it() {
         started.error
     );
     servers[0].account("juliet");
-    drop(Client::login(servers[1].client_port(), "juliet", "balcony"));
+    drop(BlockingClient::login(
+        servers[1].client_port(),
+        "juliet",
+        "balcony",
+    ));
 
     stop(&mut servers[2]);
     std::fs::remove_file(servers[2].data().join("database.json")).expect("it exists");

@@ -3,11 +3,10 @@
 use std::fs;
 use std::time::{Duration, Instant};
 
+use meerkat_tests::client::BlockingClient;
+use meerkat_tests::process::cluster::{ProcessCluster, lines, stop, until, up};
+use meerkat_tests::process::server::ProcessServer;
 use meerkat_tests::speed;
-
-use crate::client::Client;
-use crate::process_cluster::{ProcessCluster, lines, stop, until, up};
-use crate::server::Server;
 
 /// Returns the exact list of all three nodes that node `own` should print.
 fn list(own: u8) -> String {
@@ -26,7 +25,7 @@ fn list(own: u8) -> String {
 /// Asserts that the node lists all three nodes, itself last. The others are ordered by ID, newest
 /// first, which varies between runs, so the lines are compared as a set.
 #[track_caller]
-fn is_list_of_three(server: &Server, own: u8) {
+fn is_list_of_three(server: &ProcessServer, own: u8) {
     let output = server.ctl(&["mnesia", "running_db_nodes"]).done();
     let sorted = |text: &str| {
         let mut names: Vec<&str> = text.trim_matches(['[', ']', '\n']).split(",\n ").collect();
@@ -45,7 +44,7 @@ fn is_list_of_three(server: &Server, own: u8) {
 fn three_nodes_join_in_any_order_and_keep_their_ids_across_restarts() {
     let nodes = ProcessCluster::new(1);
     // Start the primary last: the others wait for it.
-    let mut servers: Vec<Server> = [2, 1]
+    let mut servers: Vec<ProcessServer> = [2, 1]
         .into_iter()
         .map(|number| nodes.start(number))
         .collect();
@@ -81,7 +80,7 @@ fn three_nodes_join_in_any_order_and_keep_their_ids_across_restarts() {
 
     // A session on one node is visible on all nodes.
     servers[0].account("juliet");
-    let client = Client::login(servers[1].client_port(), "juliet", "balcony");
+    let client = BlockingClient::login(servers[1].client_port(), "juliet", "balcony");
     for server in &servers {
         until(server, |server| {
             let sessions = server.json(&["cluster", "sessions"]);
@@ -96,7 +95,7 @@ fn three_nodes_join_in_any_order_and_keep_their_ids_across_restarts() {
     let before = up(&servers[0]);
     servers.iter_mut().for_each(stop);
     for (number, server) in [2, 0, 1].into_iter().zip([2, 0, 1]) {
-        let server: &mut Server = &mut servers[server];
+        let server: &mut ProcessServer = &mut servers[server];
         nodes.run(server, number, &[]);
     }
     for (number, server) in (0..).zip(&servers) {
@@ -118,7 +117,7 @@ fn three_nodes_join_in_any_order_and_keep_their_ids_across_restarts() {
 fn only_joined_seed_is_found_in_time() {
     let nodes = ProcessCluster::new(5);
     let seeds = [1, 2, 3, 0].map(|number| nodes.address(number)).join(",");
-    let mut servers: Vec<Server> = (0..4).map(|_| Server::absent()).collect();
+    let mut servers: Vec<ProcessServer> = (0..4).map(|_| ProcessServer::absent()).collect();
     for number in 1..4 {
         nodes.run(
             &mut servers[usize::from(number)],
@@ -131,7 +130,7 @@ fn only_joined_seed_is_found_in_time() {
         .for_each(|server| until(server, |server| server.socket().exists()));
     let started = Instant::now();
     nodes.run(&mut servers[0], 0, &[]);
-    servers.iter().for_each(Server::started);
+    servers.iter().for_each(ProcessServer::started);
     speed::assert_under("joining", started.elapsed(), Duration::from_secs(20));
 }
 
@@ -139,7 +138,7 @@ fn only_joined_seed_is_found_in_time() {
 fn a_node_that_lost_its_disk_rejoins_with_a_new_id() {
     let cluster = ProcessCluster::new(2);
     let mut servers = cluster.joined(3);
-    let id = |server: &Server, number: u8| {
+    let id = |server: &ProcessServer, number: u8| {
         let nodes = up(server);
         nodes
             .iter()
@@ -167,7 +166,7 @@ fn a_node_that_lost_its_disk_rejoins_with_a_new_id() {
 #[test]
 fn standalone_server_becomes_the_first_node_of_a_cluster() {
     let nodes = ProcessCluster::new(3);
-    let mut first = Server::absent();
+    let mut first = ProcessServer::absent();
     nodes.run(
         &mut first,
         0,
@@ -187,15 +186,19 @@ fn standalone_server_becomes_the_first_node_of_a_cluster() {
     let second = nodes.start(1);
     second.started();
     until(&second, |server| up(server).len() == 2);
-    drop(Client::login(second.client_port(), "romeo", "orchard"));
+    drop(BlockingClient::login(
+        second.client_port(),
+        "romeo",
+        "orchard",
+    ));
 }
 
 /// Follows the documentation of MongooseIM's container image.
 #[test]
 fn node_with_joining_disabled_accepts_nodes_that_join_it() {
     let nodes = ProcessCluster::new(47);
-    let mut first = Server::absent();
-    let mut second = Server::absent();
+    let mut first = ProcessServer::absent();
+    let mut second = ProcessServer::absent();
     let one = ProcessCluster::name(0);
     let two = ProcessCluster::name(1);
     nodes.run(&mut first, 0, &[("JOIN_CLUSTER", "false")]);
@@ -221,7 +224,7 @@ fn node_with_joining_disabled_accepts_nodes_that_join_it() {
         format!("['{one}',\n '{two}']\n")
     );
     // If a cluster already exists, the node stays outside it and logs that.
-    let mut third = Server::absent();
+    let mut third = ProcessServer::absent();
     nodes.run(&mut third, 2, &[("JOIN_CLUSTER", "false")]);
     third.started();
     assert!(
@@ -254,13 +257,14 @@ fn nodes_with_certificates_from_one_ca_form_a_cluster() {
     let mut servers = Vec::new();
     for number in 0..2 {
         let name = ProcessCluster::name(number);
-        let created = Server::absent().ctl(&["cluster", "certificate", &name, "--folder", path]);
+        let created =
+            ProcessServer::absent().ctl(&["cluster", "certificate", &name, "--folder", path]);
         assert!(
             created
                 .done()
                 .contains(&format!("{}.crt", name.trim_start_matches("meerkat@")))
         );
-        let mut server = Server::absent();
+        let mut server = ProcessServer::absent();
         let file =
             |suffix: &str| format!("{path}/{}.{suffix}", name.trim_start_matches("meerkat@"));
         let more = [
@@ -272,7 +276,7 @@ fn nodes_with_certificates_from_one_ca_form_a_cluster() {
         nodes.run(&mut server, number, &more);
         servers.push(server);
     }
-    servers.iter().for_each(Server::started);
+    servers.iter().for_each(ProcessServer::started);
     servers
         .iter()
         .for_each(|server| until(server, |server| up(server).len() == 2));
@@ -284,7 +288,7 @@ fn unresolvable_address_is_reported_on_both_nodes() {
     let nodes = ProcessCluster::new(45);
     let first = nodes.start(0);
     first.started();
-    let mut second = Server::absent();
+    let mut second = ProcessServer::absent();
     nodes.run(
         &mut second,
         1,

@@ -2,13 +2,12 @@
 
 use std::time::{Duration, Instant};
 
+use meerkat_tests::client::BlockingClient;
+use meerkat_tests::process::cluster::{ProcessCluster, leader, stop, until, up, voters};
+use meerkat_tests::process::server::ProcessServer;
 use meerkat_tests::speed;
 
-use crate::client::Client;
-use crate::process_cluster::{ProcessCluster, leader, stop, until, up, voters};
-use crate::server::Server;
-
-fn names(server: &Server) -> Vec<String> {
+fn names(server: &ProcessServer) -> Vec<String> {
     up(server).into_iter().map(|(_, name)| name).collect()
 }
 
@@ -145,7 +144,11 @@ fn either_of_two_nodes_accepts_logins_while_the_other_is_stopped() {
             )),
             "{output}"
         );
-        drop(Client::login(survivor.client_port(), "juliet", "balcony"));
+        drop(BlockingClient::login(
+            survivor.client_port(),
+            "juliet",
+            "balcony",
+        ));
         nodes.run(&mut servers[leaver], leaver as u8, &[]);
         servers[leaver].started();
         until(&servers[1 - leaver], |server| up(server).len() == 2);
@@ -162,7 +165,7 @@ fn a_leader_that_stops_after_another_node_exits_in_time() {
     until(&servers[0], |server| voters(server) == 3);
     let second = leader(&servers);
     let first = if second == 0 { 1 } else { 0 };
-    let client = Client::login(servers[second].client_port(), "juliet", "balcony");
+    let client = BlockingClient::login(servers[second].client_port(), "juliet", "balcony");
     stop(&mut servers[first]);
     let started = Instant::now();
     servers[second].signal("-TERM");

@@ -1,11 +1,10 @@
 //! Recovery when nodes lose their disks but the database survives
 //! (docs/operate/disaster-recovery.md).
 
+use meerkat_tests::client::BlockingClient;
 use meerkat_tests::failing_sync::FailingSync;
-
-use crate::client::Client;
-use crate::process_cluster::{ProcessCluster, kill_and_lose_the_disk, status, until, up};
-use crate::server::Server;
+use meerkat_tests::process::cluster::{ProcessCluster, kill_and_lose_the_disk, status, until, up};
+use meerkat_tests::process::server::ProcessServer;
 
 #[test]
 fn cluster_is_recreated_when_all_nodes_return_without_disks() {
@@ -22,7 +21,11 @@ fn cluster_is_recreated_when_all_nodes_return_without_disks() {
         until(server, |server| up(server).len() == 3);
         assert_ne!(status(server)["identity"], before);
     }
-    drop(Client::login(servers[2].client_port(), "juliet", "balcony"));
+    drop(BlockingClient::login(
+        servers[2].client_port(),
+        "juliet",
+        "balcony",
+    ));
 }
 
 /// The other nodes might still return with their disks, so an operator must decide.
@@ -49,7 +52,11 @@ fn single_node_returning_without_a_disk_needs_a_manual_bootstrap() {
     until(&servers[1], |server| {
         server.ctl(&["started", "--timeout", "1"]).code == 0
     });
-    drop(Client::login(servers[1].client_port(), "juliet", "balcony"));
+    drop(BlockingClient::login(
+        servers[1].client_port(),
+        "juliet",
+        "balcony",
+    ));
     nodes.run(&mut servers[0], 0, &[]);
     servers[0].started();
     until(&servers[0], |server| up(server).len() == 2);
@@ -85,7 +92,11 @@ fn survivor_of_two_nodes_accepts_logins_again() {
         until(left, |server| {
             server.ctl(&["started", "--timeout", "1"]).code == 0 && status(server)["quorum"] == true
         });
-        drop(Client::login(left.client_port(), "juliet", "balcony"));
+        drop(BlockingClient::login(
+            left.client_port(),
+            "juliet",
+            "balcony",
+        ));
     }
     assert_eq!(advised, 1);
 }
@@ -116,13 +127,17 @@ fn a_node_whose_log_fails_exits_and_rejoins() {
     let nodes = ProcessCluster::new(44);
     let disk = FailingSync::new();
     let mut servers = nodes.joined(2);
-    let mut third = Server::absent();
+    let mut third = ProcessServer::absent();
     nodes.run_with_failing_log(&mut third, 2, &disk);
     third.started();
     disk.fail();
     // A new session causes a write to the Raft log.
     servers[0].account("juliet");
-    drop(Client::login(servers[0].client_port(), "juliet", "balcony"));
+    drop(BlockingClient::login(
+        servers[0].client_port(),
+        "juliet",
+        "balcony",
+    ));
     assert_eq!(third.wait(), Some(1), "{}", third.log());
     assert!(
         disk.has_failed()

@@ -4,13 +4,14 @@
 use std::process::Command;
 
 use cluster::wire::READS;
+use meerkat_tests::client::BlockingClient;
+use meerkat_tests::process::cluster::{
+    ProcessCluster, kill_and_lose_the_disk, leader, status, until, up,
+};
+use meerkat_tests::process::server::{CommandOutput, ProcessServer, binaries, run};
 use serde_json::{Value, json};
 
-use crate::client::Client;
-use crate::process_cluster::{ProcessCluster, kill_and_lose_the_disk, leader, status, until, up};
-use crate::server::{CommandOutput, Server, binaries, run};
-
-fn state(server: &Server, of: u8) -> Value {
+fn state(server: &ProcessServer, of: u8) -> Value {
     let list = server.json(&["cluster", "list"]);
     let nodes = list["cluster"]["list"].as_array().expect("a list");
     nodes
@@ -20,8 +21,8 @@ fn state(server: &Server, of: u8) -> Value {
 }
 
 /// Opens a resumable session. Returns the client and the resumption ID.
-fn resumable(server: &Server, name: &str, resource: &str) -> (Client, String) {
-    let mut client = Client::login(server.client_port(), name, resource);
+fn resumable(server: &ProcessServer, name: &str, resource: &str) -> (BlockingClient, String) {
+    let mut client = BlockingClient::login(server.client_port(), name, resource);
     client.send("<enable xmlns='urn:xmpp:sm:3' resume='true'/>");
     let enabled = client.read_until("/>");
     let enabled = if enabled.contains("<enabled") {
@@ -43,9 +44,9 @@ fn sessions_of_all_nodes_are_listed_kicked_and_drained() {
     let mut servers = nodes.joined(3);
     servers[0].account("juliet");
     servers[0].account("romeo");
-    let mut balcony = Client::login(servers[0].client_port(), "juliet", "balcony");
+    let mut balcony = BlockingClient::login(servers[0].client_port(), "juliet", "balcony");
     balcony.appear();
-    let chamber = Client::login(servers[1].client_port(), "juliet", "chamber");
+    let chamber = BlockingClient::login(servers[1].client_port(), "juliet", "chamber");
     let (orchard, id) = resumable(&servers[2], "romeo", "orchard");
     for server in &servers {
         until(server, |server| {
@@ -128,7 +129,7 @@ fn sessions_of_all_nodes_are_listed_kicked_and_drained() {
     drains_and_stops(&nodes, &mut servers, orchard, &id);
 }
 
-fn the_cluster_has_the_newest_version(servers: &[Server]) {
+fn the_cluster_has_the_newest_version(servers: &[ProcessServer]) {
     let output = status(&servers[1]);
     assert_eq!(
         (&output["clusterVersion"], &output["upgradeWaitsFor"]),
@@ -153,13 +154,18 @@ fn the_cluster_has_the_newest_version(servers: &[Server]) {
 
 /// Drains the third node while it has a resumable session, and resumes that session on another
 /// node.
-fn drains_and_stops(nodes: &ProcessCluster, servers: &mut [Server], orchard: Client, id: &str) {
+fn drains_and_stops(
+    nodes: &ProcessCluster,
+    servers: &mut [ProcessServer],
+    orchard: BlockingClient,
+    id: &str,
+) {
     let port = servers[2].client_port();
     std::thread::scope(|scope| {
         let draining = scope.spawn(|| servers[2].json(&["cluster", "drain"]));
         assert!(orchard.rest().contains("<system-shutdown"));
         until(&servers[0], |server| state(server, 2) == "draining");
-        let mut resumed = Client::authenticated(servers[0].client_port(), "romeo");
+        let mut resumed = BlockingClient::authenticated(servers[0].client_port(), "romeo");
         resumed.send(&format!(
             "<resume xmlns='urn:xmpp:sm:3' previd='{id}' h='0'/>"
         ));
@@ -197,7 +203,7 @@ fn drains_and_stops(nodes: &ProcessCluster, servers: &mut [Server], orchard: Cli
 /// Runs `cluster bootstrap` for a stopped node, with that node's environment.
 pub fn bootstrap_stopped(
     nodes: &ProcessCluster,
-    server: &Server,
+    server: &ProcessServer,
     number: u8,
     more: &[&str],
 ) -> CommandOutput {
@@ -219,7 +225,7 @@ fn bootstrap_recreates_the_cluster_after_most_disks_are_lost() {
     for name in ["juliet", "romeo"] {
         servers[0].account(name);
     }
-    let mut romeo = Client::login(servers[0].client_port(), "romeo", "orchard");
+    let mut romeo = BlockingClient::login(servers[0].client_port(), "romeo", "orchard");
     romeo.send("<message to='juliet@localhost' type='chat'><body>wait for me</body></message><iq type='get' id='p' to='localhost'><ping xmlns='urn:xmpp:ping'/></iq>");
     romeo.read_until("id='p'");
     until(&servers[0], |server| status(server)["voters"] == 3);
@@ -258,7 +264,7 @@ fn bootstrap_recreates_the_cluster_after_most_disks_are_lost() {
     until(left, |server| up(server).len() == 1);
     assert_eq!(status(left)["nodes"], 1);
     assert_ne!(status(left)["identity"], before);
-    let mut juliet = Client::login(left.client_port(), "juliet", "balcony");
+    let mut juliet = BlockingClient::login(left.client_port(), "juliet", "balcony");
     juliet.appear();
     juliet.read_until("wait for me");
     for (number, server) in (1..).zip(lost.iter_mut()) {
@@ -286,6 +292,6 @@ fn bootstrap_recreates_the_cluster_after_most_disks_are_lost() {
     nodes.run(&mut lost[1], 2, &[]);
     lost[1].started();
     until(&lost[1], |server| up(server).len() == 2);
-    let mut juliet = Client::login(lost[1].client_port(), "juliet", "balcony");
+    let mut juliet = BlockingClient::login(lost[1].client_port(), "juliet", "balcony");
     juliet.appear();
 }

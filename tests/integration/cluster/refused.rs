@@ -1,13 +1,13 @@
 //! A node whose join is rejected logs the reason once and exits with code 2.
 
-use crate::process_cluster::{ProcessCluster, lines, stop, until, up};
-use crate::server::Server;
+use meerkat_tests::process::cluster::{ProcessCluster, lines, stop, until, up};
+use meerkat_tests::process::server::ProcessServer;
 
 #[test]
 fn a_wrong_cookie_is_refused_in_both_logs() {
     let nodes = ProcessCluster::new(21);
     let servers = nodes.joined(1);
-    let mut wrong = Server::absent();
+    let mut wrong = ProcessServer::absent();
     nodes.run(&mut wrong, 1, &[("CLUSTER_COOKIE", "sesame")]);
     assert_eq!(wrong.wait(), Some(2), "{}", wrong.log());
     let name = ProcessCluster::name(1);
@@ -23,7 +23,7 @@ fn a_wrong_cookie_is_refused_in_both_logs() {
         let log = server.log();
         assert!(log.contains("cookie"), "{log}");
         assert!(
-            !log.contains("sesame") && !log.contains(crate::process_cluster::COOKIE),
+            !log.contains("sesame") && !log.contains(meerkat_tests::process::cluster::COOKIE),
             "{log}"
         );
     }
@@ -41,7 +41,7 @@ fn a_wrong_cookie_is_refused_in_both_logs() {
 fn with_the_memory_store_the_primary_runs_alone_and_cannot_be_joined() {
     let nodes = ProcessCluster::new(22);
     let memory = [("MEERKAT__STORAGE__MAIN", "memory")];
-    let mut primary = Server::absent();
+    let mut primary = ProcessServer::absent();
     nodes.run(&mut primary, 0, &memory);
     primary.started();
     let name = ProcessCluster::name(1);
@@ -61,7 +61,7 @@ fn with_the_memory_store_the_primary_runs_alone_and_cannot_be_joined() {
         "{output}"
     );
     primary.started();
-    let mut other = Server::absent();
+    let mut other = ProcessServer::absent();
     nodes.run(&mut other, 1, &memory);
     assert_eq!(other.wait(), Some(2), "{}", other.log());
     assert_eq!(
@@ -76,7 +76,7 @@ fn with_the_memory_store_the_primary_runs_alone_and_cannot_be_joined() {
 fn two_nodes_cannot_have_one_name() {
     let nodes = ProcessCluster::new(23);
     let servers = nodes.joined(2);
-    let mut namesake_row = Server::absent();
+    let mut namesake_row = ProcessServer::absent();
     let elsewhere = &*nodes.address(98);
     nodes.run(
         &mut namesake_row,
@@ -107,7 +107,7 @@ fn two_nodes_cannot_have_one_name() {
 fn standalone_server_survives_a_failed_join() {
     let nodes = ProcessCluster::new(24);
     let servers = nodes.joined(1);
-    let mut single = Server::absent();
+    let mut single = ProcessServer::absent();
     let name = ProcessCluster::name(1);
     let primary = ProcessCluster::name(0);
     let standalone = ("MEERKAT_CLUSTER_BY_HOSTNAME", "false");

@@ -3,11 +3,11 @@
 
 use std::process::Command;
 
-use crate::client::Client;
-use crate::process_cluster::{ProcessCluster, stop, until, up};
-use crate::server::Server;
+use meerkat_tests::client::BlockingClient;
+use meerkat_tests::process::cluster::{ProcessCluster, stop, until, up};
+use meerkat_tests::process::server::ProcessServer;
 
-fn id(server: &Server, number: u8) -> Option<u64> {
+fn id(server: &ProcessServer, number: u8) -> Option<u64> {
     up(server)
         .into_iter()
         .find(|(_, name)| *name == ProcessCluster::name(number))
@@ -37,7 +37,11 @@ fn node_with_a_rolled_back_log_rejoins_with_a_new_id() {
     // A restart alone changes nothing.
     until(&servers[2], |server| id(server, 2) == Some(before));
     for _ in 0..50 {
-        drop(Client::login(servers[2].client_port(), "juliet", "balcony"));
+        drop(BlockingClient::login(
+            servers[2].client_port(),
+            "juliet",
+            "balcony",
+        ));
     }
     stop(&mut servers[2]);
     std::fs::remove_dir_all(&folder).expect("the directory exists");
@@ -55,5 +59,9 @@ fn node_with_a_rolled_back_log_rejoins_with_a_new_id() {
             up(server).len() == 3 && id(server, 2).is_some_and(|now| now > before)
         });
     }
-    drop(Client::login(servers[2].client_port(), "juliet", "balcony"));
+    drop(BlockingClient::login(
+        servers[2].client_port(),
+        "juliet",
+        "balcony",
+    ));
 }

@@ -4,11 +4,10 @@
 use std::time::Duration;
 
 use meerkat_tests::client::Client;
+use meerkat_tests::process::cluster::ProcessCluster;
 use tokio::time::timeout;
 use xmpp_core::Type;
 use xmpp_core::xml::Frame;
-
-use crate::process_cluster::ProcessCluster;
 
 const TIMEOUT: Duration = Duration::from_secs(20);
 
@@ -41,14 +40,14 @@ fn closing_a_session_resumed_on_another_node_sends_presence_on_both() {
     runtime.block_on(async {
         let mut watching = Vec::new();
         for (port, resource) in ports.iter().zip(["phone", "tablet"]) {
-            let mut client = Client::authenticate(*port, "romeo")
+            let mut client = Client::authenticated(*port, "romeo")
                 .await
                 .expect("a stream");
             client.bind(resource).await.expect("a session");
             client.send("<presence/>").await;
             watching.push(client);
         }
-        let mut orchard = Client::authenticate(ports[0], "romeo")
+        let mut orchard = Client::authenticated(ports[0], "romeo")
             .await
             .expect("a stream");
         orchard.bind("orchard").await.expect("a session");
@@ -57,7 +56,7 @@ fn closing_a_session_resumed_on_another_node_sends_presence_on_both() {
         for client in &mut watching {
             until_listed(client, "orchard", Type::None).await;
         }
-        let mut orchard = Client::authenticate(ports[1], "romeo")
+        let mut orchard = Client::authenticated(ports[1], "romeo")
             .await
             .expect("a stream");
         assert!(

@@ -1,11 +1,11 @@
 //! Each stanza has one trace across all nodes that process it (docs/operate/tracing.md).
 
 use axum::http::StatusCode;
+use meerkat_tests::client::BlockingClient;
+use meerkat_tests::process::cluster::{ProcessCluster, stop, until};
+use meerkat_tests::process::server::ProcessServer;
 
-use crate::client::Client;
-use crate::collector::Collector;
-use crate::process_cluster::{ProcessCluster, stop, until};
-use crate::server::Server;
+use crate::cluster::collector::Collector;
 
 fn message(id: &str, to: &str) -> String {
     format!("<message type='chat' id='{id}' to='{to}'><body>wherefore</body></message>")
@@ -16,14 +16,14 @@ fn a_trace_follows_its_stanza_to_other_nodes() {
     let nodes = ProcessCluster::new(90);
     let collector = Collector::start();
     let [local, remote] = [0, 1].map(|number| {
-        let mut server = Server::absent();
+        let mut server = ProcessServer::absent();
         nodes.run(&mut server, number, &collector.variables());
         server.started();
         server
     });
     local.account("romeo");
     local.account("juliet");
-    let mut juliet = Client::login(remote.client_port(), "juliet", "j");
+    let mut juliet = BlockingClient::login(remote.client_port(), "juliet", "j");
     juliet.send("<enable xmlns='urn:xmpp:sm:3' resume='true'/>");
     let enabled = juliet.read_until("/>");
     let sm_id = enabled
@@ -32,7 +32,7 @@ fn a_trace_follows_its_stanza_to_other_nodes() {
         .and_then(|rest| rest.split('\'').next())
         .expect("an id");
     // Once Romeo's node has applied his bind, it has also applied Juliet's earlier one.
-    let mut romeo = Client::login(local.client_port(), "romeo", "r");
+    let mut romeo = BlockingClient::login(local.client_port(), "romeo", "r");
 
     romeo.send(
         "<iq type='get' id='asks' to='juliet@localhost/j'><ping xmlns='urn:xmpp:ping'/></iq>",
@@ -53,7 +53,7 @@ fn a_trace_follows_its_stanza_to_other_nodes() {
     romeo.send(&message("moves", "juliet@localhost/j"));
     juliet.read_until("id='moves'");
     drop(juliet);
-    let mut juliet = Client::authenticated(local.client_port(), "juliet");
+    let mut juliet = BlockingClient::authenticated(local.client_port(), "juliet");
     juliet.send(&format!(
         "<resume xmlns='urn:xmpp:sm:3' previd='{sm_id}' h='1'/>"
     ));
@@ -89,9 +89,9 @@ fn a_trace_outlives_an_outage_of_the_collector_and_a_restart() {
         &[("MEERKAT__CLUSTER__NODE", "meerkat@one")],
     ]
     .concat();
-    let mut server = Server::start_with(&variables);
+    let mut server = ProcessServer::start_with(&variables);
     server.account("juliet");
-    let send = |server: &Server, id: &str| {
+    let send = |server: &ProcessServer, id: &str| {
         let stanza =
             message(id, "juliet@localhost").replace("<message", "<message from='localhost'");
         server
@@ -118,7 +118,7 @@ fn a_trace_outlives_an_outage_of_the_collector_and_a_restart() {
     stop(&mut server);
     server.run(&variables);
     server.started();
-    let mut juliet = Client::login(server.client_port(), "juliet", "j");
+    let mut juliet = BlockingClient::login(server.client_port(), "juliet", "j");
     juliet.appear();
     collector.expect(
         "waits",

@@ -11,7 +11,7 @@ use meerkat_storage::jobs::lease::JobLease;
 use meerkat_storage::{Archive, Job, Store};
 use sqlx::{Connection, PgConnection};
 
-use crate::fixture::*;
+use crate::cold::fixture::*;
 
 /// A future that is dropped after a number of polls, as in a crash. Requests that it has sent may
 /// still take effect.

@@ -9,7 +9,7 @@ use meerkat_storage::{
 };
 use xmpp_core::BareJid;
 
-use crate::fixture::*;
+use crate::cold::fixture::*;
 
 async fn remove(fixture: &Fixture, jid: &str) {
     let jid = BareJid::parse(jid).expect("an address");

@@ -5,9 +5,9 @@ use meerkat_backends::s3::{self, S3};
 use meerkat_base::time::DAY;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{Archive, BlobHeaders, BlobStore, NoopObserver, StoreError};
-use meerkat_tests::s3::S3Server;
+use meerkat_tests::services::s3::S3Server;
 
-use crate::fixture::*;
+use crate::cold::fixture::*;
 
 /// A query that needs a file gets a temporary error, never an incomplete page. Other queries
 /// succeed.

@@ -4,7 +4,7 @@ use meerkat_base::time::DAY;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{AccountNumber, MessageId, OfflineQueue, RemoteJidHash, Store};
 
-use crate::fixture::*;
+use crate::cold::fixture::*;
 
 /// Returns filters of all kinds, some of which span both the files and the database.
 fn filters(ids: &[MessageId], now: u64) -> Vec<ArchiveFilter> {
@@ -275,7 +275,7 @@ async fn database_copy_includes_the_catalogue() {
     .await;
     let files = fixture.catalogue().await;
     fixture.store.close().await;
-    let url = meerkat_tests::postgres::PostgresServer::shared()
+    let url = meerkat_tests::services::postgres::PostgresServer::shared()
         .database()
         .await;
     let from = meerkat_backends::sqlite::Options::new(&fixture.url);

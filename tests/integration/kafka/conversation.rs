@@ -1,10 +1,10 @@
 //! The events that a consumer receives for a conversation.
 
-use meerkat_tests::kafka::KafkaServer;
+use meerkat_tests::client::BlockingClient;
+use meerkat_tests::services::kafka::KafkaServer;
 use serde_json::{Value, json};
 
-use crate::client::Client;
-use crate::fixture::*;
+use crate::kafka::fixture::*;
 
 /// Characters that need special handling in JSON or XML.
 const HOSTILE: &str =
@@ -17,8 +17,8 @@ async fn a_conversation_is_read_by_a_consumer() {
     let server = server(&kafka, &[]);
     server.account("romeo");
     server.account("juliet");
-    let mut romeo = Client::login(server.client_port(), "romeo", "orchard");
-    let mut juliet = Client::login(server.client_port(), "juliet", "balcony");
+    let mut romeo = BlockingClient::login(server.client_port(), "romeo", "orchard");
+    let mut juliet = BlockingClient::login(server.client_port(), "juliet", "balcony");
     juliet.appear();
 
     romeo.send(&format!(
@@ -189,7 +189,7 @@ async fn missing_topic_is_reported_and_retried() {
     assert_eq!(events(&kafka, ACCOUNT).len(), 1);
     until(&server, "recovered", |status| status["trouble"].is_null());
     // A topic with an empty name is disabled and need not exist.
-    let mut romeo = Client::login(server.client_port(), "romeo", "orchard");
+    let mut romeo = BlockingClient::login(server.client_port(), "romeo", "orchard");
     romeo.send("<message to='romeo@localhost' type='chat'><body>I</body></message><presence/>");
     romeo.read_until("</message>");
     drained(&server);

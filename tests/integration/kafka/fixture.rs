@@ -2,12 +2,12 @@
 //! schema.
 
 use std::sync::LazyLock;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
-use meerkat_tests::kafka::KafkaServer;
+use meerkat_tests::block_until;
+use meerkat_tests::process::server::ProcessServer;
+use meerkat_tests::services::kafka::KafkaServer;
 use serde_json::Value;
-
-use crate::server::Server;
 
 pub const ACCEPTED: &str = "meerkat.message.accepted";
 pub const ARCHIVED: &str = "meerkat.message.archived";
@@ -64,41 +64,35 @@ pub fn topics(kafka: &KafkaServer) -> Vec<(String, String)> {
 pub const BROKERS: &str = "MEERKAT__STORAGE__KAFKA__BROKERS";
 
 /// Starts a server that publishes to `kafka`, with additional environment variables.
-pub fn server(kafka: &KafkaServer, more: &[(&str, &str)]) -> Server {
+pub fn server(kafka: &KafkaServer, more: &[(&str, &str)]) -> ProcessServer {
     let broker = kafka.broker();
     let topics = topics(kafka);
     let topics: Vec<(&str, &str)> = topics
         .iter()
         .map(|(name, topic)| (&**name, &**topic))
         .collect();
-    Server::start_with(&[&[(BROKERS, &*broker)], &*topics, more].concat())
+    ProcessServer::start_with(&[&[(BROKERS, &*broker)], &*topics, more].concat())
 }
 
-pub fn status(server: &Server) -> Value {
+pub fn status(server: &ProcessServer) -> Value {
     server.json(&["events", "status"])["events"]["status"].take()
 }
 
 /// Polls the event stream's status until `is` accepts it.
 #[track_caller]
-pub fn until(server: &Server, description: &str, is: impl Fn(&Value) -> bool) -> Value {
-    let end = Instant::now() + Duration::from_secs(90);
-    loop {
-        let status = status(server);
-        if is(&status) {
-            return status;
-        }
-        assert!(
-            Instant::now() < end,
-            "never {description}: {status}\n{}",
-            server.log()
-        );
-        std::thread::sleep(Duration::from_millis(100));
-    }
+pub fn until(server: &ProcessServer, description: &str, is: impl Fn(&Value) -> bool) -> Value {
+    block_until!(
+        Duration::from_secs(90),
+        Some(status(server)).filter(&is),
+        "never {description}: {}\n{}",
+        status(server),
+        server.log()
+    )
 }
 
 /// Waits until the outbox is empty.
 #[track_caller]
-pub fn drained(server: &Server) {
+pub fn drained(server: &ProcessServer) {
     until(server, "drained", |status| status["rows"] == 0);
 }
 
@@ -138,7 +132,7 @@ pub fn first_seen(events: impl Iterator<Item = (String, Value)>) -> Vec<(String,
         .collect()
 }
 
-pub fn metric(server: &Server, name: &str) -> f64 {
+pub fn metric(server: &ProcessServer, name: &str) -> f64 {
     let status = server.json(&["status"]);
     let address = status["server"]["status"]["metrics"][0]
         .as_str()

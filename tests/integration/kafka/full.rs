@@ -2,18 +2,18 @@
 
 use std::time::Duration;
 
-use meerkat_tests::kafka::KafkaServer;
+use meerkat_tests::client::BlockingClient;
+use meerkat_tests::process::server::ProcessServer;
+use meerkat_tests::services::kafka::KafkaServer;
 use serde_json::Value;
 
-use crate::client::Client;
-use crate::fixture::*;
-use crate::server::Server;
+use crate::kafka::fixture::*;
 
 const MESSAGES: usize = 400;
 const MAX_BYTES: &str = "65536";
 
 /// Starts a server whose broker is not running yet, and logs in two clients.
-fn alone(when_full: &str) -> (KafkaServer, Server, Client, Client) {
+fn alone(when_full: &str) -> (KafkaServer, ProcessServer, BlockingClient, BlockingClient) {
     let kafka = KafkaServer::stopped("");
     let bounds = [
         ("MEERKAT__OUTBOX__MAX_BYTES", MAX_BYTES),
@@ -23,8 +23,8 @@ fn alone(when_full: &str) -> (KafkaServer, Server, Client, Client) {
     let server = server(&kafka, &bounds);
     server.account("romeo");
     server.account("juliet");
-    let romeo = Client::login(server.client_port(), "romeo", "orchard");
-    let mut juliet = Client::login(server.client_port(), "juliet", "balcony");
+    let romeo = BlockingClient::login(server.client_port(), "romeo", "orchard");
+    let mut juliet = BlockingClient::login(server.client_port(), "juliet", "balcony");
     juliet.appear();
     (kafka, server, romeo, juliet)
 }
@@ -45,7 +45,7 @@ fn number(body: &str) -> usize {
 
 /// Checks that the reported error names the broker and the configuration key, and that the failure
 /// is logged.
-fn assert_error_names_broker(server: &Server, kafka: &KafkaServer) {
+fn assert_error_names_broker(server: &ProcessServer, kafka: &KafkaServer) {
     let status = until(server, "reporting an error", |status| {
         !status["trouble"].is_null()
     });

@@ -2,20 +2,18 @@
 //! message at least once, and the first occurrences must be in order within each conversation.
 
 use std::collections::HashMap;
-use std::io::{Read, Write};
-use std::net::{SocketAddr, TcpStream};
+use std::net::SocketAddr;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use base64::Engine;
-use base64::engine::general_purpose::STANDARD as BASE64;
-use meerkat_tests::kafka::KafkaServer;
-use meerkat_tests::postgres::PostgresServer;
+use meerkat_tests::client::BlockingClient;
+use meerkat_tests::process::server::ProcessServer;
+use meerkat_tests::services::kafka::KafkaServer;
+use meerkat_tests::services::postgres::PostgresServer;
 
-use crate::fixture::*;
-use crate::server::Server;
+use crate::kafka::fixture::*;
 
 const PAIRS: usize = 4;
 /// Maximum number of unacknowledged messages per sender.
@@ -67,12 +65,12 @@ async fn kill(store: &[(&str, &str)]) {
         ("MEERKAT__LIMITS__OFFLINE_MESSAGES", "1000000"),
     ];
     let variables = [&usual, store].concat();
-    let mut servers = vec![Server::start_with(&variables)];
+    let mut servers = vec![ProcessServer::start_with(&variables)];
     for name in (0..PAIRS).flat_map(|pair| [format!("sender{pair}"), format!("receiver{pair}")]) {
         servers[0].account(&name);
     }
     if !store.is_empty() {
-        servers.push(Server::start_with(&variables));
+        servers.push(ProcessServer::start_with(&variables));
     }
     let gates: Vec<Arc<Gate>> = servers
         .iter()
@@ -199,34 +197,23 @@ fn account_for(kafka: &KafkaServer, ledgers: &[Arc<Ledger>], kills: [u32; 3]) {
 
 /// Sends numbered messages and records which are acknowledged, until the server dies.
 fn send(port: SocketAddr, pair: usize, ledger: &Ledger, stop: &AtomicBool) -> Option<()> {
-    let mut stream = Stream::connect(port)?;
-    let header = "<stream:stream xmlns='jabber:client' xmlns:stream='http://etherx.jabber.org/streams' \
-                  to='localhost' version='1.0'>";
-    let login = BASE64.encode(format!("\0sender{pair}\0secret"));
-    stream.send(header)?;
-    stream.read_until("</stream:features>")?;
-    stream.send(&format!(
-        "<auth xmlns='urn:ietf:params:xml:ns:xmpp-sasl' mechanism='PLAIN'>{login}</auth>"
-    ))?;
-    stream.read_until("<success")?;
-    stream.send(header)?;
-    stream.read_until("</stream:features>")?;
-    stream.send("<iq type='set' id='b'><bind xmlns='urn:ietf:params:xml:ns:xmpp-bind'/></iq>")?;
-    stream.read_until("</iq>")?;
-    stream.send("<enable xmlns='urn:xmpp:sm:3'/>")?;
-    stream.read_until("<enabled")?;
+    // A session on a killed node may still hold an earlier resource.
+    let resource = rand::random::<u32>().to_string();
+    let mut client = BlockingClient::try_login(port, &format!("sender{pair}"), &resource).ok()?;
+    client.try_send("<enable xmlns='urn:xmpp:sm:3'/>").ok()?;
+    client.try_read_until("<enabled").ok()?;
     let mut numbers = Vec::new();
     let mut acknowledged = 0;
     while !stop.load(Ordering::Relaxed) {
         while ((numbers.len() - acknowledged) as u64) < WINDOW {
             let number = ledger.sent.fetch_add(1, Ordering::Relaxed);
             numbers.push(number);
-            stream.send(&format!(
+            client.try_send(&format!(
                 "<message to='receiver{pair}@localhost' type='chat'><body>{number}</body></message>"
-            ))?;
+            )).ok()?;
         }
-        stream.send("<r xmlns='urn:xmpp:sm:3'/>")?;
-        let received = stream.read_response()?;
+        client.try_send("<r xmlns='urn:xmpp:sm:3'/>").ok()?;
+        let received = read_response(&mut client)?;
         ledger
             .acknowledged
             .lock()
@@ -237,51 +224,11 @@ fn send(port: SocketAddr, pair: usize, ledger: &Ledger, stop: &AtomicBool) -> Op
     Some(())
 }
 
-struct Stream {
-    stream: TcpStream,
-    received: String,
-}
-
-impl Stream {
-    fn connect(port: SocketAddr) -> Option<Stream> {
-        let stream = TcpStream::connect(port).ok()?;
-        stream
-            .set_read_timeout(Some(Duration::from_secs(20)))
-            .ok()?;
-        Some(Stream {
-            stream,
-            received: String::new(),
-        })
-    }
-
-    fn send(&mut self, xml: &str) -> Option<()> {
-        self.stream.write_all(xml.as_bytes()).ok()
-    }
-
-    /// Reads up to and including `expected`, and returns the consumed text.
-    fn read_until(&mut self, expected: &str) -> Option<String> {
-        loop {
-            if let Some(at) = self.received.find(expected) {
-                let after = self.received.split_off(at + expected.len());
-                return Some(std::mem::replace(&mut self.received, after));
-            }
-            let mut buffer = [0; 4096];
-            let read = self
-                .stream
-                .read(&mut buffer)
-                .ok()
-                .filter(|read| *read > 0)?;
-            self.received
-                .push_str(std::str::from_utf8(&buffer[..read]).ok()?);
-        }
-    }
-
-    /// Returns the server's `h`. A rejected message would be counted too, so errors fail the test.
-    fn read_response(&mut self) -> Option<usize> {
-        let before = self.read_until("<a ")?;
-        assert!(!before.contains("type='error'"), "{before}");
-        let answer = self.read_until("/>")?;
-        let (_, h) = answer.split_once("h='")?;
-        h.split_once('\'')?.0.parse().ok()
-    }
+/// Returns the server's `h`. A rejected message would be counted too, so errors fail the test.
+fn read_response(client: &mut BlockingClient) -> Option<usize> {
+    let before = client.try_read_until("<a ").ok()?;
+    assert!(!before.contains("type='error'"), "{before}");
+    let answer = client.try_read_until("/>").ok()?;
+    let (_, h) = answer.split_once("h='")?;
+    h.split_once('\'')?.0.parse().ok()
 }

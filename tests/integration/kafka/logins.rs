@@ -8,15 +8,15 @@ use aws_lc_rs::rand::SystemRandom;
 use aws_lc_rs::signature::{ECDSA_P256_SHA256_FIXED_SIGNING, EcdsaKeyPair, KeyPair};
 use base64::Engine;
 use base64::engine::general_purpose::{STANDARD, URL_SAFE_NO_PAD};
-use meerkat_tests::http_mock::{self, Response};
-use meerkat_tests::kafka::KafkaServer;
+use meerkat_tests::client::BlockingClient;
+use meerkat_tests::process::server::ProcessServer;
+use meerkat_tests::services::http_mock::{self, Response};
+use meerkat_tests::services::kafka::KafkaServer;
 use meerkat_tests::speed;
 use serde_json::json;
 use tempfile::TempDir;
 
-use crate::client::Client;
-use crate::fixture::*;
-use crate::server::Server;
+use crate::kafka::fixture::*;
 
 const OAUTHBEARER: (&str, &str) = ("SASL", "OAUTHBEARER");
 const CLIENT_SECRET: &str = "s3cret+of/meerkat";
@@ -24,7 +24,7 @@ const CLIENT_SECRET: &str = "s3cret+of/meerkat";
 const TOKEN_SECONDS: u64 = 6;
 
 /// Starts a server. `settings` are keys of `storage.kafka`, spelled as in environment variables.
-fn start(kafka: &KafkaServer, settings: &[(&str, &str)]) -> Server {
+fn start(kafka: &KafkaServer, settings: &[(&str, &str)]) -> ProcessServer {
     let broker = kafka.secure_broker();
     let authority = kafka.authority().display().to_string();
     let usual = [("BROKERS", &*broker), ("TLS", "true"), ("CA", &*authority)];
@@ -35,7 +35,7 @@ fn start(kafka: &KafkaServer, settings: &[(&str, &str)]) -> Server {
         )
     };
     let variables: Vec<_> = usual.iter().chain(settings).map(named).collect();
-    Server::start_with(
+    ProcessServer::start_with(
         &variables
             .iter()
             .map(|(name, value)| (&**name, &**value))
@@ -43,7 +43,7 @@ fn start(kafka: &KafkaServer, settings: &[(&str, &str)]) -> Server {
     )
 }
 
-fn doctor(server: &Server) -> String {
+fn doctor(server: &ProcessServer) -> String {
     let output = server.ctl(&["doctor"]).out;
     output
         .lines()
@@ -54,7 +54,7 @@ fn doctor(server: &Server) -> String {
 
 /// Asserts that both the status and the doctor finding contain `words`.
 #[track_caller]
-fn fails_with(server: &Server, words: &str) {
+fn fails_with(server: &ProcessServer, words: &str) {
     server.account("tybalt");
     until(server, words, |status| {
         status["trouble"]
@@ -97,7 +97,7 @@ async fn client_certificate_authenticates_to_the_broker() {
         (other, "is not the private key"),
         (file(&ours, "missing"), "(storage.kafka.key)"),
     ] {
-        let mut server = Server::absent();
+        let mut server = ProcessServer::absent();
         server.run(&[
             (BROKERS, &kafka.secure_broker()),
             ("MEERKAT__STORAGE__KAFKA__TLS", "true"),
@@ -219,7 +219,7 @@ async fn tokens_are_refreshed_and_an_endpoint_outage_lets_chat_through_in_time()
     };
     let server = with_secret(CLIENT_SECRET);
     server.account("romeo");
-    let mut romeo = Client::login(server.client_port(), "romeo", "orchard");
+    let mut romeo = BlockingClient::login(server.client_port(), "romeo", "orchard");
     romeo.appear();
     let mut send = |text: &str| {
         let started = Instant::now();

@@ -9,14 +9,14 @@ use std::time::Duration;
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use meerkat_config::Kafka;
-use meerkat_tests::aws::{CredentialServices, Session, is_presigned, offline, parameter};
-use meerkat_tests::kafka::KafkaServer;
+use meerkat_tests::process::server::ProcessServer;
+use meerkat_tests::services::aws::{CredentialServices, Session, is_presigned, offline, parameter};
+use meerkat_tests::services::kafka::KafkaServer;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::{ServerConfig, ServerConnection, StreamOwned};
 
-use crate::fixture::BROKERS;
-use crate::server::Server;
+use crate::kafka::fixture::BROKERS;
 
 const SASL_HANDSHAKE: u8 = 17;
 const API_VERSIONS: u8 = 18;
@@ -111,7 +111,7 @@ fn the_token_is_a_presigned_url() {
         ("AWS_REGION", "eu-north-1"),
     ]);
     variables.extend(role.iter().map(|(name, value)| (*name, value.as_str())));
-    let server = Server::start_with(&variables);
+    let server = ProcessServer::start_with(&variables);
     let token = tokens
         .recv_timeout(Duration::from_secs(60))
         .unwrap_or_else(|_| panic!("no login: {}", server.log()));

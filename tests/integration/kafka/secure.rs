@@ -2,11 +2,11 @@
 
 use std::process::Command;
 
-use meerkat_tests::kafka::{KafkaServer, USER};
+use meerkat_tests::client::BlockingClient;
+use meerkat_tests::process::server::{CommandOutput, ProcessServer, binaries, run};
+use meerkat_tests::services::kafka::{KafkaServer, USER};
 
-use crate::client::Client;
-use crate::fixture::*;
-use crate::server::{CommandOutput, Server, binaries, run};
+use crate::kafka::fixture::*;
 
 const MECHANISMS: [&str; 3] = ["PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"];
 
@@ -46,7 +46,7 @@ impl Settings {
         variables.into_iter().chain(topics).collect()
     }
 
-    fn doctor(&self, server: &Server) -> CommandOutput {
+    fn doctor(&self, server: &ProcessServer) -> CommandOutput {
         let mut command = Command::new(&binaries().tool);
         command
             .arg("doctor")
@@ -70,7 +70,7 @@ async fn every_mechanism_over_tls() {
             mechanism,
             ..Settings::right(&kafka)
         };
-        let server = Server::start_with(&settings.variables());
+        let server = ProcessServer::start_with(&settings.variables());
         server.account("romeo");
         drained(&server);
         let output = settings.doctor(&server).out;
@@ -134,7 +134,7 @@ fn wrong_settings(kafka: &KafkaServer) {
             "storage.kafka.tls",
         ),
     ];
-    let mut server = Server::absent();
+    let mut server = ProcessServer::absent();
     for (number, (settings, key)) in faults.iter().enumerate() {
         let before = if number == 0 { 0 } else { server.log().len() };
         server.run(&settings.variables());
@@ -142,7 +142,7 @@ fn wrong_settings(kafka: &KafkaServer) {
         if number == 0 {
             server.account("mercutio");
         }
-        let mut mercutio = Client::login(server.client_port(), "mercutio", "street");
+        let mut mercutio = BlockingClient::login(server.client_port(), "mercutio", "street");
         mercutio.appear();
         mercutio.send(&format!(
             "<message to='mercutio@localhost' type='chat'><body>{number}</body></message>"

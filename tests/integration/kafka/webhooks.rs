@@ -1,8 +1,8 @@
 //! Kafka beside a webhook, which makes it use a cursor instead of deleting rows.
 
-use meerkat_tests::kafka::KafkaServer;
+use meerkat_tests::services::kafka::KafkaServer;
 
-use crate::fixture::*;
+use crate::kafka::fixture::*;
 
 /// The port belongs to a listener that never accepts, so every request hangs.
 fn hanging_webhook(port: u16) -> String {

@@ -1,12 +1,11 @@
+use meerkat_tests::process::server::ProcessServer;
 use serde_json::json;
-
-use crate::server::Server;
 
 const REGISTER: [&str; 4] = ["account", "registerUser", "--domain", "localhost"];
 
 #[test]
 fn account_is_created_changed_banned_and_removed() {
-    let server = Server::start();
+    let server = ProcessServer::start();
     let ctl = |arguments: &[&str]| server.ctl(arguments);
     let juliet = ["--user", "juliet@localhost"];
 
@@ -105,7 +104,7 @@ fn account_is_created_changed_banned_and_removed() {
 
 #[test]
 fn account_commands_print_json() {
-    let server = Server::start();
+    let server = ProcessServer::start();
     let of = |command: &str, more: &[&str]| {
         let arguments = [&["account", command, "--user", "juliet@localhost"], more].concat();
         server.json(&arguments)["account"][command].take()
@@ -173,7 +172,7 @@ fn account_commands_print_json() {
 
 #[test]
 fn passwords_are_read_from_standard_input() {
-    let server = Server::start_with(&[("MEERKAT__GENERAL__LOG_LEVEL", "trace")]);
+    let server = ProcessServer::start_with(&[("MEERKAT__GENERAL__LOG_LEVEL", "trace")]);
     let romeo = ["--user", "romeo@localhost"];
     let register = [&REGISTER[..], &["--username", "romeo"]].concat();
     // Without a terminal, the password is read from standard input by default.
@@ -213,7 +212,8 @@ fn passwords_are_read_from_standard_input() {
 
 #[test]
 fn accounts_are_listed_and_counted() {
-    let server = Server::start_with(&[("MEERKAT__GENERAL__HOSTS", "localhost,capulet.example")]);
+    let server =
+        ProcessServer::start_with(&[("MEERKAT__GENERAL__HOSTS", "localhost,capulet.example")]);
     let list = ["account", "listUsers", "--domain", "localhost"];
     let count = ["account", "countUsers", "--domain", "localhost"];
     assert_eq!(server.ctl(&list).done(), "");
@@ -270,7 +270,7 @@ fn accounts_are_listed_and_counted() {
 
 #[test]
 fn invalid_account_jids_are_rejected() {
-    let server = Server::start();
+    let server = ProcessServer::start();
     let check = |user| {
         server
             .ctl(&["account", "checkUser", "--user", user])
@@ -302,7 +302,7 @@ fn invalid_account_jids_are_rejected() {
 
 #[test]
 fn missing_username_is_generated() {
-    let server = Server::start();
+    let server = ProcessServer::start();
     let arguments = [&REGISTER[..], &["--password", "x"]].concat();
     let created = server.json(&arguments)["account"]["registerUser"]["jid"]
         .as_str()

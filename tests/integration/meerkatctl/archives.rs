@@ -1,16 +1,15 @@
 use std::os::unix::fs::PermissionsExt;
 
+use meerkat_tests::client::BlockingClient;
+use meerkat_tests::process::server::ProcessServer;
 use serde_json::{Value, json};
 
-use crate::client::Client;
-use crate::server::Server;
-
 /// Sends Juliet three messages from Romeo while she is online, and a fourth after she logs out.
-pub fn exchange_messages(server: &Server) {
+pub fn exchange_messages(server: &ProcessServer) {
     server.account("juliet");
     server.account("romeo");
-    let mut juliet = Client::login(server.client_port(), "juliet", "balcony");
-    let mut romeo = Client::login(server.client_port(), "romeo", "orchard");
+    let mut juliet = BlockingClient::login(server.client_port(), "juliet", "balcony");
+    let mut romeo = BlockingClient::login(server.client_port(), "romeo", "orchard");
     juliet.appear();
     for body in ["one", "two", "three"] {
         let message = format!(
@@ -28,7 +27,8 @@ pub fn exchange_messages(server: &Server) {
 
 #[test]
 fn archives_are_counted_verified_and_purged() {
-    let server = Server::start_with(&[("MEERKAT__GENERAL__HOSTS", "localhost,capulet.example")]);
+    let server =
+        ProcessServer::start_with(&[("MEERKAT__GENERAL__HOSTS", "localhost,capulet.example")]);
     exchange_messages(&server);
     let count = ["mam", "count"];
     let all = "juliet@localhost  4\nromeo@localhost  4\nlocalhost  8 in total\ncapulet.example  0 in total\n";
@@ -98,14 +98,14 @@ fn archives_are_counted_verified_and_purged() {
     let expected = "1 messages, 0 entries in archives, 1 in offline queues\n\
                     Every entry has its message, and every message an entry\n";
     assert_eq!(server.ctl(&["mam", "verify"]).done(), expected);
-    let mut juliet = Client::login(server.client_port(), "juliet", "balcony");
+    let mut juliet = BlockingClient::login(server.client_port(), "juliet", "balcony");
     juliet.appear();
     juliet.read_until("<body>four</body>");
 }
 
 #[test]
 fn invalid_purge_and_count_arguments_are_rejected() {
-    let server = Server::start();
+    let server = ProcessServer::start();
     let refused = |arguments: &[&str]| server.ctl(arguments).refused();
     let purge =
         |of: &str, owner: &str| refused(&["mam", "purge", of, owner, "--before", "2100-01-01"]);
@@ -161,9 +161,9 @@ fn invalid_purge_and_count_arguments_are_rejected() {
 
 #[test]
 fn export_contains_all_data_of_an_account() {
-    let server = Server::start();
+    let server = ProcessServer::start();
     exchange_messages(&server);
-    let mut juliet = Client::login(server.client_port(), "juliet", "balcony");
+    let mut juliet = BlockingClient::login(server.client_port(), "juliet", "balcony");
     for (id, query) in [
         (
             "v",

@@ -1,18 +1,18 @@
 //! S3 with credentials from the AWS credential chain.
 
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
-use meerkat_tests::aws::{
+use meerkat_tests::block_until;
+use meerkat_tests::client::BlockingClient;
+use meerkat_tests::process::findings::finding;
+use meerkat_tests::process::server::ProcessServer;
+use meerkat_tests::services::aws::{
     CredentialServices, Session, Variables, WORKLOAD_TOKEN, is_presigned, offline, parameter,
 };
-use meerkat_tests::http_mock::{self, Response};
-use meerkat_tests::s3::{ACCESS_KEY, S3Server, SECRET_KEY};
+use meerkat_tests::services::http_mock::{self, Response};
+use meerkat_tests::services::s3::{ACCESS_KEY, S3Server, SECRET_KEY};
 use parking_lot::Mutex;
-
-use crate::client::Client;
-use crate::findings::finding;
-use crate::server::Server;
 
 const DIRECT: (&str, &str) = ("MEERKAT__STORAGE__S3__PUT", "direct");
 /// The address appears only in URLs for clients; the server never connects to it.
@@ -21,7 +21,12 @@ const CLIENT_ENDPOINT: (&str, &str) = (
     "https://localhost:9",
 );
 
-fn start(endpoint: &str, bucket: &str, aws: &[(&str, String)], more: &[(&str, &str)]) -> Server {
+fn start(
+    endpoint: &str,
+    bucket: &str,
+    aws: &[(&str, String)],
+    more: &[(&str, &str)],
+) -> ProcessServer {
     let mut variables = offline();
     variables.extend([
         ("MEERKAT__MODULES__UPLOAD__STORE", "s3"),
@@ -30,7 +35,7 @@ fn start(endpoint: &str, bucket: &str, aws: &[(&str, String)], more: &[(&str, &s
     ]);
     variables.extend(aws.iter().map(|(name, value)| (*name, value.as_str())));
     variables.extend_from_slice(more);
-    Server::start_with(&variables)
+    ProcessServer::start_with(&variables)
 }
 
 fn session(name: &str, seconds: u64) -> Option<Session> {
@@ -81,7 +86,7 @@ fn lenient_s3() -> (String, Arc<Mutex<String>>) {
     (url, last)
 }
 
-fn put_url(juliet: &mut Client) -> String {
+fn put_url(juliet: &mut BlockingClient) -> String {
     juliet.send(
         "<iq type='get' id='s' to='upload.localhost'><request xmlns='urn:xmpp:http:upload:0' filename='a' size='6'/></iq>",
     );
@@ -95,12 +100,8 @@ fn put_url(juliet: &mut Client) -> String {
 }
 
 #[track_caller]
-fn until(server: &Server, mut is_so: impl FnMut() -> bool) {
-    let end = Instant::now() + Duration::from_secs(60);
-    while !is_so() {
-        assert!(Instant::now() < end, "{}", server.log());
-        std::thread::sleep(Duration::from_millis(100));
-    }
+fn until(server: &ProcessServer, mut is_so: impl FnMut() -> bool) {
+    block_until!(Duration::from_secs(60), is_so(), "{}", server.log());
 }
 
 /// versitygw checks the signatures. It rejects session tokens that it did not issue, so they are
@@ -206,7 +207,7 @@ fn a_presigned_url_has_the_session_token_and_does_not_outlive_it() {
         &[DIRECT, CLIENT_ENDPOINT],
     );
     server.account("juliet");
-    let url = put_url(&mut Client::login(
+    let url = put_url(&mut BlockingClient::login(
         server.client_port(),
         "juliet",
         "balcony",

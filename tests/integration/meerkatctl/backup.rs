@@ -5,9 +5,10 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use crate::client::Client;
-use crate::server::{CommandOutput, Server, binaries, run, tool};
-use crate::uploads::{http_request, slot};
+use meerkat_tests::client::BlockingClient;
+use meerkat_tests::process::server::{CommandOutput, ProcessServer, binaries, run, tool};
+
+use crate::meerkatctl::uploads::{http_request, slot};
 
 const COLD: [(&str, &str); 1] = [("MEERKAT__MODULES__MAM__COLD__STORE", "disk")];
 
@@ -15,14 +16,14 @@ fn text(path: &Path) -> &str {
     path.to_str().expect("UTF-8")
 }
 
-fn back_up(server: &Server, to: &Path) -> CommandOutput {
+fn back_up(server: &ProcessServer, to: &Path) -> CommandOutput {
     tool(
         &["db", "backup", text(to), "--data", text(&server.data())],
         "",
     )
 }
 
-fn restore(server: &Server, from: &Path) -> CommandOutput {
+fn restore(server: &ProcessServer, from: &Path) -> CommandOutput {
     tool(
         &["db", "restore", text(from), "--data", text(&server.data())],
         "",
@@ -44,7 +45,7 @@ fn stanza_id(received: &str) -> String {
         .to_owned()
 }
 
-fn roster(client: &mut Client, version: &str) -> String {
+fn roster(client: &mut BlockingClient, version: &str) -> String {
     client.send(&format!(
         "<iq type='get' id='r'><query xmlns='jabber:iq:roster' ver='{version}'/></iq>"
     ));
@@ -58,7 +59,7 @@ fn roster(client: &mut Client, version: &str) -> String {
 
 #[test]
 fn restored_server_keeps_acknowledged_data_without_redelivery() {
-    let server = Server::start_with(&COLD);
+    let server = ProcessServer::start_with(&COLD);
     ["juliet", "romeo"]
         .iter()
         .for_each(|name| server.account(name));
@@ -74,8 +75,8 @@ fn restored_server_keeps_acknowledged_data_without_redelivery() {
         .done();
     let (put, get) = slot(&server, "a.txt", 6);
     assert_eq!(http_request(&server, "PUT", &put, "tototo"), "201");
-    let mut romeo = Client::login(server.client_port(), "romeo", "orchard");
-    let mut juliet = Client::login(server.client_port(), "juliet", "balcony");
+    let mut romeo = BlockingClient::login(server.client_port(), "romeo", "orchard");
+    let mut juliet = BlockingClient::login(server.client_port(), "juliet", "balcony");
     juliet.appear();
     romeo.send(&message("juliet", "long ago"));
     juliet.read_until("long ago");
@@ -142,7 +143,7 @@ fn restored_server_keeps_acknowledged_data_without_redelivery() {
     let (backup, _kept) = moved(&backup);
     drop(server);
 
-    let mut server = Server::absent();
+    let mut server = ProcessServer::absent();
     let output = restore(&server, &backup).done();
     assert!(
         output.ends_with(". Start the server.\n") && output.contains("2 accounts"),
@@ -150,8 +151,8 @@ fn restored_server_keeps_acknowledged_data_without_redelivery() {
     );
     server.run(&COLD);
     server.started();
-    let mut romeo = Client::login(server.client_port(), "romeo", "orchard");
-    let mut juliet = Client::login(server.client_port(), "juliet", "balcony");
+    let mut romeo = BlockingClient::login(server.client_port(), "romeo", "orchard");
+    let mut juliet = BlockingClient::login(server.client_port(), "juliet", "balcony");
     juliet.appear();
     romeo.send(&message("juliet", "new"));
     let received = juliet.read_until("new") + &juliet.read_until("</message>");
@@ -201,11 +202,11 @@ fn moved(backup: &Path) -> (PathBuf, tempfile::TempDir) {
 
 #[test]
 fn restored_server_delivers_offline_messages() {
-    let mut server = Server::start();
+    let mut server = ProcessServer::start();
     ["juliet", "romeo"]
         .iter()
         .for_each(|name| server.account(name));
-    let mut romeo = Client::login(server.client_port(), "romeo", "orchard");
+    let mut romeo = BlockingClient::login(server.client_port(), "romeo", "orchard");
     romeo.send(&message("juliet", "waits"));
     romeo.send("</stream:stream>");
     romeo.rest();
@@ -218,14 +219,14 @@ fn restored_server_delivers_offline_messages() {
     restore(&server, &backup).done();
     server.run(&[]);
     server.started();
-    let mut juliet = Client::login(server.client_port(), "juliet", "balcony");
+    let mut juliet = BlockingClient::login(server.client_port(), "juliet", "balcony");
     juliet.appear();
     juliet.read_until("waits");
 }
 
 #[test]
 fn backup_is_complete_or_absent() {
-    let server = Server::start();
+    let server = ProcessServer::start();
     let folder = server.folder().to_owned();
     let backup = folder.join("backup");
     back_up(&server, &backup).done();
@@ -283,7 +284,7 @@ fn backup_is_complete_or_absent() {
 
 #[test]
 fn a_restore_is_refused_with_a_reason() {
-    let mut server = Server::start();
+    let mut server = ProcessServer::start();
     server.account("juliet");
     let backup = server.folder().join("backup");
     back_up(&server, &backup).done();
@@ -300,7 +301,7 @@ fn a_restore_is_refused_with_a_reason() {
         "{has_data}"
     );
 
-    let empty = Server::absent();
+    let empty = ProcessServer::absent();
     let none = restore(&empty, server.folder()).refused();
     assert_eq!(
         none,

@@ -4,15 +4,15 @@ use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
+use meerkat_tests::client::BlockingClient;
 use meerkat_tests::files::files_below;
+use meerkat_tests::process::server::{CommandOutput, ProcessServer, binaries, on_terminal, run};
 
-use crate::client::Client;
-use crate::server::{CommandOutput, Server, binaries, on_terminal, run};
-use crate::uploads::{http_request, slot};
+use crate::meerkatctl::uploads::{http_request, slot};
 
 /// Runs a script in the server's directory. `ctl` runs `meerkatctl` on the server's data directory,
 /// with a `TMPDIR` that does not exist.
-fn shell(server: &Server, script: &str) -> CommandOutput {
+fn shell(server: &ProcessServer, script: &str) -> CommandOutput {
     let mut shell = Command::new("bash");
     let script =
         format!("set -o pipefail; ctl() {{ TMPDIR=/absent \"$0\" \"$@\" --data data; }}; {script}");
@@ -23,7 +23,7 @@ fn shell(server: &Server, script: &str) -> CommandOutput {
     run(shell, "")
 }
 
-fn back_up(server: &Server) -> PathBuf {
+fn back_up(server: &ProcessServer) -> PathBuf {
     let output = shell(server, "ctl db backup - | cat > backup.tar");
     assert_eq!(
         (output.code, output.out.as_str()),
@@ -42,7 +42,7 @@ fn back_up(server: &Server) -> PathBuf {
 }
 
 /// Returns the names and contents of the files in the data directory.
-fn data(server: &Server) -> Vec<(PathBuf, Vec<u8>)> {
+fn data(server: &ProcessServer) -> Vec<(PathBuf, Vec<u8>)> {
     let mut files = files_below(&server.data(), &|_| false);
     files.retain(|file| file.extension().is_none_or(|ending| ending != "lock"));
     files.sort();
@@ -52,7 +52,7 @@ fn data(server: &Server) -> Vec<(PathBuf, Vec<u8>)> {
         .collect()
 }
 
-fn restore(server: &Server, archive: &Path, options: &str) -> CommandOutput {
+fn restore(server: &ProcessServer, archive: &Path, options: &str) -> CommandOutput {
     shell(
         server,
         &format!("ctl db restore {options} - < {}", archive.display()),
@@ -61,7 +61,7 @@ fn restore(server: &Server, archive: &Path, options: &str) -> CommandOutput {
 
 #[test]
 fn an_archive_of_a_running_server_is_restored() {
-    let mut server = Server::start();
+    let mut server = ProcessServer::start();
     server.account("juliet");
     let (put, get) = slot(&server, "a.txt", 6);
     assert_eq!(http_request(&server, "PUT", &put, "tototo"), "201");
@@ -78,7 +78,7 @@ fn an_archive_of_a_running_server_is_restored() {
     )
     .done();
 
-    let mut other = Server::absent();
+    let mut other = ProcessServer::absent();
     assert!(
         restore(&other, &server.folder().join("repacked.tar"), "")
             .done()
@@ -86,7 +86,11 @@ fn an_archive_of_a_running_server_is_restored() {
     );
     other.run(&[]);
     other.started();
-    drop(Client::login(other.client_port(), "juliet", "balcony"));
+    drop(BlockingClient::login(
+        other.client_port(),
+        "juliet",
+        "balcony",
+    ));
     assert_eq!(http_request(&other, "GET", &get, ""), "200");
 
     server.account("romeo");
@@ -120,7 +124,7 @@ fn an_archive_of_a_running_server_is_restored() {
 
 #[test]
 fn a_bad_archive_changes_nothing() {
-    let mut server = Server::start();
+    let mut server = ProcessServer::start();
     server.account("juliet");
     let whole = fs::read(back_up(&server)).expect("an archive");
     server.ctl(&["stop"]).done();
@@ -180,7 +184,7 @@ fn a_bad_archive_changes_nothing() {
 
 #[test]
 fn an_archive_that_cannot_arrive_intact_is_an_error() {
-    let server = Server::start();
+    let server = ProcessServer::start();
     for command in ["backup", "restore"] {
         let mut tool = Command::new(&binaries().tool);
         tool.args(["db", command, "-", "--data"]).arg(server.data());

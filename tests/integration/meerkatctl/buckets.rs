@@ -5,7 +5,7 @@ use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{TcpListener, TcpStream};
 use std::sync::{Arc, Mutex};
 
-use crate::server::Server;
+use meerkat_tests::process::server::ProcessServer;
 
 #[derive(Default)]
 struct Bucket {
@@ -94,7 +94,7 @@ fn answer(head: &str, body: Vec<u8>, bucket: &mut Bucket) -> (&'static str, Vec<
 fn upload_test_reports_object_lock_and_versioning() {
     let bucket = Arc::new(Mutex::new(Bucket::default()));
     let endpoint = stand_in(&bucket);
-    let server = Server::start_with(&[
+    let server = ProcessServer::start_with(&[
         ("MEERKAT__MODULES__UPLOAD__STORE", "s3"),
         ("MEERKAT__STORAGE__S3__ENDPOINT", &endpoint),
         ("MEERKAT__STORAGE__S3__BUCKET", "files"),

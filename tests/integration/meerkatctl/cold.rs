@@ -1,23 +1,25 @@
 //! The cold archive in a bucket of a real S3 server, tested through `meerkatctl` and a client.
 
-use meerkat_tests::s3::{ACCESS_KEY, S3Server, SECRET_KEY};
+use meerkat_tests::block_until;
+use meerkat_tests::client::BlockingClient;
+use meerkat_tests::process::server::ProcessServer;
+use meerkat_tests::services::s3::{ACCESS_KEY, S3Server, SECRET_KEY};
+use meerkat_tests::wait::TIMEOUT;
 use serde_json::{Value, json};
 
-use crate::archives::exchange_messages;
-use crate::client::Client;
-use crate::server::Server;
+use crate::meerkatctl::archives::exchange_messages;
 
 const QUERY: &str = "<iq type='set' id='page'><query xmlns='urn:xmpp:mam:2'/></iq>";
 
 /// Returns the response to a MAM query, without the IDs that differ between streams.
-fn page(server: &Server, name: &str) -> String {
-    let mut client = Client::login(server.client_port(), name, "reader");
+fn page(server: &ProcessServer, name: &str) -> String {
+    let mut client = BlockingClient::login(server.client_port(), name, "reader");
     client.send(QUERY);
     client.read_until("id='page'") + &client.read_until("</iq>")
 }
 
 /// Starts or restarts the server with the cold archive in `bucket`.
-fn run(server: &mut Server, s3: &S3Server, bucket: &str) {
+fn run(server: &mut ProcessServer, s3: &S3Server, bucket: &str) {
     let endpoint = format!("http://127.0.0.1:{}", s3.port());
     server.run(&[
         ("MEERKAT__MODULES__MAM__COLD__STORE", "s3"),
@@ -34,7 +36,7 @@ fn run(server: &mut Server, s3: &S3Server, bucket: &str) {
 fn old_messages_are_moved_read_and_verified() {
     let s3 = S3Server::start();
     let bucket = s3.bucket();
-    let mut server = Server::absent();
+    let mut server = ProcessServer::absent();
     run(&mut server, &s3, &bucket);
     exchange_messages(&server);
     let before = page(&server, "romeo");
@@ -121,19 +123,16 @@ fn old_messages_are_moved_read_and_verified() {
             .ctl(&["account", "removeUser", "--user", user])
             .done();
     }
-    let started = std::time::Instant::now();
-    while !s3.objects(&bucket).is_empty() {
-        assert!(
-            started.elapsed().as_secs() < 60,
-            "{:?}",
-            s3.objects(&bucket)
-        );
-        std::thread::sleep(std::time::Duration::from_millis(50));
-    }
+    block_until!(
+        2 * TIMEOUT,
+        s3.objects(&bucket).is_empty(),
+        "{:?}",
+        s3.objects(&bucket)
+    );
 }
 
-fn page_error(server: &Server) -> String {
-    let mut client = Client::login(server.client_port(), "romeo", "reader");
+fn page_error(server: &ProcessServer) -> String {
+    let mut client = BlockingClient::login(server.client_port(), "romeo", "reader");
     client.send(QUERY);
     client.read_until("</iq>")
 }
@@ -142,7 +141,7 @@ fn page_error(server: &Server) -> String {
 /// moved.
 #[test]
 fn cold_messages_stay_readable_after_the_setting_is_removed() {
-    let mut server = Server::start_with(&[("MEERKAT__MODULES__MAM__COLD__STORE", "disk")]);
+    let mut server = ProcessServer::start_with(&[("MEERKAT__MODULES__MAM__COLD__STORE", "disk")]);
     exchange_messages(&server);
     let before = page(&server, "romeo");
     let unset = "modules.mam.cold.after_days is \"none\": specify the time with --before";
@@ -166,7 +165,7 @@ fn cold_messages_stay_readable_after_the_setting_is_removed() {
 
 #[test]
 fn cold_commands_report_a_missing_cold_archive() {
-    let server = Server::start();
+    let server = ProcessServer::start();
     let unset = "there is no cold archive: modules.mam.cold.store is not set, or the main store does not support one";
     assert_eq!(
         server

@@ -1,15 +1,14 @@
 //! The database, with and without a server.
 
-use meerkat_tests::postgres::PostgresServer;
+use meerkat_tests::process::server::{CommandOutput, ProcessServer, binaries, run};
 use meerkat_tests::released;
+use meerkat_tests::services::postgres::PostgresServer;
 use serde_json::Value;
 use sqlx::sqlite::SqliteConnectOptions;
 use sqlx::{AssertSqlSafe, ConnectOptions, Connection};
 
-use crate::server::{CommandOutput, Server, binaries, run};
-
 /// Runs `meerkatctl db` on the server's data directory, with the given environment variables.
-fn db(server: &Server, variables: &[(&str, &str)], arguments: &[&str]) -> CommandOutput {
+fn db(server: &ProcessServer, variables: &[(&str, &str)], arguments: &[&str]) -> CommandOutput {
     let mut command = std::process::Command::new(&binaries().tool);
     command
         .args(["db"])
@@ -24,14 +23,14 @@ fn db(server: &Server, variables: &[(&str, &str)], arguments: &[&str]) -> Comman
 }
 
 /// Returns `db status` for the server's SQLite file.
-fn status(server: &Server) -> Value {
+fn status(server: &ProcessServer) -> Value {
     let output = db(server, &[], &["status", "--json"]).done();
     serde_json::from_str::<Value>(&output).expect("JSON")["data"]["db"]["status"].take()
 }
 
 #[test]
 fn sqlite_file_is_created_inspected_and_checked() {
-    let mut server = Server::absent();
+    let mut server = ProcessServer::absent();
     let missing = db(&server, &[], &["status"]);
     assert_eq!(missing.code, 1);
     assert!(
@@ -81,7 +80,7 @@ fn sqlite_file_is_created_inspected_and_checked() {
 
 #[test]
 fn an_upgrade_is_reported_and_finished_while_the_server_runs() {
-    let mut server = Server::absent();
+    let mut server = ProcessServer::absent();
     std::fs::create_dir(server.data()).expect("a directory");
     let runtime = tokio::runtime::Runtime::new().expect("a runtime");
     runtime.block_on(async {
@@ -150,7 +149,7 @@ fn a_postgres_database_is_created_served_and_checked() {
         ("MEERKAT__STORAGE__POSTGRES__URL", &*url),
         ("MEERKAT__MODULES__MAM__FULL_TEXT", "true"),
     ];
-    let mut server = Server::absent();
+    let mut server = ProcessServer::absent();
     let empty = db(&server, &variables, &["status"]).done();
     assert!(empty.contains("schema    none yet"), "{empty}");
     assert_eq!(db(&server, &variables, &["check"]).code, 1);
@@ -228,7 +227,7 @@ fn paused_server_does_not_run_a_job_after_losing_its_lease() {
         ("MEERKAT__STORAGE__MAIN", "postgres"),
         ("MEERKAT__STORAGE__POSTGRES__URL", &*url),
     ];
-    let mut server = Server::absent();
+    let mut server = ProcessServer::absent();
     server.run(&variables);
     server.started();
     server.account("juliet");
@@ -273,7 +272,7 @@ fn paused_server_does_not_run_a_job_after_losing_its_lease() {
 fn a_server_waits_for_its_database_and_logs_it() {
     let postgres = PostgresServer::stopped("");
     let url = postgres.url("postgres");
-    let mut server = Server::absent();
+    let mut server = ProcessServer::absent();
     server.run(&[
         ("MEERKAT__STORAGE__MAIN", "postgres"),
         ("MEERKAT__STORAGE__POSTGRES__URL", &url),
@@ -282,9 +281,7 @@ fn a_server_waits_for_its_database_and_logs_it() {
         "127.0.0.1:{} (storage.postgres.url) cannot be reached",
         postgres.port()
     );
-    while !server.log().contains(&location) {
-        std::thread::sleep(std::time::Duration::from_millis(20));
-    }
+    server.wait_for_log(&location);
     assert!(
         server
             .log()

@@ -4,16 +4,19 @@
 use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 
-use meerkat_tests::names::NameServer;
 use meerkat_tests::ports::free_port;
-use meerkat_tests::postgres::PostgresServer;
+use meerkat_tests::process::server::{CommandOutput, ProcessServer, binaries, run};
+use meerkat_tests::services::names::NameServer;
+use meerkat_tests::services::postgres::PostgresServer;
 use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, DnType, IsCa, KeyPair};
 use serde_json::Value;
 
-use crate::server::{CommandOutput, Server, binaries, run};
-
 /// Runs `meerkatctl doctor` on the server's data directory, with the given environment variables.
-pub fn doctor(server: &Server, variables: &[(&str, &str)], arguments: &[&str]) -> CommandOutput {
+pub fn doctor(
+    server: &ProcessServer,
+    variables: &[(&str, &str)],
+    arguments: &[&str],
+) -> CommandOutput {
     let mut command = std::process::Command::new(&binaries().tool);
     command
         .arg("doctor")
@@ -86,7 +89,7 @@ pub fn certificate(
 
 #[test]
 fn healthy_deployment_passes() {
-    let mut server = Server::absent();
+    let mut server = ProcessServer::absent();
     let starttls = free_port();
     let direct = free_port();
     let s2s = free_port();
@@ -285,7 +288,7 @@ fn healthy_deployment_passes() {
 
 #[test]
 fn misconfigured_deployment_reports_every_problem() {
-    let server = Server::absent();
+    let server = ProcessServer::absent();
     let s2s = free_port();
     let names = NameServer::start(&[
         "_xmpp-client._tcp.denied.test. 60 IN SRV 0 0 0 .".to_owned(),
@@ -400,7 +403,7 @@ fn misconfigured_deployment_reports_every_problem() {
 /// address.
 #[test]
 fn well_known_password_is_rejected() {
-    let server = Server::absent();
+    let server = ProcessServer::absent();
     let url = [(
         "MEERKAT__STORAGE__POSTGRES__URL",
         "postgres://meerkat:meerkat@db.invalid:5432/meerkat",

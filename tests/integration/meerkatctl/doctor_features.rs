@@ -4,12 +4,12 @@
 use std::io::{BufRead, BufReader, Write};
 use std::net::TcpListener;
 
-use meerkat_tests::names::NameServer;
 use meerkat_tests::ports::free_port;
+use meerkat_tests::process::server::ProcessServer;
+use meerkat_tests::services::names::NameServer;
 use serde_json::Value;
 
-use crate::doctor::{certificate, doctor, expect, json, of};
-use crate::server::Server;
+use crate::meerkatctl::doctor::{certificate, doctor, expect, json, of};
 
 const WEB: [&str; 3] = [
     "uploads example.test",
@@ -98,7 +98,7 @@ impl Deployment {
             format!("xmpp.example.test. 60 IN A {machine}"),
         ];
         let names = NameServer::start(&[&records[..], &self.records[..]].concat());
-        let mut server = Server::absent();
+        let mut server = ProcessServer::absent();
         let (certificate, key) = certificate(
             server.folder(),
             "tls",
@@ -272,7 +272,7 @@ fn development_has_only_warnings() {
 
 #[test]
 fn localhost_has_no_failure() {
-    let server = Server::start();
+    let server = ProcessServer::start();
     let report = json(&doctor(&server, &[], &["--json"]));
     for feature in [
         "chat",
@@ -378,7 +378,8 @@ fn a_url_that_leads_to_a_web_site_fails() {
 #[test]
 fn a_url_that_leads_to_another_meerkat_fails() {
     let port = free_port();
-    let _other = Server::start_with(&[("MEERKAT__LISTEN__HTTP__0__PORT", &port.to_string())]);
+    let _other =
+        ProcessServer::start_with(&[("MEERKAT__LISTEN__HTTP__0__PORT", &port.to_string())]);
     let url = format!("http://xmpp.example.test:{port}");
     let (code, report) = Deployment::complete()
         .set("MEERKAT__MODULES__UPLOAD__BASE_URL", &url)

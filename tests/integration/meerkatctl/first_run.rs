@@ -2,12 +2,12 @@
 
 use std::process::Command;
 
-use crate::server::{Server, run};
+use meerkat_tests::process::server::{ProcessServer, run};
 
 #[test]
 fn startup_output_is_short_and_its_command_works_as_printed() {
     // No warning about the open-file limit of this machine.
-    let server = Server::start_with(&[("MEERKAT__LIMITS__CONNECTIONS", "100")]);
+    let server = ProcessServer::start_with(&[("MEERKAT__LIMITS__CONNECTIONS", "100")]);
     let log = server.log();
     let output: Vec<&str> = log
         .lines()
@@ -46,9 +46,9 @@ fn startup_output_is_short_and_its_command_works_as_printed() {
 
 #[test]
 fn startup_failure_reports_its_cause() {
-    let server = Server::start();
+    let server = ProcessServer::start();
     let port = server.client_port().port().to_string();
-    let other = Server::absent();
+    let other = ProcessServer::absent();
     let output = other
         .command(&[("MEERKAT__LISTEN__C2S__0__PORT", &port)])
         .output()

@@ -2,11 +2,10 @@ use std::process::Command;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD as BASE64;
+use meerkat_tests::client::BlockingClient;
+use meerkat_tests::process::server::{ProcessServer, binaries, run};
 use serde_json::json;
 use xmpp_core::sasl::{ScramHash, ScramSecret};
-
-use crate::client::Client;
-use crate::server::{Server, binaries, run};
 
 const CSV: &str = "user,domain,password
 romeo,localhost,wherefore
@@ -30,7 +29,7 @@ line 9: a quoted field must end with a quote, followed by a comma or a line brea
 
 #[test]
 fn invalid_lines_are_reported_and_valid_lines_are_imported() {
-    let server = Server::start();
+    let server = ProcessServer::start();
     let file = server.file("users.csv", CSV);
     let output = server.ctl(&[
         "account",
@@ -55,7 +54,7 @@ fn invalid_lines_are_reported_and_valid_lines_are_imported() {
 
 #[test]
 fn import_reads_standard_input_and_prints_json() {
-    let server = Server::start();
+    let server = ProcessServer::start();
     let import = ["account", "importUsers", "--filename", "-", "--json"];
     let output = server.ctl_with_input(&import, "romeo@localhost,a\n");
     let result = json!({ "status": "Completed", "created": 1, "refused": [] });
@@ -80,7 +79,7 @@ fn import_reads_standard_input_and_prints_json() {
 
 #[test]
 fn unreadable_file_imports_nothing() {
-    let server = Server::start();
+    let server = ProcessServer::start();
     let missing = server.folder().join("missing.csv");
     let missing = missing.to_str().expect("UTF-8");
     let output = server
@@ -115,7 +114,7 @@ fn unreadable_file_imports_nothing() {
 /// limit of a request.
 #[test]
 fn large_file_is_imported_in_batches() {
-    let server = Server::start();
+    let server = ProcessServer::start();
     let good = |number: usize| format!("user{number}@localhost,{}\n", "long".repeat(40));
     let mut csv: String = (1..=200).map(good).collect();
     csv.push_str("bad\n");
@@ -130,7 +129,7 @@ fn large_file_is_imported_in_batches() {
 
 #[test]
 fn progress_bar_is_drawn_only_on_a_terminal() {
-    let server = Server::start();
+    let server = ProcessServer::start();
     let on_terminal = |name: &str, options: &str| {
         let list = server.file("users.csv", &format!("{name}@localhost,x\n"));
         let tool = binaries().tool.display();
@@ -163,7 +162,7 @@ fn progress_bar_is_drawn_only_on_a_terminal() {
 /// passwords. A second import skips the accounts that already exist.
 #[test]
 fn hundreds_of_accounts_are_imported_with_credentials_or_passwords() {
-    let server = Server::start();
+    let server = ProcessServer::start();
     let keys: Vec<String> = ScramHash::ALL.into_iter().map(mongoose).collect();
     let row = |number: usize| match number % 2 {
         0 => format!(
@@ -202,11 +201,11 @@ fn hundreds_of_accounts_are_imported_with_credentials_or_passwords() {
     }
     assert_eq!(refused[100], "100 lines were rejected");
     for name in ["user0", "user1", "user398", "user399"] {
-        Client::login(server.client_port(), name, "somewhere");
+        BlockingClient::login(server.client_port(), name, "somewhere");
     }
 }
 
-/// Returns the SCRAM credentials for the password of `Client::login`, in MongooseIM's format.
+/// Returns the SCRAM credentials for the password of `BlockingClient::login`, in MongooseIM's format.
 fn mongoose(hash: ScramHash) -> String {
     let secret =
         ScramSecret::derive(hash, "secret", b"a salt of 16 byt", 4096).expect("a valid password");
@@ -222,7 +221,7 @@ fn mongoose(hash: ScramHash) -> String {
 /// reports the mechanisms that they cannot use.
 #[test]
 fn mechanisms_without_credentials_are_reported() {
-    let server = Server::start();
+    let server = ProcessServer::start();
     let secret = ScramSecret::derive(ScramHash::Sha1, "secret", b"a salt of 16 byt", 4096)
         .expect("a password");
     let [salt, stored_key, server_key] =
@@ -243,7 +242,7 @@ fn mechanisms_without_credentials_are_reported() {
     assert_eq!(result["withoutKeys"], json!({ "SHA-256": 1, "SHA-512": 1 }));
 
     // A login with the plain password adds the missing credentials.
-    Client::login(server.client_port(), "romeo", "orchard");
+    BlockingClient::login(server.client_port(), "romeo", "orchard");
     assert!(
         server
             .log()
@@ -255,7 +254,7 @@ fn mechanisms_without_credentials_are_reported() {
 
 #[test]
 fn white_space_never_enters_a_password_silently() {
-    let server = Server::start();
+    let server = ProcessServer::start();
     let csv = "anna, localhost, secret1\nben, localhost, \"a, b\" \ncara,localhost,\" kept \"\n\
                dan@localhost, unclear\neve,localhost,unclear \nfay,localhost,unclear\u{a0}\ngus, localhost,  unclear\n";
     let output = server.ctl_with_input(&["account", "importUsers"], csv);

@@ -2,17 +2,20 @@ use std::os::unix::fs::PermissionsExt;
 use std::thread;
 use std::time::Duration;
 
+use meerkat_tests::client::BlockingClient;
+use meerkat_tests::process::server::ProcessServer;
 use serde_json::json;
-
-use crate::client::Client;
-use crate::server::Server;
 
 #[test]
 fn started_waits_for_a_server_that_starts_later() {
-    let mut server = Server::absent();
+    let mut server = ProcessServer::absent();
     let socket = server.socket().to_str().expect("UTF-8").to_owned();
     let waiting = thread::spawn(move || {
-        crate::server::tool(&["--socket", &socket, "started", "--timeout", "60"], "").done()
+        meerkat_tests::process::server::tool(
+            &["--socket", &socket, "started", "--timeout", "60"],
+            "",
+        )
+        .done()
     });
     thread::sleep(Duration::from_millis(300));
     assert!(!waiting.is_finished());
@@ -30,7 +33,8 @@ fn started_waits_for_a_server_that_starts_later() {
 
 #[test]
 fn status_reports_domains_and_listeners() {
-    let server = Server::start_with(&[("MEERKAT__GENERAL__HOSTS", "localhost,capulet.example")]);
+    let server =
+        ProcessServer::start_with(&[("MEERKAT__GENERAL__HOSTS", "localhost,capulet.example")]);
     let status = server.json(&["status"]);
     assert_eq!(
         server.json(&["server", "status"])["server"]["status"]["pid"],
@@ -85,11 +89,11 @@ fn status_reports_domains_and_listeners() {
 
 #[test]
 fn stop_closes_the_streams_and_waits() {
-    let mut server = Server::start();
+    let mut server = ProcessServer::start();
     server.account("juliet");
     let port = server.client_port();
-    let one = Client::login(port, "juliet", "balcony");
-    let other = Client::login(port, "juliet", "chamber");
+    let one = BlockingClient::login(port, "juliet", "balcony");
+    let other = BlockingClient::login(port, "juliet", "chamber");
     assert_eq!(server.ctl(&["stop"]).done(), "The server has stopped\n");
     assert!(!server.socket().exists(), "the socket file still exists");
     assert_eq!(server.wait(), Some(0));
@@ -115,7 +119,7 @@ fn stop_closes_the_streams_and_waits() {
 
 #[test]
 fn stop_without_waiting() {
-    let mut server = Server::start();
+    let mut server = ProcessServer::start();
     assert_eq!(
         server.ctl(&["stop", "--no-wait"]).done(),
         "The server is stopping\n"
@@ -125,7 +129,7 @@ fn stop_without_waiting() {
 
 #[test]
 fn sigterm_stops_the_server() {
-    let mut server = Server::start();
+    let mut server = ProcessServer::start();
     server.signal("-TERM");
     assert_eq!(server.wait(), Some(0));
     assert!(!server.socket().exists());
@@ -133,7 +137,7 @@ fn sigterm_stops_the_server() {
 
 #[test]
 fn control_socket_is_accessible_only_to_its_owner() {
-    let server = Server::start();
+    let server = ProcessServer::start();
     let mode = |path: &std::path::Path| {
         path.metadata()
             .expect("the path exists")
@@ -147,7 +151,7 @@ fn control_socket_is_accessible_only_to_its_owner() {
 
 #[test]
 fn stale_control_socket_is_replaced_and_a_live_one_is_not() {
-    let mut server = Server::start();
+    let mut server = ProcessServer::start();
     server.signal("-KILL");
     assert_eq!(server.wait(), None);
     assert!(server.socket().exists());

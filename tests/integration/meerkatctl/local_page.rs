@@ -4,9 +4,9 @@
 use std::io::{Read, Write};
 use std::net::TcpStream;
 
-use crate::client::Client;
-use crate::http::http_request;
-use crate::server::Server;
+use meerkat_tests::client::BlockingClient;
+use meerkat_tests::process::http::http_request;
+use meerkat_tests::process::server::ProcessServer;
 
 const LOGIN: &str =
     "<auth xmlns='urn:ietf:params:xml:ns:xmpp-sasl' mechanism='PLAIN'>AGp1bGlldABzZWNyZXQ=</auth>";
@@ -33,7 +33,7 @@ fn urls(slot: &str) -> [String; 2] {
     ["<put url='", "<get url='"].map(|start| attribute(slot, start))
 }
 
-fn connect(server: &Server) -> TcpStream {
+fn connect(server: &ProcessServer) -> TcpStream {
     let address = server.json(&["status"])["server"]["status"]["http"][0]["address"].clone();
     let stream = TcpStream::connect(address.as_str().expect("an address")).expect("a connection");
     stream
@@ -53,7 +53,7 @@ fn read_until(stream: &mut TcpStream, end: &str) -> String {
     text
 }
 
-fn over_websocket(server: &Server, host: &str, domain: &str) -> [String; 2] {
+fn over_websocket(server: &ProcessServer, host: &str, domain: &str) -> [String; 2] {
     let mut stream = connect(server);
     let handshake = format!(
         "GET /ws-xmpp HTTP/1.1\r\nHost: {host}\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n\
@@ -84,7 +84,7 @@ fn over_websocket(server: &Server, host: &str, domain: &str) -> [String; 2] {
     urls(&exchange(&slot_request(domain), "</slot>"))
 }
 
-fn over_bosh(server: &Server, host: &str) -> [String; 2] {
+fn over_bosh(server: &ProcessServer, host: &str) -> [String; 2] {
     let mut rid = 0;
     let mut post = |attributes: &str, payload: &str| {
         rid += 1;
@@ -121,7 +121,8 @@ fn assert_below(urls: &[String; 2], base: &str) {
 
 #[test]
 fn only_a_local_page_gets_plain_urls() {
-    let server = Server::start_with(&[("MEERKAT__GENERAL__HOSTS", "localhost,example.test")]);
+    let server =
+        ProcessServer::start_with(&[("MEERKAT__GENERAL__HOSTS", "localhost,example.test")]);
     server.account("juliet");
     let register = [
         "account",
@@ -159,14 +160,14 @@ fn only_a_local_page_gets_plain_urls() {
         &over_websocket(&server, "127.0.0.1:5280", "example.test"),
         "https://example.test:",
     );
-    let mut native = Client::login(server.client_port(), "juliet", "balcony");
+    let mut native = BlockingClient::login(server.client_port(), "juliet", "balcony");
     native.send(&slot_request("localhost"));
     assert_below(&urls(&native.read_until("</slot>")), "https://localhost:");
 }
 
 #[test]
 fn a_configured_url_applies_to_a_local_page() {
-    let server = Server::start_with(&[(
+    let server = ProcessServer::start_with(&[(
         "MEERKAT__MODULES__UPLOAD__BASE_URL",
         "https://files.example.test",
     )]);

@@ -2,18 +2,17 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD as BASE64;
+use meerkat_tests::client::BlockingClient;
+use meerkat_tests::process::server::ProcessServer;
 use sasl::client::Mechanism;
 use sasl::client::mechanisms::Scram;
 use sasl::common::ChannelBinding;
 use sasl::common::scram::Sha256;
 
-use crate::client::Client;
-use crate::server::Server;
-
 /// Logs in with SCRAM. Returns the challenge as an error if it has attributes other than the nonce,
 /// salt and iteration count, although RFC 5802 section 5.1 requires clients to ignore them.
-fn log_in(server: &Server, domain: &str) -> Result<(), String> {
-    let mut client = Client::connected(server.client_port(), domain);
+fn log_in(server: &ProcessServer, domain: &str) -> Result<(), String> {
+    let mut client = BlockingClient::connected(server.client_port(), domain);
     let mut scram =
         Scram::<Sha256>::new("tybalt", "secret", ChannelBinding::None).expect("a random nonce");
     let first = BASE64.encode(scram.initial());
@@ -44,7 +43,7 @@ fn log_in(server: &Server, domain: &str) -> Result<(), String> {
 /// Downgrade protection (XEP-0474) can be disabled for one domain or for the whole server.
 #[test]
 fn a_client_that_fails_on_new_attributes_logs_in_without_downgrade_protection() {
-    let mut server = Server::absent();
+    let mut server = ProcessServer::absent();
     let hosts = "general.hosts = [\"localhost\", \"capulet.example\"]\n";
     let domain = "[[domain]]\nname = \"capulet.example\"\nauth.downgrade_protection = false\n";
     let file = server.file("meerkat.toml", &format!("{hosts}{domain}"));

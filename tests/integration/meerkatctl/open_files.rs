@@ -6,14 +6,14 @@ use std::net::{SocketAddr, TcpStream};
 use std::process::Command;
 use std::time::Duration;
 
-use crate::client::Client;
-use crate::server::{Server, run};
+use meerkat_tests::client::BlockingClient;
+use meerkat_tests::process::server::{ProcessServer, run};
 
 const TIMEOUT: Duration = Duration::from_secs(30);
 const REFUSING: &str = "refusing new connections: the open-file limit is almost reached";
 
-fn start(limits: &str, variables: &[(&str, &str)]) -> Server {
-    let mut server = Server::absent();
+fn start(limits: &str, variables: &[(&str, &str)]) -> ProcessServer {
+    let mut server = ProcessServer::absent();
     server.spawn(server.wrapped(&["prlimit", &format!("--nofile={limits}")], variables));
     server.started();
     server
@@ -34,7 +34,7 @@ fn exchange(address: SocketAddr, request: &str) -> String {
     answer
 }
 
-fn get(server: &Server, path: &str) -> String {
+fn get(server: &ProcessServer, path: &str) -> String {
     let log = server.log();
     let port = log
         .split("metrics   http://localhost:")
@@ -49,7 +49,7 @@ fn get(server: &Server, path: &str) -> String {
     )
 }
 
-fn set_limits(server: &Server, limits: &str) {
+fn set_limits(server: &ProcessServer, limits: &str) {
     let mut prlimit = Command::new("prlimit");
     prlimit.args([
         "--pid",
@@ -63,8 +63,8 @@ fn set_limits(server: &Server, limits: &str) {
 fn the_soft_limit_is_raised_to_the_hard_one() {
     let server = start("64:1024", &[("MEERKAT__LIMITS__CONNECTIONS", "500")]);
     let address = server.client_port();
-    let _clients: Vec<Client> = (0..100)
-        .map(|_| Client::connected(address, "localhost"))
+    let _clients: Vec<BlockingClient> = (0..100)
+        .map(|_| BlockingClient::connected(address, "localhost"))
         .collect();
     let log = server.log();
     assert!(
@@ -90,7 +90,7 @@ fn a_full_server_refuses_connections_and_answers_probes() {
     );
     server.account("juliet");
     let address = server.client_port();
-    let mut juliet = Client::login(address, "juliet", "balcony");
+    let mut juliet = BlockingClient::login(address, "juliet", "balcony");
     let silent: Vec<TcpStream> = (0..150).map(|_| connect(address)).collect();
 
     assert!(
@@ -136,7 +136,7 @@ fn a_full_server_refuses_connections_and_answers_probes() {
             .read_to_end(&mut Vec::new())
             .expect("the server closes it");
     }
-    let mut romeo = Client::login(address, "romeo", "orchard");
+    let mut romeo = BlockingClient::login(address, "romeo", "orchard");
     romeo.appear();
     romeo.read_until("saved");
 }

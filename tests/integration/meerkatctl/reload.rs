@@ -1,14 +1,13 @@
 use std::thread::sleep;
 use std::time::Duration;
 
+use meerkat_tests::process::server::ProcessServer;
 use serde_json::json;
-
-use crate::server::Server;
 
 const RELOAD: [&str; 2] = ["server", "reload"];
 
-fn start(text: &str) -> Server {
-    let mut server = Server::absent();
+fn start(text: &str) -> ProcessServer {
+    let mut server = ProcessServer::absent();
     let file = server.file("meerkat.toml", text);
     server.run(&[("MEERKAT_CONFIG", file.to_str().expect("UTF-8"))]);
     server.started();

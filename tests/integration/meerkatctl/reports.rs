@@ -1,11 +1,10 @@
 //! Spam reports (XEP-0377), from the block request to the operator's terminal.
 
+use meerkat_tests::client::BlockingClient;
+use meerkat_tests::process::server::ProcessServer;
 use serde_json::{Value, json};
 
-use crate::client::Client;
-use crate::server::Server;
-
-fn report(client: &mut Client, jid: &str, report: &str) {
+fn report(client: &mut BlockingClient, jid: &str, report: &str) {
     client.send(&format!(
         "<iq type='set' id='block'><block xmlns='urn:xmpp:blocking'><item jid='{jid}'>{report}</item></block></iq>"
     ));
@@ -15,7 +14,7 @@ fn report(client: &mut Client, jid: &str, report: &str) {
 
 /// Returns the reports sorted by JID and without times, because two reports can have the same
 /// timestamp.
-fn list(server: &Server, options: &[&str]) -> Vec<Value> {
+fn list(server: &ProcessServer, options: &[&str]) -> Vec<Value> {
     let mut answer = server.json(&[&["report", "list"], options].concat());
     let Value::Array(mut reports) = answer["report"]["list"].take() else {
         panic!("no list")
@@ -36,12 +35,12 @@ fn list(server: &Server, options: &[&str]) -> Vec<Value> {
 
 #[test]
 fn reports_are_listed_filtered_and_deleted() {
-    let server = Server::start();
+    let server = ProcessServer::start();
     server.account("juliet");
     server.account("romeo");
     assert_eq!(server.ctl(&["report", "list"]).done(), "");
-    let mut juliet = Client::login(server.client_port(), "juliet", "balcony");
-    let mut romeo = Client::login(server.client_port(), "romeo", "orchard");
+    let mut juliet = BlockingClient::login(server.client_port(), "juliet", "balcony");
+    let mut romeo = BlockingClient::login(server.client_port(), "romeo", "orchard");
     let current = "<report xmlns='urn:xmpp:reporting:1' reason='urn:xmpp:reporting:spam'><text>Sells poison</text>\
         <stanza-id xmlns='urn:xmpp:sid:0' by='juliet@localhost' id='s1'/></report>";
     report(&mut juliet, "apothecary@mantua.example", current);
@@ -90,9 +89,10 @@ fn reports_are_listed_filtered_and_deleted() {
 
 #[test]
 fn an_account_keeps_its_newest_reports_and_one_for_each_jid() {
-    let server = Server::start_with(&[("MEERKAT__MODULES__BLOCKING__REPORTS_PER_ACCOUNT", "2")]);
+    let server =
+        ProcessServer::start_with(&[("MEERKAT__MODULES__BLOCKING__REPORTS_PER_ACCOUNT", "2")]);
     server.account("juliet");
-    let mut juliet = Client::login(server.client_port(), "juliet", "balcony");
+    let mut juliet = BlockingClient::login(server.client_port(), "juliet", "balcony");
     let long = format!(
         "<report xmlns='urn:xmpp:reporting:1'><text>{}</text></report>",
         "é".repeat(3_000)
@@ -109,9 +109,9 @@ fn an_account_keeps_its_newest_reports_and_one_for_each_jid() {
 
 #[test]
 fn the_text_of_a_report_cannot_control_the_terminal() {
-    let server = Server::start();
+    let server = ProcessServer::start();
     server.account("juliet");
-    let mut juliet = Client::login(server.client_port(), "juliet", "balcony");
+    let mut juliet = BlockingClient::login(server.client_port(), "juliet", "balcony");
     let text = "<text>a&#x9b;2J&#10;b&#13;&#x202e;\"&lt;c&gt;</text>";
     report(
         &mut juliet,

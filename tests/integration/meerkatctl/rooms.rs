@@ -1,11 +1,11 @@
-use crate::client::Client;
-use crate::server::Server;
+use meerkat_tests::client::BlockingClient;
+use meerkat_tests::process::server::ProcessServer;
 
 const ROOM_JID: &str = "hall@conference.localhost";
 
 #[test]
 fn room_is_created_configured_moderated_and_destroyed() {
-    let server = Server::start();
+    let server = ProcessServer::start();
     server.account("romeo");
     server.account("juliet");
     let muc = |words: &str| {
@@ -68,7 +68,7 @@ fn room_is_created_configured_moderated_and_destroyed() {
             .done()
             .contains("juliet@localhost")
     );
-    let mut juliet = Client::login(server.client_port(), "juliet", "balcony");
+    let mut juliet = BlockingClient::login(server.client_port(), "juliet", "balcony");
     juliet.appear();
     juliet.read_until("<invite from='romeo@localhost'");
     for (command, sign) in [
@@ -99,9 +99,9 @@ fn room_is_created_configured_moderated_and_destroyed() {
 /// XEP-0045 section 11.2.
 #[test]
 fn occupants_are_notified_when_the_server_stops() {
-    let server = Server::start();
+    let server = ProcessServer::start();
     server.account("juliet");
-    let mut juliet = Client::login(server.client_port(), "juliet", "balcony");
+    let mut juliet = BlockingClient::login(server.client_port(), "juliet", "balcony");
     juliet.send(&format!(
         "<presence to='{ROOM_JID}/rose'><x xmlns='http://jabber.org/protocol/muc'/></presence>"
     ));

@@ -1,14 +1,13 @@
+use meerkat_tests::client::BlockingClient;
+use meerkat_tests::process::server::ProcessServer;
 use serde_json::json;
-
-use crate::client::Client;
-use crate::server::Server;
 
 #[test]
 fn contacts_are_listed_added_changed_and_deleted() {
-    let server = Server::start();
+    let server = ProcessServer::start();
     server.account("juliet");
     server.account("romeo");
-    let mut juliet = Client::login(server.client_port(), "juliet", "balcony");
+    let mut juliet = BlockingClient::login(server.client_port(), "juliet", "balcony");
     juliet.appear();
     let of = |command: &str, contact: &str, more: &[&str]| {
         let arguments = [
@@ -103,10 +102,10 @@ fn contacts_are_listed_added_changed_and_deleted() {
 
 #[test]
 fn pending_subscription_requests_are_listed() {
-    let server = Server::start();
+    let server = ProcessServer::start();
     server.account("juliet");
     server.account("romeo");
-    let mut romeo = Client::login(server.client_port(), "romeo", "orchard");
+    let mut romeo = BlockingClient::login(server.client_port(), "romeo", "orchard");
     romeo.appear();
     romeo.send("<presence type='subscribe' to='juliet@localhost'/>");
     romeo.read_until("ask='subscribe'");
@@ -127,7 +126,7 @@ fn pending_subscription_requests_are_listed() {
 
 #[test]
 fn invalid_roster_items_are_rejected() {
-    let server = Server::start_with(&[
+    let server = ProcessServer::start_with(&[
         ("MEERKAT__LIMITS__ROSTER_ITEMS", "1"),
         ("MEERKAT__LIMITS__ROSTER_NAME_BYTES", "4"),
         ("MEERKAT__LIMITS__ROSTER_ITEM_GROUPS", "2"),

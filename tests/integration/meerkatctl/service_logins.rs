@@ -1,6 +1,6 @@
 //! Inconsistent authentication settings for S3, Kafka and Redis.
 
-use crate::server::{Server, run};
+use meerkat_tests::process::server::{ProcessServer, run};
 
 const KAFKA: &str = "[storage.kafka]\nbrokers = ['127.0.0.1:9']\n";
 const OAUTH: &str = "sasl = 'OAUTHBEARER'\noauth.client_id = 'a'\noauth.client_secret = 'b'\n";
@@ -8,7 +8,7 @@ const SENTINEL: &str = "[storage.redis]\nurl = 'redis://mymaster'\n";
 
 #[test]
 fn each_error_names_its_key() {
-    let server = Server::absent();
+    let server = ProcessServer::absent();
     for (text, key) in [
         ("[storage.s3]\nbucket = 'b'\n".to_owned(), ""),
         (

@@ -1,17 +1,17 @@
+use meerkat_tests::client::BlockingClient;
+use meerkat_tests::process::server::ProcessServer;
 use serde_json::{Value, json};
-
-use crate::client::Client;
-use crate::server::Server;
 
 #[test]
 fn sessions_are_listed_counted_and_kicked() {
-    let server = Server::start_with(&[("MEERKAT__GENERAL__HOSTS", "localhost,capulet.example")]);
+    let server =
+        ProcessServer::start_with(&[("MEERKAT__GENERAL__HOSTS", "localhost,capulet.example")]);
     server.account("juliet");
     server.account("romeo");
     let port = server.client_port();
-    let mut balcony = Client::login(port, "juliet", "balcony");
-    let chamber = Client::login(port, "juliet", "chamber");
-    let romeo = Client::login(port, "romeo", "orchard");
+    let mut balcony = BlockingClient::login(port, "juliet", "balcony");
+    let chamber = BlockingClient::login(port, "juliet", "chamber");
+    let romeo = BlockingClient::login(port, "romeo", "orchard");
     balcony.send(
         "<presence><priority>5</priority></presence><iq type='get' id='p' to='localhost'>\
                   <ping xmlns='urn:xmpp:ping'/></iq>",
@@ -130,12 +130,12 @@ fn sessions_are_listed_counted_and_kicked() {
 
 #[test]
 fn removal_and_ban_end_sessions() {
-    let server = Server::start();
+    let server = ProcessServer::start();
     server.account("juliet");
     server.account("romeo");
     let port = server.client_port();
-    let juliet = Client::login(port, "juliet", "balcony");
-    let romeo = Client::login(port, "romeo", "orchard");
+    let juliet = BlockingClient::login(port, "juliet", "balcony");
+    let romeo = BlockingClient::login(port, "romeo", "orchard");
     server
         .ctl(&[
             "account",

@@ -4,14 +4,13 @@ use std::io::{BufRead, BufReader, Read, Write};
 use std::os::unix::net::UnixStream;
 use std::time::Duration;
 
+use meerkat_tests::process::server::ProcessServer;
 use serde_json::Value;
-
-use crate::server::Server;
 
 struct Peer(BufReader<UnixStream>);
 
 impl Peer {
-    fn new(server: &Server) -> Peer {
+    fn new(server: &ProcessServer) -> Peer {
         let stream = UnixStream::connect(server.socket()).expect("a connection");
         stream
             .set_read_timeout(Some(Duration::from_secs(30)))
@@ -43,7 +42,7 @@ fn refused(line: &Value) -> &str {
 
 #[test]
 fn requests_of_a_connection_are_answered_in_order() {
-    let server = Server::start();
+    let server = ProcessServer::start();
     server.account("juliet");
     let mut peer = Peer::new(&server);
     let count = br#"{"version":1,"command":{"account":{"countUsers":{"domain":"localhost"}}}}"#;
@@ -63,7 +62,7 @@ fn requests_of_a_connection_are_answered_in_order() {
 
 #[test]
 fn malformed_request_is_rejected_and_closes_the_connection() {
-    let server = Server::start();
+    let server = ProcessServer::start();
     let requests: &[(&[u8], &str)] = &[
         (b"hello\n", "badRequest"),
         (b"\n", "badRequest"),
@@ -97,7 +96,7 @@ fn malformed_request_is_rejected_and_closes_the_connection() {
 
 #[test]
 fn request_size_is_limited() {
-    let server = Server::start();
+    let server = ProcessServer::start();
     let mut peer = Peer::new(&server);
     peer.send(&vec![b'x'; (1 << 20) + 1]);
     assert_eq!(refused(&peer.line()), "badRequest");
@@ -106,7 +105,7 @@ fn request_size_is_limited() {
 
 #[test]
 fn connection_count_is_limited() {
-    let server = Server::start();
+    let server = ProcessServer::start();
     let peers: Vec<Peer> = (0..32).map(|_| served(&server)).collect();
     let mut one_more = Peer::new(&server);
     assert_eq!(refused(&one_more.line()), "busy");
@@ -125,7 +124,7 @@ fn connection_count_is_limited() {
 }
 
 /// Connects, retrying until the server accepts. A closed connection may hold its slot for a moment.
-fn served(server: &Server) -> Peer {
+fn served(server: &ProcessServer) -> Peer {
     let answered = |_| {
         let mut peer = Peer::new(server);
         peer.send(b"{\"version\":1,\"command\":{\"server\":{\"status\":{}}}}\n");

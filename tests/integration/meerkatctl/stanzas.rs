@@ -1,12 +1,12 @@
-use crate::client::Client;
-use crate::server::Server;
+use meerkat_tests::client::BlockingClient;
+use meerkat_tests::process::server::ProcessServer;
 
 #[test]
 fn messages_and_stanzas_arrive() {
-    let server = Server::start();
+    let server = ProcessServer::start();
     server.account("juliet");
     server.account("romeo");
-    let mut juliet = Client::login(server.client_port(), "juliet", "balcony");
+    let mut juliet = BlockingClient::login(server.client_port(), "juliet", "balcony");
     juliet.appear();
     let send = [
         "stanza",
@@ -72,10 +72,10 @@ fn messages_and_stanzas_arrive() {
 /// archived.
 #[test]
 fn message_sent_for_an_account_is_carbon_copied_and_archived() {
-    let server = Server::start();
+    let server = ProcessServer::start();
     server.account("juliet");
     server.account("romeo");
-    let mut romeo = Client::login(server.client_port(), "romeo", "orchard");
+    let mut romeo = BlockingClient::login(server.client_port(), "romeo", "orchard");
     romeo.appear();
     romeo.send("<iq type='set' id='c'><enable xmlns='urn:xmpp:carbons:2'/></iq>");
     romeo.read_until("id='c'");
@@ -103,7 +103,7 @@ fn message_sent_for_an_account_is_carbon_copied_and_archived() {
 /// Like any other message, it is queued for an offline recipient.
 #[test]
 fn message_to_an_offline_user_is_queued() {
-    let server = Server::start();
+    let server = ProcessServer::start();
     server.account("juliet");
     let send = [
         "stanza",
@@ -116,7 +116,7 @@ fn message_to_an_offline_user_is_queued() {
         "later",
     ];
     server.ctl(&send).done();
-    let mut juliet = Client::login(server.client_port(), "juliet", "balcony");
+    let mut juliet = BlockingClient::login(server.client_port(), "juliet", "balcony");
     juliet.appear();
     assert!(
         juliet
@@ -127,7 +127,7 @@ fn message_to_an_offline_user_is_queued() {
 
 #[test]
 fn message_to_a_refused_domain_names_the_policy() {
-    let server = Server::start_with(&[("MEERKAT__S2S__POLICY", "refuse")]);
+    let server = ProcessServer::start_with(&[("MEERKAT__S2S__POLICY", "refuse")]);
     let send = [
         "stanza",
         "sendMessage",
@@ -146,10 +146,10 @@ fn message_to_a_refused_domain_names_the_policy() {
 
 #[test]
 fn the_operator_gets_the_error_that_a_client_would() {
-    let server = Server::start();
+    let server = ProcessServer::start();
     server.account("juliet");
     server.account("romeo");
-    let mut juliet = Client::login(server.client_port(), "juliet", "balcony");
+    let mut juliet = BlockingClient::login(server.client_port(), "juliet", "balcony");
     juliet.send(
         "<iq type='set' id='b'><block xmlns='urn:xmpp:blocking'><item jid='romeo@localhost'/></block></iq>",
     );
@@ -172,7 +172,7 @@ fn the_operator_gets_the_error_that_a_client_would() {
 
 #[test]
 fn invalid_stanzas_and_jids_are_rejected() {
-    let server = Server::start();
+    let server = ProcessServer::start();
     server.account("juliet");
     let message = |from: &str, to: &str, body: &str| {
         server.ctl(&[
@@ -232,7 +232,7 @@ fn invalid_stanzas_and_jids_are_rejected() {
         "<message from='localhost' to='juliet@localhost'><body>{}</body></message>",
         "x".repeat(100_000)
     );
-    let server = Server::start_with(&[("MEERKAT__LIMITS__STANZA_BYTES", "10000")]);
+    let server = ProcessServer::start_with(&[("MEERKAT__LIMITS__STANZA_BYTES", "10000")]);
     let refused = server
         .ctl(&["stanza", "sendStanza", "--stanza", &large])
         .refused();
@@ -241,9 +241,9 @@ fn invalid_stanzas_and_jids_are_rejected() {
 
 #[test]
 fn a_client_answers_an_iq() {
-    let server = Server::start();
+    let server = ProcessServer::start();
     server.account("juliet");
-    let mut juliet = Client::login(server.client_port(), "juliet", "balcony");
+    let mut juliet = BlockingClient::login(server.client_port(), "juliet", "balcony");
     let query = "<query xmlns='jabber:iq:version'/>";
     let iq = format!(
         "<iq type='get' id='v' from='localhost' to='juliet@localhost/balcony'>{query}</iq>"

@@ -5,8 +5,7 @@ use std::os::unix::fs::{PermissionsExt, chown};
 use std::process::Command;
 
 use meerkat_tests::ports::free_port;
-
-use crate::server::{Server, binaries, on_terminal, run, tool};
+use meerkat_tests::process::server::{ProcessServer, binaries, on_terminal, run, tool};
 
 /// Runs its arguments in a network namespace in which another program has port 9100.
 const PORT_TAKEN: [&str; 5] = [
@@ -22,7 +21,7 @@ const METRICS_PORT: &str = "MEERKAT__LISTEN__METRICS__0__PORT";
 #[test]
 fn only_a_configured_metrics_port_has_to_be_free() {
     for variables in [&[][..], &[("MEERKAT__LISTEN__METRICS__0__IP", "127.0.0.1")]] {
-        let mut server = Server::absent();
+        let mut server = ProcessServer::absent();
         let mut command = server.wrapped(&PORT_TAKEN, variables);
         command.env_remove(METRICS_PORT);
         server.spawn(command);
@@ -39,7 +38,7 @@ fn only_a_configured_metrics_port_has_to_be_free() {
             "{report}"
         );
     }
-    let server = Server::absent();
+    let server = ProcessServer::absent();
     let mut doctor = Command::new(PORT_TAKEN[0]);
     doctor
         .args(&PORT_TAKEN[1..])
@@ -63,7 +62,7 @@ fn only_a_configured_metrics_port_has_to_be_free() {
 
 #[test]
 fn a_permission_error_names_the_owner_and_the_user() {
-    let server = Server::absent();
+    let server = ProcessServer::absent();
     fs::set_permissions(server.folder(), Permissions::from_mode(0o755)).expect("our directory");
     fs::create_dir(server.data()).expect("a directory");
     fs::set_permissions(server.data(), Permissions::from_mode(0o755)).expect("our directory");
@@ -113,7 +112,7 @@ fn a_permission_error_names_the_owner_and_the_user() {
 
 #[test]
 fn check_reports_unreadable_files_and_prints_a_summary_on_a_terminal() {
-    let server = Server::absent();
+    let server = ProcessServer::absent();
     let readable = server.file("ca.pem", "");
     let folder = server.folder();
     let text = format!(
@@ -170,13 +169,13 @@ fn check_reports_unreadable_files_and_prints_a_summary_on_a_terminal() {
 #[test]
 fn the_first_lines_have_the_urls_of_the_domain() {
     let domain = ("MEERKAT__GENERAL__HOSTS", "[\"example.org\"]");
-    let log = Server::start_with(&[domain]).log();
+    let log = ProcessServer::start_with(&[domain]).log();
     assert!(log.contains("  HTTP      https://example.org:"), "{log}");
     assert!(
         !log.contains("https://localhost") && !log.contains("Ctrl-C") && !log.contains("setup"),
         "{log}"
     );
-    let log = Server::start_with(&[
+    let log = ProcessServer::start_with(&[
         domain,
         ("MEERKAT__GENERAL__HTTP_URL", "https://chat.example.org"),
     ])
@@ -189,7 +188,7 @@ fn the_first_lines_have_the_urls_of_the_domain() {
 
 #[test]
 fn offline_commands_do_not_change_the_cluster_of_a_starting_server() {
-    let mut server = Server::absent();
+    let mut server = ProcessServer::absent();
     let data = server.data();
     fs::create_dir_all(data.join("cluster")).expect("a directory");
     // The server waits for this database, and has no control socket in the meantime.

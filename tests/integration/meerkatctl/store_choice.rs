@@ -3,15 +3,14 @@
 
 use std::process::Command;
 
-use meerkat_tests::postgres::PostgresServer;
-
-use crate::server::{CommandOutput, Server, binaries, run};
+use meerkat_tests::process::server::{CommandOutput, ProcessServer, binaries, run};
+use meerkat_tests::services::postgres::PostgresServer;
 
 const URL: &str = "MEERKAT__STORAGE__POSTGRES__URL";
 const MAIN: &str = "MEERKAT__STORAGE__MAIN";
 const WARNING: &str = "storage.postgres.url is NOT used";
 
-fn tool(server: &Server, variables: &[(&str, &str)], arguments: &[&str]) -> CommandOutput {
+fn tool(server: &ProcessServer, variables: &[(&str, &str)], arguments: &[&str]) -> CommandOutput {
     let mut command = Command::new(&binaries().tool);
     command
         .args(arguments)
@@ -21,13 +20,13 @@ fn tool(server: &Server, variables: &[(&str, &str)], arguments: &[&str]) -> Comm
     run(command, "")
 }
 
-fn check(server: &Server, variables: &[(&str, &str)]) -> CommandOutput {
+fn check(server: &ProcessServer, variables: &[(&str, &str)]) -> CommandOutput {
     let mut command = server.command(variables);
     command.arg("--check");
     run(command, "")
 }
 
-fn restart(server: &mut Server, variables: &[(&str, &str)]) {
+fn restart(server: &mut ProcessServer, variables: &[(&str, &str)]) {
     server.ctl(&["stop"]).done();
     server.wait();
     server.run(variables);
@@ -41,7 +40,7 @@ fn a_url_selects_postgres_when_sqlite_has_no_data() {
         .expect("a runtime")
         .block_on(postgres.database());
     // A first start without the URL leaves an empty database.
-    let mut server = Server::start();
+    let mut server = ProcessServer::start();
     let file = server.file("url", &url);
     let variables = [(
         "MEERKAT__STORAGE__POSTGRES__URL_FILE",
@@ -66,7 +65,7 @@ fn a_url_selects_postgres_when_sqlite_has_no_data() {
             .contains("main = \"postgres\"")
     );
     assert!(
-        check(&Server::absent(), &variables)
+        check(&ProcessServer::absent(), &variables)
             .done()
             .contains("main = \"postgres\"")
     );
@@ -80,7 +79,7 @@ fn a_url_selects_postgres_when_sqlite_has_no_data() {
 
 #[test]
 fn data_in_sqlite_stays_in_use_with_a_warning() {
-    let mut server = Server::start();
+    let mut server = ProcessServer::start();
     server.account("juliet");
     let variables = [(URL, "postgres://meerkat@127.0.0.1:1/meerkat")];
     restart(&mut server, &variables);

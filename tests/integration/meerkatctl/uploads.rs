@@ -1,12 +1,11 @@
-use meerkat_tests::s3::{ACCESS_KEY, S3Server, SECRET_KEY};
+pub use meerkat_tests::process::http::{http_request, slot};
+use meerkat_tests::process::server::ProcessServer;
+use meerkat_tests::services::s3::{ACCESS_KEY, S3Server, SECRET_KEY};
 use serde_json::json;
-
-pub use crate::http::{http_request, slot};
-use crate::server::Server;
 
 #[test]
 fn uploads_are_tested_listed_counted_and_removed() {
-    let server = Server::start();
+    let server = ProcessServer::start();
     let location = server.data().join("uploads");
     go_through(&server, &location.display().to_string(), &|_| {});
 }
@@ -16,7 +15,7 @@ fn uploads_in_s3_are_tested_listed_counted_and_removed() {
     let s3 = S3Server::start();
     let bucket = s3.bucket();
     let endpoint = format!("http://127.0.0.1:{}", s3.port());
-    let server = Server::start_with(&[
+    let server = ProcessServer::start_with(&[
         ("MEERKAT__MODULES__UPLOAD__STORE", "s3"),
         ("MEERKAT__STORAGE__S3__ENDPOINT", &endpoint),
         ("MEERKAT__STORAGE__S3__BUCKET", &bucket),
@@ -41,7 +40,7 @@ fn uploads_in_s3_are_tested_listed_counted_and_removed() {
 
 /// Exercises the upload commands. `location` is the expected description of the upload store; `holds`
 /// asserts the number of stored files.
-fn go_through(server: &Server, location: &str, holds: &dyn Fn(usize)) {
+fn go_through(server: &ProcessServer, location: &str, holds: &dyn Fn(usize)) {
     server.account("juliet");
     let tested = server.ctl(&["upload", "test"]).done();
     assert!(

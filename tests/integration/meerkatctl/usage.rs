@@ -1,12 +1,11 @@
 use std::process::Command;
 
+use meerkat_tests::process::server::{ProcessServer, binaries, run, tool};
 use serde_json::{Value, json};
-
-use crate::server::{Server, binaries, run, tool};
 
 #[test]
 fn usage_errors_have_their_own_exit_code() {
-    let server = Server::start();
+    let server = ProcessServer::start();
     let wrong: &[&[&str]] = &[
         &[],
         &["account"],
@@ -72,7 +71,7 @@ fn usage_errors_are_printed_as_json() {
 
 #[test]
 fn commands_report_that_no_server_is_running() {
-    let server = Server::absent();
+    let server = ProcessServer::absent();
     let commands: &[&[&str]] = &[
         &["status"],
         &["stop"],
@@ -159,7 +158,7 @@ fn completions_for_three_shells() {
 /// `meerkatctl` derives the socket path from the environment in the same way as the server.
 #[test]
 fn the_server_is_found_without_the_socket_option() {
-    let server = Server::start();
+    let server = ProcessServer::start();
     let run_with = |name: &str, value: &str| {
         let mut command = Command::new(&binaries().tool);
         command.arg("status").current_dir(server.folder());

@@ -2,13 +2,13 @@
 
 use std::time::Duration;
 
-use meerkat_tests::postgres::PostgresServer;
+use meerkat_tests::services::postgres::PostgresServer;
 use sqlx::Connection;
 use sqlx::postgres::PgConnection;
 use tokio::time::{Instant, sleep};
 
-use crate::live::Live;
-use crate::load::Load;
+use crate::outages::live::Live;
+use crate::outages::load::Load;
 
 const LONG: Duration = Duration::from_secs(4);
 const KILLS_OF_ONE_COMMIT: i64 = 4;

@@ -2,14 +2,14 @@
 
 use std::time::Duration;
 
-use meerkat_tests::postgres::PostgresServer;
+use meerkat_tests::services::postgres::PostgresServer;
 use sqlx::Connection;
 use sqlx::postgres::PgConnection;
 use tempfile::TempDir;
 use tokio::time::{Instant, sleep};
 
-use crate::live::Live;
-use crate::load::Load;
+use crate::outages::live::Live;
+use crate::outages::load::Load;
 
 /// The disk of the tables is full, but that of the write-ahead log is not. PostgreSQL rejects
 /// writes that need more space.

@@ -5,13 +5,14 @@ use std::path::Path;
 
 use meerkat_node::Node;
 use meerkat_tests::ports::free_port;
-use meerkat_tests::postgres::PostgresServer;
+use meerkat_tests::services::postgres::PostgresServer;
 use meerkat_tests::speed;
+use meerkat_tests::wait_until;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
-use tokio::time::{Duration, Instant, sleep};
+use tokio::time::{Duration, Instant};
 
-use crate::pair::TIMEOUT;
+use crate::outages::pair::TIMEOUT;
 
 async fn get(address: SocketAddr, path: &str) -> Option<String> {
     let mut stream = TcpStream::connect(address).await.ok()?;
@@ -24,17 +25,14 @@ async fn get(address: SocketAddr, path: &str) -> Option<String> {
 
 async fn until(address: SocketAddr, path: &str, expected: &str, threshold: Duration) {
     let started = Instant::now();
-    loop {
-        let answer = get(address, path).await.unwrap_or_default();
-        if answer.contains(expected) {
-            return speed::assert_under(path, started.elapsed(), threshold);
-        }
-        assert!(
-            started.elapsed() < TIMEOUT,
-            "{path}: {answer:?}, and not {expected:?}"
-        );
-        sleep(Duration::from_millis(50)).await;
-    }
+    let answer = async || get(address, path).await.unwrap_or_default();
+    wait_until!(
+        TIMEOUT,
+        answer().await.contains(expected),
+        "{path}: {:?}, and not {expected:?}",
+        answer().await
+    );
+    speed::assert_under(path, started.elapsed(), threshold);
 }
 
 /// A liveness probe that gets no answer from `/healthz` kills the process, even during a long

@@ -8,6 +8,7 @@ use std::time::Duration;
 use meerkat_node::Node;
 use meerkat_storage::{AccountNumber, Store, Write, WriteResult};
 use meerkat_tests::client::{Client, PASSWORD};
+use meerkat_tests::wait_until;
 use tempfile::TempDir;
 use xmpp_core::BareJid;
 use xmpp_core::sasl::{ScramHash, ScramSecret};
@@ -107,23 +108,15 @@ impl Live {
     /// Waits until the store's health check fails with an error that contains `expected`. Panics after
     /// 30 seconds.
     pub async fn until_health(&self, expected: &str) {
-        let started = tokio::time::Instant::now();
-        loop {
-            let output = self
-                .store()
-                .health()
-                .await
-                .err()
-                .map(|error| error.to_string())
-                .unwrap_or_default();
-            if output.contains(expected) {
-                return;
-            }
-            assert!(
-                started.elapsed() < Duration::from_secs(30),
-                "unexpected store health: {output}"
-            );
-            tokio::time::sleep(Duration::from_millis(100)).await;
-        }
+        let health = async || {
+            let error = self.store().health().await.err();
+            error.map(|error| error.to_string()).unwrap_or_default()
+        };
+        wait_until!(
+            Duration::from_secs(30),
+            health().await.contains(expected),
+            "unexpected store health: {}",
+            health().await
+        );
     }
 }

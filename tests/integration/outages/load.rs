@@ -10,14 +10,15 @@ use meerkat_storage::AccountNumber;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_tests::client::Client;
 use meerkat_tests::speed;
+use meerkat_tests::wait_until;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep, timeout};
 use xmpp_core::xml::Frame;
 use xmpp_core::{Kind, Stanza, ns};
 
-use crate::live::Live;
-use crate::pair::{Arrived, Resumable, Sent, TIMEOUT, login, number, receive, send};
+use crate::outages::live::Live;
+use crate::outages::pair::{Arrived, Resumable, Sent, TIMEOUT, login, number, receive, send};
 
 const PAIRS: usize = 6;
 /// Number of pairs whose receiver is online. The other receivers log in only at the end.
@@ -109,13 +110,11 @@ impl Load {
     pub async fn until_flowing(&self) -> Duration {
         let started = Instant::now();
         let before = self.arrived();
-        while self.arrived() < before + 50 {
-            assert!(
-                started.elapsed() < TIMEOUT,
-                "the service does not resume within {TIMEOUT:?}"
-            );
-            sleep(Duration::from_millis(20)).await;
-        }
+        wait_until!(
+            TIMEOUT,
+            self.arrived() >= before + 50,
+            "the service does not resume within {TIMEOUT:?}"
+        );
         let elapsed = started.elapsed();
         speed::assert_under("resuming the service", elapsed, RECOVERY);
         sleep(Duration::from_secs(1)).await;

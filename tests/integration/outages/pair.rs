@@ -74,7 +74,7 @@ impl Resumable {
     async fn resume(&mut self, handled: u64) -> Option<u64> {
         loop {
             self.client = authenticate(self.address, &self.name).await;
-            if let Some(answer) = self.client.resume(&self.id, handled).await {
+            if let Ok(answer) = self.client.resume(&self.id, handled).await {
                 return answer;
             }
         }
@@ -85,7 +85,7 @@ impl Resumable {
 async fn authenticate(address: SocketAddr, name: &str) -> Client {
     let started = tokio::time::Instant::now();
     loop {
-        if let Some(client) = Client::authenticate(address, name).await {
+        if let Some(client) = Client::authenticated(address, name).await {
             return client;
         }
         assert!(

@@ -1,9 +1,9 @@
 //! A primary that was made read-only, as managed services do when the disk is nearly full.
 
 use meerkat_tests::client::Client;
-use meerkat_tests::postgres::PostgresServer;
+use meerkat_tests::services::postgres::PostgresServer;
 
-use crate::live::{Live, next_with};
+use crate::outages::live::{Live, next_with};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn logins_and_rosters_work_while_messages_are_refused() {

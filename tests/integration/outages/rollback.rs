@@ -1,11 +1,11 @@
 //! Open sessions across a failover that loses commits (delivery: unique-identifiers).
 
 use meerkat_tests::client::Client;
-use meerkat_tests::postgres::ReplicatedPair;
+use meerkat_tests::services::postgres::ReplicatedPair;
 use xmpp_core::xml::Frame;
 
-use crate::live::{Live, next_with};
-use crate::pair::login;
+use crate::outages::live::{Live, next_with};
+use crate::outages::pair::login;
 
 async fn request(client: &mut Client, type_: &str, payload: &str) -> String {
     client
@@ -53,7 +53,7 @@ async fn roster(client: &mut Client, version: &str) -> String {
 
 async fn until_closed(client: &mut Client) {
     let closed = tokio::time::timeout(
-        crate::pair::TIMEOUT,
+        crate::outages::pair::TIMEOUT,
         client.until(|frame| matches!(frame, Frame::Close)),
     );
     assert!(closed.await.is_ok(), "the session stays open");

@@ -4,11 +4,11 @@
 use std::time::Duration;
 
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
-use meerkat_tests::postgres::ReplicatedPair;
+use meerkat_tests::services::postgres::ReplicatedPair;
 use xmpp_core::BareJid;
 
-use crate::live::{Live, next_with};
-use crate::pair::login;
+use crate::outages::live::{Live, next_with};
+use crate::outages::pair::login;
 
 const ROOM: &str = "verona@conference.localhost";
 /// Longer than the timeout after which a room rejects a request that it has not sent yet.

@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
-use meerkat_tests::postgres::ReplicatedPair;
+use meerkat_tests::services::postgres::ReplicatedPair;
 use tokio::time::sleep;
 
-use crate::live::Live;
-use crate::load::Load;
+use crate::outages::live::Live;
+use crate::outages::load::Load;
 
 /// Replication is synchronous, so the replica has every acknowledged message. The URL lists both
 /// hosts.

@@ -1,11 +1,11 @@
 //! A subscription request whose commit is in doubt (delivery: unanswered-commit).
 
-use meerkat_tests::postgres::PostgresServer;
 use meerkat_tests::proxy::{Fault, Proxy, Route};
+use meerkat_tests::services::postgres::PostgresServer;
 use xmpp_core::xml::Frame;
 
-use crate::live::{Live, next_with};
-use crate::pair::login;
+use crate::outages::live::{Live, next_with};
+use crate::outages::pair::login;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_request_that_turns_out_committed_reaches_the_contact() {

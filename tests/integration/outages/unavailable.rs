@@ -1,10 +1,10 @@
 //! A database that is dead or unresponsive.
 
-use meerkat_tests::postgres::PostgresServer;
+use meerkat_tests::services::postgres::PostgresServer;
 use tokio::time::sleep;
 
-use crate::live::{Live, outage};
-use crate::load::Load;
+use crate::outages::live::{Live, outage};
+use crate::outages::load::Load;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_database_crash_is_overcome_in_time() {

@@ -4,10 +4,10 @@ use std::net::Ipv6Addr;
 use std::time::Duration;
 
 use meerkat_storage::Store;
-use meerkat_tests::postgres::PostgresServer;
+use meerkat_tests::services::postgres::PostgresServer;
 use tokio::net::{TcpListener, TcpStream};
 
-use crate::fixture::open;
+use crate::postgres::fixture::open;
 
 /// Timeout for opening the store, which retries an unreachable database indefinitely.
 const TIMEOUT: Duration = Duration::from_secs(30);

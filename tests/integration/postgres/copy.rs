@@ -15,15 +15,15 @@ use meerkat_storage::{
     RemoteJidHash, Role, RosterLimits, SmallTableWrite, Store, StoreError, UploadedFile, Users,
     Write, WriteResult,
 };
-use meerkat_tests::postgres::PostgresServer;
 use meerkat_tests::pubsub::populated_node;
+use meerkat_tests::services::postgres::PostgresServer;
 use sqlx::{Connection, SqliteConnection};
 use tempfile::TempDir;
 use tokio::sync::Notify;
 use xmpp_core::Jid;
 use xmpp_core::sasl::{ScramHash, ScramSecret};
 
-use crate::fixture::{bare, open, options};
+use crate::postgres::fixture::{bare, open, options};
 
 const ACCOUNTS: u64 = 50;
 const MESSAGES: u64 = 5_000;

@@ -6,7 +6,7 @@ use std::time::Duration;
 use meerkat_backends::postgres::Options;
 use meerkat_backends::postgres::diagnose::examine;
 use meerkat_base::finding::Level;
-use meerkat_tests::postgres::PostgresServer;
+use meerkat_tests::services::postgres::PostgresServer;
 
 /// Returns the text of the doctor finding for an unusable database.
 async fn error_message(url: &str) -> String {

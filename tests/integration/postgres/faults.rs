@@ -11,12 +11,13 @@ use std::time::{Duration, Instant};
 use meerkat_backends::postgres::Postgres;
 use meerkat_storage::in_doubt::Outcome;
 use meerkat_storage::{AccountNumber, OfflineQueue, Store, StoreError, Users, Write};
-use meerkat_tests::postgres::PostgresServer;
+use meerkat_tests::services::postgres::PostgresServer;
 use meerkat_tests::speed;
+use meerkat_tests::wait_until;
 use sqlx::Connection;
 use sqlx::postgres::PgConnection;
 
-use crate::fixture::{bare, create, open, open_with_short_timeouts, save, waiting};
+use crate::postgres::fixture::{bare, create, open, open_with_short_timeouts, save, waiting};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn open_waits_for_a_database_that_starts_late() {
@@ -75,18 +76,14 @@ async fn until_primary_is_polled(connection: &mut PgConnection) {
     let sql = "SELECT EXISTS (SELECT FROM pg_stat_activity
         WHERE datname = current_database() AND application_name = 'meerkat' AND state = 'idle'
             AND query LIKE '%FROM lineage%')";
-    let started = Instant::now();
-    loop {
-        let is_polled = sqlx::query_scalar(sql).fetch_one(&mut *connection);
-        if is_polled.await.expect("reads") {
-            return;
-        }
-        assert!(
-            started.elapsed() < Duration::from_secs(30),
-            "the primary is not polled"
-        );
-        tokio::time::sleep(Duration::from_millis(10)).await;
-    }
+    wait_until!(
+        Duration::from_secs(30),
+        sqlx::query_scalar::<_, bool>(sql)
+            .fetch_one(&mut *connection)
+            .await
+            .expect("reads"),
+        "the primary is not polled"
+    );
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
@@ -122,17 +119,14 @@ async fn database_restart_loses_nothing_and_is_overcome_in_time() {
         ));
         control(&server, "start").await;
         let started = Instant::now();
-        while store.health().await.is_err()
-            || save(&store, &[load.owner], &resumed_after(started))
-                .await
-                .is_err()
-        {
-            assert!(
-                started.elapsed() < Duration::from_secs(60),
-                "the store does not recover"
-            );
-            tokio::time::sleep(Duration::from_millis(50)).await;
-        }
+        wait_until!(
+            Duration::from_secs(60),
+            store.health().await.is_ok()
+                && save(&store, &[load.owner], &resumed_after(started))
+                    .await
+                    .is_ok(),
+            "the store does not recover"
+        );
         speed::assert_under("the recovery", started.elapsed(), Duration::from_secs(10));
     }
     let report = load.stop().await;
@@ -219,14 +213,11 @@ async fn read_only_database_rejects_writes_and_recovers() {
     }
     server.execute("postgres", "ALTER SYSTEM RESET ALL").await;
     server.execute("postgres", "SELECT pg_reload_conf()").await;
-    let recovered = async {
-        while store.health().await.is_err() {
-            tokio::time::sleep(Duration::from_millis(50)).await;
-        }
-    };
-    tokio::time::timeout(Duration::from_secs(30), recovered)
-        .await
-        .expect("it finds the primary writable");
+    wait_until!(
+        Duration::from_secs(30),
+        store.health().await.is_ok(),
+        "the primary is still read-only"
+    );
     save(&store, &[romeo], "after").await.expect("saves");
     create(&store, "juliet@example.com").await.expect("creates");
     assert_eq!(
@@ -334,15 +325,12 @@ impl Load {
     /// Waits until `more` further messages are saved, so that a fault happens under load even on a
     /// slow machine.
     async fn saves(&self, more: usize) {
-        let started = Instant::now();
         let wanted = self.saved.load(Ordering::SeqCst) + more;
-        while self.saved.load(Ordering::SeqCst) < wanted {
-            assert!(
-                started.elapsed() < Duration::from_secs(30),
-                "nothing is saved"
-            );
-            tokio::time::sleep(Duration::from_millis(10)).await;
-        }
+        wait_until!(
+            Duration::from_secs(30),
+            self.saved.load(Ordering::SeqCst) >= wanted,
+            "nothing is saved"
+        );
     }
 
     async fn stop(self) -> Report {

@@ -12,6 +12,7 @@ use meerkat_storage::{
     AccountNumber, MessageId, NewMessage, OfflineQueue, Owner, Store, StoreError, Write,
     WriteResult,
 };
+use meerkat_tests::wait_until;
 use xmpp_core::BareJid;
 
 pub async fn open(url: &str) -> Arc<Postgres> {
@@ -107,14 +108,11 @@ pub async fn read_on(
 pub async fn eventually<T, E: std::fmt::Debug>(
     mut attempt: impl AsyncFnMut() -> Result<T, E>,
 ) -> T {
-    let started = std::time::Instant::now();
-    loop {
-        match attempt().await {
-            Ok(value) => return value,
-            Err(error) => assert!(started.elapsed() < Duration::from_secs(20), "{error:?}"),
-        }
-        tokio::time::sleep(Duration::from_millis(20)).await;
-    }
+    wait_until!(
+        Duration::from_secs(20),
+        attempt().await,
+        "the last attempt failed"
+    )
 }
 
 pub fn bare(text: &str) -> BareJid {

@@ -7,13 +7,13 @@ use std::time::{Duration, Instant};
 
 use meerkat_backends::postgres::Postgres;
 use meerkat_storage::Users;
-use meerkat_tests::postgres::PostgresServer;
+use meerkat_tests::services::postgres::PostgresServer;
 use meerkat_tests::speed;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::time::timeout;
 
-use crate::fixture::{bare, create, options, save};
+use crate::postgres::fixture::{bare, create, options, save};
 
 /// Idle time after which the relay stops forwarding a connection's data.
 const FORGOTTEN_AFTER: Duration = Duration::from_secs(1);

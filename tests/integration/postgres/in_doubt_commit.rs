@@ -5,10 +5,10 @@ use std::sync::Arc;
 use meerkat_backends::postgres::{Options, Postgres};
 use meerkat_storage::in_doubt::Outcome;
 use meerkat_storage::{AccountNumber, InDoubtCommit, Store, StoreError, Users};
-use meerkat_tests::postgres::PostgresServer;
 use meerkat_tests::proxy::{Fault, Proxy, Route};
+use meerkat_tests::services::postgres::PostgresServer;
 
-use crate::fixture::{bare, create, eventually, save, waiting};
+use crate::postgres::fixture::{bare, create, eventually, save, waiting};
 
 /// Two nodes on one database, the first one behind a proxy.
 pub struct Pair {

@@ -10,13 +10,13 @@ use meerkat_services::archive::retention::expire_archives;
 use meerkat_storage::archive::RetentionPolicy;
 use meerkat_storage::jobs::lease::JobLease;
 use meerkat_storage::*;
-use meerkat_tests::postgres::PostgresServer;
 use meerkat_tests::released;
+use meerkat_tests::services::postgres::PostgresServer;
 use sqlx::postgres::PgConnection;
 use sqlx::{AssertSqlSafe, Connection};
 
-use crate::fixture::{eventually, open, open_with_short_timeouts, options};
-use crate::partitions::{
+use crate::postgres::fixture::{eventually, open, open_with_short_timeouts, options};
+use crate::postgres::partitions::{
     ARCHIVED, QUEUED, aged, archive, draft, execute, keep, lease, month, names, number, pair,
 };
 

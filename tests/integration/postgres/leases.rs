@@ -3,11 +3,11 @@
 use std::time::Duration;
 
 use meerkat_storage::{Job, Lease, Leases, Store, StoreError, Users, Write};
-use meerkat_tests::postgres::PostgresServer;
+use meerkat_tests::services::postgres::PostgresServer;
 use sqlx::Connection;
 use sqlx::postgres::PgConnection;
 
-use crate::fixture::{bare, open};
+use crate::postgres::fixture::{bare, open};
 
 const LONG: Duration = Duration::from_secs(3600);
 

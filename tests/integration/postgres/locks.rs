@@ -8,9 +8,9 @@ use meerkat_backends::postgres::{Postgres, diagnose, tools};
 use meerkat_base::finding::Level;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{Archive, MessageId, OfflineQueue, Store, StoreError};
-use meerkat_tests::postgres::PostgresServer;
+use meerkat_tests::services::postgres::PostgresServer;
 
-use crate::fixture::{create, open, options};
+use crate::postgres::fixture::{create, open, options};
 
 const MONTHS: i64 = 120;
 const READERS: usize = 20;

@@ -8,10 +8,10 @@ use std::time::{Duration, Instant};
 use meerkat_backends::postgres::Postgres;
 use meerkat_storage::archive::RetentionPolicy;
 use meerkat_storage::{AccountNumber, Archive, Job, Leases};
-use meerkat_tests::postgres::PostgresServer;
+use meerkat_tests::services::postgres::PostgresServer;
 use meerkat_tests::speed;
 
-use crate::fixture::{create, open, open_with_short_timeouts, save, waiting};
+use crate::postgres::fixture::{create, open, open_with_short_timeouts, save, waiting};
 
 /// Duration of the scan in seconds, longer than the maintainer's statement timeout.
 const READING: u64 = 3;

@@ -10,11 +10,11 @@ use meerkat_storage::{
     MessageId, NewMessage, OfflineQueue, Owner, RemoteJidHash, Role, RosterLimits, Rosters, Store,
     StoreError, Subscription, Write,
 };
-use meerkat_tests::postgres::PostgresServer;
+use meerkat_tests::services::postgres::PostgresServer;
 use sqlx::Connection;
 use sqlx::postgres::PgConnection;
 
-use crate::fixture::{bare, create, open, read_on, save, waiting};
+use crate::postgres::fixture::{bare, create, open, read_on, save, waiting};
 
 const SENDERS: usize = 8;
 const EACH: usize = 200;

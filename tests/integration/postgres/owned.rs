@@ -10,14 +10,14 @@ use meerkat_storage::{
     AccountNumber, ColdChange, ColdFile, ColdPart, FileQuota, Files, NewMessage, Owner,
     RemoteJidHash, Role, RosterLimits, SmallTableWrite, Store, UploadedFile, Write,
 };
-use meerkat_tests::postgres::PostgresServer;
 use meerkat_tests::pubsub::populated_node;
+use meerkat_tests::services::postgres::PostgresServer;
 use sqlx::postgres::PgConnection;
 use sqlx::{AssertSqlSafe, Connection};
 use xmpp_core::Jid;
 use xmpp_core::sasl::{ScramHash, ScramSecret};
 
-use crate::fixture::{bare, create, options};
+use crate::postgres::fixture::{bare, create, options};
 
 const JULIET: &str = "juliet@example.com";
 

@@ -11,14 +11,14 @@ use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{
     AccountNumber, Archive, MessageId, NewMessage, OfflineQueue, Owner, Role, RoomStore, Store,
 };
-use meerkat_tests::postgres::PostgresServer;
+use meerkat_tests::services::postgres::PostgresServer;
 use meerkat_tests::speed;
 use meerkat_tests::writers::Writers;
 use sqlx::postgres::PgConnection;
 use sqlx::{AssertSqlSafe, Connection};
 use tokio::task::{JoinHandle, JoinSet};
 
-use crate::fixture::{bare, create, eventually, open, options, read_on, save, waiting};
+use crate::postgres::fixture::{bare, create, eventually, open, options, read_on, save, waiting};
 
 const ROMEO: AccountNumber = AccountNumber(1);
 const JULIET: AccountNumber = AccountNumber(2);

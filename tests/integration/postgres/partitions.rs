@@ -12,11 +12,11 @@ use meerkat_storage::{
     AccountNumber, Archive, ArchiveCheckReport, Job, Lease, Leases, MessageId, NewMessage,
     OfflineQueue, Owner, RemoteJidHash, Role, Store, StoreError,
 };
-use meerkat_tests::postgres::PostgresServer;
+use meerkat_tests::services::postgres::PostgresServer;
 use sqlx::postgres::PgConnection;
 use sqlx::{AssertSqlSafe, Connection};
 
-use crate::fixture::{create, open, save};
+use crate::postgres::fixture::{create, open, save};
 
 pub const ARCHIVED: Role = Role {
     waits: false,
@@ -175,7 +175,7 @@ async fn messages_without_a_partition_are_saved_and_get_one_later() {
         ids.extend(store.save(drafts).await.expect("saves"));
     }
     assert_eq!(number(&url, "SELECT count(*) FROM message_rest").await, 20);
-    let found = meerkat_backends::postgres::tools::check(&crate::fixture::options(&url))
+    let found = meerkat_backends::postgres::tools::check(&crate::postgres::fixture::options(&url))
         .await
         .expect("checks");
     assert!(

@@ -1,12 +1,12 @@
 //! Passwords in a database shared by servers of two releases.
 
 use meerkat_storage::{Store, Users, Write};
-use meerkat_tests::postgres::PostgresServer;
+use meerkat_tests::services::postgres::PostgresServer;
 use sqlx::Connection;
 use sqlx::postgres::PgConnection;
 use xmpp_core::sasl::{ScramHash, ScramSecret};
 
-use crate::fixture::{bare, create, open};
+use crate::postgres::fixture::{bare, create, open};
 
 /// Uses the statements of the first release, which stores credentials for only one normalization of
 /// a password.

@@ -8,11 +8,11 @@ use meerkat_storage::archive::{ArchiveFilter, PageEnd, RemoteJidHash};
 use meerkat_storage::{
     AccountNumber, Archive, Catalogue, EntryKind, MessageId, OfflineQueue, Store, Write,
 };
-use meerkat_tests::postgres::PostgresServer;
+use meerkat_tests::services::postgres::PostgresServer;
 use sqlx::postgres::PgConnection;
 use sqlx::{AssertSqlSafe, Connection};
 
-use crate::fixture::{create, options};
+use crate::postgres::fixture::{create, options};
 
 /// Number of months with messages. Every tenth message is in the archive of the tested owner.
 const MONTHS: i64 = 8;

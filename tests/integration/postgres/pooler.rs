@@ -1,11 +1,12 @@
 //! PgBouncer, with its default settings, between the server and its database.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
-use meerkat_tests::pgbouncer::PgBouncer;
-use meerkat_tests::postgres::PostgresServer;
+use meerkat_tests::services::pgbouncer::PgBouncer;
+use meerkat_tests::services::postgres::PostgresServer;
+use meerkat_tests::wait_until;
 
-use crate::fixture::{create, open_with_short_timeouts, save, waiting};
+use crate::postgres::fixture::{create, open_with_short_timeouts, save, waiting};
 
 /// Allows for PgBouncer retrying an unreachable server only every 15 seconds.
 const TIMEOUT: Duration = Duration::from_secs(60);
@@ -23,15 +24,12 @@ async fn store_survives_a_database_restart_behind_pgbouncer() {
     server.control("stop");
     let url = pooler.url("postgres");
     let second = tokio::spawn(async move { open_with_short_timeouts(&url).await });
-    let started = Instant::now();
-    while !pooler.log().contains("server login has been failing") {
-        assert!(
-            started.elapsed() < TIMEOUT,
-            "PgBouncer has not rejected a login: {}",
-            pooler.log()
-        );
-        tokio::time::sleep(Duration::from_millis(100)).await;
-    }
+    wait_until!(
+        TIMEOUT,
+        pooler.log().contains("server login has been failing"),
+        "PgBouncer has not rejected a login: {}",
+        pooler.log()
+    );
     assert!(!second.is_finished());
     server.control("start");
     let second = tokio::time::timeout(TIMEOUT, second)
@@ -41,11 +39,11 @@ async fn store_survives_a_database_restart_behind_pgbouncer() {
     save(&second, &[romeo], "by the second")
         .await
         .expect("saves");
-    let started = Instant::now();
-    while let Err(error) = save(&store, &[romeo], "by the first").await {
-        assert!(started.elapsed() < TIMEOUT, "{error}");
-        tokio::time::sleep(Duration::from_millis(100)).await;
-    }
+    wait_until!(
+        TIMEOUT,
+        save(&store, &[romeo], "by the first").await,
+        "nothing is saved"
+    );
     let bodies = waiting(&second, romeo).await.into_keys();
     assert_eq!(
         bodies.collect::<Vec<_>>(),

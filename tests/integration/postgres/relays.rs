@@ -15,15 +15,15 @@ use meerkat_storage::jobs::expiry_clock::ExpiryClock;
 use meerkat_storage::memory::MemoryStore;
 use meerkat_storage::outbox::{OutboxGate, OutboxLimits, ShardSet, ShardedOutbox, WhenFull};
 use meerkat_storage::*;
-use meerkat_tests::postgres::PostgresServer;
 use meerkat_tests::released;
+use meerkat_tests::services::postgres::PostgresServer;
 use parking_lot::Mutex;
 use serde_json::Value;
 use sqlx::{Connection, Executor, PgConnection};
 use tokio::sync::watch;
 
-use crate::fixture::{bare, create, eventually, options};
-use crate::partitions::{execute, number};
+use crate::postgres::fixture::{bare, create, eventually, options};
+use crate::postgres::partitions::{execute, number};
 
 const LIMITS: OutboxLimits = OutboxLimits {
     max_bytes: 1 << 30,

@@ -11,11 +11,13 @@ use meerkat_storage::{
     AccountNumber, Job, Leases, QueueFull, RoomStore, RosterVersion, Rosters, Store, StoreError,
     StoreObserver, Write, WriteResult,
 };
-use meerkat_tests::postgres::{PostgresServer, ReplicatedPair};
 use meerkat_tests::pubsub::populated_node;
+use meerkat_tests::services::postgres::{PostgresServer, ReplicatedPair};
 use tempfile::TempDir;
 
-use crate::fixture::{bare, create, eventually, open, options, save, short_timeouts, waiting};
+use crate::postgres::fixture::{
+    bare, create, eventually, open, options, save, short_timeouts, waiting,
+};
 
 #[derive(Debug, Default)]
 struct Rollbacks(AtomicUsize);

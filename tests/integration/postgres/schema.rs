@@ -8,13 +8,13 @@ use meerkat_backends::postgres::{Postgres, pgsql};
 use meerkat_backends::sqlite;
 use meerkat_base::testing::in_checkout;
 use meerkat_storage::{Finish, Store, StoreError, Upgrade, Users};
-use meerkat_tests::postgres::PostgresServer;
 use meerkat_tests::released;
+use meerkat_tests::services::postgres::PostgresServer;
 use sqlx::postgres::PgConnection;
 use sqlx::sqlite::SqliteConnectOptions;
 use sqlx::{AssertSqlSafe, ConnectOptions, Connection};
 
-use crate::fixture::{bare, create, open, options};
+use crate::postgres::fixture::{bare, create, open, options};
 
 #[tokio::test]
 async fn many_servers_start_on_an_empty_database_at_once() {
@@ -137,7 +137,7 @@ async fn refused(url: &str) -> String {
     }
 }
 
-/// `MEERKAT_WRITE_SCHEMA=1 tests/run --cargo test --workspace --test postgres the_files_in_priv`
+/// `MEERKAT_WRITE_SCHEMA=1 tests/run --cargo test --workspace --test integration postgres::schema::`
 /// regenerates the files.
 #[test]
 fn the_files_in_priv_are_the_schemas() {

@@ -3,14 +3,14 @@
 use std::time::{Duration, Instant};
 
 use meerkat_storage::{OfflineQueue, Store, StoreError};
-use meerkat_tests::postgres::PostgresServer;
 use meerkat_tests::proxy::{Fault, Route};
+use meerkat_tests::services::postgres::PostgresServer;
 use meerkat_tests::speed;
 use sqlx::Connection;
 use sqlx::postgres::PgConnection;
 
-use crate::fixture::{create, eventually, open, save, waiting};
-use crate::in_doubt_commit::Pair;
+use crate::postgres::fixture::{create, eventually, open, save, waiting};
+use crate::postgres::in_doubt_commit::Pair;
 
 /// PostgreSQL commits a save when it reads its final `Sync` message.
 const SYNC_BYTES: usize = 5;

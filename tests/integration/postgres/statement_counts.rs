@@ -9,13 +9,13 @@ use meerkat_node::{ClusterParts, Node};
 use meerkat_router::Router;
 use meerkat_router::session::{ClientConnection, MailboxBounds, Session};
 use meerkat_storage::{AccountNumber, Store, StoreError, Users, Write, WriteResult};
-use meerkat_tests::postgres::PostgresServer;
+use meerkat_tests::services::postgres::PostgresServer;
 use sqlx::Connection;
 use sqlx::postgres::PgConnection;
 use tempfile::TempDir;
 use xmpp_core::{Jid, Stanza};
 
-use crate::fixture::{bare, create, eventually, open};
+use crate::postgres::fixture::{bare, create, eventually, open};
 
 /// The number of messages in each measurement.
 const MESSAGES: usize = 100;
@@ -211,7 +211,7 @@ async fn write_counts_show_which_server_has_written() {
     let before = other.write_counts().await.expect("reads");
     assert_eq!(Vec::from_iter(before.keys()), [&one.writer_id()]);
 
-    crate::fixture::save(&one, &[romeo], "hi")
+    crate::postgres::fixture::save(&one, &[romeo], "hi")
         .await
         .expect("saves");
     one.health().await.expect("probes");

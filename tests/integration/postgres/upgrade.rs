@@ -5,13 +5,13 @@ use std::time::Duration;
 
 use meerkat_backends::postgres::{Postgres, tools};
 use meerkat_storage::{Finish, SchemaStatus, Store, StoreError, Upgrade};
-use meerkat_tests::postgres::PostgresServer;
 use meerkat_tests::released;
+use meerkat_tests::services::postgres::PostgresServer;
 use sqlx::postgres::PgConnection;
 use sqlx::{AssertSqlSafe, Connection};
 use tokio::task::JoinSet;
 
-use crate::fixture::{create, open, options, save, waiting};
+use crate::postgres::fixture::{create, open, options, save, waiting};
 
 /// Creates a database with the schema of the first release.
 async fn released() -> String {

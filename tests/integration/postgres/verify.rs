@@ -3,11 +3,11 @@
 use meerkat_storage::{
     Archive, ArchiveCheckReport, NewMessage, Owner, RemoteJidHash, Role, Store, Write, WriteResult,
 };
-use meerkat_tests::postgres::PostgresServer;
+use meerkat_tests::services::postgres::PostgresServer;
 use sqlx::Connection;
 use sqlx::postgres::PgConnection;
 
-use crate::fixture::{bare, create, open, options};
+use crate::postgres::fixture::{bare, create, open, options};
 
 const ARCHIVED: Role = Role {
     waits: false,

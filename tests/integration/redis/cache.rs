@@ -14,8 +14,9 @@ use meerkat_storage::cache::{
     Attempt, Cache, CacheError, CacheIdentity, FailureCounter, FailureCounts, Lookup, Token,
 };
 use meerkat_telemetry::metrics::Metrics;
-use meerkat_tests::redis::{Kind, RedisCluster, RedisServer};
+use meerkat_tests::services::redis::{Kind, RedisCluster, RedisServer};
 use meerkat_tests::speed;
+use meerkat_tests::wait_until;
 
 const LIFETIME: Duration = Duration::from_secs(60);
 const EPOCH: Token = Token(1);
@@ -39,14 +40,7 @@ fn options(url: &str, cluster: bool, authority: Option<&RedisServer>) -> Options
 
 /// Waits for the connection and returns the cache's identity.
 async fn identity(redis: &Redis) -> CacheIdentity {
-    let started = Instant::now();
-    loop {
-        if let Some(identity) = redis.identity() {
-            return identity;
-        }
-        assert!(started.elapsed() < Duration::from_secs(30), "no connection");
-        tokio::time::sleep(Duration::from_millis(20)).await;
-    }
+    wait_until!(Duration::from_secs(30), redis.identity(), "no connection")
 }
 
 #[tokio::test]
@@ -183,14 +177,11 @@ async fn a_redis_cluster() {
     assert!(lost.is_err(), "{lost:?}");
     // Restarting one server changes the identity of the whole cluster.
     cluster.servers[1].start_again();
-    let started = Instant::now();
-    while identity(&redis).await == of {
-        assert!(
-            started.elapsed() < Duration::from_secs(30),
-            "the identity has not changed"
-        );
-        tokio::time::sleep(Duration::from_millis(50)).await;
-    }
+    wait_until!(
+        Duration::from_secs(30),
+        identity(&redis).await != of,
+        "the identity has not changed"
+    );
     assert_eq!(
         redis.lookup(of, EPOCH, "account1", None).await,
         Err(CacheError::Unavailable)

@@ -5,11 +5,11 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
-use meerkat_tests::redis::{Kind, RedisServer};
+use meerkat_tests::client::Client;
+use meerkat_tests::services::redis::{Kind, RedisServer};
 use meerkat_tests::speed;
 
-use crate::client::Client;
-use crate::fixture::{Fixture, PASSWORD};
+use crate::redis::fixture::{Fixture, PASSWORD};
 
 const PAIRS: usize = 4;
 /// Longest time a change may take while Redis is down: until every node stops using Redis, plus a
@@ -144,7 +144,8 @@ async fn toggle_blocking(
             &done.slowest_change,
             juliets[changing].request("set", &block),
         )
-        .await;
+        .await
+        .expect("a result");
         let id = format!("blocked{round}");
         timed(
             &done.slowest_message,
@@ -156,15 +157,17 @@ async fn toggle_blocking(
             &done.slowest_change,
             juliets[1 - changing].request("set", unblock),
         )
-        .await;
+        .await
+        .expect("a result");
         let id = format!("open{round}");
         let arrived = async {
             write(&mut romeos[writing], &juliet_name, &id, false).await;
             // A new session may receive an earlier message again, from the offline queue.
             let is_again = |before: &str| before.starts_with("open") && before != id;
             juliets[writing]
-                .until(|node| node.name == "message" && !node.attribute("id").is_some_and(is_again))
+                .find(&|node| node.name == "message" && !node.attribute("id").is_some_and(is_again))
                 .await
+                .expect("a stanza")
         };
         let received = timed(&done.slowest_message, arrived).await;
         assert_eq!(received.attribute("id"), Some(id.as_str()), "{received}");
@@ -181,10 +184,11 @@ async fn write(client: &mut Client, to: &str, id: &str, refused: bool) {
         .await;
     if refused {
         client
-            .until(|node| {
+            .find(&|node| {
                 node.attribute("id") == Some(id) && node.attribute("type") == Some("error")
             })
-            .await;
+            .await
+            .expect("a stanza");
     }
 }
 
@@ -194,10 +198,10 @@ async fn log_in_again(fixture: Arc<Fixture>, done: Arc<Done>, over: Arc<AtomicBo
         node = 1 - node;
         let mut client = fixture.connect(node, "192.0.2.7");
         client
-            .log_in("romeo0", PASSWORD)
+            .authenticate("romeo0", PASSWORD)
             .await
             .expect("the right password");
-        client.bind("again").await;
+        client.bind("again").await.expect("a session");
         done.logins.fetch_add(1, Ordering::SeqCst);
         tokio::time::sleep(Duration::from_millis(20)).await;
     }

@@ -5,16 +5,15 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use meerkat_config::{Config, Limit, MainStore, Secret, TlsMode};
-use meerkat_net::socket::memory::pair;
 use meerkat_node::Node;
-use meerkat_tests::postgres::PostgresServer;
-use meerkat_tests::redis::RedisServer;
+use meerkat_tests::client::Client;
+pub use meerkat_tests::client::PASSWORD;
+use meerkat_tests::in_process::server::connect;
+use meerkat_tests::services::postgres::PostgresServer;
+use meerkat_tests::services::redis::RedisServer;
+use meerkat_tests::wait_until;
 use tempfile::TempDir;
 use xmpp_core::BareJid;
-
-use crate::client::Client;
-
-pub const PASSWORD: &str = "secret";
 
 pub struct Fixture {
     pub nodes: Vec<Arc<Node>>,
@@ -62,27 +61,18 @@ impl Fixture {
 
     /// Connects to one of the nodes from the given IP address.
     pub fn connect(&self, node: usize, address: &str) -> Client {
-        let (server, client) = pair(SocketAddr::new(
-            address.parse().expect("an address"),
-            50_000,
-        ));
-        tokio::spawn(
-            self.nodes[node]
-                .c2s
-                .clone()
-                .serve_memory_socket(server, TlsMode::None),
-        );
-        Client::new(client)
+        let peer = SocketAddr::new(address.parse().expect("an address"), 50_000);
+        connect(&self.nodes[node], peer, TlsMode::None)
     }
 
     /// Logs in and sends initial presence.
     pub async fn log_in(&self, node: usize, name: &str, resource: &str) -> Client {
         let mut client = self.connect(node, "192.0.2.1");
         client
-            .log_in(name, PASSWORD)
+            .authenticate(name, PASSWORD)
             .await
             .expect("the right password");
-        client.bind(resource).await;
+        client.bind(resource).await.expect("a session");
         client.send("<presence/>").await;
         client
     }
@@ -91,14 +81,11 @@ impl Fixture {
     pub async fn is_shared(&self) {
         for node in &self.nodes {
             let shared = node.router.accounts().shared().expect("there is one");
-            let used = async {
-                while !shared.is_used() {
-                    tokio::time::sleep(Duration::from_millis(20)).await;
-                }
-            };
-            tokio::time::timeout(Duration::from_secs(60), used)
-                .await
-                .expect("it is used");
+            wait_until!(
+                Duration::from_secs(60),
+                shared.is_used(),
+                "the cache is not used"
+            );
         }
     }
 

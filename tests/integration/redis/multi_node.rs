@@ -1,9 +1,9 @@
 //! Two servers that share a database and Redis, without faults.
 
 use meerkat_config::Limit;
-use meerkat_tests::redis::{Kind, RedisServer};
+use meerkat_tests::services::redis::{Kind, RedisServer};
 
-use crate::fixture::{Fixture, PASSWORD};
+use crate::redis::fixture::{Fixture, PASSWORD};
 
 const BLOCKING: &str = "urn:xmpp:blocking";
 
@@ -21,17 +21,22 @@ async fn block_list_change_applies_on_the_other_node_immediately() {
     ];
     for round in 0..30 {
         let item = format!("<block xmlns='{BLOCKING}'><item jid='romeo@localhost'/></block>");
-        juliet[0].request("set", &item).await;
+        juliet[0].request("set", &item).await.expect("a result");
         romeo.send(&message(&format!("blocked{round}"))).await;
         romeo
-            .until(|node| node.attribute("type") == Some("error"))
-            .await;
+            .find(&|node| node.attribute("type") == Some("error"))
+            .await
+            .expect("a stanza");
         juliet[0]
             .request("set", &format!("<unblock xmlns='{BLOCKING}'/>"))
-            .await;
+            .await
+            .expect("a result");
         romeo.send(&message(&format!("open{round}"))).await;
         // The blocked message did not arrive first.
-        let received = juliet[1].until(|node| node.name == "message").await;
+        let received = juliet[1]
+            .find(&|node| node.name == "message")
+            .await
+            .expect("a stanza");
         assert_eq!(
             received.attribute("id"),
             Some(format!("open{round}").as_str()),
@@ -115,16 +120,23 @@ async fn account_changes_reach_both_nodes_and_deletion_leaves_no_trace() {
         for client in [&mut romeos, &mut juliets] {
             client
                 .request("get", "<query xmlns='jabber:iq:roster'/>")
-                .await;
+                .await
+                .expect("a result");
         }
         romeos
             .send("<presence type='subscribe' to='juliet@localhost'/>")
             .await;
-        romeos.until(|node| node.name == "iq").await;
+        romeos
+            .find(&|node| node.name == "iq")
+            .await
+            .expect("a stanza");
         juliets
             .send("<presence type='subscribed' to='romeo@localhost'/>")
             .await;
-        juliets.until(|node| node.name == "iq").await;
+        juliets
+            .find(&|node| node.name == "iq")
+            .await
+            .expect("a stanza");
         for node in [0, 1] {
             let contact = find(node, &romeo)
                 .await
@@ -142,7 +154,8 @@ async fn account_changes_reach_both_nodes_and_deletion_leaves_no_trace() {
                 "set",
                 &format!("<prefs xmlns='{mam}' default='never'><always/><never/></prefs>"),
             )
-            .await;
+            .await
+            .expect("a result");
         let peer = romeo.jid();
         let archived = find(0, &juliet)
             .await
@@ -179,7 +192,8 @@ async fn account_changes_reach_both_nodes_and_deletion_leaves_no_trace() {
                 "set",
                 &format!("<query xmlns='jabber:iq:roster'>{item}</query>"),
             )
-            .await;
+            .await
+            .expect("a result");
         let left = redis.everything();
         assert!(!left.contains("juliet"), "{left}");
         // The account's absence is cached as well, without storing its JID.
@@ -203,7 +217,11 @@ async fn failed_logins_count_for_both_servers_together() {
     }
     fixture.is_shared().await;
     let attempt = async |node: usize, address: &str, name: &str, password: &str| {
-        fixture.connect(node, address).log_in(name, password).await
+        fixture
+            .connect(node, address)
+            .authenticate(name, password)
+            .await
+            .map_err(String::from)
     };
     let client_address = "192.0.2.1";
     let elsewhere = "192.0.2.2";

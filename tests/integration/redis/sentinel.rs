@@ -10,11 +10,12 @@ use meerkat_config::Secret;
 use meerkat_config::redis_url::RedisUrl;
 use meerkat_storage::cache::{Cache, CacheIdentity};
 use meerkat_telemetry::metrics::Metrics;
-use meerkat_tests::redis::sentinel::{PRIMARY, sentinel_url};
-use meerkat_tests::redis::{Kind, RedisServer};
+use meerkat_tests::client::Client;
+use meerkat_tests::services::redis::sentinel::{PRIMARY, sentinel_url};
+use meerkat_tests::services::redis::{Kind, RedisServer};
+use meerkat_tests::wait_until;
 
-use crate::client::Client;
-use crate::fixture::Fixture;
+use crate::redis::fixture::Fixture;
 
 const BLOCK: &str = "<block xmlns='urn:xmpp:blocking'><item jid='romeo@localhost'/></block>";
 
@@ -31,11 +32,7 @@ fn options(primary: &RedisServer, sentinels: &str) -> Options {
 }
 
 async fn until(description: &str, is_so: impl Fn() -> bool) {
-    let end = Instant::now() + Duration::from_secs(90);
-    while !is_so() {
-        assert!(Instant::now() < end, "timed out waiting for: {description}");
-        tokio::time::sleep(Duration::from_millis(100)).await;
-    }
+    wait_until!(Duration::from_secs(90), is_so(), "{description}");
 }
 
 async fn identity_other_than(cache: &Redis, old: Option<CacheIdentity>) -> Option<CacheIdentity> {
@@ -165,11 +162,12 @@ async fn stays_blocked_until_used(
             // With a stale block list the message would be delivered, and no error would come.
             write(romeo, "blocked").await;
             romeo
-                .until(|node| {
+                .find(&|node| {
                     node.attribute("id") == Some("blocked")
                         && node.attribute("type") == Some("error")
                 })
-                .await;
+                .await
+                .expect("a stanza");
         }
         let now = hits();
         if hits_when_written.is_some_and(|then: [f64; 2]| now[0] > then[0] && now[1] > then[1]) {
@@ -208,8 +206,9 @@ async fn failover_to_a_stale_replica_causes_no_wrong_results() {
     ];
     write(&romeos[0], "before").await;
     juliet
-        .until(|node| node.attribute("id") == Some("before"))
-        .await;
+        .find(&|node| node.attribute("id") == Some("before"))
+        .await
+        .expect("a stanza");
     until("cached accounts on the replica", || {
         second.everything().contains("\nv\n")
     })
@@ -221,7 +220,7 @@ async fn failover_to_a_stale_replica_causes_no_wrong_results() {
         "OK"
     );
     second.query(&["CLIENT", "KILL", "TYPE", "master"]);
-    juliet.request("set", BLOCK).await;
+    juliet.request("set", BLOCK).await.expect("a result");
     until("a failover", || {
         sentinels[0].query(&["SENTINEL", "FAILOVER", PRIMARY]) == "OK"
     })
@@ -234,9 +233,11 @@ async fn failover_to_a_stale_replica_causes_no_wrong_results() {
     stays_blocked_until_used(&fixture, &mut romeos, &first).await;
     juliet
         .request("set", "<unblock xmlns='urn:xmpp:blocking'/>")
-        .await;
+        .await
+        .expect("a result");
     write(&romeos[0], "after").await;
     juliet
-        .until(|node| node.attribute("id") == Some("after"))
-        .await;
+        .find(&|node| node.attribute("id") == Some("after"))
+        .await
+        .expect("a stanza");
 }

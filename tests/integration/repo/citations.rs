@@ -1,13 +1,15 @@
 //! Checks that references in code and documentation resolve: promises in
 //! docs/reference/delivery.md, pages, and source files.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashSet};
 use std::fs;
 use std::path::PathBuf;
+use std::sync::LazyLock;
 
 use meerkat_tests::files::files_below;
+use memchr::memmem;
 
-use crate::root;
+use crate::repo::root;
 
 /// Prefix of a citation such as `delivery: saved-first`. Several promises are separated by commas.
 const CITATION: &str = "delivery: ";
@@ -55,20 +57,21 @@ fn cited_promises_exist_and_every_promise_is_cited() {
 fn each_end_of_access_names_tests_that_exist() {
     let page = fs::read_to_string(root().join("docs/SECURITY.md")).expect("docs/SECURITY.md");
     let (_, table) = page.split_once("| Result | Test |\n").expect("the table");
-    let sources = texts(&["rs", "py", "scenario"]).into_iter();
-    let sources: Vec<_> = sources.collect();
-    let exists = |name: &str| {
-        let (start, end) = name.split_once('*').unwrap_or((name, ""));
-        sources.iter().any(|(file, text)| {
-            let scenario = file.split_once("tests/scenarios/");
-            match scenario.and_then(|(_, file)| file.strip_suffix(".scenario")) {
-                Some(found) if name.contains('*') => {
-                    found.starts_with(start) && found.ends_with(end)
-                }
-                Some(found) => found == name,
-                None => text.contains(&format!(" {name}(")),
-            }
-        })
+    let sources = texts(&["rs", "py", "scenario"]);
+    let mut scenarios = Vec::new();
+    let mut functions = HashSet::new();
+    for (file, text) in sources {
+        let scenario = file.strip_prefix("tests/scenarios/");
+        scenarios.extend(scenario.and_then(|file| file.strip_suffix(".scenario")));
+        let keyword = if file.ends_with(".py") { "def " } else { "fn " };
+        let definitions = memmem::find_iter(text.as_bytes(), keyword);
+        functions.extend(definitions.filter_map(|at| text[at + keyword.len()..].split('(').next()));
+    }
+    let exists = |name: &str| match name.split_once('*') {
+        Some((start, end)) => scenarios
+            .iter()
+            .any(|found| found.starts_with(start) && found.ends_with(end)),
+        None => scenarios.contains(&name) || functions.contains(name),
     };
     for row in table.lines().skip(1).take_while(|row| !row.is_empty()) {
         let cell = row.rsplit('|').nth(1).expect("a last column");
@@ -84,11 +87,20 @@ fn referenced_pages_and_files_exist() {
         .iter()
         .map(|file| format!("/{}", file.strip_prefix(root()).expect("below").display()))
         .collect();
-    let is_present = |name: &str| all.iter().any(|file| file.ends_with(&format!("/{name}")));
+    // A reference may leave out leading directories.
+    let suffixes: BTreeSet<&str> = all
+        .iter()
+        .flat_map(|file| file.match_indices('/').map(|(at, _)| &file[at + 1..]))
+        .collect();
+    let is_present = |name: &str| suffixes.contains(name);
     let mut missing = Vec::new();
     for (file, text) in texts(&["rs", "scenario", "md"]) {
         let is_word = |c: char| c.is_alphanumeric() || "_-./".contains(c);
-        for word in text.split(|c| !is_word(c)) {
+        // Splitting all text into words takes seconds in an unoptimised build.
+        for at in memmem::find_iter(text.as_bytes(), ".md") {
+            let start = text[..at].trim_end_matches(is_word).len();
+            let end = text.len() - text[at..].trim_start_matches(is_word).len();
+            let word = &text[start..end];
             let name = word.trim_start_matches("../").trim_end_matches('.');
             // Skip URLs.
             if name.ends_with(".md")
@@ -142,10 +154,13 @@ fn troubleshooting_page_quotes_existing_messages() {
     };
     let is_in_source = |quote: &&str| {
         let parts = parts(quote);
-        !parts.is_empty()
-            && code
+        let finders: Vec<_> = parts.iter().map(memmem::Finder::new).collect();
+        let has_all = |text: &String| {
+            finders
                 .iter()
-                .any(|text| parts.iter().all(|part| text.contains(part.as_str())))
+                .all(|part| part.find(text.as_bytes()).is_some())
+        };
+        !parts.is_empty() && code.iter().any(has_all)
     };
     let missing: Vec<&&str> = quoted.iter().filter(|quote| !is_in_source(quote)).collect();
     assert!(
@@ -166,7 +181,17 @@ fn names(citation: &str) -> Vec<String> {
 
 /// Returns the name and text of each file with one of these extensions. Lines are joined, without
 /// comment markers.
-fn texts(endings: &[&str]) -> Vec<(String, String)> {
+fn texts(endings: &[&str]) -> Vec<&'static (String, String)> {
+    static ALL: LazyLock<Vec<(String, String)>> =
+        LazyLock::new(|| read_texts(&["rs", "py", "scenario", "md"]));
+    let is_wanted = |file: &str| {
+        file.rsplit_once('.')
+            .is_some_and(|(_, ending)| endings.contains(&ending))
+    };
+    ALL.iter().filter(|(file, _)| is_wanted(file)).collect()
+}
+
+fn read_texts(endings: &[&str]) -> Vec<(String, String)> {
     let own = "tests/integration/repo/citations.rs";
     let mut texts = Vec::new();
     for file in files() {

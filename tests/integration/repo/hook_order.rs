@@ -4,7 +4,7 @@ use std::fmt::Write;
 
 use meerkat_base::testing::assert_generated;
 use meerkat_config::Config;
-use meerkat_tests::test_server::TestServer;
+use meerkat_tests::in_process::server::InProcessServer;
 
 /// Regenerate the table with `MEERKAT_WRITE_HOOK_ORDER=1 tests/run --cargo test --workspace --test
 /// repo`.
@@ -12,7 +12,7 @@ use meerkat_tests::test_server::TestServer;
 async fn the_architecture_lists_the_hook_order() {
     let mut config = Config::default();
     config.modules.register.enabled = true;
-    let server = TestServer::new(config, 1).await.expect("a server");
+    let server = InProcessServer::new(config, 1).await.expect("a server");
     let registry = server.node().router.modules();
     let mut table = String::from("| hook | modules, in their order |\n|---|---|\n");
     let mut hook = |name: &str, modules: Vec<&str>| {

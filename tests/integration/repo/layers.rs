@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use meerkat_tests::files::files_below;
 
-use crate::root;
+use crate::repo::root;
 
 /// In files below `layer`, no line of code may contain any of `never`.
 struct Rule {
@@ -69,7 +69,7 @@ const RULES: &[Rule] = &[
     Rule {
         layer: "server/transport/src/s2s",
         except: &[],
-        never: &["crate::c2s"],
+        never: &["crate::repo::c2s"],
         reason: "server streams are independent of client streams",
     },
     Rule {
@@ -94,7 +94,7 @@ const RULES: &[Rule] = &[
     Rule {
         layer: "server/admin/src/commands",
         except: &[],
-        never: &["crate::socket", "crate::ad_hoc"],
+        never: &["crate::repo::socket", "crate::repo::ad_hoc"],
         reason: "a command must work through every front end",
     },
     Rule {
@@ -238,7 +238,7 @@ fn modules_do_not_use_each_other() {
             .replace(".rs", "");
         let text = fs::read_to_string(file).expect("a source file");
         for (number, line) in code(&text) {
-            let Some((_, used)) = line.split_once("crate::") else {
+            let Some((_, used)) = line.split_once("crate::repo::") else {
                 continue;
             };
             if !SHARED_MODULES

@@ -1,30 +1,60 @@
-//! Checks that `tests/Cargo.toml` lists every target. Cargo does not discover targets outside its
-//! standard directories, so an unlisted test would never run, and nothing would report it.
+//! Checks that every test file and example is compiled. Cargo does not discover them in these
+//! directories, so an unlisted test would never run, and nothing would report it.
 
 use std::fs;
+use std::path::Path;
 
-use crate::root;
+use meerkat_tests::files::files_below;
+
+use crate::repo::root;
 
 #[test]
-fn manifest_lists_every_test_and_example() {
+fn every_test_file_is_a_declared_module() {
+    let mut unlisted = Vec::new();
+    for directory in [
+        "tests/integration",
+        "tests/compat",
+        "cluster/tests",
+        "xmpp-core/tests",
+    ] {
+        let directory = root().join(directory);
+        let roots = ["main.rs", "mod.rs"].map(|name| directory.join(name));
+        let mut files = files_below(&directory, &|_| false);
+        files.retain(|file| is_rust(file) && !roots.contains(file) && !is_declared(file));
+        unlisted.extend(files);
+    }
+    assert!(unlisted.is_empty(), "no `mod` line declares {unlisted:?}");
+}
+
+#[test]
+fn manifest_lists_every_example() {
     let package = root().join("tests");
     let manifest = fs::read_to_string(package.join("Cargo.toml")).expect("tests/Cargo.toml");
-    let mut unlisted = Vec::new();
-    for directory in ["integration", "perf/storage"] {
-        for entry in fs::read_dir(package.join(directory)).expect("a directory") {
-            let mut path = entry.expect("a directory entry").path();
-            if path.is_dir() {
-                path.push("main.rs");
-            }
-            let is_target = path.is_file() && path.extension().is_some_and(|ending| ending == "rs");
-            let name = path.strip_prefix(&package).expect("a path in the package");
-            if is_target && !manifest.contains(&format!("path = \"{}\"", name.display())) {
-                unlisted.push(name.to_owned());
-            }
-        }
-    }
+    let mut unlisted = files_below(&package.join("perf/storage"), &|_| false);
+    unlisted.retain(|file| {
+        let name = file.strip_prefix(&package).expect("a path in the package");
+        is_rust(file) && !manifest.contains(&format!("path = \"{}\"", name.display()))
+    });
     assert!(
         unlisted.is_empty(),
         "tests/Cargo.toml does not list {unlisted:?}"
     );
+}
+
+fn is_rust(file: &Path) -> bool {
+    file.extension().is_some_and(|ending| ending == "rs")
+}
+
+fn is_declared(file: &Path) -> bool {
+    let module = if file.ends_with("mod.rs") {
+        file.parent().expect("a directory")
+    } else {
+        file
+    };
+    let declaration = format!("mod {};", module.file_stem().expect("a name").display());
+    ["main.rs", "mod.rs"].iter().any(|parent| {
+        let text = fs::read_to_string(module.with_file_name(parent)).unwrap_or_default();
+        text.lines()
+            .any(|line| line.trim_start_matches("pub ") == declaration)
+    })
 }

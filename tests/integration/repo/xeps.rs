@@ -3,16 +3,15 @@
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
-use std::time::Duration;
 
 use meerkat_base::testing::assert_generated;
 use meerkat_config::TlsMode;
-use meerkat_tests::actor::Connection;
-use meerkat_tests::test_server::TestServer;
-use meerkat_tests::xml::{Node, Received, STREAM, elements};
+use meerkat_tests::client::{Client, PASSWORD};
+use meerkat_tests::in_process::server::InProcessServer;
+use meerkat_tests::xml::{Node, elements};
 use xmpp_core::{BareJid, ns};
 
-use crate::root;
+use crate::repo::root;
 
 /// Enables every module that is off by default.
 const CONFIG: &str = r#"
@@ -117,7 +116,7 @@ fn xeps() -> Vec<Node> {
 async fn discover_features() -> BTreeSet<String> {
     let config =
         meerkat_config::parse(CONFIG, Path::new("test.toml"), &[]).expect("a valid configuration");
-    let server = TestServer::new(config, 1).await.expect("a server");
+    let server = InProcessServer::new(config, 1).await.expect("a server");
     let mut client = log_in(&server).await;
     let join = format!(
         "<presence to='hall@conference.localhost/juliet'><x xmlns='{}'/></presence>",
@@ -135,33 +134,20 @@ async fn discover_features() -> BTreeSet<String> {
     features
 }
 
-async fn log_in(server: &TestServer) -> Connection {
+async fn log_in(server: &InProcessServer) -> Client {
     let juliet = BareJid::parse("juliet@localhost").expect("a JID");
     server.create_account(&juliet).await.expect("an account");
     let mut client = server.connect(([127, 0, 0, 1], 40_000).into(), TlsMode::None);
-    let header = format!(
-        "<stream:stream xmlns='jabber:client' xmlns:stream='{STREAM}' to='localhost' version='1.0'>"
-    );
-    exchange(&mut client, &header, "features").await;
-    let auth = format!(
-        "<auth xmlns='{}' mechanism='PLAIN'>AGp1bGlldABzZWNyZXQ=</auth>",
-        ns::SASL
-    );
-    exchange(&mut client, &auth, "success").await;
-    client.restart();
-    exchange(&mut client, &header, "features").await;
-    let bind = format!("<iq type='set' id='bind'><bind xmlns='{}'/></iq>", ns::BIND);
-    exchange(&mut client, &bind, "iq").await;
+    client
+        .authenticate("juliet", PASSWORD)
+        .await
+        .expect("a login");
+    client.bind("balcony").await.expect("a session");
     client
 }
 
 /// Sends a discovery query, and returns one attribute of the result's entries.
-async fn discover(
-    client: &mut Connection,
-    to: &str,
-    namespace: &str,
-    attribute: &str,
-) -> Vec<String> {
+async fn discover(client: &mut Client, to: &str, namespace: &str, attribute: &str) -> Vec<String> {
     let query = format!("<iq type='get' id='disco' to='{to}'><query xmlns='{namespace}'/></iq>");
     let result = exchange(client, &query, "iq").await;
     assert_eq!(result.attribute("type"), Some("result"), "{result:?}");
@@ -173,16 +159,6 @@ async fn discover(
 }
 
 /// Sends XML, and returns the next element with this name.
-async fn exchange(client: &mut Connection, xml: &str, name: &str) -> Node {
-    client
-        .send(xml.as_bytes())
-        .await
-        .expect("an open connection");
-    loop {
-        match client.next(Duration::from_secs(5)).await.expect("XML") {
-            Some(Received::Element(element)) if element.name == name => return element,
-            Some(Received::Element(_) | Received::Header(_)) => {}
-            other => panic!("expected <{name}/> after {xml}, got {other:?}"),
-        }
-    }
+async fn exchange(client: &mut Client, xml: &str, name: &str) -> Node {
+    client.ask(xml, &|node| node.name == name).await.expect(xml)
 }

@@ -5,7 +5,7 @@ use meerkat_storage::{
 };
 use xmpp_core::sasl::{ScramHash, ScramSecret};
 
-use crate::fixture::{Fixture, bare, secret};
+use crate::stores::fixture::{Fixture, bare, secret};
 
 crate::on_every_store![
     duplicate_account_is_rejected,

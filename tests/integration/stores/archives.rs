@@ -7,7 +7,7 @@ use meerkat_storage::{
     AccountNumber, ArchiveCheckReport, MessageId, NewMessage, Owner, Role, Write, WriteResult,
 };
 
-use crate::fixture::{Fixture, bare};
+use crate::stores::fixture::{Fixture, bare};
 
 crate::on_every_store![
     queries_match_a_reference_list,

@@ -9,7 +9,7 @@ use meerkat_storage::{
 };
 use xmpp_core::Jid;
 
-use crate::fixture::{Fixture, bare};
+use crate::stores::fixture::{Fixture, bare};
 
 const NAMES: [&str; 5] = [
     "romeo@example.com",

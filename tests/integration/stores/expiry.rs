@@ -13,7 +13,7 @@ use meerkat_storage::jobs::lease::JobLease;
 use meerkat_storage::memory::MemoryStore;
 use meerkat_storage::{AccountNumber, EntryKind, Job, NewMessage, Role};
 
-use crate::fixture::{Fixture, draft};
+use crate::stores::fixture::{Fixture, draft};
 
 crate::on_every_store![
     only_owners_with_old_entries_are_found,

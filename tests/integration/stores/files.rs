@@ -4,7 +4,7 @@ use meerkat_storage::{
     AccountNumber, FileQuota, StoreError, UploadedFile, Usage, Write, WriteResult,
 };
 
-use crate::fixture::Fixture;
+use crate::stores::fixture::Fixture;
 
 crate::on_every_store![
     file_is_granted_stored_and_removed,

@@ -13,9 +13,9 @@ use meerkat_storage::{
     AccountNumber, MessageId, NewMessage, Owner, RemoteJidHash, Role, Store, StoreError,
     StoredMessage, Write, WriteResult,
 };
-use meerkat_tests::postgres::PostgresServer;
 use meerkat_tests::released;
 use meerkat_tests::replicas::Replicas;
+use meerkat_tests::services::postgres::PostgresServer;
 use sqlx::postgres::PgConnection;
 use sqlx::sqlite::{SqliteConnectOptions, SqliteConnection};
 use sqlx::{AssertSqlSafe, ConnectOptions, Connection};

@@ -5,7 +5,7 @@ use meerkat_storage::refusal::KEY_BYTES;
 use meerkat_storage::{AccountNumber, SmallTableWrite, StoreError, Write, WriteResult};
 use xmpp_core::Jid;
 
-use crate::fixture::{Fixture, bare};
+use crate::stores::fixture::{Fixture, bare};
 
 crate::on_every_store![
     a_collection_keeps_its_values,

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use meerkat_storage::{Job, Lease, StoreError, Write, WriteResult};
 
-use crate::fixture::{Fixture, bare};
+use crate::stores::fixture::{Fixture, bare};
 
 crate::on_every_store![
     lease_is_exclusive_until_released,

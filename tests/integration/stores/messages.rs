@@ -3,7 +3,7 @@
 
 use meerkat_storage::{AccountNumber, MessageId, Role, StoreError};
 
-use crate::fixture::{Fixture, bare, draft};
+use crate::stores::fixture::{Fixture, bare, draft};
 
 crate::on_every_store![
     ids_increase_and_are_never_reused,

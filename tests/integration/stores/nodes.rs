@@ -3,7 +3,7 @@
 use meerkat_storage::NodeState;
 use meerkat_tests::replicas::IDENTITY;
 
-use crate::fixture::Fixture;
+use crate::stores::fixture::Fixture;
 
 crate::on_every_store![one_node_bootstraps_and_ids_are_never_reused];
 

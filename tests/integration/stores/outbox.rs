@@ -8,7 +8,7 @@ use meerkat_storage::{
 };
 use xmpp_core::sasl::ScramHash;
 
-use crate::fixture::{Fixture, bare, draft, secret};
+use crate::stores::fixture::{Fixture, bare, draft, secret};
 
 crate::on_every_store![
     without_a_stream_nothing_is_written,

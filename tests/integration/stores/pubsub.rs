@@ -6,7 +6,7 @@ use meerkat_storage::{RosterItem, SmallTableWrite, StoreError, Subscription, Wri
 use meerkat_tests::pubsub::{QUOTA, populated_node};
 use rand::prelude::*;
 
-use crate::fixture::{Fixture, bare};
+use crate::stores::fixture::{Fixture, bare};
 
 crate::on_every_store![
     random_changes_match_the_memory_store,

@@ -8,7 +8,7 @@ use meerkat_storage::{
     AccountNumber, Fence, ItemChange, NewMessage, Role, RoomWrite, StoreError, Write, WriteResult,
 };
 
-use crate::fixture::{Fixture, bare, draft};
+use crate::stores::fixture::{Fixture, bare, draft};
 
 crate::on_every_store![
     claim_returns_the_stored_room,

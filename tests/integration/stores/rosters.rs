@@ -7,7 +7,7 @@ use meerkat_storage::{
     WriteResult,
 };
 
-use crate::fixture::{Fixture, bare};
+use crate::stores::fixture::{Fixture, bare};
 
 crate::on_every_store![
     an_item_is_set_and_set_again,

@@ -10,8 +10,8 @@ use meerkat_storage::{
     AccountNumber, RosterItem, RosterLimits, SmallTableWrite, Subscription, Write,
 };
 
-use crate::fixture::{Fixture, bare};
-use crate::items::jids;
+use crate::stores::fixture::{Fixture, bare};
+use crate::stores::items::jids;
 
 crate::on_every_store![
     routing_record_has_the_whole_account,

@@ -2,8 +2,8 @@
 
 use meerkat_storage::{SmallTableWrite, StoreError, Write, WriteResult};
 
-use crate::fixture::Fixture;
-use crate::items::jids;
+use crate::stores::fixture::Fixture;
+use crate::stores::items::jids;
 
 crate::on_every_store![
     block_list_writes_return_the_changed_jids,

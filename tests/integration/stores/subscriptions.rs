@@ -7,7 +7,7 @@ use meerkat_storage::{
     WriteResult,
 };
 
-use crate::fixture::{Fixture, bare};
+use crate::stores::fixture::{Fixture, bare};
 
 crate::on_every_store![
     two_accounts_subscribe_mutually_and_unsubscribe,

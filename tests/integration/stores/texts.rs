@@ -4,7 +4,7 @@ use meerkat_base::time::Millis;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd, RemoteJidHash};
 use meerkat_storage::{AccountNumber, MessageId, NewMessage, Owner, Role, Write};
 
-use crate::fixture::Fixture;
+use crate::stores::fixture::Fixture;
 
 crate::on_every_store![
     search_finds_messages_with_all_words,

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use meerkat_storage::{Finish, SchemaStatus};
 
-use crate::fixture::{Fixture, bare};
+use crate::stores::fixture::{Fixture, bare};
 
 /// The newest schema version that the first release supports.
 const RELEASED: u32 = 9;
@@ -16,10 +16,10 @@ crate::on_every_store![new_store_has_a_finished_schema];
 macro_rules! on_released_databases {
     ($($test:ident),* $(,)?) => {
         mod on_released_sqlite {
-            $(#[tokio::test] async fn $test() { super::$test($crate::fixture::Fixture::released_sqlite().await).await; })*
+            $(#[tokio::test] async fn $test() { super::$test($crate::stores::fixture::Fixture::released_sqlite().await).await; })*
         }
         mod on_released_postgres {
-            $(#[tokio::test] async fn $test() { super::$test($crate::fixture::Fixture::released_postgres().await).await; })*
+            $(#[tokio::test] async fn $test() { super::$test($crate::stores::fixture::Fixture::released_postgres().await).await; })*
         }
     };
 }

@@ -4,8 +4,8 @@ use meerkat_config::Limit;
 use tokio::io::AsyncReadExt;
 use tokio::net::TcpStream;
 
-use crate::client::http_request;
-use crate::fixture::Fixture;
+use crate::uploads::client::http_request;
+use crate::uploads::fixture::Fixture;
 
 #[tokio::test]
 async fn headers_are_limited() {

@@ -14,7 +14,7 @@ use meerkat_telemetry::metrics::Metrics;
 use tempfile::TempDir;
 use xmpp_core::BareJid;
 
-use crate::client::{Answer, http_request};
+use crate::uploads::client::{Answer, http_request};
 
 pub struct Fixture {
     pub node: Arc<Node>,

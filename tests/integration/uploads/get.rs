@@ -1,5 +1,5 @@
-use crate::client::http_request;
-use crate::fixture::Fixture;
+use crate::uploads::client::http_request;
+use crate::uploads::fixture::Fixture;
 
 #[tokio::test]
 async fn files_are_served_with_safe_headers() {

@@ -1,10 +1,10 @@
 //! Several nodes on one store, and one node with files in several backends.
 
 use meerkat_config::{Config, UploadStore};
-use meerkat_tests::s3::S3Server;
+use meerkat_tests::services::s3::S3Server;
 
-use crate::fixture::Fixture;
-use crate::s3::in_bucket;
+use crate::uploads::fixture::Fixture;
+use crate::uploads::s3::in_bucket;
 
 /// Uploads to one slot through two nodes concurrently. Exactly one upload succeeds, and both nodes
 /// serve its content.

@@ -1,10 +1,11 @@
 use std::time::Duration;
 
+use meerkat_tests::wait_until;
 use tokio::io::AsyncWriteExt;
 use tokio::net::TcpStream;
 
-use crate::client::{http_request, read};
-use crate::fixture::Fixture;
+use crate::uploads::client::{http_request, read};
+use crate::uploads::fixture::Fixture;
 
 #[tokio::test]
 async fn uploaded_file_is_served_at_its_url() {
@@ -309,12 +310,9 @@ async fn shutdown_waits_for_uploads_until_the_drain_timeout() {
 }
 
 pub async fn until(mut holds: impl FnMut() -> bool) {
-    let wait = async {
-        while !holds() {
-            tokio::time::sleep(Duration::from_millis(5)).await;
-        }
-    };
-    tokio::time::timeout(Duration::from_secs(30), wait)
-        .await
-        .expect("in time");
+    wait_until!(
+        Duration::from_secs(30),
+        holds(),
+        "the condition does not hold"
+    );
 }

@@ -4,14 +4,14 @@ use std::process::Output;
 
 use meerkat_config::{Config, S3, S3Get, UploadStore};
 use meerkat_storage::{Files, Usage};
-use meerkat_tests::s3::S3Server;
+use meerkat_tests::services::s3::S3Server;
 use tokio::io::AsyncWriteExt;
 use tokio::net::TcpStream;
 use xmpp_core::BareJid;
 
-use crate::client::http_request;
-use crate::fixture::Fixture;
-use crate::put::until;
+use crate::uploads::client::http_request;
+use crate::uploads::fixture::Fixture;
+use crate::uploads::put::until;
 
 /// Returns a function that configures uploads to use this bucket.
 pub fn in_bucket(settings: S3) -> impl Fn(&mut Config) {

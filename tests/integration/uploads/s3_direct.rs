@@ -4,12 +4,12 @@ use std::time::Duration;
 
 use meerkat_config::{S3, S3Put};
 use meerkat_storage::{Files, Usage};
-use meerkat_tests::s3::S3Server;
+use meerkat_tests::services::s3::S3Server;
 use tokio::io::AsyncWriteExt;
 use tokio::net::TcpStream;
 
-use crate::fixture::Fixture;
-use crate::s3::{curl_output, in_bucket};
+use crate::uploads::fixture::Fixture;
+use crate::uploads::s3::{curl_output, in_bucket};
 
 fn direct(settings: S3) -> S3 {
     S3 {

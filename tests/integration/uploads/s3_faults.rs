@@ -7,14 +7,15 @@ use meerkat_config::{S3, Secret};
 use meerkat_services::uploads::{SlotError, SlotRequest};
 use meerkat_storage::{BlobStore, StoreError};
 use meerkat_tests::ports::free_port;
-use meerkat_tests::s3::S3Server;
+use meerkat_tests::services::s3::S3Server;
 use meerkat_tests::speed;
+use meerkat_tests::wait_until;
 use tokio::io::AsyncWriteExt;
 
-use crate::client::pass;
-use crate::fixture::Fixture;
-use crate::put::until;
-use crate::s3::in_bucket;
+use crate::uploads::client::pass;
+use crate::uploads::fixture::Fixture;
+use crate::uploads::put::until;
+use crate::uploads::s3::in_bucket;
 
 fn request() -> SlotRequest {
     SlotRequest {
@@ -178,20 +179,16 @@ async fn requests_to_a_dead_or_unresponsive_s3_fail_in_time() {
         speed::assert_under(fail, started.elapsed(), Duration::from_secs(15));
         server.control(back);
         let started = Instant::now();
-        let granted = async {
-            while fixture
+        wait_until!(
+            Duration::from_secs(60),
+            fixture
                 .node
                 .uploads
                 .grant(fixture.owner, "localhost", request())
                 .await
-                .is_err()
-            {
-                tokio::time::sleep(Duration::from_millis(100)).await;
-            }
-        };
-        tokio::time::timeout(Duration::from_secs(60), granted)
-            .await
-            .expect("S3 is available again");
+                .is_ok(),
+            "S3 is still unavailable"
+        );
         speed::assert_under(back, started.elapsed(), Duration::from_secs(10));
         assert_eq!(
             fixture.get(&slot.get, &[]).await.status,

@@ -6,8 +6,8 @@ use rustls::{ClientConfig, RootCertStore};
 use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
 
-use crate::client::http_request_over;
-use crate::fixture::Fixture;
+use crate::uploads::client::http_request_over;
+use crate::uploads::fixture::Fixture;
 
 /// The HTTPS port uses the certificate of the client ports, and offers only HTTP/1.1 through ALPN.
 #[tokio::test]

@@ -8,7 +8,8 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD as BASE64;
 use meerkat_config::{Config, Limit, Save, TlsMode};
 use meerkat_net::socket::memory::{MemorySocket, pair};
-use meerkat_tests::test_server::{PASSWORD, TestServer};
+use meerkat_tests::client::PASSWORD;
+use meerkat_tests::in_process::server::InProcessServer;
 use xmpp_core::{BareJid, ns};
 
 /// Number of messages that the client sends before it waits for their delivery.
@@ -27,7 +28,7 @@ async fn main() {
         config.modules.mam.enabled = false;
     }
     config.limits.bytes_per_second = Limit::None;
-    let test_server = TestServer::new(config, 1)
+    let test_server = InProcessServer::new(config, 1)
         .await
         .expect("failed to start the server");
     let romeo = login(&test_server, "romeo").await;
@@ -46,7 +47,7 @@ async fn main() {
     println!("routed {routed}");
 }
 
-async fn login(test_server: &TestServer, name: &str) -> MemorySocket {
+async fn login(test_server: &InProcessServer, name: &str) -> MemorySocket {
     let account = BareJid::new(Some(name), "localhost").expect("invalid JID");
     test_server
         .create_account(&account)

@@ -21,8 +21,8 @@ use meerkat_storage::{
     AccountNumber, RosterItem, SmallTableWrite, Store, Subscription, Write, WriteResult,
 };
 use meerkat_telemetry::metrics::Metrics;
-use meerkat_tests::postgres::PostgresServer;
-use meerkat_tests::redis::{Kind, RedisServer};
+use meerkat_tests::services::postgres::PostgresServer;
+use meerkat_tests::services::redis::{Kind, RedisServer};
 use tempfile::TempDir;
 use xmpp_core::{BareJid, Jid};
 

@@ -1,5 +1,5 @@
 """One server of each kind for the whole run. All test programs share them, each test with a database, a topic or a bucket of
-its own (tests/support/rust/shared.rs); only tests that stop a server start one themselves."""
+its own (tests/support/rust/services/shared.rs); only tests that stop a server start one themselves."""
 import contextlib
 import os
 import shutil

@@ -1,29 +1,20 @@
-//! Shared test support: an in-process server, XMPP test clients, external services, and the
-//! scenario language.
+//! The harness of the Rust tests: servers, the XMPP client, external services, waiting, and the
+//! scenario language (docs/development/testing.md).
 
-pub mod actor;
-pub mod aws;
 pub mod client;
 pub mod failing_sync;
 mod faulty_store;
 pub mod files;
-pub mod http_mock;
-pub mod kafka;
-mod keeper;
-pub mod names;
-pub mod pgbouncer;
+pub mod in_process;
 pub mod ports;
-pub mod postgres;
+pub mod process;
 pub mod proxy;
 pub mod pubsub;
-pub mod redis;
 pub mod released;
 pub mod replicas;
-pub mod s3;
 pub mod scenario;
-mod shared;
+pub mod services;
 pub mod speed;
-pub mod test_cluster;
-pub mod test_server;
+pub mod wait;
 pub mod writers;
 pub mod xml;

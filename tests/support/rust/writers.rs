@@ -12,7 +12,7 @@ use smallvec::smallvec;
 use tokio::task::JoinSet;
 use xmpp_core::BareJid;
 
-use crate::postgres::PostgresServer;
+use crate::services::postgres::PostgresServer;
 
 const STANZA: &[u8] = &[b'x'; 400];
 

@@ -87,7 +87,7 @@ fn text(length: std::ops::Range<usize>) -> impl Strategy<Value = String> {
 }
 
 proptest! {
-    #![proptest_config(crate::cases(5000))]
+    #![proptest_config(crate::properties::cases(5000))]
 
     #[test]
     fn normalisation_is_idempotent(text in text(0..12)) {

@@ -3,7 +3,7 @@
 use proptest::prelude::*;
 use xmpp_core::{Limits, Scanner};
 
-use crate::tape::{self, Tape};
+use crate::properties::tape::{self, Tape};
 
 const HEADER: &str =
     "<stream:stream xmlns='jabber:client' xmlns:stream='http://etherx.jabber.org/streams'>";

@@ -3,13 +3,13 @@
 use proptest::prelude::*;
 use xmpp_core::{Frame, Limits, Scanner};
 
-use crate::tape::{self, Tape};
+use crate::properties::tape::{self, Tape};
 
 const HEADER: &[u8] =
     b"<stream:stream xmlns='jabber:client' xmlns:stream='http://etherx.jabber.org/streams'>";
 
 proptest! {
-    #![proptest_config(crate::cases(3000))]
+    #![proptest_config(crate::properties::cases(3000))]
 
     #[test]
     fn frames_do_not_depend_on_how_input_is_split(

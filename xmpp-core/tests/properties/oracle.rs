@@ -22,14 +22,14 @@
 use proptest::prelude::*;
 use xmpp_core::{Element, Frame, Limits, Scanner, Stanza};
 
-use crate::rxml::{declares_twice, read as oracle, tree};
-use crate::tape::{self, Tape};
+use crate::properties::rxml::{declares_twice, read as oracle, tree};
+use crate::properties::tape::{self, Tape};
 
 const HEADER: &str =
     "<stream:stream xmlns='jabber:client' xmlns:stream='http://etherx.jabber.org/streams'>";
 
 proptest! {
-    #![proptest_config(crate::cases(3000))]
+    #![proptest_config(crate::properties::cases(3000))]
 
     #[test]
     fn elements_agree(tape in proptest::collection::vec(any::<u8>(), 0..300)) {

@@ -3,7 +3,7 @@
 
 use proptest::prelude::*;
 
-use crate::driver::*;
+use crate::stream::driver::*;
 
 /// Generates valid and invalid stream fragments, so that every state is reached.
 fn pieces() -> impl Strategy<Value = Vec<&'static str>> {

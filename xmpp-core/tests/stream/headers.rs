@@ -3,7 +3,7 @@
 use xmpp_core::StreamCondition;
 use xmpp_core::stream::{Announced, StartTls};
 
-use crate::driver::*;
+use crate::stream::driver::*;
 
 const TLS_ONLY: &str = "<stream:features><starttls xmlns='urn:ietf:params:xml:ns:xmpp-tls'><required/>\
     </starttls></stream:features>";

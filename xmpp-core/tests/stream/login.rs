@@ -2,7 +2,7 @@
 
 use xmpp_core::sasl::{Credentials, Mechanism, ScramHash, TlsInfo};
 
-use crate::driver::*;
+use crate::stream::driver::*;
 
 const MECHANISMS: &str = "<stream:features><mechanisms xmlns='urn:ietf:params:xml:ns:xmpp-sasl'>\
     <mechanism>PLAIN</mechanism></mechanisms></stream:features>";

@@ -2,7 +2,7 @@
 
 use xmpp_core::{Condition, StanzaError};
 
-use crate::driver::*;
+use crate::stream::driver::*;
 
 fn bind(id: &str, resource: &str) -> String {
     format!(

@@ -7,7 +7,7 @@ use sasl::client::mechanisms::Scram;
 use sasl::common::ChannelBinding;
 use sasl::common::scram::{Sha1, Sha256};
 
-use crate::driver::*;
+use crate::stream::driver::*;
 
 fn auth(mechanism: &str, message: &[u8]) -> String {
     let data = BASE64.encode(message);

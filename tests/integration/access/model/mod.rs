@@ -9,8 +9,8 @@ use std::collections::{BTreeMap, BTreeSet};
 pub use reading::{Note, Place};
 use rooms::RoomRights;
 
-use crate::cast::{Device, HOME, Name, Room, VERONA};
-use crate::events::Event;
+use crate::access::cast::{Device, HOME, Name, Room, VERONA};
+use crate::access::events::Event;
 
 /// Whether the server must allow something. `min` is "and", and `max` is "or".
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]

@@ -5,7 +5,7 @@ use std::fmt;
 
 use super::Verdict::{self, Either, No, Yes};
 use super::{Model, Serial};
-use crate::cast::{Affiliation, Device, Name, Room};
+use crate::access::cast::{Affiliation, Device, Name, Room};
 
 /// The destination of a note.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::Verdict::{self, Either, No, Yes};
 use super::{Model, Serial};
-use crate::cast::{Affiliation, Device, Name, Room, VERONA};
-use crate::events::Event;
+use crate::access::cast::{Affiliation, Device, Name, Room, VERONA};
+use crate::access::events::Event;
 
 #[derive(Default)]
 pub(super) struct RoomRights {

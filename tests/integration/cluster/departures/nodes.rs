@@ -11,9 +11,10 @@ use meerkat_router::Router;
 use meerkat_router::session::{ClientConnection, MailboxBounds, OwnPresence, Session};
 use meerkat_storage::push::{PushDevice, PushRecord, Registration};
 use meerkat_storage::{AccountNumber, MessageId, NewMessage, Owner, Store, Write, WriteResult};
-use meerkat_tests::test_cluster::TestCluster;
+use meerkat_tests::in_process::cluster::InProcessCluster;
+use meerkat_tests::wait_until;
 use tempfile::TempDir;
-use tokio::time::{sleep, timeout};
+use tokio::time::sleep;
 use xmpp_core::{BareJid, Jid, Stanza};
 
 /// Five nodes keep a quorum when two have left.
@@ -26,7 +27,7 @@ const CONFIG: &str = "[listen]\nc2s = []\ns2s = []\ncomponent = []\nhttp = []\nm
 const SERVICE: &str = "service@localhost/push";
 
 pub struct Nodes {
-    pub cluster: TestCluster,
+    pub cluster: InProcessCluster,
     /// In the order in which they started. The second one never leaves.
     nodes: Vec<Arc<Node>>,
     _folder: TempDir,
@@ -38,7 +39,7 @@ impl Nodes {
         // Fails harmlessly if another test has installed the provider.
         let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
         let folder = TempDir::new().expect("a temporary directory");
-        let mut cluster = TestCluster::default();
+        let mut cluster = InProcessCluster::default();
         cluster.reads = reads;
         let mut nodes = Vec::new();
         for store in stores {
@@ -194,14 +195,5 @@ pub async fn receives(session: &Session, text: &str) {
 }
 
 async fn until<T>(what: &str, mut poll: impl FnMut() -> Option<T>) -> T {
-    let polling = async {
-        loop {
-            match poll() {
-                Some(value) => return value,
-                None => sleep(Duration::from_millis(20)).await,
-            }
-        }
-    };
-    let value = timeout(TIMEOUT, polling).await;
-    value.unwrap_or_else(|_| panic!("timed out waiting for: {what}"))
+    wait_until!(TIMEOUT, poll(), "{what}")
 }

@@ -7,7 +7,7 @@ use futures_util::future::join_all;
 use meerkat_backends::postgres::{Options, Postgres};
 use meerkat_base::time::Clock;
 use meerkat_storage::{AccountNumber, Store};
-use meerkat_tests::postgres::PostgresServer;
+use meerkat_tests::services::postgres::PostgresServer;
 use sqlx::Connection;
 use sqlx::postgres::PgConnection;
 use tokio::time::sleep;

@@ -5,12 +5,12 @@
 use std::fs;
 use std::path::Path;
 
-use meerkat_tests::postgres::PostgresServer;
+use meerkat_tests::process::cluster::{ProcessCluster, leader, stop, until, up, voters};
+use meerkat_tests::process::http::{http_request, slot};
+use meerkat_tests::process::server::{CommandOutput, ProcessServer, tool};
+use meerkat_tests::services::postgres::PostgresServer;
 
 use super::{get, online, save_messages, three_nodes, until_complete};
-use crate::http::{http_request, slot};
-use crate::process_cluster::{ProcessCluster, leader, stop, until, up, voters};
-use crate::server::{CommandOutput, Server, tool};
 
 const UPLOAD: &str = "Two households";
 
@@ -49,7 +49,7 @@ fn backup_of_a_follower_restores_a_cluster_and_a_standalone_server() {
     nurse.send("<message to='juliet@localhost' type='chat'><body>Madam!</body></message>");
     juliet.read_until("<body>Madam!</body>");
 
-    let mut standalone = Server::absent();
+    let mut standalone = ProcessServer::absent();
     db(&standalone, &["restore", text(&backup)]).done();
     standalone.run(&[]);
     standalone.started();
@@ -127,7 +127,7 @@ fn server_with_accounts_joins_only_with_discard_and_keeps_its_data_aside() {
         ("CLUSTER_WITH", ""),
         ("MEERKAT_CLUSTER_BY_HOSTNAME", "false"),
     ];
-    let mut other = Server::absent();
+    let mut other = ProcessServer::absent();
     nodes.run(&mut other, 1, &standalone);
     primary.started();
     primary.account("nurse");
@@ -156,7 +156,7 @@ fn server_with_accounts_joins_only_with_discard_and_keeps_its_data_aside() {
     let response = get(&other, "http", &path);
     assert!(response.starts_with("HTTP/1.1 404"), "{response}");
 
-    let mut recovered = Server::absent();
+    let mut recovered = ProcessServer::absent();
     move_discarded_files(&other.data(), &recovered.data());
     recovered.run(&[]);
     recovered.started();
@@ -181,13 +181,13 @@ fn move_discarded_files(from: &Path, to: &Path) {
 }
 
 /// Runs `meerkatctl db` on the server's data directory.
-fn db(server: &Server, arguments: &[&str]) -> CommandOutput {
+fn db(server: &ProcessServer, arguments: &[&str]) -> CommandOutput {
     let data = server.data();
     tool(&[&["db"], arguments, &["--data", text(&data)]].concat(), "")
 }
 
 /// Returns the user names of all accounts, sorted.
-fn accounts(server: &Server) -> Vec<String> {
+fn accounts(server: &ProcessServer) -> Vec<String> {
     let reply = server.json(&["account", "listUsers", "--domain", "localhost"]);
     let jids = reply["account"]["listUsers"].as_array().expect("a list");
     let mut names: Vec<String> = jids
@@ -199,14 +199,14 @@ fn accounts(server: &Server) -> Vec<String> {
 }
 
 /// Uploads a file as Juliet, and returns the path of its URL.
-fn upload(server: &Server) -> String {
+fn upload(server: &ProcessServer) -> String {
     let (put, path) = slot(server, "prologue.txt", UPLOAD.len() as u64);
     assert_eq!(http_request(server, "PUT", &put, UPLOAD), "201");
     path
 }
 
 #[track_caller]
-fn assert_serves_upload(server: &Server, path: &str) {
+fn assert_serves_upload(server: &ProcessServer, path: &str) {
     let response = get(server, "http", path);
     assert!(
         response.starts_with("HTTP/1.1 200") && response.contains(UPLOAD),

@@ -7,16 +7,16 @@ use std::os::unix::fs::symlink;
 use std::process::Command;
 use std::time::Instant;
 
+use meerkat_tests::client::BlockingClient;
 use meerkat_tests::failing_sync::FailingSync;
+use meerkat_tests::process::cluster::{ProcessCluster, leader, status, until};
+use meerkat_tests::process::server::ProcessServer;
 
 use super::inspection::audit_archives;
 use super::loop_disk::LoopDisk;
 use super::{
     DEFAULT_TIMEOUTS, Sender, TIMEOUT, body, get, save_messages, three_nodes, until_complete,
 };
-use crate::client::Client;
-use crate::process_cluster::{ProcessCluster, leader, status, until};
-use crate::server::Server;
 
 /// The number of acknowledged messages after which the power fails.
 const BEFORE_POWER_LOSS: u32 = 200;
@@ -121,7 +121,7 @@ fn log_that_fails_while_the_node_rejoins_causes_a_restart() {
 }
 
 /// Counts the start-up banners in the server's output.
-fn starts(server: &Server) -> usize {
+fn starts(server: &ProcessServer) -> usize {
     server.log().matches("/healthz, /readyz").count()
 }
 
@@ -129,7 +129,7 @@ fn starts(server: &Server) -> usize {
 fn log_that_fails_again_after_a_restart_ends_the_process() {
     let nodes = ProcessCluster::embedded(141);
     let disk = FailingSync::new();
-    let mut server = Server::absent();
+    let mut server = ProcessServer::absent();
     nodes.run_with_failing_log(&mut server, 0, &disk);
     for start in 1..=2 {
         until(&server, |server| starts(server) == start);
@@ -245,7 +245,7 @@ enum OnDisk {
 /// Three nodes with a disk each. The order of the fields stops the nodes before their disks are
 /// unmounted.
 struct DiskCluster {
-    servers: [Server; 3],
+    servers: [ProcessServer; 3],
     disks: [LoopDisk; 3],
     on_disk: OnDisk,
     nodes: ProcessCluster,
@@ -260,7 +260,7 @@ impl DiskCluster {
             return None;
         };
         let mut cluster = DiskCluster {
-            servers: [(); 3].map(|()| Server::absent()),
+            servers: [(); 3].map(|()| ProcessServer::absent()),
             disks: [first, second, third],
             on_disk,
             nodes,
@@ -309,7 +309,11 @@ impl DiskCluster {
         until_complete(&self.servers);
         romeo.send(10);
         let server = &self.servers[repaired];
-        drop(Client::login(server.client_port(), "tybalt", "street"));
+        drop(BlockingClient::login(
+            server.client_port(),
+            "tybalt",
+            "street",
+        ));
         server.account("mercutio");
         audit_archives(&self.servers, romeo.sent, &romeo.accepted);
     }
@@ -319,19 +323,19 @@ impl DiskCluster {
 /// the files soon outgrow the space that they already have.
 struct Load {
     romeo: Sender,
-    nurse: Client,
+    nurse: BlockingClient,
 }
 
 impl Load {
-    fn start(server: &Server) -> Load {
+    fn start(server: &ProcessServer) -> Load {
         let romeo = save_messages(server);
         server.account("nurse");
-        let nurse = Client::login(server.client_port(), "nurse", "kitchen");
+        let nurse = BlockingClient::login(server.client_port(), "nurse", "kitchen");
         Load { romeo, nurse }
     }
 
     #[track_caller]
-    fn send_until_logged(&mut self, server: &Server, text: &str) {
+    fn send_until_logged(&mut self, server: &ProcessServer, text: &str) {
         let padding = "x".repeat(65_536);
         let started = Instant::now();
         while !server.log().contains(text) {
@@ -359,8 +363,8 @@ fn last_acknowledged(received: &[u8]) -> Option<u32> {
         .max()
 }
 
-/// Returns whether the process is a zombie. Unlike `Server::wait`, this does not block.
-fn has_exited(server: &Server) -> bool {
+/// Returns whether the process is a zombie. Unlike `ProcessServer::wait`, this does not block.
+fn has_exited(server: &ProcessServer) -> bool {
     let status = fs::read_to_string(format!("/proc/{}/status", server.pid()));
     status.expect("the process exists").contains("(zombie)")
 }

@@ -5,15 +5,16 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Instant;
 
+use meerkat_tests::client::BlockingClient;
+use meerkat_tests::process::cluster::{
+    ProcessCluster, kill_and_lose_the_disk, leader, status, stop, until, up,
+};
+use meerkat_tests::process::server::ProcessServer;
+
 use super::{
     DEFAULT_TIMEOUTS, Sender, database, get, online, save_messages, three_nodes, until_complete,
 };
-use crate::client::Client;
-use crate::operator::bootstrap_stopped;
-use crate::process_cluster::{
-    ProcessCluster, kill_and_lose_the_disk, leader, status, stop, until, up,
-};
-use crate::server::Server;
+use crate::cluster::operator::bootstrap_stopped;
 
 #[test]
 fn killing_the_leader_loses_and_duplicates_no_acknowledged_message() {
@@ -139,7 +140,7 @@ fn node_too_far_behind_fetches_a_copy() {
     // No command waits for a purge, so the log outgrows its limit several times. The last 256
     // entries are always kept.
     servers[0].account("nurse");
-    let mut nurse = Client::login(servers[0].client_port(), "nurse", "kitchen");
+    let mut nurse = BlockingClient::login(servers[0].client_port(), "nurse", "kitchen");
     let text = "x".repeat(2_048);
     for _ in 0..4 {
         for _ in 0..150 {
@@ -330,30 +331,30 @@ fn forced_bootstrap_keeps_the_data_of_the_surviving_node() {
     romeo.assert_archived_on(&servers[1]);
 }
 
-fn copy_data(server: &Server) -> PathBuf {
+fn copy_data(server: &ProcessServer) -> PathBuf {
     let (data, backup) = (server.data(), server.folder().join("backup"));
     let copied = Command::new("cp").arg("-a").args([&data, &backup]).status();
     assert!(copied.expect("cp starts").success());
     backup
 }
 
-fn restore_data(server: &Server, backup: &Path) {
+fn restore_data(server: &ProcessServer, backup: &Path) {
     fs::remove_dir_all(server.data()).expect("the directory exists");
     fs::rename(backup, server.data()).expect("the backup exists");
 }
 
-fn kill(server: &mut Server) {
+fn kill(server: &mut ProcessServer) {
     server.signal("-KILL");
     server.wait();
 }
 
-fn identity(server: &Server) -> String {
+fn identity(server: &ProcessServer) -> String {
     let status = status(server);
     status["identity"].as_str().expect("an identity").to_owned()
 }
 
 /// Returns the id of the node with this number, if `server` sees it as up.
-fn id(server: &Server, number: u8) -> Option<u64> {
+fn id(server: &ProcessServer, number: u8) -> Option<u64> {
     up(server)
         .into_iter()
         .find(|(_, name)| *name == ProcessCluster::name(number))
@@ -361,7 +362,7 @@ fn id(server: &Server, number: u8) -> Option<u64> {
 }
 
 /// Returns the number of copies that the node has installed, in all its runs.
-fn copies(server: &Server) -> usize {
+fn copies(server: &ProcessServer) -> usize {
     server
         .log()
         .matches("installed a copy of the database")

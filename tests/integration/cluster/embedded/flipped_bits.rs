@@ -6,12 +6,12 @@ use std::path::{Path, PathBuf};
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD as BASE64;
+use meerkat_tests::client::BlockingClient;
+use meerkat_tests::process::cluster::{ProcessCluster, stop, until};
+use meerkat_tests::process::server::ProcessServer;
 
 use super::inspection::{audit_archives, query_number};
 use super::{body, database, save_messages, three_nodes, until_complete};
-use crate::client::Client;
-use crate::process_cluster::{ProcessCluster, stop, until};
-use crate::server::Server;
 
 /// Each selects the offset of a table's root page, whose first byte is the b-tree page type.
 const MESSAGE_ROOT: &str = "SELECT (rootpage - 1) * page_size \
@@ -47,7 +47,11 @@ fn database_that_is_damaged_while_in_use_is_kept_and_replaced() {
     let mut servers = three_nodes(&nodes, &[]);
     let mut romeo = save_messages(&servers[0]);
     // This login waits until the node has applied the accounts.
-    drop(Client::login(servers[2].client_port(), "juliet", "balcony"));
+    drop(BlockingClient::login(
+        servers[2].client_port(),
+        "juliet",
+        "balcony",
+    ));
     // After the restart, the page is neither in the WAL nor in a reader's cache.
     stop(&mut servers[2]);
     let file = database(&servers[2]);
@@ -58,7 +62,7 @@ fn database_that_is_damaged_while_in_use_is_kept_and_replaced() {
     flip_bit(&file, offset);
 
     // This login reads the damaged page.
-    let mut juliet = Client::connected(servers[2].client_port(), "localhost");
+    let mut juliet = BlockingClient::connected(servers[2].client_port(), "localhost");
     let credentials = BASE64.encode("\0juliet\0secret");
     juliet.send(&format!(
         "<auth xmlns='urn:ietf:params:xml:ns:xmpp-sasl' mechanism='PLAIN'>{credentials}</auth>"
@@ -129,7 +133,7 @@ fn log_that_is_damaged_after_a_crash_is_kept_and_the_node_rejoins() {
 }
 
 /// Flips a bit in the text of a message in the node's Raft log.
-fn damage_log_entry(server: &Server, number: u32) {
+fn damage_log_entry(server: &ProcessServer, number: u32) {
     let log = entries(&server.data().join("cluster"))
         .into_iter()
         .map(|folder| folder.join("raft.redb"))
@@ -159,7 +163,7 @@ fn byte_at(path: &Path, offset: u64) -> u8 {
 
 /// Returns the file `*.damaged-TIME` in the node's data directory.
 #[track_caller]
-fn kept_file(server: &Server) -> PathBuf {
+fn kept_file(server: &ProcessServer) -> PathBuf {
     let is_kept = |path: &PathBuf| {
         let extension = path.extension().and_then(|extension| extension.to_str());
         let time = extension.and_then(|extension| extension.strip_prefix("damaged-"));
@@ -179,7 +183,7 @@ fn entries(directory: &Path) -> Vec<PathBuf> {
 }
 
 /// Returns the number of copies that the node has installed, in all its runs.
-fn copies(server: &Server) -> usize {
+fn copies(server: &ProcessServer) -> usize {
     let log = server.log();
     log.matches("installed a copy of the database").count()
 }

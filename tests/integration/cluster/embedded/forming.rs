@@ -1,10 +1,11 @@
 //! Nodes with empty disks form one cluster, and a node with its own accounts is refused.
 
+use meerkat_tests::client::BlockingClient;
+use meerkat_tests::process::cluster::{ProcessCluster, lines, stop, up};
+use meerkat_tests::process::http::{http_request, slot};
+use meerkat_tests::process::server::ProcessServer;
+
 use super::{body, get, online, save_messages, three_nodes};
-use crate::client::Client;
-use crate::http::{http_request, slot};
-use crate::process_cluster::{ProcessCluster, lines, stop, up};
-use crate::server::Server;
 
 #[test]
 fn three_nodes_share_accounts_messages_rooms_and_uploads() {
@@ -27,7 +28,11 @@ fn three_nodes_share_accounts_messages_rooms_and_uploads() {
 
     let mut romeo = save_messages(&servers[1]);
     for server in &servers {
-        drop(Client::login(server.client_port(), "romeo", "street"));
+        drop(BlockingClient::login(
+            server.client_port(),
+            "romeo",
+            "street",
+        ));
     }
     let mut juliet = online(&servers[2], "juliet");
     let offline = juliet.read_until(&body(romeo.sent));
@@ -42,9 +47,9 @@ fn three_nodes_share_accounts_messages_rooms_and_uploads() {
     upload_is_served_by_every_node(&servers);
 }
 
-fn room_spans_the_nodes(servers: &[Server]) {
-    let enter = |server: &Server, name: &str| {
-        let mut client = Client::login(server.client_port(), name, "hall");
+fn room_spans_the_nodes(servers: &[ProcessServer]) {
+    let enter = |server: &ProcessServer, name: &str| {
+        let mut client = BlockingClient::login(server.client_port(), name, "hall");
         client.send(&format!(
             "<presence to='hall@conference.localhost/{name}'>\
              <x xmlns='http://jabber.org/protocol/muc'/></presence>"
@@ -71,7 +76,7 @@ fn room_spans_the_nodes(servers: &[Server]) {
     enter(&servers[2], "nurse").read_until("<body>Welcome</body>");
 }
 
-fn upload_is_served_by_every_node(servers: &[Server]) {
+fn upload_is_served_by_every_node(servers: &[ProcessServer]) {
     let (put, path) = slot(&servers[1], "a.txt", 6);
     assert_eq!(http_request(&servers[1], "PUT", &put, "tototo"), "201");
     for server in servers {
@@ -88,7 +93,7 @@ fn upload_is_served_by_every_node(servers: &[Server]) {
 fn node_with_its_own_accounts_is_refused_and_keeps_them() {
     let nodes = ProcessCluster::embedded(102);
     let primary = nodes.start(0);
-    let mut other = Server::start();
+    let mut other = ProcessServer::start();
     let romeo = save_messages(&other);
     stop(&mut other);
     primary.started();

@@ -2,16 +2,15 @@
 
 use std::path::Path;
 
+use meerkat_tests::client::BlockingClient;
+use meerkat_tests::process::server::ProcessServer;
 use sqlx::sqlite::SqliteConnectOptions;
 use sqlx::{ConnectOptions, Connection};
-
-use crate::client::Client;
-use crate::server::Server;
 
 /// Compares Juliet's archive on each server with the messages numbered 1 to `sent`, and prints the
 /// counts. Asserts that no accepted message is lost, and that no message is duplicated.
 #[track_caller]
-pub fn audit_archives(servers: &[Server], sent: u32, accepted: &[u32]) {
+pub fn audit_archives(servers: &[ProcessServer], sent: u32, accepted: &[u32]) {
     for (node, server) in servers.iter().enumerate() {
         let mut counts = vec![0_u32; sent as usize + 1];
         for number in archived_numbers(server) {
@@ -56,8 +55,8 @@ pub fn query_number(file: &Path, sql: &'static str) -> i64 {
 }
 
 /// Reads all pages of Juliet's archive, and returns the numbers of its messages.
-fn archived_numbers(server: &Server) -> Vec<u32> {
-    let mut juliet = Client::login(server.client_port(), "juliet", "archive");
+fn archived_numbers(server: &ProcessServer) -> Vec<u32> {
+    let mut juliet = BlockingClient::login(server.client_port(), "juliet", "archive");
     let mut numbers = Vec::new();
     let mut after = String::new();
     loop {

@@ -3,10 +3,11 @@
 use std::fs;
 use std::time::{Duration, Instant};
 
+use meerkat_tests::process::cluster::{ProcessCluster, stop, until, up};
+use meerkat_tests::process::server::ProcessServer;
+
 use super::inspection::{audit_archives, query_number};
 use super::{Sender, database, until_complete};
-use crate::process_cluster::{ProcessCluster, stop, until, up};
-use crate::server::Server;
 
 const BALLAST_BYTES: u64 = 100_000_000;
 /// Adds `BALLAST_BYTES` to a collection that the server never reads.
@@ -18,7 +19,11 @@ const ADD_BALLAST: &str = "\
 #[test]
 fn large_copy_under_load_rejects_and_loses_no_message() {
     let nodes = ProcessCluster::embedded(129);
-    let mut servers = [Server::start(), Server::absent(), Server::absent()];
+    let mut servers = [
+        ProcessServer::start(),
+        ProcessServer::absent(),
+        ProcessServer::absent(),
+    ];
     servers[0].account("romeo");
     servers[0].account("juliet");
     stop(&mut servers[0]);

@@ -17,9 +17,9 @@ use std::net::{Ipv4Addr, SocketAddr, TcpStream};
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
-use crate::client::Client;
-use crate::process_cluster::{ProcessCluster, until, up, voters};
-use crate::server::Server;
+use meerkat_tests::client::BlockingClient;
+use meerkat_tests::process::cluster::{ProcessCluster, until, up, voters};
+use meerkat_tests::process::server::ProcessServer;
 
 const TIMEOUT: Duration = Duration::from_secs(30);
 /// The delay before a sender continues after an error.
@@ -34,7 +34,7 @@ const DEFAULT_TIMEOUTS: [(&str, &str); 4] = [
 
 /// Romeo's session, which sends numbered messages to Juliet and records the accepted ones.
 struct Sender {
-    client: Client,
+    client: BlockingClient,
     /// The number of stanzas sent since Stream Management was enabled.
     sent: u32,
     /// The numbers of the messages that the server acknowledged without returning an error.
@@ -42,8 +42,8 @@ struct Sender {
 }
 
 impl Sender {
-    fn login(server: &Server) -> Sender {
-        let mut client = Client::login(server.client_port(), "romeo", "orchard");
+    fn login(server: &ProcessServer) -> Sender {
+        let mut client = BlockingClient::login(server.client_port(), "romeo", "orchard");
         client.send("<enable xmlns='urn:xmpp:sm:3'/>");
         client.read_until("<enabled");
         Sender {
@@ -101,14 +101,14 @@ impl Sender {
 
     /// Reads Juliet's stream up to the last message, which must have been accepted, and checks it.
     #[track_caller]
-    fn assert_received_by(&self, juliet: &mut Client) {
+    fn assert_received_by(&self, juliet: &mut BlockingClient) {
         self.assert_delivered(&juliet.read_until(&body(self.sent)));
     }
 
     /// Checks Juliet's MAM archive, as `server` returns it. This empties her offline queue.
     #[track_caller]
-    fn assert_archived_on(&self, server: &Server) {
-        let mut juliet = Client::login(server.client_port(), "juliet", "archive");
+    fn assert_archived_on(&self, server: &ProcessServer) {
+        let mut juliet = BlockingClient::login(server.client_port(), "juliet", "archive");
         juliet.send(
             "<iq type='set' id='q'><query xmlns='urn:xmpp:mam:2'>\
              <set xmlns='http://jabber.org/protocol/rsm'><max>250</max></set></query></iq>",
@@ -122,8 +122,8 @@ fn body(number: u32) -> String {
 }
 
 /// Starts three nodes with additional variables, and waits until all are voters.
-fn three_nodes(nodes: &ProcessCluster, more: &[(&'static str, &str)]) -> [Server; 3] {
-    let mut servers = [(); 3].map(|()| Server::absent());
+fn three_nodes(nodes: &ProcessCluster, more: &[(&'static str, &str)]) -> [ProcessServer; 3] {
+    let mut servers = [(); 3].map(|()| ProcessServer::absent());
     for (number, server) in (0..).zip(&mut servers) {
         nodes.run(server, number, more);
     }
@@ -132,8 +132,8 @@ fn three_nodes(nodes: &ProcessCluster, more: &[(&'static str, &str)]) -> [Server
 }
 
 /// Waits until all three nodes are ready, up and voters.
-fn until_complete(servers: &[Server; 3]) {
-    servers.iter().for_each(Server::started);
+fn until_complete(servers: &[ProcessServer; 3]) {
+    servers.iter().for_each(ProcessServer::started);
     for server in servers {
         until(server, |server| {
             up(server).len() == 3 && voters(server) == 3
@@ -142,7 +142,7 @@ fn until_complete(servers: &[Server; 3]) {
 }
 
 /// Creates the accounts of Romeo and Juliet, and saves ten messages while Juliet is offline.
-fn save_messages(server: &Server) -> Sender {
+fn save_messages(server: &ProcessServer) -> Sender {
     server.account("romeo");
     server.account("juliet");
     let mut romeo = Sender::login(server);
@@ -151,18 +151,18 @@ fn save_messages(server: &Server) -> Sender {
 }
 
 /// Logs in and sends initial presence, which starts the delivery of offline messages.
-fn online(server: &Server, name: &str) -> Client {
-    let mut client = Client::login(server.client_port(), name, "home");
+fn online(server: &ProcessServer, name: &str) -> BlockingClient {
+    let mut client = BlockingClient::login(server.client_port(), name, "home");
     client.send("<presence/>");
     client
 }
 
-fn database(server: &Server) -> PathBuf {
+fn database(server: &ProcessServer) -> PathBuf {
     server.data().join("meerkat.db")
 }
 
 /// Sends a GET request to the server's first listener of this kind. Returns the whole response.
-fn get(server: &Server, listener: &str, path: &str) -> String {
+fn get(server: &ProcessServer, listener: &str, path: &str) -> String {
     let status = server.json(&["status"]);
     // A metrics listener is reported as a plain address, and the others as objects.
     let entry = &status["server"]["status"][listener][0];

@@ -2,9 +2,10 @@
 
 use std::fs;
 
+use meerkat_tests::process::cluster::{ProcessCluster, leader, status, stop, until, up};
+use meerkat_tests::process::server::ProcessServer;
+
 use super::{get, save_messages, three_nodes, until_complete};
-use crate::process_cluster::{ProcessCluster, leader, status, stop, until, up};
-use crate::server::Server;
 
 #[test]
 fn cluster_forms_again_after_all_addresses_have_changed() {
@@ -57,7 +58,7 @@ fn empty_first_node_that_its_seeds_refuse_creates_no_cluster() {
     let seeds = format!(r#"["{}", "{}"]"#, nodes.address(0), nodes.address(1));
     let start = |number: u8, cookie: &str| {
         let (name, address) = (ProcessCluster::name(number), nodes.address(number));
-        let mut server = Server::absent();
+        let mut server = ProcessServer::absent();
         server.run(&[
             ("MEERKAT__CLUSTER__NODE", &name),
             ("MEERKAT__CLUSTER__LISTEN", &address),

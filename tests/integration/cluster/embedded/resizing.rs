@@ -2,10 +2,11 @@
 
 use std::time::Duration;
 
+use meerkat_tests::client::BlockingClient;
+use meerkat_tests::process::cluster::{ProcessCluster, stop, until, up, voters};
+use meerkat_tests::process::server::ProcessServer;
+
 use super::{online, save_messages, three_nodes, until_complete};
-use crate::client::Client;
-use crate::process_cluster::{ProcessCluster, stop, until, up, voters};
-use crate::server::Server;
 
 /// The interval between messages, which keeps their number below the offline message limit.
 const MESSAGE_INTERVAL: Duration = Duration::from_millis(100);
@@ -13,7 +14,7 @@ const MESSAGE_INTERVAL: Duration = Duration::from_millis(100);
 #[test]
 fn standalone_server_becomes_the_first_node_once_it_has_a_cookie() {
     let nodes = ProcessCluster::embedded(103);
-    let mut first = Server::start();
+    let mut first = ProcessServer::start();
     let romeo = save_messages(&first);
     stop(&mut first);
 
@@ -21,7 +22,11 @@ fn standalone_server_becomes_the_first_node_once_it_has_a_cookie() {
     nodes.run(&mut first, 0, &[("CLUSTER_COOKIE", "")]);
     first.started();
     first.wait_for_log("admits no other node");
-    drop(Client::login(first.client_port(), "romeo", "street"));
+    drop(BlockingClient::login(
+        first.client_port(),
+        "romeo",
+        "street",
+    ));
     stop(&mut first);
 
     nodes.run(&mut first, 0, &[]);
@@ -54,9 +59,9 @@ fn one_node_grows_to_three_and_shrinks_to_one_under_load() {
     }
 }
 
-fn grow_and_shrink(nodes: &ProcessCluster, first: &Server) {
+fn grow_and_shrink(nodes: &ProcessCluster, first: &ProcessServer) {
     let mut others = [nodes.start(1), nodes.start(2)];
-    others.iter().for_each(Server::started);
+    others.iter().for_each(ProcessServer::started);
     until(first, |server| up(server).len() == 3 && voters(server) == 3);
     for (number, other) in (1_usize..).zip(&mut others) {
         other.account(&format!("guest{number}"));

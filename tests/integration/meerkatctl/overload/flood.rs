@@ -9,13 +9,13 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread;
 use std::time::Duration;
 
+use meerkat_tests::client::BlockingClient;
+use meerkat_tests::process::server::run;
 use memchr::memmem;
 use parking_lot::Mutex;
 
 use super::cgroup::Cgroup;
 use super::{CLIENT_HEADER, Monitored, OVERLOADED, TIMEOUT};
-use crate::client::Client;
-use crate::server::run;
 
 const CAP_BYTES: u64 = 256 << 20;
 /// Each reader is sent 900 KB, which is just within the limits of one session. The cap has room for
@@ -129,7 +129,7 @@ impl Capped {
             .map(|reader| (reader, managed_session(address, &account(reader), reader)))
             .filter_map(|(reader, stream)| (reader % 4 != 3).then_some(stream))
             .collect();
-        let mut bystander = Client::login(address, "sender", "bystander");
+        let mut bystander = BlockingClient::login(address, "sender", "bystander");
         let mut sessions = (0..).map(|number: usize| managed_session(address, "sender", number));
         let senders: Vec<Vec<TcpStream>> = (0..SENDERS)
             .map(|_| sessions.by_ref().take(SESSIONS_PER_SENDER).collect())
@@ -193,7 +193,7 @@ impl Capped {
         for name in (0..ACCOUNTS).map(account) {
             let own = acknowledged.iter().filter(|(to, _)| account(*to) == name);
             let missing = own.flat_map(|(_, numbers)| numbers.clone()).collect();
-            receive_all(Client::login(address, &name, "phone"), missing);
+            receive_all(BlockingClient::login(address, &name, "phone"), missing);
         }
     }
 }
@@ -228,7 +228,7 @@ fn message(reader: usize, number: usize, body: &str) -> String {
 
 /// Opens a resumable session with the resource `r` and `number`.
 fn managed_session(address: SocketAddr, name: &str, number: usize) -> TcpStream {
-    let mut client = Client::login(address, name, &format!("r{number}"));
+    let mut client = BlockingClient::login(address, name, &format!("r{number}"));
     client.send("<enable xmlns='urn:xmpp:sm:3' resume='true'/>");
     client.read_until("/>");
     let stream = client.into_stream();
@@ -304,7 +304,7 @@ fn ends_with_overload_error(reader: &mut TcpStream) -> bool {
 }
 
 /// Reads offline messages until all of the `missing` numbers have arrived.
-fn receive_all(mut client: Client, mut missing: HashSet<usize>) {
+fn receive_all(mut client: BlockingClient, mut missing: HashSet<usize>) {
     const BODY: &[u8] = b"<body>";
     client.send("<presence/>");
     let mut stream = client.into_stream();

@@ -8,11 +8,11 @@ mod refusals;
 use std::fs;
 use std::io::{Read, Write};
 use std::net::{SocketAddr, TcpStream};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
+use meerkat_tests::block_until;
+use meerkat_tests::process::server::ProcessServer;
 use serde_json::Value;
-
-use crate::server::Server;
 
 const TIMEOUT: Duration = Duration::from_secs(120);
 const CLIENT_HEADER: &str = "<stream:stream xmlns='jabber:client' \
@@ -21,7 +21,7 @@ const OVERLOADED: &str = "<resource-constraint xmlns='urn:ietf:params:xml:ns:xmp
 
 /// A running server with a configuration file, and its monitoring endpoints.
 struct Monitored {
-    server: Server,
+    server: ProcessServer,
     settings: String,
     status: Value,
 }
@@ -30,7 +30,7 @@ impl Monitored {
     /// Starts a server with these settings. `wrapper` is a command that executes its arguments.
     fn start(settings: &str, variables: &[(&str, &str)], wrapper: &[&str]) -> Monitored {
         let mut monitored = Monitored {
-            server: Server::absent(),
+            server: ProcessServer::absent(),
             settings: settings.to_owned(),
             status: Value::Null,
         };
@@ -105,15 +105,12 @@ impl Monitored {
 
     #[track_caller]
     fn wait_until(&self, what: &str, condition: impl Fn() -> bool) {
-        let started = Instant::now();
-        while !condition() {
-            assert!(
-                started.elapsed() < TIMEOUT,
-                "timed out until {what}:\n{}",
-                self.server.ctl(&["status"]).out
-            );
-            std::thread::sleep(Duration::from_millis(20));
-        }
+        block_until!(
+            TIMEOUT,
+            condition(),
+            "waiting until {what}:\n{}",
+            self.server.ctl(&["status"]).out
+        );
     }
 }
 

@@ -2,8 +2,9 @@
 
 use std::time::{Duration, Instant};
 
+use meerkat_tests::client::BlockingClient;
+
 use super::Monitored;
-use crate::client::Client;
 
 const THROTTLED: &str = "meerkat_refusals_total{bound=\"bytes_per_second\"}";
 
@@ -13,7 +14,7 @@ fn new_connections_wait_for_their_turn() {
     let monitored = Monitored::start("", &variables, &[]);
     let started = Instant::now();
     for _ in 0..4 {
-        Client::connected(monitored.address("clients", 0), "localhost");
+        BlockingClient::connected(monitored.address("clients", 0), "localhost");
     }
     assert!(started.elapsed() >= Duration::from_millis(950));
     assert!(monitored.metric("meerkat_refusals_total{bound=\"connections_per_second\"}") > 0);
@@ -30,9 +31,9 @@ fn a_listener_has_its_own_limit_for_data() {
     let settings = "component = [{ name = 'gateway.localhost', secret = 'a long random text' }]\n";
     let monitored = Monitored::start(settings, &variables, &[]);
     monitored.server.account("juliet");
-    let juliet = Client::login(monitored.address("clients", 0), "juliet", "balcony");
+    let juliet = BlockingClient::login(monitored.address("clients", 0), "juliet", "balcony");
     let address = monitored.address("components", 0);
-    let gateway = Client::component(address, "gateway.localhost", "a long random text");
+    let gateway = BlockingClient::component(address, "gateway.localhost", "a long random text");
     let input = " ".repeat(60_000)
         + "<iq type='get' id='late' to='localhost'><ping xmlns='urn:xmpp:ping'/></iq>";
     for mut client in [juliet, gateway] {

@@ -5,12 +5,12 @@ use std::io::{Read, Write};
 use std::net::TcpListener;
 use std::sync::Arc;
 
+use meerkat_tests::client::BlockingClient;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, ServerName};
 use rustls::{ClientConfig, ClientConnection, RootCertStore, StreamOwned};
 
 use super::{CLIENT_HEADER, Monitored, OVERLOADED, connect, exchange, exchange_over};
-use crate::client::Client;
 
 /// No server fits into this budget.
 const TINY_BUDGET: u64 = 1 << 20;
@@ -22,8 +22,8 @@ fn every_listener_refuses_logins_until_memory_is_available() {
     let server = &monitored.server;
     server.account("juliet");
     let c2s = monitored.address("clients", 0);
-    let mut juliet = Client::login(c2s, "juliet", "balcony");
-    let logging_in = Client::connected(c2s, "localhost");
+    let mut juliet = BlockingClient::login(c2s, "juliet", "balcony");
+    let logging_in = BlockingClient::connected(c2s, "localhost");
 
     monitored.set_budget(TINY_BUDGET);
     assert!(logging_in.rest().contains(OVERLOADED));
@@ -83,7 +83,7 @@ fn every_listener_refuses_logins_until_memory_is_available() {
     monitored.wait_until("it is ready again", || monitored.is_ready());
     juliet.send(ARCHIVE_QUERY);
     juliet.read_until("<fin ");
-    Client::login(c2s, "juliet", "chamber");
+    BlockingClient::login(c2s, "juliet", "chamber");
 }
 
 #[test]
@@ -92,10 +92,10 @@ fn incomplete_stanzas_are_shed_on_client_and_component_streams() {
     let monitored = Monitored::start(settings, &[], &[]);
     monitored.server.account("juliet");
     let incomplete = format!("<message><body>{}", "x".repeat(200_000));
-    let mut juliet = Client::login(monitored.address("clients", 0), "juliet", "balcony");
+    let mut juliet = BlockingClient::login(monitored.address("clients", 0), "juliet", "balcony");
     juliet.send(&incomplete);
     let address = monitored.address("components", 0);
-    let mut gateway = Client::component(address, "gateway.localhost", "a long random text");
+    let mut gateway = BlockingClient::component(address, "gateway.localhost", "a long random text");
     gateway.send(&incomplete);
     monitored.wait_until("the input is read", || {
         monitored.metric("meerkat_received_bytes_total") > 200_000
@@ -117,7 +117,7 @@ fn dialback_keys_of_outgoing_streams_can_be_verified_while_logins_are_refused() 
     );
     let monitored = Monitored::start(&settings, &[], &[]);
     monitored.server.account("juliet");
-    let mut juliet = Client::login(monitored.address("clients", 0), "juliet", "balcony");
+    let mut juliet = BlockingClient::login(monitored.address("clients", 0), "juliet", "balcony");
     let verify = |from: &str| {
         let request = format!(
             "<stream:stream xmlns='jabber:server' xmlns:db='jabber:server:dialback' \

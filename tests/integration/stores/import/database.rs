@@ -10,10 +10,10 @@ use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::import::{Appended, FormerIdHash, ImportBatch, ImportTarget, ImportedMessage};
 use meerkat_storage::outbox::{OutboxGate, OutboxLimits, WhenFull};
 use meerkat_storage::*;
-use meerkat_tests::postgres::PostgresServer;
+use meerkat_tests::services::postgres::PostgresServer;
 use tempfile::TempDir;
 
-use crate::fixture::bare;
+use crate::stores::fixture::bare;
 
 pub const ROMEO: &str = "romeo@example.com";
 pub const JULIET: &str = "juliet@example.com";

@@ -5,7 +5,7 @@ use meerkat_storage::import::{ImportBatch, ImportCounts};
 use meerkat_storage::*;
 
 use super::database::*;
-use crate::fixture::bare;
+use crate::stores::fixture::bare;
 
 on_both_databases!(
     equal_times_keep_their_order_across_an_interruption,

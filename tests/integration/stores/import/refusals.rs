@@ -1,7 +1,7 @@
 //! Databases that a server or an import must not use.
 
 use meerkat_storage::StoreError;
-use meerkat_tests::postgres::PostgresServer;
+use meerkat_tests::services::postgres::PostgresServer;
 use sqlx::sqlite::SqliteConnectOptions;
 use sqlx::{ConnectOptions, Connection, Executor, PgConnection};
 use tempfile::TempDir;

@@ -10,8 +10,8 @@ use meerkat_storage::disk::Disk;
 use meerkat_storage::import::{self, ImportTarget};
 use meerkat_storage::jobs::lease::JobLease;
 use meerkat_storage::*;
-use meerkat_tests::postgres::PostgresServer;
 use meerkat_tests::replicas::Replicas;
+use meerkat_tests::services::postgres::PostgresServer;
 use tempfile::TempDir;
 
 use super::database::*;

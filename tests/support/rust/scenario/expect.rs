@@ -2,11 +2,13 @@
 
 use std::time::Duration;
 
+use xmpp_core::ns::SM;
+
+use super::actor::{asks_for_acknowledgement, is_presence};
 use super::pattern::matches;
 use super::placeholders::Known;
 use super::run::{Done, Run, unexpected};
 use super::step::Mode;
-use crate::actor::{SM, asks_for_acknowledgement, is_presence};
 use crate::xml::{Node, Received, STREAM};
 
 /// Timeout for expected input, in paused time. A scenario that needs longer must advance time
@@ -27,7 +29,7 @@ impl Run {
         within: Duration,
     ) -> Result<Option<Received>, String> {
         loop {
-            let received = self.connection(name)?.next(within).await?;
+            let received = self.connection(name)?.receive(within).await?;
             let Some(received) = received else {
                 return Ok(None);
             };
@@ -264,7 +266,7 @@ impl Run {
             return Ok(());
         }
         let mut kept = Vec::new();
-        while let Some(received) = self.connection(name)?.next(MOMENT).await? {
+        while let Some(received) = self.connection(name)?.receive(MOMENT).await? {
             if !matches!(&received, Received::Element(node) if predicate(node)) {
                 kept.push(received);
             } else if let Some(managed) = &mut self.role(name)?.managed {

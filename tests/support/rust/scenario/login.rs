@@ -5,9 +5,10 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD as BASE64;
 use meerkat_config::TlsMode;
+use xmpp_core::ns::SM;
 
+use super::actor::{Managed, is_presence};
 use super::run::{Done, Run, unexpected};
-use crate::actor::{Managed, SM, is_presence};
 use crate::xml::{self, Node, Received, STREAM};
 
 const SASL: &str = "urn:ietf:params:xml:ns:xmpp-sasl";

@@ -5,6 +5,7 @@
 //! `run.rs` executes the steps, using `login.rs` for logins and logouts, and `expect.rs` for
 //! expected input. `pattern.rs` matches stanzas against patterns.
 
+mod actor;
 mod expect;
 mod login;
 mod new_threads;
@@ -26,7 +27,7 @@ use new_threads::NewThreads;
 pub use parse::parse;
 pub use step::{Act, Block, ByOperator, Mode, OnServer, OnStore, SendOptions, Step};
 
-use crate::test_server::StoreKind;
+use crate::in_process::server::StoreKind;
 
 /// A scenario, ready to run.
 #[derive(Debug)]

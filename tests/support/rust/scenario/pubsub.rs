@@ -1,7 +1,7 @@
 //! Actor step that requests PEP notifications, for scenarios that do not test Entity Capabilities.
 
+use super::actor::is_presence;
 use super::run::{Done, Run};
-use crate::actor::is_presence;
 use crate::xml::CLIENT;
 
 impl Run {

@@ -1,7 +1,7 @@
 //! Actor steps that join and configure a MUC room, for scenarios that need a room only as setup.
 
+use super::actor::is_presence;
 use super::run::{Done, Run, unexpected};
-use crate::actor::is_presence;
 use crate::xml::{CLIENT, Node, Received};
 
 const MUC: &str = "http://jabber.org/protocol/muc";

@@ -9,11 +9,12 @@ use meerkat_storage::Subscription;
 use tokio::time::{Instant, sleep};
 use xmpp_core::BareJid;
 
+use super::actor::Managed;
 use super::placeholders::{Known, fill, unescape};
 use super::step::{Act, Block, OnServer, OnStore, SendOptions, Step};
 use super::{Failure, Line, Part, Scenario};
-use crate::actor::{Connection, Managed};
-use crate::test_server::{PASSWORD, StoreKind, TestServer};
+use crate::client::{Client, PASSWORD};
+use crate::in_process::server::{InProcessServer, StoreKind};
 use crate::xml::{self, Received};
 
 /// Number of transcript lines shown in a failure.
@@ -23,7 +24,7 @@ const SHOWN_LINES: usize = 40;
 pub(super) struct Role {
     pub(super) part: Part,
     pub(super) password: String,
-    pub(super) connection: Option<Connection>,
+    pub(super) connection: Option<Client>,
     pub(super) managed: Option<Managed>,
     pub(super) ignores_presence: bool,
     pub(super) answers_requests: bool,
@@ -31,7 +32,7 @@ pub(super) struct Role {
 }
 
 pub(super) struct Run {
-    pub(super) server: TestServer,
+    pub(super) server: InProcessServer,
     pub(super) roles: BTreeMap<String, Role>,
     pub(super) known: Known,
     pub(super) transcript: Vec<String>,
@@ -83,7 +84,7 @@ fn failure(scenario: &Scenario, line: &Line, reason: String, transcript: &[Strin
 
 impl Run {
     async fn begin(scenario: &Scenario, nodes: usize, store: StoreKind) -> Result<Run, String> {
-        let server = Box::pin(TestServer::on(
+        let server = Box::pin(InProcessServer::on(
             store,
             configuration(&scenario.config.1)?,
             nodes,
@@ -281,7 +282,7 @@ impl Run {
                 let text = fill(&block.text, &self.known)?;
                 self.note(name, ">", &text);
                 for byte in text.as_bytes() {
-                    self.connection(name)?.send(&[*byte]).await?;
+                    self.connection(name)?.write(&[*byte]).await?;
                     sleep(Duration::from_millis(1)).await;
                 }
                 Ok(())
@@ -290,7 +291,7 @@ impl Run {
                 let text = fill(&block.text, &self.known)?.replace('\n', "");
                 self.note(name, ">", &text);
                 let bytes = unescape(&text)?;
-                self.connection(name)?.send(&bytes).await
+                Ok(self.connection(name)?.write(&bytes).await?)
             }
         }
     }
@@ -308,7 +309,7 @@ impl Run {
             .connection
             .as_ref()
             .ok_or_else(|| format!("{name} is not connected"))?;
-        connection.send(text.as_bytes()).await
+        Ok(connection.write(text.as_bytes()).await?)
     }
 
     pub(super) fn role(&mut self, name: &str) -> Result<&mut Role, String> {
@@ -317,7 +318,7 @@ impl Run {
             .ok_or_else(|| format!("{name} is not in the cast"))
     }
 
-    pub(super) fn connection(&mut self, name: &str) -> Result<&mut Connection, String> {
+    pub(super) fn connection(&mut self, name: &str) -> Result<&mut Client, String> {
         let connection = self.role(name)?.connection.as_mut();
         connection.ok_or_else(|| format!("{name} is not connected"))
     }

@@ -1,0 +1,7 @@
+//! The integration tests of this crate. `tests/run` runs each module as a job of its own.
+
+mod links;
+mod simulation;
+#[path = "../../tests/support/rust/speed.rs"]
+mod speed;
+mod timely;

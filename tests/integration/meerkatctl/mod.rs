@@ -1,0 +1,32 @@
+//! Tests of the `meerkatctl` binary against a running `meerkat` binary
+//! (docs/reference/meerkatctl.md).
+
+mod accounts;
+mod archives;
+mod aws_credentials;
+mod backup;
+mod backup_stream;
+mod buckets;
+mod cold;
+mod database;
+mod doctor;
+mod doctor_features;
+mod first_run;
+mod import;
+mod lifecycle;
+mod local_page;
+mod old_clients;
+mod open_files;
+mod overload;
+mod reload;
+mod reports;
+mod rooms;
+mod rosters;
+mod service_logins;
+mod sessions;
+mod socket;
+mod stanzas;
+mod starting;
+mod store_choice;
+mod uploads;
+mod usage;

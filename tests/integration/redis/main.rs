@@ -1,9 +1,0 @@
-//! Redis: the cache itself (`cache.rs`), and servers that share Redis and PostgreSQL
-//! (`multi_node.rs`, `faults.rs`).
-
-mod cache;
-mod client;
-mod faults;
-mod fixture;
-mod multi_node;
-mod sentinel;

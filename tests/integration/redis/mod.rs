@@ -1,0 +1,8 @@
+//! Redis: the cache itself (`cache.rs`), and servers that share Redis and PostgreSQL
+//! (`multi_node.rs`, `faults.rs`).
+
+mod cache;
+mod faults;
+mod fixture;
+mod multi_node;
+mod sentinel;

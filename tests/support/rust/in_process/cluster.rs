@@ -1,0 +1,131 @@
+//! An in-process cluster on an in-memory network.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::time::Duration;
+
+use cluster::transport::{MemoryNetwork, NetworkConditions};
+use cluster::{
+    Cluster, Disk, EncodedMessage, Member, MemberParts, MemoryDisk, MessageReceiver, NodeAddress,
+    NodeId, SessionTable, Settings,
+};
+use meerkat_node::ClusterParts;
+use meerkat_router::peers::{PeerReceiver, on_server_runtime};
+
+/// Timeout for forming the cluster.
+const TIMEOUT: Duration = Duration::from_secs(20);
+
+pub struct InProcessCluster {
+    pub network: MemoryNetwork,
+    /// The newest cluster version that the members started from now on can read.
+    pub reads: u8,
+    members: Vec<Arc<Member>>,
+    /// Keeps the receivers alive: the network holds only weak references to them.
+    arrivals: Vec<Arc<CountingReceiver>>,
+}
+
+impl Default for InProcessCluster {
+    fn default() -> InProcessCluster {
+        InProcessCluster {
+            network: MemoryNetwork::new(1, NetworkConditions::reliable()),
+            reads: cluster::wire::READS,
+            members: Vec::new(),
+            arrivals: Vec::new(),
+        }
+    }
+}
+
+impl InProcessCluster {
+    /// Starts another member and waits until it has joined the cluster.
+    pub async fn next(&mut self) -> Result<ClusterParts, String> {
+        let id = NodeId(self.members.len() as u32 + 1);
+        let arrivals = Arc::new(PeerReceiver::default());
+        let parts = MemberParts {
+            id,
+            peer: NodeAddress {
+                name: format!("meerkat@meerkat-{}", id.0),
+                address: String::new(),
+            },
+            disk: Disk::Memory(MemoryDisk::default()),
+            transport: Arc::new(self.network.transport(id)),
+            sender: Arc::new(self.network.message_sender(id)),
+            settings: Settings::default(),
+            seed: u64::from(id.0),
+            start: 1_000_000,
+            table: Arc::new(SessionTable::seeded(1).reading(self.reads)),
+            events: on_server_runtime(arrivals.clone()),
+        };
+        let member = Arc::new(
+            self.network
+                .stalls_of(id)
+                .scope(Member::start(parts))
+                .await
+                .map_err(|error| error.to_string())?,
+        );
+        self.network.attach(id, &member.answers());
+        let counting = Arc::new(CountingReceiver {
+            receiver: arrivals.clone(),
+            count: AtomicUsize::new(0),
+        });
+        let receives: Arc<dyn MessageReceiver> = counting.clone();
+        self.network.receive(id, &receives);
+        let is_in = match self.members.first() {
+            None => member.create_cluster().await.is_ok(),
+            Some(first) => member.join(first.this_node().0, TIMEOUT).await,
+        };
+        if !is_in || !member.is_up_within(TIMEOUT).await {
+            return Err(format!("node {} failed to start", id.0));
+        }
+        self.members.push(member.clone());
+        self.arrivals.push(counting);
+        Ok(ClusterParts::of(member, arrivals))
+    }
+
+    /// Disconnects and stops a member, as the end of its process does. Members are indexed from 0.
+    pub async fn kill(&self, index: usize) {
+        let member = &self.members[index];
+        self.network.kill(member.this_node().0);
+        member.stop().await;
+    }
+
+    /// Returns the nodes that have received peer messages since the last call, each with its count.
+    pub fn take_peer_messages(&self) -> Vec<(usize, usize)> {
+        let counts = self.arrivals.iter();
+        let counts = counts.map(|receiver| receiver.count.swap(0, Ordering::Relaxed));
+        counts.enumerate().filter(|(_, count)| *count > 0).collect()
+    }
+
+    /// Waits until every member sees the full membership.
+    pub async fn settle(&self) -> Result<(), String> {
+        let all_know = || {
+            self.members
+                .iter()
+                .all(|member| member.nodes().len() == self.members.len())
+        };
+        let known = async {
+            while !all_know() {
+                tokio::time::sleep(Duration::from_millis(50)).await;
+            }
+        };
+        tokio::time::timeout(TIMEOUT, known)
+            .await
+            .map_err(|_| "timed out waiting for membership to converge".to_owned())
+    }
+}
+
+/// Counts the peer messages that a node receives.
+struct CountingReceiver {
+    receiver: Arc<PeerReceiver>,
+    count: AtomicUsize,
+}
+
+impl MessageReceiver for CountingReceiver {
+    fn received(&self, from: NodeId, message: EncodedMessage) {
+        self.count.fetch_add(1, Ordering::Relaxed);
+        self.receiver.received(from, message);
+    }
+
+    fn returned(&self, to: NodeId, messages: Vec<EncodedMessage>) {
+        self.receiver.returned(to, messages);
+    }
+}
