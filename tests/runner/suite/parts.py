@@ -8,6 +8,7 @@ from pathlib import Path
 
 import cache
 import packages
+import rust_suites
 import thresholds
 from build import C, build
 from schedule import Job
@@ -49,23 +50,27 @@ LONG = {"MEERKAT_OUTAGE_SECONDS": "60"}
 # else takes one, for seconds. With more at a time all of it takes as long, and time limits are reached.
 LONGEST = {
     # A job that needs more than one core must be first, or it finds room only at the end, and runs alone.
-    "federation": 1.5, "server": 1, "meerkat_modules": 1, "meerkat_backends": 1,
-    "interop": 0.5, "admin": 1, "kafka": 0.5, "cluster": 0.5, "outages": 0.5, "stores": 1, "postgres": 1, "scenarios": 1,
+    "federation": 1.5, "cluster": 0.5, "nodes": 1, "meerkat_modules": 1, "meerkat_backends": 1,
+    "interop": 0.5, "admin": 1, "kafka": 0.5, "outages": 0.5, "stores": 1, "postgres": 1, "scenarios": 1,
     "scenarios-replicas": 1, "scenarios-replica": 1, "chaos-sqlite": 1.5,
     "helm": 1, "docker-guides": 1, "guides": 1, "failover": 1, "chaos": 1, **{f"upgrade-{commit}": 1 for commit in RELEASES},
-    "migration": 1, "meerkatctl": 1, "compat": 1, "chart": 1, "cold": 1, "count": 1, "redis": 1,
+    "migration": 1, "meerkatctl": 1, "compat": 1, "chart": 1, "cold": 1, "count": 1, "access": 1, "redis": 0.5,
+    "store_faults": 0.5,
     "docker": 0.5, "uploads": 0.5, "timely": 0.5, "monitoring": 0.5, "links": 0.5, "diagnostics": 0.5,
 }
-# Rust tests that only the long form runs, by program. Each test or module takes 20 seconds or more.
+# Rust tests that only the long form runs, by suite. Keep the summary in docs/development/testing.md current.
 SLOW_TESTS = {
     "tests/access": ["opt_outs::"],
-    "tests/stores": ["on_postgres_over_tls::", "on_one_replica", "on_three_replicas"],
+    "tests/stores": ["on_postgres_over_tls::", "on_three_replicas"],
     "tests/kafka": ["kill::one_server_on_sqlite", "kill::two_servers_on_postgres", "secure::every_mechanism_over_tls",
                     "full::drop_policy_discards_the_oldest_events_and_chat_continues", "logins::client_certificate_authenticates_to_the_broker",
                     "logins::tokens_are_refreshed_and_an_endpoint_outage_lets_chat_through_in_time",
                     "logins::a_token_file_is_read_again", "full::wait_policy_rejects_messages_and_loses_no_events"],
-    "server/server": ["node::tests::fan_out::only_nodes_with_recipients_get_messages_among_50",
-                      "node::tests::fan_out::all_nodes_get_messages_during_an_upgrade_among_50"],
+    "tests/nodes": ["fan_out::only_nodes_with_recipients_get_messages_among_50",
+                    "fan_out::all_nodes_get_messages_during_an_upgrade_among_50"],
+    # They simulate up to an hour of Raft heartbeats, and also run on one node.
+    "tests/scenarios": ["reporting/rate_limit on two nodes", "push/long_hibernation on two nodes",
+                        "push/hibernation_follows_registration on two nodes"],
     "tests/cold": ["archiving::move_ends_under_a_lease_of_one_second"],
     "tests/postgres": ["faults::hung_connections_cause_no_loss_or_duplicates",
                        "faults::database_restart_loses_nothing_and_is_overcome_in_time",
@@ -99,6 +104,12 @@ SLOW_TESTS = {
                       "disk::a_full_wal_disk_is_overcome_in_time",
                       "conflicts::deadlocks_and_serialisation_failures_are_overcome_in_time",
                       "conflicts::connections_killed_in_mid_transaction_are_overcome_in_time"],
+}
+# The exceptions to SLOW_TESTS: the likeliest ways for the default cluster to lose data.
+GATE_TESTS = {
+    "tests/cluster": ["embedded::faults::killing_the_leader_loses_and_duplicates_no_acknowledged_message",
+                      "embedded::faults::primary_with_an_empty_disk_joins_the_running_nodes",
+                      "embedded::resizing::one_node_grows_to_three_and_shrinks_to_one_under_load"],
 }
 
 
@@ -206,12 +217,13 @@ def unit(_source, programs, _binaries, is_long):
     # Rust's test runner tells how long each test took only to those who may use what is not stable yet.
     environment = {"RUSTC_BOOTSTRAP": "1"}
     jobs = []
-    for program in (program for program in programs if program.is_test):
-        name = f"{program.package.name}/{program.name}"
-        skipped = [] if is_long else [f"--skip={test}" for test in SLOW_TESTS.get(name, [])]
-        command = [program.path, "-Zunstable-options", "--report-time", *skipped]
+    suites = rust_suites.find(programs)
+    # In both forms, so that both report a stale entry.
+    short_form = rust_suites.without(suites, SLOW_TESTS, GATE_TESTS)
+    for name, suite in (suites if is_long else short_form).items():
+        program, command = suite.program, suite.command("-Zunstable-options", "--report-time")
         # The cluster tests run one at a time, so their slow ones add up.
-        longer = {"limit": 1800, "port_shares": 4} if is_long and name == "tests/cluster" else {}
+        longer = {"limit": 1800, "port_shares": 4 if is_long else 2} if name == "tests/cluster" else {}
         jobs.append(job(name, command, environment=environment, folder=program.package, **longer))
         if is_long and name == "tests/scenarios":
             jobs += [job(f"{name}-{short}", [program.path, "--replicated", cases], folder=program.package, limit=5400)
@@ -319,18 +331,20 @@ def count(source, _programs, binaries, is_long):
 
 
 def storms(_source, programs, _binaries, _is_long):
-    program = next(program for program in programs if program.name == "simulation")
-    server = next(program for program in programs if program.name == "server")
-    access = next(program for program in programs if program.name == "access")
-    return [Job("storms", [program.path], 2, {"MEERKAT_SEEDS": "100"}, program.package, limit=3600),
-            Job("storms/access", [access.path], 2, {"MEERKAT_SEEDS": "200"}, access.package, limit=3600),
-            Job("storms/servers", [server.path, "rooms_survive", "notifications_survive", "messages_survive"], 2, {"MEERKAT_SEEDS": "60"}, server.package, limit=3600)]
+    suites = rust_suites.find(programs)
+
+    def storm(name, suite, seeds, *patterns):
+        command = suite.command(tests=suite.matching(patterns))
+        return Job(name, command, 2, {"MEERKAT_SEEDS": str(seeds)}, suite.program.package, limit=3600)
+
+    return [storm("storms", suites["cluster/simulation"], 100),
+            storm("storms/access", suites["tests/access"], 200),
+            storm("storms/servers", suites["tests/nodes"], 60, "rooms_survive", "notifications_survive", "messages_survive")]
 
 
 def speed(source, programs, binaries, is_long):
-    jobs = [Job(f"{program.package.name}/{program.name}", [program.path, "--test-threads=1", "--exact", *tests],
-                folder=program.package, limit=3600)
-            for program in programs if program.is_test and (tests := thresholds.rust_tests(program))]
+    jobs = [Job(name, suite.command("--test-threads=1", tests=tests), folder=suite.program.package, limit=3600)
+            for name, suite in rust_suites.find(programs).items() if (tests := thresholds.rust_tests(suite))]
     for suite, part in thresholds.PYTHON_SUITES.items():
         tests = thresholds.python_tests(source / suite)
         is_pytest = (source / suite / "pytest.ini").exists()

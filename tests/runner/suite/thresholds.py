@@ -1,6 +1,5 @@
 """Finds the tests that have speed thresholds, for the part `speed`."""
 import re
-import subprocess
 
 from speed import SUFFIX
 
@@ -10,9 +9,8 @@ WHOLE_PARTS = {"tests/faults/chaos": "chaos", "tests/faults/failover": "failover
 PYTHON_SUITES = {"tests/interop/admin": "admin", "tests/deploy/docker": "docker"}
 
 
-def rust_tests(program):
-    listing = subprocess.check_output([program.path, "--list"], cwd=program.package, text=True)
-    return re.findall(rf"^(.*{SUFFIX}): test$", listing, re.M)
+def rust_tests(suite):
+    return [test for test in suite.tests if test.endswith(SUFFIX)]
 
 
 def python_tests(directory):
