@@ -15,7 +15,8 @@ use unicode_normalization::UnicodeNormalization;
 use unicode_normalization::char::canonical_combining_class;
 use xmpp_core::BareJid;
 
-use crate::{AccountNumber, Lease, MessageId, StoreFut, StoredMessage};
+use crate::wrapper::store_trait;
+use crate::{AccountNumber, EntryKind, Lease, MessageId, StoreFut, StoredMessage};
 
 /// A hash of the other party's bare JID, as stored in an archive's index.
 ///
@@ -105,40 +106,57 @@ pub enum PageEnd {
     Newest,
 }
 
-/// Read access to MAM archives, and their maintenance.
-pub trait Archive: Send + Sync {
-    /// Returns up to `limit` matching messages from the owner's archive. The archive of a deleted
-    /// account is empty.
-    fn archived<'a>(
-        &'a self,
-        owner: AccountNumber,
-        filter: &'a ArchiveFilter,
-        end: PageEnd,
-        limit: usize,
-    ) -> StoreFut<'a, Vec<StoredMessage>>;
-    /// Counts the matching messages, up to `at_most`.
-    fn count_archived<'a>(
-        &'a self,
-        owner: AccountNumber,
-        filter: &'a ArchiveFilter,
-        at_most: u64,
-    ) -> StoreFut<'a, u64>;
-    /// Checks every message and archive entry for consistency, in batches, while the store is in
-    /// use. This can take minutes.
-    fn verify_archives<'a>(&'a self) -> StoreFut<'a, ArchiveCheckReport>;
-    /// Returns the length in days of the partition that [`Archive::maintain_archives`] drops next.
-    /// Returns `None` if the store has no partitions, and deletes messages only in batches.
-    fn oldest_partition_days<'a>(&'a self) -> StoreFut<'a, Option<u64>> {
-        Box::pin(std::future::ready(Ok(None)))
-    }
-    /// Maintains the partitions or files that hold the archives, if the store has any. Runs under
-    /// the lease of a job.
-    fn maintain_archives<'a>(
-        &'a self,
-        _lease: &'a Lease,
-        _keep: &'a RetentionPolicy,
-    ) -> StoreFut<'a, MaintenanceReport> {
-        Box::pin(std::future::ready(Ok(MaintenanceReport::default())))
+store_trait! {
+    /// Read access to MAM archives, and their maintenance.
+    #[wrapper(WrapArchive)]
+    pub trait Archive {
+        /// Returns up to `limit` matching messages from the owner's archive. The archive of a deleted
+        /// account is empty.
+        #[forward(Messages)]
+        fn archived<'a>(
+            &'a self,
+            owner: AccountNumber,
+            filter: &'a ArchiveFilter,
+            end: PageEnd,
+            limit: usize,
+        ) -> StoreFut<'a, Vec<StoredMessage>>;
+        /// Counts the matching messages, up to `at_most`.
+        #[forward(Messages)]
+        fn count_archived<'a>(
+            &'a self,
+            owner: AccountNumber,
+            filter: &'a ArchiveFilter,
+            at_most: u64,
+        ) -> StoreFut<'a, u64>;
+        /// Returns those of `owners` whose oldest entry of this kind is older than `before`, in any
+        /// order. The result may include others, and repetitions.
+        #[forward(Messages)]
+        fn expired_owners<'a>(
+            &'a self,
+            kind: EntryKind,
+            owners: &'a [AccountNumber],
+            before: Millis,
+        ) -> StoreFut<'a, Vec<AccountNumber>>;
+        /// Checks every message and archive entry for consistency, in batches, while the store is in
+        /// use. This can take minutes.
+        #[forward(Messages)]
+        fn verify_archives<'a>(&'a self) -> StoreFut<'a, ArchiveCheckReport>;
+        /// Returns the length in days of the partition that [`Archive::maintain_archives`] drops next.
+        /// Returns `None` if the store has no partitions, and deletes messages only in batches.
+        #[forward(Local)]
+        fn oldest_partition_days<'a>(&'a self) -> StoreFut<'a, Option<u64>> {
+            Box::pin(std::future::ready(Ok(None)))
+        };
+        /// Maintains the partitions or files that hold the archives, if the store has any. Runs under
+        /// the lease of a job.
+        #[forward(Local)]
+        fn maintain_archives<'a>(
+            &'a self,
+            _lease: &'a Lease,
+            _keep: &'a RetentionPolicy,
+        ) -> StoreFut<'a, MaintenanceReport> {
+            Box::pin(std::future::ready(Ok(MaintenanceReport::default())))
+        };
     }
 }
 

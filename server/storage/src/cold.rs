@@ -13,6 +13,7 @@ use meerkat_base::time::Millis;
 use serde::{Deserialize, Serialize};
 
 use crate::archive::PageEnd;
+use crate::wrapper::store_trait;
 use crate::{AccountNumber, Lease, MessageId, Owner, StoreFut};
 
 /// The catalogue entry of a cold file.
@@ -133,59 +134,80 @@ pub enum ColdChange {
     },
 }
 
-/// Access to the catalogue of the cold archive.
-pub trait Catalogue: Send + Sync {
-    /// Returns the id up to which all archived messages are in files.
-    fn cold_high_water_mark<'a>(&'a self) -> StoreFut<'a, MessageId>;
-    /// Returns the exclusive upper bound on the ids to move, given that only messages older than
-    /// `before` are moved.
-    fn cold_cutoff_id<'a>(&'a self, before: Millis) -> StoreFut<'a, MessageId>;
-    /// Returns the messages strictly between two ids, ordered by id.
-    fn cold_candidates<'a>(
-        &'a self,
-        after: MessageId,
-        below: MessageId,
-        limit: usize,
-    ) -> StoreFut<'a, Vec<ColdCandidate>>;
-    /// Deletes the store's archive entries up to `up_to`, all of which must be in files. Offline
-    /// queue entries are kept. Returns the number of entries or partitions deleted.
-    fn clear_cold<'a>(&'a self, lease: &'a Lease, up_to: MessageId) -> StoreFut<'a, u64>;
+store_trait! {
+    /// The catalogue of the cold archive, with the operations that move messages there.
+    #[wrapper(WrapCatalogue)]
+    pub trait Catalogue: ColdFiles {
+        /// Returns the exclusive upper bound on the ids to move, given that only messages older than
+        /// `before` are moved.
+        #[forward(Messages)]
+        fn cold_cutoff_id<'a>(&'a self, before: Millis) -> StoreFut<'a, MessageId>;
+        /// Returns the messages strictly between two ids, ordered by id.
+        #[forward(Messages)]
+        fn cold_candidates<'a>(
+            &'a self,
+            after: MessageId,
+            below: MessageId,
+            limit: usize,
+        ) -> StoreFut<'a, Vec<ColdCandidate>>;
+        /// Deletes the store's archive entries up to `up_to`, all of which must be in files. Offline
+        /// queue entries are kept. Returns the number of entries or partitions deleted.
+        #[forward(Write)]
+        fn clear_cold<'a>(&'a self, lease: &'a Lease, up_to: MessageId) -> StoreFut<'a, u64>;
+    }
+}
 
-    /// Returns the owner's parts that have ids strictly between `after` and `before`, starting from
-    /// `end`.
-    fn cold_parts<'a>(
-        &'a self,
-        owner: AccountNumber,
-        after: MessageId,
-        before: MessageId,
-        end: PageEnd,
-        limit: usize,
-    ) -> StoreFut<'a, Vec<(ColdFile, ColdPart)>>;
-    /// Returns the parts of a file, ordered by owner, starting after the owner `after`.
-    fn cold_parts_of<'a>(
-        &'a self,
-        number: u64,
-        after: AccountNumber,
-        limit: usize,
-    ) -> StoreFut<'a, Vec<ColdPart>>;
-    /// Returns files in order, starting after the number `after`. If `stale` is true, returns only
-    /// files that need rewriting.
-    fn cold_files<'a>(
-        &'a self,
-        after: u64,
-        stale: bool,
-        limit: usize,
-    ) -> StoreFut<'a, Vec<ColdFile>>;
-    /// Returns those of `owners` whose first part is in a file with messages older than `before`.
-    fn cold_expired_owners<'a>(
-        &'a self,
-        owners: &'a [AccountNumber],
-        before: Millis,
-    ) -> StoreFut<'a, Vec<AccountNumber>>;
-    /// Returns the total size of the cold archive.
-    fn cold_usage<'a>(&'a self) -> StoreFut<'a, ColdUsage>;
-    /// Returns the locations of the blobs that are due for deletion at the time `due`.
-    fn cold_deletions_due<'a>(&'a self, due: Millis, limit: usize) -> StoreFut<'a, Vec<String>>;
-    /// Returns true if an account exists in a domain that is not in `domains`.
-    fn has_other_domains<'a>(&'a self, domains: &'a [String]) -> StoreFut<'a, bool>;
+store_trait! {
+    /// Read access to the tables of the catalogue.
+    #[wrapper(WrapColdFiles)]
+    pub trait ColdFiles {
+        /// Returns the id up to which all archived messages are in files.
+        #[forward(Messages)]
+        fn cold_high_water_mark<'a>(&'a self) -> StoreFut<'a, MessageId>;
+
+        /// Returns the owner's parts that have ids strictly between `after` and `before`, starting from
+        /// `end`.
+        #[forward(Messages)]
+        fn cold_parts<'a>(
+            &'a self,
+            owner: AccountNumber,
+            after: MessageId,
+            before: MessageId,
+            end: PageEnd,
+            limit: usize,
+        ) -> StoreFut<'a, Vec<(ColdFile, ColdPart)>>;
+        /// Returns the parts of a file, ordered by owner, starting after the owner `after`.
+        #[forward(Messages)]
+        fn cold_parts_of<'a>(
+            &'a self,
+            number: u64,
+            after: AccountNumber,
+            limit: usize,
+        ) -> StoreFut<'a, Vec<ColdPart>>;
+        /// Returns files in order, starting after the number `after`. If `stale` is true, returns only
+        /// files that need rewriting.
+        #[forward(Messages)]
+        fn cold_files<'a>(
+            &'a self,
+            after: u64,
+            stale: bool,
+            limit: usize,
+        ) -> StoreFut<'a, Vec<ColdFile>>;
+        /// Returns those of `owners` whose first part is in a file with messages older than `before`.
+        #[forward(Messages)]
+        fn cold_expired_owners<'a>(
+            &'a self,
+            owners: &'a [AccountNumber],
+            before: Millis,
+        ) -> StoreFut<'a, Vec<AccountNumber>>;
+        /// Returns the total size of the cold archive.
+        #[forward(Messages)]
+        fn cold_usage<'a>(&'a self) -> StoreFut<'a, ColdUsage>;
+        /// Returns the locations of the blobs that are due for deletion at the time `due`.
+        #[forward(Messages)]
+        fn cold_deletions_due<'a>(&'a self, due: Millis, limit: usize) -> StoreFut<'a, Vec<String>>;
+        /// Returns true if an account exists in a domain that is not in `domains`.
+        #[forward(Messages)]
+        fn has_other_domains<'a>(&'a self, domains: &'a [String]) -> StoreFut<'a, bool>;
+    }
 }

@@ -4,6 +4,7 @@ use meerkat_base::time::Millis;
 use serde::{Deserialize, Serialize};
 
 use crate::blobs::{BlobKind, BlobLocation, BlobName, Usage};
+use crate::wrapper::store_trait;
 use crate::{AccountNumber, StoreFut};
 
 /// The record of an upload. It is created when the slot is granted.
@@ -44,31 +45,39 @@ pub struct FileQuota {
     pub bytes: u64,
 }
 
-/// Read access to the records of uploaded files.
-pub trait Files: Send + Sync {
-    /// Returns the file with this name, or `None` if it does not exist.
-    fn file<'a>(&'a self, name: &'a str) -> StoreFut<'a, Option<UploadedFile>>;
-    /// Returns files ordered by name, starting after `after`. If `owner` is `None`, returns the
-    /// files of all accounts.
-    fn files<'a>(
-        &'a self,
-        owner: Option<AccountNumber>,
-        after: &'a str,
-        limit: usize,
-    ) -> StoreFut<'a, Vec<UploadedFile>>;
-    /// Returns the time and size of each slot granted to the account since `since`, oldest first.
-    fn files_granted<'a>(
-        &'a self,
-        owner: AccountNumber,
-        since: Millis,
-        limit: usize,
-    ) -> StoreFut<'a, Vec<(Millis, u64)>>;
-    /// Returns the names of the files that are due for deletion: expired, not uploaded in time, or
-    /// without an owner.
-    fn files_due<'a>(&'a self, now: Millis, limit: usize) -> StoreFut<'a, Vec<String>>;
-    /// Returns the totals of the stored files of one account, or of all accounts if `owner` is
-    /// `None`.
-    fn file_usage<'a>(&'a self, owner: Option<AccountNumber>) -> StoreFut<'a, Usage>;
+store_trait! {
+    /// Read access to the records of uploaded files.
+    #[wrapper(WrapFiles)]
+    pub trait Files {
+        /// Returns the file with this name, or `None` if it does not exist.
+        #[forward(Tables)]
+        fn file<'a>(&'a self, name: &'a str) -> StoreFut<'a, Option<UploadedFile>>;
+        /// Returns files ordered by name, starting after `after`. If `owner` is `None`, returns the
+        /// files of all accounts.
+        #[forward(Tables)]
+        fn files<'a>(
+            &'a self,
+            owner: Option<AccountNumber>,
+            after: &'a str,
+            limit: usize,
+        ) -> StoreFut<'a, Vec<UploadedFile>>;
+        /// Returns the time and size of each slot granted to the account since `since`, oldest first.
+        #[forward(Tables)]
+        fn files_granted<'a>(
+            &'a self,
+            owner: AccountNumber,
+            since: Millis,
+            limit: usize,
+        ) -> StoreFut<'a, Vec<(Millis, u64)>>;
+        /// Returns the names of the files that are due for deletion: expired, not uploaded in time, or
+        /// without an owner.
+        #[forward(Tables)]
+        fn files_due<'a>(&'a self, now: Millis, limit: usize) -> StoreFut<'a, Vec<String>>;
+        /// Returns the totals of the stored files of one account, or of all accounts if `owner` is
+        /// `None`.
+        #[forward(Tables)]
+        fn file_usage<'a>(&'a self, owner: Option<AccountNumber>) -> StoreFut<'a, Usage>;
+    }
 }
 
 impl UploadedFile {

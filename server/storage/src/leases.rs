@@ -12,6 +12,7 @@ use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use tokio::time::Instant;
 
+use crate::wrapper::store_trait;
 use crate::{StoreError, StoreFut};
 
 /// A background job that only one process runs at a time.
@@ -100,21 +101,26 @@ pub struct LeaseStatus {
     pub until: u64,
 }
 
-/// Acquisition and release of leases.
-pub trait Leases: Send + Sync {
-    /// Acquires or renews a lease for `time`, measured by the store's clock. Returns `None` if
-    /// another process holds it.
-    ///
-    /// An expired or released lease is granted to the first requester, with a higher epoch.
-    /// `holder` must be unique to one run of one process.
-    fn lease<'a>(
-        &'a self,
-        job: Job,
-        holder: &'a str,
-        time: Duration,
-    ) -> StoreFut<'a, Option<Lease>>;
-    /// Releases a lease before it expires. Does nothing if another process has acquired it since.
-    fn release<'a>(&'a self, lease: &'a Lease) -> StoreFut<'a, ()>;
+store_trait! {
+    /// Acquisition and release of leases.
+    #[wrapper(WrapLeases)]
+    pub trait Leases {
+        /// Acquires or renews a lease for `time`, measured by the store's clock. Returns `None` if
+        /// another process holds it.
+        ///
+        /// An expired or released lease is granted to the first requester, with a higher epoch.
+        /// `holder` must be unique to one run of one process.
+        #[forward(Write)]
+        fn lease<'a>(
+            &'a self,
+            job: Job,
+            holder: &'a str,
+            time: Duration,
+        ) -> StoreFut<'a, Option<Lease>>;
+        /// Releases a lease before it expires. Does nothing if another process has acquired it since.
+        #[forward(Write)]
+        fn release<'a>(&'a self, lease: &'a Lease) -> StoreFut<'a, ()>;
+    }
 }
 
 /// In-memory leases for a store that only one process uses, so they need not outlive the process.

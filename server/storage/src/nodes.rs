@@ -6,6 +6,7 @@
 use meerkat_base::time::Millis;
 use serde::{Deserialize, Serialize};
 
+use crate::wrapper::store_trait;
 use crate::{StoreError, StoreFut};
 
 /// The record of the single cluster that uses this store.
@@ -69,33 +70,40 @@ impl NodeState {
     }
 }
 
-/// The registry of the cluster and its nodes.
-pub trait Nodes: Send + Sync {
-    /// Returns true if several nodes can use the store.
-    fn is_shared(&self) -> bool;
-    /// Returns the cluster, or `None` if it has not been bootstrapped.
-    fn cluster<'a>(&'a self) -> StoreFut<'a, Option<ClusterRow>>;
-    /// Records a new cluster unless one exists. Returns the recorded cluster in either case.
-    fn create_cluster<'a>(&'a self, identity: &'a str, by: u32) -> StoreFut<'a, ClusterRow>;
-    /// Replaces the cluster with a new one that consists only of the node `by`, and marks all other
-    /// members as removed.
-    ///
-    /// Returns false, and changes nothing, unless the recorded identity is `was` or already
-    /// `identity`.
-    fn force_new_cluster<'a>(
-        &'a self,
-        was: &'a str,
-        identity: &'a str,
-        by: u32,
-    ) -> StoreFut<'a, bool>;
-    /// Allocates an id for a new node. Any earlier node with the same name is marked as removed.
-    fn register_node<'a>(&'a self, name: &'a str, address: &'a str) -> StoreFut<'a, u32>;
-    /// Updates the state and address of a node. Returns false if the id is unknown.
-    fn update_node<'a>(&'a self, id: u32, address: &'a str, state: NodeState)
-    -> StoreFut<'a, bool>;
-    /// Returns the current and former nodes, ordered by id. Records of removed nodes are deleted
-    /// after a while.
-    fn nodes<'a>(&'a self) -> StoreFut<'a, Vec<NodeRow>>;
+store_trait! {
+    /// The registry of the cluster and its nodes.
+    #[wrapper(WrapNodes)]
+    pub trait Nodes {
+        /// Returns the cluster, or `None` if it has not been bootstrapped.
+        #[forward(Local)]
+        fn cluster<'a>(&'a self) -> StoreFut<'a, Option<ClusterRow>>;
+        /// Records a new cluster unless one exists. Returns the recorded cluster in either case.
+        #[forward(Local)]
+        fn create_cluster<'a>(&'a self, identity: &'a str, by: u32) -> StoreFut<'a, ClusterRow>;
+        /// Replaces the cluster with a new one that consists only of the node `by`, and marks all other
+        /// members as removed.
+        ///
+        /// Returns false, and changes nothing, unless the recorded identity is `was` or already
+        /// `identity`.
+        #[forward(Local)]
+        fn force_new_cluster<'a>(
+            &'a self,
+            was: &'a str,
+            identity: &'a str,
+            by: u32,
+        ) -> StoreFut<'a, bool>;
+        /// Allocates an id for a new node. Any earlier node with the same name is marked as removed.
+        #[forward(NodeWrite)]
+        fn register_node<'a>(&'a self, name: &'a str, address: &'a str) -> StoreFut<'a, u32>;
+        /// Updates the state and address of a node. Returns false if the id is unknown.
+        #[forward(NodeWrite)]
+        fn update_node<'a>(&'a self, id: u32, address: &'a str, state: NodeState)
+        -> StoreFut<'a, bool>;
+        /// Returns the current and former nodes, ordered by id. Records of removed nodes are deleted
+        /// after a while.
+        #[forward(Local)]
+        fn nodes<'a>(&'a self) -> StoreFut<'a, Vec<NodeRow>>;
+    }
 }
 
 /// An in-memory registry for a store that only one process uses. Its cluster has at most one node
@@ -192,58 +200,4 @@ impl LocalNodes {
 fn now() -> Millis {
     let since = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH);
     since.map_or(0, |since| since.as_millis() as u64)
-}
-
-/// Implements [`Nodes`] for a single-process store that has an [`LocalNodes`] in its field `nodes`.
-#[macro_export]
-macro_rules! impl_local_nodes {
-    ($Store:ty) => {
-        impl $crate::Nodes for $Store {
-            fn is_shared(&self) -> bool {
-                false
-            }
-
-            fn cluster<'a>(&'a self) -> $crate::StoreFut<'a, Option<$crate::ClusterRow>> {
-                Box::pin(async { Ok(self.nodes.cluster()) })
-            }
-
-            fn create_cluster<'a>(
-                &'a self,
-                identity: &'a str,
-                by: u32,
-            ) -> $crate::StoreFut<'a, $crate::ClusterRow> {
-                Box::pin(async move { Ok(self.nodes.create(identity, by)) })
-            }
-
-            fn force_new_cluster<'a>(
-                &'a self,
-                was: &'a str,
-                identity: &'a str,
-                by: u32,
-            ) -> $crate::StoreFut<'a, bool> {
-                Box::pin(async move { Ok(self.nodes.force_new(was, identity, by)) })
-            }
-
-            fn register_node<'a>(
-                &'a self,
-                name: &'a str,
-                address: &'a str,
-            ) -> $crate::StoreFut<'a, u32> {
-                Box::pin(async move { Ok(self.nodes.register(name, address)) })
-            }
-
-            fn update_node<'a>(
-                &'a self,
-                id: u32,
-                address: &'a str,
-                state: $crate::NodeState,
-            ) -> $crate::StoreFut<'a, bool> {
-                Box::pin(async move { Ok(self.nodes.update(id, address, state)) })
-            }
-
-            fn nodes<'a>(&'a self) -> $crate::StoreFut<'a, Vec<$crate::NodeRow>> {
-                Box::pin(async { Ok(self.nodes.nodes()) })
-            }
-        }
-    };
 }

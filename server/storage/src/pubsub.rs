@@ -6,7 +6,8 @@ use meerkat_base::time::Millis;
 use serde::{Deserialize, Serialize};
 use xmpp_core::{BareJid, Jid};
 
-use crate::{AccountNumber, StoreError, StoreFut, StoreLimit};
+use crate::wrapper::store_trait;
+use crate::{AccountNumber, Store, StoreError, StoreFut, StoreLimit};
 
 /// The fixed cost of a row in the quota, in addition to the length of its strings.
 const ROW_BYTES: usize = 64;
@@ -218,39 +219,48 @@ pub struct ItemFilter<'a> {
     pub with_payloads: bool,
 }
 
-/// Read access to PubSub nodes, items and subscriptions.
-pub trait PubsubStore: Send + Sync {
-    /// Returns up to `limit` matching nodes. `after` is the last node of the previous page.
-    fn find_nodes<'a>(
-        &'a self,
-        filter: NodeFilter<'a>,
-        after: Option<&'a NodeRef>,
-        limit: usize,
-    ) -> StoreFut<'a, Vec<StoredNode>>;
-    /// Returns the matching items, oldest first.
-    fn find_items<'a>(&'a self, filter: ItemFilter<'a>) -> StoreFut<'a, Vec<PubsubItem>>;
-    /// Counts the items published at or after `since` whose sequence is less than `before`.
-    fn count_items(&self, node: u64, since: Millis, before: u64) -> StoreFut<'_, u64>;
-    /// Returns the newest item of each node of these services that has [`StoredConfig::sends_last`]
-    /// set.
-    fn last_items<'a>(
-        &'a self,
-        services: &'a [BareJid],
-        limit: usize,
-    ) -> StoreFut<'a, Vec<(StoredNode, PubsubItem)>>;
-    /// Returns a node's subscriptions with their states, ordered by JID. If `of` is set, returns
-    /// only those of that JID and its resources.
-    fn subscriptions<'a>(
-        &'a self,
-        node: u64,
-        of: Option<&'a BareJid>,
-    ) -> StoreFut<'a, Vec<(Jid, String)>>;
-    /// Returns those of `accounts` that block `viewer` or do not share their presence with it.
-    fn hidden_from<'a>(
-        &'a self,
-        accounts: &'a [BareJid],
-        viewer: &'a Jid,
-    ) -> StoreFut<'a, Vec<BareJid>>;
+store_trait! {
+    /// Read access to PubSub nodes, items and subscriptions.
+    #[wrapper(WrapPubsubStore, Store, pubsub)]
+    pub trait PubsubStore {
+        /// Returns up to `limit` matching nodes. `after` is the last node of the previous page.
+        #[forward(Tables)]
+        fn find_nodes<'a>(
+            &'a self,
+            filter: NodeFilter<'a>,
+            after: Option<&'a NodeRef>,
+            limit: usize,
+        ) -> StoreFut<'a, Vec<StoredNode>>;
+        /// Returns the matching items, oldest first.
+        #[forward(Tables)]
+        fn find_items<'a>(&'a self, filter: ItemFilter<'a>) -> StoreFut<'a, Vec<PubsubItem>>;
+        /// Counts the items published at or after `since` whose sequence is less than `before`.
+        #[forward(Tables)]
+        fn count_items(&self, node: u64, since: Millis, before: u64) -> StoreFut<'_, u64>;
+        /// Returns the newest item of each node of these services that has [`StoredConfig::sends_last`]
+        /// set.
+        #[forward(Tables)]
+        fn last_items<'a>(
+            &'a self,
+            services: &'a [BareJid],
+            limit: usize,
+        ) -> StoreFut<'a, Vec<(StoredNode, PubsubItem)>>;
+        /// Returns a node's subscriptions with their states, ordered by JID. If `of` is set, returns
+        /// only those of that JID and its resources.
+        #[forward(Tables)]
+        fn subscriptions<'a>(
+            &'a self,
+            node: u64,
+            of: Option<&'a BareJid>,
+        ) -> StoreFut<'a, Vec<(Jid, String)>>;
+        /// Returns those of `accounts` that block `viewer` or do not share their presence with it.
+        #[forward(Tables)]
+        fn hidden_from<'a>(
+            &'a self,
+            accounts: &'a [BareJid],
+            viewer: &'a Jid,
+        ) -> StoreFut<'a, Vec<BareJid>>;
+    }
 }
 
 impl NodeRef {

@@ -8,7 +8,7 @@ use xmpp_core::{BareJid, Element, Jid};
 use crate::device_mark::mark_in;
 use crate::records::Collection;
 use crate::routing::PUSH_REGISTRATIONS;
-use crate::{AccountNumber, MessageId, Store, StoreError};
+use crate::{AccountNumber, MessageId, Store, StoreError, StoreFut};
 
 /// The collection that stores the [`PushRecord`].
 pub const COLLECTION: &str = PUSH_REGISTRATIONS.collection;
@@ -28,6 +28,12 @@ pub struct PushCandidates {
     pub accounts: Vec<BareJid>,
     /// The account after which the next page starts, or `None` at the end.
     pub next: Option<AccountNumber>,
+}
+
+/// A bulk read of the offline queues.
+pub trait PushScan: Send + Sync {
+    /// Implements [`Store::push_candidates`].
+    fn candidates(&self, after: AccountNumber, max_age: Millis) -> StoreFut<'_, PushCandidates>;
 }
 
 /// The push notification state of an account.

@@ -7,7 +7,8 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
 
 use crate::archive::{ArchiveFilter, PageEnd};
-use crate::{AccountNumber, MessageId, NewMessage, Store, StoreError, StoreFut};
+use crate::wrapper::store_trait;
+use crate::{AccountNumber, MessageId, Store, StoreError, StoreFut};
 
 /// The collection whose single item marks an account as a room.
 pub const ROOM: &str = "room";
@@ -96,35 +97,29 @@ pub enum RoomWrite {
     },
 }
 
-/// Claims, fenced saves and queries for MUC rooms.
-pub trait RoomStore: Send + Sync {
-    /// Increments the epoch of each of these rooms that exists, and then reads its state.
-    ///
-    /// A save under an earlier epoch either commits before the claim or is rejected. A store that
-    /// only one node uses needs no epochs.
-    fn claim_rooms<'a>(&'a self, rooms: &'a [BareJid]) -> StoreFut<'a, Vec<ClaimedRoom>>;
-    /// Saves messages like [`Store::save`]. Fails with `Conflict` if the fence is outdated.
-    fn save_for_room<'a>(
-        &'a self,
-        fence: Fence,
-        drafts: Vec<NewMessage>,
-    ) -> StoreFut<'a, Vec<MessageId>>;
-    /// Returns the rooms of a domain that have an item in `collection` ([`ROOM`] or [`LISTING`]),
-    /// with its value, ordered by JID.
-    fn rooms<'a>(
-        &'a self,
-        domain: &'a str,
-        collection: &'a str,
-        after: &'a str,
-        limit: usize,
-    ) -> StoreFut<'a, Vec<RoomItem>>;
-    /// Returns the [`AFFILIATION`] items of a JID, ordered by room number.
-    fn affiliations_of<'a>(
-        &'a self,
-        jid: &'a BareJid,
-        after: AccountNumber,
-        limit: usize,
-    ) -> StoreFut<'a, Vec<RoomItem>>;
+store_trait! {
+    /// Queries for MUC rooms.
+    #[wrapper(WrapRoomStore)]
+    pub trait RoomStore {
+        /// Returns the rooms of a domain that have an item in `collection` ([`ROOM`] or [`LISTING`]),
+        /// with its value, ordered by JID.
+        #[forward(Tables)]
+        fn rooms<'a>(
+            &'a self,
+            domain: &'a str,
+            collection: &'a str,
+            after: &'a str,
+            limit: usize,
+        ) -> StoreFut<'a, Vec<RoomItem>>;
+        /// Returns the [`AFFILIATION`] items of a JID, ordered by room number.
+        #[forward(Tables)]
+        fn affiliations_of<'a>(
+            &'a self,
+            jid: &'a BareJid,
+            after: AccountNumber,
+            limit: usize,
+        ) -> StoreFut<'a, Vec<RoomItem>>;
+    }
 }
 
 /// A room's number and JID, and the value of one of its items.

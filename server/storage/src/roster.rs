@@ -4,8 +4,41 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
 
+use crate::wrapper::store_trait;
+use crate::{AccountNumber, StoreFut};
+
 /// The number of removals recorded per account for [`crate::Rosters::roster_since`].
 pub const REMEMBERED_REMOVALS: usize = 256;
+
+store_trait! {
+    /// Read access to rosters and subscription requests.
+    #[wrapper(WrapRosters)]
+    pub trait Rosters {
+        /// Returns the owner's roster. Contacts that only have an inbound pending request are included
+        /// with `listed == false`; clients do not see them.
+        #[forward(Tables)]
+        fn roster<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Roster>;
+        /// Returns the changes after `version`, oldest first. Returns `None` if they cannot be
+        /// determined, because the epoch differs or the record of a removal has been discarded.
+        #[forward(Tables)]
+        fn roster_since<'a>(
+            &'a self,
+            owner: AccountNumber,
+            version: RosterVersion,
+        ) -> StoreFut<'a, Option<Vec<RosterChange>>>;
+        /// Returns the pending inbound subscription requests with their original stanzas (RFC 6121
+        /// section 3.1.3).
+        #[forward(Tables)]
+        fn subscription_requests<'a>(
+            &'a self,
+            owner: AccountNumber,
+        ) -> StoreFut<'a, Vec<(BareJid, Bytes)>>;
+        /// Returns up to `limit` accounts that have approved or pre-approved a subscription of
+        /// `contact`, in any order.
+        #[forward(Tables)]
+        fn approvers<'a>(&'a self, contact: &'a BareJid, limit: usize) -> StoreFut<'a, Vec<BareJid>>;
+    }
+}
 
 /// The presence subscription state of a roster item (RFC 6121 section 2.1.2.5).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, Default)]

@@ -11,6 +11,7 @@ use meerkat_base::time::Millis;
 use serde::{Deserialize, Serialize};
 
 use crate::StoreFut;
+use crate::wrapper::store_trait;
 
 /// From this schema version on, every node enforces privacy lists, and reads avatars and bookmarks
 /// from PEP.
@@ -110,16 +111,21 @@ pub struct DatabaseClient {
     pub seen: Millis,
 }
 
-/// Schema upgrades that can be rolled back until they are finished.
-pub trait Upgrade: Send + Sync {
-    /// Returns the current migration status. Another node may finish a migration at any time.
-    fn schema<'a>(&'a self) -> StoreFut<'a, SchemaStatus>;
-    /// Finishes the prepared migrations that this binary supports, and returns the resulting
-    /// status. Running nodes that support them are not interrupted.
-    ///
-    /// With [`Finish::Now`], fails with `Conflict` if a node of an older release is using the
-    /// database.
-    fn finish_schema<'a>(&'a self, when: Finish) -> StoreFut<'a, SchemaStatus>;
+store_trait! {
+    /// Schema upgrades that can be rolled back until they are finished.
+    #[wrapper(WrapUpgrade)]
+    pub trait Upgrade {
+        /// Returns the current migration status. Another node may finish a migration at any time.
+        #[forward(Local)]
+        fn schema<'a>(&'a self) -> StoreFut<'a, SchemaStatus>;
+        /// Finishes the prepared migrations that this binary supports, and returns the resulting
+        /// status. Running nodes that support them are not interrupted.
+        ///
+        /// With [`Finish::Now`], fails with `Conflict` if a node of an older release is using the
+        /// database.
+        #[forward(Local)]
+        fn finish_schema<'a>(&'a self, when: Finish) -> StoreFut<'a, SchemaStatus>;
+    }
 }
 
 #[cfg(test)]

@@ -9,20 +9,26 @@ use serde_json::{Value, json};
 use xmpp_core::Jid;
 
 use crate::import::FormerIdHash;
-use crate::{AccountNumber, MessageId, StoreError, StoreFut};
+use crate::wrapper::store_trait;
+use crate::{AccountNumber, MessageId, Store, StoreError, StoreFut};
 
-/// Read access to the small tables.
-pub trait SmallTables: Send + Sync {
-    /// Returns the block list (XEP-0191), ordered by JID.
-    fn blocked(&self, owner: AccountNumber) -> StoreFut<'_, Vec<Jid>>;
-    /// Returns the first 16 messages of the owner's archive that were imported with this former id.
-    /// A store that supports no import has none.
-    fn former_ids(
-        &self,
-        _owner: AccountNumber,
-        _hash: FormerIdHash,
-    ) -> StoreFut<'_, Vec<MessageId>> {
-        Box::pin(std::future::ready(Ok(Vec::new())))
+store_trait! {
+    /// Read access to the small tables.
+    #[wrapper(WrapSmallTables, Store, small_tables)]
+    pub trait SmallTables {
+        /// Returns the block list (XEP-0191), ordered by JID.
+        #[forward(Tables)]
+        fn blocked(&self, owner: AccountNumber) -> StoreFut<'_, Vec<Jid>>;
+        /// Returns the first 16 messages of the owner's archive that were imported with this former id.
+        /// A store that supports no import has none.
+        #[forward(Tables)]
+        fn former_ids(
+            &self,
+            _owner: AccountNumber,
+            _hash: FormerIdHash,
+        ) -> StoreFut<'_, Vec<MessageId>> {
+            Box::pin(std::future::ready(Ok(Vec::new())))
+        };
     }
 }
 

@@ -5,7 +5,7 @@ use meerkat_base::time::DAY;
 use meerkat_services::archive::retention;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd, RetentionPolicy};
 use meerkat_storage::{
-    Archive, EntryKind, Job, Leases, MessageId, OfflineQueue, RoomStore, RoomWrite, Store, Write,
+    Archive, EntryKind, Job, Leases, MessageId, OfflineQueue, RoomWrite, Store, Write,
 };
 use xmpp_core::BareJid;
 

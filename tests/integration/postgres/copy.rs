@@ -12,8 +12,8 @@ use meerkat_storage::outbox::{OutboxGate, OutboxLimits, WhenFull};
 use meerkat_storage::subscription::SubscriptionType;
 use meerkat_storage::{
     AccountNumber, FileQuota, Items, MessageId, NewMessage, OfflineQueue, OutboxPosition, Owner,
-    RemoteJidHash, Role, RosterLimits, SmallTableWrite, Store, StoreError, UploadedFile, Users,
-    Write, WriteResult,
+    RemoteJidHash, Role, RosterLimits, SmallTableWrite, Store, StoreError, UploadedFile, Write,
+    WriteResult,
 };
 use meerkat_tests::pubsub::populated_node;
 use meerkat_tests::services::postgres::PostgresServer;

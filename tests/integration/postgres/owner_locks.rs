@@ -9,7 +9,7 @@ use meerkat_backends::postgres::{Postgres, diagnose};
 use meerkat_base::finding::Level;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{
-    AccountNumber, Archive, MessageId, NewMessage, OfflineQueue, Owner, Role, RoomStore, Store,
+    AccountNumber, Archive, MessageId, NewMessage, OfflineQueue, Owner, Role, Store,
 };
 use meerkat_tests::services::postgres::PostgresServer;
 use meerkat_tests::speed;

@@ -8,7 +8,7 @@ use meerkat_backends::postgres::diagnose::examine;
 use meerkat_backends::postgres::{Options, Postgres, tools};
 use meerkat_base::finding::{Finding, Level};
 use meerkat_storage::{
-    AccountNumber, Job, Leases, QueueFull, RoomStore, RosterVersion, Rosters, Store, StoreError,
+    AccountNumber, Job, Leases, QueueFull, RosterVersion, Rosters, Store, StoreError,
     StoreObserver, Write, WriteResult,
 };
 use meerkat_tests::pubsub::populated_node;

@@ -103,7 +103,7 @@ impl Archive for Postgres {
                 let sql = question.page(end, span);
                 rows.extend(
                     self.pool
-                        .all::<SavedRow>(|| question.bind(&sql, left as u64))
+                        .all::<SavedRow>(&|| question.bind(&sql, left as u64))
                         .await?,
                 );
             }
@@ -135,11 +135,20 @@ impl Archive for Postgres {
                 }
                 let sql = question.count(span);
                 let query = || question.bind(&sql, at_most - count);
-                let row: Option<(i64,)> = self.pool.one(query).await?;
+                let row: Option<(i64,)> = self.pool.one(&query).await?;
                 count += row.map_or(0, |row| row.0 as u64);
             }
             Ok(count)
         })
+    }
+
+    fn expired_owners<'a>(
+        &'a self,
+        kind: EntryKind,
+        owners: &'a [AccountNumber],
+        before: Millis,
+    ) -> StoreFut<'a, Vec<AccountNumber>> {
+        Box::pin(self.find_expired_owners(kind, owners, before))
     }
 
     fn verify_archives<'a>(&'a self) -> StoreFut<'a, ArchiveCheckReport> {
@@ -229,7 +238,7 @@ impl Postgres {
         for span in spans.into_iter().chain([Span::ALL]) {
             let sql = time_bounds_sql(span);
             let query = || sqlx::query_as(AssertSqlSafe(sql.as_str())).bind(time);
-            let found: Option<(i64, i64, bool, bool)> = self.pool.one(query).await?;
+            let found: Option<(i64, i64, bool, bool)> = self.pool.one(&query).await?;
             if let Some((low, high, begins_before, ends_behind)) = found
                 && (begins_before || span.first == Span::ALL.first)
                 && (ends_behind || span.upper_bound == Span::ALL.upper_bound)

@@ -1,19 +1,17 @@
-//! Reads of the cold archive's catalogue, and selection of the archived messages to move there.
+//! Selects the messages to move to the cold archive, and deletes them afterwards.
 //!
 //! Whole partitions are moved. Once all archive entries of a partition are in files, it is
 //! dropped, so no rows are deleted individually.
 
 use meerkat_base::time::Millis;
-use meerkat_storage::archive::PageEnd;
 use meerkat_storage::*;
 
 use super::read::bounded;
 use super::{Postgres, partitions};
+use crate::sql::cold::{EntryRow, add_owners};
 
 /// id, time, stanza, owners.
 type MessageRow = (i64, i64, Vec<u8>, Option<Vec<i64>>);
-/// owner, id, peer, sent.
-type EntryRow = (i64, i64, i64, bool);
 
 /// Selects the upper id bound of the last partition that has ended, and had ended by the time $1.
 const BORDER: &str = "SELECT coalesce(max(behind), 0) FROM part WHERE name NOT IN ('kept', 'rest')
@@ -29,17 +27,13 @@ const ENTRIES: &str = "SELECT of.owner, of.id, peer, sent
     WHERE EXISTS (SELECT FROM account WHERE number = of.owner OFFSET 0) ORDER BY of.id, of.owner";
 
 impl Catalogue for Postgres {
-    fn cold_high_water_mark<'a>(&'a self) -> StoreFut<'a, MessageId> {
-        self.sql.cold_high_water_mark()
-    }
-
     fn cold_cutoff_id<'a>(&'a self, before: Millis) -> StoreFut<'a, MessageId> {
         Box::pin(async move {
             // Ids can encode times up to the year 2248.
             let before = before.min((i64::MAX >> 20) as Millis) as i64;
             let row: Option<(i64,)> = self
                 .pool
-                .one(|| sqlx::query_as(BORDER).bind(before))
+                .one(&|| sqlx::query_as(BORDER).bind(before))
                 .await?;
             // A save that began before the partition ended may still be in progress.
             super::locks::await_saves(&self.pool).await?;
@@ -58,42 +52,25 @@ impl Catalogue for Postgres {
             let below = below.0 as i64;
             let limit = bounded(limit);
             let query = || sqlx::query_as(MESSAGES).bind(after).bind(below).bind(limit);
-            let messages: Vec<MessageRow> = self.pool.all(query).await?;
+            let messages: Vec<MessageRow> = self.pool.all(&query).await?;
             let mut of: (Vec<i64>, Vec<i64>) = (Vec::new(), Vec::new());
             for (id, _, _, owners) in &messages {
                 of.0.extend(owners.iter().flatten());
                 of.1.resize(of.0.len(), *id);
             }
             let query = || sqlx::query_as(ENTRIES).bind(&of.0).bind(&of.1);
-            let mut entries = self
-                .pool
-                .all::<EntryRow>(query)
-                .await?
-                .into_iter()
-                .peekable();
-            let candidates = messages.into_iter().map(|(id, time, stanza, _)| {
-                let mut owners = Vec::new();
-                while let Some((owner, _, peer, sent)) = entries.next_if(|entry| entry.1 == id) {
-                    let role = Role {
-                        waits: false,
-                        archived: true,
-                        sent,
-                    };
-                    let account = AccountNumber(owner as u64);
-                    owners.push(Owner {
-                        account,
-                        role,
-                        peer: RemoteJidHash(peer as u64),
-                    });
-                }
-                ColdCandidate {
+            let entries: Vec<EntryRow> = self.pool.all(&query).await?;
+            let mut candidates = Vec::with_capacity(messages.len());
+            for (id, time, stanza, _) in messages {
+                candidates.push(ColdCandidate {
                     id: MessageId(id as u64),
                     time: time as u64,
-                    owners,
+                    owners: Vec::new(),
                     stanza: stanza.into(),
-                }
-            });
-            Ok(candidates.collect())
+                });
+            }
+            add_owners(&mut candidates, entries);
+            Ok(candidates)
         })
     }
 
@@ -108,59 +85,6 @@ impl Catalogue for Postgres {
                 dropped += 1;
             }
             Ok(dropped)
-        })
-    }
-
-    fn cold_parts<'a>(
-        &'a self,
-        owner: AccountNumber,
-        after: MessageId,
-        before: MessageId,
-        end: PageEnd,
-        limit: usize,
-    ) -> StoreFut<'a, Vec<(ColdFile, ColdPart)>> {
-        self.sql.cold_parts(owner, after, before, end, limit)
-    }
-
-    fn cold_parts_of<'a>(
-        &'a self,
-        number: u64,
-        after: AccountNumber,
-        limit: usize,
-    ) -> StoreFut<'a, Vec<ColdPart>> {
-        self.sql.cold_parts_of(number, after, limit)
-    }
-
-    fn cold_files<'a>(
-        &'a self,
-        after: u64,
-        stale: bool,
-        limit: usize,
-    ) -> StoreFut<'a, Vec<ColdFile>> {
-        self.sql.cold_files(after, stale, limit)
-    }
-
-    fn cold_expired_owners<'a>(
-        &'a self,
-        owners: &'a [AccountNumber],
-        before: Millis,
-    ) -> StoreFut<'a, Vec<AccountNumber>> {
-        self.sql.cold_expired_owners(owners, before)
-    }
-
-    fn cold_usage<'a>(&'a self) -> StoreFut<'a, ColdUsage> {
-        self.sql.cold_usage()
-    }
-
-    fn cold_deletions_due<'a>(&'a self, due: Millis, limit: usize) -> StoreFut<'a, Vec<String>> {
-        self.sql.cold_deletions_due(due, limit)
-    }
-
-    fn has_other_domains<'a>(&'a self, domains: &'a [String]) -> StoreFut<'a, bool> {
-        Box::pin(async move {
-            let sql = "SELECT EXISTS (SELECT FROM account WHERE domain <> ALL ($1))";
-            let row: Option<(bool,)> = self.pool.one(|| sqlx::query_as(sql).bind(domains)).await?;
-            Ok(row.is_some_and(|row| row.0))
         })
     }
 }

@@ -8,14 +8,16 @@ use sqlx::postgres::{PgArguments, PgRow};
 use sqlx::query::QueryAs;
 use sqlx::{AssertSqlSafe, Executor, FromRow, PgConnection, Row, TypeInfo, ValueRef};
 
-use super::failure::WriteFailure;
 use super::pool::Pool;
-use crate::sql::executor::{Dialect, SqlReader, SqlTransaction};
+use super::read::ROUTING;
+use crate::sql::executor::{Dialect, Failure, SqlReader, SqlTransaction, Statements};
 use crate::sql::value::{InvalidRow, SqlRow, SqlValue};
 
-const DIALECT: Dialect = Dialect {
+pub static DIALECT: Dialect = Dialect {
     one_of: |array| format!("= ANY (ARRAY(SELECT json_array_elements_text({array}::json)))"),
     table_of: |array| format!("json_array_elements_text({array}::json)"),
+    table_of_arrays: |array| format!("json_array_elements({array}::json)"),
+    lookup: |table, condition| format!("CROSS JOIN LATERAL (SELECT * FROM {table} WHERE {condition} OFFSET 0) AS {table}"),
     one_of_numbers: |array| {
         format!("= ANY (ARRAY(SELECT json_array_elements_text({array}::json)::bigint))")
     },
@@ -37,13 +39,29 @@ const DIALECT: Dialect = Dialect {
             (SELECT number FROM pubsub_node WHERE number = $2 FOR NO KEY UPDATE),
             (SELECT generation FROM lineage WHERE one)",
     ),
+    lock_contacts: Some(
+        "SELECT number FROM account
+         WHERE jid = $1 OR jid IN (SELECT contact FROM roster WHERE owner = (SELECT number FROM account WHERE jid = $1))
+         ORDER BY number FOR UPDATE",
+    ),
+    lock_room: Some("SELECT number FROM account WHERE number = $1 AND epoch = $2 FOR NO KEY UPDATE"),
+    lock_collection: Some("SELECT pg_advisory_xact_lock(19820, hashtext($1))"),
+    replace_shared_item: "INSERT INTO shared_item (collection, key, value) VALUES ($1, $2, $3)
+        ON CONFLICT (collection, key) DO UPDATE SET value = $3, place = excluded.place",
+    // Only the index `account_of_domain` has this order. With `domain = $1`, the generic plan may
+    // use the index of JIDs, and read the accounts of all other domains.
+    page_of_domain: "(domain, jid) > ($1, $2) AND domain <= $1 ORDER BY domain, jid",
+    roster_epoch: "roster_epoch # (SELECT generation FROM lineage WHERE one)",
+    routing: &ROUTING,
 };
 
 impl SqlReader for Arc<Pool> {
-    const DIALECT: Dialect = DIALECT;
+    fn dialect(&self) -> &'static Dialect {
+        &DIALECT
+    }
 
     fn rows(&self, sql: Cow<'static, str>, values: Vec<SqlValue>) -> StoreFut<'_, Vec<SqlRow>> {
-        Box::pin(async move { self.all(|| query(&sql, &values)).await })
+        Box::pin(async move { self.all(&|| query(&sql, &values)).await })
     }
 
     fn damaged(&self, error: InvalidRow) -> StoreError {
@@ -52,15 +70,24 @@ impl SqlReader for Arc<Pool> {
 }
 
 impl SqlTransaction for PgConnection {
-    const DIALECT: Dialect = DIALECT;
-    type Failure = WriteFailure;
-
-    async fn rows(&mut self, sql: &str, values: &[SqlValue]) -> Result<Vec<SqlRow>, WriteFailure> {
-        Ok(query(sql, values).fetch_all(self).await?)
+    fn dialect(&self) -> &'static Dialect {
+        &DIALECT
     }
 
-    async fn run(&mut self, sql: &str, values: &[SqlValue]) -> Result<u64, WriteFailure> {
-        Ok(self.execute(query(sql, values)).await?.rows_affected())
+    fn rows<'a>(&'a mut self, sql: &'a str, values: &'a [SqlValue]) -> Statements<'a, Vec<SqlRow>> {
+        Box::pin(async move {
+            query(sql, values)
+                .fetch_all(self)
+                .await
+                .map_err(Failure::driver)
+        })
+    }
+
+    fn run<'a>(&'a mut self, sql: &'a str, values: &'a [SqlValue]) -> Statements<'a, u64> {
+        Box::pin(async move {
+            let done = self.execute(query(sql, values)).await;
+            Ok(done.map_err(Failure::driver)?.rows_affected())
+        })
     }
 }
 
@@ -75,6 +102,8 @@ fn query<'q>(
             SqlValue::NullText => query.bind(None::<&str>),
             SqlValue::NullBlob => query.bind(None::<&[u8]>),
             SqlValue::Number(number) => query.bind(i64::try_from(*number).unwrap_or(i64::MAX)),
+            SqlValue::Signed(number) => query.bind(*number),
+            SqlValue::Texts(texts) => query.bind(texts),
             SqlValue::Boolean(boolean) => query.bind(*boolean),
             SqlValue::Time(time) => query.bind(*time as i64),
             SqlValue::Text(text) => query.bind(text.as_str()),
@@ -91,6 +120,7 @@ impl FromRow<'_, PgRow> for SqlRow {
             values.push(match raw.type_info().name() {
                 _ if raw.is_null() => SqlValue::Null,
                 "TEXT" => SqlValue::Text(row.try_get_unchecked(column)?),
+                "TEXT[]" => SqlValue::Texts(row.try_get_unchecked(column)?),
                 "BYTEA" => SqlValue::Blob(row.try_get_unchecked::<Vec<u8>, _>(column)?.into()),
                 "BOOL" => SqlValue::Number(row.try_get_unchecked::<bool, _>(column)?.into()),
                 "INT2" | "INT4" => {

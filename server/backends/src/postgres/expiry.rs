@@ -48,7 +48,7 @@ impl Postgres {
                     .bind(&asked)
                     .bind(millis(before))
             };
-            for (owner, is_expired) in self.pool.all::<(i64, bool)>(query).await? {
+            for (owner, is_expired) in self.pool.all::<(i64, bool)>(&query).await? {
                 unknown.remove(&owner);
                 expired.extend(is_expired.then_some(AccountNumber(owner as u64)));
             }

@@ -7,6 +7,7 @@ use sqlx::postgres::{PgDatabaseError, PgSeverity};
 use tokio::sync::mpsc::Sender;
 use tokio::sync::mpsc::error::TrySendError;
 
+use crate::sql::executor::Failure;
 use crate::sql::value::InvalidRow;
 
 /// The reason why a write failed.
@@ -24,9 +25,17 @@ impl From<StoreError> for WriteFailure {
     }
 }
 
-impl From<InvalidRow> for WriteFailure {
-    fn from(error: InvalidRow) -> WriteFailure {
-        WriteFailure::Damaged(error)
+impl From<Failure> for WriteFailure {
+    fn from(failure: Failure) -> WriteFailure {
+        match failure {
+            Failure::Refused(error) => WriteFailure::Refused(error),
+            Failure::Damaged(row) => WriteFailure::Damaged(row),
+            Failure::Driver(error) => WriteFailure::Broken(
+                error
+                    .downcast()
+                    .map_or_else(sqlx::Error::Decode, |error| *error),
+            ),
+        }
     }
 }
 

@@ -14,7 +14,8 @@ use super::connect::{self, OpenError};
 use super::failure::{ErrorContext, WriteFailure};
 use super::partitions::past;
 use super::{Options, Postgres, Purpose, schema, writer};
-use crate::sql::import::{self, ImportBorder, ImportConnection, Statements, status};
+use crate::sql::executor::{Failure, Statements};
+use crate::sql::import::{self, ImportBorder, ImportConnection, ImportDialect, status};
 
 /// The sessions of a process that has just exited take a moment to end.
 const ATTEMPTS: u32 = 30;
@@ -56,7 +57,8 @@ async fn open_target(mut options: Options) -> Result<ImportTarget, OpenError> {
     // closes the importer's connection, so a pass cannot succeed without them.
     options.is_durable = false;
     let store = Box::pin(Postgres::open_now(options, Purpose::Import)).await?;
-    let target = import::target(Arc::new(store), connection, named, border).await;
+    let explain = Box::new(move |failure: Failure| open_error(failure, &named).error());
+    let target = import::target(Arc::new(store), Box::new(connection), explain, border).await;
     target.map_err(OpenError::Permanent)
 }
 
@@ -118,50 +120,51 @@ pub(super) async fn check(
     status::read_border(connection).await.map_err(error)
 }
 
-fn open_error(failure: WriteFailure, named: &ErrorContext) -> OpenError {
-    match failure {
+fn open_error(failure: impl Into<WriteFailure>, named: &ErrorContext) -> OpenError {
+    match failure.into() {
         WriteFailure::Refused(error) => OpenError::Permanent(error),
         WriteFailure::Damaged(row) => OpenError::Permanent(named.damaged(row)),
         WriteFailure::Broken(error) => OpenError::of(error, named),
     }
 }
 
-impl ImportConnection for PgConnection {
-    type Context = ErrorContext;
-
-    const BEGIN: &'static str = "BEGIN";
-    const IS_UNFINISHED: &'static str = "SELECT EXISTS (SELECT FROM pg_class WHERE relname = 'meerkat_import' AND pg_table_is_visible(oid))";
-    const SET_UP: &'static [&'static str] = &[
+const IMPORT_DIALECT: ImportDialect = ImportDialect {
+    begin: "BEGIN",
+    is_unfinished: "SELECT EXISTS (SELECT FROM pg_class WHERE relname = 'meerkat_import' AND pg_table_is_visible(oid))",
+    set_up: &[
         "CREATE TABLE import_archive (owner bigint PRIMARY KEY, last bigint, checkpoint bytea)",
         past::RESTORE_FIRST,
-    ];
-    const RESERVE_IDS: &'static str =
-        "SELECT setval('message_id', greatest(last_value, $1)) FROM message_id";
-    const INSERT_FORMER_IDS: &'static str = "INSERT INTO former_id (owner, id, hash)
-        SELECT (value -> 0)::bigint, (value -> 1)::bigint, (value -> 2)::bigint FROM jsonb_array_elements($1::jsonb)";
-    const INSERT_CONTACTS: &'static str =
+    ],
+    reserve_ids:
+        "SELECT setval('message_id', greatest(last_value, $1)) FROM message_id",
+    insert_former_ids: "INSERT INTO former_id (owner, id, hash)
+        SELECT (value -> 0)::bigint, (value -> 1)::bigint, (value -> 2)::bigint FROM jsonb_array_elements($1::jsonb)",
+    insert_contacts:
         "INSERT INTO roster (owner, contact, name, groups, subscription, ask, approved, request, listed, changed)
          SELECT (value -> 0)::bigint, value ->> 1, value ->> 2, ARRAY(SELECT jsonb_array_elements_text(value -> 3)),
              value ->> 4, (value -> 5)::boolean, (value -> 6)::boolean, decode(value ->> 7, 'hex'),
              (value -> 8)::boolean, 0
-         FROM jsonb_array_elements($1::jsonb) ON CONFLICT DO NOTHING";
-    const CLEAR_ARCHIVE: &'static [&'static str] = &[];
-    /// The partitions are left to autovacuum: analyzing them would lengthen the downtime, and the
-    /// plans of archive queries do not depend on statistics.
-    const FINISH: &'static str = "ANALYZE account, secret, roster, blocked, item, file, former_id, pubsub_node, pubsub_item, pubsub_entity";
+         FROM jsonb_array_elements($1::jsonb) ON CONFLICT DO NOTHING",
+    clear_archive: &[],
+    // The partitions are left to autovacuum: analyzing them would lengthen the downtime, and the
+    // plans of archive queries do not depend on statistics.
+    finish: "ANALYZE account, secret, roster, blocked, item, file, former_id, pubsub_node, pubsub_item, pubsub_entity",
+};
 
-    fn error(context: &ErrorContext, failure: WriteFailure) -> StoreError {
-        open_error(failure, context).error()
+impl ImportConnection for PgConnection {
+    fn import_dialect(&self) -> &'static ImportDialect {
+        &IMPORT_DIALECT
     }
 
-    fn prepare_ids(&mut self, lowest: MessageId) -> Statements<'_, Self, ()> {
-        Box::pin(async move { Ok(past::create_months(self, lowest).await?) })
+    fn prepare_ids(&mut self, lowest: MessageId) -> Statements<'_, ()> {
+        Box::pin(async move {
+            past::create_months(self, lowest)
+                .await
+                .map_err(Failure::driver)
+        })
     }
 
-    fn insert_messages(
-        &mut self,
-        rows: Vec<(MessageId, ImportedMessage)>,
-    ) -> Statements<'_, Self, ()> {
+    fn insert_messages(&mut self, rows: Vec<(MessageId, ImportedMessage)>) -> Statements<'_, ()> {
         let ids: Vec<i64> = rows.iter().map(|(id, _)| id.0 as i64).collect();
         let drafts = rows.into_iter().map(|(_, message)| NewMessage {
             time: message.time,
@@ -169,10 +172,10 @@ impl ImportConnection for PgConnection {
             stanza: message.stanza,
         });
         let batch = Batch::new(drafts.collect::<Vec<_>>().iter());
-        Box::pin(async move { Ok(batch.copy(self, &ids).await?) })
+        Box::pin(async move { batch.copy(self, &ids).await.map_err(Failure::driver) })
     }
 
-    fn disconnect(self) -> Fut<'static, ()> {
+    fn disconnect(self: Box<Self>) -> Fut<'static, ()> {
         Box::pin(async move { drop(self.close().await) })
     }
 }

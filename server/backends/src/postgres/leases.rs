@@ -25,7 +25,7 @@ impl Leases for Postgres {
                     .bind(holder)
                     .bind(millis)
             };
-            let row: Option<(Option<i64>,)> = self.pool.one(query).await?;
+            let row: Option<(Option<i64>,)> = self.pool.one(&query).await?;
             let epoch = row.and_then(|row| row.0);
             Ok(epoch.map(|epoch| Lease {
                 job,
@@ -42,7 +42,7 @@ impl Leases for Postgres {
                     .bind(lease.job.name())
                     .bind(lease.epoch as i64)
             };
-            self.pool.one::<(String,)>(query).await.map(|_| ())
+            self.pool.one::<(String,)>(&query).await.map(|_| ())
         })
     }
 }

@@ -24,7 +24,7 @@ const DEFAULT_LOCKS_PER_TRANSACTION: u64 = 64;
 /// order. New saves are delayed meanwhile, for about the time of one commit.
 pub async fn await_saves(pool: &Pool) -> Result<i64, StoreError> {
     let query = || sqlx::query_as("SELECT meerkat_await_saves()");
-    let row: Option<(i64,)> = pool.one(query).await?;
+    let row: Option<(i64,)> = pool.one(&query).await?;
     Ok(row.map_or(-1, |row| row.0))
 }
 

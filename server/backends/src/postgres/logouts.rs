@@ -95,7 +95,7 @@ async fn write_batch(
     if changes.write_logouts(logouts.clone()).await? == WriteResult::Done {
         return Ok(owners.into_iter().collect());
     }
-    let existing: Vec<(i64,)> = pool.all(|| sqlx::query_as(EXISTING).bind(&owners)).await?;
+    let existing: Vec<(i64,)> = pool.all(&|| sqlx::query_as(EXISTING).bind(&owners)).await?;
     Ok(existing.into_iter().map(|(number,)| number).collect())
 }
 

@@ -127,7 +127,7 @@ async fn write_batch_of_acks(pool: &Pool, write_state: &WriteState) -> Result<()
     let ids: Vec<i64> = pairs.iter().map(|(_, id)| id.0 as i64).collect();
     // The statement is idempotent, so a lost reply is harmless.
     let take = "SELECT 1 FROM meerkat_take($1, $2)";
-    pool.all(|| sqlx::query_as::<_, (i32,)>(take).bind(&owners).bind(&ids))
+    pool.all(&|| sqlx::query_as::<_, (i32,)>(take).bind(&owners).bind(&ids))
         .await?;
     write_state.deleted(&pairs);
     Ok(())
@@ -169,7 +169,7 @@ async fn sweep(pool: Arc<Pool>) {
         })
         .await;
         has_more = match pool
-            .one(|| sqlx::query_as::<_, (bool,)>(FORGET).bind(SWEEP_BATCH_SIZE))
+            .one(&|| sqlx::query_as::<_, (bool,)>(FORGET).bind(SWEEP_BATCH_SIZE))
             .await
         {
             Ok(swept) => swept.is_some(),
@@ -185,7 +185,7 @@ async fn sweep(pool: Arc<Pool>) {
 /// Deletes commit records that are older than seven days.
 async fn delete_old_commit_records(pool: &Pool) -> Result<(), StoreError> {
     let forget = "DELETE FROM committed WHERE time < now() - interval '7 days' RETURNING number";
-    pool.all(|| sqlx::query_as::<_, (i64,)>(forget))
+    pool.all(&|| sqlx::query_as::<_, (i64,)>(forget))
         .await
         .map(|_| ())
 }

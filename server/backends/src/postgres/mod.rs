@@ -54,14 +54,14 @@ use std::time::Duration;
 
 use meerkat_base::future::Fut;
 use meerkat_base::task::Task;
-use meerkat_base::time::Millis;
 use meerkat_storage::*;
 use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore, mpsc, oneshot};
-use tokio::time::Instant;
+use xmpp_core::BareJid;
 use xmpp_core::backoff::Backoff;
 
 use crate::sql::executor::SqlReads;
 use crate::sql::import::ImportBorder;
+use crate::sql::items::SHARE_SECRET;
 use crate::sql::logouts::Logout;
 use apply::Changes;
 use connect::OpenError;
@@ -88,7 +88,7 @@ pub struct Postgres {
     waiting_bytes: usize,
     pool: Arc<Pool>,
     /// The reads that both databases share.
-    pub(crate) sql: SqlReads<Arc<Pool>>,
+    pub(crate) sql: SqlReads,
     changes: Changes,
     logouts: Logouts,
     /// Identifies this process in the table `committed`.
@@ -173,7 +173,7 @@ impl Postgres {
             logouts: Logouts::start(changes.clone(), pool.clone()),
             changes,
             writer_id: WriterId(boot as u64),
-            sql: SqlReads(pool.clone()),
+            sql: SqlReads(Box::new(pool.clone())),
             pool,
             write_state,
             due,
@@ -181,23 +181,6 @@ impl Postgres {
             full_text,
             import_border,
         })
-    }
-
-    async fn save_fenced(
-        &self,
-        fence: Option<Fence>,
-        drafts: Vec<NewMessage>,
-    ) -> Result<Vec<MessageId>, StoreError> {
-        if drafts.is_empty() && !self.jobs.is_closed() {
-            return Ok(Vec::new());
-        }
-        let conditions = SaveConditions {
-            fence,
-            ..SaveConditions::default()
-        };
-        self.submit(drafts, conditions)
-            .await
-            .map(Option::unwrap_or_default)
     }
 
     /// Commits no message, but takes the same path as a save.
@@ -258,12 +241,20 @@ async fn open_primary(
 }
 
 impl Store for Postgres {
-    fn pubsub(&self) -> &dyn PubsubStore {
-        &self.sql
-    }
-
-    fn small_tables(&self) -> &dyn SmallTables {
-        &self.sql
+    fn parts(&self) -> StoreParts<'_> {
+        StoreParts {
+            is_shared: true,
+            commit_delay: Duration::ZERO,
+            writer_id: self.writer_id,
+            pubsub: &self.sql,
+            small_tables: &self.sql,
+            catalogue: Some(self),
+            failover: Some(&*self.pool.primary),
+            replica: None,
+            outbox_shards: Some(self),
+            outbox_gate: self.pool.options.outbox.as_deref(),
+            push_scan: Some(self),
+        }
     }
 
     fn write<'a>(&'a self, write: Write) -> StoreFut<'a, WriteResult> {
@@ -295,20 +286,42 @@ impl Store for Postgres {
         })
     }
 
-    fn save<'a>(&'a self, drafts: Vec<NewMessage>) -> StoreFut<'a, Vec<MessageId>> {
-        Box::pin(self.save_fenced(None, drafts))
-    }
-
-    fn save_before<'a>(
+    fn save_if<'a>(
         &'a self,
         drafts: Vec<NewMessage>,
-        deadline: Instant,
+        condition: SaveCondition,
     ) -> StoreFut<'a, Option<Vec<MessageId>>> {
-        let conditions = SaveConditions {
-            deadline: Some(deadline),
-            ..SaveConditions::default()
-        };
+        let mut conditions = SaveConditions::default();
+        match condition {
+            SaveCondition::Before(deadline) => conditions.deadline = Some(deadline),
+            _ if drafts.is_empty() && !self.jobs.is_closed() => {
+                return Box::pin(std::future::ready(Ok(Some(Vec::new()))));
+            }
+            SaveCondition::Fenced(fence) => conditions.fence = Some(fence),
+            SaveCondition::Always => {}
+        }
         Box::pin(self.submit(drafts, conditions))
+    }
+
+    fn claim_rooms<'a>(&'a self, rooms: &'a [BareJid]) -> StoreFut<'a, Vec<ClaimedRoom>> {
+        self.claim(rooms)
+    }
+
+    fn shared_secret<'a>(&'a self, name: &'a str, proposed: Vec<u8>) -> StoreFut<'a, Vec<u8>> {
+        Box::pin(async move {
+            for _ in 0..2 {
+                if let Some(value) = self.sql.stored_secret(name).await? {
+                    return Ok(value);
+                }
+                let query = || sqlx::query_as(SHARE_SECRET).bind(name).bind(&proposed);
+                self.pool.all::<()>(&query).await?;
+            }
+            let value = self.sql.stored_secret(name).await?;
+            value.ok_or_else(|| {
+                let lost = format!("the shared secret {name} was lost");
+                self.pool.context().damaged(lost)
+            })
+        })
     }
 
     fn barrier<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, ()> {
@@ -320,14 +333,6 @@ impl Store for Postgres {
                 probed => probed,
             }
         })
-    }
-
-    fn push_candidates<'a>(
-        &'a self,
-        after: AccountNumber,
-        max_age: Millis,
-    ) -> StoreFut<'a, push::PushCandidates> {
-        Box::pin(self.read_push_candidates(after, max_age))
     }
 
     fn health<'a>(&'a self) -> StoreFut<'a, ()> {
@@ -342,29 +347,8 @@ impl Store for Postgres {
         })
     }
 
-    fn failover(&self) -> Option<&dyn Failover> {
-        Some(&*self.pool.primary)
-    }
-
-    fn writer_id(&self) -> WriterId {
-        self.writer_id
-    }
-
     fn write_counts<'a>(&'a self) -> StoreFut<'a, WriteCounts> {
         Box::pin(self.read_write_counts())
-    }
-
-    fn catalogue(&self) -> Option<&dyn Catalogue> {
-        Some(self)
-    }
-
-    fn expired_owners<'a>(
-        &'a self,
-        kind: EntryKind,
-        owners: &'a [AccountNumber],
-        before: Millis,
-    ) -> StoreFut<'a, Vec<AccountNumber>> {
-        Box::pin(self.find_expired_owners(kind, owners, before))
     }
 
     fn flush<'a>(&'a self) -> StoreFut<'a, ()> {

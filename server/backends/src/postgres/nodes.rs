@@ -8,14 +8,10 @@ use super::Postgres;
 type Cluster = (String, i32, i64);
 
 impl Nodes for Postgres {
-    fn is_shared(&self) -> bool {
-        true
-    }
-
     fn cluster<'a>(&'a self) -> StoreFut<'a, Option<ClusterRow>> {
         Box::pin(async move {
             let sql = "SELECT identity, begun_by, (extract(epoch FROM begun) * 1000)::bigint FROM cluster";
-            let row: Option<Cluster> = self.pool.one(|| sqlx::query_as(sql)).await?;
+            let row: Option<Cluster> = self.pool.one(&|| sqlx::query_as(sql)).await?;
             Ok(row.map(cluster))
         })
     }
@@ -28,7 +24,7 @@ impl Nodes for Postgres {
                  ON CONFLICT (one) DO NOTHING RETURNING identity";
             let by = number(by)?;
             let query = || sqlx::query_as(sql).bind(identity).bind(by);
-            self.pool.one::<(String,)>(query).await?;
+            self.pool.one::<(String,)>(&query).await?;
             let gone = || {
                 StoreError::Corrupt(
                     "the cluster row disappeared right after it was created".to_owned(),
@@ -55,7 +51,7 @@ impl Nodes for Postgres {
                  SELECT identity FROM anew";
             let by = number(by)?;
             let query = || sqlx::query_as(sql).bind(was).bind(identity).bind(by);
-            Ok(self.pool.one::<(String,)>(query).await?.is_some())
+            Ok(self.pool.one::<(String,)>(&query).await?.is_some())
         })
     }
 
@@ -66,7 +62,7 @@ impl Nodes for Postgres {
                     .bind(name)
                     .bind(address)
             };
-            let row: Option<(i32,)> = self.pool.one(query).await?;
+            let row: Option<(i32,)> = self.pool.one(&query).await?;
             let id = row.and_then(|(id,)| u32::try_from(id).ok());
             id.ok_or_else(|| {
                 StoreError::Corrupt("the database did not allocate a node id".to_owned())
@@ -91,7 +87,7 @@ impl Nodes for Postgres {
                     .bind(address)
                     .bind(state.name())
             };
-            Ok(self.pool.one::<(i32,)>(query).await?.is_some())
+            Ok(self.pool.one::<(i32,)>(&query).await?.is_some())
         })
     }
 
@@ -101,7 +97,7 @@ impl Nodes for Postgres {
                 "SELECT id, name, address, state, (extract(epoch FROM changed) * 1000)::bigint
                  FROM cluster_node ORDER BY id";
             let rows: Vec<(i32, String, String, String, i64)> =
-                self.pool.all(|| sqlx::query_as(sql)).await?;
+                self.pool.all(&|| sqlx::query_as(sql)).await?;
             rows.into_iter()
                 .map(|(id, name, address, state, changed)| {
                     let state = NodeState::from_name(&state)?;

@@ -1,9 +1,8 @@
 //! The event outbox table. Message events are written with their messages (`batch`), and account
 //! and room events in the transaction of their write.
 
-use meerkat_base::future::Fut;
 use meerkat_base::time::Millis;
-use meerkat_storage::outbox::{PackedRow, Packer, ShardedOutbox, WriteEvents};
+use meerkat_storage::outbox::{PackedRow, Packer, WriteEvents};
 use meerkat_storage::*;
 use sqlx::postgres::PgConnection;
 
@@ -134,7 +133,7 @@ impl Outbox for Postgres {
                     .bind(i64::from(rows))
                     .bind(after.0 as i64)
             };
-            let rows: Vec<(i64, i64, Vec<u8>)> = self.pool.all(query).await?;
+            let rows: Vec<(i64, i64, Vec<u8>)> = self.pool.all(&query).await?;
             let row = |(place, first, content): (i64, i64, Vec<u8>)| OutboxRow {
                 position: OutboxPosition(place as u64),
                 first: MessageId(first as u64),
@@ -146,7 +145,7 @@ impl Outbox for Postgres {
 
     fn outbox_size<'a>(&'a self) -> StoreFut<'a, OutboxSize> {
         Box::pin(async move {
-            let size = size_of_row(self.pool.one(|| sqlx::query_as(SIZE)).await?);
+            let size = size_of_row(self.pool.one(&|| sqlx::query_as(SIZE)).await?);
             self.pool
                 .options
                 .outbox
@@ -159,7 +158,7 @@ impl Outbox for Postgres {
     fn outbox_size_after<'a>(&'a self, after: OutboxPosition) -> StoreFut<'a, OutboxSize> {
         Box::pin(async move {
             let query = || sqlx::query_as(SIZE_AFTER).bind(after.0 as i64);
-            Ok(size_of_row(self.pool.one(query).await?))
+            Ok(size_of_row(self.pool.one(&query).await?))
         })
     }
 
@@ -174,7 +173,7 @@ impl Outbox for Postgres {
                     .bind(up_to.0 as i64)
                     .bind(i64::from(limit))
             };
-            let rows: Vec<(i64,)> = self.pool.all(query).await?;
+            let rows: Vec<(i64,)> = self.pool.all(&query).await?;
             let position = |(place,): (i64,)| OutboxPosition(place as u64);
             Ok(rows.into_iter().map(position).collect())
         })
@@ -182,21 +181,8 @@ impl Outbox for Postgres {
 
     fn outbox_end<'a>(&'a self) -> StoreFut<'a, OutboxPosition> {
         Box::pin(async move {
-            let row: Option<(i64,)> = self.pool.one(|| sqlx::query_as(END)).await?;
+            let row: Option<(i64,)> = self.pool.one(&|| sqlx::query_as(END)).await?;
             Ok(OutboxPosition(row.map_or(0, |(place,)| place as u64)))
-        })
-    }
-
-    fn outbox_shards(&self) -> Option<&dyn ShardedOutbox> {
-        Some(self)
-    }
-
-    fn outbox_filled<'a>(&'a self) -> Fut<'a, ()> {
-        Box::pin(async {
-            match &self.pool.options.outbox {
-                Some(gate) => gate.filled().await,
-                None => std::future::pending().await,
-            }
         })
     }
 }

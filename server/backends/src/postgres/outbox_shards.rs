@@ -80,7 +80,7 @@ impl ShardedOutbox for Postgres {
                     .bind(cursor.map_or(0, |cursor| cursor.0 as i64))
                     .bind(cursor.is_none() && job == Job::Outbox)
             };
-            let rows: Vec<(i64, i64, Vec<u8>, i32)> = self.pool.all(query).await?;
+            let rows: Vec<(i64, i64, Vec<u8>, i32)> = self.pool.all(&query).await?;
             let rows = rows.into_iter().map(|(place, first, content, shards)| {
                 let row = OutboxRow {
                     position: OutboxPosition(place as u64),
@@ -108,7 +108,7 @@ impl ShardedOutbox for Postgres {
                     .bind(lease.job.name())
                     .bind(lease.epoch as i64)
             };
-            let deleted: Option<(i64, i64)> = self.pool.one(confirm).await?;
+            let deleted: Option<(i64, i64)> = self.pool.one(&confirm).await?;
             if let (Some(gate), Some((rows, bytes))) = (&self.pool.options.outbox, deleted) {
                 gate.record_deleted(rows as u64, bytes as u64);
             }
@@ -123,7 +123,7 @@ impl ShardedOutbox for Postgres {
         Box::pin(async move {
             let (places, shards) = to_arrays(published);
             let mark = || sqlx::query_as(MARK_PUBLISHED).bind(&places).bind(&shards);
-            self.pool.one::<(i64,)>(mark).await.map(drop)
+            self.pool.one::<(i64,)>(&mark).await.map(drop)
         })
     }
 
@@ -133,7 +133,7 @@ impl ShardedOutbox for Postgres {
     ) -> StoreFut<'a, Option<OutboxPosition>> {
         Box::pin(async move {
             let query = || sqlx::query_as(FIRST_UNPUBLISHED).bind(after.0 as i64);
-            let row: Option<(i64,)> = self.pool.one(query).await?;
+            let row: Option<(i64,)> = self.pool.one(&query).await?;
             Ok(row.map(|(place,)| OutboxPosition(place as u64)))
         })
     }
@@ -141,11 +141,11 @@ impl ShardedOutbox for Postgres {
     fn wait_for_writers<'a>(&'a self) -> StoreFut<'a, ()> {
         Box::pin(async move {
             let query = || sqlx::query_as(WRITERS);
-            let mut awaited: Vec<(String,)> = self.pool.all(query).await?;
+            let mut awaited: Vec<(String,)> = self.pool.all(&query).await?;
             let mut backoff = WRITERS_POLL;
             while !awaited.is_empty() {
                 tokio::time::sleep(backoff.next_delay()).await;
-                let running: Vec<(String,)> = self.pool.all(query).await?;
+                let running: Vec<(String,)> = self.pool.all(&query).await?;
                 awaited.retain(|writer| running.contains(writer));
             }
             Ok(())

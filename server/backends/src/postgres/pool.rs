@@ -136,9 +136,11 @@ impl Pool {
     }
 
     /// Returns all rows of a statement. Retries after a lost connection or a transient error.
+    ///
+    /// `query` is a trait object, so that this is compiled for each row type and not for each call.
     pub async fn all<'q, T>(
         &self,
-        query: impl Fn() -> Query<'q, T> + Send,
+        query: &(dyn Fn() -> Query<'q, T> + Sync),
     ) -> Result<Vec<T>, StoreError>
     where
         T: Send + Unpin + for<'r> FromRow<'r, PgRow>,
@@ -151,10 +153,12 @@ impl Pool {
             self.read(&mut query),
         )
         .await?;
-        let decoded = rows.into_iter().map(|row| T::from_row(&row));
-        decoded
-            .collect::<Result<_, _>>()
-            .map_err(|error| context.counted(context.error(&error)))
+        let mut decoded = Vec::with_capacity(rows.len());
+        for row in rows {
+            decoded
+                .push(T::from_row(&row).map_err(|error| context.counted(context.error(&error)))?);
+        }
+        Ok(decoded)
     }
 
     /// Not generic, so that the retries and the supervision are compiled once, not for each query.
@@ -201,7 +205,7 @@ impl Pool {
 
     pub async fn one<'q, T>(
         &self,
-        query: impl Fn() -> Query<'q, T> + Send,
+        query: &(dyn Fn() -> Query<'q, T> + Sync),
     ) -> Result<Option<T>, StoreError>
     where
         T: Send + Unpin + for<'r> FromRow<'r, PgRow>,

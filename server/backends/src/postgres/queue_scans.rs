@@ -3,9 +3,9 @@
 
 use meerkat_base::time::Millis;
 use meerkat_storage::archive::MAX_TIME_SKEW;
-use meerkat_storage::push::{COLLECTION, KEY, PushCandidates, PushRecord};
+use meerkat_storage::push::{COLLECTION, KEY, PushCandidates, PushRecord, PushScan};
 use meerkat_storage::records::decode;
-use meerkat_storage::{AccountNumber, MessageId, StoreError};
+use meerkat_storage::{AccountNumber, MessageId, StoreError, StoreFut};
 
 use super::rows::contact;
 use super::{Postgres, locks};
@@ -37,6 +37,16 @@ const PUSH_CANDIDATES: &str = "WITH page AS MATERIALIZED (
     ) AS record
     UNION ALL SELECT NULL, max(number), NULL FROM page HAVING count(*) = $2";
 
+impl PushScan for Postgres {
+    fn candidates<'a>(
+        &'a self,
+        after: AccountNumber,
+        max_age: Millis,
+    ) -> StoreFut<'a, PushCandidates> {
+        Box::pin(self.read_push_candidates(after, max_age))
+    }
+}
+
 impl Postgres {
     pub(super) async fn read_queued_ids(
         &self,
@@ -51,7 +61,7 @@ impl Postgres {
         for owners in owners.chunks(ACCOUNTS_PER_STATEMENT) {
             let owners: Vec<i64> = owners.iter().map(|owner| owner.0 as i64).collect();
             let query = || sqlx::query_as(QUEUED_IDS).bind(&owners).bind(limit as i64);
-            let rows: Vec<(i64, Vec<i64>)> = self.pool.all(query).await?;
+            let rows: Vec<(i64, Vec<i64>)> = self.pool.all(&query).await?;
             for (owner, ids) in rows {
                 let ids = ids.into_iter().map(|id| MessageId(id as u64));
                 queues.push((AccountNumber(owner as u64), ids.collect()));
@@ -60,7 +70,7 @@ impl Postgres {
         Ok(queues)
     }
 
-    pub(super) async fn read_push_candidates(
+    async fn read_push_candidates(
         &self,
         after: AccountNumber,
         max_age: Millis,
@@ -77,7 +87,7 @@ impl Postgres {
                 .bind(COLLECTION)
                 .bind(KEY)
         };
-        let rows: Vec<(Option<String>, i64, Option<Vec<u8>>)> = self.pool.all(query).await?;
+        let rows: Vec<(Option<String>, i64, Option<Vec<u8>>)> = self.pool.all(&query).await?;
         let mut candidates = PushCandidates::default();
         for (jid, number, record) in rows {
             match jid.zip(record) {

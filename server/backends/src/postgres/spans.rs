@@ -63,7 +63,7 @@ impl Spans {
     /// reports an unavailable database.
     pub async fn read(&self, pool: &Pool) -> Option<Arc<[i64]>> {
         let read = || sqlx::query_as("SELECT first FROM part ORDER BY first");
-        let rows: Vec<(i64,)> = pool.all(read).await.ok()?;
+        let rows: Vec<(i64,)> = pool.all(&read).await.ok()?;
         let firsts: Arc<[i64]> = rows.into_iter().map(|row| row.0).collect();
         *self.0.lock() = Some(CachedBounds {
             firsts: firsts.clone(),

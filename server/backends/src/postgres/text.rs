@@ -65,7 +65,7 @@ pub fn lexemes(owner: AccountNumber, text: &str) -> Option<String> {
 
 /// Indexes one batch of messages. Returns false if no more are pending.
 pub async fn fill(pool: &Pool) -> Result<bool, StoreError> {
-    let next: Option<(i64,)> = pool.one(|| sqlx::query_as(HAS_WORK)).await?;
+    let next: Option<(i64,)> = pool.one(&|| sqlx::query_as(HAS_WORK)).await?;
     if next.is_none() {
         return Ok(false);
     }

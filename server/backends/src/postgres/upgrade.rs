@@ -23,7 +23,7 @@ impl Upgrade for Postgres {
     fn schema<'a>(&'a self) -> StoreFut<'a, SchemaStatus> {
         Box::pin(async move {
             let sql = "SELECT version, prepared FROM meerkat_schema";
-            let row: Option<(i32, i32)> = self.pool.one(|| sqlx::query_as(sql)).await?;
+            let row: Option<(i32, i32)> = self.pool.one(&|| sqlx::query_as(sql)).await?;
             let (version, prepared) =
                 row.ok_or_else(|| self.pool.context().damaged("no schema version is recorded"))?;
             Ok(schema::STEPS.status(version.into(), prepared.into()))

@@ -50,7 +50,7 @@ impl Postgres {
         let newest = "SELECT last_value FROM message_id";
         let newest = self
             .pool
-            .one(|| sqlx::query_as(newest))
+            .one(&|| sqlx::query_as(newest))
             .await?
             .map_or(0, |row: (i64,)| row.0);
         self.verify_messages(newest, &mut verified).await?;
@@ -58,7 +58,7 @@ impl Postgres {
         verified.waiting = self.verify_entries(WAITING, newest, &mut verified).await?;
         // An id above the sequence would be assigned a second time.
         let early = "SELECT count(*) FROM message WHERE id > (SELECT last_value FROM message_id)";
-        let early: Option<(i64,)> = self.pool.one(|| sqlx::query_as(early)).await?;
+        let early: Option<(i64,)> = self.pool.one(&|| sqlx::query_as(early)).await?;
         verified.wrong_ids = early.map_or(0, |row| row.0 as u64);
         Ok(verified)
     }
@@ -78,7 +78,7 @@ impl Postgres {
                     .bind(newest)
                     .bind(MESSAGE_BATCH_SIZE)
             };
-            let slice: Vec<Message> = self.pool.all(query).await?;
+            let slice: Vec<Message> = self.pool.all(&query).await?;
             let Some(end) = slice.last().map(|message| message.0) else {
                 break;
             };
@@ -110,7 +110,7 @@ impl Postgres {
             return Ok(0);
         };
         let query = || sqlx::query_as(ORPHANED).bind(alone).bind(first).bind(last);
-        let row: Option<(i64,)> = self.pool.one(query).await?;
+        let row: Option<(i64,)> = self.pool.one(&query).await?;
         Ok(row.map_or(0, |row| row.0 as u64))
     }
 
@@ -131,7 +131,7 @@ impl Postgres {
                     .bind(id)
                     .bind(ENTRY_BATCH_SIZE)
             };
-            let slice: Vec<Entry> = self.pool.all(query).await?;
+            let slice: Vec<Entry> = self.pool.all(&query).await?;
             let Some(last) = slice.last() else {
                 return Ok(count);
             };

@@ -4,18 +4,13 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use meerkat_base::future::Fut;
-use meerkat_base::time::Millis;
-use meerkat_storage::replica::Replica;
 use meerkat_storage::*;
 use tokio::time::{Instant, timeout};
 use xmpp_core::BareJid;
 
 use super::ReplicatedStore;
-use super::barrier::Awaited;
 use super::codec::{encode_change, encode_save};
 use super::proposer::Proposal;
-use super::reads::{after_barrier, whole};
-use crate::sqlite::replica::Rewrite;
 use crate::sqlite::replica::entry::{ChangeOutcome, ReplicatedChange};
 
 /// The longest time that a message waits, under load, for others to share its batch.
@@ -26,9 +21,21 @@ const CLOSE_TIMEOUT: Duration = Duration::from_secs(1);
 const CLEARED_MESSAGES: u32 = 512;
 
 impl Store for ReplicatedStore {
-    after_barrier! { whole, Awaited::AllWrites;
-        fn expired_owners<'a>(kind: EntryKind, owners: &'a [AccountNumber], before: Millis) -> Vec<AccountNumber>;
-        fn health<'a>() -> ();
+    fn parts(&self) -> StoreParts<'_> {
+        let node = self.cluster.get().map_or(0, |cluster| cluster.node.0);
+        StoreParts {
+            is_shared: true,
+            commit_delay: COMMIT_DELAY,
+            writer_id: writer_id(node, self.proposals.start.load(Ordering::Relaxed)),
+            pubsub: self,
+            small_tables: self,
+            catalogue: Some(self),
+            failover: None,
+            replica: Some(self),
+            outbox_shards: None,
+            outbox_gate: self.options.outbox.as_deref(),
+            push_scan: None,
+        }
     }
 
     fn write<'a>(&'a self, write: Write) -> StoreFut<'a, WriteResult> {
@@ -43,21 +50,41 @@ impl Store for ReplicatedStore {
         })
     }
 
-    fn save<'a>(&'a self, drafts: Vec<NewMessage>) -> StoreFut<'a, Vec<MessageId>> {
-        Box::pin(async {
-            Ok(self
-                .save_fenced(None, drafts, None)
+    fn save_if<'a>(
+        &'a self,
+        drafts: Vec<NewMessage>,
+        condition: SaveCondition,
+    ) -> StoreFut<'a, Option<Vec<MessageId>>> {
+        let (fence, deadline) = match condition {
+            SaveCondition::Always => (None, None),
+            SaveCondition::Before(deadline) => (None, Some(deadline)),
+            SaveCondition::Fenced(fence) => (Some(fence), None),
+        };
+        Box::pin(self.save_fenced(fence, drafts, deadline))
+    }
+
+    fn claim_rooms<'a>(&'a self, rooms: &'a [BareJid]) -> StoreFut<'a, Vec<ClaimedRoom>> {
+        Box::pin(async move {
+            let fences = match self
+                .change(ReplicatedChange::ClaimRooms(rooms.to_vec()))
                 .await?
-                .unwrap_or_default())
+            {
+                ChangeOutcome::Claimed(fences) => fences,
+                other => return Err(unexpected(&other)),
+            };
+            let file = self.local()?;
+            let mut claimed = Vec::new();
+            for (jid, fence) in rooms.iter().zip(fences) {
+                if let Some(fence) = fence {
+                    claimed.push(self.watched(rooms::read_claimed(&*file, jid, fence).await)?);
+                }
+            }
+            Ok(claimed)
         })
     }
 
-    fn save_before<'a>(
-        &'a self,
-        drafts: Vec<NewMessage>,
-        deadline: Instant,
-    ) -> StoreFut<'a, Option<Vec<MessageId>>> {
-        Box::pin(self.save_fenced(None, drafts, Some(deadline)))
+    fn shared_secret<'a>(&'a self, name: &'a str, proposed: Vec<u8>) -> StoreFut<'a, Vec<u8>> {
+        Box::pin(self.share_secret(name, proposed))
     }
 
     /// A new batch follows every save that the leader has accepted, committed or not.
@@ -65,29 +92,8 @@ impl Store for ReplicatedStore {
         self.flush()
     }
 
-    fn commit_delay(&self) -> Duration {
-        COMMIT_DELAY
-    }
-
-    fn pubsub(&self) -> &dyn PubsubStore {
-        self
-    }
-
-    fn small_tables(&self) -> &dyn SmallTables {
-        self
-    }
-
-    fn catalogue(&self) -> Option<&dyn Catalogue> {
-        Some(self)
-    }
-
-    fn replica(&self) -> Option<&dyn Replica> {
-        Some(self)
-    }
-
-    fn writer_id(&self) -> WriterId {
-        let node = self.cluster.get().map_or(0, |cluster| cluster.node.0);
-        writer_id(node, self.proposals.start.load(Ordering::Relaxed))
+    fn health<'a>(&'a self) -> StoreFut<'a, ()> {
+        Box::pin(async { self.watched(self.current().await?.health().await) })
     }
 
     fn write_counts<'a>(&'a self) -> StoreFut<'a, WriteCounts> {
@@ -117,43 +123,13 @@ impl Store for ReplicatedStore {
     }
 }
 
-impl RoomStore for ReplicatedStore {
-    after_barrier! { whole, Awaited::Changes;
-        fn rooms<'a>(domain: &'a str, collection: &'a str, after: &'a str, limit: usize) -> Vec<RoomItem>;
-        fn affiliations_of<'a>(jid: &'a BareJid, after: AccountNumber, limit: usize) -> Vec<RoomItem>;
-    }
-
-    fn claim_rooms<'a>(&'a self, rooms: &'a [BareJid]) -> StoreFut<'a, Vec<ClaimedRoom>> {
-        Box::pin(async move {
-            let fences = match self
-                .change(ReplicatedChange::ClaimRooms(rooms.to_vec()))
-                .await?
-            {
-                ChangeOutcome::Claimed(fences) => fences,
-                other => return Err(unexpected(&other)),
-            };
-            let file = self.local()?;
-            let mut claimed = Vec::new();
-            for (jid, fence) in rooms.iter().zip(fences) {
-                if let Some(fence) = fence {
-                    claimed.push(self.watched(rooms::read_claimed(&*file, jid, fence).await)?);
-                }
-            }
-            Ok(claimed)
-        })
-    }
-
-    fn save_for_room<'a>(
-        &'a self,
-        fence: Fence,
-        drafts: Vec<NewMessage>,
-    ) -> StoreFut<'a, Vec<MessageId>> {
-        let saving = self.save_fenced(Some(fence), drafts, None);
-        Box::pin(async { Ok(saving.await?.unwrap_or_default()) })
+impl wrapper::WrapCatalogue for ReplicatedStore {
+    fn clear_cold<'a>(&'a self, lease: &'a Lease, up_to: MessageId) -> StoreFut<'a, u64> {
+        Box::pin(self.clear_cold_ranges(lease, up_to))
     }
 }
 
-impl Leases for ReplicatedStore {
+impl wrapper::WrapLeases for ReplicatedStore {
     fn lease<'a>(
         &'a self,
         job: Job,
@@ -179,33 +155,7 @@ impl Leases for ReplicatedStore {
     }
 }
 
-/// These reads have no barrier, because a node needs them to find its quorum.
-impl Nodes for ReplicatedStore {
-    fn is_shared(&self) -> bool {
-        true
-    }
-
-    fn cluster<'a>(&'a self) -> StoreFut<'a, Option<ClusterRow>> {
-        Box::pin(async { self.local()?.replica_cluster().await })
-    }
-
-    /// The cluster exists before the store can write: see `Replica::create_cluster`.
-    fn create_cluster<'a>(&'a self, _: &'a str, _: u32) -> StoreFut<'a, ClusterRow> {
-        Box::pin(async { self.cluster().await?.ok_or_else(|| self.unavailable()) })
-    }
-
-    /// Changes only this node's file, and must be called before replication starts.
-    fn force_new_cluster<'a>(
-        &'a self,
-        was: &'a str,
-        identity: &'a str,
-        by: u32,
-    ) -> StoreFut<'a, bool> {
-        let (was, identity) = (was.to_owned(), identity.to_owned());
-        let rewrite = Rewrite::ForceNewCluster { was, identity, by };
-        Box::pin(async { self.local()?.rewrite(rewrite).await })
-    }
-
+impl wrapper::WrapNodes for ReplicatedStore {
     fn register_node<'a>(&'a self, name: &'a str, address: &'a str) -> StoreFut<'a, u32> {
         let (name, address) = (name.to_owned(), address.to_owned());
         Box::pin(async {
@@ -229,21 +179,13 @@ impl Nodes for ReplicatedStore {
         let updating = self.change(ReplicatedChange::UpdateNode { id, address, state });
         Box::pin(async { Ok(updating.await? != ChangeOutcome::Node(None)) })
     }
-
-    fn nodes<'a>(&'a self) -> StoreFut<'a, Vec<NodeRow>> {
-        Box::pin(async { self.local()?.replica_nodes().await })
-    }
 }
 
 impl ReplicatedStore {
-    pub(super) async fn share_secret(
-        &self,
-        name: &str,
-        proposed: Vec<u8>,
-    ) -> Result<Vec<u8>, StoreError> {
+    async fn share_secret(&self, name: &str, proposed: Vec<u8>) -> Result<Vec<u8>, StoreError> {
         loop {
             // A secret never changes, so a stale file is good enough.
-            if let Some(value) = self.local()?.shared(name).await? {
+            if let Some(value) = self.local()?.sql.stored_secret(name).await? {
                 return Ok(value);
             }
             let change = ReplicatedChange::ShareSecret {
@@ -262,11 +204,7 @@ impl ReplicatedStore {
         }
     }
 
-    pub(super) async fn clear_cold_ranges(
-        &self,
-        lease: &Lease,
-        up_to: MessageId,
-    ) -> Result<u64, StoreError> {
+    async fn clear_cold_ranges(&self, lease: &Lease, up_to: MessageId) -> Result<u64, StoreError> {
         let file = self.current().await?;
         let (mut after, mut cleared) = (MessageId(0), 0);
         while let Some(end) = file.end_of_messages(after, up_to, CLEARED_MESSAGES).await? {

@@ -4,11 +4,12 @@
 use meerkat_base::time::Millis;
 use meerkat_storage::archive::PageEnd;
 use meerkat_storage::{
-    AccountNumber, ColdFile, ColdPart, ColdUsage, MessageId, StoreError, StoreFut,
+    AccountNumber, ColdCandidate, ColdFile, ColdFiles, ColdPart, ColdUsage, MessageId, Owner,
+    RemoteJidHash, Role, StoreError, StoreFut,
 };
 
 use super::accounts::lock;
-use super::executor::{SqlReader, SqlReads, SqlTransaction};
+use super::executor::{Failure, SqlReads, SqlTransaction};
 use super::tables::{Ownership, Table, Transfer, Type};
 use super::value::SqlValue::{self, Number};
 use super::value::{InvalidRow, SqlRow, list, text};
@@ -77,16 +78,13 @@ pub fn select_files(only_stale: bool) -> String {
     format!("SELECT {FILE} FROM cold_file WHERE number > $1 {stale} ORDER BY number LIMIT $2")
 }
 
-/// The methods of [`Catalogue`](meerkat_storage::Catalogue) that read only the catalogue's tables.
-impl<S: SqlReader> SqlReads<S> {
-    /// Returns the id up to which all archived messages are in files.
-    pub fn cold_high_water_mark(&self) -> StoreFut<'_, MessageId> {
+impl ColdFiles for SqlReads {
+    fn cold_high_water_mark(&self) -> StoreFut<'_, MessageId> {
         let sql = "SELECT max(last) FROM cold_file";
         self.one(sql, [], |row| row.number().map(MessageId))
     }
 
-    /// Returns the owner's parts that have ids strictly between `after` and `before`.
-    pub fn cold_parts(
+    fn cold_parts(
         &self,
         owner: AccountNumber,
         after: MessageId,
@@ -100,8 +98,7 @@ impl<S: SqlReader> SqlReads<S> {
         })
     }
 
-    /// Returns a page of the parts of a file.
-    pub fn cold_parts_of(
+    fn cold_parts_of(
         &self,
         number: u64,
         after: AccountNumber,
@@ -113,30 +110,27 @@ impl<S: SqlReader> SqlReads<S> {
         self.all(sql, [number, after.0, limit as u64].map(Number), part)
     }
 
-    /// Returns a page of files.
-    pub fn cold_files(&self, after: u64, stale: bool, limit: usize) -> StoreFut<'_, Vec<ColdFile>> {
+    fn cold_files(&self, after: u64, stale: bool, limit: usize) -> StoreFut<'_, Vec<ColdFile>> {
         self.all(select_files(stale), [after, limit as u64].map(Number), file)
     }
 
-    /// Returns those of `owners` whose first part is in a file with messages older than `before`.
-    pub fn cold_expired_owners(
-        &self,
-        owners: &[AccountNumber],
+    fn cold_expired_owners<'a>(
+        &'a self,
+        owners: &'a [AccountNumber],
         before: Millis,
-    ) -> StoreFut<'_, Vec<AccountNumber>> {
+    ) -> StoreFut<'a, Vec<AccountNumber>> {
         let sql = format!(
             "SELECT asked.owner FROM (SELECT CAST(value AS BIGINT) AS owner FROM {}) AS asked
              WHERE (SELECT oldest FROM cold_part JOIN cold_file ON number = file
                  WHERE cold_part.owner = asked.owner ORDER BY cold_part.last LIMIT 1) < $2",
-            (S::DIALECT.table_of)("$1")
+            (self.dialect().table_of)("$1")
         );
         self.all(sql, [list(owners), Number(before)], |row| {
             row.number().map(AccountNumber)
         })
     }
 
-    /// Returns the total size of the cold archive.
-    pub fn cold_usage(&self) -> StoreFut<'_, ColdUsage> {
+    fn cold_usage(&self) -> StoreFut<'_, ColdUsage> {
         let sql = "SELECT count(*), CAST(sum(bytes) AS BIGINT), CAST(sum(messages) AS BIGINT)
             FROM cold_file";
         self.one(sql, [], |row| {
@@ -148,12 +142,17 @@ impl<S: SqlReader> SqlReads<S> {
         })
     }
 
-    /// Returns the locations of the blobs that are due for deletion.
-    pub fn cold_deletions_due(&self, due: Millis, limit: usize) -> StoreFut<'_, Vec<String>> {
+    fn cold_deletions_due(&self, due: Millis, limit: usize) -> StoreFut<'_, Vec<String>> {
         let sql = "SELECT place FROM cold_note WHERE due <= $1
             AND NOT EXISTS (SELECT 1 FROM cold_file WHERE cold_file.place = cold_note.place)
             ORDER BY place LIMIT $2";
         self.all(sql, [due, limit as u64].map(Number), SqlRow::text)
+    }
+
+    fn has_other_domains<'a>(&'a self, domains: &'a [String]) -> StoreFut<'a, bool> {
+        let is_listed = (self.dialect().one_of)("$1");
+        let sql = format!("SELECT EXISTS (SELECT 1 FROM account WHERE NOT (domain {is_listed}))");
+        self.one(sql, [list(domains)], SqlRow::boolean)
     }
 }
 
@@ -183,11 +182,87 @@ fn part(row: &mut SqlRow) -> Result<ColdPart, InvalidRow> {
     })
 }
 
+/// An archive entry: owner, id, peer, sent.
+pub type EntryRow = (i64, i64, i64, bool);
+
+/// Adds the owners to their messages. Both lists must be ordered by id.
+pub fn add_owners(candidates: &mut [ColdCandidate], entries: Vec<EntryRow>) {
+    let mut entries = entries.into_iter().peekable();
+    for candidate in candidates {
+        let id = candidate.id.0 as i64;
+        while let Some((owner, _, peer, sent)) = entries.next_if(|entry| entry.1 == id) {
+            candidate.owners.push(Owner {
+                account: AccountNumber(owner as u64),
+                role: Role {
+                    waits: false,
+                    archived: true,
+                    sent,
+                },
+                peer: RemoteJidHash(peer as u64),
+            });
+        }
+    }
+}
+
+/// Adds a file with its parts, unless the archives have changed since it was written.
+pub(super) async fn add(
+    sql: &mut dyn SqlTransaction,
+    file: ColdFile,
+    parts: &[ColdPart],
+) -> Result<(), Failure> {
+    // Purges and account removals lock the account. Either one ran before this, and the owner's
+    // first entry is missing because the oldest are deleted first, or it runs afterwards and sees
+    // the new part.
+    let lock = sql.dialect().for_no_key_update;
+    if !lock.is_empty() {
+        let owners: Vec<_> = parts.iter().map(|part| part.owner).collect();
+        let is_owner = (sql.dialect().one_of_numbers)("$1");
+        let lock = format!("SELECT 1 FROM account WHERE number {is_owner} ORDER BY number {lock}");
+        sql.run(&lock, &[list(&owners)]).await?;
+    }
+    let row = |part: &ColdPart| [part.owner.0, part.first.0, part.last.0, part.entries];
+    let rows: Vec<_> = parts.iter().map(row).collect();
+    let table = format!(
+        "(SELECT CAST(value ->> 0 AS BIGINT) AS owner, CAST(value ->> 1 AS BIGINT) AS first,
+             CAST(value ->> 2 AS BIGINT) AS last, CAST(value ->> 3 AS BIGINT) AS entries
+         FROM {}) AS part",
+        (sql.dialect().table_of_arrays)("$1")
+    );
+    let is_current = format!(
+        "SELECT $2 > coalesce((SELECT max(last) FROM cold_file), -1) AND NOT EXISTS (
+             SELECT 1 FROM {table}
+             WHERE NOT EXISTS (SELECT 1 FROM archive WHERE owner = part.owner AND id = part.first)
+                 OR NOT EXISTS (SELECT 1 FROM account WHERE number = part.owner))"
+    );
+    let mut values = [list(&rows), Number(file.first.0)];
+    let row = sql.rows(&is_current, &values).await?.pop();
+    if !row.ok_or(InvalidRow::Missing)?.boolean()? {
+        return Err(StoreError::cold_changed().into());
+    }
+    values[1] = Number(insert_file(sql, &file).await?);
+    let insert = format!(
+        "INSERT INTO cold_part (owner, file, first, last, entries)
+         SELECT owner, $2, first, last, entries FROM {table}"
+    );
+    sql.run(&insert, &values).await.map(drop)
+}
+
+/// Removes a deleted account from the catalogue, and marks its files as stale so that they are
+/// rewritten.
+pub(super) async fn forget_owner(
+    sql: &mut dyn SqlTransaction,
+    owner: AccountNumber,
+) -> Result<(), Failure> {
+    let forget = (sql.dialect().together)(&[
+        "UPDATE cold_file SET stale = stale + 1
+         WHERE number IN (SELECT file FROM cold_part WHERE owner = $1)",
+        "DELETE FROM cold_part WHERE owner = $1",
+    ]);
+    sql.run(&forget, &[Number(owner.0)]).await.map(drop)
+}
+
 /// Inserts a file without its parts, and returns its number.
-pub async fn insert_file<T: SqlTransaction>(
-    sql: &mut T,
-    file: &ColdFile,
-) -> Result<u64, T::Failure> {
+async fn insert_file(sql: &mut dyn SqlTransaction, file: &ColdFile) -> Result<u64, Failure> {
     let insert = "INSERT INTO cold_file (place, oldest, newest, messages, entries, bytes, index_at,
             sum, first, last)
         VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10) RETURNING number";
@@ -199,8 +274,8 @@ pub async fn insert_file<T: SqlTransaction>(
     Ok(number)
 }
 
-pub(super) async fn swap<T: SqlTransaction>(sql: &mut T, file: ColdFile) -> Result<(), T::Failure> {
-    let lock = T::DIALECT.for_update;
+pub(super) async fn swap(sql: &mut dyn SqlTransaction, file: ColdFile) -> Result<(), Failure> {
+    let lock = sql.dialect().for_update;
     let find = format!("SELECT place FROM cold_file WHERE number = $1 AND stale = $2 {lock}");
     let row = sql
         .rows(&find, &[file.number, file.stale].map(Number))
@@ -230,7 +305,7 @@ fn contents(file: &ColdFile) -> Vec<SqlValue> {
     ]
 }
 
-pub(super) async fn remove<T: SqlTransaction>(sql: &mut T, number: u64) -> Result<(), T::Failure> {
+pub(super) async fn remove(sql: &mut dyn SqlTransaction, number: u64) -> Result<(), Failure> {
     let forget =
         "DELETE FROM former_id WHERE owner IN (SELECT owner FROM cold_part WHERE file = $1)
         AND id >= (SELECT first FROM cold_file WHERE number = $1)
@@ -244,13 +319,13 @@ pub(super) async fn remove<T: SqlTransaction>(sql: &mut T, number: u64) -> Resul
     }
 }
 
-pub(super) async fn trim_part<T: SqlTransaction>(
-    sql: &mut T,
+pub(super) async fn trim_part(
+    sql: &mut dyn SqlTransaction,
     number: u64,
     owner: AccountNumber,
     first: MessageId,
     entries: u64,
-) -> Result<(), T::Failure> {
+) -> Result<(), Failure> {
     lock(sql, owner).await?;
     let trim = "UPDATE cold_part SET first = $3, entries = $4
         WHERE file = $1 AND owner = $2 AND first < $3";
@@ -263,11 +338,11 @@ pub(super) async fn trim_part<T: SqlTransaction>(
     Ok(())
 }
 
-pub(super) async fn remove_part<T: SqlTransaction>(
-    sql: &mut T,
+pub(super) async fn remove_part(
+    sql: &mut dyn SqlTransaction,
     number: u64,
     owner: AccountNumber,
-) -> Result<(), T::Failure> {
+) -> Result<(), Failure> {
     lock(sql, owner).await?;
     let forget = "DELETE FROM former_id
         WHERE owner = $2 AND id <= (SELECT last FROM cold_part WHERE file = $1 AND owner = $2)";
@@ -279,25 +354,22 @@ pub(super) async fn remove_part<T: SqlTransaction>(
     Ok(())
 }
 
-async fn mark_stale<T: SqlTransaction>(sql: &mut T, number: u64) -> Result<(), T::Failure> {
+async fn mark_stale(sql: &mut dyn SqlTransaction, number: u64) -> Result<(), Failure> {
     let mark = "UPDATE cold_file SET stale = stale + 1 WHERE number = $1";
     sql.run(mark, &[Number(number)]).await.map(drop)
 }
 
-pub(super) async fn note<T: SqlTransaction>(
-    sql: &mut T,
+pub(super) async fn note(
+    sql: &mut dyn SqlTransaction,
     place: &str,
     due: Millis,
-) -> Result<(), T::Failure> {
+) -> Result<(), Failure> {
     let note = "INSERT INTO cold_note (place, due) VALUES ($1, $2)
         ON CONFLICT (place) DO UPDATE SET due = $2";
     sql.run(note, &[text(place), Number(due)]).await.map(drop)
 }
 
-pub(super) async fn forget_note<T: SqlTransaction>(
-    sql: &mut T,
-    place: &str,
-) -> Result<(), T::Failure> {
+pub(super) async fn forget_note(sql: &mut dyn SqlTransaction, place: &str) -> Result<(), Failure> {
     let forget = "DELETE FROM cold_note WHERE place = $1";
     sql.run(forget, &[text(place)]).await.map(drop)
 }

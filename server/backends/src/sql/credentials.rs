@@ -3,48 +3,51 @@
 use meerkat_storage::Secrets;
 use xmpp_core::sasl::{ScramHash, ScramKeys, ScramSecret};
 
-use super::value::InvalidRow;
+use super::value::{InvalidRow, SqlRow};
 
-/// known, banned, hash, salt, iterations, stored_key, server_key, saslprep_stored_key,
-/// saslprep_server_key. An account may have no credentials.
-pub type SecretRow = (
-    bool,
-    bool,
-    Option<String>,
-    Option<Vec<u8>>,
-    Option<i32>,
-    Option<Vec<u8>>,
-    Option<Vec<u8>>,
-    Option<Vec<u8>>,
-    Option<Vec<u8>>,
-);
+/// Selects an account's credentials, or one row without any. For an unknown account, it selects
+/// those of another account, so that the timing is the same.
+pub const SECRETS: &str = "WITH asked (number, known, banned) AS (
+        SELECT number, true, banned IS NOT NULL FROM account WHERE jid = $1
+        UNION ALL SELECT (SELECT min(owner) FROM secret), false, false
+        WHERE NOT EXISTS (SELECT 1 FROM account WHERE jid = $1)
+    )
+    SELECT known, banned, hash, salt, iterations, stored_key, server_key, saslprep_stored_key,
+        saslprep_server_key
+    FROM asked LEFT JOIN secret ON secret.owner = number";
 
 /// Returns the account's credentials, or `None` if it is unknown. The rows are then another
 /// account's, and are decoded all the same, so that both cases take equally long.
-pub fn secrets_of(rows: Vec<SecretRow>) -> Result<Option<Secrets>, InvalidRow> {
-    let (known, banned) = rows.first().map_or((false, false), |row| (row.0, row.1));
-    let secrets = rows.into_iter().filter(|row| row.2.is_some());
-    let by_hash: Option<_> = secrets.map(secret_of).collect();
-    if !known {
-        return Ok(None);
+pub fn secrets_of(rows: Vec<SqlRow>) -> Result<Option<Secrets>, InvalidRow> {
+    let (mut known, mut banned) = (false, false);
+    let mut by_hash = Vec::new();
+    for mut row in rows {
+        (known, banned) = (row.boolean()?, row.boolean()?);
+        let Some(hash) = row.optional(SqlRow::text)? else {
+            continue;
+        };
+        match secret_of(&hash, &mut row) {
+            Ok(secret) => by_hash.push(secret),
+            Err(error) if known => return Err(error),
+            Err(_) => {}
+        }
     }
-    let by_hash = by_hash.ok_or(InvalidRow::Credentials)?;
-    Ok(Some(Secrets { by_hash, banned }))
+    Ok(known.then_some(Secrets { by_hash, banned }))
 }
 
-fn secret_of(row: SecretRow) -> Option<ScramSecret> {
-    let (_, _, hash, salt, iterations, stored_key, server_key, prepared_stored, prepared_server) =
-        row;
-    let prepared = prepared_stored.zip(prepared_server);
-    Some(ScramSecret {
-        hash: ScramHash::from_name(&hash?)?,
-        salt: salt?,
-        iterations: u32::try_from(iterations?).ok()?,
-        stored_key: stored_key?,
-        server_key: server_key?,
-        saslprep: prepared.map(|(stored_key, server_key)| ScramKeys {
-            stored_key,
-            server_key,
-        }),
+fn secret_of(hash: &str, row: &mut SqlRow) -> Result<ScramSecret, InvalidRow> {
+    Ok(ScramSecret {
+        hash: ScramHash::from_name(hash).ok_or(InvalidRow::Credentials)?,
+        salt: row.blob()?.into(),
+        iterations: u32::try_from(row.number()?).map_err(|_| InvalidRow::Credentials)?,
+        stored_key: row.blob()?.into(),
+        server_key: row.blob()?.into(),
+        saslprep: row
+            .optional(SqlRow::blob)?
+            .zip(row.optional(SqlRow::blob)?)
+            .map(|(stored_key, server_key)| ScramKeys {
+                stored_key: stored_key.into(),
+                server_key: server_key.into(),
+            }),
     })
 }

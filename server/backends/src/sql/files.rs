@@ -4,7 +4,7 @@ use meerkat_base::time::Millis;
 use meerkat_storage::{AccountNumber, FileQuota, Files, StoreError, StoreFut, UploadedFile, Usage};
 
 use super::accounts::lock;
-use super::executor::{Dialect, SqlTransaction};
+use super::executor::{Dialect, Failure, SqlReads, SqlTransaction};
 use super::tables::{Ownership, Table, Transfer, Type};
 use super::value::SqlValue::{self, Boolean, Null, NullText, Number, Text, Time};
 use super::value::{InvalidRow, SqlRow, text};
@@ -33,72 +33,60 @@ pub const TABLES: &[Table] = &[
 
 const USAGE: &str = "SELECT count(*), CAST(sum(size) AS BIGINT) FROM file";
 
-/// Implements [`Files`] for a store. The orphan rule forbids a blanket implementation.
-macro_rules! implement_files {
-    ($Store:ty) => {
-        impl Files for $Store {
-            fn file<'a>(&'a self, name: &'a str) -> StoreFut<'a, Option<UploadedFile>> {
-                let sql = select_files(self.sql.dialect(), "name = $1");
-                self.sql.optional(sql, [text(name)], file)
-            }
+impl Files for SqlReads {
+    fn file<'a>(&'a self, name: &'a str) -> StoreFut<'a, Option<UploadedFile>> {
+        let sql = select_files(self.dialect(), "name = $1");
+        self.optional(sql, [text(name)], file)
+    }
 
-            fn files<'a>(
-                &'a self,
-                owner: Option<AccountNumber>,
-                after: &'a str,
-                limit: usize,
-            ) -> StoreFut<'a, Vec<UploadedFile>> {
-                let page = "name > $1 AND ($2 IS NULL OR owner = $2) ORDER BY name LIMIT $3";
-                let sql = select_files(self.sql.dialect(), page);
-                let values = [text(after), optional_owner(owner), Number(limit as u64)];
-                self.sql.all(sql, values, file)
-            }
+    fn files<'a>(
+        &'a self,
+        owner: Option<AccountNumber>,
+        after: &'a str,
+        limit: usize,
+    ) -> StoreFut<'a, Vec<UploadedFile>> {
+        let page = "name > $1 AND ($2 IS NULL OR owner = $2) ORDER BY name LIMIT $3";
+        let sql = select_files(self.dialect(), page);
+        let values = [text(after), optional_owner(owner), Number(limit as u64)];
+        self.all(sql, values, file)
+    }
 
-            fn files_granted<'a>(
-                &'a self,
-                owner: AccountNumber,
-                since: Millis,
-                limit: usize,
-            ) -> StoreFut<'a, Vec<(Millis, u64)>> {
-                let created = (self.sql.dialect().from_time)("created");
-                let start = (self.sql.dialect().to_time)("$2");
-                let sql = format!(
-                    "SELECT {created}, size FROM file WHERE owner = $1 AND created >= {start}
-                     ORDER BY created, size LIMIT $3"
-                );
-                let values = [Number(owner.0), Time(since), Number(limit as u64)];
-                self.sql
-                    .all(sql, values, |row| Ok((row.time()?, row.number()?)))
-            }
+    fn files_granted<'a>(
+        &'a self,
+        owner: AccountNumber,
+        since: Millis,
+        limit: usize,
+    ) -> StoreFut<'a, Vec<(Millis, u64)>> {
+        let created = (self.dialect().from_time)("created");
+        let start = (self.dialect().to_time)("$2");
+        let sql = format!(
+            "SELECT {created}, size FROM file WHERE owner = $1 AND created >= {start}
+             ORDER BY created, size LIMIT $3"
+        );
+        let values = [Number(owner.0), Time(since), Number(limit as u64)];
+        self.all(sql, values, |row| Ok((row.time()?, row.number()?)))
+    }
 
-            /// Each of the three conditions has its own index.
-            fn files_due<'a>(&'a self, now: Millis, limit: usize) -> StoreFut<'a, Vec<String>> {
-                let time = (self.sql.dialect().to_time)("$1");
-                let is_awaited = (self.sql.dialect().is_false)("stored");
-                let sql = format!(
-                    "SELECT name FROM file WHERE expires <= {time}
-                     UNION SELECT name FROM file WHERE {is_awaited} AND awaited_until <= {time}
-                     UNION SELECT name FROM file WHERE owner IS NULL
-                     ORDER BY name LIMIT $2"
-                );
-                self.sql
-                    .all(sql, [Time(now), Number(limit as u64)], SqlRow::text)
-            }
+    /// Each of the three conditions has its own index.
+    fn files_due<'a>(&'a self, now: Millis, limit: usize) -> StoreFut<'a, Vec<String>> {
+        let time = (self.dialect().to_time)("$1");
+        let is_awaited = (self.dialect().is_false)("stored");
+        let sql = format!(
+            "SELECT name FROM file WHERE expires <= {time}
+             UNION SELECT name FROM file WHERE {is_awaited} AND awaited_until <= {time}
+             UNION SELECT name FROM file WHERE owner IS NULL
+             ORDER BY name LIMIT $2"
+        );
+        self.all(sql, [Time(now), Number(limit as u64)], SqlRow::text)
+    }
 
-            fn file_usage<'a>(&'a self, owner: Option<AccountNumber>) -> StoreFut<'a, Usage> {
-                let sql = format!("{USAGE} WHERE stored AND ($1 IS NULL OR owner = $1)");
-                self.sql.one(sql, [optional_owner(owner)], usage)
-            }
-        }
-    };
+    fn file_usage<'a>(&'a self, owner: Option<AccountNumber>) -> StoreFut<'a, Usage> {
+        let sql = format!("{USAGE} WHERE stored AND ($1 IS NULL OR owner = $1)");
+        self.one(sql, [optional_owner(owner)], usage)
+    }
 }
 
-#[cfg(feature = "sqlite")]
-implement_files!(crate::sqlite::Sqlite);
-#[cfg(feature = "postgres")]
-implement_files!(crate::postgres::Postgres);
-
-fn select_files(dialect: Dialect, condition: &str) -> String {
+fn select_files(dialect: &Dialect, condition: &str) -> String {
     let times = ["created", "awaited_until", "expires"].map(dialect.from_time);
     format!(
         "SELECT name, owner, title, media_type, size, {}, stored, blob FROM file WHERE {condition}",
@@ -132,14 +120,14 @@ fn usage(row: &mut SqlRow) -> Result<Usage, InvalidRow> {
     })
 }
 
-pub(super) async fn grant<T: SqlTransaction>(
-    sql: &mut T,
+pub(super) async fn grant(
+    sql: &mut dyn SqlTransaction,
     file: UploadedFile,
     quota: FileQuota,
-) -> Result<(), T::Failure> {
+) -> Result<(), Failure> {
     let owner = file.owner.ok_or_else(|| StoreError::no_slot(&file.name))?;
     lock(sql, owner).await?;
-    let start = (T::DIALECT.to_time)("$2");
+    let start = (sql.dialect().to_time)("$2");
     let count = format!("{USAGE} WHERE owner = $1 AND created >= {start}");
     let mut rows = sql
         .rows(&count, &[Number(owner.0), Time(quota.since)])
@@ -148,7 +136,7 @@ pub(super) async fn grant<T: SqlTransaction>(
     if granted.count >= quota.files || granted.bytes.saturating_add(file.size) > quota.bytes {
         return Err(StoreError::quota_reached().into());
     }
-    let times = ["$6", "$7", "$8"].map(T::DIALECT.to_time).join(", ");
+    let times = ["$6", "$7", "$8"].map(sql.dialect().to_time).join(", ");
     let insert = format!(
         "INSERT INTO file (name, owner, title, media_type, size, created, awaited_until, expires,
              stored, blob)
@@ -169,12 +157,12 @@ pub(super) async fn grant<T: SqlTransaction>(
     sql.run(&insert, &values).await.map(drop)
 }
 
-pub(super) async fn store<T: SqlTransaction>(
-    sql: &mut T,
+pub(super) async fn store(
+    sql: &mut dyn SqlTransaction,
     name: &str,
     blob: String,
     media_type: Option<String>,
-) -> Result<(), T::Failure> {
+) -> Result<(), Failure> {
     let store = "UPDATE file SET stored = true, blob = $1, media_type = coalesce(media_type, $2)
         WHERE name = $3 AND NOT stored AND owner IS NOT NULL";
     let values = [Text(blob), media_type.map_or(NullText, Text), text(name)];
@@ -184,7 +172,7 @@ pub(super) async fn store<T: SqlTransaction>(
     Ok(())
 }
 
-pub(super) async fn remove<T: SqlTransaction>(sql: &mut T, name: &str) -> Result<(), T::Failure> {
+pub(super) async fn remove(sql: &mut dyn SqlTransaction, name: &str) -> Result<(), Failure> {
     let remove = "DELETE FROM file WHERE name = $1";
     sql.run(remove, &[text(name)]).await.map(drop)
 }

@@ -6,7 +6,7 @@ use meerkat_storage::{AccountNumber, Items, LoginItem, StoreError, StoreFut};
 use xmpp_core::BareJid;
 
 use super::accounts;
-use super::executor::SqlTransaction;
+use super::executor::{Failure, SqlReads, SqlTransaction};
 use super::tables::{Ownership, Table, Transfer, Type};
 use super::value::SqlValue::{self, Blob, Number};
 use super::value::{InvalidRow, SqlRow, list, text};
@@ -45,132 +45,127 @@ pub const TABLES: &[Table] = &[
     ),
 ];
 
+/// Stores a shared secret. The first committed value wins, whichever node proposed it.
+pub const SHARE_SECRET: &str =
+    "INSERT INTO shared_secret (name, value) VALUES ($1, $2) ON CONFLICT DO NOTHING";
 const ITEM: &str = "SELECT value FROM item WHERE owner = $1 AND collection = $2 AND key = $3";
 
-/// Implements [`Items`] for a store. The orphan rule forbids a blanket implementation.
-macro_rules! implement_items {
-    ($Store:ty) => {
-        impl Items for $Store {
-            fn item<'a>(
-                &'a self,
-                owner: AccountNumber,
-                collection: &'a str,
-                key: &'a str,
-            ) -> StoreFut<'a, Option<Bytes>> {
-                let values = [Number(owner.0), text(collection), text(key)];
-                self.sql.optional(ITEM, values, SqlRow::blob)
-            }
+impl Items for SqlReads {
+    fn item<'a>(
+        &'a self,
+        owner: AccountNumber,
+        collection: &'a str,
+        key: &'a str,
+    ) -> StoreFut<'a, Option<Bytes>> {
+        let values = [Number(owner.0), text(collection), text(key)];
+        self.optional(ITEM, values, SqlRow::blob)
+    }
 
-            fn items<'a>(
-                &'a self,
-                owner: AccountNumber,
-                collection: &'a str,
-            ) -> StoreFut<'a, Vec<(String, Bytes)>> {
-                let sql = "SELECT key, value FROM item
-                    WHERE owner = $1 AND collection = $2 ORDER BY key";
-                let values = [Number(owner.0), text(collection)];
-                self.sql
-                    .all(sql, values, |row| Ok((row.text()?, row.blob()?)))
-            }
+    fn items<'a>(
+        &'a self,
+        owner: AccountNumber,
+        collection: &'a str,
+    ) -> StoreFut<'a, Vec<(String, Bytes)>> {
+        let sql = "SELECT key, value FROM item
+            WHERE owner = $1 AND collection = $2 ORDER BY key";
+        let values = [Number(owner.0), text(collection)];
+        self.all(sql, values, |row| Ok((row.text()?, row.blob()?)))
+    }
 
-            fn values_of<'a>(
-                &'a self,
-                owners: &'a [AccountNumber],
-                collection: &'a str,
-            ) -> StoreFut<'a, Vec<(AccountNumber, Bytes)>> {
-                let sql = format!(
-                    "SELECT owner, value FROM item WHERE owner {} AND collection = $2",
-                    (self.sql.dialect().one_of_numbers)("$1")
-                );
-                self.sql.all(sql, [list(owners), text(collection)], |row| {
-                    Ok((AccountNumber(row.number()?), row.blob()?))
-                })
-            }
+    fn values_of<'a>(
+        &'a self,
+        owners: &'a [AccountNumber],
+        collection: &'a str,
+    ) -> StoreFut<'a, Vec<(AccountNumber, Bytes)>> {
+        let sql = format!(
+            "SELECT owner, value FROM item WHERE owner {} AND collection = $2",
+            (self.dialect().one_of_numbers)("$1")
+        );
+        self.all(sql, [list(owners), text(collection)], |row| {
+            Ok((AccountNumber(row.number()?), row.blob()?))
+        })
+    }
 
-            fn item_of_each<'a>(
-                &'a self,
-                owners: &'a [AccountNumber],
-                collection: &'a str,
-                key: &'a str,
-            ) -> StoreFut<'a, Vec<(AccountNumber, Bytes)>> {
-                let sql = format!(
-                    "SELECT owner, value FROM item WHERE owner {} AND collection = $2 AND key = $3",
-                    (self.sql.dialect().one_of_numbers)("$1")
-                );
-                let values = [list(owners), text(collection), text(key)];
-                self.sql.all(sql, values, |row| {
-                    Ok((AccountNumber(row.number()?), row.blob()?))
-                })
-            }
+    fn item_of_each<'a>(
+        &'a self,
+        owners: &'a [AccountNumber],
+        collection: &'a str,
+        key: &'a str,
+    ) -> StoreFut<'a, Vec<(AccountNumber, Bytes)>> {
+        let sql = format!(
+            "SELECT owner, value FROM item WHERE owner {} AND collection = $2 AND key = $3",
+            (self.dialect().one_of_numbers)("$1")
+        );
+        let values = [list(owners), text(collection), text(key)];
+        self.all(sql, values, |row| {
+            Ok((AccountNumber(row.number()?), row.blob()?))
+        })
+    }
 
-            fn collection_lengths<'a>(
-                &'a self,
-                owners: &'a [AccountNumber],
-                collection: &'a str,
-            ) -> StoreFut<'a, Vec<(AccountNumber, u64)>> {
-                let sql = format!(
-                    "SELECT owner, count(*) FROM item
-                    WHERE owner {} AND collection = $2 GROUP BY owner",
-                    (self.sql.dialect().one_of_numbers)("$1")
-                );
-                self.sql.all(sql, [list(owners), text(collection)], |row| {
-                    Ok((AccountNumber(row.number()?), row.number()?))
-                })
-            }
+    fn collection_lengths<'a>(
+        &'a self,
+        owners: &'a [AccountNumber],
+        collection: &'a str,
+    ) -> StoreFut<'a, Vec<(AccountNumber, u64)>> {
+        let sql = format!(
+            "SELECT owner, count(*) FROM item
+            WHERE owner {} AND collection = $2 GROUP BY owner",
+            (self.dialect().one_of_numbers)("$1")
+        );
+        self.all(sql, [list(owners), text(collection)], |row| {
+            Ok((AccountNumber(row.number()?), row.number()?))
+        })
+    }
 
-            fn collections<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Vec<String>> {
-                let sql = "SELECT DISTINCT collection FROM item
-                    WHERE owner = $1 ORDER BY collection";
-                self.sql.all(sql, [Number(owner.0)], SqlRow::text)
-            }
+    fn collections<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Vec<String>> {
+        let sql = "SELECT DISTINCT collection FROM item
+            WHERE owner = $1 ORDER BY collection";
+        self.all(sql, [Number(owner.0)], SqlRow::text)
+    }
 
-            fn login_item<'a>(
-                &'a self,
-                jid: &'a BareJid,
-                collection: &'a str,
-                key: &'a str,
-            ) -> StoreFut<'a, Option<LoginItem>> {
-                let sql = "SELECT number, banned IS NOT NULL, value, salt FROM account
-                    JOIN item ON item.owner = number LEFT JOIN secret ON secret.owner = number
-                    WHERE jid = $1 AND collection = $2 AND key = $3";
-                let values = [text(jid), text(collection), text(key)];
-                let rows = self.sql.all(sql, values, login_item);
-                Box::pin(async { Ok(rows.await?.into_iter().reduce(merge_salts)) })
-            }
+    fn login_item<'a>(
+        &'a self,
+        jid: &'a BareJid,
+        collection: &'a str,
+        key: &'a str,
+    ) -> StoreFut<'a, Option<LoginItem>> {
+        let sql = "SELECT number, banned IS NOT NULL, value, salt FROM account
+            JOIN item ON item.owner = number LEFT JOIN secret ON secret.owner = number
+            WHERE jid = $1 AND collection = $2 AND key = $3";
+        let values = [text(jid), text(collection), text(key)];
+        let rows = self.all(sql, values, login_item);
+        Box::pin(async { Ok(rows.await?.into_iter().reduce(merge_salts)) })
+    }
 
-            fn owners<'a>(
-                &'a self,
-                collection: &'a str,
-                after: AccountNumber,
-                limit: usize,
-            ) -> StoreFut<'a, Vec<(AccountNumber, BareJid)>> {
-                let sql = "SELECT number, jid FROM account WHERE number IN (
-                        SELECT DISTINCT owner FROM item
-                        WHERE collection = $1 AND owner > $2 ORDER BY owner LIMIT $3
-                    ) ORDER BY number";
-                let values = [text(collection), Number(after.0), Number(limit as u64)];
-                self.sql.all(sql, values, |row| {
-                    Ok((AccountNumber(row.number()?), row.bare_jid()?))
-                })
-            }
+    fn owners<'a>(
+        &'a self,
+        collection: &'a str,
+        after: AccountNumber,
+        limit: usize,
+    ) -> StoreFut<'a, Vec<(AccountNumber, BareJid)>> {
+        let sql = "SELECT number, jid FROM account WHERE number IN (
+                SELECT DISTINCT owner FROM item
+                WHERE collection = $1 AND owner > $2 ORDER BY owner LIMIT $3
+            ) ORDER BY number";
+        let values = [text(collection), Number(after.0), Number(limit as u64)];
+        self.all(sql, values, |row| {
+            Ok((AccountNumber(row.number()?), row.bare_jid()?))
+        })
+    }
 
-            fn shared_item<'a>(
-                &'a self,
-                collection: &'a str,
-                key: &'a str,
-            ) -> StoreFut<'a, Option<Bytes>> {
-                let sql = "SELECT value FROM shared_item WHERE collection = $1 AND key = $2";
-                self.sql
-                    .optional(sql, [text(collection), text(key)], SqlRow::blob)
-            }
-        }
-    };
+    fn shared_item<'a>(&'a self, collection: &'a str, key: &'a str) -> StoreFut<'a, Option<Bytes>> {
+        let sql = "SELECT value FROM shared_item WHERE collection = $1 AND key = $2";
+        self.optional(sql, [text(collection), text(key)], SqlRow::blob)
+    }
 }
 
-#[cfg(feature = "sqlite")]
-implement_items!(crate::sqlite::Sqlite);
-#[cfg(feature = "postgres")]
-implement_items!(crate::postgres::Postgres);
+impl SqlReads {
+    /// Returns a secret that all nodes share, if it exists.
+    pub fn stored_secret(&self, name: &str) -> StoreFut<'_, Option<Vec<u8>>> {
+        let sql = "SELECT value FROM shared_secret WHERE name = $1";
+        self.optional(sql, [text(name)], |row| row.blob().map(Vec::from))
+    }
+}
 
 /// Reads one row of a login item. There is one row for each salt, or one without a salt.
 fn login_item(row: &mut SqlRow) -> Result<LoginItem, InvalidRow> {
@@ -196,12 +191,12 @@ pub(super) struct ItemKey {
 
 impl ItemKey {
     /// Locks the account. Fails if it does not exist.
-    pub async fn lock<T: SqlTransaction>(
-        sql: &mut T,
+    pub async fn lock(
+        sql: &mut dyn SqlTransaction,
         owner: AccountNumber,
         collection: String,
         key: String,
-    ) -> Result<ItemKey, T::Failure> {
+    ) -> Result<ItemKey, Failure> {
         accounts::lock(sql, owner).await?;
         Ok(ItemKey {
             owner,
@@ -211,12 +206,12 @@ impl ItemKey {
     }
 
     /// Sets the value, unless the collection would exceed `limit_bytes`.
-    pub async fn set<T: SqlTransaction>(
+    pub async fn set(
         &self,
-        sql: &mut T,
+        sql: &mut dyn SqlTransaction,
         value: Bytes,
         limit_bytes: u64,
-    ) -> Result<(), T::Failure> {
+    ) -> Result<(), Failure> {
         const USAGE: &str = "SELECT
                 sum(octet_length(key) + octet_length(value)) FILTER (WHERE key <> $3),
                 count(*) FILTER (WHERE key = $3) = 0
@@ -239,17 +234,17 @@ impl ItemKey {
     }
 
     /// Removes the item, if it exists.
-    pub async fn remove<T: SqlTransaction>(&self, sql: &mut T) -> Result<(), T::Failure> {
+    pub async fn remove(&self, sql: &mut dyn SqlTransaction) -> Result<(), Failure> {
         let remove = "DELETE FROM item WHERE owner = $1 AND collection = $2 AND key = $3";
         sql.run(remove, &self.values()).await.map(drop)
     }
 
     /// Fails unless the item has the expected value.
-    pub async fn expect<T: SqlTransaction>(
+    pub async fn expect(
         &self,
-        sql: &mut T,
+        sql: &mut dyn SqlTransaction,
         expected: Option<Bytes>,
-    ) -> Result<(), T::Failure> {
+    ) -> Result<(), Failure> {
         let mut rows = sql.rows(ITEM, &self.values()).await?;
         if rows.first_mut().map(SqlRow::blob).transpose()? != expected {
             return Err(StoreError::value_changed(&self.collection, &self.key).into());
@@ -266,13 +261,13 @@ impl ItemKey {
     }
 }
 
-pub(super) async fn swap_shared<T: SqlTransaction>(
-    sql: &mut T,
+pub(super) async fn swap_shared(
+    sql: &mut dyn SqlTransaction,
     collection: &str,
     key: &str,
     expected: Option<Bytes>,
     value: Bytes,
-) -> Result<(), T::Failure> {
+) -> Result<(), Failure> {
     check_key(key)?;
     let swap = if expected.is_some() {
         "UPDATE shared_item SET value = $3 WHERE collection = $1 AND key = $2 AND value = $4"
@@ -286,4 +281,24 @@ pub(super) async fn swap_shared<T: SqlTransaction>(
         return Err(StoreError::value_changed(collection, key).into());
     }
     Ok(())
+}
+
+/// Sets a shared item, and evicts the oldest of its collection beyond `limit`.
+pub(super) async fn set_shared(
+    sql: &mut dyn SqlTransaction,
+    collection: &str,
+    key: &str,
+    value: Bytes,
+    limit: u32,
+) -> Result<(), Failure> {
+    check_key(key)?;
+    if let Some(lock) = sql.dialect().lock_collection {
+        sql.run(lock, &[text(collection)]).await?;
+    }
+    let values = [text(collection), text(key), Blob(value)];
+    sql.run(sql.dialect().replace_shared_item, &values).await?;
+    let evict = "DELETE FROM shared_item WHERE collection = $1 AND place <= (
+        SELECT place FROM shared_item WHERE collection = $1 ORDER BY place DESC LIMIT 1 OFFSET $2)";
+    let values = [text(collection), Number(limit.into())];
+    sql.run(evict, &values).await.map(drop)
 }

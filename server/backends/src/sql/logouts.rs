@@ -1,13 +1,10 @@
-//! The accounts' last logout times, which both databases write and read in batches.
+//! The accounts' last logout times, which both databases write in batches.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
 
 use meerkat_base::time::Millis;
-use meerkat_storage::{AccountNumber, StoreFut};
-
-use super::executor::{SqlReader, SqlReads};
-use super::value::list;
+use meerkat_storage::AccountNumber;
 
 /// The minimum interval between two batches.
 pub const INTERVAL: Duration = Duration::from_millis(20);
@@ -31,21 +28,4 @@ pub fn latest(logouts: &[Logout]) -> Vec<&Logout> {
         .map(|logout| (logout.owner, logout))
         .collect();
     by_owner.into_values().collect()
-}
-
-impl<S: SqlReader> SqlReads<S> {
-    /// Reads the logout times of those accounts that have one.
-    pub fn logout_times(
-        &self,
-        owners: &[AccountNumber],
-    ) -> StoreFut<'_, Vec<(AccountNumber, Millis)>> {
-        let sql = format!(
-            "SELECT number, {} FROM account WHERE number {} AND last_logout IS NOT NULL",
-            (S::DIALECT.from_time)("last_logout"),
-            (S::DIALECT.one_of_numbers)("$1")
-        );
-        self.all(sql, [list(owners)], |row| {
-            Ok((AccountNumber(row.number()?), row.time()?))
-        })
-    }
 }

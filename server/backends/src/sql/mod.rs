@@ -8,17 +8,21 @@
 pub mod accounts;
 mod apply;
 pub mod cold;
-pub mod credentials;
+mod credentials;
+pub mod engine;
 pub mod executor;
 mod files;
 pub mod import;
-mod items;
+pub mod items;
 pub mod logouts;
 pub mod migrations;
 mod pubsub;
+mod rooms;
+pub mod rosters;
 pub mod routing;
 mod small_tables;
 pub mod tables;
+mod users;
 pub mod value;
 
 pub use apply::apply;

@@ -17,7 +17,7 @@ use meerkat_storage::routing::{
 use meerkat_storage::{AccountNumber, RosterVersion, StoreError, Subscription};
 use xmpp_core::BareJid;
 
-use super::executor::{SqlReader, SqlReads};
+use super::executor::SqlReads;
 use super::value::{InvalidRow, SqlRow, text};
 
 const SETTING: u64 = 0;
@@ -66,15 +66,14 @@ impl RoutingStatements {
     }
 }
 
-impl<S: SqlReader> SqlReads<S> {
+impl SqlReads {
     /// Reads an account, or returns `None` if it does not exist.
-    pub async fn routing_record(
+    pub async fn read_routing(
         &self,
-        statements: &'static RoutingStatements,
         jid: &BareJid,
         with_roster: WithRoster,
     ) -> Result<Option<RoutingRead>, StoreError> {
-        let sql = statements.text(with_roster);
+        let sql = self.dialect().routing.text(with_roster);
         let rows = self.0.rows(sql.into(), vec![text(jid)]).await?;
         parse(rows, with_roster).map_err(|error| self.0.damaged(error))
     }

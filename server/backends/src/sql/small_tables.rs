@@ -10,7 +10,7 @@ use meerkat_storage::{
 use xmpp_core::Jid;
 
 use super::accounts::lock;
-use super::executor::{SqlReader, SqlReads, SqlTransaction};
+use super::executor::{Failure, SqlReads, SqlTransaction};
 use super::tables::{Ownership, Table, Transfer, Type};
 use super::value::SqlValue::Number;
 use super::value::{SqlRow, list};
@@ -38,7 +38,7 @@ pub const TABLES: &[Table] = &[
 
 const BLOCKED: &str = "SELECT jid FROM blocked WHERE owner = $1 ORDER BY jid";
 
-impl<S: SqlReader> SmallTables for SqlReads<S> {
+impl SmallTables for SqlReads {
     fn blocked(&self, owner: AccountNumber) -> StoreFut<'_, Vec<Jid>> {
         self.all(BLOCKED, [Number(owner.0)], SqlRow::jid)
     }
@@ -53,39 +53,39 @@ impl<S: SqlReader> SmallTables for SqlReads<S> {
     }
 }
 
-pub(super) async fn apply<T: SqlTransaction>(
-    sql: &mut T,
+pub(super) async fn apply(
+    sql: &mut dyn SqlTransaction,
     write: SmallTableWrite,
-) -> Result<WriteResult, T::Failure> {
+) -> Result<WriteResult, Failure> {
     match write {
         SmallTableWrite::Block { owner, jids, limit } => block(sql, owner, jids, limit).await,
         SmallTableWrite::Unblock { owner, jids } => unblock(sql, owner, jids).await,
     }
 }
 
-async fn block<T: SqlTransaction>(
-    sql: &mut T,
+async fn block(
+    sql: &mut dyn SqlTransaction,
     owner: AccountNumber,
     mut jids: Vec<Jid>,
     limit: u32,
-) -> Result<WriteResult, T::Failure> {
+) -> Result<WriteResult, Failure> {
     let mut blocked = lock_block_list(sql, owner).await?;
     jids.retain(|jid| blocked.insert(jid.clone()));
     if blocked.len() > limit as usize {
         return Err(StoreError::block_list_full(limit).into());
     }
     jids.iter().try_for_each(|jid| check_key(jid.as_str()))?;
-    let added = (T::DIALECT.table_of)("$2");
+    let added = (sql.dialect().table_of)("$2");
     let add = format!("INSERT INTO blocked (owner, jid) SELECT $1, value FROM {added}");
     sql.run(&add, &[Number(owner.0), list(&jids)]).await?;
     Ok(WriteResult::Jids(jids))
 }
 
-async fn unblock<T: SqlTransaction>(
-    sql: &mut T,
+async fn unblock(
+    sql: &mut dyn SqlTransaction,
     owner: AccountNumber,
     jids: Vec<Jid>,
-) -> Result<WriteResult, T::Failure> {
+) -> Result<WriteResult, Failure> {
     let mut blocked = lock_block_list(sql, owner).await?;
     if jids.is_empty() {
         sql.run("DELETE FROM blocked WHERE owner = $1", &[Number(owner.0)])
@@ -93,17 +93,17 @@ async fn unblock<T: SqlTransaction>(
         return Ok(WriteResult::Jids(blocked.into_iter().collect()));
     }
     let removed: Vec<Jid> = jids.iter().filter_map(|jid| blocked.take(jid)).collect();
-    let is_removed = (T::DIALECT.one_of)("$2");
+    let is_removed = (sql.dialect().one_of)("$2");
     let remove = format!("DELETE FROM blocked WHERE owner = $1 AND jid {is_removed}");
     sql.run(&remove, &[Number(owner.0), list(&removed)]).await?;
     Ok(WriteResult::Jids(removed))
 }
 
 /// Locks the account, and returns its block list.
-async fn lock_block_list<T: SqlTransaction>(
-    sql: &mut T,
+async fn lock_block_list(
+    sql: &mut dyn SqlTransaction,
     owner: AccountNumber,
-) -> Result<BTreeSet<Jid>, T::Failure> {
+) -> Result<BTreeSet<Jid>, Failure> {
     lock(sql, owner).await?;
     let mut rows = sql.rows(BLOCKED, &[Number(owner.0)]).await?;
     Ok(rows.iter_mut().map(SqlRow::jid).collect::<Result<_, _>>()?)

@@ -18,12 +18,17 @@ pub enum SqlValue {
     NullBlob,
     /// An integer. Parameters saturate at `i64::MAX`. In a result, booleans are 0 and 1.
     Number(u64),
+    /// An integer parameter that uses all 64 bits.
+    Signed(i64),
     /// A boolean parameter.
     Boolean(bool),
     /// A parameter for [`Dialect::to_time`](super::executor::Dialect::to_time).
     Time(Millis),
     /// UTF-8 text.
     Text(String),
+    /// An array of texts. SQLite stores it as JSON, and returns it as `Text`.
+    #[cfg_attr(not(feature = "postgres"), allow(dead_code))]
+    Texts(Vec<String>),
     /// Binary data.
     Blob(Bytes),
 }
@@ -64,6 +69,16 @@ impl SqlRow {
             Some(SqlValue::Text(text)) => Ok(text),
             Some(SqlValue::Null) => Ok(String::new()),
             other => Err(unexpected("text", other)),
+        }
+    }
+
+    /// Reads an array of texts. Returns `None` if the column is anything else.
+    pub fn texts(&mut self) -> Option<Vec<String>> {
+        match self.0.next()? {
+            SqlValue::Texts(texts) => Some(texts),
+            SqlValue::Text(json) => serde_json::from_str(&json).ok(),
+            SqlValue::Null => Some(Vec::new()),
+            _ => None,
         }
     }
 
@@ -143,6 +158,9 @@ pub enum InvalidRow {
     /// SCRAM credentials are incomplete, or name an unknown hash function.
     #[error("stored SCRAM credentials are corrupt")]
     Credentials,
+    /// The groups of this contact are not an array of texts.
+    #[error("the roster groups of {0} are corrupt")]
+    Groups(BareJid),
     /// A statement that always returns a row returned none.
     #[error("a statement returned no row")]
     Missing,
@@ -152,7 +170,8 @@ fn unexpected(expected: &'static str, found: Option<SqlValue>) -> InvalidRow {
     let found = match found {
         None => "no column",
         Some(SqlValue::Null | SqlValue::NullText | SqlValue::NullBlob) => "NULL",
-        Some(SqlValue::Number(_)) => "an integer",
+        Some(SqlValue::Number(_) | SqlValue::Signed(_)) => "an integer",
+        Some(SqlValue::Texts(_)) => "an array",
         Some(SqlValue::Boolean(_)) => "a boolean",
         Some(SqlValue::Time(_)) => "a time",
         Some(SqlValue::Text(_)) => "text",

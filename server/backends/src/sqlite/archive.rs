@@ -231,6 +231,15 @@ impl Archive for Sqlite {
         })
     }
 
+    fn expired_owners<'a>(
+        &'a self,
+        kind: EntryKind,
+        owners: &'a [AccountNumber],
+        before: Millis,
+    ) -> StoreFut<'a, Vec<AccountNumber>> {
+        Box::pin(self.find_expired_owners(kind, owners, before))
+    }
+
     fn verify_archives<'a>(&'a self) -> StoreFut<'a, ArchiveCheckReport> {
         Box::pin(self.verify_all())
     }

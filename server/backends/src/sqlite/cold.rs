@@ -1,21 +1,19 @@
-//! Reads of the cold archive's catalogue, and selection of the archived messages to move there.
+//! Selects the messages to move to the cold archive, and deletes them afterwards.
 //!
 //! Entries that are in cold files are deleted in batches, along with their messages unless these
 //! are still in an offline queue.
 
 use meerkat_base::time::Millis;
-use meerkat_storage::archive::PageEnd;
 use meerkat_storage::*;
 
 use super::Sqlite;
 use super::apply::Change;
 use super::packed::unpack_owners;
 use super::read::millis;
+use crate::sql::cold::{EntryRow, add_owners};
 
 /// id, time, owners, stanza.
 type MessageRow = (i64, String, Vec<u8>, Vec<u8>);
-/// owner, id, peer, sent.
-type EntryRow = (i64, i64, i64, bool);
 
 pub const MESSAGES: &str =
     "SELECT id, time, owners, stanza FROM message WHERE id > ? AND id < ? ORDER BY id LIMIT ?";
@@ -28,10 +26,6 @@ pub const ENTRIES: &str = "SELECT owner, id, peer, sent FROM archive
 const BATCH_SIZE: u32 = 512;
 
 impl Catalogue for Sqlite {
-    fn cold_high_water_mark<'a>(&'a self) -> StoreFut<'a, MessageId> {
-        self.sql.cold_high_water_mark()
-    }
-
     fn cold_cutoff_id<'a>(&'a self, before: Millis) -> StoreFut<'a, MessageId> {
         Box::pin(async move {
             self.change(Change::IndexOld(before)).await?;
@@ -62,32 +56,16 @@ impl Catalogue for Sqlite {
             let query = sqlx::query_as(ENTRIES).bind(serde_json::json!(pairs).to_string());
             let mut entries: Vec<EntryRow> = self.all(query).await?;
             entries.sort_unstable_by_key(|entry| (entry.1, entry.0));
-            let mut entries = entries.into_iter().peekable();
             let mut candidates = Vec::with_capacity(messages.len());
             for (id, time, _, stanza) in messages {
-                let mut owners = Vec::new();
-                while let Some((owner, _, peer, sent)) = entries.next_if(|entry| entry.1 == id) {
-                    let role = Role {
-                        waits: false,
-                        archived: true,
-                        sent,
-                    };
-                    let account = AccountNumber(owner as u64);
-                    owners.push(Owner {
-                        account,
-                        role,
-                        peer: RemoteJidHash(peer as u64),
-                    });
-                }
-                let id = MessageId(id as u64);
-                let time = millis(&time, &self.context)?;
                 candidates.push(ColdCandidate {
-                    id,
-                    time,
-                    owners,
+                    id: MessageId(id as u64),
+                    time: millis(&time, &self.context)?,
+                    owners: Vec::new(),
                     stanza: stanza.into(),
                 });
             }
+            add_owners(&mut candidates, entries);
             Ok(candidates)
         })
     }
@@ -113,61 +91,6 @@ impl Catalogue for Sqlite {
                     _ => return Ok(cleared),
                 }
             }
-        })
-    }
-
-    fn cold_parts<'a>(
-        &'a self,
-        owner: AccountNumber,
-        after: MessageId,
-        before: MessageId,
-        end: PageEnd,
-        limit: usize,
-    ) -> StoreFut<'a, Vec<(ColdFile, ColdPart)>> {
-        self.sql.cold_parts(owner, after, before, end, limit)
-    }
-
-    fn cold_parts_of<'a>(
-        &'a self,
-        number: u64,
-        after: AccountNumber,
-        limit: usize,
-    ) -> StoreFut<'a, Vec<ColdPart>> {
-        self.sql.cold_parts_of(number, after, limit)
-    }
-
-    fn cold_files<'a>(
-        &'a self,
-        after: u64,
-        stale: bool,
-        limit: usize,
-    ) -> StoreFut<'a, Vec<ColdFile>> {
-        self.sql.cold_files(after, stale, limit)
-    }
-
-    fn cold_expired_owners<'a>(
-        &'a self,
-        owners: &'a [AccountNumber],
-        before: Millis,
-    ) -> StoreFut<'a, Vec<AccountNumber>> {
-        self.sql.cold_expired_owners(owners, before)
-    }
-
-    fn cold_usage<'a>(&'a self) -> StoreFut<'a, ColdUsage> {
-        self.sql.cold_usage()
-    }
-
-    fn cold_deletions_due<'a>(&'a self, due: Millis, limit: usize) -> StoreFut<'a, Vec<String>> {
-        self.sql.cold_deletions_due(due, limit)
-    }
-
-    fn has_other_domains<'a>(&'a self, domains: &'a [String]) -> StoreFut<'a, bool> {
-        Box::pin(async move {
-            let sql = "SELECT EXISTS (SELECT 1 FROM account
-                       WHERE domain NOT IN (SELECT value FROM json_each(?1)))";
-            let query = sqlx::query_as(sql).bind(serde_json::json!(domains).to_string());
-            let row: Option<(bool,)> = self.one(query).await?;
-            Ok(row.is_some_and(|row| row.0))
         })
     }
 }

@@ -9,15 +9,17 @@ use sqlx::sqlite::{SqliteArguments, SqliteRow};
 use sqlx::{AssertSqlSafe, Executor, FromRow, Row, SqliteConnection, TypeInfo, ValueRef};
 use xmpp_core::date::format_utc;
 
-use super::failure::{ErrorContext, WriteFailure};
-use super::read::all;
+use super::failure::ErrorContext;
+use super::read::{ROUTING, all};
 use super::readers::Readers;
-use crate::sql::executor::{Dialect, SqlReader, SqlTransaction};
+use crate::sql::executor::{Dialect, Failure, SqlReader, SqlTransaction, Statements};
 use crate::sql::value::{InvalidRow, SqlRow, SqlValue};
 
-const DIALECT: Dialect = Dialect {
+pub static DIALECT: Dialect = Dialect {
     one_of: |array| format!("IN (SELECT value FROM json_each({array}))"),
     table_of: |array| format!("json_each({array})"),
+    table_of_arrays: |array| format!("json_each({array})"),
+    lookup: |table, condition| format!("CROSS JOIN {table} ON {condition}"),
     one_of_numbers: |array| format!("IN (SELECT value FROM json_each({array}))"),
     to_time: str::to_owned,
     from_time: str::to_owned,
@@ -26,6 +28,13 @@ const DIALECT: Dialect = Dialect {
     for_update: "",
     for_no_key_update: "",
     lock_pubsub_node: None,
+    lock_contacts: None,
+    lock_room: None,
+    lock_collection: None,
+    replace_shared_item: "INSERT OR REPLACE INTO shared_item (collection, key, value) VALUES ($1, $2, $3)",
+    page_of_domain: "domain = $1 AND jid > $2 ORDER BY jid",
+    roster_epoch: "roster_epoch",
+    routing: &ROUTING,
 };
 
 /// Runs the shared reads on the pool of read connections.
@@ -35,7 +44,9 @@ pub struct PooledReader {
 }
 
 impl SqlReader for PooledReader {
-    const DIALECT: Dialect = DIALECT;
+    fn dialect(&self) -> &'static Dialect {
+        &DIALECT
+    }
 
     fn rows(&self, sql: Cow<'static, str>, values: Vec<SqlValue>) -> StoreFut<'_, Vec<SqlRow>> {
         Box::pin(async move { all(&self.readers, &self.context, query(&sql, &values)).await })
@@ -47,15 +58,24 @@ impl SqlReader for PooledReader {
 }
 
 impl SqlTransaction for SqliteConnection {
-    const DIALECT: Dialect = DIALECT;
-    type Failure = WriteFailure;
-
-    async fn rows(&mut self, sql: &str, values: &[SqlValue]) -> Result<Vec<SqlRow>, WriteFailure> {
-        Ok(query(sql, values).fetch_all(self).await?)
+    fn dialect(&self) -> &'static Dialect {
+        &DIALECT
     }
 
-    async fn run(&mut self, sql: &str, values: &[SqlValue]) -> Result<u64, WriteFailure> {
-        Ok(self.execute(query(sql, values)).await?.rows_affected())
+    fn rows<'a>(&'a mut self, sql: &'a str, values: &'a [SqlValue]) -> Statements<'a, Vec<SqlRow>> {
+        Box::pin(async move {
+            query(sql, values)
+                .fetch_all(self)
+                .await
+                .map_err(Failure::driver)
+        })
+    }
+
+    fn run<'a>(&'a mut self, sql: &'a str, values: &'a [SqlValue]) -> Statements<'a, u64> {
+        Box::pin(async move {
+            let done = self.execute(query(sql, values)).await;
+            Ok(done.map_err(Failure::driver)?.rows_affected())
+        })
     }
 }
 
@@ -68,6 +88,8 @@ fn query<'q>(
         |query, value| match value {
             SqlValue::Null | SqlValue::NullText | SqlValue::NullBlob => query.bind(None::<i64>),
             SqlValue::Number(number) => query.bind(i64::try_from(*number).unwrap_or(i64::MAX)),
+            SqlValue::Signed(number) => query.bind(*number),
+            SqlValue::Texts(texts) => query.bind(serde_json::json!(texts).to_string()),
             SqlValue::Boolean(boolean) => query.bind(*boolean),
             SqlValue::Time(time) => query.bind(format_utc(*time)),
             SqlValue::Text(text) => query.bind(text.as_str()),

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use meerkat_storage::{Operation, QueueFull, StoreError, StoreObserver, observe};
 
+use crate::sql::executor::Failure;
 use crate::sql::value::InvalidRow;
 
 /// The reason why a write in a commit failed.
@@ -23,9 +24,17 @@ impl From<StoreError> for WriteFailure {
     }
 }
 
-impl From<InvalidRow> for WriteFailure {
-    fn from(error: InvalidRow) -> WriteFailure {
-        WriteFailure::Damaged(error)
+impl From<Failure> for WriteFailure {
+    fn from(failure: Failure) -> WriteFailure {
+        match failure {
+            Failure::Refused(error) => WriteFailure::Refused(error),
+            Failure::Damaged(row) => WriteFailure::Damaged(row),
+            Failure::Driver(error) => WriteFailure::Broken(
+                error
+                    .downcast()
+                    .map_or_else(sqlx::Error::Decode, |error| *error),
+            ),
+        }
     }
 }
 
@@ -54,8 +63,8 @@ impl ErrorContext {
         self.counted(self.classify(error))
     }
 
-    pub fn failure(&self, failure: WriteFailure) -> StoreError {
-        match failure {
+    pub fn failure(&self, failure: impl Into<WriteFailure>) -> StoreError {
+        match failure.into() {
             WriteFailure::Refused(error) => error,
             WriteFailure::Damaged(row) => self.damaged(row),
             WriteFailure::Broken(error) => self.error(&error),

@@ -18,7 +18,8 @@ use super::failure::{ErrorContext, WriteFailure};
 use super::packed::pack_owners;
 use super::unindexed_tail::Entry;
 use super::{Options, Sqlite, open, replica, writer};
-use crate::sql::import::{self, ImportBorder, ImportConnection, Statements, status};
+use crate::sql::executor::{Failure, Statements};
+use crate::sql::import::{self, ImportBorder, ImportConnection, ImportDialect, status};
 
 /// The number of messages that one statement stages.
 const INSERT_ROWS: usize = 256;
@@ -83,7 +84,8 @@ async fn open_target(options: Options) -> Result<ImportTarget, StoreError> {
     let second = options.connect().await;
     let second = second.map_err(|error| named.error(&error))?;
     let store = Sqlite::start(options, named.clone(), lock, second).await?;
-    import::target(Arc::new(store), connection, named, border).await
+    let explain = Box::new(move |failure: Failure| named.failure(failure));
+    import::target(Arc::new(store), Box::new(connection), explain, border).await
 }
 
 async fn begin(
@@ -112,13 +114,11 @@ pub async fn refuse_unfinished(
     checked.map_err(|failure| named.failure(failure))
 }
 
-impl ImportConnection for SqliteConnection {
-    type Context = ErrorContext;
-
-    const BEGIN: &'static str = "BEGIN IMMEDIATE";
-    const IS_UNFINISHED: &'static str =
-        "SELECT EXISTS (SELECT 1 FROM sqlite_schema WHERE name = 'meerkat_import')";
-    const SET_UP: &'static [&'static str] = &[
+const IMPORT_DIALECT: ImportDialect = ImportDialect {
+    begin: "BEGIN IMMEDIATE",
+    is_unfinished:
+        "SELECT EXISTS (SELECT 1 FROM sqlite_schema WHERE name = 'meerkat_import')",
+    set_up: &[
         "CREATE TABLE import_archive (owner INTEGER PRIMARY KEY, last INTEGER, checkpoint BLOB) STRICT",
         concat!(
             "CREATE TABLE import_message (
@@ -127,66 +127,71 @@ impl ImportConnection for SqliteConnection {
             ") STORED, owner INTEGER, time TEXT, owners BLOB, stanza BLOB) STRICT"
         ),
         "CREATE INDEX import_message_by_id ON import_message (segment, id)",
-    ];
-    const RESERVE_IDS: &'static str = "UPDATE progress SET indexed = max(indexed, $1), dead = x''";
-    const INSERT_FORMER_IDS: &'static str = "INSERT INTO former_id (owner, id, hash)
-        SELECT value ->> 0, value ->> 1, value ->> 2 FROM json_each($1)";
-    const INSERT_CONTACTS: &'static str =
+    ],
+    reserve_ids: "UPDATE progress SET indexed = max(indexed, $1), dead = x''",
+    insert_former_ids: "INSERT INTO former_id (owner, id, hash)
+        SELECT value ->> 0, value ->> 1, value ->> 2 FROM json_each($1)",
+    insert_contacts:
         "INSERT INTO roster (owner, contact, name, groups, subscription, ask, approved, request, listed, changed)
          SELECT value ->> 0, value ->> 1, value ->> 2, value ->> 3, value ->> 4, value ->> 5, value ->> 6,
              unhex(value ->> 7), value ->> 8, 0
-         FROM json_each($1) WHERE true ON CONFLICT DO NOTHING";
-    const CLEAR_ARCHIVE: &'static [&'static str] = &[
+         FROM json_each($1) WHERE true ON CONFLICT DO NOTHING",
+    clear_archive: &[
         concat!(
             "DELETE FROM import_message WHERE place IN (SELECT place FROM (SELECT id, ",
             segment!(),
             " AS segment FROM archive WHERE owner = $1) CROSS JOIN import_message USING (segment, id))"
         ),
         "DELETE FROM run WHERE owner = $1",
-    ];
-    const FINISH: &'static str = "DROP TABLE import_message";
+    ],
+    finish: "DROP TABLE import_message",
+};
 
-    fn error(context: &ErrorContext, failure: WriteFailure) -> StoreError {
-        context.failure(failure)
+impl ImportConnection for SqliteConnection {
+    fn import_dialect(&self) -> &'static ImportDialect {
+        &IMPORT_DIALECT
     }
 
     fn insert_messages(
         &mut self,
         mut rows: Vec<(MessageId, ImportedMessage)>,
-    ) -> Statements<'_, Self, ()> {
+    ) -> Statements<'_, ()> {
         Box::pin(async move {
-            insert_entries(self, &rows).await?;
+            insert_entries(self, &rows).await.map_err(Failure::driver)?;
             rows.sort_unstable_by_key(|row| row.0);
             for rows in rows.chunks(INSERT_ROWS) {
-                stage(self, rows).await?;
+                stage(self, rows).await.map_err(Failure::driver)?;
             }
             Ok(())
         })
     }
 
-    fn staged_bounds(&mut self) -> Statements<'_, Self, Vec<MessageId>> {
+    fn staged_bounds(&mut self) -> Statements<'_, Vec<MessageId>> {
         Box::pin(async move {
             let sample =
                 "SELECT id FROM import_message INDEXED BY import_message_by_id WHERE place % ? = 0";
             let sample = sqlx::query_scalar(sample).bind(SAMPLING as i64);
-            let mut ids: Vec<i64> = sample.fetch_all(self).await?;
+            let mut ids: Vec<i64> = sample.fetch_all(self).await.map_err(Failure::driver)?;
             ids.sort_unstable();
             let bounds = ids.into_iter().step_by(SAMPLING).chain([i64::MAX]);
             Ok(bounds.map(|id| MessageId(id as u64)).collect())
         })
     }
 
-    fn move_staged(&mut self, up_to: MessageId) -> Statements<'_, Self, ()> {
+    fn move_staged(&mut self, up_to: MessageId) -> Statements<'_, ()> {
         Box::pin(async move {
             for sql in MOVE {
                 let statement = sqlx::query(sql).bind(up_to.0 as i64);
-                statement.execute(&mut *self).await?;
+                statement
+                    .execute(&mut *self)
+                    .await
+                    .map_err(Failure::driver)?;
             }
             Ok(())
         })
     }
 
-    fn disconnect(self) -> Fut<'static, ()> {
+    fn disconnect(self: Box<Self>) -> Fut<'static, ()> {
         Box::pin(async move { drop(self.close().await) })
     }
 }

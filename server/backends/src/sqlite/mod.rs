@@ -27,6 +27,7 @@ mod load;
 mod logouts;
 mod maintenance;
 mod network_disk;
+mod nodes;
 mod open;
 mod outbox;
 mod packed;
@@ -34,8 +35,6 @@ mod plan_once;
 mod read;
 mod readers;
 pub(crate) mod replica;
-mod rooms;
-mod rosters;
 mod schema;
 mod subscriptions;
 mod text;
@@ -52,8 +51,6 @@ use std::time::Duration;
 
 use meerkat_base::future::Fut;
 use meerkat_base::task::Task;
-use meerkat_base::time::Millis;
-use meerkat_storage::impl_local_nodes;
 use meerkat_storage::leases::LocalLeases;
 use meerkat_storage::nodes::LocalNodes;
 use meerkat_storage::outbox::OutboxGate;
@@ -61,6 +58,7 @@ use meerkat_storage::*;
 use parking_lot::Mutex;
 use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore, mpsc, oneshot};
+use xmpp_core::BareJid;
 
 use crate::sql::executor::SqlReads;
 use crate::sql::import::{ImportBorder, status};
@@ -94,7 +92,7 @@ pub struct Sqlite {
     waiting_bytes: usize,
     readers: Arc<Readers>,
     /// The reads that both databases share.
-    pub(crate) sql: SqlReads<PooledReader>,
+    pub(crate) sql: SqlReads,
     /// Shared with the writer. A synchronous mutex, because nothing waits while holding it.
     write_state: Arc<Mutex<WriteState>>,
     /// Shared with the writer. `None` if the file belongs to no cluster.
@@ -106,6 +104,8 @@ pub struct Sqlite {
     gate: Option<Arc<OutboxGate>>,
     leases: LocalLeases,
     nodes: LocalNodes,
+    /// Whether a replicated store has opened the file.
+    is_replica: bool,
     import_border: Option<ImportBorder>,
 }
 
@@ -147,6 +147,7 @@ impl Sqlite {
         let due = Arc::new(Notify::new());
         let (sender, jobs) = mpsc::channel(options.max_queued_writes.max(1));
         let waiting_bytes = options.max_queued_bytes.clamp(1, Semaphore::MAX_PERMITS);
+        let is_replica = options.is_replica;
         let gate = options.outbox.clone();
         let mut maintenance = Maintenance::new(start.dead, start.removals, text, options.bulk_rows);
         maintenance.keeps_all_acks = options.is_replica;
@@ -180,10 +181,10 @@ impl Sqlite {
             jobs: sender,
             queue_bytes: room,
             waiting_bytes,
-            sql: SqlReads(PooledReader {
+            sql: SqlReads(Box::new(PooledReader {
                 readers: readers.clone(),
                 context: named.clone(),
-            }),
+            })),
             readers,
             write_state,
             replica,
@@ -191,6 +192,7 @@ impl Sqlite {
             context: named,
             leases: LocalLeases::default(),
             nodes: LocalNodes::default(),
+            is_replica,
             gate,
             import_border,
         })
@@ -259,8 +261,6 @@ impl Sqlite {
     }
 }
 
-impl_local_nodes!(Sqlite);
-
 impl Leases for Sqlite {
     fn lease<'a>(
         &'a self,
@@ -280,12 +280,20 @@ impl Leases for Sqlite {
 }
 
 impl Store for Sqlite {
-    fn pubsub(&self) -> &dyn PubsubStore {
-        &self.sql
-    }
-
-    fn small_tables(&self) -> &dyn SmallTables {
-        &self.sql
+    fn parts(&self) -> StoreParts<'_> {
+        StoreParts {
+            is_shared: false,
+            commit_delay: COMMIT_DELAY,
+            writer_id: WriterId::default(),
+            pubsub: &self.sql,
+            small_tables: &self.sql,
+            catalogue: Some(self),
+            failover: None,
+            replica: None,
+            outbox_shards: None,
+            outbox_gate: self.gate.as_deref(),
+            push_scan: None,
+        }
     }
 
     fn write<'a>(&'a self, write: Write) -> StoreFut<'a, WriteResult> {
@@ -317,7 +325,12 @@ impl Store for Sqlite {
         })
     }
 
-    fn save<'a>(&'a self, drafts: Vec<NewMessage>) -> StoreFut<'a, Vec<MessageId>> {
+    /// On a standalone server, no message becomes stale and no fence is superseded.
+    fn save_if<'a>(
+        &'a self,
+        drafts: Vec<NewMessage>,
+        _: SaveCondition,
+    ) -> StoreFut<'a, Option<Vec<MessageId>>> {
         Box::pin(async move {
             drafts.iter().try_for_each(NewMessage::check)?;
             let room = self.reserve_bytes(&drafts)?;
@@ -327,29 +340,61 @@ impl Store for Sqlite {
                 answer,
                 byte_permits: room,
             }))?;
-            answered.await.map_err(|_| StoreError::closed())?
+            answered.await.map_err(|_| StoreError::closed())?.map(Some)
         })
     }
 
-    fn commit_delay(&self) -> Duration {
-        COMMIT_DELAY
+    fn claim_rooms<'a>(&'a self, rooms: &'a [BareJid]) -> StoreFut<'a, Vec<ClaimedRoom>> {
+        Box::pin(async move {
+            let mut claimed = Vec::new();
+            for jid in rooms {
+                if let Some(account) = self.account(jid).await? {
+                    claimed.push(
+                        rooms::read_claimed(
+                            self,
+                            jid,
+                            Fence {
+                                room: account.number,
+                                epoch: 0,
+                            },
+                        )
+                        .await?,
+                    );
+                }
+            }
+            Ok(claimed)
+        })
+    }
+
+    fn shared_secret<'a>(&'a self, name: &'a str, proposed: Vec<u8>) -> StoreFut<'a, Vec<u8>> {
+        Box::pin(async move {
+            if let Some(value) = self.sql.stored_secret(name).await? {
+                return Ok(value);
+            }
+            self.change(Change::ShareSecret {
+                name: name.to_owned(),
+                proposed,
+            })
+            .await?;
+            let value = self.sql.stored_secret(name).await?;
+            value.ok_or_else(|| {
+                self.context
+                    .damaged(format!("the shared secret {name} was lost"))
+            })
+        })
+    }
+
+    /// No other node saves to this file.
+    fn barrier<'a>(&'a self, _: AccountNumber) -> StoreFut<'a, ()> {
+        Box::pin(std::future::ready(Ok(())))
+    }
+
+    fn write_counts<'a>(&'a self) -> StoreFut<'a, WriteCounts> {
+        Box::pin(std::future::ready(Ok(WriteCounts::new())))
     }
 
     fn health<'a>(&'a self) -> StoreFut<'a, ()> {
         Box::pin(async { self.change(Change::Probe).await.map(|_| ()) })
-    }
-
-    fn catalogue(&self) -> Option<&dyn Catalogue> {
-        Some(self)
-    }
-
-    fn expired_owners<'a>(
-        &'a self,
-        kind: EntryKind,
-        owners: &'a [AccountNumber],
-        before: Millis,
-    ) -> StoreFut<'a, Vec<AccountNumber>> {
-        Box::pin(self.find_expired_owners(kind, owners, before))
     }
 
     fn queued_writes(&self) -> usize {

@@ -3,7 +3,6 @@
 
 use std::sync::Arc;
 
-use meerkat_base::future::Fut;
 use meerkat_base::time::Millis;
 use meerkat_storage::outbox::{OutboxGate, PackedRow, Packer, WriteEvents};
 use meerkat_storage::*;
@@ -272,15 +271,6 @@ impl Outbox for Sqlite {
         Box::pin(async move {
             let row: Option<(i64,)> = self.one(sqlx::query_as(END)).await?;
             Ok(OutboxPosition(row.map_or(0, |(place,)| place as u64)))
-        })
-    }
-
-    fn outbox_filled<'a>(&'a self) -> Fut<'a, ()> {
-        Box::pin(async {
-            match &self.gate {
-                Some(gate) => gate.filled().await,
-                None => std::future::pending().await,
-            }
         })
     }
 }

@@ -4,21 +4,20 @@ use std::sync::LazyLock;
 use std::time::Duration;
 
 use meerkat_base::time::Millis;
-use meerkat_storage::routing::{RoutingRecord, WithRoster};
+use meerkat_storage::wrapper::{Access, Call, Wrapper};
 use meerkat_storage::*;
-use sqlx::FromRow;
 use sqlx::sqlite::SqliteRow;
+use sqlx::{Execute, FromRow};
 use xmpp_core::BareJid;
 use xmpp_core::date::parse_utc;
 
 use super::Sqlite;
-use super::apply::Change;
 use super::credentials::Lookup;
 use super::failure::ErrorContext;
 use super::packed::unpack_owners;
 use super::readers::Readers;
 use super::write_state::{Counted, WaitingCount};
-use crate::sql::credentials::{SecretRow, secrets_of};
+use crate::sql::executor::SqlReads;
 use crate::sql::routing::RoutingStatements;
 
 /// The maximum number of attempts to get an exact count of an offline queue while its entries are
@@ -31,118 +30,40 @@ const COUNT_RETRY_DELAY: Duration = Duration::from_millis(5);
 pub static ROUTING: LazyLock<RoutingStatements> =
     LazyLock::new(|| RoutingStatements::new("roster_epoch", "0"));
 
-impl Users for Sqlite {
-    fn account<'a>(&'a self, jid: &'a BareJid) -> StoreFut<'a, Option<Account>> {
-        Box::pin(async move {
-            let sql = "SELECT number, jid, created, banned FROM account WHERE jid = ?";
-            let row: Option<AccountRow> = self.one(sqlx::query_as(sql).bind(jid.as_str())).await?;
-            row.map(|row| account(row, &self.context)).transpose()
-        })
-    }
+impl Wrapper for Sqlite {
+    type Inner = SqlReads;
 
-    fn routing_record<'a>(
+    fn forward<'a, T: Send + 'static>(
         &'a self,
-        jid: &'a BareJid,
-        with_roster: WithRoster,
-    ) -> StoreFut<'a, Option<RoutingRecord>> {
-        Box::pin(async move {
-            let read = self.sql.routing_record(&ROUTING, jid, with_roster).await?;
-            Ok(read.map(|read| read.record))
-        })
+        _: Access,
+        call: impl Call<'a, Self::Inner, T>,
+    ) -> StoreFut<'a, T> {
+        call.on(&self.sql)
     }
+}
 
-    /// For an unknown account, reads and discards another account's credentials, so that the timing
-    /// is the same.
-    fn secrets<'a>(&'a self, jid: &'a BareJid) -> StoreFut<'a, Option<Secrets>> {
-        Box::pin(async move {
-            let sql = "WITH asked (number, known, banned) AS (
-                           SELECT number, TRUE, banned IS NOT NULL FROM account WHERE jid = ?1
-                           UNION ALL SELECT (SELECT min(owner) FROM secret), FALSE, FALSE
-                           WHERE NOT EXISTS (SELECT 1 FROM account WHERE jid = ?1)
-                       )
-                       SELECT known, banned, hash, salt, iterations, stored_key, server_key, saslprep_stored_key,
-                           saslprep_server_key
-                       FROM asked LEFT JOIN secret ON secret.owner = number";
-            let rows: Vec<SecretRow> = self.all(sqlx::query_as(sql).bind(jid.as_str())).await?;
-            secrets_of(rows).map_err(|error| self.context.damaged(error))
-        })
-    }
+impl wrapper::WrapColdFiles for Sqlite {}
+impl wrapper::WrapFiles for Sqlite {}
+impl wrapper::WrapItems for Sqlite {}
+impl wrapper::WrapRoomStore for Sqlite {}
+impl wrapper::WrapRosters for Sqlite {}
 
+impl wrapper::WrapUsers for Sqlite {
     fn cached_secrets<'a>(&'a self, jid: &'a BareJid) -> StoreFut<'a, Option<Secrets>> {
+        // The entries of the log do not invalidate the cache.
+        if self.is_replica {
+            return self.sql.secrets(jid);
+        }
         match self.credentials.lookup(jid) {
             Lookup::Hit(secrets) => Box::pin(std::future::ready(Ok(Some(secrets)))),
             Lookup::Miss(ticket) => Box::pin(async move {
-                let secrets = self.secrets(jid).await?;
+                let secrets = self.sql.secrets(jid).await?;
                 if let Some((ticket, secrets)) = ticket.zip(secrets.as_ref()) {
                     self.credentials.put(ticket, jid, secrets);
                 }
                 Ok(secrets)
             }),
         }
-    }
-
-    fn accounts<'a>(
-        &'a self,
-        domain: &'a str,
-        after: Option<&'a BareJid>,
-        limit: usize,
-    ) -> StoreFut<'a, Vec<Account>> {
-        Box::pin(async move {
-            let sql = "SELECT number, jid, created, banned FROM account
-                       WHERE domain = ? AND jid > ? ORDER BY jid LIMIT ?";
-            let after = after.map_or("", |after| after.as_str());
-            let query = sqlx::query_as(sql)
-                .bind(domain)
-                .bind(after)
-                .bind(i64::try_from(limit).unwrap_or(i64::MAX));
-            let rows: Vec<AccountRow> = self.all(query).await?;
-            rows.into_iter()
-                .map(|row| account(row, &self.context))
-                .collect()
-        })
-    }
-
-    fn count_accounts<'a>(&'a self, domain: &'a str) -> StoreFut<'a, u64> {
-        Box::pin(async move {
-            let sql = "SELECT count(*) FROM account WHERE domain = ?";
-            let row: Option<(i64,)> = self.one(sqlx::query_as(sql).bind(domain)).await?;
-            Ok(row.map_or(0, |row| row.0 as u64))
-        })
-    }
-
-    fn last_logout<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Option<(Millis, String)>> {
-        Box::pin(async move {
-            let sql = "SELECT last_logout, last_status FROM account WHERE number = ? AND last_logout NOT NULL";
-            let row: Option<(String, String)> =
-                self.one(sqlx::query_as(sql).bind(owner.0 as i64)).await?;
-            row.map(|(time, status)| Ok((millis(&time, &self.context)?, status)))
-                .transpose()
-        })
-    }
-
-    fn logout_times<'a>(
-        &'a self,
-        owners: &'a [AccountNumber],
-    ) -> StoreFut<'a, Vec<(AccountNumber, Millis)>> {
-        self.sql.logout_times(owners)
-    }
-
-    fn shared_secret<'a>(&'a self, name: &'a str, proposed: Vec<u8>) -> StoreFut<'a, Vec<u8>> {
-        Box::pin(async move {
-            if let Some(value) = self.shared(name).await? {
-                return Ok(value);
-            }
-            self.change(Change::ShareSecret {
-                name: name.to_owned(),
-                proposed,
-            })
-            .await?;
-            let value = self.shared(name).await?;
-            value.ok_or_else(|| {
-                self.context
-                    .damaged(format!("the shared secret {name} was lost"))
-            })
-        })
     }
 }
 
@@ -237,6 +158,10 @@ impl OfflineQueue for Sqlite {
         })
     }
 
+    fn unwritten_acks(&self, _: AccountNumber) -> Vec<MessageId> {
+        Vec::new()
+    }
+
     fn acknowledged(&self, owner: AccountNumber, id: MessageId) {
         if self.write_state.lock().take(owner, id) {
             self.due.notify_one();
@@ -251,16 +176,12 @@ impl Sqlite {
         &self,
         query: Query<'_, T>,
     ) -> Result<Option<T>, StoreError> {
-        let read = async {
-            let mut reader = self.readers.get().await?;
-            query
-                .fetch_optional(&mut *reader)
-                .await
-                .inspect_err(|_| reader.discard())
+        let query = without_row_type(query);
+        let Some(row) = first_row(&self.readers, &self.context, query).await? else {
+            return Ok(None);
         };
-        self.context
-            .observe_read(read)
-            .await
+        T::from_row(&row)
+            .map(Some)
             .map_err(|error| self.context.error(&error))
     }
 
@@ -294,36 +215,12 @@ impl Sqlite {
             .bind(i64::try_from(limit).unwrap_or(i64::MAX));
         self.all(query).await
     }
-
-    pub(crate) async fn shared(&self, name: &str) -> Result<Option<Vec<u8>>, StoreError> {
-        let sql = "SELECT value FROM shared_secret WHERE name = ?";
-        let row: Option<(Vec<u8>,)> = self.one(sqlx::query_as(sql).bind(name)).await?;
-        Ok(row.map(|row| row.0))
-    }
 }
 
-type AccountRow = (i64, String, String, Option<String>);
 /// Id, time, stanza, owners.
 pub type SavedRow = (i64, String, Vec<u8>, Vec<u8>);
 /// A `SavedRow`, and whether the message is in the archive.
 type WaitingRow = (i64, String, Vec<u8>, Vec<u8>, bool);
-
-pub fn contact(text: &str, named: &ErrorContext) -> Result<BareJid, StoreError> {
-    BareJid::parse_stored(text)
-        .map_err(|error| named.damaged(format!("invalid JID {text:?}: {error}")))
-}
-
-fn account(row: AccountRow, named: &ErrorContext) -> Result<Account, StoreError> {
-    let (number, jid, created, banned) = row;
-    let jid = contact(&jid, named)?;
-    let created = millis(&created, named)?;
-    Ok(Account {
-        number: AccountNumber(number as u64),
-        jid,
-        created,
-        banned,
-    })
-}
 
 pub fn saved(
     row: SavedRow,
@@ -354,10 +251,51 @@ pub(super) async fn all<T: Send + Unpin + for<'r> FromRow<'r, SqliteRow>>(
     named: &ErrorContext,
     query: Query<'_, T>,
 ) -> Result<Vec<T>, StoreError> {
+    let rows = all_rows(readers, named, without_row_type(query)).await?;
+    let mut decoded = Vec::with_capacity(rows.len());
+    for row in rows {
+        decoded.push(T::from_row(&row).map_err(|error| named.error(&error))?);
+    }
+    Ok(decoded)
+}
+
+/// A query without its row type, so that the driver's streams are compiled once.
+type UntypedQuery<'q> =
+    Result<sqlx::query::Query<'q, sqlx::Sqlite, sqlx::sqlite::SqliteArguments>, sqlx::Error>;
+
+fn without_row_type<T: Send>(mut query: Query<'_, T>) -> UntypedQuery<'_> {
+    let is_persistent = Execute::persistent(&query);
+    let arguments = query.take_arguments().map_err(sqlx::Error::Encode)?;
+    Ok(sqlx::query_with(query.sql(), arguments.unwrap_or_default()).persistent(is_persistent))
+}
+
+async fn all_rows(
+    readers: &Readers,
+    named: &ErrorContext,
+    query: UntypedQuery<'_>,
+) -> Result<Vec<SqliteRow>, StoreError> {
     let read = async {
         let mut reader = readers.get().await?;
-        query
+        query?
             .fetch_all(&mut *reader)
+            .await
+            .inspect_err(|_| reader.discard())
+    };
+    named
+        .observe_read(read)
+        .await
+        .map_err(|error| named.error(&error))
+}
+
+async fn first_row(
+    readers: &Readers,
+    named: &ErrorContext,
+    query: UntypedQuery<'_>,
+) -> Result<Option<SqliteRow>, StoreError> {
+    let read = async {
+        let mut reader = readers.get().await?;
+        query?
+            .fetch_optional(&mut *reader)
             .await
             .inspect_err(|_| reader.discard())
     };

@@ -23,7 +23,6 @@ pub mod format;
 mod job;
 mod reading;
 mod rewriting;
-mod rooms;
 mod store;
 mod tombstones;
 mod verify;

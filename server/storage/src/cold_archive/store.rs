@@ -1,22 +1,18 @@
-//! The store traits for [`Cold`]: one archive view over the inner store and the files.
+//! The store traits for [`TieredStore`]: one archive view over the inner store and the files.
 
-use std::time::Duration;
-
-use bytes::Bytes;
 use meerkat_base::future::Fut;
 use meerkat_base::time::Millis;
-use tokio::time::Instant;
 use xmpp_core::BareJid;
 
 use super::TieredStore;
 use crate::archive::{ArchiveFilter, MaintenanceReport, PageEnd, RetentionPolicy};
-use crate::routing::{RoutingRecord, WithRoster};
+use crate::wrapper::{Access, Call, Wrapper};
 use crate::*;
 
 /// The maximum number of attempts to count messages while they are being moved.
 const ATTEMPTS: usize = 4;
 
-impl Archive for TieredStore {
+impl wrapper::WrapArchive for TieredStore {
     fn archived<'a>(
         &'a self,
         owner: AccountNumber,
@@ -65,9 +61,14 @@ impl Archive for TieredStore {
     ) -> StoreFut<'a, u64> {
         Box::pin(async move {
             if filter.ids.is_some() {
-                let page = self
-                    .archived(owner, filter, PageEnd::Oldest, ArchiveFilter::MAX_IDS + 1)
-                    .await?;
+                let page = Archive::archived(
+                    self,
+                    owner,
+                    filter,
+                    PageEnd::Oldest,
+                    ArchiveFilter::MAX_IDS + 1,
+                )
+                .await?;
                 return Ok((page.len() as u64).min(at_most));
             }
             for _ in 0..ATTEMPTS {
@@ -93,12 +94,20 @@ impl Archive for TieredStore {
         })
     }
 
-    fn verify_archives<'a>(&'a self) -> StoreFut<'a, ArchiveCheckReport> {
-        self.store.verify_archives()
-    }
-
-    fn oldest_partition_days<'a>(&'a self) -> StoreFut<'a, Option<u64>> {
-        self.store.oldest_partition_days()
+    fn expired_owners<'a>(
+        &'a self,
+        kind: EntryKind,
+        owners: &'a [AccountNumber],
+        before: Millis,
+    ) -> StoreFut<'a, Vec<AccountNumber>> {
+        Box::pin(async move {
+            // Read the inner store first: any message already deleted from it is in a file.
+            let mut expired = self.store.expired_owners(kind, owners, before).await?;
+            if kind == EntryKind::Archived {
+                expired.extend(self.files()?.cold_expired_owners(owners, before).await?);
+            }
+            Ok(expired)
+        })
     }
 
     fn maintain_archives<'a>(
@@ -228,12 +237,8 @@ impl TieredStore {
 }
 
 impl Store for TieredStore {
-    fn pubsub(&self) -> &dyn PubsubStore {
-        self.store.pubsub()
-    }
-
-    fn small_tables(&self) -> &dyn SmallTables {
-        self.store.small_tables()
+    fn parts(&self) -> StoreParts<'_> {
+        self.store.parts()
     }
 
     fn write<'a>(&'a self, write: Write) -> StoreFut<'a, WriteResult> {
@@ -260,68 +265,48 @@ impl Store for TieredStore {
         })
     }
 
-    fn save<'a>(&'a self, drafts: Vec<NewMessage>) -> StoreFut<'a, Vec<MessageId>> {
-        self.store.save(drafts)
-    }
-
-    fn save_before<'a>(
+    fn save_if<'a>(
         &'a self,
         drafts: Vec<NewMessage>,
-        deadline: Instant,
+        condition: SaveCondition,
     ) -> StoreFut<'a, Option<Vec<MessageId>>> {
-        self.store.save_before(drafts, deadline)
+        self.store.save_if(drafts, condition)
+    }
+
+    fn claim_rooms<'a>(&'a self, rooms: &'a [BareJid]) -> StoreFut<'a, Vec<ClaimedRoom>> {
+        Box::pin(async move {
+            let mut claimed = self.store.claim_rooms(rooms).await?;
+            for room in claimed
+                .iter_mut()
+                .filter(|room| room.newest == MessageId(0))
+            {
+                // The catalogue has the newest id, even while the files are unreadable.
+                let parts = self
+                    .files()?
+                    .cold_parts(
+                        room.fence.room,
+                        MessageId(0),
+                        MessageId(u64::MAX),
+                        PageEnd::Newest,
+                        1,
+                    )
+                    .await?;
+                room.newest = parts.first().map_or(room.newest, |(_, part)| part.last);
+            }
+            Ok(claimed)
+        })
+    }
+
+    fn shared_secret<'a>(&'a self, name: &'a str, proposed: Vec<u8>) -> StoreFut<'a, Vec<u8>> {
+        self.store.shared_secret(name, proposed)
     }
 
     fn barrier<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, ()> {
         self.store.barrier(owner)
     }
 
-    fn failover(&self) -> Option<&dyn Failover> {
-        self.store.failover()
-    }
-
-    fn replica(&self) -> Option<&dyn replica::Replica> {
-        self.store.replica()
-    }
-
-    fn commit_delay(&self) -> Duration {
-        self.store.commit_delay()
-    }
-
-    fn push_candidates<'a>(
-        &'a self,
-        after: AccountNumber,
-        max_age: Millis,
-    ) -> StoreFut<'a, push::PushCandidates> {
-        self.store.push_candidates(after, max_age)
-    }
-
     fn health<'a>(&'a self) -> StoreFut<'a, ()> {
         self.store.health()
-    }
-
-    fn catalogue(&self) -> Option<&dyn Catalogue> {
-        self.store.catalogue()
-    }
-
-    fn expired_owners<'a>(
-        &'a self,
-        kind: EntryKind,
-        owners: &'a [AccountNumber],
-        before: Millis,
-    ) -> StoreFut<'a, Vec<AccountNumber>> {
-        Box::pin(async move {
-            // Read the inner store first: any message already deleted from it is in a file.
-            let mut expired = self.store.expired_owners(kind, owners, before).await?;
-            if kind == EntryKind::Archived {
-                expired.extend(self.files()?.cold_expired_owners(owners, before).await?);
-            }
-            Ok(expired)
-        })
-    }
-
-    fn writer_id(&self) -> WriterId {
-        self.store.writer_id()
     }
 
     fn write_counts<'a>(&'a self) -> StoreFut<'a, WriteCounts> {
@@ -341,44 +326,19 @@ impl Store for TieredStore {
     }
 }
 
-/// Implements a trait by delegating to the inner store.
-macro_rules! delegate_to_store {
-    ($Trait:ident { $( fn $name:ident<$a:lifetime>(&$b:lifetime self $(, $argument:ident: $type:ty)*)
-        -> $answer:ty; )* }) => {
-        impl $Trait for TieredStore {
-            $( fn $name<$a>(&$b self $(, $argument: $type)*) -> $answer {
-                self.store.$name($($argument),*)
-            } )*
-        }
-    };
+impl Wrapper for TieredStore {
+    type Inner = dyn Store;
+
+    fn forward<'a, T: Send + 'static>(
+        &'a self,
+        _: Access,
+        call: impl Call<'a, Self::Inner, T>,
+    ) -> StoreFut<'a, T> {
+        call.on(&*self.store)
+    }
 }
 
-impl OfflineQueue for TieredStore {
-    fn waiting<'a>(
-        &'a self,
-        owner: AccountNumber,
-        after: MessageId,
-        limit: usize,
-    ) -> StoreFut<'a, Vec<StoredMessage>> {
-        self.store.waiting(owner, after, limit)
-    }
-
-    fn queued_ids<'a>(
-        &'a self,
-        owners: &'a [AccountNumber],
-        limit: usize,
-    ) -> StoreFut<'a, Vec<(AccountNumber, Vec<MessageId>)>> {
-        self.store.queued_ids(owners, limit)
-    }
-
-    fn count_queued<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, u64> {
-        self.store.count_queued(owner)
-    }
-
-    fn estimate_queued<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, u64> {
-        self.store.estimate_queued(owner)
-    }
-
+impl wrapper::WrapOfflineQueue for TieredStore {
     fn acknowledged(&self, owner: AccountNumber, id: MessageId) {
         self.store.acknowledged(owner, id);
     }
@@ -388,71 +348,12 @@ impl OfflineQueue for TieredStore {
     }
 }
 
-delegate_to_store!(Users {
-    fn account<'a>(&'a self, jid: &'a BareJid) -> StoreFut<'a, Option<Account>>;
-    fn routing_record<'a>(&'a self, jid: &'a BareJid, with_roster: WithRoster) -> StoreFut<'a, Option<RoutingRecord>>;
-    fn secrets<'a>(&'a self, jid: &'a BareJid) -> StoreFut<'a, Option<Secrets>>;
-    fn cached_secrets<'a>(&'a self, jid: &'a BareJid) -> StoreFut<'a, Option<Secrets>>;
-    fn accounts<'a>(&'a self, domain: &'a str, after: Option<&'a BareJid>, limit: usize) -> StoreFut<'a, Vec<Account>>;
-    fn count_accounts<'a>(&'a self, domain: &'a str) -> StoreFut<'a, u64>;
-    fn logout_times<'a>(&'a self, owners: &'a [AccountNumber]) -> StoreFut<'a, Vec<(AccountNumber, Millis)>>;
-    fn last_logout<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Option<(Millis, String)>>;
-    fn shared_secret<'a>(&'a self, name: &'a str, proposed: Vec<u8>) -> StoreFut<'a, Vec<u8>>;
-});
-
-delegate_to_store!(Rosters {
-    fn roster<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Roster>;
-    fn roster_since<'a>(&'a self, owner: AccountNumber, version: RosterVersion) -> StoreFut<'a, Option<Vec<RosterChange>>>;
-    fn subscription_requests<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Vec<(BareJid, Bytes)>>;
-    fn approvers<'a>(&'a self, contact: &'a BareJid, limit: usize) -> StoreFut<'a, Vec<BareJid>>;
-});
-
-delegate_to_store!(Items {
-    fn item<'a>(&'a self, owner: AccountNumber, collection: &'a str, key: &'a str) -> StoreFut<'a, Option<Bytes>>;
-    fn items<'a>(&'a self, owner: AccountNumber, collection: &'a str) -> StoreFut<'a, Vec<(String, Bytes)>>;
-    fn values_of<'a>(&'a self, owners: &'a [AccountNumber], collection: &'a str) -> StoreFut<'a, Vec<(AccountNumber, Bytes)>>;
-    fn item_of_each<'a>(&'a self, owners: &'a [AccountNumber], collection: &'a str, key: &'a str) -> StoreFut<'a, Vec<(AccountNumber, Bytes)>>;
-    fn collection_lengths<'a>(&'a self, owners: &'a [AccountNumber], collection: &'a str) -> StoreFut<'a, Vec<(AccountNumber, u64)>>;
-    fn collections<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Vec<String>>;
-    fn login_item<'a>(&'a self, jid: &'a BareJid, collection: &'a str, key: &'a str) -> StoreFut<'a, Option<LoginItem>>;
-    fn owners<'a>(&'a self, collection: &'a str, after: AccountNumber, limit: usize) -> StoreFut<'a, Vec<(AccountNumber, BareJid)>>;
-    fn shared_item<'a>(&'a self, collection: &'a str, key: &'a str) -> StoreFut<'a, Option<Bytes>>;
-});
-
-delegate_to_store!(Files {
-    fn file<'a>(&'a self, name: &'a str) -> StoreFut<'a, Option<UploadedFile>>;
-    fn files<'a>(&'a self, owner: Option<AccountNumber>, after: &'a str, limit: usize) -> StoreFut<'a, Vec<UploadedFile>>;
-    fn files_granted<'a>(&'a self, owner: AccountNumber, since: Millis, limit: usize) -> StoreFut<'a, Vec<(Millis, u64)>>;
-    fn files_due<'a>(&'a self, now: Millis, limit: usize) -> StoreFut<'a, Vec<String>>;
-    fn file_usage<'a>(&'a self, owner: Option<AccountNumber>) -> StoreFut<'a, Usage>;
-});
-
-delegate_to_store!(Leases {
-    fn lease<'a>(&'a self, job: Job, holder: &'a str, time: Duration) -> StoreFut<'a, Option<Lease>>;
-    fn release<'a>(&'a self, lease: &'a Lease) -> StoreFut<'a, ()>;
-});
-
-delegate_to_store!(Nodes {
-    fn cluster<'a>(&'a self) -> StoreFut<'a, Option<ClusterRow>>;
-    fn create_cluster<'a>(&'a self, identity: &'a str, by: u32) -> StoreFut<'a, ClusterRow>;
-    fn force_new_cluster<'a>(&'a self, was: &'a str, identity: &'a str, by: u32) -> StoreFut<'a, bool>;
-    fn register_node<'a>(&'a self, name: &'a str, address: &'a str) -> StoreFut<'a, u32>;
-    fn update_node<'a>(&'a self, id: u32, address: &'a str, state: NodeState) -> StoreFut<'a, bool>;
-    fn nodes<'a>(&'a self) -> StoreFut<'a, Vec<NodeRow>>;
-    fn is_shared<'a>(&'a self) -> bool;
-});
-
-delegate_to_store!(Outbox {
-    fn outbox<'a>(&'a self, after: OutboxPosition, bytes: u64, rows: u32) -> StoreFut<'a, Vec<OutboxRow>>;
-    fn outbox_size<'a>(&'a self) -> StoreFut<'a, OutboxSize>;
-    fn outbox_size_after<'a>(&'a self, after: OutboxPosition) -> StoreFut<'a, OutboxSize>;
-    fn outbox_positions<'a>(&'a self, up_to: OutboxPosition, limit: u32) -> StoreFut<'a, Vec<OutboxPosition>>;
-    fn outbox_end<'a>(&'a self) -> StoreFut<'a, OutboxPosition>;
-    fn outbox_shards<'a>(&'a self) -> Option<&'a dyn outbox::ShardedOutbox>;
-    fn outbox_filled<'a>(&'a self) -> Fut<'a, ()>;
-});
-
-delegate_to_store!(Upgrade {
-    fn schema<'a>(&'a self) -> StoreFut<'a, SchemaStatus>;
-    fn finish_schema<'a>(&'a self, when: Finish) -> StoreFut<'a, SchemaStatus>;
-});
+impl wrapper::WrapFiles for TieredStore {}
+impl wrapper::WrapItems for TieredStore {}
+impl wrapper::WrapLeases for TieredStore {}
+impl wrapper::WrapNodes for TieredStore {}
+impl wrapper::WrapOutbox for TieredStore {}
+impl wrapper::WrapRoomStore for TieredStore {}
+impl wrapper::WrapRosters for TieredStore {}
+impl wrapper::WrapUpgrade for TieredStore {}
+impl wrapper::WrapUsers for TieredStore {}

@@ -4,6 +4,7 @@
 //! injection: a test can make reads and writes fail or delay them.
 
 mod files;
+mod nodes;
 mod outage;
 mod outbox;
 mod pubsub;
@@ -20,13 +21,13 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use bytes::Bytes;
+use futures_util::TryFutureExt;
 use meerkat_base::future::Fut;
 use meerkat_base::time::Millis;
 use parking_lot::Mutex;
 use xmpp_core::BareJid;
 
 use crate::archive::{ArchiveFilter, PageEnd};
-use crate::impl_local_nodes;
 use crate::leases::LocalLeases;
 use crate::nodes::LocalNodes;
 use crate::outbox::{OutboxGate, WriteEvents};
@@ -242,16 +243,6 @@ impl Users for MemoryStore {
             Ok(times.collect())
         })
     }
-
-    fn shared_secret<'a>(&'a self, name: &'a str, proposed: Vec<u8>) -> StoreFut<'a, Vec<u8>> {
-        Box::pin(self.change(move |state| {
-            Ok(state
-                .shared_secrets
-                .entry(name.to_owned())
-                .or_insert(proposed)
-                .clone())
-        }))
-    }
 }
 
 impl Rosters for MemoryStore {
@@ -378,6 +369,24 @@ impl Archive for MemoryStore {
         at_most: u64,
     ) -> StoreFut<'a, u64> {
         self.read(|state| Ok((state.archived(owner, filter).count() as u64).min(at_most)))
+    }
+
+    fn expired_owners<'a>(
+        &'a self,
+        kind: EntryKind,
+        owners: &'a [AccountNumber],
+        before: Millis,
+    ) -> StoreFut<'a, Vec<AccountNumber>> {
+        self.read(move |state| {
+            let all = ArchiveFilter::default();
+            let oldest = |owner| match kind {
+                EntryKind::Archived => Some(state.archived(owner, &all).next()?.1.time),
+                EntryKind::Queued => Some(state.waiting(owner, MessageId(0), 1).first()?.time),
+            };
+            let is_expired =
+                |owner: &AccountNumber| oldest(*owner).is_some_and(|time| time < before);
+            Ok(owners.iter().copied().filter(is_expired).collect())
+        })
     }
 
     fn verify_archives<'a>(&'a self) -> StoreFut<'a, ArchiveCheckReport> {
@@ -528,8 +537,6 @@ impl Items for MemoryStore {
     }
 }
 
-impl_local_nodes!(MemoryStore);
-
 impl Leases for MemoryStore {
     fn lease<'a>(
         &'a self,
@@ -549,30 +556,20 @@ impl Leases for MemoryStore {
 }
 
 impl Store for MemoryStore {
-    fn pubsub(&self) -> &dyn PubsubStore {
-        self
-    }
-
-    fn expired_owners<'a>(
-        &'a self,
-        kind: EntryKind,
-        owners: &'a [AccountNumber],
-        before: Millis,
-    ) -> StoreFut<'a, Vec<AccountNumber>> {
-        self.read(move |state| {
-            let all = ArchiveFilter::default();
-            let oldest = |owner| match kind {
-                EntryKind::Archived => Some(state.archived(owner, &all).next()?.1.time),
-                EntryKind::Queued => Some(state.waiting(owner, MessageId(0), 1).first()?.time),
-            };
-            let is_expired =
-                |owner: &AccountNumber| oldest(*owner).is_some_and(|time| time < before);
-            Ok(owners.iter().copied().filter(is_expired).collect())
-        })
-    }
-
-    fn small_tables(&self) -> &dyn SmallTables {
-        self
+    fn parts(&self) -> StoreParts<'_> {
+        StoreParts {
+            is_shared: false,
+            commit_delay: Duration::ZERO,
+            writer_id: self.writer_id,
+            pubsub: self,
+            small_tables: self,
+            catalogue: None,
+            failover: None,
+            replica: None,
+            outbox_shards: None,
+            outbox_gate: self.gate.as_deref(),
+            push_scan: None,
+        }
     }
 
     fn write<'a>(&'a self, write: Write) -> StoreFut<'a, WriteResult> {
@@ -595,12 +592,44 @@ impl Store for MemoryStore {
         }))
     }
 
-    fn save<'a>(&'a self, drafts: Vec<NewMessage>) -> StoreFut<'a, Vec<MessageId>> {
-        Box::pin(self.commit(|state| self.save_in(state, drafts)))
+    fn save_if<'a>(
+        &'a self,
+        drafts: Vec<NewMessage>,
+        condition: SaveCondition,
+    ) -> StoreFut<'a, Option<Vec<MessageId>>> {
+        let saving = self.commit(move |state| {
+            if let SaveCondition::Fenced(fence) = condition {
+                state.fenced(fence)?;
+            }
+            self.save_in(state, drafts)
+        });
+        Box::pin(saving.map_ok(Some))
     }
 
-    fn writer_id(&self) -> WriterId {
-        self.writer_id
+    fn claim_rooms<'a>(&'a self, rooms: &'a [BareJid]) -> StoreFut<'a, Vec<ClaimedRoom>> {
+        self.claim(rooms)
+    }
+
+    fn shared_secret<'a>(&'a self, name: &'a str, proposed: Vec<u8>) -> StoreFut<'a, Vec<u8>> {
+        Box::pin(self.change(move |state| {
+            Ok(state
+                .shared_secrets
+                .entry(name.to_owned())
+                .or_insert(proposed)
+                .clone())
+        }))
+    }
+
+    fn barrier<'a>(&'a self, _: AccountNumber) -> StoreFut<'a, ()> {
+        Box::pin(std::future::ready(Ok(())))
+    }
+
+    fn queued_writes(&self) -> usize {
+        0
+    }
+
+    fn flush<'a>(&'a self) -> StoreFut<'a, ()> {
+        Box::pin(std::future::ready(Ok(())))
     }
 
     fn write_counts<'a>(&'a self) -> StoreFut<'a, WriteCounts> {

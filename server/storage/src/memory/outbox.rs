@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use meerkat_base::future::Fut;
 use meerkat_base::time::Millis;
 
 use super::MemoryStore;
@@ -147,15 +146,6 @@ impl Outbox for MemoryStore {
         self.read(|state| {
             let last = state.outbox.rows.last_key_value();
             Ok(last.map_or(OutboxPosition(0), |(position, _)| *position))
-        })
-    }
-
-    fn outbox_filled<'a>(&'a self) -> Fut<'a, ()> {
-        Box::pin(async {
-            match &self.gate {
-                Some(gate) => gate.filled().await,
-                None => std::future::pending().await,
-            }
         })
     }
 }

@@ -7,39 +7,6 @@ use super::state::{Record, State};
 use crate::*;
 
 impl RoomStore for MemoryStore {
-    fn claim_rooms<'a>(&'a self, rooms: &'a [BareJid]) -> StoreFut<'a, Vec<ClaimedRoom>> {
-        Box::pin(async move {
-            let mut claimed = Vec::new();
-            for jid in rooms {
-                let raise = |record: &mut Record| {
-                    record.epoch += 1;
-                    Fence {
-                        room: record.account.number,
-                        epoch: record.epoch,
-                    }
-                };
-                if let Some(fence) = self
-                    .change(|state| Ok(state.accounts.get_mut(jid).map(raise)))
-                    .await?
-                {
-                    claimed.push(rooms::read_claimed(self, jid, fence).await?);
-                }
-            }
-            Ok(claimed)
-        })
-    }
-
-    fn save_for_room<'a>(
-        &'a self,
-        fence: Fence,
-        drafts: Vec<NewMessage>,
-    ) -> StoreFut<'a, Vec<MessageId>> {
-        Box::pin(self.commit(move |state| {
-            state.fenced(fence)?;
-            self.save_in(state, drafts)
-        }))
-    }
-
     fn rooms<'a>(
         &'a self,
         domain: &'a str,
@@ -80,6 +47,30 @@ impl RoomStore for MemoryStore {
     }
 }
 
+impl MemoryStore {
+    pub(super) fn claim<'a>(&'a self, rooms: &'a [BareJid]) -> StoreFut<'a, Vec<ClaimedRoom>> {
+        Box::pin(async move {
+            let mut claimed = Vec::new();
+            for jid in rooms {
+                let raise = |record: &mut Record| {
+                    record.epoch += 1;
+                    Fence {
+                        room: record.account.number,
+                        epoch: record.epoch,
+                    }
+                };
+                if let Some(fence) = self
+                    .change(|state| Ok(state.accounts.get_mut(jid).map(raise)))
+                    .await?
+                {
+                    claimed.push(rooms::read_claimed(self, jid, fence).await?);
+                }
+            }
+            Ok(claimed)
+        })
+    }
+}
+
 impl State {
     pub(super) fn write_room(&mut self, write: RoomWrite) -> Result<WriteResult, StoreError> {
         match write {
@@ -107,7 +98,7 @@ impl State {
         Ok(WriteResult::Done)
     }
 
-    fn fenced(&mut self, fence: Fence) -> Result<&mut Record, StoreError> {
+    pub(super) fn fenced(&mut self, fence: Fence) -> Result<&mut Record, StoreError> {
         self.owner(fence.room)
             .ok()
             .filter(|record| record.epoch == fence.epoch)

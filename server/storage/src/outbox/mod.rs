@@ -16,12 +16,12 @@ mod room_event;
 mod shards;
 
 use bytes::Bytes;
-use meerkat_base::future::Fut;
 use meerkat_base::time::Millis;
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 use xmpp_core::BareJid;
 
+use crate::wrapper::store_trait;
 use crate::{AccountNumber, MessageId, Owner, StoreFut, Write};
 pub use gate::{OutboxGate, OutboxLimits, WhenFull};
 pub use packed::{PackedRow, Packer};
@@ -181,37 +181,38 @@ pub struct OutboxDeletion {
     pub bytes: u64,
 }
 
-/// Read access to the outbox. Rows are deleted with [`Write::ConfirmEvents`] and
-/// [`Write::DiscardEvents`], under a lease.
-pub trait Outbox: Send + Sync {
-    /// Returns the oldest rows after `after`, limited by `bytes` and `rows`. The first row is
-    /// returned regardless of its size.
-    fn outbox<'a>(
-        &'a self,
-        after: OutboxPosition,
-        bytes: u64,
-        rows: u32,
-    ) -> StoreFut<'a, Vec<OutboxRow>>;
-    /// Measures the outbox. This also corrects the store's own estimate, which counts only this
-    /// node's writes.
-    fn outbox_size<'a>(&'a self) -> StoreFut<'a, OutboxSize>;
-    /// Measures the rows after a position. The cost depends only on the number of those rows.
-    fn outbox_size_after<'a>(&'a self, after: OutboxPosition) -> StoreFut<'a, OutboxSize>;
-    /// Returns the lowest `limit` positions that do not exceed `up_to`.
-    fn outbox_positions<'a>(
-        &'a self,
-        up_to: OutboxPosition,
-        limit: u32,
-    ) -> StoreFut<'a, Vec<OutboxPosition>>;
-    /// Returns the highest position of any row, or 0 if the outbox is empty. Rows with lower
-    /// positions can still appear in a store with shards, until
-    /// [`ShardedOutbox::wait_for_writers`] has returned.
-    fn outbox_end<'a>(&'a self) -> StoreFut<'a, OutboxPosition>;
-    /// Returns the shards of the outbox, if several nodes can share the store.
-    fn outbox_shards(&self) -> Option<&dyn ShardedOutbox> {
-        None
+store_trait! {
+    /// Read access to the outbox. Rows are deleted with [`Write::ConfirmEvents`] and
+    /// [`Write::DiscardEvents`], under a lease.
+    #[wrapper(WrapOutbox)]
+    pub trait Outbox {
+        /// Returns the oldest rows after `after`, limited by `bytes` and `rows`. The first row is
+        /// returned regardless of its size.
+        #[forward(Outbox)]
+        fn outbox<'a>(
+            &'a self,
+            after: OutboxPosition,
+            bytes: u64,
+            rows: u32,
+        ) -> StoreFut<'a, Vec<OutboxRow>>;
+        /// Measures the outbox. This also corrects the store's own estimate, which counts only this
+        /// node's writes.
+        #[forward(Outbox)]
+        fn outbox_size<'a>(&'a self) -> StoreFut<'a, OutboxSize>;
+        /// Measures the rows after a position. The cost depends only on the number of those rows.
+        #[forward(Outbox)]
+        fn outbox_size_after<'a>(&'a self, after: OutboxPosition) -> StoreFut<'a, OutboxSize>;
+        /// Returns the lowest `limit` positions that do not exceed `up_to`.
+        #[forward(Outbox)]
+        fn outbox_positions<'a>(
+            &'a self,
+            up_to: OutboxPosition,
+            limit: u32,
+        ) -> StoreFut<'a, Vec<OutboxPosition>>;
+        /// Returns the highest position of any row, or 0 if the outbox is empty. Rows with lower
+        /// positions can still appear in a store with shards, until
+        /// [`ShardedOutbox::wait_for_writers`] has returned.
+        #[forward(Outbox)]
+        fn outbox_end<'a>(&'a self) -> StoreFut<'a, OutboxPosition>;
     }
-    /// Resolves when this node has written a row since the last call. Never resolves if the outbox
-    /// is disabled.
-    fn outbox_filled<'a>(&'a self) -> Fut<'a, ()>;
 }

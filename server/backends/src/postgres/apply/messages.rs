@@ -11,7 +11,7 @@ pub async fn replace(
     connection: &mut PgConnection,
     id: MessageId,
     stanza: &[u8],
-) -> Result<WriteResult, WriteFailure> {
+) -> Result<(), sqlx::Error> {
     let replace = sqlx::query("UPDATE message SET stanza = $2 WHERE id = $1")
         .bind(id.0 as i64)
         .bind(stanza);
@@ -20,7 +20,7 @@ pub async fn replace(
         .bind(id.0 as i64)
         .execute(connection)
         .await?;
-    Ok(WriteResult::Done)
+    Ok(())
 }
 
 /// Selects an account's oldest entries, up to the first that is not older than $3 (milliseconds

@@ -4,22 +4,15 @@
 //! A transaction that changes an account's data first locks the account's row, so the functions
 //! below can read and then write without races. Accounts are locked in the order of their numbers.
 
-mod accounts;
-mod cold;
-mod items;
+mod engine;
 mod messages;
-mod rooms;
-mod roster;
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicI32, Ordering};
 use std::time::Duration;
 
 use meerkat_base::task::Task;
-use meerkat_storage::subscription::PartyJid;
-use meerkat_storage::{
-    ColdChange, InDoubtCommit, Operation, QueueFull, StoreError, Write, WriteResult,
-};
+use meerkat_storage::{InDoubtCommit, Operation, QueueFull, StoreError, Write, WriteResult};
 use parking_lot::Mutex;
 use sqlx::postgres::PgConnection;
 use sqlx::{Connection, Postgres, Transaction};
@@ -28,12 +21,13 @@ use tokio::task::JoinSet;
 use tokio::time::{Instant, timeout_at};
 
 use super::connect::OpenError;
-use super::failure::{ErrorClass, ErrorContext, WriteFailure, classify};
+use super::failure::{ErrorClass, WriteFailure, classify};
 use super::pool::{Pool, PooledConnection};
 use super::primary::history::Commit;
 use super::{Options, in_doubt_commit, leases, logouts, outbox};
 use crate::sql;
 use crate::sql::logouts::Logout;
+use engine::PostgresEngine;
 
 /// The maximum number of attempts for a write. Writes are retried after a deadlock or a lost
 /// connection.
@@ -337,7 +331,7 @@ impl Inner {
             write = *inner;
         }
         let event_rows = self.options.outbox.as_ref().map(|_| outbox::rows(&write));
-        let written = apply(connection, &self.options.context, write).await?;
+        let written = apply(connection, write).await?;
         for row in event_rows.iter().flatten() {
             outbox::put(connection, row).await?;
         }
@@ -355,19 +349,8 @@ struct FailedAttempt {
 }
 
 /// Applies a write. The caller has already checked and unwrapped any lease.
-async fn apply(
-    connection: &mut PgConnection,
-    named: &ErrorContext,
-    write: Write,
-) -> Result<WriteResult, WriteFailure> {
+async fn apply(connection: &mut PgConnection, write: Write) -> Result<WriteResult, WriteFailure> {
     match write {
-        Write::CreateAccount {
-            jid,
-            secrets,
-            time,
-            roster_epoch,
-        } => accounts::create(connection, jid, secrets, time, roster_epoch).await,
-        Write::RemoveAccount { jid } => accounts::remove(connection, named, jid).await,
         Write::SetLastLogout {
             owner,
             time,
@@ -385,49 +368,6 @@ async fn apply(
             WriteResult::Done => Ok(WriteResult::Done),
             _ => Err(StoreError::no_owner(owner).into()),
         },
-        Write::SetRosterItem {
-            owner,
-            contact,
-            name,
-            groups,
-            limit,
-        } => roster::set(connection, named, owner, contact, name, groups, limit).await,
-        Write::PutRosterItem { owner, item, limit } => {
-            roster::put(connection, named, owner, item, limit).await
-        }
-        Write::RemoveRosterItem {
-            owner,
-            contact,
-            contact_is_local,
-        } => roster::remove(connection, named, owner, contact, contact_is_local).await,
-        Write::Subscribe {
-            from,
-            to,
-            verb,
-            from_is_local,
-            to_is_local,
-            stanza,
-            limits,
-        } => {
-            let mut parties = roster::Parties::new(connection, named);
-            let mut pair = parties
-                .pair(
-                    PartyJid::new(from, from_is_local),
-                    PartyJid::new(to, to_is_local),
-                    limits,
-                )
-                .await?;
-            let effects = pair.send(verb, &stanza)?;
-            let written = pair.written(effects);
-            parties.write_back(pair).await?;
-            Ok(written)
-        }
-        Write::SetSharedItem {
-            collection,
-            key,
-            value,
-            limit,
-        } => items::set_shared(connection, &collection, &key, &value, limit).await,
         Write::PurgeArchive {
             owner,
             before,
@@ -439,11 +379,9 @@ async fn apply(
             before,
             limit,
         } => outbox::discard(connection, bytes, before, limit).await,
-        Write::Retract { id, tombstone, .. } => messages::replace(connection, id, &tombstone).await,
-        Write::Room(write) | Write::RoomWithEvents { write, .. } => {
-            rooms::apply(connection, named, write).await
+        write => {
+            let mut engine = PostgresEngine(connection);
+            Ok(sql::apply(&mut engine, write).await?)
         }
-        Write::Cold(ColdChange::Add { file, parts }) => cold::add(connection, file, &parts).await,
-        write => sql::apply(connection, write).await,
     }
 }

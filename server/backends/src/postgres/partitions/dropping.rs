@@ -39,7 +39,7 @@ pub async fn drop_partition(
                 .bind(lease.job.name())
                 .bind(lease.epoch as i64)
         };
-        let last: Option<(Option<i64>,)> = pool.one(prepare).await?;
+        let last: Option<(Option<i64>,)> = pool.one(&prepare).await?;
         position = last.and_then(|row| row.0);
     }
     let mut session = DdlSession::begin(pool).await?;
@@ -85,7 +85,7 @@ async fn drop_tables(
 /// No migration creates it: building it there would block saves, and a database whose partitions
 /// are never dropped should not pay for it with every message.
 pub async fn index_queues(pool: &Pool) -> Result<(), StoreError> {
-    if pool.one(|| sqlx::query_as(IS_INDEXED)).await? == Some((true,)) {
+    if pool.one(&|| sqlx::query_as(IS_INDEXED)).await? == Some((true,)) {
         return Ok(());
     }
     let mut session = DdlSession::begin(pool).await?;

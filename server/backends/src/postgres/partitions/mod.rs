@@ -99,7 +99,7 @@ pub async fn maintain(
         };
         if is_expired(pool, &partition, keep).await? {
             past::forget_former_ids(pool, partition.upper_bound).await?;
-        } else if pool.one(unarchived).await? != Some((true,)) {
+        } else if pool.one(&unarchived).await? != Some((true,)) {
             break;
         }
         report.still_queued += drop_partition(pool, &partition, lease).await?;
@@ -110,12 +110,12 @@ pub async fn maintain(
 
 /// Returns the oldest partition, unless it has not ended by the database's clock.
 pub async fn oldest_ended(pool: &Pool) -> Result<Option<Partition>, StoreError> {
-    pool.one(|| sqlx::query_as(OLDEST)).await
+    pool.one(&|| sqlx::query_as(OLDEST)).await
 }
 
 /// Returns the length of the oldest partition in days.
 pub async fn oldest_days(pool: &Pool) -> Result<Option<u64>, StoreError> {
-    let days: Option<(i64,)> = pool.one(|| sqlx::query_as(OLDEST_DAYS)).await?;
+    let days: Option<(i64,)> = pool.one(&|| sqlx::query_as(OLDEST_DAYS)).await?;
     Ok(days.map(|row| row.0 as u64))
 }
 
@@ -137,7 +137,7 @@ async fn is_expired(
         return Ok(false);
     };
     let only_domains = || sqlx::query_as(ONLY_DOMAINS).bind(&keep.domains);
-    if pool.one(only_domains).await? != Some((true,)) {
+    if pool.one(&only_domains).await? != Some((true,)) {
         return Ok(false);
     }
     let has_newer = || {
@@ -147,7 +147,7 @@ async fn is_expired(
             .bind(before)
             .bind(CHECKED_MESSAGES)
     };
-    let has_newer = pool.one(has_newer).await? != Some((false,));
+    let has_newer = pool.one(&has_newer).await? != Some((false,));
     if has_newer {
         tracing::warn!(
             part = partition.name,
@@ -175,10 +175,10 @@ where
     T: Send + Unpin + for<'r> FromRow<'r, PgRow>,
 {
     for _ in 1..ATTEMPTS {
-        if let Ok(row) = pool.one(&query).await {
+        if let Ok(row) = pool.one(&&query).await {
             return Ok(row);
         }
         tokio::time::sleep(PAUSE).await;
     }
-    pool.one(query).await
+    pool.one(&query).await
 }

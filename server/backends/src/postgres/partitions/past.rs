@@ -65,7 +65,7 @@ pub async fn forget_former_ids(pool: &Pool, below: i64) -> Result<(), StoreError
     let mut position = Some(0_i64);
     while let Some(after) = position {
         let forget = || sqlx::query_as(FORGET_FORMER_IDS).bind(after).bind(below);
-        let last: Option<(Option<i64>,)> = pool.one(forget).await?;
+        let last: Option<(Option<i64>,)> = pool.one(&forget).await?;
         position = last.and_then(|row| row.0);
     }
     Ok(())

@@ -26,7 +26,7 @@ const DAILY_BYTES: &str = "WITH recent AS MATERIALIZED (
 /// Splits the partitions that begin within three days, and returns the names of the new ones. It is
 /// idempotent, so it needs no lease. It does nothing until schema 17 is finished.
 pub async fn split_large_months(pool: &Pool) -> Result<Vec<String>, StoreError> {
-    let daily: Option<(i64,)> = pool.one(|| sqlx::query_as(DAILY_BYTES)).await?;
+    let daily: Option<(i64,)> = pool.one(&|| sqlx::query_as(DAILY_BYTES)).await?;
     let daily = daily.map_or(0, |row| row.0 as u64);
     let days = (pool.options.partition_bytes / daily.max(1)).max(1);
     let mut created = Vec::new();

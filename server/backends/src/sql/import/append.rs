@@ -10,6 +10,7 @@ use meerkat_storage::{AccountNumber, MessageId, StoreError, StoreLimit};
 
 use super::numbering::{ImportBorder, end_of_slot};
 use super::{ImportConnection, one_row};
+use crate::sql::executor::Failure;
 use crate::sql::value::SqlValue::{Blob, Null, NullBlob, Number};
 use crate::sql::value::{SqlRow, list};
 
@@ -23,11 +24,11 @@ struct Position {
 
 type Positions = BTreeMap<AccountNumber, Position>;
 
-pub async fn append<C: ImportConnection>(
-    sql: &mut C,
+pub async fn append(
+    sql: &mut dyn ImportConnection,
     border: ImportBorder,
     batch: ImportBatch,
-) -> Result<Appended, C::Failure> {
+) -> Result<Appended, Failure> {
     let mut messages = batch.messages;
     let mut positions = Positions::new();
     for message in &messages {
@@ -66,7 +67,7 @@ fn check(message: &ImportedMessage) -> Result<(), StoreError> {
 }
 
 /// Returns the first of `count` unused serial numbers.
-async fn reserve_serials<C: ImportConnection>(sql: &mut C, count: u64) -> Result<u32, C::Failure> {
+async fn reserve_serials(sql: &mut dyn ImportConnection, count: u64) -> Result<u32, Failure> {
     let reserve = "UPDATE meerkat_import SET next_serial = next_serial + $1 RETURNING next_serial";
     let end = one_row(sql, reserve, &[Number(count)]).await?.number()?;
     if end > u64::from(u32::MAX) {
@@ -115,25 +116,26 @@ fn next_valid_time(
         .map_or(end_of_slot(border.0), |message| message.time)
 }
 
-async fn index_former_ids<C: ImportConnection>(
-    sql: &mut C,
+async fn index_former_ids(
+    sql: &mut dyn ImportConnection,
     rows: &[(MessageId, ImportedMessage)],
-) -> Result<(), C::Failure> {
+) -> Result<(), Failure> {
     let former: Vec<[u64; 3]> = rows
         .iter()
         .filter(|(_, message)| message.owner.role.archived)
         .filter_map(|(id, message)| Some([message.owner.account.0, id.0, message.former_id?.0]))
         .collect();
-    sql.run(C::INSERT_FORMER_IDS, &[list(&former)]).await?;
+    sql.run(sql.import_dialect().insert_former_ids, &[list(&former)])
+        .await?;
     Ok(())
 }
 
 impl Position {
-    async fn load<C: ImportConnection>(
+    async fn load(
         &mut self,
-        sql: &mut C,
+        sql: &mut dyn ImportConnection,
         owner: AccountNumber,
-    ) -> Result<(), C::Failure> {
+    ) -> Result<(), Failure> {
         let select = "SELECT (SELECT last FROM import_archive WHERE owner = $1),
             (SELECT max(id) FROM waiting WHERE owner = $1) FROM account WHERE number = $1";
         let row = sql.rows(select, &[Number(owner.0)]).await?.pop();
@@ -143,11 +145,11 @@ impl Position {
         Ok(())
     }
 
-    async fn save<C: ImportConnection>(
+    async fn save(
         self,
-        sql: &mut C,
+        sql: &mut dyn ImportConnection,
         owner: AccountNumber,
-    ) -> Result<(), C::Failure> {
+    ) -> Result<(), Failure> {
         let upsert = "INSERT INTO import_archive (owner, last, checkpoint) VALUES ($1, $2, $3)
             ON CONFLICT (owner) DO UPDATE SET last = $2, checkpoint = coalesce($3, import_archive.checkpoint)";
         let last = self.archived.map_or(Null, |id| Number(id.0));

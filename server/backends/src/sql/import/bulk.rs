@@ -9,7 +9,7 @@ use meerkat_storage::pubsub::{
     ChangedNode, Entity, NodeChange, NodeCounters, PubsubUsage, Relation,
 };
 
-use crate::sql::executor::SqlTransaction;
+use crate::sql::executor::{Failure, SqlTransaction, Statements};
 use crate::sql::pubsub::{entity_row, item_row};
 use crate::sql::value::SqlValue::{self, Blob, Null, Number};
 use crate::sql::value::{InvalidRow, SqlRow, text};
@@ -27,10 +27,10 @@ const ENTITIES: &str = "INSERT INTO pubsub_entity (node, relation, jid, bare, st
 const USAGE: &str = "INSERT INTO pubsub_usage (account, nodes, bytes) VALUES {rows} ON CONFLICT (account)
     DO UPDATE SET nodes = pubsub_usage.nodes + excluded.nodes, bytes = pubsub_usage.bytes + excluded.bytes";
 
-pub async fn put_items<T: SqlTransaction>(
-    sql: &mut T,
+pub async fn put_items(
+    sql: &mut dyn SqlTransaction,
     items: Vec<ImportedItem>,
-) -> Result<(), T::Failure> {
+) -> Result<(), Failure> {
     let row = |item: ImportedItem| {
         [
             Number(item.owner.0),
@@ -39,18 +39,18 @@ pub async fn put_items<T: SqlTransaction>(
             Blob(item.value),
         ]
     };
-    let rows = items.into_iter().map(row).collect();
-    insert(sql, ITEMS, rows).await.map(drop)
+    let rows: Vec<_> = items.into_iter().map(row).collect();
+    insert(sql, ITEMS, &rows).await.map(drop)
 }
 
-pub async fn put_nodes<T: SqlTransaction>(
-    sql: &mut T,
+pub async fn put_nodes(
+    sql: &mut dyn SqlTransaction,
     changes: Vec<NodeChange>,
-) -> Result<(), T::Failure> {
+) -> Result<(), Failure> {
     let nodes: Vec<ChangedNode> = changes.iter().map(created).collect::<Result<_, _>>()?;
-    let rows = changes.iter().zip(&nodes).map(node_row).collect();
+    let rows: Vec<_> = changes.iter().zip(&nodes).map(node_row).collect();
     let mut numbers = HashMap::new();
-    for mut row in insert(sql, NODES, rows).await? {
+    for mut row in insert(sql, NODES, &rows).await? {
         numbers.insert((row.text()?, row.text()?), row.number()?);
     }
     let (mut items, mut entities) = (Vec::new(), Vec::new());
@@ -69,9 +69,9 @@ pub async fn put_nodes<T: SqlTransaction>(
                 .map(|entity| entity_row(number, entity)),
         );
     }
-    insert(sql, NODE_ITEMS, items).await?;
-    insert(sql, ENTITIES, entities).await?;
-    insert(sql, USAGE, usage_rows(&nodes)).await.map(drop)
+    insert(sql, NODE_ITEMS, &items).await?;
+    insert(sql, ENTITIES, &entities).await?;
+    insert(sql, USAGE, &usage_rows(&nodes)).await.map(drop)
 }
 
 /// Returns the state of the node that a change creates.
@@ -124,17 +124,27 @@ fn usage_rows(nodes: &[ChangedNode]) -> Vec<[SqlValue; 3]> {
 }
 
 /// Runs a statement, with parameters in the place of `{rows}`, until all rows are inserted.
-async fn insert<T: SqlTransaction, const COLUMNS: usize>(
-    sql: &mut T,
+fn insert<'a, const COLUMNS: usize>(
+    sql: &'a mut dyn SqlTransaction,
+    statement: &'a str,
+    rows: &'a [[SqlValue; COLUMNS]],
+) -> Statements<'a, Vec<SqlRow>> {
+    Box::pin(insert_values(sql, statement, COLUMNS, rows.as_flattened()))
+}
+
+async fn insert_values(
+    sql: &mut dyn SqlTransaction,
     statement: &str,
-    rows: Vec<[SqlValue; COLUMNS]>,
-) -> Result<Vec<SqlRow>, T::Failure> {
-    let (most, remainder) = rows.split_at(rows.len() - rows.len() % ROWS_PER_STATEMENT);
+    columns: usize,
+    values: &[SqlValue],
+) -> Result<Vec<SqlRow>, Failure> {
+    let (most, remainder) =
+        values.split_at(values.len() - values.len() % (ROWS_PER_STATEMENT * columns));
     let mut returned = Vec::new();
-    for (rows, count) in [(most, ROWS_PER_STATEMENT), (remainder, 1)] {
-        let statement = statement.replace("{rows}", &parameters(count, COLUMNS));
-        for chunk in rows.chunks(count) {
-            returned.extend(sql.rows(&statement, chunk.as_flattened()).await?);
+    for (values, count) in [(most, ROWS_PER_STATEMENT), (remainder, 1)] {
+        let statement = statement.replace("{rows}", &parameters(count, columns));
+        for chunk in values.chunks(count * columns) {
+            returned.extend(sql.rows(&statement, chunk).await?);
         }
     }
     Ok(returned)

@@ -20,7 +20,7 @@ use meerkat_storage::{AccountNumber, Finish, MessageId, RosterItem, Store, Store
 use tokio::sync::Mutex;
 use tokio::time::timeout;
 
-use super::executor::SqlTransaction;
+use super::executor::{Failure, SqlTransaction, Statements};
 use super::value::{InvalidRow, SqlRow, SqlValue};
 pub use numbering::ImportBorder;
 
@@ -28,59 +28,59 @@ pub use numbering::ImportBorder;
 pub const TRANSACTION_TIMEOUT: Duration = Duration::from_secs(30 * 60);
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// The future of some statements on a connection.
-pub type Statements<'a, C, T> = Fut<'a, Result<T, <C as SqlTransaction>::Failure>>;
+/// Converts a failure to an error for the operator.
+pub type Explain = Box<dyn Fn(Failure) -> StoreError + Send + Sync>;
 
-/// The parts of an import that differ between the databases.
-pub trait ImportConnection: SqlTransaction + Sized + 'static {
-    /// Names the database in errors.
-    type Context: Send + Sync;
+/// The statements of one transaction.
+type Body<T> = Box<dyn for<'c> FnOnce(&'c mut dyn ImportConnection) -> Statements<'c, T> + Send>;
 
+/// The statements of an import that differ between the databases.
+pub struct ImportDialect {
     /// Starts a transaction that writes.
-    const BEGIN: &'static str;
+    pub begin: &'static str,
     /// Selects whether the table `meerkat_import` exists.
-    const IS_UNFINISHED: &'static str;
+    pub is_unfinished: &'static str,
     /// Prepares an empty database, and creates `import_archive (owner, last, checkpoint)`.
-    const SET_UP: &'static [&'static str];
+    pub set_up: &'static [&'static str],
     /// Makes the ids of saved messages continue after `$1`.
-    const RESERVE_IDS: &'static str;
+    pub reserve_ids: &'static str,
     /// Inserts a JSON array of `[owner, id, hash]`.
-    const INSERT_FORMER_IDS: &'static str;
+    pub insert_former_ids: &'static str,
     /// Inserts a JSON array of roster rows, whose requests are in hexadecimal.
-    const INSERT_CONTACTS: &'static str;
+    pub insert_contacts: &'static str,
     /// Deletes the archive of `$1` from the tables that only this database has.
-    const CLEAR_ARCHIVE: &'static [&'static str];
+    pub clear_archive: &'static [&'static str],
     /// Runs at the end of the import.
-    const FINISH: &'static str;
+    pub finish: &'static str,
+}
 
-    /// Converts a failure to an error for the operator.
-    fn error(context: &Self::Context, failure: Self::Failure) -> StoreError;
+/// The steps of an import that differ between the databases.
+pub trait ImportConnection: SqlTransaction {
+    /// Returns the statements that only this database has.
+    fn import_dialect(&self) -> &'static ImportDialect;
     /// Prepares the tables for ids from `lowest` on.
-    fn prepare_ids(&mut self, _lowest: MessageId) -> Statements<'_, Self, ()> {
+    fn prepare_ids(&mut self, _lowest: MessageId) -> Statements<'_, ()> {
         Box::pin(async { Ok(()) })
     }
     /// Inserts messages, which are sorted by owner and id, and their entries.
-    fn insert_messages(
-        &mut self,
-        rows: Vec<(MessageId, ImportedMessage)>,
-    ) -> Statements<'_, Self, ()>;
+    fn insert_messages(&mut self, rows: Vec<(MessageId, ImportedMessage)>) -> Statements<'_, ()>;
     /// Returns ascending ids that divide the staged messages into transactions.
-    fn staged_bounds(&mut self) -> Statements<'_, Self, Vec<MessageId>> {
+    fn staged_bounds(&mut self) -> Statements<'_, Vec<MessageId>> {
         Box::pin(async { Ok(Vec::new()) })
     }
     /// Moves the staged messages up to an id into `message`.
-    fn move_staged(&mut self, _up_to: MessageId) -> Statements<'_, Self, ()> {
+    fn move_staged(&mut self, _up_to: MessageId) -> Statements<'_, ()> {
         Box::pin(async { Ok(()) })
     }
     /// Closes the connection.
-    fn disconnect(self) -> Fut<'static, ()>;
+    fn disconnect(self: Box<Self>) -> Fut<'static, ()>;
 }
 
 /// Combines an open store with the connection on which [`status::begin`] has run.
-pub async fn target<C: ImportConnection>(
+pub async fn target(
     store: Arc<dyn Store>,
-    connection: C,
-    context: C::Context,
+    connection: Box<dyn ImportConnection>,
+    explain: Explain,
     border: ImportBorder,
 ) -> Result<ImportTarget, StoreError> {
     // Earlier releases would neither notice an unfinished import nor understand former ids.
@@ -88,32 +88,38 @@ pub async fn target<C: ImportConnection>(
     let importer = Box::new(SqlImporter {
         store: store.clone(),
         connection: Mutex::new(Some(connection)),
-        context,
+        explain,
         border,
     });
     Ok(ImportTarget { store, importer })
 }
 
-struct SqlImporter<C: ImportConnection> {
+struct SqlImporter {
     store: Arc<dyn Store>,
     /// A transaction takes the connection out, so that cancelling it closes the connection. It is
     /// never reopened, because in PostgreSQL it holds the lock that excludes other imports.
-    connection: Mutex<Option<C>>,
-    context: C::Context,
+    connection: Mutex<Option<Box<dyn ImportConnection>>>,
+    explain: Explain,
     border: ImportBorder,
 }
 
-impl<C: ImportConnection> SqlImporter<C> {
+impl SqlImporter {
     fn transaction<T: Send + 'static>(
         &self,
-        body: impl for<'c> FnOnce(&'c mut C) -> Statements<'c, C, T> + Send + 'static,
+        body: impl for<'c> FnOnce(&'c mut dyn ImportConnection) -> Statements<'c, T> + Send + 'static,
     ) -> StoreFut<'_, T> {
+        self.commit(Box::new(body))
+    }
+
+    /// The body is boxed, so that this is not compiled for each transaction.
+    fn commit<T: Send + 'static>(&self, body: Body<T>) -> StoreFut<'_, T> {
         Box::pin(async move {
             let mut slot = self.connection.lock().await;
             let mut sql = slot.take().ok_or_else(StoreError::closed)?;
             let statements = async {
-                sql.run(C::BEGIN, &[]).await?;
-                let outcome = body(&mut sql).await;
+                let begin = sql.import_dialect().begin;
+                sql.run(begin, &[]).await?;
+                let outcome = body(&mut *sql).await;
                 let end = if outcome.is_ok() {
                     "COMMIT"
                 } else {
@@ -128,12 +134,12 @@ impl<C: ImportConnection> SqlImporter<C> {
                 return Err(StoreError::Unavailable(why));
             };
             *slot = Some(sql);
-            outcome.map_err(|failure| C::error(&self.context, failure))
+            outcome.map_err(&self.explain)
         })
     }
 }
 
-impl<C: ImportConnection> Importer for SqlImporter<C> {
+impl Importer for SqlImporter {
     fn border(&self) -> MessageId {
         self.border.0
     }
@@ -153,7 +159,7 @@ impl<C: ImportConnection> Importer for SqlImporter<C> {
 
     fn flush<'a>(&'a self, progress: &'a mut (dyn FnMut(usize, usize) + Send)) -> StoreFut<'a, ()> {
         Box::pin(async {
-            let bounds = self.transaction(C::staged_bounds).await?;
+            let bounds = self.transaction(|sql| sql.staged_bounds()).await?;
             let total = bounds.len();
             for (done, bound) in bounds.into_iter().enumerate() {
                 progress(done, total);
@@ -215,16 +221,16 @@ impl<C: ImportConnection> Importer for SqlImporter<C> {
     }
 }
 
-async fn one_row<C: SqlTransaction>(
-    sql: &mut C,
+async fn one_row(
+    sql: &mut dyn SqlTransaction,
     statement: &str,
     values: &[SqlValue],
-) -> Result<SqlRow, C::Failure> {
+) -> Result<SqlRow, Failure> {
     let row = sql.rows(statement, values).await?.pop();
     Ok(row.ok_or(InvalidRow::Missing)?)
 }
 
-async fn run_all<C: SqlTransaction>(sql: &mut C, statements: &[&str]) -> Result<(), C::Failure> {
+async fn run_all(sql: &mut dyn SqlTransaction, statements: &[&str]) -> Result<(), Failure> {
     for statement in statements {
         sql.run(statement, &[]).await?;
     }

@@ -6,6 +6,7 @@ use meerkat_storage::{AccountNumber, RosterItem};
 use serde_json::{Value, json};
 
 use super::{ImportConnection, one_row, run_all};
+use crate::sql::executor::Failure;
 use crate::sql::value::SqlValue::Number;
 use crate::sql::value::{InvalidRow, SqlRow, list};
 
@@ -39,11 +40,11 @@ const COUNTS: &str = "SELECT (SELECT count(*) FROM account WHERE domain <> 'meer
     (SELECT count(*) FROM pubsub_node), (SELECT count(*) FROM pubsub_item),
     (SELECT count(*) FROM file WHERE stored AND owner IS NOT NULL)";
 
-pub async fn page<C: ImportConnection>(
-    sql: &mut C,
+pub async fn page(
+    sql: &mut dyn ImportConnection,
     after: AccountNumber,
     limit: usize,
-) -> Result<Vec<ImportedOwner>, C::Failure> {
+) -> Result<Vec<ImportedOwner>, Failure> {
     let select = "SELECT number, jid, (SELECT 1 FROM item WHERE owner = number AND collection = 'room' LIMIT 1),
             (SELECT checkpoint FROM import_archive WHERE owner = number)
         FROM account WHERE number > $1 AND domain <> 'meerkat.invalid' ORDER BY number LIMIT $2";
@@ -62,7 +63,7 @@ fn owner(row: &mut SqlRow) -> Result<ImportedOwner, InvalidRow> {
     })
 }
 
-pub async fn counts<C: ImportConnection>(sql: &mut C) -> Result<ImportCounts, C::Failure> {
+pub async fn counts(sql: &mut dyn ImportConnection) -> Result<ImportCounts, Failure> {
     let mut row = one_row(sql, COUNTS, &[]).await?;
     Ok(ImportCounts {
         owners: row.number()?,
@@ -75,26 +76,27 @@ pub async fn counts<C: ImportConnection>(sql: &mut C) -> Result<ImportCounts, C:
     })
 }
 
-pub async fn clear_state<C: ImportConnection>(sql: &mut C) -> Result<(), C::Failure> {
+pub async fn clear_state(sql: &mut dyn ImportConnection) -> Result<(), Failure> {
     run_all(sql, CLEAR_STATE).await
 }
 
-pub async fn clear_archive<C: ImportConnection>(
-    sql: &mut C,
+pub async fn clear_archive(
+    sql: &mut dyn ImportConnection,
     owner: AccountNumber,
-) -> Result<(), C::Failure> {
-    for statement in [C::CLEAR_ARCHIVE, CLEAR_ARCHIVE].concat() {
+) -> Result<(), Failure> {
+    for statement in [sql.import_dialect().clear_archive, CLEAR_ARCHIVE].concat() {
         sql.run(statement, &[Number(owner.0)]).await?;
     }
     Ok(())
 }
 
-pub async fn put_contacts<C: ImportConnection>(
-    sql: &mut C,
+pub async fn put_contacts(
+    sql: &mut dyn ImportConnection,
     contacts: Vec<(AccountNumber, RosterItem)>,
-) -> Result<(), C::Failure> {
+) -> Result<(), Failure> {
     let rows: Vec<Value> = contacts.iter().map(roster_row).collect();
-    sql.run(C::INSERT_CONTACTS, &[list(&rows)]).await?;
+    sql.run(sql.import_dialect().insert_contacts, &[list(&rows)])
+        .await?;
     Ok(())
 }
 

@@ -5,6 +5,7 @@ use meerkat_storage::StoreError;
 use meerkat_storage::import::{BORDER_ITEM, parse_border};
 
 use super::{ImportBorder, ImportConnection, one_row, run_all};
+use crate::sql::executor::Failure;
 use crate::sql::value::SqlValue::{Blob, Number};
 use crate::sql::value::text;
 
@@ -16,15 +17,13 @@ const CREATE_MARKER: &[&str] = &[
 ];
 
 /// Returns whether an import has begun and is not finished.
-pub async fn is_unfinished<C: ImportConnection>(sql: &mut C) -> Result<bool, C::Failure> {
-    Ok(one_row(sql, C::IS_UNFINISHED, &[]).await?.boolean()?)
+pub async fn is_unfinished(sql: &mut dyn ImportConnection) -> Result<bool, Failure> {
+    let select = sql.import_dialect().is_unfinished;
+    Ok(one_row(sql, select, &[]).await?.boolean()?)
 }
 
 /// Rejects a database with an unfinished import, which lacks credentials and rosters.
-pub async fn refuse_unfinished<C: ImportConnection>(
-    sql: &mut C,
-    place: &str,
-) -> Result<(), C::Failure> {
+pub async fn refuse_unfinished(sql: &mut dyn ImportConnection, place: &str) -> Result<(), Failure> {
     if !is_unfinished(sql).await? {
         return Ok(());
     }
@@ -36,9 +35,7 @@ pub async fn refuse_unfinished<C: ImportConnection>(
 }
 
 /// Returns the border, or `None` if no import has begun.
-pub async fn read_border<C: ImportConnection>(
-    sql: &mut C,
-) -> Result<Option<ImportBorder>, C::Failure> {
+pub async fn read_border(sql: &mut dyn ImportConnection) -> Result<Option<ImportBorder>, Failure> {
     let select = "SELECT value FROM shared_item WHERE collection = $1 AND key = $2";
     let key = [text(BORDER_ITEM.0), text(BORDER_ITEM.1)];
     let Some(mut row) = sql.rows(select, &key).await?.pop() else {
@@ -48,11 +45,11 @@ pub async fn read_border<C: ImportConnection>(
 }
 
 /// Begins a pass, and returns its border. Must be called inside a transaction.
-pub async fn begin<C: ImportConnection>(
-    sql: &mut C,
+pub async fn begin(
+    sql: &mut dyn ImportConnection,
     place: &str,
     now: Millis,
-) -> Result<ImportBorder, C::Failure> {
+) -> Result<ImportBorder, Failure> {
     let earlier = read_border(sql).await?;
     if !is_unfinished(sql).await? {
         let refusal = |why| StoreError::Conflict(format!("{place} {why}"));
@@ -65,7 +62,8 @@ pub async fn begin<C: ImportConnection>(
             return Err(refusal(why).into());
         }
         run_all(sql, CREATE_MARKER).await?;
-        run_all(sql, C::SET_UP).await?;
+        let set_up = sql.import_dialect().set_up;
+        run_all(sql, set_up).await?;
     }
     // The clock may have been set back since the previous pass.
     let border = ImportBorder::at(now);
@@ -75,12 +73,13 @@ pub async fn begin<C: ImportConnection>(
     let value = Blob(border.0.0.to_string().into());
     sql.run(upsert, &[text(BORDER_ITEM.0), text(BORDER_ITEM.1), value])
         .await?;
-    sql.run(C::RESERVE_IDS, &[Number(border.0.0)]).await?;
+    sql.run(sql.import_dialect().reserve_ids, &[Number(border.0.0)])
+        .await?;
     Ok(border)
 }
 
-pub(super) async fn finish<C: ImportConnection>(sql: &mut C) -> Result<(), C::Failure> {
+pub(super) async fn finish(sql: &mut dyn ImportConnection) -> Result<(), Failure> {
     let drops = ["DROP TABLE import_archive", "DROP TABLE meerkat_import"];
-    sql.run(C::FINISH, &[]).await?;
+    sql.run(sql.import_dialect().finish, &[]).await?;
     run_all(sql, &drops).await
 }

@@ -5,7 +5,7 @@ use meerkat_storage::pubsub::*;
 use meerkat_storage::{AccountNumber, StoreFut};
 use xmpp_core::{BareJid, Jid};
 
-use crate::sql::executor::{SqlReader, SqlReads};
+use crate::sql::executor::SqlReads;
 use crate::sql::value::SqlValue::Number;
 use crate::sql::value::{InvalidRow, SqlRow, bare_jid, list, text};
 
@@ -16,7 +16,7 @@ const NODE: &str = "service, name, number, version, account, config,
     (SELECT string_agg(jid || ' ' || state, ' ') FROM pubsub_entity WHERE node = number AND relation = 0)";
 const ITEM: &str = "id, i.sequence, published, publisher, i.bytes";
 
-impl<S: SqlReader> PubsubStore for SqlReads<S> {
+impl PubsubStore for SqlReads {
     fn find_nodes<'a>(
         &'a self,
         filter: NodeFilter<'a>,
@@ -56,7 +56,7 @@ impl<S: SqlReader> PubsubStore for SqlReads<S> {
                 let condition = format!(
                     "number IN (SELECT number FROM pubsub_node WHERE service {} UNION SELECT node FROM pubsub_entity WHERE bare = $5)
                     AND (SELECT published FROM pubsub_item WHERE node = number ORDER BY sequence DESC LIMIT 1) >= $3",
-                    (S::DIALECT.one_of)("$4")
+                    (self.dialect().one_of)("$4")
                 );
                 (
                     by_number(&condition),
@@ -85,7 +85,7 @@ impl<S: SqlReader> PubsubStore for SqlReads<S> {
         // `+ 0` prevents the planner from using a column's index.
         let (ids, sequence) = match filter.ids {
             Some(_) => (
-                format!("AND id {}", (S::DIALECT.one_of)("$6")),
+                format!("AND id {}", (self.dialect().one_of)("$6")),
                 "sequence + 0",
             ),
             None => (String::new(), "sequence"),
@@ -124,7 +124,7 @@ impl<S: SqlReader> PubsubStore for SqlReads<S> {
             "SELECT {COUNTERS}, {NODE}, {ITEM}, CASE WHEN i.bytes <= {SMALL_ITEM_BYTES} THEN payload END
             FROM pubsub_node n CROSS JOIN pubsub_item i WHERE service {} AND sends_last = 1 AND i.node = number
             AND i.sequence = (SELECT max(sequence) FROM pubsub_item WHERE node = number) LIMIT $2",
-            (S::DIALECT.one_of)("$1")
+            (self.dialect().one_of)("$1")
         );
         self.all(sql, vec![list(services), Number(limit as u64)], |row| {
             Ok((node(row)?, item(row)?))
@@ -158,7 +158,7 @@ impl<S: SqlReader> PubsubStore for SqlReads<S> {
                 SELECT 1 FROM roster WHERE owner = number AND contact = $2 AND subscription IN ('from', 'both')
                 AND (SELECT count(*) FROM blocked b WHERE b.owner = number AND b.jid IN ($2, $3, $4)) = 0
             ) FROM account WHERE jid = value) IS NULL",
-            (S::DIALECT.table_of)("$1")
+            (self.dialect().table_of)("$1")
         );
         let values = vec![
             list(accounts),

@@ -5,7 +5,7 @@ use meerkat_storage::WriteResult;
 use meerkat_storage::pubsub::*;
 
 use super::read::{COUNTERS, counters};
-use crate::sql::executor::SqlTransaction;
+use crate::sql::executor::{Failure, SqlTransaction};
 use crate::sql::value::SqlValue::{self, Blob, Number};
 use crate::sql::value::{SqlRow, list, text};
 
@@ -29,10 +29,10 @@ struct Plan {
     usage: PubsubUsage,
 }
 
-pub async fn apply<T: SqlTransaction>(
-    sql: &mut T,
+pub async fn apply(
+    sql: &mut dyn SqlTransaction,
     write: PubsubWrite,
-) -> Result<WriteResult, T::Failure> {
+) -> Result<WriteResult, Failure> {
     let mut plans = Vec::new();
     for change in &write.changes {
         plans.push(plan(sql, change).await?);
@@ -63,11 +63,11 @@ pub async fn apply<T: SqlTransaction>(
     ))
 }
 
-async fn plan<T: SqlTransaction>(sql: &mut T, change: &NodeChange) -> Result<Plan, T::Failure> {
+async fn plan(sql: &mut dyn SqlTransaction, change: &NodeChange) -> Result<Plan, Failure> {
     let at = &change.at;
     let account = change.at.account.map_or(0, |account| account.0);
     let mut generation = 0;
-    if let Some(lock) = T::DIALECT.lock_pubsub_node
+    if let Some(lock) = sql.dialect().lock_pubsub_node
         && let Some(mut row) = sql
             .rows(lock, &[account, at.number].map(Number))
             .await?
@@ -81,7 +81,7 @@ async fn plan<T: SqlTransaction>(sql: &mut T, change: &NodeChange) -> Result<Pla
         .map(|item| &item.id)
         .chain(&change.retract)
         .collect();
-    let named = format!("id {}", (T::DIALECT.one_of)("$3"));
+    let named = format!("id {}", (sql.dialect().one_of)("$3"));
     let mut found = if at.number == 0 {
         let free = "SELECT nodes, bytes FROM account LEFT JOIN pubsub_usage u ON u.account = number
             WHERE number = $1 AND NOT EXISTS (SELECT 1 FROM pubsub_node WHERE service = $2 AND name = $3)";
@@ -168,11 +168,11 @@ async fn plan<T: SqlTransaction>(sql: &mut T, change: &NodeChange) -> Result<Pla
     })
 }
 
-async fn execute<T: SqlTransaction>(
-    sql: &mut T,
+async fn execute(
+    sql: &mut dyn SqlTransaction,
     change: &NodeChange,
     changed: &mut ChangedNode,
-) -> Result<(), T::Failure> {
+) -> Result<(), Failure> {
     let ChangedNode {
         at,
         counters: now,
@@ -242,7 +242,7 @@ async fn execute<T: SqlTransaction>(
     let gone: Vec<&String> = change.retract.iter().chain(&*evicted).collect();
     let delete = format!(
         "DELETE FROM pubsub_item WHERE node = $1 AND id {}",
-        (T::DIALECT.one_of)("$14")
+        (sql.dialect().one_of)("$14")
     );
     let mut statements = vec![COUNT];
     statements.extend((!gone.is_empty()).then_some(&*delete));
@@ -260,7 +260,7 @@ async fn execute<T: SqlTransaction>(
         .map(Number),
     );
     values.push(list(&gone));
-    sql.rows(&(T::DIALECT.together)(&statements), &values)
+    sql.rows(&(sql.dialect().together)(&statements), &values)
         .await
         .map(drop)
 }

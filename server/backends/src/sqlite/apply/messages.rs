@@ -1,16 +1,14 @@
 //! Updates of saved messages.
 
-use meerkat_storage::{MessageId, WriteResult};
+use meerkat_storage::MessageId;
 use sqlx::SqliteConnection;
-
-use crate::sqlite::failure::WriteFailure;
 
 /// Replaces the stanza of a message, and drops its words from the search index.
 pub async fn replace(
     connection: &mut SqliteConnection,
     id: MessageId,
     stanza: &[u8],
-) -> Result<WriteResult, WriteFailure> {
+) -> Result<(), sqlx::Error> {
     // Delete and re-insert the row, because the delete trigger removes its words.
     let delete =
         sqlx::query_as("DELETE FROM message WHERE id = ? RETURNING time, owners").bind(id.0 as i64);
@@ -26,5 +24,5 @@ pub async fn replace(
             .execute(&mut *connection)
             .await?;
     }
-    Ok(WriteResult::Done)
+    Ok(())
 }

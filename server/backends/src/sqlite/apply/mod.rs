@@ -3,20 +3,13 @@
 //! Each function validates before it changes anything, so a rejected write does not affect the
 //! others in its commit, and no savepoint is needed.
 
-mod accounts;
-mod cold;
-mod items;
+mod engine;
 mod messages;
-mod rooms;
-mod roster;
-pub mod sides;
+pub mod working_set;
 
 use meerkat_base::time::Millis;
 use meerkat_storage::outbox::WriteEvents;
-use meerkat_storage::subscription::PartyJid;
-use meerkat_storage::{
-    AccountNumber, ColdChange, Finish, MessageId, StoreError, Write, WriteResult,
-};
+use meerkat_storage::{AccountNumber, Finish, MessageId, StoreError, Write, WriteResult};
 use sqlx::SqliteConnection;
 use xmpp_core::BareJid;
 
@@ -26,7 +19,8 @@ use super::logouts::{self, Logout};
 use super::outbox::{self, Events};
 use super::schema;
 use crate::sql;
-use sides::RosterWorkingSet;
+use engine::SqliteEngine;
+use working_set::RosterWorkingSet;
 
 /// A write requested by the server, or an internal operation of the store.
 pub enum Change {
@@ -113,22 +107,28 @@ pub async fn apply(
     events: &mut Events,
 ) -> Result<Vec<Result<WriteResult, StoreError>>, sqlx::Error> {
     let mut outcomes = Vec::with_capacity(changes.len());
-    let mut sides = RosterWorkingSet::default();
+    let mut rosters = RosterWorkingSet::default();
     let mut changes = changes.into_iter();
     while let Some(change) = changes.next() {
         match change.subscribes() {
             // Consecutive subscriptions share their reads and writes.
-            Some(first) if sides.is_empty() => {
+            Some(first) if rosters.is_empty() => {
                 let others = changes.as_slice().iter().map_while(Change::subscribes);
                 let pairs: Vec<[&BareJid; 2]> = std::iter::once(first).chain(others).collect();
-                sides = RosterWorkingSet::of(connection, named, &pairs).await?;
+                rosters = RosterWorkingSet::of(connection, named, &pairs).await?;
             }
             Some(_) => {}
-            None => std::mem::take(&mut sides).write_back(connection).await?,
+            None => std::mem::take(&mut rosters).write_back(connection).await?,
         }
+        // Any other write loads its own rows, which the next subscription must not find.
+        let mut own_rows = RosterWorkingSet::default();
+        let rosters = match change.subscribes() {
+            Some(_) => &mut rosters,
+            None => &mut own_rows,
+        };
         let own_events = change.events(events.time());
         outcomes.push(
-            match apply_one(connection, named, change, &mut sides, removed).await {
+            match apply_one(connection, named, change, rosters, removed).await {
                 Ok(written) => {
                     events.write(own_events);
                     Ok(written)
@@ -139,24 +139,23 @@ pub async fn apply(
             },
         );
     }
-    sides.write_back(connection).await?;
+    rosters.write_back(connection).await?;
     Ok(outcomes)
 }
 
-/// Applies one change. `sides` holds the rows that a subscription affects; the caller writes them
+/// Applies one change. `rosters` holds the rows that a subscription affects; the caller writes them
 /// back later.
 async fn apply_one(
     connection: &mut SqliteConnection,
     named: &ErrorContext,
     change: Change,
-    sides: &mut RosterWorkingSet,
+    rosters: &mut RosterWorkingSet,
     removed: &mut Vec<AccountNumber>,
 ) -> Result<WriteResult, WriteFailure> {
     match change {
-        Change::Write(write) => apply_write(connection, named, *write, sides, removed).await,
+        Change::Write(write) => apply_write(connection, named, *write, rosters, removed).await,
         Change::ShareSecret { name, proposed } => {
-            let share =
-                sqlx::query("INSERT OR IGNORE INTO shared_secret (name, value) VALUES (?, ?)");
+            let share = sqlx::query(sql::items::SHARE_SECRET);
             share.bind(name).bind(proposed).execute(connection).await?;
             Ok(WriteResult::Done)
         }
@@ -183,21 +182,10 @@ async fn apply_write(
     connection: &mut SqliteConnection,
     named: &ErrorContext,
     write: Write,
-    sides: &mut RosterWorkingSet,
+    rosters: &mut RosterWorkingSet,
     removed: &mut Vec<AccountNumber>,
 ) -> Result<WriteResult, WriteFailure> {
     match write {
-        Write::CreateAccount {
-            jid,
-            secrets,
-            time,
-            roster_epoch,
-        } => accounts::create(connection, jid, secrets, time, roster_epoch).await,
-        Write::RemoveAccount { jid } => {
-            let (owner, effects) = accounts::remove(connection, named, jid).await?;
-            removed.push(owner);
-            Ok(WriteResult::Effects(effects, Vec::new()))
-        }
         Write::SetLastLogout {
             owner,
             time,
@@ -218,44 +206,6 @@ async fn apply_write(
                 Err(StoreError::no_owner(owner).into())
             }
         }
-        Write::SetRosterItem {
-            owner,
-            contact,
-            name,
-            groups,
-            limit,
-        } => roster::set(connection, named, owner, contact, name, groups, limit).await,
-        Write::PutRosterItem { owner, item, limit } => {
-            roster::put(connection, named, owner, item, limit).await
-        }
-        Write::RemoveRosterItem {
-            owner,
-            contact,
-            contact_is_local,
-        } => roster::remove(connection, named, owner, contact, contact_is_local).await,
-        Write::Subscribe {
-            from,
-            to,
-            verb,
-            from_is_local,
-            to_is_local,
-            stanza,
-            limits,
-        } => {
-            let from = PartyJid::new(from, from_is_local);
-            let to = PartyJid::new(to, to_is_local);
-            let mut pair = sides.pair(connection, from, to, limits).await?;
-            let effects = pair.send(verb, &stanza)?;
-            let written = pair.written(effects);
-            sides.put_back(pair);
-            Ok(written)
-        }
-        Write::SetSharedItem {
-            collection,
-            key,
-            value,
-            limit,
-        } => items::set_shared(connection, &collection, &key, &value, limit).await,
         Write::PurgeArchive {
             owner,
             before,
@@ -269,11 +219,14 @@ async fn apply_write(
             before,
             limit,
         } => outbox::discard(connection, bytes, before, limit).await,
-        Write::Retract { id, tombstone, .. } => messages::replace(connection, id, &tombstone).await,
-        Write::Room(write) | Write::RoomWithEvents { write, .. } => {
-            rooms::apply(connection, named, write, removed).await
+        write => {
+            let mut engine = SqliteEngine {
+                connection,
+                context: named,
+                rosters,
+                removed,
+            };
+            Ok(sql::apply(&mut engine, write).await?)
         }
-        Write::Cold(ColdChange::Add { file, parts }) => cold::add(connection, file, &parts).await,
-        write => sql::apply(connection, write).await,
     }
 }

@@ -6,7 +6,9 @@ use sqlx::Row;
 
 use super::*;
 use crate::sql::cold::{select_files, select_parts};
-use crate::sqlite::apply::sides::sides_of;
+use crate::sql::rosters::read::{APPROVERS, select_roster};
+use crate::sqlite::apply::working_set::select_rows;
+use crate::sqlite::executor::DIALECT;
 use crate::sqlite::{archive, cold, delete, logouts, outbox, read, text, verify, writer};
 
 const BY_OWNER: &str = "SEARCH archive USING PRIMARY KEY (owner=?";
@@ -113,20 +115,17 @@ fn statements() -> Vec<(&'static str, Vec<&'static str>)> {
             vec!["SEARCH waiting USING PRIMARY KEY ((owner,id)>(?,?))"],
         ),
         (
-            &*Box::leak(sides_of(2).into_boxed_str()),
+            &*Box::leak(select_rows(2).into_boxed_str()),
             vec![
                 "SEARCH account USING INDEX",
                 "SEARCH roster USING PRIMARY KEY (owner=? AND contact=?)",
             ],
         ),
         (
-            crate::sqlite::rosters::ROSTER,
+            &*select_roster(&DIALECT).leak(),
             vec!["SEARCH roster USING PRIMARY KEY (owner=?)"],
         ),
-        (
-            crate::sqlite::rosters::APPROVERS,
-            vec!["SEARCH roster USING"],
-        ),
+        (APPROVERS, vec!["SEARCH roster USING"]),
         (
             read::ROUTING.text(WithRoster::ForMessage),
             vec![
