@@ -58,3 +58,24 @@ fn is_declared(file: &Path) -> bool {
             .any(|line| line.trim_start_matches("pub ") == declaration)
     })
 }
+
+#[test]
+fn libraries_without_a_test_target_have_no_tests() {
+    for entry in fs::read_dir(root().join("server")).expect("a directory") {
+        let package = entry.expect("a directory entry").path();
+        let manifest = fs::read_to_string(package.join("Cargo.toml")).unwrap_or_default();
+        if manifest.contains("\ntest = false") {
+            for file in files_below(&package.join("src"), &|_| false) {
+                let text = fs::read_to_string(&file).expect("a source file");
+                let has_tests = ["#[test]", "#[tokio::test"]
+                    .iter()
+                    .any(|mark| text.contains(mark));
+                assert!(
+                    !has_tests,
+                    "{} has tests: remove `test = false`",
+                    file.display()
+                );
+            }
+        }
+    }
+}
