@@ -56,8 +56,9 @@ async def client(server, user=None, domain=None):
         user, wire = f"user{next(_numbers)}", await Wire.to_server(server, domain)
         await wire.register(user)
         wire.abort()
-    xmpp = ClientXMPP(f"{user}@{domain or server.domain}/r{next(_numbers)}", "secret", sasl_mech="PLAIN")
-    xmpp.ssl_context, xmpp.enable_direct_tls = context(ssl.PROTOCOL_TLS_CLIENT), False
+    xmpp = ClientXMPP(f"{user}@{domain or server.domain}/r{next(_numbers)}", "secret", sasl_mech="PLAIN",
+                      ssl_context=context(ssl.PROTOCOL_TLS_CLIENT))
+    xmpp.enable_direct_tls = False
     for plugin in ("xep_0030", "xep_0115", "xep_0184", "xep_0199"):
         xmpp.register_plugin(plugin)
     party = await Party(xmpp).connect(server.address, 5222)

@@ -1,6 +1,7 @@
 """A client on slixmpp."""
 import asyncio
 import copy
+import ssl
 import xml.etree.ElementTree as ET
 
 from slixmpp import ClientXMPP
@@ -18,7 +19,8 @@ class Slixmpp(Client):
 
     def __init__(self, server, account, resource, direct=False, resumes=False, port=None, ca=None):
         super().__init__(account, resource)
-        self.xmpp = ClientXMPP(f"{account.jid}/{resource}", account.password)
+        # Without a context, slixmpp loads all of the system's certificates, twice.
+        self.xmpp = ClientXMPP(f"{account.jid}/{resource}", account.password, ssl_context=ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT))
         self.xmpp.ca_certs = str(ca or server.certificates.ca)
         self.xmpp.enable_direct_tls, self.xmpp.enable_starttls = direct, not direct
         self.xmpp.auto_authorize, self.xmpp.auto_subscribe = None, False
