@@ -37,7 +37,7 @@ async fn a_committed_message_to_a_component_is_delivered_late_and_once() {
         |body| format!("<message to='romeo@{GATEWAY}' type='chat'><body>{body}</body></message>");
 
     proxy.arm("unanswered", Fault::SwallowReply, Some(Route::Closed));
-    juliet.send(&message("unanswered")).await;
+    juliet.must_send(&message("unanswered")).await;
     let answer = juliet
         .until(|frame| matches!(frame, Frame::Stanza(stanza) if stanza.is_error()))
         .await;
@@ -47,7 +47,7 @@ async fn a_committed_message_to_a_component_is_delivered_late_and_once() {
     read_until(&mut gateway, "unanswered").await;
     login(live.address, "juliet")
         .await
-        .send(&message("the end"))
+        .must_send(&message("the end"))
         .await;
     assert!(
         !read_until(&mut gateway, "the end")
@@ -70,17 +70,17 @@ async fn from_the_component(fault: Fault) {
     };
 
     proxy.arm("unanswered", fault, Some(Route::Closed));
-    gateway.send(&message("unanswered")).await;
+    gateway.must_send(&message("unanswered")).await;
     until_in_doubt(&live).await;
     proxy.route(Route::To(PostgresServer::shared().port()));
     next_with(&mut juliet, "unanswered").await;
 
-    gateway.send(&message("the end")).await;
+    gateway.must_send(&message("the end")).await;
     assert!(next_with(&mut juliet, "<body>").await.contains("the end"));
     // The answer to a ping follows every error for the stanzas before it.
     let ping = "<ping xmlns='urn:xmpp:ping'/>";
     gateway
-        .send(&format!(
+        .must_send(&format!(
             "<iq from='{GATEWAY}' to='localhost' type='get' id='last'>{ping}</iq>"
         ))
         .await;
@@ -109,7 +109,7 @@ impl Fixture {
         let live = Live::start(&proxy.url(&PostgresServer::prepared().await)).await;
         live.account("juliet").await;
         let mut juliet = login(live.address, "juliet").await;
-        juliet.send("<presence/>").await;
+        juliet.must_send("<presence/>").await;
         next_with(&mut juliet, "<presence").await;
         let mut gateway = Client::connect(live.component_address)
             .await

@@ -178,7 +178,7 @@ async fn toggle_blocking(
 /// Sends a message. If `refused` is true, waits for its error.
 async fn write(client: &mut Client, to: &str, id: &str, refused: bool) {
     client
-        .send(&format!(
+        .must_send(&format!(
             "<message to='{to}@localhost' type='chat' id='{id}'><body>{id}</body></message>"
         ))
         .await;

@@ -73,7 +73,7 @@ impl Fixture {
             .await
             .expect("the right password");
         client.bind(resource).await.expect("a session");
-        client.send("<presence/>").await;
+        client.must_send("<presence/>").await;
         client
     }
 

@@ -22,7 +22,7 @@ async fn block_list_change_applies_on_the_other_node_immediately() {
     for round in 0..30 {
         let item = format!("<block xmlns='{BLOCKING}'><item jid='romeo@localhost'/></block>");
         juliet[0].request("set", &item).await.expect("a result");
-        romeo.send(&message(&format!("blocked{round}"))).await;
+        romeo.must_send(&message(&format!("blocked{round}"))).await;
         romeo
             .find(&|node| node.attribute("type") == Some("error"))
             .await
@@ -31,7 +31,7 @@ async fn block_list_change_applies_on_the_other_node_immediately() {
             .request("set", &format!("<unblock xmlns='{BLOCKING}'/>"))
             .await
             .expect("a result");
-        romeo.send(&message(&format!("open{round}"))).await;
+        romeo.must_send(&message(&format!("open{round}"))).await;
         // The blocked message did not arrive first.
         let received = juliet[1]
             .find(&|node| node.name == "message")
@@ -124,14 +124,14 @@ async fn account_changes_reach_both_nodes_and_deletion_leaves_no_trace() {
                 .expect("a result");
         }
         romeos
-            .send("<presence type='subscribe' to='juliet@localhost'/>")
+            .must_send("<presence type='subscribe' to='juliet@localhost'/>")
             .await;
         romeos
             .find(&|node| node.name == "iq")
             .await
             .expect("a stanza");
         juliets
-            .send("<presence type='subscribed' to='romeo@localhost'/>")
+            .must_send("<presence type='subscribed' to='romeo@localhost'/>")
             .await;
         juliets
             .find(&|node| node.name == "iq")

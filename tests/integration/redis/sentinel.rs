@@ -134,7 +134,7 @@ async fn primary_that_was_briefly_a_replica_gets_a_new_identity() {
 
 async fn write(romeo: &Client, id: &str) {
     romeo
-        .send(&format!(
+        .must_send(&format!(
             "<message to='juliet@localhost' type='chat' id='{id}'><body>hi</body></message>"
         ))
         .await;

@@ -126,6 +126,11 @@ impl Client {
         self.write(xml.as_bytes()).await.is_ok()
     }
 
+    /// Like `write`, but fails the test if the connection is closed.
+    pub async fn must_send(&self, xml: &str) {
+        assert!(self.send(xml).await, "failed to send {xml}");
+    }
+
     /// Sends a chat message.
     pub async fn message(&self, to: &str, body: &str) {
         let message = format!("<message to='{to}' type='chat'><body>{body}</body></message>");
