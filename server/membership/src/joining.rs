@@ -4,6 +4,7 @@
 //! cluster, with itself as the only member. Every other node probes all nodes that it knows until
 //! one admits it. A returning member needs no admission, only a quorum.
 
+use std::fmt::Display;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -118,10 +119,15 @@ async fn join(inner: &ClusterNode) -> Joined {
                 }
                 inner.condition.bad(message);
             }
-            Err(error) => inner.condition.bad(format!("joining the cluster: {error}")),
+            Err(error) => report_failure(inner, &error),
         }
         tokio::time::sleep(backoff.next_delay()).await;
     }
+}
+
+fn report_failure(inner: &ClusterNode, error: &dyn Display) {
+    job::record_error(error);
+    inner.condition.bad(format!("joining the cluster: {error}"));
 }
 
 /// Joins a cluster in which this node has just enrolled. It comes up once it has a copy of the
@@ -136,7 +142,7 @@ async fn join_through_sponsors(inner: &ClusterNode) {
             match record_joined(inner, &inner.joined_as.identity, &sponsor.name).await {
                 Ok(JoinAttempt::Joined) => return,
                 Ok(_) => {}
-                Err(error) => inner.condition.bad(format!("joining the cluster: {error}")),
+                Err(error) => report_failure(inner, &error),
             }
         }
         if inner.member.is_removed() {

@@ -36,7 +36,7 @@ impl Node {
             .uploads
             .clone()
             .run_cleanup(self.job_lease(Job::Expiry));
-        Task::job("upload cleanup").spawn(cleanup);
+        Task::scheduled_job("upload cleanup").spawn(cleanup);
         if let Some(blobs) = self.uploads.backends.replicated() {
             let replication = blobs.clone().run(self.router.shared_store());
             Task::job("upload replication").spawn(replication);

@@ -229,10 +229,7 @@ impl AcceptedConnection {
         let admitted = admitted.map_err(|limit| refuse(peer, limit)).ok()?;
         let received = proxy_protocol::receive(stream, peer, &accepting.proxies).await;
         let (stream, peer) = received
-            .map_err(|error| {
-                job::record_error(&error);
-                tracing::debug!(%peer, %error, "failed to read the PROXY header");
-            })
+            .map_err(|error| tracing::debug!(%peer, %error, "failed to read the PROXY header"))
             .ok()?;
         if proxies.iter().any(|network| network.contains(peer.ip())) {
             return Some((stream, peer, admitted));

@@ -6,7 +6,7 @@
 use std::collections::HashSet;
 use std::sync::Arc;
 
-use meerkat_base::task::Task;
+use meerkat_base::task::{Task, job};
 use meerkat_storage::{StoreError, WriteResult};
 use sqlx::postgres::PgConnection;
 use tokio::sync::{mpsc, oneshot};
@@ -70,6 +70,7 @@ async fn run(mut queue: mpsc::Receiver<(Logout, Reply)>, changes: Changes, pool:
             // The queued logouts fail too. Each holds up the cleanup of a session, and would
             // otherwise wait for the timeouts of all batches before it.
             Err(error) => {
+                job::record_error(&error);
                 let reason = StoreError::Unavailable(error.reason());
                 for reply in replies {
                     let _ = reply.send(Err(error.clone()));

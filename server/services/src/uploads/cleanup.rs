@@ -49,6 +49,7 @@ impl Uploads {
         let _renewal = job_lease
             .acquire()
             .await?
+            .inspect(|_| job::record_run())
             .map(|_| job_lease.renew_in_background());
         self.finalize_all(job_lease).await?;
         self.remove_due(job_lease).await

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use meerkat_base::random::random_bytes;
-use meerkat_base::task::Task;
+use meerkat_base::task::{Task, job};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep};
 
@@ -79,7 +79,8 @@ impl JobLease {
         let lease = self
             .store
             .lease(self.job, &self.holder, self.duration)
-            .await?;
+            .await
+            .inspect_err(|error| job::record_error(error))?;
         if let Some(lease) = &lease
             && had != Some(lease.epoch)
         {

@@ -70,11 +70,12 @@ impl Primary {
         let write = move || {
             let _writing = WRITING.lock();
             let json = serde_json::to_vec(&state).unwrap_or_default();
-            if let Err(error) = atomic_file::write(&file, &json, 0o644) {
-                job::record_error(&error);
+            atomic_file::write(&file, &json, 0o644).inspect_err(|error| {
                 tracing::warn!(file = %file.display(), %error, "failed to record which database this node uses");
-            }
+            })
         };
-        let _ = tokio::task::spawn_blocking(write).await;
+        if let Ok(Err(error)) = tokio::task::spawn_blocking(write).await {
+            job::record_error(&error);
+        }
     }
 }
