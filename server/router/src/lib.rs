@@ -69,7 +69,7 @@ use hooks::{RoutedStanza, Sender, Verdict};
 pub use in_doubt::{RETRY_MAX_AGE, in_doubt, is_in_doubt, retry_fingerprint};
 pub use lookup::SessionLocation;
 use peers::{PeerInvalidation, PeerState, Peers};
-pub use rejection::{Rejection, offline_queue_full_error, too_large_error};
+pub use rejection::{Rejection, RejectionSender, offline_queue_full_error, too_large_error};
 use server_iqs::ServerIqs;
 pub use server_iqs::{ExpectedAnswer, is_answer_for_server};
 pub use service::Undecided;
@@ -474,7 +474,7 @@ impl Router {
         span.fail(&error.condition.as_str());
         match sender {
             // The operator may have stopped waiting.
-            Sender::Operator(refuses) => _ = refuses.try_send(Rejection::of(routed, error)),
+            Sender::Operator(refuses) => _ = refuses.0.try_send(Rejection::of(routed, error)),
             Sender::Session(session) if is_in_doubt(error) => self.abandon_session(session),
             Sender::Remote(receipt) if is_in_doubt(error) => receipt.abandon(),
             Sender::Remote(receipt) => self.federation().refuse(receipt, stanza, error),
@@ -501,7 +501,7 @@ async fn until_handled<F: Future<Output = Handled>>(
     route: impl FnOnce(Sender) -> F,
 ) -> Result<(), Rejection> {
     let (refuses, mut refusal) = mpsc::channel(1);
-    route(Sender::Operator(refuses)).await;
+    route(Sender::Operator(RejectionSender(refuses))).await;
     refusal.recv().await.map_or(Ok(()), Err)
 }
 

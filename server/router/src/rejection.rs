@@ -1,8 +1,10 @@
 //! The cause of a rejection, for API callers that need more than the stanza error's condition.
 
+use tokio::sync::mpsc;
 use xmpp_core::{Element, StanzaError, ns};
 
 use crate::hooks::RoutedStanza;
+use crate::in_doubt;
 use crate::message::{Targets, targets, unavailable};
 
 /// The application-specific condition for a size limit (XEP-0205).
@@ -19,6 +21,18 @@ pub enum Rejection {
     TooLarge(StanzaError),
     /// Any other cause.
     Other(StanzaError),
+}
+
+/// Reports the rejection of an operator's stanza. Dropping it reports success.
+pub struct RejectionSender(pub(crate) mpsc::Sender<Rejection>);
+
+impl Drop for RejectionSender {
+    /// A stanza that a panic drops may not be saved (delivery: unanswered-commit).
+    fn drop(&mut self) {
+        if std::thread::panicking() {
+            let _ = self.0.try_send(in_doubt().into());
+        }
+    }
 }
 
 /// Returns the error for a part of a stanza that exceeds a size limit. The cause is a condition

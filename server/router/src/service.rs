@@ -12,7 +12,7 @@ use crate::commit::PendingStanza;
 use crate::hooks::registry::Service;
 use crate::hooks::{RoutedStanza, Sender, Verdict};
 use crate::message::unavailable;
-use crate::session::Session;
+use crate::session::{End, Session};
 use crate::{Handled, Router, in_doubt, retry_later_error, until_handled};
 
 /// A stanza that a service decides later. `h` does not count it until then
@@ -46,6 +46,20 @@ impl Undecided {
         if let Some(session) = self.0.session() {
             router.metrics.routed(self.0.received_at.elapsed());
             session.inbound.finish(self.0.stanza.payload.len_bytes());
+        }
+    }
+}
+
+impl Drop for Undecided {
+    /// If a panic drops the stanza, `h` must count neither it nor a later one
+    /// (delivery: unanswered-commit).
+    fn drop(&mut self) {
+        if std::thread::panicking()
+            && let Some(session) = self.session()
+        {
+            session.inbound.abandon_connection();
+            session.inbound.finish(self.0.stanza.payload.len_bytes());
+            session.end(End::InDoubt);
         }
     }
 }

@@ -11,6 +11,7 @@ use cluster::{Presence, SessionId};
 use meerkat_base::future::Fut;
 use meerkat_base::random::random_id;
 use meerkat_base::rate_limit::token_bucket::{Rate, TokenBucket};
+use meerkat_base::task::Task;
 use meerkat_config::{Component, Config, ConnectionPolicy};
 use meerkat_net::socket::Socket;
 use meerkat_net::xml_stream::{
@@ -222,10 +223,19 @@ impl Components {
             .federation()
             .announce_route(route, RouteEvent::Opened);
         let control = exchange.control.clone();
-        let Err(end) = tokio::select! {
-            biased;
-            never = self.maintain_route(component, route, &control) => Ok(never),
-            ended = self.read(component, &host, &mut exchange) => ended,
+        let serving = async {
+            tokio::select! {
+                biased;
+                never = self.maintain_route(component, route, &control) => Ok(never),
+                ended = self.read(component, &host, &mut exchange) => ended,
+            }
+        };
+        let end = match Task::isolated("component exchange").catch(serving).await {
+            Ok(Err(end)) => end,
+            Err(_) => StreamEnd::fault(
+                StreamCondition::InternalServerError,
+                "failed to handle a stanza",
+            ),
         };
         let end = exchange.finish(end).await;
         tracing::info!(name = %component.name, "component disconnected: {end}");

@@ -17,7 +17,9 @@ use tokio::task::{JoinHandle, JoinSet};
 use crate::future::Fut;
 use job::Runs;
 use panics::Supervised;
-pub use panics::{Catch, Panicked, fatal_panic, supervise_threads, until_fatal_panic};
+pub use panics::{
+    Catch, Panicked, fatal_panic, panic_on_request, supervise_threads, until_fatal_panic,
+};
 
 /// The name and the panic policy of a task that is about to be spawned. Every panic is logged with
 /// the name, and reaches the task's `JoinHandle`. A task that returns has not failed.

@@ -2,7 +2,9 @@
 
 use std::any::Any;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
+use std::path::PathBuf;
 use std::pin::Pin;
+use std::sync::LazyLock;
 use std::task::{Context, Poll};
 
 use pin_project_lite::pin_project;
@@ -97,7 +99,6 @@ impl Task {
     /// Not generic, so that it is compiled once.
     fn step(&self, poll: &mut dyn FnMut()) -> Result<(), Panicked> {
         let step = AssertUnwindSafe(|| {
-            #[cfg(debug_assertions)]
             panic_on_request(self.name);
             poll();
         });
@@ -125,16 +126,14 @@ impl Task {
     }
 }
 
-/// Lets a test make a task of a debug build panic once, by creating a file with the task's name in
-/// the directory `MEERKAT_TESTS_PANICS`.
-#[cfg(debug_assertions)]
-fn panic_on_request(name: &str) {
-    use std::path::PathBuf;
-    use std::sync::LazyLock;
-
+/// Panics once if a test has created a file of this name in the directory `MEERKAT_TESTS_PANICS`.
+/// Every task calls it with its name when it wakes up. Only debug builds contain it.
+#[inline]
+pub fn panic_on_request(name: &str) {
     static REQUESTS: LazyLock<Option<PathBuf>> =
         LazyLock::new(|| std::env::var_os("MEERKAT_TESTS_PANICS").map(PathBuf::from));
-    if let Some(directory) = &*REQUESTS
+    if cfg!(debug_assertions)
+        && let Some(directory) = &*REQUESTS
         && std::fs::remove_file(directory.join(name)).is_ok()
     {
         panic!("a test requested this panic");

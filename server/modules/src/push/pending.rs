@@ -120,15 +120,16 @@ async fn run(
                 _ = timeout(Duration::from_millis(millis), changed.notified()).await
             }
             Next::Send(notification, unacknowledged) => {
-                let sent = Box::pin(push.notify_device(
+                let sending = Box::pin(push.notify_device(
                     &account,
                     registration,
                     &notification,
                     unacknowledged.as_ref(),
                     &router,
-                ))
-                .await;
-                let Err(RetryAfter(shortest)) = sent else {
+                ));
+                // Only this task serves the device, so it must outlast a panic.
+                let sent = Task::isolated("push notification").catch(sending).await;
+                let Ok(Err(RetryAfter(shortest))) = sent else {
                     backoff.reset();
                     sleep(MIN_SEND_INTERVAL).await;
                     continue;

@@ -7,7 +7,6 @@ use meerkat_base::time::Millis;
 use meerkat_storage::{AccountNumber, MessageId, Owner, RemoteJidHash, Role};
 use meerkat_telemetry::traces::Span;
 use smallvec::SmallVec;
-use tokio::sync::mpsc;
 use tokio::time::Instant;
 use xmpp_core::{Jid, Stanza, StanzaError};
 
@@ -15,7 +14,7 @@ use super::MaybeReady;
 use crate::account_cache::AccountInfo;
 use crate::federation::Receipt;
 use crate::session::{Delivery, Session};
-use crate::{Rejection, Router};
+use crate::{RejectionSender, Router};
 
 /// Called once per stanza from a local sender, on the node where the stanza entered.
 pub trait OnSent: Send + Sync {
@@ -69,7 +68,7 @@ pub enum Sender {
     Server,
     /// The operator, on behalf of `stanza.from`. The channel receives the error if the stanza is
     /// rejected, and closes when it is handled.
-    Operator(mpsc::Sender<Rejection>),
+    Operator(RejectionSender),
     /// The stream of another server, or of a component.
     Remote(Receipt),
 }

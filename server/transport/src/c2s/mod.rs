@@ -245,8 +245,7 @@ mod tests {
     use super::task::SessionTask;
 
     /// Limits the memory of an idle session, apart from its socket. If a future has grown, it holds
-    /// rarely needed state: box that state. Tokio adds 104 bytes to a future, and rounds the sum up
-    /// to a multiple of 128.
+    /// rarely needed state: box that state. `Task` adds 24 bytes to a future, and Tokio 128.
     #[test]
     fn an_idle_session_is_small() {
         fn future<A, F: Future>(_: fn(A) -> F) -> usize {

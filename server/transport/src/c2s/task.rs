@@ -11,6 +11,7 @@ use std::pin::{Pin, pin};
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures_util::future::select;
 use meerkat_base::task::Task;
 use meerkat_base::time::Millis;
 use meerkat_net::socket::{Socket, buffers};
@@ -149,22 +150,24 @@ impl SessionTask {
     }
 
     /// Runs the session until it ends. Every idle session holds this future, so rarely needed state
-    /// is boxed.
-    pub async fn run(mut self: Box<Self>) {
+    /// is boxed. An `async fn` would store `self` twice.
+    pub fn run(mut self: Box<Self>) -> impl Future<Output = ()> {
         self.router
             .metrics()
             .sessions
             .of(SessionState::Connected)
             .add(1);
-        let served = Task::isolated("session output").catch(self.serve()).await;
-        // As after a lost connection, the messages go to another session or the offline queue.
-        let end = served.unwrap_or_else(|_| {
-            self.session.end(End::Lost);
-            Some(End::Lost)
-        });
-        match end {
-            Some(end) => Box::pin(self.finish(end)).await,
-            None => Box::pin(self.forward()).await,
+        async move {
+            let served = Task::isolated("session output").catch(self.serve()).await;
+            // As after a lost connection, its messages go to another session or are queued.
+            let end = served.unwrap_or_else(|_| {
+                self.session.end(End::Lost);
+                Some(End::Lost)
+            });
+            match end {
+                Some(end) => Box::pin(self.finish(end)).await,
+                None => Box::pin(self.forward()).await,
+            }
         }
     }
 
@@ -201,14 +204,13 @@ impl SessionTask {
             self.report_held_output(0);
             self.report_if_blocked();
             expire_by(timer.as_mut(), self.deadline());
-            tokio::select! {
-                _ = self.session.wake.notified() => {}
-                _ = timer.as_mut() => {
-                    self.extend_hibernation();
-                    self.deadline_passed();
-                    let deadline = self.deadline();
-                    timer.as_mut().reset(deadline);
-                }
+            // This future is smaller than that of `select!`.
+            select(pin!(self.session.wake.notified()), timer.as_mut()).await;
+            if timer.is_elapsed() {
+                self.extend_hibernation();
+                self.deadline_passed();
+                let deadline = self.deadline();
+                timer.as_mut().reset(deadline);
             }
         }
     }

@@ -92,6 +92,10 @@ def test_panic_in_a_session_ends_only_that_session(survivor, log_in, task):
         juliet.hears("unacknowledged")
 
 
+def post(session, room, body):
+    session.send(f"<message xmlns='jabber:client' to='{room}' type='groupchat' id='{body}'><body>{body}</body></message>")
+
+
 @pytest.mark.parametrize("task", ["room requests", "room delivery"])
 def test_room_keeps_its_occupants_and_messages_after_a_panic(survivor, log_in, task):
     romeo, juliet = log_in(survivor.account("romeo")), log_in(survivor.account("juliet"))
@@ -100,7 +104,21 @@ def test_room_keeps_its_occupants_and_messages_after_a_panic(survivor, log_in, t
     juliet.join(room, "juliet")
     survivor.panic_at_next_wake_up(task)
     for body in ("during", "afterwards"):
-        romeo.send(f"<message xmlns='jabber:client' to='{room}' type='groupchat' id='{body}'><body>{body}</body></message>")
+        post(romeo, room, body)
         survivor.await_panic(task)
         await_text(juliet, room, body)
     assert juliet.bodies() == ["during", "afterwards"]
+
+
+@pytest.mark.parametrize("place", ["room queue", "room decision"])
+def test_message_that_causes_a_panic_in_a_room_is_neither_confirmed_nor_replayed(survivor, log_in, place):
+    romeo, juliet = log_in(survivor.account("romeo")), log_in(survivor.account("juliet"))
+    room = muc_room(survivor)
+    romeo.join(room, "romeo")
+    juliet.join(room, "juliet")
+    survivor.panic_at_next_wake_up(place)
+    post(romeo, room, "poison")
+    romeo.experiences("disconnected")
+    post(juliet, room, "afterwards")
+    await_text(juliet, room, "afterwards")
+    assert juliet.bodies() == ["afterwards"]

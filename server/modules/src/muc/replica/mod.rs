@@ -15,7 +15,7 @@ use std::time::Duration;
 
 use ahash::HashMap;
 use cluster::NodeId;
-use meerkat_base::task::Task;
+use meerkat_base::task::{Task, panic_on_request};
 use meerkat_router::session::{End, Session};
 use meerkat_router::{Router, Undecided, in_doubt};
 use parking_lot::Mutex;
@@ -214,6 +214,7 @@ impl Replica {
     }
 
     fn queue(&mut self, request: Request, waiter: Waiter) {
+        panic_on_request("room queue");
         self.last_used = Instant::now();
         self.pending
             .push_back((request, waiter, self.last_used + REQUEST_TIMEOUT));

@@ -101,6 +101,8 @@ struct Room {
     requests: VecDeque<(Origin, Box<Request>)>,
     /// The account whose request is being processed, for the events that it causes.
     requester: Option<BareJid>,
+    /// The origins of the requests that are being processed, until they are answered.
+    deciding: Vec<Origin>,
     /// Remote occupants whose item in the store is out of date.
     changed_remote_occupants: HashSet<Jid>,
     /// The newest presence of each session that has exceeded the presence rate limit.

@@ -558,6 +558,8 @@ impl Room {
     /// Sends the outcome of a request to its replica. A request that is unanswered when the tenure
     /// ends is retried on the next owner node.
     pub(super) fn answer(&mut self, (node, token): Origin, outcome: Outcome) {
+        // The requests of a batch are answered together.
+        self.deciding = Vec::new();
         if self.tenure != Tenure::Ended
             && let Some(replica) = self
                 .replica_on(node)

@@ -10,8 +10,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use meerkat_base::rate_limit::window::RateLimit;
-use meerkat_base::task::Task;
-use meerkat_router::Router;
+use meerkat_base::task::{Task, panic_on_request};
+use meerkat_router::{Router, in_doubt};
 use tokio::time::{Instant, sleep, sleep_until};
 use xmpp_core::BareJid;
 
@@ -54,6 +54,7 @@ pub fn spawn(rooms: Arc<Rooms>, router: Arc<Router>, jid: BareJid) -> Arc<RoomIn
         unconfirmed: None,
         requests: Default::default(),
         requester: None,
+        deciding: Vec::new(),
         changed_remote_occupants: Default::default(),
         postponed: Default::default(),
         voices: Default::default(),
@@ -78,7 +79,16 @@ impl Room {
         self.router.metrics().rooms.rooms.add(1);
         // After a panic, the replicas attach again, which reloads the room as after a node failure
         // (delivery: room-survives).
-        let _ = Task::isolated("room requests").catch(self.serve()).await;
+        if Task::isolated("room requests")
+            .catch(self.serve())
+            .await
+            .is_err()
+        {
+            // They would otherwise repeat the requests that caused it.
+            for origin in std::mem::take(&mut self.deciding) {
+                self.answer(origin, Err(in_doubt()));
+            }
+        }
         self.end();
     }
 
@@ -187,6 +197,9 @@ impl Room {
                     && !self.may_repeat_earlier(*index, request)
             })
             .count();
+        let next = self.requests.iter().take(plain.max(1));
+        self.deciding = next.map(|(origin, _)| *origin).collect();
+        panic_on_request("room decision");
         if plain > 0 {
             let batch = self.requests.drain(..plain).collect();
             Box::pin(self.post_batch(batch)).await;

@@ -203,7 +203,17 @@ impl Listener {
         loop {
             match self.next_step(&router) {
                 Step::End => return,
-                Step::Read(pending, info) => self.run_reads(&pending, info, &pubsub, &router).await,
+                Step::Read(pending, info) => {
+                    let reading = self.run_reads(&pending, info, &pubsub, &router);
+                    // Only this task serves the backlog, so it must outlast a panic.
+                    if Task::isolated("PubSub backlog")
+                        .catch(reading)
+                        .await
+                        .is_err()
+                    {
+                        tokio::time::sleep(BACKOFF.limit()).await;
+                    }
+                }
                 Step::Wait { has_moved } => {
                     if has_moved {
                         backoff.reset();

@@ -84,10 +84,14 @@ impl Push {
                 return;
             };
             let mut pace = Pace::new();
-            match side {
-                Side::Members => self.notify_members(&round, &mut pace, &router).await,
-                Side::Occupants => self.notify_occupants(&round, &mut pace, &router).await,
-            }
+            let notifying = async {
+                match side {
+                    Side::Members => self.notify_members(&round, &mut pace, &router).await,
+                    Side::Occupants => self.notify_occupants(&round, &mut pace, &router).await,
+                }
+            };
+            // Only this task serves the room, so it must outlast a panic.
+            let _ = Task::isolated("room push").catch(notifying).await;
             if pace.dropped > 0 {
                 tracing::warn!(
                     %room,
