@@ -193,14 +193,16 @@ fn is_prepared_domain(domain: &str) -> bool {
     if domain.is_empty() || domain.len() > 253 {
         return false;
     }
-    let is_prepared_label = |label: &str| {
+    let is_prepared_label = |label: &[u8]| {
         matches!(label.len(), 1..=63)
             && all(label, DOMAIN)
-            && !label.starts_with('-')
-            && !label.ends_with('-')
-            && !label.starts_with("xn--")
+            && !matches!(label, [b'-', ..] | [.., b'-'])
+            && !label.starts_with(b"xn--")
     };
-    domain.split('.').all(is_prepared_label)
+    domain
+        .as_bytes()
+        .split(|byte| *byte == b'.')
+        .all(is_prepared_label)
 }
 
 /// Bits of `CLASSES`: the prepared parts in which an ASCII character is allowed.
@@ -230,7 +232,8 @@ const CLASSES: [u8; 256] = {
     classes
 };
 
-fn all(text: &str, class: u8) -> bool {
-    text.bytes()
-        .all(|byte| CLASSES[usize::from(byte)] & class != 0)
+fn all(text: impl AsRef<[u8]>, class: u8) -> bool {
+    text.as_ref()
+        .iter()
+        .all(|&byte| CLASSES[usize::from(byte)] & class != 0)
 }

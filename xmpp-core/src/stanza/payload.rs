@@ -113,7 +113,10 @@ impl Child {
     }
 
     fn is(&self, bytes: &[u8], name: &str, ns: &str) -> bool {
-        self.name(bytes) == name.as_bytes() && self.namespace(bytes) == ns.as_bytes()
+        // Most children differ in the length of their name.
+        self.name_length as usize == name.len()
+            && self.name(bytes) == name.as_bytes()
+            && self.namespace(bytes) == ns.as_bytes()
     }
 }
 
@@ -208,16 +211,18 @@ impl Payload {
 
     /// Returns whether a child has this name and namespace.
     pub fn has(&self, name: &str, ns: &str) -> bool {
-        self.index()
-            .iter()
-            .any(|child| child.is(self.bytes(), name, ns))
+        self.0.as_deref().is_some_and(|inner| {
+            let mut children = inner.children.iter();
+            children.any(|child| child.is(&inner.bytes, name, ns))
+        })
     }
 
     /// Returns whether any child is in this namespace.
     pub fn has_ns(&self, ns: &str) -> bool {
-        self.index()
-            .iter()
-            .any(|child| child.namespace(self.bytes()) == ns.as_bytes())
+        self.0.as_deref().is_some_and(|inner| {
+            let mut children = inner.children.iter();
+            children.any(|child| child.namespace(&inner.bytes) == ns.as_bytes())
+        })
     }
 
     /// Parses only the first child with this name and namespace.

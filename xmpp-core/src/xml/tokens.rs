@@ -174,7 +174,9 @@ impl<'a> Tokens<'a> {
     fn end(&mut self, tag: &'a str) -> Token<'a> {
         self.ended = true;
         let name = tag.trim_end_matches(chars::SPACE);
-        Token::End(name.split_once(':').map_or(name, |(_, local)| local))
+        // For a short name, this is much faster than `split_once`.
+        let colon = name.bytes().position(|byte| byte == b':');
+        Token::End(colon.map_or(name, |colon| &name[colon + 1..]))
     }
 
     /// Separates declarations from attributes, and resolves prefixes once all declarations are
