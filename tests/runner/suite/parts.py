@@ -223,7 +223,9 @@ def unit(_source, programs, _binaries, is_long):
     for name, suite in (suites if is_long else short_form).items():
         program, command = suite.program, suite.command("-Zunstable-options", "--report-time")
         # The cluster tests run one at a time, so their slow ones add up.
-        longer = {"limit": 1800, "port_shares": 4 if is_long else 2} if name == "tests/cluster" else {}
+        longer = {}
+        if name == "tests/cluster":
+            longer = {"limit": 1800, "port_shares": 4} if is_long else {"port_shares": 2}
         jobs.append(job(name, command, environment=environment, folder=program.package, **longer))
         if is_long and name == "tests/scenarios":
             jobs += [job(f"{name}-{short}", [program.path, "--replicated", cases], folder=program.package, limit=5400)
