@@ -574,21 +574,27 @@ impl Inner {
     }
 
     /// Sends a request once to `node`, which may be this node.
-    async fn request_once(&self, node: NodeId, request: &LeaderRequest) -> Option<LeaderReply> {
-        const LIMIT: Duration = Duration::from_secs(5);
-        if node == self.id {
-            return tokio::time::timeout(
-                LIMIT,
-                self.handle_leader_request(self.id, request.clone()),
-            )
-            .await
-            .ok();
-        }
-        let answer = self
-            .transport
-            .request(node, request.encode(self.table.version()), LIMIT)
-            .await
-            .ok()?;
-        LeaderReply::decode(answer).ok()
+    fn request_once<'a>(
+        &'a self,
+        node: NodeId,
+        request: &'a LeaderRequest,
+    ) -> Fut<'a, Option<LeaderReply>> {
+        Box::pin(async move {
+            const LIMIT: Duration = Duration::from_secs(5);
+            if node == self.id {
+                return tokio::time::timeout(
+                    LIMIT,
+                    self.handle_leader_request(self.id, request.clone()),
+                )
+                .await
+                .ok();
+            }
+            let answer = self
+                .transport
+                .request(node, request.encode(self.table.version()), LIMIT)
+                .await
+                .ok()?;
+            LeaderReply::decode(answer).ok()
+        })
     }
 }

@@ -136,40 +136,43 @@ pub enum Completion {
 
 impl Admin {
     /// Checks the caller's rights, runs the command and audits it. This is the entry point for all
-    /// front ends.
-    pub async fn run(
-        &self,
-        caller: &Caller,
+    /// front ends. As an `async fn`, it would compile every command into each of their crates.
+    pub fn run<'a>(
+        &'a self,
+        caller: &'a Caller,
         command: AdminCommand,
-        output: &mut dyn Output,
-    ) -> Result<Completion, Refusal> {
-        let call = Invocation::new(&command);
-        let stops_server = command.stops_server();
-        let record = PendingRecord::new(self, caller, &call);
-        let (is_restricted, administrator) = (!caller.is_unrestricted(), caller.administrator());
-        let of_caller = (is_restricted || administrator.is_some()).then(|| Admin {
-            user: caller.account.clone(),
-            administrator,
-            is_restricted,
-            caller_session: caller.session,
-            caller_login: caller.login.clone(),
-            caller_domains: caller.domains.clone(),
-            ..self.clone()
-        });
-        let admin = of_caller.as_ref().unwrap_or(self);
-        let outcome = match self.admit(caller, &call).await {
-            Ok(_permit) => {
-                record.start();
-                let running = command.dispatch(Runner)(admin, output);
-                running.await
+        output: &'a mut dyn Output,
+    ) -> Fut<'a, Result<Completion, Refusal>> {
+        Box::pin(async move {
+            let call = Invocation::new(&command);
+            let stops_server = command.stops_server();
+            let record = PendingRecord::new(self, caller, &call);
+            let (is_restricted, administrator) =
+                (!caller.is_unrestricted(), caller.administrator());
+            let of_caller = (is_restricted || administrator.is_some()).then(|| Admin {
+                user: caller.account.clone(),
+                administrator,
+                is_restricted,
+                caller_session: caller.session,
+                caller_login: caller.login.clone(),
+                caller_domains: caller.domains.clone(),
+                ..self.clone()
+            });
+            let admin = of_caller.as_ref().unwrap_or(self);
+            let outcome = match self.admit(caller, &call).await {
+                Ok(_permit) => {
+                    record.start();
+                    let running = command.dispatch(Runner)(admin, output);
+                    running.await
+                }
+                Err(refusal) => Err(refusal),
+            };
+            record.finish(&outcome);
+            if (stops_server && outcome.is_ok()) || self.node.is_restart_requested() {
+                self.node.request_stop();
             }
-            Err(refusal) => Err(refusal),
-        };
-        record.finish(&outcome);
-        if (stops_server && outcome.is_ok()) || self.node.is_restart_requested() {
-            self.node.request_stop();
-        }
-        outcome
+            outcome
+        })
     }
 
     /// Applies a user's limits, and checks the caller's rights.
@@ -187,26 +190,28 @@ impl Admin {
 
     /// Fails, with an audit record, if `call` would fail with `Code::Forbidden`. This lets a front
     /// end refuse a request with several commands before the first has run.
-    pub async fn check_rights(
-        &self,
-        caller: &Caller,
-        name: &str,
+    pub fn check_rights<'a>(
+        &'a self,
+        caller: &'a Caller,
+        name: &'a str,
         arguments: Value,
-    ) -> Result<(), Refusal> {
-        if caller.is_unrestricted() {
-            return Ok(());
-        }
-        // Other errors are reported when the command runs.
-        let Ok(command) = super::catalog::parse(name, arguments) else {
-            return Ok(());
-        };
-        let call = Invocation::new(&command);
-        let outcome = self.authorize(caller, &call).await;
-        if !matches!(&outcome, Err(refusal) if refusal.code == Code::Forbidden) {
-            return Ok(());
-        }
-        PendingRecord::new(self, caller, &call).finish(&outcome);
-        outcome
+    ) -> Fut<'a, Result<(), Refusal>> {
+        Box::pin(async move {
+            if caller.is_unrestricted() {
+                return Ok(());
+            }
+            // Other errors are reported when the command runs.
+            let Ok(command) = super::catalog::parse(name, arguments) else {
+                return Ok(());
+            };
+            let call = Invocation::new(&command);
+            let outcome = self.authorize(caller, &call).await;
+            if !matches!(&outcome, Err(refusal) if refusal.code == Code::Forbidden) {
+                return Ok(());
+            }
+            PendingRecord::new(self, caller, &call).finish(&outcome);
+            outcome
+        })
     }
 }
 

@@ -30,6 +30,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use futures_util::future::join_all;
 use meerkat_backends::maintenance::diagnose;
 use meerkat_base::finding::Finding;
+use meerkat_base::future::Fut;
 use meerkat_config::Config;
 use meerkat_installation::paths::ConfigArgs;
 use meerkat_net::tls;
@@ -51,26 +52,28 @@ struct Subject<'a> {
 }
 
 /// Runs the checks in the running server.
-pub async fn check_running_server(
-    node: &Node,
-    listening: &Listening,
-    config_option: Option<&Path>,
-    data_option: Option<&Path>,
-) -> Vec<Finding> {
-    let config = &node.config();
-    let configured = &node.configured();
-    let data_dir = &node.data_dir;
-    let mut findings = settings::of_server(configured, config_option, data_option);
-    let subject = Subject {
-        config,
-        configured,
-        data_dir,
-        listening: Some(listening),
-        node: Some(node),
-    };
-    findings.extend(Box::pin(diagnose(&subject)).await);
-    findings.extend(node.examine_shared_directories().await);
-    findings
+pub fn check_running_server<'a>(
+    node: &'a Node,
+    listening: &'a Listening,
+    config_option: Option<&'a Path>,
+    data_option: Option<&'a Path>,
+) -> Fut<'a, Vec<Finding>> {
+    Box::pin(async move {
+        let config = &node.config();
+        let configured = &node.configured();
+        let data_dir = &node.data_dir;
+        let mut findings = settings::of_server(configured, config_option, data_option);
+        let subject = Subject {
+            config,
+            configured,
+            data_dir,
+            listening: Some(listening),
+            node: Some(node),
+        };
+        findings.extend(diagnose(&subject).await);
+        findings.extend(node.examine_shared_directories().await);
+        findings
+    })
 }
 
 /// Runs the checks in `meerkatctl`, when no server is running. Fails only if the async runtime

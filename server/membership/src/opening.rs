@@ -11,6 +11,7 @@ use cluster::{
     Boot, Disk, Events, Member, MemberParts, MessageReceiver, NodeAddress, NodeId, SessionTable,
     SingleNode,
 };
+use meerkat_base::future::Fut;
 use meerkat_base::random::random_bytes;
 use meerkat_net::tls::pem::{self, PemContent};
 use meerkat_router::peers::on_server_runtime;
@@ -49,24 +50,26 @@ pub struct MembershipParts<'a> {
 impl Membership {
     /// Starts the node, and returns as soon as its identity is known. Joining continues in the
     /// background, without a timeout. With a replicated store, a new node also waits for its copy.
-    pub async fn open(opening: MembershipParts<'_>) -> Result<Arc<Membership>, OpenError> {
-        let name = opening.plan.name.clone();
-        let part = opening.plan.cluster.clone();
-        let cluster_directory = ClusterDirectory::of(opening.data_dir);
-        let opened = Membership::open_planned(opening).await;
-        if let (Err(error), Some(part)) = (&opened, part)
-            && error.is_refusal()
-        {
-            print_startup_line(&format!(
-                "Failed clustering {name} with {}",
-                join_target_name(&part)
-            ));
-            // Undo a `cluster join`, so that the next start does not retry it.
-            if let Err(error) = cluster_directory.set_join_target(None) {
-                tracing::warn!(%error, "failed to clear the join target in the data directory");
+    pub fn open(opening: MembershipParts<'_>) -> Fut<'_, Result<Arc<Membership>, OpenError>> {
+        Box::pin(async move {
+            let name = opening.plan.name.clone();
+            let part = opening.plan.cluster.clone();
+            let cluster_directory = ClusterDirectory::of(opening.data_dir);
+            let opened = Membership::open_planned(opening).await;
+            if let (Err(error), Some(part)) = (&opened, part)
+                && error.is_refusal()
+            {
+                print_startup_line(&format!(
+                    "Failed clustering {name} with {}",
+                    join_target_name(&part)
+                ));
+                // Undo a `cluster join`, so that the next start does not retry it.
+                if let Err(error) = cluster_directory.set_join_target(None) {
+                    tracing::warn!(%error, "failed to clear the join target in the data directory");
+                }
             }
-        }
-        opened
+            opened
+        })
     }
 
     async fn open_planned(opening: MembershipParts<'_>) -> Result<Arc<Membership>, OpenError> {

@@ -215,7 +215,8 @@ impl NodeArgs {
         );
         let query = Element::new("pubsub", ns::PUBSUB_OWNER)
             .child(Element::new(verb, ns::PUBSUB_OWNER).attr("node", &at.name));
-        Box::pin(request.answer(&query, true))
+        request
+            .answer(&query, true)
             .await
             .map_err(Refusal::from_service)?;
         request.send_notifications().await;

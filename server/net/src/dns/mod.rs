@@ -11,6 +11,7 @@ pub use hickory_resolver::net::NetError as DnsError;
 use hickory_resolver::net::runtime::TokioRuntimeProvider;
 use hickory_resolver::proto::op::{Message, Query};
 use hickory_resolver::proto::rr::{Name, RData, RecordType};
+use meerkat_base::future::Fut;
 use meerkat_config::Config;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
@@ -131,16 +132,22 @@ impl Dns {
             })
     }
 
-    async fn records(&self, name: &str, kind: RecordType) -> Result<Vec<RData>, DnsError> {
-        match self.resolver.lookup(format!("{name}."), kind).await {
-            Ok(found) => Ok(found
-                .answers()
-                .iter()
-                .map(|record| record.data.clone())
-                .collect()),
-            Err(error) if error.is_no_records_found() => Ok(Vec::new()),
-            Err(error) => Err(error),
-        }
+    fn records<'a>(
+        &'a self,
+        name: &'a str,
+        kind: RecordType,
+    ) -> Fut<'a, Result<Vec<RData>, DnsError>> {
+        Box::pin(async move {
+            match self.resolver.lookup(format!("{name}."), kind).await {
+                Ok(found) => Ok(found
+                    .answers()
+                    .iter()
+                    .map(|record| record.data.clone())
+                    .collect()),
+                Err(error) if error.is_no_records_found() => Ok(Vec::new()),
+                Err(error) => Err(error),
+            }
+        })
     }
 
     /// Returns DNSSEC-validated records. Bypasses the resolver and its cache, which neither request

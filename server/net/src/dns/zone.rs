@@ -10,6 +10,7 @@ use futures_util::future::join_all;
 use hickory_resolver::config::ResolveHosts;
 use hickory_resolver::net::DnsError as Response;
 use hickory_resolver::proto::rr::{RData, RecordType};
+use meerkat_base::future::Fut;
 use meerkat_config::Config;
 
 use super::{Dns, DnsError, Srv, as_srv, resolver};
@@ -97,31 +98,37 @@ impl Zone {
     }
 
     /// Returns one answer per name server, and at least one.
-    async fn answers(&self, name: &str, kind: RecordType) -> Result<Vec<Vec<RData>>, DnsError> {
-        // A new resolver has an empty cache. /etc/hosts often maps the machine's own name to a
-        // loopback address.
-        let dns = Dns {
-            resolver: resolver(&self.configured, ResolveHosts::Never)?,
-            validator: None,
-        };
-        if self.configured.is_empty() {
-            // Search from the top down, so that the resolver is not queried for a name that does
-            // not exist yet.
-            for zone in ancestors(name) {
-                let servers = name_servers(&dns, zone).await;
-                let lookups = join_all(
-                    servers
-                        .into_iter()
-                        .map(|server| query_server(server, name, kind)),
-                )
-                .await;
-                let answers: Vec<_> = lookups.into_iter().flatten().collect();
-                if !answers.is_empty() {
-                    return Ok(answers);
+    fn answers<'a>(
+        &'a self,
+        name: &'a str,
+        kind: RecordType,
+    ) -> Fut<'a, Result<Vec<Vec<RData>>, DnsError>> {
+        Box::pin(async move {
+            // A new resolver has an empty cache. /etc/hosts often maps the machine's own name to a
+            // loopback address.
+            let dns = Dns {
+                resolver: resolver(&self.configured, ResolveHosts::Never)?,
+                validator: None,
+            };
+            if self.configured.is_empty() {
+                // Search from the top down, so that the resolver is not queried for a name that does
+                // not exist yet.
+                for zone in ancestors(name) {
+                    let servers = name_servers(&dns, zone).await;
+                    let lookups = join_all(
+                        servers
+                            .into_iter()
+                            .map(|server| query_server(server, name, kind)),
+                    )
+                    .await;
+                    let answers: Vec<_> = lookups.into_iter().flatten().collect();
+                    if !answers.is_empty() {
+                        return Ok(answers);
+                    }
                 }
             }
-        }
-        Ok(vec![dns.records(name, kind).await?])
+            Ok(vec![dns.records(name, kind).await?])
+        })
     }
 }
 

@@ -24,6 +24,7 @@ use hyper::http::{request, response};
 use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
 use hyper_util::client::legacy::{Builder, Client};
 use hyper_util::rt::{TokioExecutor, TokioTimer};
+use meerkat_base::future::Fut;
 use meerkat_base::percent;
 use rustls::ClientConfig;
 
@@ -41,6 +42,9 @@ const MAX_RESPONSE_BYTES: usize = 1 << 20;
 const HTTP2_IDLE_TIMEOUT: Duration = Duration::from_secs(6 * 3600);
 /// Web application firewalls block requests without a User-Agent.
 const PRODUCT: &str = "meerkat";
+
+/// The body of a response, which can fail after its status has arrived.
+pub type ResponseBody = Result<Bytes, HttpError>;
 
 /// An HTTP client with a connection pool.
 pub struct HttpClient {
@@ -148,43 +152,45 @@ impl HttpClient {
         head: request::Builder,
         body: Bytes,
         answer_bytes: usize,
-    ) -> Result<(StatusCode, Result<Bytes, HttpError>), HttpError> {
+    ) -> Result<(StatusCode, ResponseBody), HttpError> {
         let (head, body) = self.exchange_with_headers(head, body, answer_bytes).await?;
         Ok((head.status, body))
     }
 
     /// Like [`HttpClient::exchange`], with the response headers.
-    pub async fn exchange_with_headers(
+    pub fn exchange_with_headers(
         &self,
         head: request::Builder,
         body: Bytes,
         answer_bytes: usize,
-    ) -> Result<(response::Parts, Result<Bytes, HttpError>), HttpError> {
-        let mut request = head.body(Body::from(body)).map_err(transport)?;
-        request
-            .headers_mut()
-            .entry(USER_AGENT)
-            .or_insert(HeaderValue::from_static(PRODUCT));
-        let is_https = request.uri().scheme_str() == Some("https");
-        let client = self
-            .http2
-            .as_ref()
-            .filter(|_| is_https)
-            .unwrap_or(&self.client);
-        let exchange = async {
-            let (head, body) = client
-                .request(request)
+    ) -> Fut<'_, Result<(response::Parts, ResponseBody), HttpError>> {
+        Box::pin(async move {
+            let mut request = head.body(Body::from(body)).map_err(transport)?;
+            request
+                .headers_mut()
+                .entry(USER_AGENT)
+                .or_insert(HeaderValue::from_static(PRODUCT));
+            let is_https = request.uri().scheme_str() == Some("https");
+            let client = self
+                .http2
+                .as_ref()
+                .filter(|_| is_https)
+                .unwrap_or(&self.client);
+            let exchange = async {
+                let (head, body) = client
+                    .request(request)
+                    .await
+                    .map_err(transport)?
+                    .into_parts();
+                let body = axum::body::to_bytes(Body::new(body), answer_bytes)
+                    .await
+                    .map_err(transport);
+                Ok((head, body))
+            };
+            tokio::time::timeout(self.timeout, exchange)
                 .await
-                .map_err(transport)?
-                .into_parts();
-            let body = axum::body::to_bytes(Body::new(body), answer_bytes)
-                .await
-                .map_err(transport);
-            Ok((head, body))
-        };
-        tokio::time::timeout(self.timeout, exchange)
-            .await
-            .map_err(|_| HttpError::Timeout(self.timeout))?
+                .map_err(|_| HttpError::Timeout(self.timeout))?
+        })
     }
 }
 

@@ -83,7 +83,7 @@ pub trait CommandHandler: Send + Sync {
     fn handle(self: Arc<Self>, command: String) -> Fut<'static, Option<String>>;
 }
 
-impl Peers<'_> {
+impl<'a> Peers<'a> {
     /// Sets the handler of the commands that this node receives. Only the first call has an effect.
     pub fn set_command_handler(self, handler: Weak<dyn CommandHandler>) {
         let _ = self.state().commands.set(handler);
@@ -106,24 +106,26 @@ impl Peers<'_> {
     }
 
     /// Runs a command on one node. Returns `None` if it fails or times out.
-    pub async fn command(
+    pub fn command(
         self,
         node: NodeId,
-        command: &NodeCommand,
+        command: &'a NodeCommand,
         limit: Duration,
-    ) -> Option<String> {
-        let request = PeerRequest::Command(serde_json::to_string(command).ok()?);
-        let reply = if node == self.router.node {
-            self.answer_request(request).await
-        } else if self.router.cluster.version() < WIRE_VERSION {
-            return None;
-        } else {
-            self.request_from(node, request, limit).await?
-        };
-        if let PeerReply::Command(result) = reply {
-            Some(result)
-        } else {
-            None
-        }
+    ) -> Fut<'a, Option<String>> {
+        Box::pin(async move {
+            let request = PeerRequest::Command(serde_json::to_string(command).ok()?);
+            let reply = if node == self.router.node {
+                self.answer_request(request).await
+            } else if self.router.cluster.version() < WIRE_VERSION {
+                return None;
+            } else {
+                self.request_from(node, request, limit).await?
+            };
+            if let PeerReply::Command(result) = reply {
+                Some(result)
+            } else {
+                None
+            }
+        })
     }
 }

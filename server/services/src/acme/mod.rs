@@ -24,6 +24,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use arc_swap::ArcSwap;
+use meerkat_base::future::Fut;
 use meerkat_base::task::job;
 use meerkat_base::time::Millis;
 use meerkat_config::Config;
@@ -90,21 +91,23 @@ impl Acme {
     }
 
     /// Orders and renews certificates until the task is dropped.
-    pub async fn run(self: Arc<Self>, mut lease: JobLease) {
-        loop {
-            let pause = match Box::pin(self.round(&mut lease)).await {
-                Ok(pause) => pause,
-                Err(error) => {
-                    job::record_error(&error);
-                    tracing::debug!(%error, "failed to read or write the ACME records");
-                    Some(BUSY_PAUSE)
+    pub fn run(self: Arc<Self>, mut lease: JobLease) -> Fut<'static, ()> {
+        Box::pin(async move {
+            loop {
+                let pause = match Box::pin(self.round(&mut lease)).await {
+                    Ok(pause) => pause,
+                    Err(error) => {
+                        job::record_error(&error);
+                        tracing::debug!(%error, "failed to read or write the ACME records");
+                        Some(BUSY_PAUSE)
+                    }
+                };
+                match pause {
+                    Some(pause) => _ = timeout(pause, self.wake.notified()).await,
+                    None => self.wake.notified().await,
                 }
-            };
-            match pause {
-                Some(pause) => _ = timeout(pause, self.wake.notified()).await,
-                None => self.wake.notified().await,
             }
-        }
+        })
     }
 
     /// Wakes the service. Call this when the configuration or the served domains have changed.
@@ -224,53 +227,55 @@ impl Acme {
 
     /// Reads the records of the managed domains, and updates the certificates in use and the
     /// metric.
-    async fn read(&self) -> Result<Vec<(Wanted, Record)>, StoreError> {
-        let mut installed = self.installed.lock().await;
-        let config = self.config.load_full();
-        let wanted = self.wanted(&config);
-        let mut stored = if wanted.is_empty() {
-            BTreeMap::new()
-        } else {
-            self.records().certificates().await?
-        };
-        let with_record = |wanted: Wanted| {
-            let record = stored.remove(&wanted.domain).unwrap_or_default();
-            (wanted, record)
-        };
-        let mut all: Vec<_> = wanted.into_iter().map(with_record).collect();
-        let mut usable = BTreeMap::new();
-        let seal_key = (!all.is_empty()).then(|| self.seal_keys.current(&config));
-        for (wanted, record) in &mut all {
-            let key = match &seal_key {
-                Some(Ok(seal_key)) => record
-                    .private_key(seal_key)
-                    .map_err(|error| error.to_string()),
-                Some(Err(error)) => Err(error.to_string()),
-                None => continue,
+    fn read(&self) -> Fut<'_, Result<Vec<(Wanted, Record)>, StoreError>> {
+        Box::pin(async move {
+            let mut installed = self.installed.lock().await;
+            let config = self.config.load_full();
+            let wanted = self.wanted(&config);
+            let mut stored = if wanted.is_empty() {
+                BTreeMap::new()
+            } else {
+                self.records().certificates().await?
             };
-            match key.map(|key| record.chain.clone().zip(key)) {
-                Ok(pair) => usable.extend(pair.map(|pair| (wanted.domain.clone(), pair))),
-                // This error is specific to this node, so it is reported but not stored.
-                Err(error) => record.error = Some(error),
+            let with_record = |wanted: Wanted| {
+                let record = stored.remove(&wanted.domain).unwrap_or_default();
+                (wanted, record)
+            };
+            let mut all: Vec<_> = wanted.into_iter().map(with_record).collect();
+            let mut usable = BTreeMap::new();
+            let seal_key = (!all.is_empty()).then(|| self.seal_keys.current(&config));
+            for (wanted, record) in &mut all {
+                let key = match &seal_key {
+                    Some(Ok(seal_key)) => record
+                        .private_key(seal_key)
+                        .map_err(|error| error.to_string()),
+                    Some(Err(error)) => Err(error.to_string()),
+                    None => continue,
+                };
+                match key.map(|key| record.chain.clone().zip(key)) {
+                    Ok(pair) => usable.extend(pair.map(|pair| (wanted.domain.clone(), pair))),
+                    // This error is specific to this node, so it is reported but not stored.
+                    Err(error) => record.error = Some(error),
+                }
             }
-        }
-        let failures = all
-            .iter()
-            .map(|(_, record)| record.failures.max(record.error.is_some().into()))
-            .max();
-        self.router
-            .metrics()
-            .acme_failures
-            .set(failures.unwrap_or(0).into());
-        let chains: BTreeMap<_, _> = usable
-            .iter()
-            .map(|(domain, (chain, _))| (domain.clone(), chain.clone()))
-            .collect();
-        if chains != *installed {
-            self.install(usable).await;
-            *installed = chains;
-        }
-        Ok(all)
+            let failures = all
+                .iter()
+                .map(|(_, record)| record.failures.max(record.error.is_some().into()))
+                .max();
+            self.router
+                .metrics()
+                .acme_failures
+                .set(failures.unwrap_or(0).into());
+            let chains: BTreeMap<_, _> = usable
+                .iter()
+                .map(|(domain, (chain, _))| (domain.clone(), chain.clone()))
+                .collect();
+            if chains != *installed {
+                self.install(usable).await;
+                *installed = chains;
+            }
+            Ok(all)
+        })
     }
 
     async fn install(&self, pairs: BTreeMap<String, (String, String)>) {

@@ -10,6 +10,7 @@ mod tail;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use meerkat_base::future::Fut;
 use meerkat_base::time::Millis;
 use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::{Router, retry_later_error, stanza_error};
@@ -86,15 +87,20 @@ impl Conversations<'_> {
     }
 
     /// Returns all conversations, or only the one with the given peer.
-    pub async fn read(&self, only: Option<&BareJid>) -> Result<Vec<Conversation>, StanzaError> {
-        let summary = self.summary().await.map_err(|error| stanza_error(&error))?;
-        let summary = summary.ok_or_else(|| {
-            retry_later_error()
-                .with_text("the inbox is still being built from a large archive; try again")
-        })?;
-        self.with_rooms(summary, |peer| only.is_none_or(|only| only == peer))
-            .await
-            .map_err(|error| stanza_error(&error))
+    pub fn read<'a>(
+        &'a self,
+        only: Option<&'a BareJid>,
+    ) -> Fut<'a, Result<Vec<Conversation>, StanzaError>> {
+        Box::pin(async move {
+            let summary = self.summary().await.map_err(|error| stanza_error(&error))?;
+            let summary = summary.ok_or_else(|| {
+                retry_later_error()
+                    .with_text("the inbox is still being built from a large archive; try again")
+            })?;
+            self.with_rooms(summary, |peer| only.is_none_or(|only| only == peer))
+                .await
+                .map_err(|error| stanza_error(&error))
+        })
     }
 
     async fn with_rooms(

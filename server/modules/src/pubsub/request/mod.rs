@@ -13,6 +13,7 @@ mod subscriptions;
 
 use std::sync::Arc;
 
+use meerkat_base::future::Fut;
 use meerkat_base::time::Millis;
 use meerkat_config::Pubsub as Limits;
 use meerkat_router::account_cache::AccountInfo;
@@ -127,25 +128,27 @@ impl Request {
 
     /// Executes a query and returns the reply, retrying if the node changes concurrently. Call
     /// [`Request::send_notifications`] afterwards to send the events.
-    pub async fn answer(&mut self, query: &Element, is_set: bool) -> IqResult {
-        let result = loop {
-            let result = self.decide(query, is_set).await;
-            if !self.should_retry(&result) {
-                break result;
-            }
-        };
-        // A stranger must not be able to distinguish a missing account, a missing node and a closed
-        // node (delivery: no-account-probing).
-        let is_stranger = !self.knows_node
-            && self.owner.as_ref().is_some_and(|owner| {
-                !owner.shows_presence_to(&self.from.bare()) || owner.blocks(&self.from)
-            });
-        result.map_err(|error| {
-            if is_stranger && error.type_ != ErrorType::Wait {
-                StanzaError::service_unavailable()
-            } else {
-                error
-            }
+    pub fn answer<'a>(&'a mut self, query: &'a Element, is_set: bool) -> Fut<'a, IqResult> {
+        Box::pin(async move {
+            let result = loop {
+                let result = self.decide(query, is_set).await;
+                if !self.should_retry(&result) {
+                    break result;
+                }
+            };
+            // A stranger must not be able to distinguish a missing account, a missing node and a closed
+            // node (delivery: no-account-probing).
+            let is_stranger = !self.knows_node
+                && self.owner.as_ref().is_some_and(|owner| {
+                    !owner.shows_presence_to(&self.from.bare()) || owner.blocks(&self.from)
+                });
+            result.map_err(|error| {
+                if is_stranger && error.type_ != ErrorType::Wait {
+                    StanzaError::service_unavailable()
+                } else {
+                    error
+                }
+            })
         })
     }
 
