@@ -1,5 +1,5 @@
-//! What both programs know about a server's installation, whether or not the server runs: its
-//! command line, its configuration file and its data directory.
+//! A server's installation: its command line, its configuration file and its data directory. Both
+//! programs use it, whether or not the server runs.
 
 pub mod config_file;
 pub mod data_lock;

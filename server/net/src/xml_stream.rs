@@ -5,6 +5,7 @@ use std::fmt;
 use std::io::{self, ErrorKind};
 use std::time::Duration;
 
+use meerkat_base::task::Panicked;
 use meerkat_config::Config;
 use socket2::{SockRef, TcpKeepalive};
 use tokio::net::TcpStream;
@@ -235,6 +236,15 @@ impl StreamEnd {
             }
             StreamEnd::Fault(_) | StreamEnd::Broken(_) => false,
         }
+    }
+}
+
+impl From<Panicked> for StreamEnd {
+    fn from(_: Panicked) -> StreamEnd {
+        StreamEnd::fault(
+            StreamCondition::InternalServerError,
+            "failed to handle a stanza",
+        )
     }
 }
 

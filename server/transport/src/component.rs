@@ -230,13 +230,8 @@ impl Components {
                 ended = self.read(component, &host, &mut exchange) => ended,
             }
         };
-        let end = match Task::isolated("component exchange").catch(serving).await {
-            Ok(Err(end)) => end,
-            Err(_) => StreamEnd::fault(
-                StreamCondition::InternalServerError,
-                "failed to handle a stanza",
-            ),
-        };
+        let served = Task::isolated("component exchange").catch(serving).await;
+        let end = served.map_or_else(StreamEnd::from, |Err(end)| end);
         let end = exchange.finish(end).await;
         tracing::info!(name = %component.name, "component disconnected: {end}");
         if let Ok(Detached {

@@ -30,7 +30,7 @@ pub struct JobStatus {
     pub history: History,
 }
 
-/// What a job has done since the process started.
+/// The activity of a job since the process started.
 #[derive(Debug, Clone, Default)]
 pub struct History {
     /// The start of the last run.
@@ -39,7 +39,7 @@ pub struct History {
     pub last_error: Option<(Millis, String)>,
 }
 
-/// What counts as a run of a job.
+/// The event that counts as a run of a job.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Runs {
     AtWakeUp,

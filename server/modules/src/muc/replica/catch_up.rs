@@ -177,8 +177,11 @@ impl Replica {
         let last = self.view.log.floor.saved;
         let max = self.rooms.config.load().modules.muc.catch_up.into();
         Task::isolated("room catch-up").spawn(async move {
-            let page = read(room, after, last, max, &router).await;
-            if page.is_err() {
+            // The replica starts no other read until it gets a page, so a panic counts as an error.
+            let reading =
+                Task::isolated("room history").catch(read(room, after, last, max, &router));
+            let page = reading.await.ok().and_then(Result::ok);
+            if page.is_none() {
                 tokio::time::sleep(READ_RETRY_DELAY).await;
             }
             handle.inbox.push(Event::Page(page.unwrap_or(Page {

@@ -227,7 +227,9 @@ impl C2s {
         );
         let c2s = self.clone();
         Task::isolated("BOSH session").spawn(async move {
-            session.run(requests).await;
+            let _ = Task::isolated("BOSH requests")
+                .catch(session.run(requests))
+                .await;
             c2s.bosh.by_sid.lock().remove(&sid);
             drop(permit);
         });

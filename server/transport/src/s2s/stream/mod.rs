@@ -184,13 +184,8 @@ impl Stream {
     }
 
     async fn run(mut self: Box<Self>, added: Result<(), StreamEnd>) {
-        let end = match Task::isolated("s2s exchange")
-            .catch(self.serve(added))
-            .await
-        {
-            Ok(Err(end)) => end,
-            Err(_) => StreamEnd::Fault(StreamError::new(StreamCondition::InternalServerError)),
-        };
+        let serving = Task::isolated("s2s exchange").catch(self.serve(added));
+        let end = serving.await.map_or_else(StreamEnd::from, |Err(end)| end);
         Box::pin(self.finish(end)).await;
     }
 
