@@ -1,10 +1,19 @@
 """What a panic ends. A debug build panics in the task after which a file in MEERKAT_TESTS_PANICS is named."""
+import hashlib
+import re
+import socket
+import xml.etree.ElementTree as ET
+
 import pytest
+from meerkat_tests import http
 from meerkat_tests.databases import PostgresServer
-from meerkat_tests.server import DOMAIN, Server
+from meerkat_tests.dns import EmptyNameServer
+from meerkat_tests.server import DOMAIN, OTHER_DOMAIN, Server
 from meerkat_tests.waiting import TIMEOUT, eventually
 from ports import free_port
 from support.rooms import await_text, muc_room
+
+GATEWAY = {"name": f"gateway.{DOMAIN}", "secret": "the secret of the gateway", "wait_seconds": 600}
 
 
 class PanickingServer(Server):
@@ -92,8 +101,8 @@ def test_panic_in_a_session_ends_only_that_session(survivor, log_in, task):
         juliet.hears("unacknowledged")
 
 
-def post(session, room, body):
-    session.send(f"<message xmlns='jabber:client' to='{room}' type='groupchat' id='{body}'><body>{body}</body></message>")
+def post(session, room, body, extra=""):
+    session.send(f"<message xmlns='jabber:client' to='{room}' type='groupchat' id='{body}'><body>{body}</body>{extra}</message>")
 
 
 @pytest.mark.parametrize("task", ["room requests", "room delivery"])
@@ -122,3 +131,143 @@ def test_message_that_causes_a_panic_in_a_room_is_neither_confirmed_nor_replayed
     post(juliet, room, "afterwards")
     await_text(juliet, room, "afterwards")
     assert juliet.bodies() == ["afterwards"]
+
+
+@pytest.mark.long
+def test_resumed_occupant_catches_up_after_a_panic_in_the_archive_read(survivor, log_in):
+    romeo, juliet = log_in(survivor.account("romeo")), log_in(survivor.account("juliet"), resumes=True)
+    room = muc_room(survivor)
+    romeo.join(room, "romeo")
+    juliet.join(room, "juliet")
+    juliet.xmpp.loop.call_soon_threadsafe(juliet.xmpp.abort)
+    juliet.experiences("disconnected")
+    survivor.panic_at_next_wake_up("room history")
+    # Twice the 1 MiB that a room keeps in memory.
+    bodies = [f"verse {number}" for number in range(35)]
+    for body in bodies:
+        post(romeo, room, body, f"<padding xmlns='urn:example'>{'x' * 60_000}</padding>")
+        romeo.hears(body)
+    juliet.xmpp.loop.call_soon_threadsafe(juliet.connect)
+    survivor.await_panic("room history")
+    juliet.hears(bodies[-1])
+    assert juliet.bodies() == bodies
+
+
+class Component:
+    """A connection of the gateway (XEP-0114). It answers no pings, so it confirms no message."""
+
+    def __init__(self, port):
+        self.socket, self.received = socket.create_connection((Server.address, port), TIMEOUT), ""
+
+    def __enter__(self):
+        self.send("<stream:stream xmlns='jabber:component:accept' xmlns:stream='http://etherx.jabber.org/streams' "
+                  f"to='{GATEWAY['name']}'>")
+        stream_id = self.expect(""" id=['"](.+?)['"]""")[1]
+        self.send(f"<handshake>{hashlib.sha1((stream_id + GATEWAY['secret']).encode()).hexdigest()}</handshake>")
+        self.expect("<handshake")
+        return self
+
+    def __exit__(self, *_):
+        self.socket.close()
+
+    def send(self, xml):
+        self.socket.sendall(xml.encode())
+
+    def expect(self, pattern):
+        while not (match := re.search(pattern, self.received)):
+            data = self.socket.recv(1 << 16)
+            assert data, self.received
+            self.received += data.decode()
+        return match
+
+
+@pytest.mark.long
+def test_component_receives_its_unconfirmed_messages_after_a_panic(tmp_path, log_in):
+    port, contact = free_port(), f"romeo@{GATEWAY['name']}"
+    with PanickingServer(tmp_path, {"listen": {"component": [{"port": port}]}, "component": [GATEWAY]}) as server:
+        juliet = log_in(server.account("juliet"))
+        with Component(port) as gateway:
+            juliet.say(contact, "before")
+            gateway.expect(">before<")
+            server.panic_at_next_wake_up("component exchange")
+            juliet.say(contact, "during")
+            gateway.expect("<stream:error><internal-server-error")
+        with Component(port) as gateway:
+            gateway.expect(">before<.*>during<")
+            gateway.send(f"<message from='{contact}' to='{juliet.jid}' type='chat'><body>afterwards</body></message>")
+            juliet.hears("afterwards")
+
+
+@pytest.fixture
+def federation(tmp_path):
+    """The servers of DOMAIN and OTHER_DOMAIN, which can reach only each other."""
+    ports = {DOMAIN: free_port(), OTHER_DOMAIN: free_port()}
+    with EmptyNameServer() as dns:
+        def create(domain, peer):
+            return PanickingServer(tmp_path / domain, {
+                "general": {"hosts": [domain], "admins": [], "name_servers": [dns.address]},
+                "listen": {"s2s": [{"ip": Server.address, "port": ports[domain]}]},
+                "s2s": {"ca": str(tmp_path / peer / "ca.pem"),
+                        "remote": [{"domain": peer, "addresses": [f"{Server.address}:{ports[peer]}"]}]},
+            })
+
+        verona, mantua = create(DOMAIN, OTHER_DOMAIN), create(OTHER_DOMAIN, DOMAIN)
+        with verona, mantua:
+            yield verona, mantua
+    assert verona.process.returncode == mantua.process.returncode == 0
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(("side", "task"), [
+    ("sender", "s2s exchange"), ("recipient", "s2s exchange"),
+])
+def test_federated_messages_arrive_once_after_a_panic(federation, log_in, side, task):
+    verona, mantua = federation
+    juliet, romeo = log_in(verona.account("juliet")), log_in(mantua.account("romeo", OTHER_DOMAIN))
+    juliet.say(romeo.jid, "before")
+    romeo.hears("before")
+    # An account that is not cached makes the routing of its message wait for the database.
+    friar = mantua.account("friar", OTHER_DOMAIN)
+    server = verona if side == "sender" else mantua
+    server.panic_at_next_wake_up(task)
+    juliet.say(friar.jid, "during")
+    server.await_panic(task)
+    juliet.say(friar.jid, "afterwards")
+    friar = log_in(friar)
+    friar.hears("afterwards")
+    assert friar.bodies() == ["during", "afterwards"]
+    romeo.say(juliet.jid, "reply")
+    juliet.hears("reply")
+    romeo.sync()
+    assert romeo.bodies() == ["before"]
+
+
+@pytest.mark.long
+def test_queued_message_is_sent_after_a_panic_in_its_route(federation, log_in):
+    verona, mantua = federation
+    juliet, romeo = log_in(verona.account("juliet")), log_in(mantua.account("romeo", OTHER_DOMAIN))
+    verona.panic_at_next_wake_up("route output")
+    juliet.say(romeo.jid, "during")
+    verona.await_panic("route output")
+    romeo.hears("during")
+    juliet.say(romeo.jid, "afterwards")
+    romeo.hears("afterwards")
+    assert romeo.bodies() == ["during", "afterwards"]
+
+
+def test_panic_in_a_bosh_session_frees_its_slot(tmp_path):
+    with PanickingServer(tmp_path, {"modules": {"bosh": {"sessions": 1}}}) as server:
+        def request(attributes):
+            body = f"<body xmlns='http://jabber.org/protocol/httpbind' xmlns:xmpp='urn:xmpp:xbosh' {attributes}/>"
+            return ET.fromstring(http.request(server.http_port, "POST", "/http-bind", body.encode()).body)
+
+        def create_session():
+            return request(f"rid='1' to='{DOMAIN}' hold='1' wait='60' ver='1.6' xmpp:version='1.0'").get("sid")
+
+        sid = create_session()
+        assert sid and not create_session()
+        server.panic_at_next_wake_up("BOSH requests")
+        assert request(f"rid='2' sid='{sid}'").get("type") == "terminate"
+        server.await_panic("BOSH requests")
+        eventually(create_session, "a new session")
+        assert request(f"rid='3' sid='{sid}'").get("condition") == "item-not-found"
