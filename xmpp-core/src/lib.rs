@@ -3,6 +3,9 @@
 //!
 //! This crate uses no sockets, tasks, clocks, random number generators or files.
 
+// Accessors on a stanza's path are `inline` only without debug assertions. The test build optimises
+// this crate but not its callers, which would get unoptimised copies.
+
 #![warn(missing_docs)]
 
 pub mod backoff;

@@ -116,10 +116,11 @@ impl SessionTable {
 
     /// Returns all sessions of the account, in bind order.
     pub fn find(&self, account: &BareJid) -> AccountSessions {
-        let hash = self.hash(account.as_str());
+        let account = account.as_str();
+        let hash = self.hash(account);
         let shard = self.shards[hash.shard()].accounts.read();
         shard
-            .find(hash, matches_account(account.as_str()))
+            .find(hash, matches_account(account))
             .unwrap_or(&self.no_sessions)
             .clone()
     }

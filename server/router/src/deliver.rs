@@ -39,7 +39,7 @@ impl Router {
             Some(_) => self.cluster.find_or_watch(&to.bare()),
             None => self.cluster.find(&to.bare()),
         };
-        let given = self.fill_mailboxes(&delivery, to, &entries);
+        let given = self.fill_mailboxes(&delivery, &targets(&delivery.stanza, to, &entries));
         if given.is_empty() && saved.is_none() {
             self.bounce_undelivered(routed);
         } else {
@@ -59,11 +59,11 @@ impl Router {
     pub(crate) fn deliver_unsaved(
         self: &Arc<Self>,
         routed: Box<RoutedStanza>,
-        to: &Jid,
+        targets: &Targets,
         entries: &[Entry],
     ) -> Option<Box<RoutedStanza>> {
         let delivery = routed.delivery();
-        let given = self.fill_mailboxes(&delivery, to, entries);
+        let given = self.fill_mailboxes(&delivery, targets);
         if !given.is_empty() && self.finish_delivery(&routed, &delivery, given, entries) {
             return None;
         }
@@ -77,16 +77,11 @@ impl Router {
     /// Puts a message into the mailboxes on this node, and returns all its recipients, including
     /// those on other nodes. Sessions that have ended are skipped; a saved message stays queued for
     /// the next session.
-    fn fill_mailboxes(
-        &self,
-        delivery: &Arc<Delivery>,
-        to: &Jid,
-        entries: &[Entry],
-    ) -> DeliveredSessions {
-        let Targets::Sessions(targets) = targets(&delivery.stanza, to, entries) else {
+    fn fill_mailboxes(&self, delivery: &Arc<Delivery>, targets: &Targets) -> DeliveredSessions {
+        let Targets::Sessions(targets) = targets else {
             return DeliveredSessions::new();
         };
-        let is_given = |entry: &&&Entry| match self.locate(entry.session) {
+        let is_given = |entry: &Entry| match self.locate(entry.session) {
             SessionLocation::Local(session) => {
                 !session.privacy_list_denies(&delivery.stanza)
                     && session.put(delivery.clone()) == PutResult::Accepted
@@ -94,11 +89,13 @@ impl Router {
             SessionLocation::Remote(_) => true,
             SessionLocation::Gone => false,
         };
-        targets
-            .iter()
-            .filter(is_given)
-            .map(|entry| DeliveredSession::of(entry))
-            .collect()
+        let mut given = DeliveredSessions::new();
+        for entry in targets {
+            if is_given(entry) {
+                given.push(DeliveredSession::of(entry));
+            }
+        }
+        given
     }
 
     /// Forwards a message to other nodes and calls the hooks. `entries` are the recipient's

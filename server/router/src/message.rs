@@ -59,7 +59,8 @@ impl Router {
     fn deliver_or_decide(self: &Arc<Self>, routed: Box<RoutedStanza>, to: &Jid) -> Next {
         let _fence = self.peers().hold_fence();
         let entries = self.cluster.find(&to.bare());
-        match targets(&routed.stanza, to, &entries) {
+        let targets = targets(&routed.stanza, to, &entries);
+        match targets {
             Targets::Refuse => {
                 return Next::ArchiveForSender(routed, Verdict::Refuse(unavailable()));
             }
@@ -77,7 +78,7 @@ impl Router {
         if !routed.is_in_order() || (!routed.owners.is_empty() && save_first) {
             return Next::Commit(routed);
         }
-        self.deliver_unsaved(routed, to, &entries)
+        self.deliver_unsaved(routed, &targets, &entries)
             .map_or(Next::Done, Next::Commit)
     }
 

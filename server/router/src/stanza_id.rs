@@ -103,7 +103,8 @@ impl StanzaIds {
         out.extend_from_slice(b"<stanza-id xmlns='");
         out.extend_from_slice(ns::STANZA_ID.as_bytes());
         out.extend_from_slice(b"' by='");
-        xmpp_core::xml::escape::value(by.as_str(), &mut out);
+        // A bare JID needs no escaping (RFC 7622 section 3.3.1).
+        out.extend_from_slice(by.as_str().as_bytes());
         out.extend_from_slice(b"' id='");
         out.extend_from_slice(&encoded);
         out.extend_from_slice(b"'/>");

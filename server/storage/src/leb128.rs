@@ -1,6 +1,7 @@
 //! Unsigned numbers in LEB128, for small binary columns.
 
 /// Appends the encoding of `number` to `out`.
+#[inline]
 pub fn write_number(mut number: u64, out: &mut Vec<u8>) {
     while number >= 0x80 {
         out.push(number as u8 | 0x80);

@@ -144,6 +144,7 @@ impl Jid {
     }
 
     /// Returns the normalised text.
+    #[cfg_attr(not(debug_assertions), inline)]
     pub fn as_str(&self) -> &str {
         &self.text[..usize::from(self.len)]
     }
@@ -156,11 +157,13 @@ impl Jid {
     }
 
     /// Returns the domainpart, in Unicode if it is internationalized.
+    #[cfg_attr(not(debug_assertions), inline)]
     pub fn domain(&self) -> &str {
         &self.text[usize::from(self.domain_at)..usize::from(self.bare_len)]
     }
 
     /// Returns the resourcepart, or `None` for a bare JID.
+    #[cfg_attr(not(debug_assertions), inline)]
     pub fn resource(&self) -> Option<&str> {
         self.is_full()
             .then(|| &self.text[usize::from(self.bare_len) + 1..usize::from(self.len)])
@@ -195,6 +198,7 @@ impl Jid {
     }
 
     /// Returns the text of the bare JID, without touching the reference count.
+    #[cfg_attr(not(debug_assertions), inline)]
     pub fn bare_str(&self) -> &str {
         &self.text[..usize::from(self.bare_len)]
     }
@@ -266,11 +270,13 @@ impl BareJid {
     }
 
     /// Returns the domainpart, in Unicode if it is internationalized.
+    #[cfg_attr(not(debug_assertions), inline)]
     pub fn domain(&self) -> &str {
         self.0.domain()
     }
 
     /// Returns the normalised text.
+    #[cfg_attr(not(debug_assertions), inline)]
     pub fn as_str(&self) -> &str {
         self.0.as_str()
     }

@@ -35,6 +35,7 @@ pub fn prepare_password(password: &str) -> Result<String, JidError> {
 
 /// Returns whether all parts are already normalised ASCII. `Ok(false)` means that the slow path is
 /// needed. Preparation would report the same errors.
+#[inline(always)]
 pub fn is_prepared(
     local: Option<&str>,
     domain: &str,

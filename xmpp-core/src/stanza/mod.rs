@@ -315,6 +315,7 @@ impl Stanza {
 
 /// Appends a JID attribute. Only the resource needs escaping: localparts (RFC 7622 section 3.3.1)
 /// and domains cannot contain special characters.
+#[inline(always)]
 fn write_address(attribute: &[u8], address: &Jid, out: &mut Vec<u8>) {
     out.extend_from_slice(attribute);
     out.extend_from_slice(address.bare_str().as_bytes());

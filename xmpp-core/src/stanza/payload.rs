@@ -95,6 +95,7 @@ impl Child {
             .unwrap_or_default()
     }
 
+    #[inline]
     fn name<'p>(&self, bytes: &'p [u8]) -> &'p [u8] {
         let at = self.start as usize + 1;
         bytes
@@ -102,6 +103,7 @@ impl Child {
             .unwrap_or_default()
     }
 
+    #[inline]
     fn namespace<'p>(&self, bytes: &'p [u8]) -> &'p [u8] {
         if self.namespace_length == INHERITS {
             return ns::CLIENT.as_bytes();
@@ -112,6 +114,7 @@ impl Child {
             .unwrap_or_default()
     }
 
+    #[inline(always)]
     fn is(&self, bytes: &[u8], name: &str, ns: &str) -> bool {
         // Most children differ in the length of their name.
         self.name_length as usize == name.len()
@@ -210,14 +213,22 @@ impl Payload {
     }
 
     /// Returns whether a child has this name and namespace.
+    #[cfg_attr(not(debug_assertions), inline(always))]
     pub fn has(&self, name: &str, ns: &str) -> bool {
-        self.0.as_deref().is_some_and(|inner| {
-            let mut children = inner.children.iter();
-            children.any(|child| child.is(&inner.bytes, name, ns))
-        })
+        let Some(inner) = self.0.as_deref() else {
+            return false;
+        };
+        // A closure would not be inlined, and its call costs more than the comparison.
+        for child in &inner.children {
+            if child.is(&inner.bytes, name, ns) {
+                return true;
+            }
+        }
+        false
     }
 
     /// Returns whether any child is in this namespace.
+    #[cfg_attr(not(debug_assertions), inline)]
     pub fn has_ns(&self, ns: &str) -> bool {
         self.0.as_deref().is_some_and(|inner| {
             let mut children = inner.children.iter();

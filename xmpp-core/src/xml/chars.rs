@@ -94,6 +94,10 @@ fn skip_blocks(bytes: &[u8], special: impl Fn(u8) -> bool, class: u8) -> usize {
     let (blocks, _) = bytes.as_chunks::<16>();
     let clean = |block: &&[u8; 16]| !block.iter().fold(false, |any, byte| any | special(*byte));
     let skipped = blocks.iter().take_while(clean).count() * 16;
+    // One overlapping block covers the bytes after the last whole one.
+    if skipped == blocks.len() * 16 && bytes.last_chunk().is_some_and(|last| clean(&last)) {
+        return bytes.len();
+    }
     skipped + span(bytes.get(skipped..).unwrap_or_default(), class)
 }
 

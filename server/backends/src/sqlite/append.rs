@@ -9,8 +9,6 @@
 //!
 //! The limits on a draft keep its lengths within these bit widths. An owner takes at most 18 bytes.
 
-use std::fmt::Write;
-
 use futures_util::TryStreamExt;
 use meerkat_base::time::Millis;
 use meerkat_storage::outbox::PackedRow;
@@ -97,9 +95,10 @@ impl Batch {
         let owners_len = self.data.len() - start - TIME_BYTES;
         self.data.extend_from_slice(stanza);
         let place = (start as u64 + 1) << 32 | (owners_len as u64) << 22 | stanza.len() as u64;
-        let comma = if self.count == 0 { "" } else { "," };
-        // Writing to a string cannot fail.
-        let _ = write!(self.places, "{comma}{place}");
+        if self.count > 0 {
+            self.places.push(',');
+        }
+        self.places.push_str(itoa::Buffer::new().format(place));
         let id = MessageId(self.first.0 + self.count);
         self.count += 1;
         id

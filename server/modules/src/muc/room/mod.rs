@@ -43,6 +43,7 @@ use meerkat_router::Router;
 use meerkat_services::archive::reference::FASTENING;
 use meerkat_storage::{AccountNumber, Fence};
 use meerkat_telemetry::limit::LimitKind;
+use smallvec::SmallVec;
 use tokio::time::Instant;
 use xmpp_core::{BareJid, Condition, Element, Jid, Kind, Stanza, StanzaError, Type, forms, ns};
 
@@ -102,7 +103,7 @@ struct Room {
     /// The account whose request is being processed, for the events that it causes.
     requester: Option<BareJid>,
     /// The origins of the requests that are being processed, until they are answered.
-    deciding: Vec<Origin>,
+    deciding: SmallVec<[Origin; 1]>,
     /// Remote occupants whose item in the store is out of date.
     changed_remote_occupants: HashSet<Jid>,
     /// The newest presence of each session that has exceeded the presence rate limit.

@@ -559,7 +559,7 @@ impl Room {
     /// ends is retried on the next owner node.
     pub(super) fn answer(&mut self, (node, token): Origin, outcome: Outcome) {
         // The requests of a batch are answered together.
-        self.deciding = Vec::new();
+        self.deciding = Default::default();
         if self.tenure != Tenure::Ended
             && let Some(replica) = self
                 .replica_on(node)

@@ -54,7 +54,7 @@ pub fn spawn(rooms: Arc<Rooms>, router: Arc<Router>, jid: BareJid) -> Arc<RoomIn
         unconfirmed: None,
         requests: Default::default(),
         requester: None,
-        deciding: Vec::new(),
+        deciding: Default::default(),
         changed_remote_occupants: Default::default(),
         postponed: Default::default(),
         voices: Default::default(),
