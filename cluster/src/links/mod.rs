@@ -40,6 +40,7 @@ use parking_lot::{Mutex, RwLock};
 use tokio::net::TcpListener;
 use tokio::runtime::Handle;
 use tokio::sync::watch;
+use tokio::task::JoinHandle;
 
 use crate::transport::{Answers, Transport, TransportError};
 use crate::wire::READS;
@@ -231,7 +232,7 @@ impl Links {
             log_limiter: LogLimiter::default(),
             is_stopped: watch::Sender::new(false),
         });
-        inner.spawn(&inner.messages, accepting::accept(inner.clone(), listener));
+        inner.spawn_essential(accepting::accept(inner.clone(), listener));
         Ok(Arc::new(Links { inner, address }))
     }
 
@@ -319,7 +320,7 @@ impl Links {
             self.inner
                 .spawn(&self.inner.raft, maintain(ConnectionKind::Raft));
             self.inner
-                .spawn(&self.inner.messages, maintain(ConnectionKind::Messages));
+                .spawn_essential(maintain(ConnectionKind::Messages));
         }
     }
 
@@ -503,7 +504,11 @@ impl Inner {
     }
 
     /// Spawns a task that runs until it completes or the links are stopped.
-    fn spawn(&self, runtime: &Handle, task: impl Future<Output = ()> + Send + 'static) {
+    fn spawn(
+        &self,
+        runtime: &Handle,
+        task: impl Future<Output = ()> + Send + 'static,
+    ) -> JoinHandle<()> {
         let mut is_stopped = self.is_stopped.subscribe();
         // Drop the guard that `wait_for` returns. It locks the value, and `select!` would hold it
         // while dropping the task. The task may own the last reference to these links, whose `Drop`
@@ -515,6 +520,17 @@ impl Inner {
             tokio::select! {
                 () = stopped => {}
                 () = task => {}
+            }
+        })
+    }
+
+    /// Spawns a task of the message runtime that nothing would restart. Its panic is repeated on
+    /// the Raft runtime, so that the application needs to supervise only that thread.
+    fn spawn_essential(&self, task: impl Future<Output = ()> + Send + 'static) {
+        let task = self.spawn(&self.messages, task);
+        self.raft.spawn(async move {
+            if let Err(error) = task.await {
+                assert!(!error.is_panic(), "a cluster link failed: {error}");
             }
         });
     }
