@@ -49,7 +49,7 @@ use arc_swap::ArcSwap;
 use cluster::{Cluster, NodeId};
 use meerkat_base::future::MaybeReady;
 use meerkat_base::memory_pressure::MemoryPressure;
-use meerkat_base::task::Task;
+use meerkat_base::task::{Task, panic_on_request};
 use meerkat_base::time::{Clock, Millis};
 use meerkat_config::ServiceDomains;
 use meerkat_storage::{Store, StoreError};
@@ -431,6 +431,7 @@ impl Router {
                 Ok(recipient) => routed.recipient = recipient,
                 Err(_) => return self.apply_verdict(&routed, Verdict::Refuse(retry_later_error())),
             }
+            panic_on_request("recipient lookup");
         }
         for (_, hook) in self.modules().received_hooks(routed.stanza.kind) {
             let verdict = match hook.on_received(&mut routed, self) {

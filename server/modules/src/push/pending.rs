@@ -81,7 +81,7 @@ pub fn add(
             registration,
             ..PendingNotification::default()
         };
-        Task::isolated("push notification").spawn(run(
+        Task::isolated("push queue").spawn(run(
             push.clone(),
             account.clone(),
             registration,

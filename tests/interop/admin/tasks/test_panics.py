@@ -10,8 +10,9 @@ from meerkat_tests.databases import PostgresServer
 from meerkat_tests.dns import EmptyNameServer
 from meerkat_tests.server import DOMAIN, OTHER_DOMAIN, Server
 from meerkat_tests.waiting import TIMEOUT, eventually
+from meerkat_tests.xmpp import PUBSUB
 from ports import free_port
-from support.rooms import await_text, muc_room
+from support.rooms import await_text, light_room, muc_room
 
 GATEWAY = {"name": f"gateway.{DOMAIN}", "secret": "the secret of the gateway", "wait_seconds": 600}
 
@@ -153,6 +154,37 @@ def test_resumed_occupant_catches_up_after_a_panic_in_the_archive_read(survivor,
     assert juliet.bodies() == bodies
 
 
+@pytest.mark.parametrize("task", ["push notification", "room push"])
+def test_device_is_notified_again_after_a_panic(survivor, log_in, task):
+    romeo, juliet, service = (log_in(survivor.account(name)) for name in ("romeo", "juliet", "push"))
+    room = light_room(survivor, romeo.account, juliet.account)
+    await_text(juliet, room, "affiliations")
+    juliet.set(f"<enable xmlns='urn:xmpp:push:0' jid='{service.jid}' node='juliet'/>")
+    juliet.stop()
+    survivor.panic_at_next_wake_up(task)
+    post(romeo, room, "during")
+    survivor.await_panic(task)
+    since = len(service.stanzas)
+    post(romeo, room, "afterwards")
+    service.sees(lambda stanza: "urn:xmpp:push:0" in str(stanza), "a notification", since=since)
+    assert log_in(juliet.account).mam(room).bodies[-2:] == ["during", "afterwards"]
+
+
+def test_subscriber_receives_events_after_a_panic_in_its_backlog(survivor, log_in):
+    juliet = log_in(survivor.account("juliet"))
+
+    def publish(item):
+        juliet.set(f"<pubsub xmlns='{PUBSUB}'><publish node='diary'>"
+                   f"<item id='{item}'><entry xmlns='urn:example'/></item></publish></pubsub>")
+
+    publish("before")
+    survivor.panic_at_next_wake_up("PubSub backlog")
+    juliet.set(f"<pubsub xmlns='{PUBSUB}'><subscribe node='diary' jid='{juliet.jid}'/></pubsub>")
+    survivor.await_panic("PubSub backlog")
+    publish("afterwards")
+    juliet.sees(lambda stanza: stanza.name == "message" and "afterwards" in str(stanza), "the event")
+
+
 class Component:
     """A connection of the gateway (XEP-0114). It answers no pings, so it confirms no message."""
 
@@ -219,7 +251,7 @@ def federation(tmp_path):
 
 @pytest.mark.long
 @pytest.mark.parametrize(("side", "task"), [
-    ("sender", "s2s exchange"), ("recipient", "s2s exchange"),
+    ("sender", "s2s exchange"), ("recipient", "s2s exchange"), ("recipient", "recipient lookup"),
 ])
 def test_federated_messages_arrive_once_after_a_panic(federation, log_in, side, task):
     verona, mantua = federation
@@ -231,7 +263,7 @@ def test_federated_messages_arrive_once_after_a_panic(federation, log_in, side, 
     server = verona if side == "sender" else mantua
     server.panic_at_next_wake_up(task)
     juliet.say(friar.jid, "during")
-    server.await_panic(task)
+    server.await_panic("inbound stanza" if task == "recipient lookup" else task)
     juliet.say(friar.jid, "afterwards")
     friar = log_in(friar)
     friar.hears("afterwards")

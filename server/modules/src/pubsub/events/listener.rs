@@ -192,7 +192,7 @@ impl Listener {
         router: &Arc<Router>,
     ) -> &'a mut Backlog {
         state.backlog.get_or_insert_with(|| {
-            Task::isolated("PubSub backlog")
+            Task::isolated("PubSub listener")
                 .spawn(self.clone().serve(pubsub.clone(), router.clone()));
             Box::default()
         })

@@ -68,7 +68,7 @@ impl Push {
         router: &Arc<Router>,
     ) -> &'a mut Round {
         rounds.entry(room.clone()).or_insert_with(|| {
-            Task::isolated("room push").spawn(self.clone().run_rounds(
+            Task::isolated("room push queue").spawn(self.clone().run_rounds(
                 side,
                 room.clone(),
                 router.clone(),
