@@ -1,11 +1,8 @@
 """What a panic ends. A debug build panics in the task after which a file in MEERKAT_TESTS_PANICS is named."""
-import hashlib
-import re
-import socket
 import xml.etree.ElementTree as ET
 
 import pytest
-from meerkat_tests import http
+from meerkat_tests import component, http
 from meerkat_tests.databases import PostgresServer
 from meerkat_tests.dns import EmptyNameServer
 from meerkat_tests.server import DOMAIN, OTHER_DOMAIN, Server
@@ -13,8 +10,6 @@ from meerkat_tests.waiting import TIMEOUT, eventually
 from meerkat_tests.xmpp import PUBSUB
 from ports import free_port
 from support.rooms import await_text, light_room, muc_room
-
-GATEWAY = {"name": f"gateway.{DOMAIN}", "secret": "the secret of the gateway", "wait_seconds": 600}
 
 
 class PanickingServer(Server):
@@ -185,47 +180,19 @@ def test_subscriber_receives_events_after_a_panic_in_its_backlog(survivor, log_i
     juliet.sees(lambda stanza: stanza.name == "message" and "afterwards" in str(stanza), "the event")
 
 
-class Component:
-    """A connection of the gateway (XEP-0114). It answers no pings, so it confirms no message."""
-
-    def __init__(self, port):
-        self.socket, self.received = socket.create_connection((Server.address, port), TIMEOUT), ""
-
-    def __enter__(self):
-        self.send("<stream:stream xmlns='jabber:component:accept' xmlns:stream='http://etherx.jabber.org/streams' "
-                  f"to='{GATEWAY['name']}'>")
-        stream_id = self.expect(""" id=['"](.+?)['"]""")[1]
-        self.send(f"<handshake>{hashlib.sha1((stream_id + GATEWAY['secret']).encode()).hexdigest()}</handshake>")
-        self.expect("<handshake")
-        return self
-
-    def __exit__(self, *_):
-        self.socket.close()
-
-    def send(self, xml):
-        self.socket.sendall(xml.encode())
-
-    def expect(self, pattern):
-        while not (match := re.search(pattern, self.received)):
-            data = self.socket.recv(1 << 16)
-            assert data, self.received
-            self.received += data.decode()
-        return match
-
-
 @pytest.mark.long
 def test_component_receives_its_unconfirmed_messages_after_a_panic(tmp_path, log_in):
-    port, contact = free_port(), f"romeo@{GATEWAY['name']}"
-    with PanickingServer(tmp_path, {"listen": {"component": [{"port": port}]}, "component": [GATEWAY]}) as server:
+    gateway, contact = component.Component(wait_seconds=600), f"romeo@{component.NAME}"
+    with PanickingServer(tmp_path, gateway.settings) as server:
         juliet = log_in(server.account("juliet"))
-        with Component(port) as gateway:
+        with gateway:
             juliet.say(contact, "before")
-            gateway.expect(">before<")
+            gateway.wait_for(">before<")
             server.panic_at_next_wake_up("component exchange")
             juliet.say(contact, "during")
-            gateway.expect("<stream:error><internal-server-error")
-        with Component(port) as gateway:
-            gateway.expect(">before<.*>during<")
+            gateway.wait_for("<stream:error><internal-server-error")
+        with gateway:
+            gateway.wait_for(">before<.*>during<")
             gateway.send(f"<message from='{contact}' to='{juliet.jid}' type='chat'><body>afterwards</body></message>")
             juliet.hears("afterwards")
 

@@ -4,11 +4,11 @@
 """
 from dataclasses import dataclass
 
+from meerkat_tests.component import Component
 from meerkat_tests.server import merge
 
 from . import afterwards, content, questions
 from .people import PASSWORDS, People
-from .push_service import PushService
 
 
 @dataclass
@@ -45,7 +45,7 @@ def target_settings(old):
 
 def move_and_compare(old, seen, new_target, store="sqlite"):
     """Imports a stopped `OldServer` without loss, and requires the same answers. Returns the target and the report."""
-    push = PushService()
+    push = Component()
     target = new_target(merge(target_settings(old), push.settings), store)
     report = target.import_from(old.kind, *old.sources(), "--finish")
     assert report["losses"] == []

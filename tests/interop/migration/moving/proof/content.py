@@ -3,11 +3,10 @@ import base64
 from urllib.parse import urlsplit
 from xml.sax.saxutils import escape
 
-from meerkat_tests import http
+from meerkat_tests import component, http
 from meerkat_tests.server import DOMAIN, unique
 from meerkat_tests.xmpp import MAM, MUC, PUBSUB, form
 
-from . import push_service
 from .people import JULIET, NURSE, ROMEO, STRANGER
 
 TEXT = "Привет, 世界 🌹 <&> \"quoted\" \\195\nitem({});\n\tsecond line."
@@ -51,7 +50,7 @@ def send_offline_messages(people):
 def enable_push(people):
     nurse = people.connect(NURSE, is_available=False)
     options = form(f"{PUBSUB}#publish-options", {"secret": PUSH_SECRET})
-    nurse.set(f"<enable xmlns='urn:xmpp:push:0' jid='{push_service.NAME}' node='{PUSH_NODE}'>{options}</enable>")
+    nurse.set(f"<enable xmlns='urn:xmpp:push:0' jid='{component.NAME}' node='{PUSH_NODE}'>{options}</enable>")
     nurse.stop()
 
 
