@@ -44,7 +44,9 @@ class Internet:
         self._pebble.stop()
 
     def disconnect(self):
-        subprocess.run(["ip", "link", "delete", "uplink"], check=True)
+        # If its interface is deleted, slirp4netns logs an error in a busy loop.
+        subprocess.run(["ip", "address", "flush", "uplink"], check=True)
+        subprocess.run(["ip", "link", "set", "uplink", "down"], check=True)
         self.publish("")
         self._pebble.start()
         self.root_ca.write_bytes(acme_ca.manage("acme.test", self.acme_ca, "roots/0"))
