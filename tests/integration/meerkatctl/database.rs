@@ -1,8 +1,10 @@
 //! The database, with and without a server.
 
+use meerkat_tests::block_until;
 use meerkat_tests::process::server::{CommandOutput, ProcessServer, binaries, run};
 use meerkat_tests::released;
 use meerkat_tests::services::postgres::PostgresServer;
+use meerkat_tests::wait::TIMEOUT;
 use serde_json::Value;
 use sqlx::sqlite::SqliteConnectOptions;
 use sqlx::{AssertSqlSafe, ConnectOptions, Connection};
@@ -20,6 +22,16 @@ fn db(server: &ProcessServer, variables: &[(&str, &str)], arguments: &[&str]) ->
         .env_remove("MEERKAT_DATA")
         .envs(variables.iter().copied());
     run(command, "")
+}
+
+fn until_expiry_is_leased(server: &ProcessServer, variables: &[(&str, &str)]) {
+    block_until!(
+        TIMEOUT,
+        db(server, variables, &["status"])
+            .done()
+            .contains("job       expiry: "),
+        "no server has the lease"
+    );
 }
 
 /// Returns `db status` for the server's SQLite file.
@@ -182,12 +194,7 @@ fn a_postgres_database_is_created_served_and_checked() {
         "{status}"
     );
     // The status shows which server holds the lease of each singleton job.
-    while !db(&server, &variables, &["status"])
-        .done()
-        .contains("job       expiry: ")
-    {
-        std::thread::sleep(std::time::Duration::from_millis(50));
-    }
+    until_expiry_is_leased(&server, &variables);
     assert_eq!(
         db(&server, &variables, &["check"]).done(),
         "no inconsistencies found\n"
@@ -231,12 +238,7 @@ fn paused_server_does_not_run_a_job_after_losing_its_lease() {
     server.run(&variables);
     server.started();
     server.account("juliet");
-    while !db(&server, &variables, &["status"])
-        .done()
-        .contains("job       expiry: ")
-    {
-        std::thread::sleep(std::time::Duration::from_millis(50));
-    }
+    until_expiry_is_leased(&server, &variables);
     server.signal("-STOP");
     execute(
         "UPDATE lease SET until = clock_timestamp();

@@ -7,6 +7,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use meerkat_tests::client::Client;
+use meerkat_tests::wait_until;
 use tokio::sync::watch;
 use tokio::time::timeout;
 use xmpp_core::xml::Frame;
@@ -83,17 +84,11 @@ impl Resumable {
 
 /// Authenticates, retrying while the database is down.
 async fn authenticate(address: SocketAddr, name: &str) -> Client {
-    let started = tokio::time::Instant::now();
-    loop {
-        if let Some(client) = Client::authenticated(address, name).await {
-            return client;
-        }
-        assert!(
-            started.elapsed() < 2 * TIMEOUT,
-            "{name} cannot authenticate"
-        );
-        tokio::time::sleep(Duration::from_millis(200)).await;
-    }
+    wait_until!(
+        2 * TIMEOUT,
+        Client::authenticated(address, name).await,
+        "{name} cannot authenticate"
+    )
 }
 
 fn message(pair: usize, number: u64) -> String {

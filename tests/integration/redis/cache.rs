@@ -123,15 +123,15 @@ async fn replica_is_not_used_as_the_cache() {
     assert_eq!(of, identity(&open(&other.url(), false, None)).await);
     assert_eq!(one.query(&["REPLICAOF", "NO", "ONE"]), "OK");
     follow(&other, &one);
-    let started = Instant::now();
-    while identity(&redis).await == of {
+    let has_switched = async || {
         let _ = redis.lookup(of, EPOCH, "account", None).await;
-        assert!(
-            started.elapsed() < Duration::from_secs(30),
-            "the client still uses the demoted primary"
-        );
-        tokio::time::sleep(Duration::from_millis(50)).await;
-    }
+        identity(&redis).await != of
+    };
+    wait_until!(
+        Duration::from_secs(30),
+        has_switched().await,
+        "the client still uses the demoted primary"
+    );
 }
 
 #[tokio::test]

@@ -5,6 +5,8 @@ use std::time::Duration;
 use meerkat_config::{S3, S3Put};
 use meerkat_storage::{Files, Usage};
 use meerkat_tests::services::s3::S3Server;
+use meerkat_tests::wait::TIMEOUT;
+use meerkat_tests::wait_until;
 use tokio::io::AsyncWriteExt;
 use tokio::net::TcpStream;
 
@@ -26,15 +28,15 @@ fn path(url: &str) -> &str {
 
 /// Wakes the node's background job repeatedly until the condition holds.
 async fn poll_until(fixture: &Fixture, mut holds: impl AsyncFnMut() -> bool) {
-    let probe = async {
-        while !holds().await {
-            fixture.node.directory.removals.notify_one();
-            tokio::time::sleep(Duration::from_millis(50)).await;
-        }
+    let mut wake_and_check = async || {
+        fixture.node.directory.removals.notify_one();
+        holds().await
     };
-    tokio::time::timeout(Duration::from_secs(30), probe)
-        .await
-        .expect("in time");
+    wait_until!(
+        TIMEOUT,
+        wake_and_check().await,
+        "the background job had no effect"
+    );
 }
 
 /// Covers HTTP and HTTPS, with path-style and virtual-hosted-style URLs.

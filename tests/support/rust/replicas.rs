@@ -17,7 +17,9 @@ use meerkat_storage::replica::{PeerCallHandler, PeerCalls, PeerService, Replica,
 use meerkat_storage::{Store, StoreError, StoreFut};
 use parking_lot::Mutex;
 use tempfile::TempDir;
-use tokio::time::{sleep, timeout};
+use tokio::time::timeout;
+
+use crate::wait_until;
 
 pub const IDENTITY: &str = "00aa";
 const LOG_KEEP_BYTES: u64 = 256 * 1024 * 1024;
@@ -115,19 +117,16 @@ impl Replicas {
         for node in &self.running {
             node.until_ready().await;
         }
-        let complete = timeout(TIMEOUT, self.until_all_vote()).await;
-        complete.expect("all nodes are up and vote");
-    }
-
-    async fn until_all_vote(&self) {
         let is_complete = |node: &RunningNode| {
             let nodes = node.member.status().nodes.into_iter();
             let voters = nodes.filter(|seen| seen.is_up && seen.role != Role::Learner);
             voters.count() == self.running.len()
         };
-        while !self.running.iter().all(is_complete) {
-            sleep(Duration::from_millis(5)).await;
-        }
+        wait_until!(
+            TIMEOUT,
+            self.running.iter().all(is_complete),
+            "a node is down or does not vote"
+        );
     }
 
     /// Closes the stores first, because their last writes need a quorum.
