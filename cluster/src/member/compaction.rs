@@ -51,6 +51,10 @@ pub async fn run(inner: Arc<Inner>) {
             inner.raft.snapshot().await;
         }
         let requested = inner.compaction_requested_at.load(Ordering::Relaxed);
+        // openraft ignores a trigger while it builds an earlier snapshot.
+        if requested > status.snapshot {
+            inner.raft.snapshot().await;
+        }
         let expired = match &inner.record_reader {
             None => history.advance(now, limit_bytes).max(requested),
             Some(reader) => {

@@ -71,13 +71,13 @@ fn killing_all_nodes_loses_no_acknowledged_message() {
 #[test]
 fn primary_with_an_empty_disk_joins_the_running_nodes() {
     let nodes = ProcessCluster::embedded(113);
-    let mut servers = three_nodes(&nodes, &[]);
+    let mut servers = three_nodes(&nodes, &DEFAULT_TIMEOUTS);
     let before = identity(&servers[0]);
     let mut romeo = save_messages(&servers[1]);
     kill_and_lose_the_disk(&mut servers[0]);
     romeo.send(5);
 
-    nodes.run(&mut servers[0], 0, &[]);
+    nodes.run(&mut servers[0], 0, &DEFAULT_TIMEOUTS);
     until_complete(&servers);
     assert_eq!(identity(&servers[0]), before);
     romeo.assert_received_by(&mut online(&servers[0], "juliet"));
@@ -152,9 +152,11 @@ fn node_too_far_behind_fetches_a_copy() {
         }
         romeo.send(1);
         for server in &servers[..2] {
-            let snapshot = status(server)["snapshot"].take();
+            let applied = status(server)["applied"].as_u64().expect("an index");
             server.ctl(&["cluster", "snapshot"]).done();
-            until(server, |server| status(server)["snapshot"] != snapshot);
+            until(server, |server| {
+                status(server)["snapshot"].as_u64() >= Some(applied)
+            });
         }
     }
 
