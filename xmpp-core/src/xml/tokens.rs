@@ -2,6 +2,7 @@
 //! of namespaces and of RFC 6120 section 11. All returned tokens are well-formed and allowed.
 
 use std::borrow::Cow;
+use std::io::BufRead;
 
 use quick_xml::Reader;
 use quick_xml::events::Event;
@@ -93,6 +94,11 @@ impl<'a> Tokens<'a> {
             self.scope.leave();
             self.depth = self.depth.saturating_sub(1);
         }
+        if self.reader.get_ref().first() != Some(&b'<')
+            && let Some(text) = self.plain_text()
+        {
+            return Ok(Some(Token::Text(text)));
+        }
         let from = self.position();
         let event = self
             .reader
@@ -137,6 +143,23 @@ impl<'a> Tokens<'a> {
     /// Returns the number of bytes read.
     pub fn position(&self) -> usize {
         self.reader.buffer_position() as usize
+    }
+
+    /// Reads text that is plain up to the next markup or reference. One pass both validates it and
+    /// finds its end, where quick-xml would add a search and a second UTF-8 validation.
+    fn plain_text(&mut self) -> Option<Text<'a>> {
+        let rest = self.input.get(self.position()..)?;
+        let text = rest.get(..chars::plain_text(rest))?;
+        let is_whole = matches!(self.reader.get_ref().get(text.len()), Some(b'<' | b'&'));
+        // Outside an element, quick-xml may still have to look for a byte order mark.
+        if !is_whole || text.is_empty() || self.depth == 0 {
+            return None;
+        }
+        self.reader.stream().consume(text.len());
+        Some(Text {
+            text: Cow::Borrowed(text),
+            plain: true,
+        })
     }
 
     fn start(&mut self, tag: &'a str, empty: bool) -> Result<Token<'a>, StreamError> {
