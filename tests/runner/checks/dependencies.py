@@ -82,6 +82,9 @@ def main():
             wrong.append(f"{package} is forbidden: {FORBIDDEN[name]}")
         if not allowed(licence, ALLOWED | ALLOWED_FOR.get(name, set())):
             wrong.append(f"{package}: licence {licence or 'not stated'} is not on the list")
+    # Only the long form builds this workspace, whose lock file also lists the dependencies of server crates.
+    if subprocess.run(["cargo", "tree", "--locked"], cwd="tests/fuzz", stdout=subprocess.DEVNULL).returncode:
+        wrong.append("tests/fuzz/Cargo.lock is out of date: run `cargo tree` in tests/fuzz")
     for line in wrong:
         print(line, file=sys.stderr)
     print(f"dependencies: {len(crates)} crates, {len(wrong)} wrong")
