@@ -143,7 +143,11 @@ fn run_case(case: &Case) -> Option<String> {
     match std::panic::catch_unwind(AssertUnwindSafe(scenario)) {
         Ok(Ok(())) => None,
         Ok(Err(failure)) => Some(failure.to_string()),
-        Err(_) => Some("panicked".into()),
+        Err(panic) => Some(
+            panic
+                .downcast::<String>()
+                .map_or("panicked".into(), |text| format!("panicked: {text}")),
+        ),
     }
 }
 

@@ -20,6 +20,7 @@ use serde_json::Value;
 use sqlx::sqlite::SqliteConnectOptions;
 use sqlx::{ConnectOptions, Connection as _};
 use tempfile::TempDir;
+use tokio::task::JoinSet;
 use xmpp_core::BareJid;
 use xmpp_core::sasl::{ScramHash, ScramSecret, TlsInfo};
 
@@ -46,6 +47,7 @@ pub struct InProcessServer {
     pub store: Arc<MemoryStore>,
     /// The replicas have a Raft group of their own, separate from that of `cluster`.
     replicas: Option<Replicas>,
+    stopping: JoinSet<()>,
     config: Box<Config>,
     clock: Clock,
     folder: TempDir,
@@ -77,6 +79,7 @@ impl InProcessServer {
             nodes: Vec::new(),
             store,
             replicas: (kind == StoreKind::Replicated).then(|| Replicas::new(nodes)),
+            stopping: JoinSet::new(),
             config: Box::new(config),
             clock,
             folder,
@@ -88,8 +91,19 @@ impl InProcessServer {
         Ok(server)
     }
 
+    /// Begins a graceful shutdown of all nodes.
+    pub fn begin_stop(&mut self) {
+        for node in self.nodes.clone() {
+            self.stopping.spawn(async move {
+                node.stop().await;
+            });
+        }
+    }
+
     /// Simulates a process restart: all state outside the store is lost.
     pub async fn restart(&mut self) -> Result<(), String> {
+        // A node locks its database file until its shutdown is complete.
+        std::mem::take(&mut self.stopping).join_all().await;
         self.store.heal();
         let nodes = self.nodes.len();
         self.nodes.clear();

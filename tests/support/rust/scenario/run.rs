@@ -186,11 +186,7 @@ impl Run {
 
     async fn on_server(&mut self, action: &OnServer) -> Done {
         match action {
-            OnServer::Stop => {
-                for node in self.server.nodes.clone() {
-                    tokio::spawn(async move { node.stop().await });
-                }
-            }
+            OnServer::Stop => self.server.begin_stop(),
             OnServer::StartAgain => self.server.restart().await?,
             OnServer::Counts(block) => return counts(&self.server.counters(), &block.text),
             OnServer::Reload(block) => {
