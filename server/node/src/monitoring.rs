@@ -16,12 +16,24 @@ use parking_lot::Mutex;
 use super::ports::{BACKLOG, skip_if_default};
 use super::{Node, StartError};
 
-#[derive(Default)]
 pub struct Monitoring {
     pub health: Health,
     /// The node whose metrics are sampled, once it has been built.
     node: Arc<OnceLock<Weak<Node>>>,
     open: Mutex<Option<Vec<SocketAddr>>>,
+}
+
+impl Default for Monitoring {
+    fn default() -> Monitoring {
+        let health = Health::default();
+        // The ports open first, and a node without any condition would count as ready.
+        health.condition("store");
+        Monitoring {
+            health,
+            node: Arc::default(),
+            open: Mutex::default(),
+        }
+    }
 }
 
 impl Monitoring {
@@ -71,5 +83,15 @@ impl Monitoring {
 
     pub(super) fn attach(&self, node: &Arc<Node>) {
         let _ = self.node.set(Arc::downgrade(node));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Monitoring;
+
+    #[test]
+    fn node_is_not_ready_before_it_opens_its_store() {
+        assert!(!Monitoring::default().health.is_ready());
     }
 }
