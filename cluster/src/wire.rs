@@ -18,6 +18,7 @@
 //!    confirmation of account invalidations; records in the log, their requests S and I, and calls
 //!    (`member/records.rs`, `links/calls.rs`)
 //! 5  room events, in the store's records and in the outbox
+//! 6  the running hash of the log, in requests and snapshots; comparisons of the store's copies
 //! ```
 //!
 //! Add any new or changed command, request or peer message to the newest version in this table.
@@ -31,7 +32,9 @@ use xmpp_core::Jid;
 pub const FIRST: u8 = 1;
 /// The newest version that this build supports, and the version of a new cluster. All earlier
 /// versions are supported too, because they may be on disk.
-pub const READS: u8 = 5;
+pub const READS: u8 = 6;
+/// The first version in which the log has a running hash.
+pub const HASHED: u8 = 6;
 
 /// The input is not valid in the version that it declares.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]

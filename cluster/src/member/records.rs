@@ -90,6 +90,11 @@ impl RecordLog {
         self.0.log_observer.applied_index()
     }
 
+    /// Returns this node's current view of the cluster.
+    pub fn cluster_status(&self) -> super::ClusterStatus {
+        super::status::status(&self.0)
+    }
+
     /// Allows the entries up to `index` to be purged, because their effect is durable.
     pub fn release(&self, index: u64) {
         if let Some(reader) = &self.0.record_reader {

@@ -88,6 +88,8 @@ pub struct ReplicaStatus {
     pub copies: u64,
     /// The reason why entries cannot be applied at the moment.
     pub error: Option<String>,
+    /// Describes how the file differs from the cluster's data. The node must then stop serving.
+    pub divergence: Option<String>,
 }
 
 /// The receivers of requests between nodes. The discriminants are sent on the wire.

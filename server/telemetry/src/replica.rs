@@ -70,6 +70,7 @@ mod tests {
                 is_copying: false,
                 copies: 2,
                 error: Some("the disk is full".to_owned()),
+                ..ReplicaStatus::default()
             }));
             let text = metrics.text();
             for sample in [
