@@ -35,8 +35,9 @@ pub use member::{
 pub use messages::{MessageReceiver, MessageSender};
 pub use owner_node::{CANDIDATES, RESERVED_DOMAIN, is_claim, rendezvous};
 pub use raft::{
-    BootstrapError, LogError, MemoryDisk, NodeAddress, ReadError, RecordPage, StartError,
-    force_new_cluster, last_log, log_damage, read_stored_records,
+    BootstrapError, Conflict, LogError, LogHistory, LogMark, MemoryDisk, NodeAddress, QuorumRank,
+    ReadError, RecordPage, StartError, StoredLog, force_new_cluster, last_log, log_damage,
+    read_stored_records,
 };
 pub use settings::{BadSetting, Settings};
 pub use single::SingleNode;

@@ -81,7 +81,17 @@ async fn handle_connection(inner: Arc<Inner>, stream: TcpStream, from: SocketAdd
                 spawn_link(&inner, peer_link, link, kind, connection);
             }
         }
-        Err(HandshakeFailure { name, error }) => {
+        Err(HandshakeFailure {
+            name,
+            is_new,
+            error,
+        }) => {
+            if let ConnectError::Refused(reason) = error
+                && reason != Reason::Malformed
+                && !is_new
+            {
+                *inner.refused_caller.lock() = Some((from.ip(), reason));
+            }
             log_handshake_failure(&inner, from, name.as_deref(), &error)
         }
     }

@@ -33,6 +33,8 @@ impl Inner {
             Some(id) if id == own_id => Err(Reason::TakenId),
             Some(_) if hello.to.is_some_and(|to| to != own_id) => Err(Reason::OtherNode),
             Some(_) if self.handlers().is_none() => Err(Reason::NotReady),
+            // A clone must not displace its original. A node that has restarted tries again.
+            Some(id) if self.runs_elsewhere(id, &hello.node_info) => Err(Reason::NotReady),
             Some(_) => Ok(version),
         }
     }
@@ -84,6 +86,11 @@ impl Inner {
             Some(id) if self.is_taken(id, own_id, &node_info.name) => Err(Reason::TakenId),
             _ => Ok(version),
         }
+    }
+
+    fn runs_elsewhere(&self, id: NodeId, caller: &NodeInfo) -> bool {
+        let link = self.find_peer(id);
+        link.is_some_and(|link| link.has_other_process(caller.incarnation, &self.bounds))
     }
 
     /// Returns whether `id` belongs to a node with a different name.

@@ -154,6 +154,10 @@ async fn run_link(
     kind: ConnectionKind,
     watched_address: &mut watch::Receiver<Option<NodeAddress>>,
 ) -> std::io::Error {
+    if kind == ConnectionKind::Raft {
+        let connected = &peer_link.connected_incarnation;
+        connected.store(link.node_info.incarnation, Ordering::Relaxed);
+    }
     let up = peer_link.is_up(kind);
     up.store(true, Ordering::Relaxed);
     let outdated = inner.until_version_exceeds(link.node_info.versions.reads);

@@ -47,6 +47,8 @@ pub struct IncomingHandshake {
 pub struct HandshakeFailure {
     /// The name that the peer claimed. Not authenticated.
     pub name: Option<String>,
+    /// Whether the peer said that it belongs to no cluster.
+    pub is_new: bool,
     pub error: ConnectError,
 }
 
@@ -108,7 +110,11 @@ pub async fn accept(
     stream: TcpStream,
     is_allowed: bool,
 ) -> Result<IncomingHandshake, HandshakeFailure> {
-    let anonymous = |error: ConnectError| HandshakeFailure { name: None, error };
+    let anonymous = |error: ConnectError| HandshakeFailure {
+        name: None,
+        is_new: false,
+        error,
+    };
     let socket = Socket::new(stream).map_err(|error| anonymous(error.into()))?;
     let mut stream = match inner.tls.acceptor.accept(socket).into_fallible().await {
         Ok(stream) => stream,
@@ -143,6 +149,7 @@ pub async fn accept(
         let error = refuse_unauthenticated(stream, Reason::OtherCookie).await;
         return Err(HandshakeFailure {
             name: Some(hello.node_info.name),
+            is_new: hello.node_info.cluster.is_none(),
             error,
         });
     }

@@ -179,6 +179,7 @@ struct Inner {
     removed: Mutex<BTreeSet<NodeId>>,
     handlers: watch::Sender<Option<Handlers>>,
     unauthenticated: UnauthenticatedConnections,
+    refused_caller: Mutex<Option<(IpAddr, Reason)>>,
     log_limiter: LogLimiter,
     is_stopped: watch::Sender<bool>,
 }
@@ -229,6 +230,7 @@ impl Links {
             removed: Mutex::default(),
             handlers: watch::Sender::new(None),
             unauthenticated: UnauthenticatedConnections::default(),
+            refused_caller: Mutex::default(),
             log_limiter: LogLimiter::default(),
             is_stopped: watch::Sender::new(false),
         });
@@ -356,6 +358,12 @@ impl Links {
             .collect();
         all.sort_by_key(|status| status.node);
         all
+    }
+
+    /// Returns the last caller since the previous call that failed to authenticate, but may be a
+    /// member of a cluster.
+    pub fn take_refused_caller(&self) -> Option<(IpAddr, Reason)> {
+        self.inner.refused_caller.lock().take()
     }
 
     /// Returns the number of connections that have not authenticated yet.

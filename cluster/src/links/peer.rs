@@ -47,6 +47,8 @@ pub struct PeerLink {
     pub raft_in: watch::Sender<u64>,
     pub messages_in: watch::Sender<u64>,
     pub is_raft_up: AtomicBool,
+    /// The process at the other end of the outgoing connection for requests.
+    pub connected_incarnation: AtomicU64,
     pub is_message_link_up: AtomicBool,
     pub dials: AtomicU64,
     details: Mutex<PeerDetails>,
@@ -132,6 +134,7 @@ impl PeerLink {
             raft_in: watch::Sender::new(0),
             messages_in: watch::Sender::new(0),
             is_raft_up: AtomicBool::new(false),
+            connected_incarnation: AtomicU64::new(0),
             is_message_link_up: AtomicBool::new(false),
             dials: AtomicU64::new(0),
             details: Mutex::default(),
@@ -157,6 +160,14 @@ impl PeerLink {
             .last_contact
             .is_some_and(|at| at.elapsed() < bounds.silence);
         is_alive.then(|| details.name.clone())
+    }
+
+    /// Returns whether the link works, and leads to another process than `incarnation`.
+    pub fn has_other_process(&self, incarnation: u64, bounds: &Bounds) -> bool {
+        let last_contact = self.details.lock().last_contact;
+        self.is_raft_up.load(Ordering::Relaxed)
+            && self.connected_incarnation.load(Ordering::Relaxed) != incarnation
+            && last_contact.is_some_and(|at| at.elapsed() < bounds.silence / 2)
     }
 
     pub fn record_contact(&self) {

@@ -6,20 +6,14 @@ use bytes::Bytes;
 
 use super::{Inner, leader_duties, upgrade};
 use crate::envelope::{self, IncomingRequest, LeaderReply, LeaderRequest};
+use crate::raft::{HistoryGuard, SenderRole};
 use crate::transport::Answers;
-use crate::{Batch, Command, Fut, NodeAddress, NodeId};
+use crate::{Batch, Command, Fut, Malformed, NodeAddress, NodeId};
 
 impl Answers for Inner {
     fn answer(self: Arc<Self>, from: NodeId, request: Bytes) -> Fut<'static, Bytes> {
         Box::pin(async move {
-            let answer = match envelope::read_request(request) {
-                Ok(IncomingRequest::Raft(reader)) => self.raft.serve(from, reader).await,
-                Ok(IncomingRequest::Leader(leader_request)) => Ok(self
-                    .handle_leader_request(from, leader_request)
-                    .await
-                    .encode(self.table.version())),
-                Err(malformed) => Err(malformed),
-            };
+            let answer = self.dispatch(from, request).await;
             answer.unwrap_or_else(|_| {
                 tracing::warn!(
                     node = from.0,
@@ -32,6 +26,24 @@ impl Answers for Inner {
 }
 
 impl Inner {
+    async fn dispatch(&self, from: NodeId, request: Bytes) -> Result<Bytes, Malformed> {
+        let (presented, request) = HistoryGuard::unwrap(request)?;
+        let presented = presented.as_ref();
+        let request = match envelope::read_request(request)? {
+            IncomingRequest::Raft(reader) => return self.raft.serve(from, presented, reader).await,
+            IncomingRequest::Leader(request) => request,
+        };
+        if let Some(rejection) = self
+            .raft
+            .guard
+            .rejection(from, SenderRole::Follower, presented)
+        {
+            return Ok(rejection);
+        }
+        let reply = self.handle_leader_request(from, request).await;
+        Ok(reply.encode(self.table.version()))
+    }
+
     pub(super) async fn handle_leader_request(
         &self,
         from: NodeId,

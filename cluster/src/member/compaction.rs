@@ -46,27 +46,22 @@ pub async fn run(inner: Arc<Inner>) {
             index: status.applied,
             bytes: inner.log_observer.applied_bytes(),
         };
-        if now.bytes - bytes_at_snapshot >= limit_bytes {
+        let requested = inner.compaction_requested_at.load(Ordering::Relaxed);
+        // `wanted` is the index that a snapshot must cover, even if the log is too quiet to grow.
+        let (wanted, expired) = match &inner.record_reader {
+            None => (requested, history.advance(now, limit_bytes).max(requested)),
+            Some(reader) => {
+                let wanted = history
+                    .advance_records(now, reader.keep_bytes)
+                    .max(requested);
+                (wanted, wanted.min(reader.released.load(Ordering::Relaxed)))
+            }
+        };
+        // This is repeated, because openraft ignores a trigger while it builds an earlier snapshot.
+        if now.bytes - bytes_at_snapshot >= limit_bytes || wanted > status.snapshot {
             bytes_at_snapshot = now.bytes;
             inner.raft.snapshot().await;
         }
-        let requested = inner.compaction_requested_at.load(Ordering::Relaxed);
-        // openraft ignores a trigger while it builds an earlier snapshot.
-        if requested > status.snapshot {
-            inner.raft.snapshot().await;
-        }
-        let expired = match &inner.record_reader {
-            None => history.advance(now, limit_bytes).max(requested),
-            Some(reader) => {
-                let expired = history.advance_records(now, reader.keep_bytes);
-                // A quiet log never grows enough for a snapshot.
-                if expired > status.snapshot {
-                    inner.raft.snapshot().await;
-                }
-                let released = reader.released.load(Ordering::Relaxed);
-                expired.max(requested).min(released)
-            }
-        };
         let purgeable = expired.min(status.snapshot.saturating_sub(RETAINED_ENTRIES));
         if purgeable > purged {
             purged = purgeable;

@@ -34,6 +34,9 @@ pub async fn run(inner: Arc<Inner>) {
             watch = FailureDetector::default();
             continue;
         }
+        let has_quorum = status.since_leader_contact < 2 * inner.settings.election_max;
+        let guard = &inner.raft.guard;
+        guard.set_quorum(has_quorum, status.voters.len(), status.membership_index);
         watch.update(&inner, &status, now);
         declare_down(&inner, &mut watch, now).await;
         reconcile_voters(&inner, &status, &watch, now).await;

@@ -6,6 +6,7 @@
 
 mod answers;
 mod compaction;
+mod history;
 mod leader_duties;
 mod log_observer;
 mod proposer;
@@ -139,7 +140,6 @@ struct Inner {
     peer: NodeAddress,
     settings: Settings,
     table: Arc<SessionTable>,
-    transport: Arc<dyn Transport>,
     sender: Arc<dyn MessageSender>,
     raft: RaftNode,
     log_observer: Arc<LogObserver>,
@@ -208,10 +208,11 @@ impl Member {
         let raft_parts = RaftParts {
             id,
             disk,
-            transport: transport.clone(),
+            transport,
             table: table.clone(),
             applied: local.clone(),
             seed,
+            start,
         };
         let raft = RaftNode::start(&settings, raft_parts).await?;
         let (queue, pending) = mpsc::channel(QUEUE_MAX);
@@ -222,7 +223,6 @@ impl Member {
             peer,
             settings,
             table,
-            transport,
             sender: message_sender,
             raft,
             log_observer: local,
@@ -590,8 +590,9 @@ impl Inner {
                 .ok();
             }
             let answer = self
-                .transport
-                .request(node, request.encode(self.table.version()), LIMIT)
+                .raft
+                .guard
+                .ask_leader(node, request.encode(self.table.version()), LIMIT)
                 .await
                 .ok()?;
             LeaderReply::decode(answer).ok()

@@ -559,8 +559,9 @@ impl Inner {
             Some(leader) => {
                 let request = LeaderRequest::Propose(batch).encode(self.table.version());
                 let answer = self
-                    .transport
-                    .request(leader, request, ATTEMPT_TIMEOUT)
+                    .raft
+                    .guard
+                    .ask_leader(leader, request, ATTEMPT_TIMEOUT)
                     .await;
                 match answer.map(LeaderReply::decode) {
                     Ok(Ok(LeaderReply::Done)) => true,

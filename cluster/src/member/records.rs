@@ -12,7 +12,7 @@ use tokio::time::timeout;
 use super::Inner;
 use crate::Fut;
 use crate::envelope::{LeaderReply, LeaderRequest};
-use crate::raft::{ReadError, RecordPage};
+use crate::raft::{LogMark, ReadError, RecordPage};
 use crate::transport::TransportError;
 
 /// The maximum size of a record. An entry must fit into one frame of a link.
@@ -90,6 +90,17 @@ impl RecordLog {
         self.0.log_observer.applied_index()
     }
 
+    /// Returns the mark of an entry, which the application stores with the entry's effect.
+    pub fn mark(&self, index: u64) -> Option<LogMark> {
+        self.0.raft.guard.mark(index)
+    }
+
+    /// Returns whether this log has the committed entry with a stored mark, or `None` until it has
+    /// caught up with that index.
+    pub fn verify(&self, committed: LogMark) -> Option<bool> {
+        self.0.raft.guard.verify(committed)
+    }
+
     /// Returns this node's current view of the cluster.
     pub fn cluster_status(&self) -> super::ClusterStatus {
         super::status::status(&self.0)
@@ -123,7 +134,10 @@ impl RecordLog {
                 return Ok(inner.handle_leader_request(inner.id, request).await);
             }
             let request = request.encode(inner.table.version());
-            let reply = inner.transport.request(leader, request, ATTEMPT_TIMEOUT);
+            let reply = inner
+                .raft
+                .guard
+                .ask_leader(leader, request, ATTEMPT_TIMEOUT);
             match reply.await {
                 Ok(reply) => LeaderReply::decode(reply).map_err(|_| AppendError::Unconfirmed),
                 Err(TransportError::Unreachable) => Err(AppendError::NoLeader),

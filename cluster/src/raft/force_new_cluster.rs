@@ -7,6 +7,8 @@ use std::sync::Arc;
 use openraft::EntryPayload;
 use openraft::storage::{RaftLogReader, RaftLogStorage};
 
+use super::history::LogHistory;
+use super::history::sealing::unseal;
 use super::machine::load;
 use super::node::{StartError, open_log, to_node_id};
 use super::records::is_record;
@@ -58,6 +60,7 @@ where
 {
     let table = Arc::new(SessionTable::default());
     let mut last = None;
+    let mut history = LogHistory::default();
     let mut members = BTreeSet::new();
     if let Some(body) = store.current()? {
         let meta = load(&table, &body)?;
@@ -68,6 +71,7 @@ where
                 .filter_map(|(id, _)| to_node_id(*id)),
         );
         last = meta.last_log_id;
+        (_, history) = body.head()?;
     }
     let mut reader = log.get_log_reader().await;
     loop {
@@ -77,6 +81,8 @@ where
             break;
         }
         for entry in entries {
+            history.push(&entry);
+            let entry = unseal(entry);
             match entry.payload {
                 EntryPayload::Blank => {}
                 EntryPayload::Normal(Proposal(bytes)) if is_record(&bytes) => {}
@@ -107,7 +113,12 @@ where
         last_membership,
     };
     let mut writer = store.begin("snapshot.new")?;
-    write_snapshot(&mut writer, &meta, &table.freeze())?;
+    write_snapshot(
+        &mut writer,
+        &meta,
+        &history.up_to(last.index),
+        &table.freeze(),
+    )?;
     store.make_current(&writer.finish()?)?;
     log.purge(last).await?;
     Ok(true)

@@ -22,7 +22,7 @@ pub struct MemoryLog {
     state: Arc<Mutex<LogContents>>,
 }
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 struct LogContents {
     entries: BTreeMap<u64, Entry>,
     vote: Option<Vote>,
@@ -40,6 +40,13 @@ struct LogContents {
 impl MemoryLog {
     pub fn set_flush_delay(&self, delay: Duration) {
         self.state.lock().flush_delay = delay;
+    }
+
+    pub fn duplicate(&self) -> MemoryLog {
+        let state = Arc::new(Mutex::new(self.state.lock().clone()));
+        let copy = MemoryLog { state };
+        copy.lose_unflushed();
+        copy
     }
 
     /// Simulates a crash by discarding the entries that are not flushed yet.

@@ -12,6 +12,8 @@ use futures_util::{Stream, StreamExt};
 use openraft::storage::{EntryResponder, RaftSnapshotBuilder, RaftStateMachine};
 use openraft::{EntryPayload, OptionalSend};
 
+use super::history::sealing::unseal;
+use super::history::{LogHistory, SharedHistory};
 use super::node::to_node_id;
 use super::records::is_record;
 use super::snapshots::{SnapshotBody, SnapshotStore, write_snapshot};
@@ -38,6 +40,7 @@ pub(crate) trait ApplyObserver: Send + Sync {
 pub struct StateMachine {
     table: Arc<SessionTable>,
     snapshots: SnapshotStore,
+    history: SharedHistory,
     observer: Arc<dyn ApplyObserver>,
     last: Option<LogId>,
     membership: StoredMembership,
@@ -49,6 +52,7 @@ pub struct TableSnapshotBuilder {
     /// Taken when the snapshot is built.
     frozen: Option<Frozen>,
     meta: SnapshotMeta,
+    history: LogHistory,
     snapshots: SnapshotStore,
 }
 
@@ -57,12 +61,14 @@ impl StateMachine {
     pub fn open(
         table: Arc<SessionTable>,
         store: SnapshotStore,
+        history: SharedHistory,
         applied: Arc<dyn ApplyObserver>,
     ) -> io::Result<StateMachine> {
         let membership = StoredMembership::default();
         let mut machine = StateMachine {
             table,
             snapshots: store,
+            history,
             observer: applied,
             last: None,
             membership,
@@ -83,9 +89,13 @@ impl StateMachine {
         self.report_applied();
     }
 
+    fn last_index(&self) -> u64 {
+        self.last.map_or(0, |last| last.index)
+    }
+
     fn report_applied(&self) {
-        self.observer
-            .applied_up_to(self.last.map_or(0, |last| last.index));
+        self.history.lock().trim(self.last_index());
+        self.observer.applied_up_to(self.last_index());
     }
 
     fn report_members(&self) {
@@ -147,6 +157,7 @@ impl RaftStateMachine<Types> for StateMachine {
     {
         while let Some(next) = entries.next().await {
             let (entry, responder) = next?;
+            let entry = unseal(entry);
             match entry.payload {
                 EntryPayload::Blank => {}
                 EntryPayload::Normal(Proposal(bytes)) if is_record(&bytes) => {
@@ -175,6 +186,7 @@ impl RaftStateMachine<Types> for StateMachine {
         TableSnapshotBuilder {
             frozen: Some(self.table.freeze()),
             meta,
+            history: self.history.lock().up_to(self.last_index()),
             snapshots: self.snapshots.clone(),
         }
     }
@@ -187,10 +199,14 @@ impl RaftStateMachine<Types> for StateMachine {
         let observer = self.observer.clone();
         let table = self.table.clone();
         let store = self.snapshots.clone();
+        let history = self.history.clone();
         let install = move || -> io::Result<SnapshotMeta> {
             observer.before_restore();
             let meta = load(&table, &body)?;
             store.make_current(&body)?;
+            // Raft appends nothing until the snapshot is installed.
+            let (_, covered) = body.head()?;
+            history.lock().install(covered);
             Ok(meta)
         };
         let meta = self.snapshots.offload(install).await?;
@@ -218,11 +234,11 @@ impl RaftSnapshotBuilder<Types> for TableSnapshotBuilder {
         // The view is also dropped on the other thread, since that frees all that has changed.
         let frozen = self.frozen.take();
         let frozen = frozen.ok_or_else(|| io::Error::other("the snapshot was already built"))?;
-        let meta = self.meta.clone();
+        let (meta, history) = (self.meta.clone(), self.history.clone());
         let store = self.snapshots.clone();
         let build = move || -> io::Result<SnapshotBody> {
             let mut writer = store.begin("snapshot.new")?;
-            write_snapshot(&mut writer, &meta, &frozen)?;
+            write_snapshot(&mut writer, &meta, &history, &frozen)?;
             let body = writer.finish()?;
             store.make_current(&body)?;
             Ok(body)

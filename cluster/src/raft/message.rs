@@ -7,7 +7,7 @@ use openraft::raft::{
 use bytes::Bytes;
 
 use super::codec::{put_entry, put_log_id, put_vote, read_entry, read_log_id, read_vote};
-use super::{Types, Vote};
+use super::{SenderRole, Types, Vote};
 use crate::wire::{Malformed, Reader, put_bytes, put_number, put_option};
 
 #[derive(Debug)]
@@ -45,6 +45,13 @@ pub enum Response {
 }
 
 impl Request {
+    pub fn sender_role(&self) -> SenderRole {
+        match self {
+            Request::Vote(_) | Request::PreVote(_) => SenderRole::Candidate,
+            _ => SenderRole::Leader,
+        }
+    }
+
     pub fn put(&self, out: &mut Vec<u8>) {
         match self {
             Request::Append(append) => {

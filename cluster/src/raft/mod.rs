@@ -5,6 +5,7 @@
 
 mod codec;
 mod force_new_cluster;
+mod history;
 mod log;
 mod log_memory;
 mod log_redb;
@@ -16,6 +17,7 @@ pub(crate) mod records;
 mod runtime;
 mod serve;
 mod snapshots;
+mod stored_log;
 #[cfg(test)]
 mod tests;
 mod watch;
@@ -24,12 +26,16 @@ use bytes::Bytes;
 use openraft::rt::deterministic_rng::DeterministicRng;
 
 pub use force_new_cluster::force_new_cluster;
+pub use history::guard::Conflict;
+pub(crate) use history::guard::{HistoryGuard, SenderRole};
+pub use history::{LogHistory, LogMark, QuorumRank};
 pub use log_redb::{LogError, RedbLog};
 pub(crate) use machine::ApplyObserver;
 pub use node::{BootstrapError, StartError, last_log, log_damage};
 pub(crate) use node::{ProposeError, RaftNode, RaftParts, RaftStatus};
 pub use records::{ReadError, RecordPage, read_stored_records};
 pub use snapshots::MemoryDisk;
+pub use stored_log::StoredLog;
 
 /// A node's name and network address.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]

@@ -16,7 +16,7 @@ use openraft::raft::{
 
 use super::message::{Request, Response, SnapshotChunk};
 use super::snapshots::{SnapshotBody, SnapshotStore};
-use super::{NodeAddress, Snapshot, Types};
+use super::{HistoryGuard, NodeAddress, Snapshot, Types};
 use crate::envelope;
 use crate::transport::{Transport, TransportError};
 use crate::wire::Malformed;
@@ -33,6 +33,7 @@ const APPEND_TIMEOUT: Duration = Duration::from_secs(1);
 
 pub struct RaftNetwork {
     pub transport: Arc<dyn Transport>,
+    pub guard: Arc<HistoryGuard>,
     /// Provides the version in which requests are encoded.
     pub table: Arc<SessionTable>,
     /// Numbers the snapshot transfers. All connections share it, because a follower tells transfers
@@ -43,7 +44,7 @@ pub struct RaftNetwork {
 }
 
 pub struct RaftConnection {
-    transport: Arc<dyn Transport>,
+    guard: Arc<HistoryGuard>,
     table: Arc<SessionTable>,
     to: NodeId,
     transfers: Arc<AtomicU64>,
@@ -57,7 +58,7 @@ impl RaftNetworkFactory<Types> for RaftNetwork {
         let to = NodeId(u32::try_from(target).unwrap_or_default());
         self.transport.know(to, peer);
         RaftConnection {
-            transport: self.transport.clone(),
+            guard: self.guard.clone(),
             table: self.table.clone(),
             to,
             transfers: self.transfers.clone(),
@@ -82,8 +83,8 @@ impl RaftConnection {
     async fn send_rpc(&self, request: &Request, limit: Duration) -> Result<Response, LinkError> {
         let bytes = envelope::encode_raft(self.table.version(), |out| request.put(out));
         let answer = self
-            .transport
-            .request(self.to, bytes, limit)
+            .guard
+            .send_rpc(self.to, request, bytes, limit)
             .await
             .map_err(LinkError::Transport)?;
         envelope::read_raft(answer, Response::read).map_err(|Malformed| LinkError::Malformed)

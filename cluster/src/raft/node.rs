@@ -13,7 +13,8 @@ use openraft::{ChangeMembers, Config, ReadPolicy, SnapshotPolicy};
 use parking_lot::Mutex;
 use tokio::time::Instant;
 
-use super::log::Log;
+use super::history::guard::{HistoryGuard, Presented};
+use super::log::{Log, Storage};
 use super::log_redb::{FlushProgress, find_damage};
 use super::machine::{ApplyObserver, StateMachine};
 use super::message::Request;
@@ -69,6 +70,8 @@ pub(crate) enum ProposeError {
 
 pub(crate) struct RaftNode {
     raft: Raft,
+    /// Every request to and from other nodes passes through this.
+    pub guard: Arc<HistoryGuard>,
     incoming: Arc<SnapshotReceiver>,
     snapshots: SnapshotStore,
     /// Provides the version in which responses are encoded.
@@ -88,6 +91,8 @@ pub(crate) struct RaftParts {
     pub table: Arc<SessionTable>,
     pub applied: Arc<dyn ApplyObserver>,
     pub seed: u64,
+    /// The start number of this process.
+    pub start: u64,
 }
 
 /// This node's current view of the Raft cluster.
@@ -97,6 +102,8 @@ pub(crate) struct RaftStatus {
     pub term: u64,
     pub voters: BTreeSet<NodeId>,
     pub members: BTreeMap<NodeId, NodeAddress>,
+    /// Index of the entry with the current membership.
+    pub membership_index: u64,
     pub is_membership_committed: bool,
     /// Whether the membership is in joint consensus, where a commit needs a quorum of both the old
     /// and the new voters.
@@ -127,6 +134,7 @@ impl RaftNode {
             table,
             applied,
             seed,
+            start,
         } = parts;
         let own_table = table.clone();
         let raft_id = u64::from(id.0);
@@ -134,30 +142,40 @@ impl RaftNode {
             Disk::Memory(disk) => SnapshotStore::Memory(disk.snapshot.clone()),
             Disk::Folder(folder) => SnapshotStore::Folder(folder.clone()),
         };
+        let stop = |error: &dyn std::fmt::Display| StartError::Raft(error.to_string());
+        let (storage, on_disk) = match disk {
+            Disk::Memory(disk) => (Storage::Memory(disk.log.clone()), None),
+            Disk::Folder(folder) => {
+                let log = open_log(folder).await?;
+                let progress = log.flush_progress();
+                (Storage::Disk(log), Some(progress))
+            }
+        };
+        let (log, _) = Log::open(storage, &store, seed ^ start.rotate_left(32)).await?;
+        let history = log.history.clone();
+        let quorum_lifetime = Duration::from_secs(1).max(2 * settings.election_max);
+        let guard = Arc::new(HistoryGuard::new(
+            history.clone(),
+            transport.clone(),
+            quorum_lifetime,
+        ));
         let links = RaftNetwork {
             transport,
+            guard: guard.clone(),
             table: table.clone(),
             transfers: Arc::default(),
             snapshots: store.clone(),
         };
-        let stop = |error: &dyn std::fmt::Display| StartError::Raft(error.to_string());
-        let (log, on_disk) = match disk {
-            Disk::Memory(disk) => (Log::Memory(disk.log.clone()), None),
-            Disk::Folder(folder) => {
-                let log = open_log(folder).await?;
-                let progress = log.flush_progress();
-                (Log::Disk(log), Some(progress))
-            }
-        };
         let reader = log.clone();
-        let machine =
-            StateMachine::open(table, store.clone(), applied).map_err(StartError::Snapshot)?;
+        let machine = StateMachine::open(table, store.clone(), history, applied)
+            .map_err(StartError::Snapshot)?;
         let started = Runtime::scope(seed, Raft::new(raft_id, config, links, log, machine)).await;
         let raft = started.map_err(|error| stop(&error))?;
         let incoming = Arc::new(SnapshotReceiver::new(store.clone()));
         let led = Mutex::new(Instant::now());
         Ok(RaftNode {
             raft,
+            guard,
             incoming,
             snapshots: store,
             table: own_table,
@@ -260,9 +278,17 @@ impl RaftNode {
         let _ = self.raft.trigger().purge_log(index).await;
     }
 
-    pub async fn serve(&self, from: NodeId, mut reader: Reader) -> Result<Bytes, Malformed> {
+    pub async fn serve(
+        &self,
+        from: NodeId,
+        presented: Option<&Presented>,
+        mut reader: Reader,
+    ) -> Result<Bytes, Malformed> {
         let request = Request::read(&mut reader)?;
         reader.end()?;
+        if let Some(rejection) = self.guard.rejection(from, request.sender_role(), presented) {
+            return Ok(rejection);
+        }
         if matches!(request, Request::Append(_) | Request::Snapshot(_)) {
             *self.last_leader_contact.lock() = Instant::now();
         }
@@ -279,6 +305,14 @@ impl RaftNode {
             .borrow_watched()
             .current_leader
             .and_then(to_node_id)
+    }
+
+    pub fn acknowledged_by(&self, node: NodeId) -> Option<u64> {
+        use openraft::async_runtime::watch::WatchReceiver;
+        let watched = self.raft.metrics();
+        let metrics = watched.borrow_watched();
+        let matching = metrics.replication.as_ref()?.get(&u64::from(node.0))?;
+        matching.map(|id| id.index)
     }
 
     pub fn status(&self) -> RaftStatus {
@@ -306,6 +340,7 @@ impl RaftNode {
                 .nodes()
                 .filter_map(|(id, peer)| Some((to_node_id(*id)?, peer.clone())))
                 .collect(),
+            membership_index: index(*metrics.membership_config.log_id()),
             is_membership_committed: metrics.committed_membership_config
                 == metrics.membership_config,
             is_joint_consensus: membership.get_joint_config().len() > 1,
@@ -358,6 +393,8 @@ fn config(settings: &Settings) -> Result<Config, StartError> {
         // a crash and resumed leading in the same term, it would reuse their indexes for other
         // entries, and the tables would silently diverge.
         enable_leader_restore: Some(false),
+        // A follower's reverted disk must not stop its leader (delivery: healthy-quorum).
+        allow_log_reversion: Some(true),
         install_snapshot_timeout: 60_000,
         max_payload_entries: 256,
         // openraft's policies count entries, which vary in size. `member/compaction.rs` triggers

@@ -14,6 +14,7 @@ use bytes::Bytes;
 use openraft::EntryPayload;
 use openraft::storage::RaftLogReader;
 
+use super::history::sealing::unseal;
 use super::log::Log;
 use super::node::open_log;
 use super::{Entry, Proposal};
@@ -83,7 +84,7 @@ fn page_of(entries: Vec<Entry>, after: u64) -> Result<RecordPage, ReadError> {
             return Err(ReadError::Purged);
         }
         page.end += 1;
-        if let EntryPayload::Normal(Proposal(payload)) = entry.payload
+        if let EntryPayload::Normal(Proposal(payload)) = unseal(entry).payload
             && is_record(&payload)
         {
             page.records.push((page.end, payload.slice(1..)));

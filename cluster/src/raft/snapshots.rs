@@ -2,7 +2,8 @@
 //!
 //! ```text
 //! "MKRS" | cluster version | length of the metadata (4 bytes, big-endian) | CRC-32 (4 bytes)
-//! last log id | membership        (the metadata; the table follows in its own format)
+//! last log id | membership | history (since version 6)
+//! the table, in its own format
 //! ```
 
 use std::fs::{self, File};
@@ -16,7 +17,7 @@ use parking_lot::Mutex;
 
 use super::codec::{put_log_id, put_stored_membership, read_log_id, read_stored_membership};
 use super::log_memory::MemoryLog;
-use super::{Snapshot, SnapshotMeta};
+use super::{LogHistory, Snapshot, SnapshotMeta};
 use crate::Frozen;
 use crate::wire::{FIRST, Malformed, READS, Reader, TooNew, put_option};
 
@@ -39,6 +40,14 @@ impl MemoryDisk {
     /// Sets the duration of subsequent flushes.
     pub fn set_flush_delay(&self, delay: std::time::Duration) {
         self.log.set_flush_delay(delay);
+    }
+
+    /// Returns an independent copy, like a snapshot of a volume.
+    pub fn duplicate(&self) -> MemoryDisk {
+        MemoryDisk {
+            log: self.log.duplicate(),
+            snapshot: Arc::new(Mutex::new(self.snapshot.lock().clone())),
+        }
     }
 
     /// Simulates a crash by discarding the log entries that are not flushed yet.
@@ -266,18 +275,28 @@ impl SnapshotBody {
 
     /// Returns the Raft metadata, and a reader positioned at the start of the table.
     pub fn open(&self) -> io::Result<(SnapshotMeta, Box<dyn Read + Send>)> {
-        let mut reader: Box<dyn Read + Send> = Box::new(BufReader::with_capacity(
-            128 * 1024,
-            BodyReader {
-                body: self.clone(),
-                at: 0,
-            },
-        ));
-        let meta = read_head(&mut reader).map_err(|error| match self {
+        let body = BodyReader {
+            body: self.clone(),
+            at: 0,
+        };
+        let mut reader = Box::new(BufReader::with_capacity(128 * 1024, body));
+        let (meta, _) = self.read_head(&mut reader)?;
+        Ok((meta, reader))
+    }
+
+    /// Returns the Raft metadata, and the history of the log that the snapshot covers.
+    pub fn head(&self) -> io::Result<(SnapshotMeta, LogHistory)> {
+        self.read_head(&mut BodyReader {
+            body: self.clone(),
+            at: 0,
+        })
+    }
+
+    fn read_head(&self, reader: &mut dyn Read) -> io::Result<(SnapshotMeta, LogHistory)> {
+        read_head(reader).map_err(|error| match self {
             SnapshotBody::Memory(_) => error,
             SnapshotBody::File(_, path) => path_error(path, error),
-        })?;
-        Ok((meta, reader))
+        })
     }
 
     pub fn into_snapshot(self) -> io::Result<Snapshot> {
@@ -313,11 +332,15 @@ impl Read for BodyReader {
 pub fn write_snapshot(
     to: &mut SnapshotWriter,
     meta: &SnapshotMeta,
+    history: &LogHistory,
     table: &Frozen,
 ) -> io::Result<()> {
     let mut head = Vec::new();
     put_option(&mut head, meta.last_log_id, put_log_id);
     put_stored_membership(&mut head, &meta.last_membership);
+    if history.is_hashed() {
+        history.put(&mut head);
+    }
     to.write_all(MAGIC)?;
     to.write_all(&[table.version()])?;
     to.write_all(&(head.len() as u32).to_be_bytes())?;
@@ -326,7 +349,7 @@ pub fn write_snapshot(
     table.write(to)
 }
 
-fn read_head(reader: &mut dyn Read) -> io::Result<SnapshotMeta> {
+fn read_head(reader: &mut dyn Read) -> io::Result<(SnapshotMeta, LogHistory)> {
     let mut magic = [0; MAGIC.len()];
     let mut version = [0; 1];
     let mut length = [0; 4];
@@ -353,10 +376,16 @@ fn read_head(reader: &mut dyn Read) -> io::Result<SnapshotMeta> {
     }
     let mut head = Reader::new(head.into());
     let last_log_id = head.option(read_log_id)?;
-    Ok(SnapshotMeta {
+    let meta = SnapshotMeta {
         last_log_id,
         last_membership: read_stored_membership(&mut head)?,
-    })
+    };
+    let history = if head.has_more() {
+        LogHistory::read(&mut head)?
+    } else {
+        LogHistory::unhashed(last_log_id.map_or(0, |id| id.index))
+    };
+    Ok((meta, history))
 }
 
 /// Adds the file's path to an I/O error.
@@ -441,7 +470,7 @@ mod tests {
         };
         let written = |table: &SessionTable| {
             let mut out = SnapshotWriter::Memory(Vec::new());
-            write_snapshot(&mut out, &meta, &table.freeze()).unwrap();
+            write_snapshot(&mut out, &meta, &LogHistory::default(), &table.freeze()).unwrap();
             let SnapshotWriter::Memory(bytes) = out else {
                 panic!("in memory")
             };

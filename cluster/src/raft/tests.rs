@@ -33,6 +33,7 @@ fn machine(store: SnapshotStore) -> StateMachine {
     StateMachine::open(
         Arc::new(SessionTable::default()),
         store,
+        Arc::default(),
         Arc::new(NoopObserver),
     )
     .unwrap()
@@ -245,6 +246,7 @@ fn error_names_the_corrupt_file() {
     let opened = StateMachine::open(
         Arc::new(SessionTable::default()),
         store,
+        Arc::default(),
         Arc::new(NoopObserver),
     );
     let error = opened.err().map(|error| error.to_string()).unwrap();
@@ -266,7 +268,13 @@ fn locally_built_snapshot_does_not_replace_a_newer_installed_one() {
                     ..SnapshotMeta::default()
                 };
                 let mut writer = store.begin("snapshot.test").unwrap();
-                write_snapshot(&mut writer, &meta, &SessionTable::default().freeze()).unwrap();
+                write_snapshot(
+                    &mut writer,
+                    &meta,
+                    &Default::default(),
+                    &SessionTable::default().freeze(),
+                )
+                .unwrap();
                 (meta, writer.finish().unwrap())
             };
             store.make_current(&snapshot(5).1).unwrap();
@@ -350,7 +358,8 @@ fn work_that_grows_with_the_table_runs_off_the_raft_thread() {
     let folder = TempDir::new().unwrap();
     let store = SnapshotStore::Folder(folder.path().to_owned());
     let threads = Arc::new(ThreadRecorder::default());
-    let mut machine = StateMachine::open(Arc::default(), store, threads.clone()).unwrap();
+    let mut machine =
+        StateMachine::open(Arc::default(), store, Arc::default(), threads.clone()).unwrap();
     run(async {
         let (node, boot) = (NodeId(1), Boot(1));
         let commands = [
@@ -375,7 +384,8 @@ fn work_that_grows_with_the_table_runs_off_the_raft_thread() {
 async fn other_tasks_run_between_full_batches() {
     let store = SnapshotStore::Memory(Arc::default());
     let threads = Arc::new(ThreadRecorder::default());
-    let mut machine = StateMachine::open(Arc::default(), store, threads.clone()).unwrap();
+    let mut machine =
+        StateMachine::open(Arc::default(), store, Arc::default(), threads.clone()).unwrap();
     let batches = vec![vec![open_command(); BATCH_MAX_COMMANDS]; 3];
     let mut applying = std::pin::pin!(apply(&mut machine, batches));
     for is_last in [false, false, true] {

@@ -17,5 +17,6 @@ mod quorum;
 mod records;
 mod replay;
 mod restart;
+mod reverts;
 mod sim;
 mod upgrade;

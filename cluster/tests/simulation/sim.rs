@@ -35,6 +35,7 @@ pub struct Sim {
     seed: u64,
     rng_state: u64,
     starts: u64,
+    has_reverted: bool,
 }
 
 pub struct Node {
@@ -239,6 +240,7 @@ impl Sim {
             seed,
             rng_state: seed,
             starts: 1_000_000,
+            has_reverted: false,
         }
     }
 
@@ -341,6 +343,12 @@ impl Sim {
     pub async fn kill(&mut self, id: u32) {
         self.network.detach(NodeId(id));
         if let Some(node) = self.nodes.remove(&id) {
+            // No other fault may look like a second history.
+            let conflicts = node.member.conflicts();
+            assert!(
+                self.has_reverted || conflicts.is_empty(),
+                "{id}: {conflicts:?}"
+            );
             node.member.stop().await;
         }
         self.disk(id).lose_unflushed();
@@ -348,6 +356,11 @@ impl Sim {
 
     pub fn disk(&mut self, id: u32) -> MemoryDisk {
         self.disks.entry(id).or_default().clone()
+    }
+
+    pub fn replace_disk(&mut self, id: u32, disk: MemoryDisk) {
+        self.disks.insert(id, disk);
+        self.has_reverted = true;
     }
 
     /// Returns the stream of all node events since the start. May be called only once.
