@@ -5,6 +5,8 @@
 //! * `forced_cluster` holds the identity of the cluster that this node is about to re-create.
 //! * `join_target` holds the name of the node that an operator chose with `cluster join`.
 //! * `discard` exists if the node is to set its own database aside before it joins.
+//! * `retired` exists if the node must join with a new id. Its log stays until then.
+//! * `diverged` describes how the node's database differs from the cluster's.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -16,6 +18,8 @@ use serde::{Deserialize, Serialize};
 const NODE_FILE: &str = "node.json";
 const JOIN_TARGET_FILE: &str = "with";
 const DISCARD_FILE: &str = "discard";
+const RETIRED_FILE: &str = "retired";
+const DIVERGED_FILE: &str = "diverged";
 const FORCED_CLUSTER_FILE: &str = "anew";
 
 /// The identity of the node that a data directory belongs to.
@@ -73,8 +77,30 @@ impl ClusterDirectory {
 
     /// Deletes the node's identity and logs, so that it starts as a new node next time.
     pub fn clear(&self) -> io::Result<()> {
-        remove(&self.0.join(NODE_FILE))?;
+        for file in [NODE_FILE, RETIRED_FILE, DIVERGED_FILE] {
+            remove(&self.0.join(file))?;
+        }
         self.clear_logs(None)
+    }
+
+    pub fn replace_identity(&self, marker: &NodeFile) -> io::Result<()> {
+        self.clear().and_then(|()| self.write(marker))
+    }
+
+    pub fn is_retired(&self) -> bool {
+        self.0.join(RETIRED_FILE).exists()
+    }
+
+    pub fn retire(&self) -> io::Result<()> {
+        self.put(RETIRED_FILE, "")
+    }
+
+    pub fn divergence(&self) -> io::Result<Option<String>> {
+        text(&self.0.join(DIVERGED_FILE))
+    }
+
+    pub fn set_divergence(&self, description: &str) -> io::Result<()> {
+        self.put(DIVERGED_FILE, description)
     }
 
     /// Deletes the whole directory, and returns whether it existed.

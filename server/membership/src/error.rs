@@ -46,6 +46,9 @@ pub enum OpenError {
     /// The node was removed or refused, for this reason, before it had a copy of the database.
     #[error("{0}")]
     NotAdmitted(String),
+    /// The node has given up its identity while it was starting, for this reason.
+    #[error("{0}")]
+    MustRestart(String),
     /// Raft has stopped before the node had a copy of the database.
     #[error("the Raft log in {0} failed: check that disk, and start the node again")]
     LogFailed(PathBuf),
@@ -58,7 +61,7 @@ pub enum OpenError {
     /// A running node has this node's name.
     #[error(
         "another node named {name} is running at {address}: node names must be unique \
-         (cluster.node, NODE_NAME)"
+         (cluster.node, NODE_NAME), so give a clone a name of its own"
     )]
     DuplicateName { name: NodeName, address: String },
     /// The file with the cookie cannot be read.
@@ -238,6 +241,22 @@ pub enum ActionError {
          partitioned from it"
     )]
     Partitioned { witness: String },
+    #[error(
+        "{0} has a quorum: to continue with its data, run `meerkatctl cluster join {0}` here; to continue with \
+         this node's data, stop all nodes of that quorum first"
+    )]
+    OtherHasQuorum(String),
+    #[error(
+        "{0} has no usable copy of a cluster's database: run the command on a node that has one, or restore a \
+         backup (`meerkatctl db restore`)"
+    )]
+    NoCopy(String),
+    #[error(
+        "{name} would become the only node of the cluster. Writes that it lacks would be lost, and the other nodes \
+         would be removed and must rejoin:{copies}\nTo confirm, run `meerkatctl cluster bootstrap --force` on the \
+         node whose data you want to keep"
+    )]
+    UnconfirmedLoss { name: String, copies: String },
     #[error("there is no cluster yet: the primary node creates it")]
     NoCluster,
     #[error("{0} is responding and still has its disk: re-create the cluster on that node instead")]
@@ -264,8 +283,8 @@ pub enum ActionError {
     Removed(String),
     #[error(
         "{name} would become the only node of the cluster, and these nodes would be removed \
-         permanently and must rejoin with empty disks ({directory}): {}; sessions are closed, and on \
-         SQLite, writes that have not reached this node are lost; only if their disks are lost, run the \
+         permanently and must rejoin with empty disks ({directory}): {}; sessions are closed; \
+         only if their disks are lost, run the \
          command again with --force",
         list_or_none(.others)
     )]

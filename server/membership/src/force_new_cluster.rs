@@ -11,6 +11,8 @@
 //! all former members have been removed (each name has returned with an empty disk), because the
 //! database then rejects any node that appears with an old disk. Otherwise an operator must request
 //! it.
+//!
+//! A node with its own copy of the database uses `replicated/recreating.rs` instead.
 
 use std::time::Duration;
 
@@ -21,6 +23,7 @@ use meerkat_storage::{ClusterRow, NodeRow, NodeState, Store, StoreError};
 use super::cluster_directory::{ClusterDirectory, JoinState, NodeFile};
 use super::opening::{accepts_connections, random_identity};
 use super::plan::Role;
+use super::replicated::recreating;
 use super::{ActionError, ClusterNode, Membership, OpenError, Plan};
 
 /// Time for a removed node to notice its removal. Nodes poll the database every few seconds.
@@ -34,15 +37,27 @@ impl Membership {
     /// Records that this node must re-create the cluster, which it does at its next start. `led` is
     /// the name of a node that is in contact with a leader, if there is one.
     pub async fn force_new_cluster(&self, force: bool, led: Option<&str>) -> Done {
-        let inner = self.inner()?;
-        let status = inner.member.status();
-        let leads = status
-            .leader
-            .map(|leader| super::status_report::name_of(&status, leader));
-        if status.has_quorum {
-            let leader = leads.unwrap_or_default();
+        if let Ok(inner) = self.inner()
+            && inner.member.status().has_quorum
+        {
+            let status = inner.member.status();
+            let name = |leader| super::status_report::name_of(&status, leader);
+            let leader = status.leader.map(name).unwrap_or_default();
             return Err(ActionError::HasQuorum { leader });
         }
+        let restarting = format!(
+            "{} is restarting to re-create the cluster as its only member",
+            self.name
+        );
+        let is_isolated = self.inner().is_ok_and(ClusterNode::is_isolated);
+        if let Some(surveyor) = self
+            .surveyor
+            .as_ref()
+            .filter(|_| led.is_none() || is_isolated)
+        {
+            return Ok(restarting + &recreating::request(surveyor, force).await?);
+        }
+        let inner = self.inner()?;
         if let Some(led) = led {
             return Err(ActionError::Partitioned {
                 witness: led.to_owned(),
@@ -54,10 +69,7 @@ impl Membership {
         } else {
             inner.force_replace_cluster(force).await?;
         }
-        Ok(format!(
-            "{} is restarting to re-create the cluster as its only member",
-            self.name
-        ))
+        Ok(restarting)
     }
 }
 
@@ -172,6 +184,12 @@ pub async fn force_new_cluster(
         return Err(ActionError::SingleNode(name.clone()));
     };
     let cluster_directory = ClusterDirectory::of(data_dir);
+    if store
+        .replica()
+        .is_some_and(|replica| replica.progress().is_none())
+    {
+        return Err(ActionError::NoCopy(name.to_string()));
+    }
     let others = store.nodes().await?;
     for other in others
         .iter()
@@ -184,11 +202,18 @@ pub async fn force_new_cluster(
             });
         }
     }
+    let done = format!(
+        "{name} has re-created the cluster as its only member: start it, then let the other nodes join"
+    );
+    if let Some(replica) = store.replica() {
+        let copies =
+            recreating::request_offline(&cluster_directory, name.as_str(), store, force).await?;
+        recreating::finish(&cluster_directory, name.as_str(), &part.address, replica).await?;
+        return Ok(done + &copies);
+    }
     record_forced_cluster(&cluster_directory, name.as_str(), store, force).await?;
     finish_forced_cluster(&cluster_directory, &part.address, store).await?;
-    Ok(format!(
-        "{name} has re-created the cluster as its only member: start it, then let the other nodes join"
-    ))
+    Ok(done)
 }
 
 /// Checks that this node may re-create the cluster, and records the intent.
@@ -262,11 +287,6 @@ pub(super) async fn finish_forced_cluster(
     if let Some(marker) = cluster_directory.read().map_err(failed)?
         && marker.identity != identity
     {
-        if let Some(replica) = store.replica() {
-            replica
-                .apply_stored_log(&cluster_directory.log(marker.id))
-                .await?;
-        }
         if !store
             .force_new_cluster(&marker.identity, &identity, marker.id)
             .await?

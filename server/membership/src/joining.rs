@@ -325,7 +325,9 @@ async fn rejoin(inner: &ClusterNode) {
     inner
         .links
         .set_identity(inner.joined_as.identity.clone().into());
-    inner.condition.bad("rejoining the cluster: no quorum yet");
+    inner.condition.bad(
+        "rejoining the cluster: no quorum yet; start the other nodes, or if a quorum cannot return, run \
+         `meerkatctl cluster bootstrap`");
     loop {
         if let Err(error) = sync_with_database(inner).await {
             job::record_error(&error);
@@ -355,6 +357,12 @@ async fn check_still_member(inner: &ClusterNode) -> Result<(), StoreError> {
     for other in join_candidates(&inner.part, &members(inner).await?).await {
         match inner.links.probe(&other.address, PROBE_TIMEOUT).await {
             Ok(peer) => has_response |= peer.incarnation != inner.incarnation,
+            // A replica learns these from greetings, which also show whether the other node is right.
+            Err(ConnectError::Refused(Reason::Removed | Reason::TakenId))
+                if inner
+                    .store
+                    .replica()
+                    .is_some_and(|replica| replica.progress().is_some()) => {}
             Err(ConnectError::Refused(Reason::Removed)) => {
                 inner.mark_removed("was removed from the cluster")
             }
@@ -507,6 +515,9 @@ impl ClusterNode {
     }
 
     fn mark_up(&self) {
+        if self.progress.borrow().is_over() {
+            return;
+        }
         self.first_term.get_or_init(|| self.member.status().term);
         self.condition.good();
         self.progress.send_replace(JoinProgress::Up);

@@ -10,11 +10,14 @@
 //! * `status_report.rs` builds the status reports.
 //! * `addresses.rs` follows members whose address has changed.
 //! * `log_position.rs` detects a Raft log that was restored from a backup.
+//! * `conflicts.rs` and `clones.rs` stop a node that has another history, or runs twice.
 //!
 //! Consensus itself is in the `cluster` crate. Nothing here handles stanzas.
 
 mod addresses;
+mod clones;
 mod cluster_directory;
+mod conflicts;
 mod environment;
 mod erlang;
 mod error;
@@ -37,6 +40,7 @@ mod upgrading;
 
 use std::io::Write;
 use std::sync::{Arc, OnceLock};
+use std::time::Duration;
 
 use cluster::links::Links;
 use cluster::{Cluster, Member, NodeId};
@@ -45,7 +49,7 @@ use meerkat_config::NodeName;
 use meerkat_storage::{NodeRow, Store};
 use meerkat_telemetry::health::Condition;
 use parking_lot::Mutex;
-use tokio::sync::watch;
+use tokio::sync::{Notify, watch};
 
 pub use cluster_directory::ClusterDirectory;
 use cluster_directory::NodeFile;
@@ -65,17 +69,46 @@ pub struct Membership {
     pub name: NodeName,
     cluster: Arc<dyn Cluster>,
     kind: ClusterMode,
+    /// `None` unless the node has its own copy of the database.
+    surveyor: Option<Arc<replicated::Surveyor>>,
 }
 
 enum ClusterMode {
     Alone,
     In(Arc<ClusterNode>),
-    Out(RemovedSelf),
+    Out(Arc<NonMember>),
 }
 
-/// A node that was removed while it was down.
-struct RemovedSelf {
-    reason: String,
+/// A node that has started without Raft: it was removed, has diverged, or waits for a new id.
+struct NonMember {
+    condition: Condition,
+    reason: Mutex<String>,
+    /// Notified when the node can join.
+    restart: Notify,
+}
+
+impl NonMember {
+    fn new(condition: Condition, reason: String) -> Arc<NonMember> {
+        let node = NonMember {
+            condition,
+            reason: Mutex::default(),
+            restart: Notify::new(),
+        };
+        node.report(reason);
+        Arc::new(node)
+    }
+
+    fn reason(&self) -> String {
+        self.reason.lock().clone()
+    }
+
+    fn report(&self, reason: String) {
+        if reason != self.reason() {
+            tracing::error!("{reason}");
+            self.condition.bad(&reason);
+            *self.reason.lock() = reason;
+        }
+    }
 }
 
 /// A node that is a cluster member or is joining.
@@ -91,6 +124,10 @@ struct ClusterNode {
     links: Arc<Links>,
     thread: RaftThread,
     condition: Condition,
+    /// Fails while another node's history keeps this one from serving.
+    history_condition: Condition,
+    /// The time within which nodes elect a leader, or notice that they have lost their quorum.
+    settling_time: Duration,
     progress: watch::Sender<JoinProgress>,
     /// The content of `node.json` at start-up, or the initial value for a new node.
     joined_as: NodeFile,
@@ -121,6 +158,8 @@ enum JoinProgress {
     /// The node was removed or has left. It serves no clients until an operator runs
     /// `cluster join`.
     Out(String),
+    /// Raft has stopped, and the next start decides how the node continues.
+    Restarting(String),
     Stopped,
 }
 
@@ -131,6 +170,7 @@ impl JoinProgress {
             JoinProgress::Refused(_)
                 | JoinProgress::Dead(_)
                 | JoinProgress::Out(_)
+                | JoinProgress::Restarting(_)
                 | JoinProgress::Stopped
         )
     }
@@ -165,11 +205,23 @@ impl Membership {
         .await
     }
 
+    /// Resolves when the process must restart, to join its cluster or to withdraw from it.
+    pub async fn until_restart_is_needed(&self) {
+        if let ClusterMode::Out(node) = &self.kind {
+            return node.restart.notified().await;
+        }
+        self.until(|progress| match progress {
+            JoinProgress::Restarting(reason) => Some(reason.clone()),
+            _ => None,
+        })
+        .await;
+    }
+
     /// Resolves with the reason when this node ceases to be a member. Its sessions must then be
     /// closed.
     pub async fn until_out(&self) -> String {
         self.until(|progress| match progress {
-            JoinProgress::Out(reason) => Some(reason.clone()),
+            JoinProgress::Out(reason) | JoinProgress::Restarting(reason) => Some(reason.clone()),
             _ => None,
         })
         .await
@@ -217,6 +269,36 @@ impl ClusterNode {
     fn spawn_tasks(self: &Arc<Self>) {
         Task::job("membership").spawn(joining::run(self.clone()));
         Task::job("cluster upgrade").spawn(upgrading::run(self.clone()));
+        Task::job("history check").spawn(conflicts::run(self.clone()));
+        Task::job("clone check").spawn(clones::run(self.clone()));
+    }
+
+    fn is_up(&self) -> bool {
+        *self.progress.borrow() == JoinProgress::Up
+    }
+
+    /// Unlike `ClusterStatus::has_quorum`, this is false if the node's leader has lost its quorum.
+    fn is_in_quorum(&self) -> bool {
+        let history = self.member.history();
+        let is_confirmed = !history.is_hashed() || history.quorum().is_some();
+        self.is_up() && is_confirmed && self.member.status().has_quorum
+    }
+
+    /// Returns whether this node has no quorum, and a history that differs from another node's.
+    fn is_isolated(&self) -> bool {
+        !self.is_in_quorum() && !self.member.conflicts().is_empty()
+    }
+
+    /// Stops Raft at once, so that this node neither votes nor commits while the server stops.
+    async fn withdraw(&self, next: fn(String) -> JoinProgress, reason: String) {
+        if self.progress.borrow().is_over() {
+            return;
+        }
+        tracing::error!("{reason}");
+        self.condition.bad(&reason);
+        self.progress.send_replace(next(reason));
+        let member = self.member.clone();
+        self.thread.run(async move { member.stop().await }).await;
     }
 
     async fn until_over(&self) {

@@ -77,7 +77,7 @@ pub async fn has_whole_log(
     id: u32,
 ) -> Result<bool, OpenError> {
     let folder = cluster_directory.log(id);
-    if !folder.join("raft.redb").exists() {
+    if !folder.join("raft.redb").exists() || cluster_directory.is_retired() {
         return Ok(false);
     }
     match recorded(store, id).await? {
@@ -113,23 +113,20 @@ pub async fn stop_if_restored(inner: &ClusterNode, recorded: u64) {
         && *inner.progress.borrow() == JoinProgress::Joining;
     // The index is 0 until Raft has opened its log.
     let last = inner.member.status().last_log;
-    if !is_rejoining || !(1..recorded).contains(&last) {
-        return;
+    if is_rejoining && (1..recorded).contains(&last) {
+        inner
+            .rejoin_as_new(&describe_restore(&inner.directory))
+            .await;
     }
-    let member = inner.member.clone();
-    inner.thread.run(async move { member.stop().await }).await;
-    let reason = format!(
-        "{} was restored from a backup: its Raft log is older than recorded, so this node restarts and joins as a \
-         new node",
-        inner.directory.path().display()
-    );
-    tracing::error!("{reason}");
-    inner.condition.bad(&reason);
-    inner.progress.send_replace(JoinProgress::Dead(reason));
+}
+
+pub fn describe_restore(directory: &ClusterDirectory) -> String {
+    let path = directory.path().display();
+    format!("{path} was restored from a backup: its Raft log is older than recorded")
 }
 
 /// Returns whether a node's log has reached its recorded position.
-pub async fn has_reached(
+async fn has_reached(
     cluster_directory: &ClusterDirectory,
     id: u32,
     recorded: u64,
@@ -140,8 +137,8 @@ pub async fn has_reached(
             id,
             last,
             recorded,
-            "{} was restored from a backup: its Raft log is older than recorded, so this node joins as a new node",
-            cluster_directory.path().display()
+            "{}, so this node joins as a new node",
+            describe_restore(cluster_directory)
         );
     }
     Ok(last >= recorded)

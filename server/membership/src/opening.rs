@@ -29,8 +29,8 @@ use super::raft_settings::raft_settings;
 use super::raft_thread::RaftThread;
 use super::removed_node::RemovedNode;
 use super::{
-    ClusterMode, ClusterNode, JoinProgress, Membership, OpenError, joining, log_position,
-    print_startup_line, replicated,
+    ClusterMode, ClusterNode, JoinProgress, Membership, NonMember, OpenError, clones, joining,
+    log_position, print_startup_line, replicated,
 };
 
 /// Timeout for detecting another node with the same name.
@@ -90,15 +90,25 @@ impl Membership {
         let condition = opening.health.condition("cluster");
         condition.bad("about to join the cluster");
         if let Some(replica) = opening.store.replica() {
-            let kind = replicated::open(&opening, replica, part, condition).await?;
-            return Ok(Membership::of(name, kind));
+            let (kind, surveyor) = replicated::open(&opening, replica, part, condition).await?;
+            return Ok(Membership::of(name, kind, Some(surveyor)));
         }
         let cluster_directory = ClusterDirectory::of(opening.data_dir);
         let known = identify(&opening, &part, &cluster_directory).await?;
         let kind = match known {
-            ResolvedIdentity::Out(id) => ClusterMode::Out(outside(&name, id, &condition)),
+            ResolvedIdentity::Out(id) => {
+                ClusterMode::Out(NonMember::new(condition, describe_removal(&name, id)))
+            }
             ResolvedIdentity::In(marker) => {
                 let links = NodeLinks::start(&opening, &part, Some(&marker))?;
+                let (store, advertised) = (&*opening.store, [part.address.clone()].into());
+                if marker.state == JoinState::Member
+                    && let Some(address) =
+                        clones::find(&links.links, store, &marker, links.incarnation, advertised)
+                            .await
+                {
+                    return Err(OpenError::DuplicateName { name, address });
+                }
                 let node = links
                     .start_member(&opening, part, marker, Vec::new(), condition)
                     .await?;
@@ -114,10 +124,14 @@ impl Membership {
                 return Ok(Membership::alone(name));
             }
         };
-        Ok(Membership::of(name, kind))
+        Ok(Membership::of(name, kind, None))
     }
 
-    fn of(name: meerkat_config::NodeName, kind: ClusterMode) -> Arc<Membership> {
+    fn of(
+        name: meerkat_config::NodeName,
+        kind: ClusterMode,
+        surveyor: Option<Arc<replicated::Surveyor>>,
+    ) -> Arc<Membership> {
         let cluster = match &kind {
             ClusterMode::In(inner) => inner.member.clone(),
             _ => Arc::new(RemovedNode::new(micros())) as Arc<dyn cluster::Cluster>,
@@ -126,6 +140,7 @@ impl Membership {
             name,
             cluster,
             kind,
+            surveyor,
         })
     }
 
@@ -143,6 +158,7 @@ impl Membership {
             name,
             cluster,
             kind: ClusterMode::Alone,
+            surveyor: None,
         })
     }
 }
@@ -257,7 +273,7 @@ async fn identify(
         store.update_node(before, "", NodeState::Removed).await?;
     }
     cluster_directory
-        .clear_logs(None)
+        .clear()
         .map_err(|error| OpenError::directory(cluster_directory, error))?;
     let id = store.register_node(name.as_str(), &part.address).await?;
     let identity = cluster.map(|row| row.identity).unwrap_or_default();
@@ -279,18 +295,11 @@ pub(super) async fn accepts_connections(address: &str) -> bool {
     )
 }
 
-pub(super) fn outside(
-    name: &meerkat_config::NodeName,
-    id: u32,
-    condition: &Condition,
-) -> super::RemovedSelf {
-    let reason = format!(
+pub(super) fn describe_removal(name: &meerkat_config::NodeName, id: u32) -> String {
+    format!(
         "{name} was removed from the cluster (it was node {id}), and will not rejoin automatically: run `meerkatctl cluster join` to add it \
          again"
-    );
-    tracing::error!("{reason}");
-    condition.bad(&reason);
-    super::RemovedSelf { reason }
+    )
 }
 
 /// The links of a node whose Raft is not running yet.
@@ -298,7 +307,7 @@ pub(super) struct NodeLinks {
     pub links: Arc<Links>,
     thread: RaftThread,
     table: Arc<SessionTable>,
-    incarnation: u64,
+    pub incarnation: u64,
 }
 
 impl NodeLinks {
@@ -398,6 +407,8 @@ impl NodeLinks {
                 .ok_or(OpenError::ThreadExited)??,
         );
         links.attach(member.answers(), receives.clone());
+        let history_condition = opening.health.condition("cluster history");
+        history_condition.good();
         let first_term = OnceLock::new();
         if marker.state != JoinState::Joining {
             first_term.get_or_init(|| member.status().term);
@@ -413,6 +424,8 @@ impl NodeLinks {
             links,
             thread,
             condition,
+            history_condition,
+            settling_time: Duration::from_secs(1) + 4 * raft_settings(&config.cluster).election_max,
             progress: watch::Sender::new(JoinProgress::Joining),
             joined_as: marker,
             sponsors,

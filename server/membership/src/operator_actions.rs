@@ -47,8 +47,14 @@ impl Membership {
                 with: with.to_string(),
             }));
         }
+        let cluster_directory = super::ClusterDirectory::of(data_dir);
+        let is_isolated = can_replicate && self.inner().is_ok_and(ClusterNode::is_isolated);
+        if !discard && (is_isolated || matches!(cluster_directory.divergence(), Ok(Some(_)))) {
+            return Err(ActionError::NeedsDiscard(self.name.clone()));
+        }
         if let ClusterMode::In(inner) = &self.kind
             && !inner.progress.borrow().is_over()
+            && !is_isolated
         {
             let status = inner.member.status();
             if status
@@ -75,7 +81,6 @@ impl Membership {
         self.would_join(&config.cluster, with)?;
         self.check_reachable(store, with, config.cluster.listen.port())
             .await?;
-        let cluster_directory = super::ClusterDirectory::of(data_dir);
         let is_out = match &self.kind {
             ClusterMode::Alone => false,
             ClusterMode::In(inner) => inner.progress.borrow().is_over(),
@@ -86,11 +91,11 @@ impl Membership {
         if sets_database_aside && !discard && meerkat_backends::has_sqlite_data(config, data_dir) {
             return Err(ActionError::NeedsDiscard(self.name.clone()));
         }
-        // Discard the previous identity, so that the node joins as a new one.
-        let cleared = if is_out {
-            cluster_directory.clear()
-        } else {
-            Ok(())
+        // The node joins as a new one. Until then, a replica's log may have the newest data.
+        let cleared = match (is_out, can_replicate) {
+            (true, true) => cluster_directory.retire(),
+            (true, false) => cluster_directory.clear(),
+            (false, _) => Ok(()),
         };
         cleared
             .and_then(|()| cluster_directory.set_join_target(Some(with)))
@@ -309,11 +314,12 @@ impl Membership {
             ClusterMode::In(inner) => match &*inner.progress.borrow() {
                 JoinProgress::Out(reason)
                 | JoinProgress::Refused(reason)
+                | JoinProgress::Restarting(reason)
                 | JoinProgress::Dead(reason) => Err(ActionError::NotMember(reason.clone())),
                 _ => Ok(inner),
             },
             ClusterMode::Alone => Err(ActionError::SingleNode(self.name.clone())),
-            ClusterMode::Out(out) => Err(ActionError::NotMember(out.reason.clone())),
+            ClusterMode::Out(out) => Err(ActionError::NotMember(out.reason())),
         }
     }
 }

@@ -4,7 +4,7 @@ use std::sync::Once;
 
 use meerkat_base::task::{Task, supervise_threads};
 use parking_lot::Mutex;
-use tokio::runtime::Handle;
+use tokio::runtime::{Handle, RuntimeFlavor};
 use tokio::sync::oneshot;
 
 const NAME: &str = "raft";
@@ -23,6 +23,14 @@ impl RaftThread {
         reason = "the thread is supervised by its name"
     )]
     pub fn start() -> std::io::Result<RaftThread> {
+        // A simulation controls the clock of its one thread.
+        let handle = Handle::current();
+        if handle.runtime_flavor() == RuntimeFlavor::CurrentThread {
+            return Ok(RaftThread {
+                handle,
+                _stop: Mutex::new(None),
+            });
+        }
         static SUPERVISION: Once = Once::new();
         SUPERVISION.call_once(|| supervise_threads(&[NAME, LOG_THREAD_NAME]));
         let runtime = tokio::runtime::Builder::new_current_thread()

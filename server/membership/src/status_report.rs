@@ -121,7 +121,7 @@ impl Membership {
         match &self.kind {
             ClusterMode::In(inner) => inner.local(),
             ClusterMode::Alone => self.outside("alone", None),
-            ClusterMode::Out(out) => self.outside("out", Some(out.reason.clone())),
+            ClusterMode::Out(out) => self.outside("out", Some(out.reason())),
         }
     }
 
@@ -309,7 +309,9 @@ impl ClusterNode {
             JoinProgress::Up => ("up", None),
             JoinProgress::Refused(message) => ("refused", Some(message)),
             JoinProgress::Dead(message) => ("dead", Some(message)),
-            JoinProgress::Out(message) => ("out", Some(message)),
+            JoinProgress::Out(message) | JoinProgress::Restarting(message) => {
+                ("out", Some(message))
+            }
             JoinProgress::Stopped => ("stopped", None),
         };
         let is_member = status.nodes.iter().any(|node| node.node == self.id);

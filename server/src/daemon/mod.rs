@@ -23,6 +23,7 @@ use meerkat_installation::config_file;
 use meerkat_installation::data_lock::DataLock;
 use meerkat_installation::paths::SOCKET_NAME;
 use meerkat_installation::server_arguments::Arguments;
+use meerkat_membership::OpenError;
 use meerkat_net::open_files;
 use meerkat_node::{Node, StartError};
 use meerkat_telemetry::health::Health;
@@ -202,7 +203,10 @@ async fn serve(
     // Opening may wait for the database. A stop signal during that wait is not a failure.
     let (joining, health) = oneshot::channel();
     let node = tokio::select! {
-        node = Node::open_observed(config, data_dir, joining) => node?,
+        node = Node::open_observed(config, data_dir, joining) => match node {
+            Err(StartError::Cluster(OpenError::MustRestart(_))) => return Ok(ExitReason::Restart),
+            node => node?,
+        },
         stop = serve_while_joining(health, data_dir) => return Ok(stop?),
         _ = task::until_fatal_panic() => return Ok(ExitReason::Stopped),
         _ = terminate.recv() => return Ok(ExitReason::Stopped),
@@ -244,6 +248,10 @@ async fn serve(
                     Some(_) => ExitReason::ReplicaLogFailed(reason),
                     None => ExitReason::Failed(reason),
                 };
+                break;
+            }
+            () = node.membership.until_restart_is_needed() => {
+                node.request_restart();
                 break;
             }
             _ = task::until_fatal_panic() => break,

@@ -3,13 +3,14 @@
 //! A shared database exists before its cluster does. A replica instead needs the cluster to work,
 //! so the server controls its life cycle through [`Replica`].
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use bytes::Bytes;
-use cluster::{NodeId, RecordLog};
+use cluster::{LogMark, NodeId, RecordLog, StoredLog};
 use meerkat_base::future::Fut;
+use meerkat_base::time::Millis;
 
 use crate::StoreFut;
 
@@ -39,8 +40,19 @@ pub trait Replica: Send + Sync {
     ) -> StoreFut<'a, NodeId>;
     /// Renames the file, so that this node fetches a copy. Returns the new path.
     fn set_aside(&self) -> StoreFut<'_, PathBuf>;
-    /// Applies the whole Raft log in `folder`, before the cluster is re-created from that log.
-    fn apply_stored_log<'a>(&'a self, folder: &'a Path) -> StoreFut<'a, ()>;
+    /// Returns how far the file has followed its cluster, if it is a copy. Reads local memory only.
+    fn progress(&self) -> Option<FileProgress>;
+    /// Applies the rest of a stopped node's log. Returns `false` if the log is damaged, or does not
+    /// continue the file.
+    fn apply_stored_log<'a>(&'a self, log: &'a StoredLog) -> StoreFut<'a, bool>;
+    /// Gives the file's cluster a new identity and an empty log, and makes this node its only member.
+    /// Returns the node's new id.
+    fn recreate_cluster<'a>(
+        &'a self,
+        identity: &'a str,
+        name: &'a str,
+        address: &'a str,
+    ) -> StoreFut<'a, NodeId>;
     /// Starts applying the log and proposing writes.
     fn start(&self, parts: ReplicaParts);
     /// Waits until the file has caught up with the cluster, and writes are possible.
@@ -60,6 +72,19 @@ pub struct ReplicaParts {
     pub log: RecordLog,
     /// The requests to other nodes.
     pub calls: Arc<dyn PeerCalls>,
+}
+
+/// The place of a copy in the history of its cluster.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct FileProgress {
+    /// The identity of the cluster.
+    pub identity: String,
+    /// When an operator last re-created the cluster, or 0.
+    pub recreated: Millis,
+    /// The last log entry that the file reflects.
+    pub applied: LogMark,
+    /// The latest time of any applied write.
+    pub written: Millis,
 }
 
 /// What a node's database file holds.

@@ -6,7 +6,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use cluster::{ReadError, RecordPage};
+use cluster::{LogMark, ReadError, RecordLog, RecordPage};
 use meerkat_base::task::job;
 use meerkat_storage::StoreError;
 use meerkat_storage::replica::ReplicaParts;
@@ -40,13 +40,18 @@ pub enum ApplyError {
     /// The entry is applied, but one of its writes met an unreadable row.
     #[error("{0}")]
     DamagedRow(String),
+    #[error(
+        "its database is not part of the history in its Raft log, as after only one of the two was restored"
+    )]
+    OtherHistory,
 }
 
 impl ApplyError {
-    fn needs_copy(&self) -> bool {
+    pub(super) fn needs_copy(&self) -> bool {
         matches!(
             self,
             ApplyError::NoCopy
+                | ApplyError::OtherHistory
                 | ApplyError::Log(ReadError::Purged | ReadError::Disk(_))
                 | ApplyError::Entry(_, DecodeError::Checksum)
                 | ApplyError::File(StoreError::Corrupt(_))
@@ -63,6 +68,13 @@ pub async fn run(store: &ReplicatedStore, cluster: &ReplicaParts) {
             return;
         }
         let reason = error.to_string();
+        // A copy that this process has fetched has no writes of its own, and can be replaced.
+        if matches!(error, ApplyError::OtherHistory) && store.status.lock().copies == 0 {
+            store.position.send_replace(0);
+            let mut status = store.status.lock();
+            (status.error, status.divergence) = (Some(reason.clone()), Some(reason));
+            return;
+        }
         if let ApplyError::DamagedRow(_) = error {
             if Instant::now() >= next_repair && !cluster.calls.peers().is_empty() {
                 tracing::warn!(reason, "fetching a copy of the database from another node");
@@ -95,8 +107,9 @@ impl ReplicatedStore {
         let file = self.file.load_full().ok_or(ApplyError::NoCopy)?;
         let state = file.replica_state();
         let state = state.filter(|state| state.identity == cluster.identity);
-        let stored = state.ok_or(ApplyError::NoCopy)?.position;
-        let mut position = stored.max(*self.position.borrow());
+        let stored = state.ok_or(ApplyError::NoCopy)?.applied;
+        self.verify(&cluster.log, stored).await?;
+        let mut position = stored.index.max(*self.position.borrow());
         self.position.send_replace(position);
         let mut synced = None;
         let mut sync = std::pin::pin!(sleep(SYNC_INTERVAL));
@@ -105,7 +118,7 @@ impl ReplicatedStore {
             tokio::select! {
                 biased;
                 () = &mut sync, if synced != Some(position) => {
-                    file.rewrite(Rewrite::Advance(position)).await?;
+                    file.rewrite(Rewrite::Advance(self.mark(position))).await?;
                     cluster.log.release(position);
                     synced = Some(position);
                     // A starting node catches up at the normal priority. The call is repeated
@@ -124,7 +137,7 @@ impl ReplicatedStore {
                 }
                 page = cluster.log.read(position) => {
                     let page = page?;
-                    let damage = self.apply_page(&file, &page).await?;
+                    let damage = self.apply_page(&file, &page, &|index| cluster.log.mark(index)).await?;
                     position = page.end;
                     self.position.send_replace(position);
                     if let Some(reason) = damage {
@@ -136,18 +149,45 @@ impl ReplicatedStore {
         }
     }
 
+    /// Waits until the log is known to continue the file (delivery: one-history).
+    async fn verify(&self, log: &RecordLog, applied: LogMark) -> Result<(), ApplyError> {
+        loop {
+            if let Some(is_present) = log.verify(applied) {
+                return is_present.then_some(()).ok_or(ApplyError::OtherHistory);
+            }
+            if self
+                .read_index()
+                .await
+                .is_some_and(|committed| committed < applied.index)
+            {
+                return Err(ApplyError::OtherHistory);
+            }
+            sleep(super::RETRY_DELAY).await;
+        }
+    }
+
+    /// Returns the mark of an applied entry.
+    pub(super) fn mark(&self, index: u64) -> LogMark {
+        let known = self
+            .cluster
+            .get()
+            .and_then(|cluster| cluster.log.mark(index));
+        known.unwrap_or(unhashed(index))
+    }
+
     /// Returns the description of a damaged row, if a write has met one.
     pub(super) async fn apply_page(
         &self,
         file: &Sqlite,
         page: &RecordPage,
+        mark_of: &(dyn Fn(u64) -> Option<LogMark> + Sync),
     ) -> Result<Option<String>, ApplyError> {
         let mut damage = None;
         let mut transactions: Vec<Vec<LogEntry>> = Vec::new();
         for (index, record) in &page.records {
             let batch = decode(record).map_err(|error| ApplyError::Entry(*index, error))?;
             let entry = LogEntry {
-                index: *index,
+                mark: mark_of(*index).unwrap_or(unhashed(*index)),
                 batch,
             };
             match transactions.last_mut() {
@@ -164,5 +204,13 @@ impl ReplicatedStore {
             }
         }
         Ok(damage)
+    }
+}
+
+/// Returns the mark of an entry that is too old to be compared.
+pub(super) fn unhashed(index: u64) -> LogMark {
+    LogMark {
+        index,
+        ..LogMark::default()
     }
 }

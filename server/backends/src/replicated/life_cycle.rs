@@ -1,15 +1,15 @@
 //! Creating a cluster from the file, and starting and stopping replication.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use bytes::Bytes;
-use cluster::{NodeId, ReadError};
+use cluster::{LogMark, NodeId, StoredLog};
 use meerkat_base::future::Fut;
 use meerkat_base::task::Task;
 use meerkat_storage::replica::{
-    PeerCalls, PeerService, Replica, ReplicaContent, ReplicaParts, ReplicaStatus,
+    FileProgress, PeerCalls, PeerService, Replica, ReplicaContent, ReplicaParts, ReplicaStatus,
 };
 use meerkat_storage::{Items, StoreError, StoreFut};
 
@@ -63,11 +63,7 @@ impl Replica for ReplicatedStore {
         address: &'a str,
     ) -> StoreFut<'a, NodeId> {
         Box::pin(async move {
-            let first = FirstNode {
-                identity: identity.to_owned(),
-                name: name.to_owned(),
-                address: address.to_owned(),
-            };
+            let first = first_node(identity, name, address);
             self.local()?.rewrite(Rewrite::CreateCluster(first)).await?;
             Ok(NodeId(1))
         })
@@ -81,35 +77,55 @@ impl Replica for ReplicatedStore {
         })
     }
 
-    fn apply_stored_log<'a>(&'a self, folder: &'a Path) -> StoreFut<'a, ()> {
-        let failed = |error: &dyn std::error::Error| StoreError::Unavailable(error.to_string());
+    fn progress(&self) -> Option<FileProgress> {
+        let state = self.file.load_full()?.replica_state()?;
+        Some(FileProgress {
+            identity: state.identity,
+            recreated: state.recreated,
+            applied: state.applied,
+            written: state.written,
+        })
+    }
+
+    fn apply_stored_log<'a>(&'a self, log: &'a StoredLog) -> StoreFut<'a, bool> {
         Box::pin(async move {
-            let file = self.local()?;
-            let Some(state) = file.replica_state() else {
-                return Ok(());
+            let (file, history) = (self.local()?, log.history());
+            let Some(state) = file
+                .replica_state()
+                .filter(|state| history.contains(state.applied))
+            else {
+                return Ok(false);
             };
-            let mut position = state.position;
-            loop {
-                match cluster::read_stored_records(folder.to_owned(), position).await {
-                    Ok(page) if page.end == position => break,
-                    Ok(page) => {
-                        let applied = self.apply_page(&file, &page).await;
-                        applied.map_err(|error| failed(&error))?;
-                        position = page.end;
-                    }
-                    Err(ReadError::Purged) => {
-                        tracing::warn!(
-                            position,
-                            "the database is older than the Raft log, whose writes are lost"
-                        );
-                        break;
-                    }
-                    Err(error) => return Err(failed(&error)),
+            let mut position = state.applied.index;
+            while position < history.last() {
+                let Ok(page) = log.read(position).await else {
+                    return Ok(false);
+                };
+                match self
+                    .apply_page(&file, &page, &|index| history.mark(index))
+                    .await
+                {
+                    Ok(_) => position = page.end,
+                    Err(error) if error.needs_copy() => return Ok(false),
+                    Err(error) => return Err(StoreError::Unavailable(error.to_string())),
                 }
             }
-            let last = cluster::last_log(folder.to_owned()).await;
-            let last = last.map_err(|error| failed(&error))?;
-            file.rewrite(Rewrite::Restart(last)).await.map(drop)
+            Ok(true)
+        })
+    }
+
+    fn recreate_cluster<'a>(
+        &'a self,
+        identity: &'a str,
+        name: &'a str,
+        address: &'a str,
+    ) -> StoreFut<'a, NodeId> {
+        Box::pin(async move {
+            let file = self.local()?;
+            file.rewrite(Rewrite::Recreate(first_node(identity, name, address)))
+                .await?;
+            let cluster = file.replica_cluster().await?;
+            Ok(NodeId(cluster.ok_or_else(|| self.unavailable())?.begun_by))
         })
     }
 
@@ -151,7 +167,10 @@ impl Replica for ReplicatedStore {
 impl ReplicatedStore {
     /// Durably records that the log may have writes that the file lacks.
     pub(super) async fn mark_in_use(&self) -> Result<(), StoreError> {
-        self.local()?.rewrite(Rewrite::Advance(0)).await.map(drop)
+        self.local()?
+            .rewrite(Rewrite::Advance(LogMark::default()))
+            .await
+            .map(drop)
     }
 
     /// Stops replication, and closes the file. Acknowledgements that were not flushed while Raft
@@ -177,5 +196,13 @@ impl ReplicatedStore {
         let status = self.status();
         let is_applied = status.position >= status.committed || !self.proposals.is_awaiting();
         *self.is_ready.borrow() && status.error.is_none() && !status.is_copying && is_applied
+    }
+}
+
+fn first_node(identity: &str, name: &str, address: &str) -> FirstNode {
+    FirstNode {
+        identity: identity.to_owned(),
+        name: name.to_owned(),
+        address: address.to_owned(),
     }
 }

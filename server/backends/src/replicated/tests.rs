@@ -14,6 +14,7 @@ use sqlx::sqlite::SqliteConnectOptions;
 use sqlx::{Connection, SqliteConnection};
 use xmpp_core::BareJid;
 
+use super::applier::unhashed;
 use super::codec::{
     DecodeError, EncodedBatch, decode, encode_change, encode_save, may_have_changes,
 };
@@ -76,7 +77,10 @@ fn entry(index: u64, changes: Vec<ReplicatedChange>) -> LogEntry {
         changes,
         ..WriteBatch::default()
     };
-    LogEntry { index, batch }
+    LogEntry {
+        mark: unhashed(index),
+        batch,
+    }
 }
 
 fn message(random: &mut StdRng, time: u64) -> NewMessage {
@@ -223,7 +227,10 @@ async fn one_log_gives_equal_results_in_files_with_other_settings_and_histories(
 async fn a_repeated_or_cancelled_batch_is_skipped() {
     let folder = tempfile::tempdir().expect("a directory");
     let file = first_copy(options(&folder.path().join("a.db"), 8)).await;
-    let at = |index, entry: LogEntry| LogEntry { index, ..entry };
+    let at = |index, entry: LogEntry| LogEntry {
+        mark: unhashed(index),
+        ..entry
+    };
     let log = [
         entry(1, vec![create(1)]),
         at(2, entry(1, vec![create(1)])),
@@ -234,7 +241,10 @@ async fn a_repeated_or_cancelled_batch_is_skipped() {
     let skipped = outcomes.iter().map(|of| *of == EntryOutcome::Skipped);
     assert_eq!(skipped.collect::<Vec<_>>(), [false, true, false, true]);
     assert_eq!(file.count_accounts("example.com").await, Ok(1));
-    assert_eq!(file.replica_state().map(|state| state.position), Some(4));
+    assert_eq!(
+        file.replica_state().map(|state| state.applied.index),
+        Some(4)
+    );
     file.close().await;
 }
 
@@ -288,7 +298,10 @@ async fn a_full_disk_applies_nothing_and_the_entry_succeeds_later() {
     let file = Sqlite::open(full).await.expect("opens");
     let failed = file.apply_entries([large.clone()].into()).await;
     assert!(matches!(failed, Err(StoreError::OutOfSpace(_))));
-    assert_eq!(file.replica_state().map(|state| state.position), Some(1));
+    assert_eq!(
+        file.replica_state().map(|state| state.applied.index),
+        Some(1)
+    );
     file.close().await;
 
     let file = Sqlite::open(options(&path, 8)).await.expect("opens");

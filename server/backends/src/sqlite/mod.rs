@@ -135,6 +135,8 @@ impl Sqlite {
     ) -> Result<Sqlite, StoreError> {
         let import_border = status::read_border(&mut connection).await;
         let import_border = import_border.map_err(|failure| named.failure(failure))?;
+        let added = replica::state::add_columns(&mut connection).await;
+        added.map_err(|error| named.error(&error))?;
         let replica = replica::state::read(&mut connection).await;
         let replica = Arc::new(Mutex::new(replica.map_err(|error| named.error(&error))?));
         let start = load::load(&mut connection, &named).await?;

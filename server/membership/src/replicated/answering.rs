@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use cluster::NodeId;
+use meerkat_config::NodeName;
 use meerkat_storage::replica::{PeerCallHandler, PeerCalls, PeerService};
 use meerkat_storage::{Finish, NodeRow, NodeState, Store, StoreError, StoreFut};
 use meerkat_telemetry::health::Condition;
@@ -14,10 +15,12 @@ use tokio::time::Instant;
 
 use super::calls::Calls;
 use super::greeting;
+use super::local_state::LocalState;
 use super::protocol::{
     Applicant, Enrollment, Greeting, Location, MembershipRequest, Standing, decode, encode,
 };
-use crate::{ClusterNode, JoinProgress, log_position};
+use super::summary::{DataSummary, Relation};
+use crate::{ClusterNode, MembershipParts, log_position};
 
 /// Timeout for probing a member that an applicant would replace.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
@@ -26,7 +29,10 @@ const OTHER_CLUSTER_SILENCE: Duration = Duration::from_secs(10);
 
 pub struct MembershipService {
     pub calls: Arc<Calls>,
-    store: Arc<dyn Store>,
+    pub store: Arc<dyn Store>,
+    pub name: NodeName,
+    /// Describes this node until its Raft runs.
+    pub local: Mutex<LocalState>,
     /// The last greeting that arrived while this node was in no cluster.
     pub invitation: watch::Sender<Option<Greeting>>,
     only_cluster: Condition,
@@ -45,16 +51,26 @@ impl PeerCallHandler for MembershipService {
     }
 }
 
+impl Drop for MembershipService {
+    /// The links and their handlers form a reference cycle.
+    fn drop(&mut self) {
+        self.calls.links.stop();
+    }
+}
+
 impl MembershipService {
     pub fn start(
+        opening: &MembershipParts<'_>,
         calls: Arc<Calls>,
-        store: Arc<dyn Store>,
-        only_cluster: Condition,
+        local: LocalState,
     ) -> Arc<MembershipService> {
+        let only_cluster = opening.health.condition("cluster identity");
         only_cluster.good();
         let service = Arc::new(MembershipService {
             calls,
-            store,
+            store: opening.store.clone(),
+            name: opening.plan.name.clone(),
+            local: Mutex::new(local),
             invitation: watch::Sender::new(None),
             only_cluster,
             older_cluster_seen: Mutex::default(),
@@ -62,6 +78,37 @@ impl MembershipService {
         let handler = Arc::<MembershipService>::downgrade(&service);
         service.calls.serve(PeerService::Membership, handler);
         service
+    }
+
+    /// Returns `None` if this node has no copy of a cluster's database.
+    pub fn summary(&self) -> Option<DataSummary> {
+        let (name, file) = (self.name.as_str(), self.store.replica()?.progress()?);
+        if let Some(node) = self.calls.node() {
+            return Some(DataSummary::new(
+                name,
+                node.id.0,
+                file,
+                Some(&node.member.history()),
+            ));
+        }
+        let local = self.local.lock();
+        let id = local.identity.as_ref().map_or(0, |own| own.id);
+        let mut summary = DataSummary::new(name, id, file, local.history.as_ref());
+        summary.is_diverged = local.divergence.is_some();
+        Some(summary)
+    }
+
+    pub fn has_quorum(&self) -> bool {
+        self.calls.node().is_some_and(|node| node.is_in_quorum())
+    }
+
+    /// Passes another node's history to Raft, which may have no link to that node.
+    pub fn compare_logs(&self, theirs: Option<&DataSummary>) {
+        if let (Some(node), Some(own), Some(theirs)) = (self.calls.node(), self.summary(), theirs)
+            && let Some(history) = theirs.history_beside(&own).filter(|_| theirs.id != 0)
+        {
+            node.member.compare_history(NodeId(theirs.id), &history);
+        }
     }
 
     /// Makes this node ready again once the older cluster has stopped.
@@ -77,11 +124,11 @@ impl MembershipService {
 
     async fn enroll(&self, applicant: Applicant) -> Result<Enrollment, StoreError> {
         let node = self.calls.node();
-        let node = node.filter(|node| *node.progress.borrow() == JoinProgress::Up);
+        let node = node.filter(|node| node.is_up());
         let (Some(node), Some(cluster)) = (node, self.store.cluster().await?) else {
             return Err(unavailable("the node is not a member of a cluster yet"));
         };
-        if !self.only_cluster.is_good() {
+        if !self.only_cluster.is_good() || !node.history_condition.is_good() {
             return Err(unavailable("the node has met another cluster"));
         }
         if applicant.begun.is_some_and(|begun| begun != cluster.begun) {
@@ -94,6 +141,10 @@ impl MembershipService {
             if is_running(&node, &same_name).await {
                 return Ok(Enrollment::DuplicateName(same_name.address));
             }
+        }
+        // A write that is committed later would remove an id that the applicant may use again by then.
+        if node.member.records().read_index().await.is_none() {
+            return Err(unavailable("the cluster has no quorum"));
         }
         // A renamed node replaces its previous identity, unless its data directory is a copy.
         let is_predecessor =
@@ -120,11 +171,19 @@ impl MembershipService {
     }
 
     async fn standing(&self, greeting: Greeting) -> Result<Standing, StoreError> {
+        // A configured address can lead to the sender itself, or to its clone.
+        if greeting.name == self.name.as_str() {
+            return Err(unavailable("the node has the same name"));
+        }
         if self.calls.node().is_none() {
             self.invitation.send_replace(Some(greeting.clone()));
         }
+        let unrelated = Standing {
+            has_quorum: Some(self.has_quorum()),
+            ..Standing::default()
+        };
         let Some(cluster) = self.store.cluster().await? else {
-            return Ok(Standing::default());
+            return Ok(unrelated);
         };
         let rows = self.store.nodes().await?;
         if greeting.begun != cluster.begun {
@@ -132,26 +191,44 @@ impl MembershipService {
                 let members = rows.iter().filter(|row| row.state == NodeState::Member);
                 self.report_older_cluster(&greeting, members.count());
             }
-            return Ok(Standing::default());
-        }
-        let mut locations = Vec::new();
-        if let Some(node) = self.calls.node() {
-            let Greeting {
-                id, name, address, ..
-            } = greeting.clone();
-            greeting::follow(&node, Location { id, name, address });
-            locations = greeting::locations(&node);
-            let mut positions = greeting.log_positions.iter();
-            if let Some((_, recorded)) = positions.find(|(id, _)| *id == node.id.0) {
-                log_position::stop_if_restored(&node, *recorded).await;
-            }
+            return Ok(unrelated);
         }
         let row = rows.iter().find(|row| row.id == greeting.id);
-        Ok(Standing {
-            is_removed: row.is_some_and(|row| row.state == NodeState::Removed),
+        let mut standing = Standing {
+            is_removed: row
+                .is_some_and(|row| row.state == NodeState::Removed && row.name == greeting.name),
             log_position: log_position::recorded(&*self.store, greeting.id).await?,
-            locations,
-        })
+            summary: self.summary(),
+            ..unrelated
+        };
+        let (Some(node), Some(own)) = (self.calls.node(), &standing.summary) else {
+            return Ok(standing);
+        };
+        self.compare_logs(greeting.summary.as_ref());
+        if matches!(
+            own.relation_to(greeting.summary.as_ref()),
+            Relation::Same | Relation::Unknown
+        ) {
+            let Greeting {
+                id,
+                name,
+                address,
+                log_positions,
+                ..
+            } = greeting;
+            greeting::follow(&node, Location { id, name, address });
+            if let Some((_, recorded)) = log_positions.iter().find(|(id, _)| *id == node.id.0) {
+                log_position::stop_if_restored(&node, *recorded).await;
+            }
+            // A leader that needs the node for its quorum sends it the lost entries instead.
+            let acknowledged = node
+                .member
+                .acknowledged_by(NodeId(id))
+                .filter(|_| node.is_in_quorum());
+            standing.log_position = standing.log_position.max(acknowledged);
+        }
+        standing.locations = greeting::locations(&node);
+        Ok(standing)
     }
 
     /// `members` is the size of this node's cluster. A lone first node yields to any older cluster,

@@ -34,7 +34,7 @@ pub enum CallError {
 
 /// Both ends of this node's calls.
 pub struct Calls {
-    links: Arc<Links>,
+    pub links: Arc<Links>,
     /// Set once this node has an id and runs Raft.
     pub node: OnceLock<Weak<ClusterNode>>,
     handlers: RwLock<HashMap<u8, Weak<dyn PeerCallHandler>>>,

@@ -9,19 +9,70 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use cluster::links::ConnectError;
 use cluster::{NodeAddress, NodeId};
 use futures_util::future::join_all;
 
 use super::answering::MembershipService;
-use super::calls::Calls;
+use super::calls::CallError;
 use super::protocol::{Greeting, Location, MembershipRequest, Standing};
+use super::summary::{DataSummary, Relation};
 use crate::addresses::is_working;
-use crate::joining::join_candidates;
+use crate::joining::{is_final, join_candidates};
 use crate::{ClusterNode, JoinProgress, PeerNode, Role, log_position};
 
 /// Several greetings fit into the time for which an empty primary listens.
 const INTERVAL: Duration = Duration::from_millis(400);
 const TIMEOUT: Duration = Duration::from_secs(1);
+
+/// One node's response to a greeting.
+pub struct Response {
+    pub address: String,
+    pub standing: Standing,
+    pub relation: Relation,
+}
+
+impl Response {
+    pub fn summary(&self) -> Option<&DataSummary> {
+        self.standing.summary.as_ref()
+    }
+
+    pub fn name(&self) -> String {
+        self.summary()
+            .map_or(&self.address, |theirs| &theirs.name)
+            .clone()
+    }
+
+    /// An earlier release is assumed to have one if it runs Raft.
+    pub fn has_quorum(&self) -> bool {
+        self.standing
+            .has_quorum
+            .unwrap_or(!self.standing.locations.is_empty())
+    }
+
+    pub fn has_copy(&self) -> bool {
+        self.summary().is_some() || self.standing.has_quorum != Some(false)
+    }
+
+    pub fn is_conflicting(&self) -> bool {
+        matches!(
+            self.relation,
+            Relation::Conflicting | Relation::ConflictingSuccessor
+        )
+    }
+
+    /// Another history counts only if it has a quorum, or if it has replaced one that has none.
+    pub fn shows_removal(&self, has_own_quorum: bool) -> bool {
+        match self.relation {
+            Relation::Same | Relation::Unknown => self.standing.is_removed,
+            Relation::Conflicting => self.standing.is_removed && self.has_quorum(),
+            Relation::Successor | Relation::ConflictingSuccessor => {
+                self.has_quorum() || !has_own_quorum
+            }
+            Relation::Predecessor => false,
+        }
+    }
+}
 
 /// Runs until this node is removed or stops.
 pub async fn run(node: Arc<ClusterNode>, service: Arc<MembershipService>) {
@@ -29,9 +80,7 @@ pub async fn run(node: Arc<ClusterNode>, service: Arc<MembershipService>) {
         loop {
             tokio::time::sleep(INTERVAL).await;
             service.forget_silent_cluster();
-            if greet_unlinked(&node, &service.calls).await.is_removed {
-                node.mark_removed("was removed from the cluster");
-            }
+            greet_unlinked(&node, &service).await;
         }
     };
     tokio::select! {
@@ -40,41 +89,44 @@ pub async fn run(node: Arc<ClusterNode>, service: Arc<MembershipService>) {
     }
 }
 
-async fn greet_unlinked(node: &ClusterNode, calls: &Calls) -> Standing {
+async fn greet_unlinked(node: &ClusterNode, service: &MembershipService) {
     let has_quorum = node.member.status().has_quorum;
     let links = node.links.status().into_iter();
     let greeted = links.filter(|link| !has_quorum || !is_working(link));
-    let addresses: Vec<String> = greeted.filter_map(|link| link.address).collect();
+    let members: Vec<String> = greeted.filter_map(|link| link.address).collect();
     let mut others = Vec::from_iter(absent_first_node(node));
     if !has_quorum {
         let configured = join_candidates(&node.part, &[]).await.into_iter();
         others = configured.map(|other| other.address).collect();
     }
-    others.retain(|other| !addresses.contains(other));
-    if addresses.is_empty() && others.is_empty() {
-        return Standing::default();
+    others.retain(|other| !members.contains(other));
+    let (responses, _) = greet(
+        service,
+        &node.part.address,
+        &[&members[..], &others].concat(),
+    )
+    .await;
+    for response in responses {
+        service.compare_logs(response.summary());
+        // Unless the histories were compared, any other node's database may be outdated.
+        let counts = response.relation != Relation::Unknown || members.contains(&response.address);
+        if counts && response.shows_removal(node.is_in_quorum()) {
+            if matches!(response.relation, Relation::Same | Relation::Unknown) {
+                return node.mark_removed("was removed from the cluster");
+            }
+            // It may still have a quorum in its own history.
+            let reason = crate::opening::describe_removal(&node.name, node.id.0);
+            return node.withdraw(JoinProgress::Out, reason).await;
+        }
+        let is_authoritative = response.has_quorum() || !has_quorum;
+        for location in response.standing.locations {
+            if location.id != node.id.0 {
+                follow(node, location);
+            } else if is_authoritative && location.address != node.part.address {
+                node.exit_if_duplicate(location.address).await;
+            }
+        }
     }
-    let Ok(Some(cluster)) = node.store.cluster().await else {
-        return Standing::default();
-    };
-    let log_positions = log_position::recorded_for_members(&*node.store);
-    let greeting = Greeting {
-        id: node.id.0,
-        name: node.name.to_string(),
-        address: node.part.address.clone(),
-        begun: cluster.begun,
-        log_positions: log_positions.await.unwrap_or_default(),
-        has_quorum,
-    };
-    let (mut standing, from_others) = tokio::join!(
-        greet(calls, greeting.clone(), &addresses),
-        greet(calls, greeting, &others)
-    );
-    for location in standing.locations.drain(..).chain(from_others.locations) {
-        follow(node, location);
-    }
-    // Only a member's response counts: any other node's database may be outdated.
-    standing
 }
 
 /// Tries the reported address, if it is that of a member.
@@ -106,7 +158,7 @@ pub fn locations(node: &ClusterNode) -> Vec<Location> {
 
 /// Returns the address of the configured first node, if it is not a member.
 fn absent_first_node(node: &ClusterNode) -> Option<String> {
-    if *node.progress.borrow() != JoinProgress::Up {
+    if !node.is_up() {
         return None;
     }
     let members = node.member.status().nodes;
@@ -123,16 +175,49 @@ fn absent_first_node(node: &ClusterNode) -> Option<String> {
     first.filter(is_absent).map(|other| other.address.clone())
 }
 
-/// Greets these nodes concurrently, and combines the responses that arrive in time.
-pub async fn greet(calls: &Calls, greeting: Greeting, addresses: &[String]) -> Standing {
-    let request = MembershipRequest::Greet(greeting);
+/// Greets these nodes concurrently, if this node has a copy of the database. Returns the responses
+/// that arrive in time, and the address of a node that rejects this one's credentials.
+pub async fn greet(
+    service: &MembershipService,
+    own_address: &str,
+    addresses: &[String],
+) -> (Vec<Response>, Option<String>) {
+    if addresses.is_empty() {
+        return Default::default();
+    }
+    let (Some(own), Ok(Some(cluster))) = (service.summary(), service.store.cluster().await) else {
+        return Default::default();
+    };
+    let log_positions = log_position::recorded_for_members(&*service.store);
+    let request = MembershipRequest::Greet(Greeting {
+        id: own.id,
+        name: own.name.clone(),
+        address: own_address.to_owned(),
+        begun: cluster.begun,
+        log_positions: log_positions.await.unwrap_or_default(),
+        has_quorum: service.has_quorum(),
+        summary: Some(own.clone()),
+    });
     let ask = addresses
         .iter()
-        .map(|address| calls.ask::<Standing>(address, &request, TIMEOUT));
-    let responses = join_all(ask).await.into_iter().flatten();
-    responses.fold(Standing::default(), |all, one| Standing {
-        is_removed: all.is_removed || one.is_removed,
-        log_position: all.log_position.max(one.log_position),
-        locations: all.locations.into_iter().chain(one.locations).collect(),
-    })
+        .map(|address| service.calls.ask::<Standing>(address, &request, TIMEOUT));
+    let replies = join_all(ask).await;
+    let (mut responses, mut refused_by) = (Vec::new(), None);
+    for (address, reply) in addresses.iter().cloned().zip(replies) {
+        match reply {
+            Ok(standing) => {
+                let relation = own.relation_to(standing.summary.as_ref());
+                responses.push(Response {
+                    address,
+                    standing,
+                    relation,
+                });
+            }
+            Err(CallError::Connect(ConnectError::Refused(reason))) if is_final(reason, false) => {
+                refused_by = Some(address)
+            }
+            Err(_) => {}
+        }
+    }
+    (responses, refused_by)
 }

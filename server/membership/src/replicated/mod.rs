@@ -3,7 +3,10 @@
 //! No shared database decides who creates the cluster or assigns ids, so the nodes ask each other.
 //! A node starts in this order: data directory, links, id, Raft, copy of the database.
 //!
-//! * `starting.rs` decides whether this node returns, creates the cluster or enrolls in it.
+//! * `decision.rs` decides whether this node returns, creates the cluster, enrolls in it or waits.
+//!   `local_state.rs` and `survey.rs` supply the facts, and `starting.rs` acts on them.
+//! * `standby.rs` runs a node that waits, and `recreating.rs` makes a new cluster from its file.
+//! * `summary.rs` compares the data of two nodes.
 //! * `enrolling.rs` gets an id from a member.
 //! * `greeting.rs` contacts the members that have no link to this node.
 //! * `answering.rs` answers both kinds of request, and `calls.rs` carries them.
@@ -11,11 +14,17 @@
 
 mod answering;
 mod calls;
+mod decision;
 mod enrolling;
 mod greeting;
+mod local_state;
 mod protocol;
+pub(crate) mod recreating;
+mod standby;
 mod starting;
 mod stepping_down;
+mod summary;
+mod survey;
 
 use std::sync::Arc;
 
@@ -25,6 +34,7 @@ use meerkat_storage::{Store, StoreError, StoreObserver};
 
 use super::Plan;
 pub(super) use starting::open;
+pub(super) use survey::Surveyor;
 
 /// Opens the main store: as a replica if the plan has a cluster and the backend is not shared.
 ///

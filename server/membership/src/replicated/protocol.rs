@@ -7,6 +7,8 @@ use meerkat_storage::{ClusterRow, NodeRow};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
+use super::summary::DataSummary;
+
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum MembershipRequest {
@@ -43,6 +45,7 @@ pub enum Enrollment {
 
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct Greeting {
+    /// 0 if the node has a copy of the database, but no id that it may use.
     pub id: u32,
     pub name: String,
     pub address: String,
@@ -53,6 +56,8 @@ pub struct Greeting {
     pub log_positions: Vec<(u32, u64)>,
     #[serde(default)]
     pub has_quorum: bool,
+    #[serde(default)]
+    pub summary: Option<DataSummary>,
 }
 
 /// The current address of a member.
@@ -72,6 +77,11 @@ pub struct Standing {
     /// The receiver, and the members that it can reach.
     #[serde(default)]
     pub locations: Vec<Location>,
+    /// Whether the receiver is up in a quorum. An earlier release does not say.
+    #[serde(default)]
+    pub has_quorum: Option<bool>,
+    #[serde(default)]
+    pub summary: Option<DataSummary>,
 }
 
 pub fn encode(message: &impl Serialize) -> Bytes {

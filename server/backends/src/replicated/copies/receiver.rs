@@ -210,6 +210,10 @@ async fn until_offered(
         if let Some(offer) = postcard::from_bytes(&response).map_err(codec_error)? {
             return Ok(offer);
         }
+        // A node that is isolated from the quorum never reaches the position.
+        if !cluster.calls.peers().contains(&source) {
+            return Err(failed("was not written before its node went down"));
+        }
         sleep(POLL_INTERVAL).await;
     }
 }

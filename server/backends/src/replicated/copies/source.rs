@@ -96,7 +96,9 @@ impl ReplicatedStore {
     async fn write_and_serve(self: Arc<Self>, position: u64) {
         let written = async {
             // The file records only the positions of batches, unless it is synced.
-            self.local()?.rewrite(Rewrite::Advance(position)).await?;
+            self.local()?
+                .rewrite(Rewrite::Advance(self.mark(position)))
+                .await?;
             write_copy(&self.options).await
         };
         let written = written.await;

@@ -11,7 +11,7 @@ use xmpp_core::BareJid;
 /// A committed batch.
 #[derive(Debug, Clone)]
 pub struct LogEntry {
-    pub index: u64,
+    pub mark: cluster::LogMark,
     pub batch: WriteBatch,
 }
 

@@ -37,9 +37,9 @@ pub enum ReplicaJob {
 /// A durable change of one copy.
 pub enum Rewrite {
     /// Raises the position past entries that contain no batch.
-    Advance(u64),
-    /// Sets the position to the end of a log from which the cluster is re-created.
-    Restart(u64),
+    Advance(cluster::LogMark),
+    /// As `Replica::recreate_cluster`.
+    Recreate(FirstNode),
     /// Records that the node has stopped, and has applied all its own writes.
     Close,
     /// Makes the file the first copy of a cluster.

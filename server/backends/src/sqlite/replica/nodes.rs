@@ -11,7 +11,7 @@ use crate::sqlite::Sqlite;
 /// The number of the most recent ids whose rows are kept after the removal of their nodes.
 const REMOVED_KEPT: i64 = 1_024;
 
-/// The node that creates a cluster. It gets the id 1.
+/// The node that creates a cluster, or re-creates it.
 pub struct FirstNode {
     pub identity: String,
     pub name: String,
@@ -83,6 +83,18 @@ pub async fn update(
     Ok(updated.rows_affected() > 0)
 }
 
+/// Makes a node the creator of the cluster, and marks all others as removed.
+async fn keep_only(
+    connection: &mut SqliteConnection,
+    id: u32,
+    now: Millis,
+) -> Result<(), sqlx::Error> {
+    let sql = "UPDATE replica SET begun_by = ?1;
+        UPDATE replica_node SET state = 'removed', changed = ?2 WHERE id <> ?1 AND state <> 'removed'";
+    let remove = sqlx::query(sql).bind(id).bind(now as i64);
+    remove.execute(connection).await.map(drop)
+}
+
 impl Rewrite {
     /// Must be called inside a transaction.
     pub(in crate::sqlite) async fn apply(
@@ -91,14 +103,21 @@ impl Rewrite {
         now: Millis,
     ) -> Result<bool, sqlx::Error> {
         match self {
-            Rewrite::Advance(position) => {
-                let sql = "UPDATE replica SET position = max(position, ?), is_final = 0, syncs = syncs + 1";
-                let advance = sqlx::query(sql).bind(*position as i64);
+            Rewrite::Advance(mark) => {
+                let sql = "UPDATE replica SET position = ?1, log_epoch = ?2, log_hash = ?3 WHERE position < ?1;
+                    UPDATE replica SET is_final = 0, syncs = syncs + 1";
+                let advance = sqlx::query(sql).bind(mark.index as i64);
+                let advance = advance.bind(mark.epoch as i64).bind(mark.hash as i64);
                 advance.execute(connection).await?;
             }
-            Rewrite::Restart(position) => {
-                let restart = sqlx::query("UPDATE replica SET position = ?, syncs = syncs + 1");
-                restart.bind(*position as i64).execute(connection).await?;
+            Rewrite::Recreate(first) => {
+                let sql =
+                    "UPDATE replica SET identity = ?, recreated = max(?, recreated + 1, written),
+                    position = 0, log_epoch = 0, log_hash = 0";
+                let restart = sqlx::query(sql).bind(&first.identity).bind(now as i64);
+                restart.execute(&mut *connection).await?;
+                let id = register(connection, &first.name, &first.address, now).await?;
+                keep_only(connection, id, now).await?;
             }
             Rewrite::Close => {
                 let close = sqlx::query("UPDATE replica SET is_final = 1, syncs = syncs + 1");
@@ -113,15 +132,12 @@ impl Rewrite {
             }
             // The cluster keeps its age, so that the old one's nodes never count as the older cluster.
             Rewrite::ForceNewCluster { was, identity, by } => {
-                let sql =
-                    "UPDATE replica SET identity = ?2, begun_by = ?3 WHERE identity IN (?1, ?2)";
-                let rename = sqlx::query(sql).bind(was).bind(identity).bind(by);
+                let sql = "UPDATE replica SET identity = ?2 WHERE identity IN (?1, ?2)";
+                let rename = sqlx::query(sql).bind(was).bind(identity);
                 if rename.execute(&mut *connection).await?.rows_affected() == 0 {
                     return Ok(false);
                 }
-                let sql = "UPDATE replica_node SET state = 'removed', changed = ?2 WHERE id <> ?1 AND state <> 'removed'";
-                let remove = sqlx::query(sql).bind(by).bind(now as i64);
-                remove.execute(connection).await?;
+                keep_only(connection, *by, now).await?;
             }
         }
         Ok(true)

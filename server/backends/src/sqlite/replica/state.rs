@@ -2,9 +2,11 @@
 
 use std::path::Path;
 
+use cluster::LogMark;
+use meerkat_base::time::Millis;
 use meerkat_storage::{MessageId, StoreError};
 use serde::{Deserialize, Serialize};
-use sqlx::SqliteConnection;
+use sqlx::{Row, SqliteConnection};
 
 use super::entry::BatchId;
 use crate::sqlite::delete::parsed;
@@ -48,6 +50,8 @@ const CREATE: &str = "
         room INTEGER PRIMARY KEY REFERENCES account (number) ON DELETE CASCADE,
         epoch INTEGER NOT NULL
     ) STRICT";
+/// Columns of `replica` that a file of an earlier release lacks, and that such a release ignores.
+const ADDED_COLUMNS: [&str; 4] = ["log_epoch", "log_hash", "written", "recreated"];
 const DROP: &str = "DROP TABLE IF EXISTS replica_room; DROP TABLE IF EXISTS replica_lease;
     DROP TABLE IF EXISTS replica_node; DROP TABLE IF EXISTS replica";
 
@@ -56,8 +60,12 @@ const DROP: &str = "DROP TABLE IF EXISTS replica_room; DROP TABLE IF EXISTS repl
 pub struct ReplicaState {
     /// The identity of the cluster.
     pub identity: String,
-    /// The index of the last applied log entry.
-    pub position: u64,
+    /// When an operator last re-created the cluster, or 0.
+    pub recreated: Millis,
+    /// The last applied log entry.
+    pub applied: LogMark,
+    /// The latest time of any applied batch.
+    pub written: Millis,
     pub next_message: MessageId,
     /// The processes that have written, most recent first.
     pub writers: Vec<BatchWriter>,
@@ -98,8 +106,13 @@ impl ReplicaState {
 
     /// Writes the fields that applying changes.
     pub async fn save(&self, connection: &mut SqliteConnection) -> Result<(), sqlx::Error> {
-        sqlx::query("UPDATE replica SET position = ?, next_message = ?, writers = ?, is_final = 0")
-            .bind(self.position as i64)
+        let sql = "UPDATE replica SET position = ?, log_epoch = ?, log_hash = ?, written = ?, next_message = ?,
+            writers = ?, is_final = 0";
+        sqlx::query(sql)
+            .bind(self.applied.index as i64)
+            .bind(self.applied.epoch as i64)
+            .bind(self.applied.hash as i64)
+            .bind(self.written as i64)
             .bind(self.next_message.0 as i64)
             .bind(serde_json::json!(self.writers).to_string())
             .execute(connection)
@@ -117,19 +130,44 @@ pub async fn read(connection: &mut SqliteConnection) -> Result<Option<ReplicaSta
     if !exists {
         return Ok(None);
     }
-    let sql = "SELECT format, identity, position, next_message, writers FROM replica";
-    let (format, identity, position, next, writers): (i64, String, i64, i64, String) =
-        sqlx::query_as(sql).fetch_one(connection).await?;
-    if format > FORMAT {
+    // A cached statement would keep the columns that the table had at first.
+    let query = sqlx::query("SELECT * FROM replica").persistent(false);
+    let row = query.fetch_one(connection).await?;
+    let number = |column: &str| match row.try_get::<i64, _>(column) {
+        Err(sqlx::Error::ColumnNotFound(_)) if ADDED_COLUMNS.contains(&column) => Ok(0),
+        value => value.map(|value| value as u64),
+    };
+    if number("format")? > FORMAT as u64 {
         let reason = "a newer Meerkat has used it in a cluster: start that release again";
         return Err(sqlx::Error::Protocol(reason.to_owned()));
     }
     Ok(Some(ReplicaState {
-        identity,
-        position: position as u64,
-        next_message: MessageId(next as u64),
-        writers: parsed(&writers)?,
+        identity: row.try_get("identity")?,
+        recreated: number("recreated")?,
+        applied: LogMark {
+            index: number("position")?,
+            epoch: number("log_epoch")?,
+            hash: number("log_hash")?,
+        },
+        written: number("written")?,
+        next_message: MessageId(number("next_message")?),
+        writers: parsed(row.try_get("writers")?)?,
     }))
+}
+
+/// Adds the columns that the table `replica` lacks, if it exists.
+pub async fn add_columns(connection: &mut SqliteConnection) -> Result<(), sqlx::Error> {
+    let names = sqlx::query_scalar("SELECT name FROM pragma_table_info('replica')");
+    let existing: Vec<String> = names.fetch_all(&mut *connection).await?;
+    for column in ADDED_COLUMNS {
+        if !existing.is_empty() && !existing.iter().any(|name| name == column) {
+            let sql = format!("ALTER TABLE replica ADD COLUMN {column} INTEGER NOT NULL DEFAULT 0");
+            sqlx::raw_sql(sqlx::AssertSqlSafe(sql))
+                .execute(&mut *connection)
+                .await?;
+        }
+    }
+    Ok(())
 }
 
 /// Creates the tables, replacing any earlier ones. Must be called inside a transaction.
@@ -140,6 +178,7 @@ pub async fn create_tables(
 ) -> Result<(), sqlx::Error> {
     drop_tables(connection).await?;
     sqlx::raw_sql(CREATE).execute(&mut *connection).await?;
+    add_columns(connection).await?;
     let sql = "INSERT INTO replica (one, format, identity, begun_by, begun, last_node) VALUES (1, ?, ?, 1, ?, 0)";
     let insert = sqlx::query(sql).bind(FORMAT).bind(identity);
     insert

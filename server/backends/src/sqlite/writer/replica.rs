@@ -220,10 +220,11 @@ impl Writer {
         };
         let mut transaction = connection.begin_with("BEGIN IMMEDIATE").await?;
         let mut applied = Vec::with_capacity(entries.len());
-        for LogEntry { index, batch } in entries {
+        for LogEntry { mark, batch } in entries {
             let is_new = progress.admit(batch.id, !batch.changes.is_empty());
             applied.push(applying.apply(&mut transaction, batch, is_new).await?);
-            progress.position = *index;
+            progress.applied = *mark;
+            progress.written = progress.written.max(batch.time);
         }
         progress.next_message = applying.messages.end();
         applying.messages.append(&mut transaction).await?;

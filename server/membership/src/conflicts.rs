@@ -1,0 +1,194 @@
+//! Decides what a member does when its history differs from another node's (delivery: one-history).
+//!
+//! The `cluster` crate has already isolated the two from each other. A node without a quorum
+//! therefore cannot serve, and only says why. Of two quorums, the one with the lower rank stops.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::Duration;
+
+use cluster::{Conflict, NodeId};
+use meerkat_config::NodeName;
+use meerkat_storage::replica::Replica;
+use tokio::time::{Instant, sleep};
+
+use crate::{ClusterNode, JoinProgress};
+
+const CHECK_INTERVAL: Duration = Duration::from_millis(250);
+
+pub fn differs_from(other: &str) -> String {
+    format!(
+        "its history differs from that of {other}, as after a node was reverted to a snapshot or cloned"
+    )
+}
+
+pub fn describe_divergence(name: &NodeName, divergence: &str) -> String {
+    format!(
+        "{name} has diverged, and serves no clients: {divergence}. Its database is kept. To continue with the other \
+         nodes' data, run `meerkatctl cluster join NODE --discard` here, where NODE is one of them; to continue with \
+         this node's data, stop the others and run `meerkatctl cluster bootstrap` here"
+    )
+}
+
+/// Runs until this node is removed or stops.
+pub async fn run(node: Arc<ClusterNode>) {
+    let mut watch = Watch {
+        node: &node,
+        troubled_since: None,
+        outranked_since: None,
+        logged: BTreeSet::new(),
+    };
+    while !node.progress.borrow().is_over() {
+        watch.check().await;
+        sleep(CHECK_INTERVAL).await;
+    }
+}
+
+struct Watch<'a> {
+    node: &'a ClusterNode,
+    troubled_since: Option<Instant>,
+    outranked_since: Option<Instant>,
+    /// The conflicting nodes that a warning has named.
+    logged: BTreeSet<NodeId>,
+}
+
+impl Watch<'_> {
+    async fn check(&mut self) {
+        let node = self.node;
+        if let Some(divergence) = node
+            .store
+            .replica()
+            .and_then(|replica| replica.status().divergence)
+        {
+            return node.stop_as_diverged(&divergence).await;
+        }
+        let mut conflicts = node.member.conflicts();
+        self.log_new(&conflicts);
+        let own = (!conflicts.is_empty())
+            .then(|| node.member.history().quorum())
+            .flatten();
+        // Removed nodes that were reverted can form a quorum, until they learn of their removal.
+        let is_removed = |id| {
+            node.member
+                .table()
+                .node(id)
+                .is_some_and(|seen| seen.is_removed)
+        };
+        conflicts.retain(|other| own.is_none() || (other.quorum > own && !is_removed(other.node)));
+        let rival = conflicts
+            .into_iter()
+            .max_by_key(|other| (other.quorum, other.seen));
+        let Some(rival) = rival else {
+            self.outranked_since = None;
+            let ahead = node
+                .member
+                .node_ahead()
+                .filter(|_| !node.member.status().has_quorum);
+            return self.report(ahead.map(|other| node.describe_lag(other)));
+        };
+        let divergence = differs_from(&node.name_of_peer(rival.node));
+        self.report(Some(node.describe_conflict(&divergence)));
+        self.outranked_since = rival.quorum.and(self.outranked_since.or(Some(rival.seen)));
+        if self
+            .outranked_since
+            .is_none_or(|since| rival.seen < since + node.settling_time)
+        {
+            return;
+        }
+        if !node.has_own_data() {
+            node.rejoin_as_new(&format!("{} has diverged: {divergence}", node.name))
+                .await;
+        } else if own.is_some() {
+            node.stop_as_diverged(&divergence).await;
+        } else if node.is_up() {
+            // The restart closes its sessions, so that their clients move to the quorum.
+            node.withdraw(
+                JoinProgress::Restarting,
+                node.describe_conflict(&divergence),
+            )
+            .await;
+        }
+    }
+
+    fn log_new(&mut self, conflicts: &[Conflict]) {
+        let current = conflicts.iter().map(|conflict| conflict.node).collect();
+        let before = std::mem::replace(&mut self.logged, current);
+        for other in self.logged.difference(&before) {
+            let node = self.node.name_of_peer(*other);
+            tracing::warn!(
+                node,
+                "another node's history has diverged from this node's, so the two exchange no data"
+            );
+        }
+    }
+
+    /// An ordinary election must not make a healthy node unready.
+    fn report(&mut self, trouble: Option<String>) {
+        let condition = &self.node.history_condition;
+        let Some(reason) = trouble else {
+            self.troubled_since = None;
+            return condition.good();
+        };
+        let since = self.troubled_since.get_or_insert_with(Instant::now);
+        if since.elapsed() >= self.node.settling_time / 2 {
+            if condition.is_good() {
+                tracing::error!("{reason}");
+            }
+            condition.bad(reason);
+        }
+    }
+}
+
+impl ClusterNode {
+    /// Restarts this node, which then asks for a new id.
+    pub(crate) async fn rejoin_as_new(&self, cause: &str) {
+        let reason = format!("{cause}, so this node restarts and joins as a new node");
+        self.restart_after(self.directory.retire(), reason).await;
+    }
+
+    async fn stop_as_diverged(&self, divergence: &str) {
+        let reason = describe_divergence(&self.name, divergence);
+        self.restart_after(self.directory.set_divergence(divergence), reason)
+            .await;
+    }
+
+    async fn restart_after(&self, recorded: std::io::Result<()>, reason: String) {
+        let next = match recorded {
+            Ok(()) => JoinProgress::Restarting,
+            Err(error) => {
+                tracing::error!(%error, "failed to write to the cluster directory");
+                JoinProgress::Out
+            }
+        };
+        self.withdraw(next, reason).await;
+    }
+
+    /// Without a copy of the database, a node's history has only sessions.
+    fn has_own_data(&self) -> bool {
+        self.store.replica().and_then(Replica::progress).is_some()
+    }
+
+    fn describe_conflict(&self, divergence: &str) -> String {
+        if self.has_own_data() {
+            return describe_divergence(&self.name, divergence);
+        }
+        format!(
+            "{} has diverged: {divergence}. It joins as a new node once the others have a quorum; if they cannot \
+             form one, run `meerkatctl cluster bootstrap` on one node",
+            self.name
+        )
+    }
+
+    fn describe_lag(&self, other: NodeId) -> String {
+        let other = self.name_of_peer(other);
+        format!(
+            "{other} has newer data than this node: start all members; if they still form no quorum, run \
+             `meerkatctl cluster bootstrap` on {other}"
+        )
+    }
+
+    fn name_of_peer(&self, id: NodeId) -> String {
+        let link = self.links.status().into_iter().find(|link| link.node == id);
+        link.map_or_else(|| format!("node {}", id.0), |link| link.name)
+    }
+}
