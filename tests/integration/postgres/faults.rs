@@ -178,12 +178,14 @@ async fn hung_connections_cause_no_loss_or_duplicates() {
 }
 
 fn signal(pids: &[i32], name: &str) {
-    let pids = pids.iter().map(i32::to_string);
-    let sent = std::process::Command::new("kill")
-        .arg(format!("-{name}"))
-        .args(pids)
-        .status();
-    assert!(sent.expect("kill starts").success());
+    for pid in pids {
+        let sent = std::process::Command::new("kill")
+            .args([format!("-{name}"), pid.to_string()])
+            .status();
+        // The backend of a name check lives only for a moment.
+        let has_exited = !std::path::Path::new(&format!("/proc/{pid}")).exists();
+        assert!(sent.expect("kill starts").success() || has_exited);
+    }
 }
 
 /// After a failover the old primary may come back as a replica.

@@ -148,29 +148,8 @@ pub async fn open(options: &Options, host: usize) -> Result<Session, OpenError> 
     let named = &options.context;
     let limit = options.connect_timeout;
     let connecting = async {
-        let failed = |error| OpenError::of(error, named);
-        // Setting the mode discards sqlx's cached TLS configuration, so that renewed certificate
-        // files are read.
-        let configured = &options.hosts[host];
-        let fresh = configured.clone().ssl_mode(configured.get_ssl_mode());
-        let mut connection = fresh.connect().await.map_err(failed)?;
-        let (version, encoding, pid, is_read_only) =
-            set_up(&mut connection, options.statement_timeout)
-                .await
-                .map_err(failed)?;
-        check_supported(version, &encoding, named)?;
-        if !options.is_durable {
-            let set = sqlx::query("SET synchronous_commit = off");
-            set.execute(&mut connection).await.map_err(failed)?;
-        }
-        let server = Server::identify(&mut connection).await.map_err(failed)?;
-        Ok(Session {
-            connection,
-            host,
-            pid,
-            server,
-            is_read_only,
-        })
+        let connection = log_in(options, host).await?;
+        start_session(options, host, connection).await
     };
     let in_time = async {
         timeout(limit, connecting)
@@ -179,6 +158,63 @@ pub async fn open(options: &Options, host: usize) -> Result<Session, OpenError> 
     };
     // The handshake's future is large, and rarely needed.
     Box::pin(observe(&named.watch, Operation::PostgresConnect, in_time)).await
+}
+
+/// Connects to one host, and returns a session only if it leads to a primary other than `known`.
+/// Otherwise this costs a login and one statement. The caller sets the time limit.
+pub async fn open_other_primary(
+    options: &Options,
+    host: usize,
+    known: Option<Server>,
+) -> Result<Option<Session>, OpenError> {
+    let mut connection = log_in(options, host).await?;
+    let found = start_and_database(&mut connection).await;
+    let found = found.map_err(|error| OpenError::of(error, &options.context))?;
+    let known = known.map(|known| (known.started, i64::from(known.database)));
+    if found.is_none() || found == known {
+        close(connection).await;
+        return Ok(None);
+    }
+    start_session(options, host, connection).await.map(Some)
+}
+
+/// Ends an idle connection in the orderly way, so that servers and poolers log no error.
+pub async fn close(connection: PgConnection) {
+    let _ = timeout(PING_TIMEOUT, connection.close()).await;
+}
+
+async fn log_in(options: &Options, host: usize) -> Result<PgConnection, OpenError> {
+    // Setting the mode discards sqlx's cached TLS configuration, so that renewed certificate files
+    // are read.
+    let configured = &options.hosts[host];
+    let fresh = configured.clone().ssl_mode(configured.get_ssl_mode());
+    let connected = fresh.connect().await;
+    connected.map_err(|error| OpenError::of(error, &options.context))
+}
+
+async fn start_session(
+    options: &Options,
+    host: usize,
+    mut connection: PgConnection,
+) -> Result<Session, OpenError> {
+    let named = &options.context;
+    let failed = |error| OpenError::of(error, named);
+    let (version, encoding, pid, is_read_only) = set_up(&mut connection, options.statement_timeout)
+        .await
+        .map_err(failed)?;
+    check_supported(version, &encoding, named)?;
+    if !options.is_durable {
+        let set = sqlx::query("SET synchronous_commit = off");
+        set.execute(&mut connection).await.map_err(failed)?;
+    }
+    let server = Server::identify(&mut connection).await.map_err(failed)?;
+    Ok(Session {
+        connection,
+        host,
+        pid,
+        server,
+        is_read_only,
+    })
 }
 
 pub fn no_answer(named: &ErrorContext, limit: Duration) -> StoreError {
@@ -245,18 +281,12 @@ fn check_supported(version: i32, encoding: &str, named: &ErrorContext) -> Result
 impl Server {
     /// Identifies the server behind a connection. Returns `None` for a standby.
     pub async fn identify(connection: &mut PgConnection) -> Result<Option<Server>, sqlx::Error> {
-        const STARTED: &str =
-            "SELECT (extract(epoch FROM pg_postmaster_start_time()) * 1000000)::bigint, oid::bigint
-            FROM pg_database WHERE datname = current_database() AND NOT pg_is_in_recovery()";
         const SYSTEM: &str = "SELECT system_identifier FROM pg_control_system()";
         // The control file has the new timeline only after the first checkpoint; the name of the
         // WAL file has it at once.
         const TIMELINE: &str =
             "SELECT ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::bigint";
-        let Some((started, database)) = sqlx::query_as::<_, (i64, i64)>(STARTED)
-            .fetch_optional(&mut *connection)
-            .await?
-        else {
+        let Some((started, database)) = start_and_database(connection).await? else {
             return Ok(None);
         };
         let system = optional_number(connection, SYSTEM).await? as u64;
@@ -273,6 +303,16 @@ impl Server {
     pub fn name(&self) -> String {
         format!("{}/{}/{}", self.system, self.timeline, self.started)
     }
+}
+
+/// Returns the server's start time and the database's object id, or `None` for a standby.
+async fn start_and_database(
+    connection: &mut PgConnection,
+) -> Result<Option<(i64, i64)>, sqlx::Error> {
+    const STARTED: &str =
+        "SELECT (extract(epoch FROM pg_postmaster_start_time()) * 1000000)::bigint, oid::bigint
+        FROM pg_database WHERE datname = current_database() AND NOT pg_is_in_recovery()";
+    sqlx::query_as(STARTED).fetch_optional(connection).await
 }
 
 /// Runs a query for one number. Returns 0 if the server lacks the function; Amazon Aurora, for

@@ -258,8 +258,8 @@ async fn connection_capacity(
     )
     .fetch_one(connection)
     .await?;
-    // Besides the pool: the writer and the monitor.
-    let wanted = options.connections as i64 + 2;
+    // Besides the pool: the writer, the monitor and the name check.
+    let wanted = options.connections as i64 + 3;
     let seen =
         format!("it allows {most} connections, others use {used}, one node needs up to {wanted}");
     Ok(if most - used >= wanted {

@@ -178,6 +178,13 @@ impl Inspection {
         }
         self.lineage.continues(known)
     }
+
+    /// Returns whether a database that continues `known` replaces the primary of that lineage, even
+    /// if that one still runs.
+    pub fn is_newer_than(&self, known: &Lineage) -> bool {
+        (self.lineage.accepted, self.lineage.timeline) > (known.accepted, known.timeline)
+            || (self.is_adopted && self.lineage.generation > known.generation)
+    }
 }
 
 /// Starts a generation above `known` unless another node has, and returns the current one.

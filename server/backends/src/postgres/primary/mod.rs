@@ -4,10 +4,11 @@
 //! One task per host in the URL (`monitor`) keeps a connection to that host and decides which host
 //! is the *target*. All other connections go to the target and belong to an *epoch*. When the epoch
 //! ends they are dropped, even during a statement. While there is no target, callers get an error
-//! immediately.
+//! immediately. `moved_name` handles a host whose new connections lead to another server.
 
 pub mod history;
 mod monitor;
+mod moved_name;
 mod selection;
 mod stalls;
 mod state_file;
@@ -22,7 +23,7 @@ use meerkat_base::task::Task;
 use meerkat_storage::{Failover, Lineage, StoreError};
 use parking_lot::Mutex;
 use sqlx::postgres::PgConnection;
-use tokio::sync::{Notify, watch};
+use tokio::sync::{Notify, mpsc, watch};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout};
 
@@ -37,6 +38,9 @@ const CHECK_EVERY: Duration = Duration::from_millis(250);
 /// The number of consecutive connection failures after which the target counts as unreachable. A
 /// few terminated backends are not an outage.
 const ATTEMPTS: u32 = 8;
+/// The pause before the one retry when the database has no free connection. A name check of any
+/// node may hold the last one for a moment.
+const BUSY_PAUSE: Duration = Duration::from_millis(100);
 
 pub struct Primary {
     pub options: Arc<Options>,
@@ -46,6 +50,9 @@ pub struct Primary {
     epoch: AtomicU64,
     commits: Mutex<LastCommits>,
     lineage: watch::Sender<Lineage>,
+    /// The lineage of the newest primary that any connection has found. It is ahead of `lineage`
+    /// until that primary is the target, and keeps a failed switch from leading back to the old one.
+    successor: Mutex<Option<Lineage>>,
     generation: watch::Sender<u64>,
     /// The target's clock in milliseconds since the Unix epoch, and when it was queried.
     clock: Mutex<(i64, Instant)>,
@@ -57,6 +64,8 @@ pub struct Primary {
     stalls: Stalls,
     /// Makes the monitors poll immediately.
     poll_now: Notify,
+    /// Passes a session with an acceptable primary to the monitor of each host.
+    offers: Vec<mpsc::Sender<Box<Session>>>,
 }
 
 #[derive(Clone, PartialEq)]
@@ -113,27 +122,39 @@ impl Primary {
             has_commit_failed: false,
             is_contested: false,
         };
+        let (offers, receivers): (Vec<_>, Vec<_>) = options
+            .hosts
+            .iter()
+            .map(|_| mpsc::channel::<Box<Session>>(1))
+            .unzip();
         let primary = Arc::new(Primary {
             status: watch::Sender::new(status),
             epoch: AtomicU64::new(0),
             commits: Mutex::new(state.commits),
             lineage: watch::Sender::new(state.lineage),
+            successor: Mutex::default(),
             generation: watch::Sender::new(state.lineage.generation),
             clock: Mutex::new((0, Instant::now())),
             last_host: Mutex::default(),
             selecting: tokio::sync::Mutex::new(vec![None; options.hosts.len()]),
             stalls: Stalls::default(),
             poll_now: Notify::new(),
+            offers,
             options,
         });
         primary.select_first(&mut session).await?;
         let first = session.host;
         let mut session = Some(session);
         let mut monitors = JoinSet::new();
-        for host in 0..primary.options.hosts.len() {
+        for (host, offers) in receivers.into_iter().enumerate() {
+            let session = session.take_if(|_| host == first);
             Task::job("database monitor").spawn_in(
                 &mut monitors,
-                monitor::run(primary.clone(), host, session.take_if(|_| host == first)),
+                monitor::run(primary.clone(), host, session, offers),
+            );
+            Task::job("database name check").spawn_in(
+                &mut monitors,
+                moved_name::check_regularly(primary.clone(), host),
             );
         }
         Task::job("database state file")
@@ -144,20 +165,28 @@ impl Primary {
     /// Opens a new connection to the target.
     pub async fn connect(&self) -> Result<(PgConnection, Backend), OpenError> {
         let mut attempts = ATTEMPTS;
+        let mut was_busy = false;
         loop {
             let target = self.target().await.map_err(OpenError::Unavailable)?;
             let began = Instant::now();
             let failure = tokio::select! {
                 opened = connect::open(&self.options, target.host) => match opened {
-                    // The host name may meanwhile resolve to another server.
                     Ok(session) if session.server == Some(target.server) => {
                         return Ok((session.connection, Backend { pid: session.pid, epoch: target.epoch }));
                     }
-                    Ok(_) => OpenError::Unavailable(self.changed_primary()),
+                    Ok(session) => {
+                        let refusal = Box::pin(self.consider(session)).await.err();
+                        OpenError::Unavailable(refusal.unwrap_or_else(|| self.changed_primary()))
+                    }
                     Err(failure) => failure,
                 },
                 () = self.until_epoch_ends(target.epoch) => OpenError::Unavailable(self.changed_primary()),
             };
+            if matches!(failure, OpenError::Busy(_)) && !was_busy {
+                was_busy = true;
+                sleep(BUSY_PAUSE).await;
+                continue;
+            }
             self.poll_now.notify_waiters();
             attempts -= 1;
             // Retry if the connection was terminated immediately, or if a failover has completed.
@@ -205,7 +234,11 @@ impl Primary {
         };
         tokio::select! {
             biased;
-            outcome = statements => outcome,
+            outcome = statements => match outcome {
+                // A replaced primary still answers, but its rows, leases and locks no longer count.
+                Ok(_) if !self.is_current(backend) => Err(epoch_ended()),
+                outcome => outcome,
+            },
             error = watchdog => Err(error),
         }
     }

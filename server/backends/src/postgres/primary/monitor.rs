@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
+use tokio::sync::mpsc;
 use tokio::time::{sleep, timeout};
 
 use super::selection::{Observation, Rejection};
@@ -20,24 +21,37 @@ const SEARCH_EVERY: Duration = Duration::from_millis(200);
 const SILENCE: Duration = Duration::from_millis(750);
 /// When a poll of the target takes this long, the node is not ready.
 const UNRESPONSIVE: Duration = Duration::from_secs(2);
+/// The number of new connections that look for the new primary behind the name of a refused one,
+/// before callers get an error.
+const RECONNECTS: u32 = 3;
+
+type Offers = mpsc::Receiver<Box<Session>>;
 
 /// The outcome of one poll.
 enum Polled {
     Answered(Box<Session>, Result<Observation, sqlx::Error>),
     /// The connection did not respond, but a new one succeeded.
     Overtaken(Box<Session>),
+    /// Another connection to this host has found an acceptable primary.
+    Offered(Box<Session>),
     Unreachable(OpenError),
 }
 
-pub async fn run(primary: Arc<Primary>, host: usize, session: Option<Session>) {
+pub async fn run(primary: Arc<Primary>, host: usize, session: Option<Session>, mut offers: Offers) {
     let mut session = session.map(Box::new);
     loop {
         let mut requested = std::pin::pin!(primary.poll_now.notified());
         requested.as_mut().enable();
-        session = check(&primary, host, session).await;
-        sleep(SEARCH_EVERY).await;
-        if primary.current_target().is_some() {
-            let _ = timeout(POLL_EVERY - SEARCH_EVERY, requested).await;
+        session = check(&primary, host, session, &mut offers).await;
+        let pause = async {
+            sleep(SEARCH_EVERY).await;
+            if primary.current_target().is_some() {
+                let _ = timeout(POLL_EVERY - SEARCH_EVERY, requested).await;
+            }
+        };
+        tokio::select! {
+            () = pause => {}
+            offered = next_offer(&primary, host, &mut offers) => session = Some(offered),
         }
     }
 }
@@ -47,16 +61,25 @@ async fn check(
     primary: &Primary,
     host: usize,
     mut session: Option<Box<Session>>,
+    offers: &mut Offers,
 ) -> Option<Box<Session>> {
     let mut failure = None;
-    for _ in 0..ATTEMPTS {
+    for attempt in 0..ATTEMPTS {
         let polled = tokio::select! {
             polled = poll(primary, host, session.take()) => polled,
+            offered = next_offer(primary, host, offers) => Polled::Offered(offered),
             never = flag_silence(primary, host) => never,
         };
         match polled {
             Polled::Answered(mut session, Ok(observation)) => {
                 primary.set_silent(host, false);
+                let is_refused = matches!(
+                    primary.rejection_of(host, &observation),
+                    Some(Rejection::Refused(_))
+                );
+                if is_refused && primary.is_switching() && attempt < RECONNECTS {
+                    continue;
+                }
                 // `ALTER DATABASE ... RESET default_transaction_read_only` affects only new
                 // connections.
                 let is_reusable = !matches!(&observation, Observation::Primary(_, found, _) if found.is_read_only);
@@ -74,6 +97,7 @@ async fn check(
                 primary.drop_connections_to(host);
                 session = Some(new);
             }
+            Polled::Offered(new) => session = Some(new),
             Polled::Unreachable(OpenError::Unavailable(error)) => {
                 failure = Some(error);
                 break;
@@ -142,6 +166,16 @@ async fn connect_eagerly(primary: &Primary, host: usize) -> Result<Box<Session>,
             Ok(None) | Err(_) => {}
         }
     }
+}
+
+/// Waits for an offered session. An offer is outdated once the host is the target again.
+async fn next_offer(primary: &Primary, host: usize, offers: &mut Offers) -> Box<Session> {
+    while let Some(session) = offers.recv().await {
+        if !primary.is_target(host) {
+            return session;
+        }
+    }
+    std::future::pending().await
 }
 
 async fn flag_silence(primary: &Primary, host: usize) -> Polled {

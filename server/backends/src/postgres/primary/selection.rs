@@ -25,6 +25,7 @@ pub enum Rejection {
 }
 
 impl Primary {
+    /// Inspects the session's server. If it is a newer primary, the epoch ends before this returns.
     pub(super) async fn observe(&self, session: &mut Session) -> Result<Observation, sqlx::Error> {
         // A standby keeps its connections through a promotion; a primary cannot become a standby
         // without a restart.
@@ -49,7 +50,50 @@ impl Primary {
         let commits = *self.commits.lock();
         let sent = Instant::now();
         let found = history::inspect(&mut session.connection, server, commits).await?;
+        self.leave_for_successor(session.host, &found);
         Ok(Observation::Primary(server, found, sent))
+    }
+
+    /// Leaves the target for good if `found` replaces it.
+    fn leave_for_successor(&self, host: usize, found: &Inspection) {
+        // The borrow keeps `switch_to` from setting a target meanwhile.
+        let known = self.lineage.borrow();
+        if !found.is_newer_than(&known) || self.check_history(host, found, &known).is_err() {
+            return;
+        }
+        *self.successor.lock() = Some(found.lineage);
+        if self.current_target().is_some() {
+            self.end_epoch(TargetState::Switching);
+        }
+    }
+
+    /// Returns the reason why the observed server cannot be the target, if there is one.
+    pub(super) fn rejection_of(&self, host: usize, observed: &Observation) -> Option<Rejection> {
+        let Observation::Primary(_, found, _) = observed else {
+            return Some(Rejection::Standby);
+        };
+        let known = *self.lineage.borrow();
+        let checked = self.check_history(host, found, &known);
+        checked.err().map(Rejection::Refused)
+    }
+
+    fn check_history(
+        &self,
+        host: usize,
+        found: &Inspection,
+        known: &Lineage,
+    ) -> Result<(), Mismatch> {
+        found.continues(known, self.was_last_target(host))?;
+        self.check_successor(&found.lineage, known)
+    }
+
+    /// Checks that `found` continues the successor, unless `known` has overtaken that.
+    fn check_successor(&self, found: &Lineage, known: &Lineage) -> Result<(), Mismatch> {
+        let successor = *self.successor.lock();
+        match successor {
+            Some(successor) if successor.continues(known).is_ok() => found.continues(&successor),
+            _ => Ok(()),
+        }
     }
 
     /// Makes the store's first connection its target.
@@ -82,14 +126,11 @@ impl Primary {
             return Ok(());
         };
         let known = *self.lineage.borrow();
-        if let Err(mismatch) = found.continues(&known, self.was_last_target(host)) {
+        if let Err(mismatch) = self.check_history(host, &found, &known) {
             self.record_rejection(&mut rejections, host, Rejection::Refused(mismatch));
             return Ok(());
         }
         rejections[host] = None;
-        let is_newer = (found.lineage.accepted, found.lineage.timeline)
-            > (known.accepted, known.timeline)
-            || (found.is_adopted && found.lineage.generation > known.generation);
         let stays = match self.current_target() {
             Some(target) if target.host == host => {
                 *self.clock.lock() = (found.time, sent);
@@ -101,7 +142,7 @@ impl Primary {
             Some(target) => !target.is_read_only || found.is_read_only,
             None => false,
         };
-        if stays && !is_newer {
+        if stays && !found.is_newer_than(&known) {
             return Ok(());
         }
         self.end_epoch(TargetState::Switching);
@@ -135,7 +176,7 @@ impl Primary {
         let commits = *self.commits.lock();
         let sent = Instant::now();
         let found = history::inspect(&mut session.connection, server, commits).await?;
-        if let Err(mismatch) = found.continues(&known, self.was_last_target(session.host)) {
+        if let Err(mismatch) = self.check_history(session.host, &found, &known) {
             return Ok(Err(mismatch));
         }
         let address = self.options.address(session.host);
@@ -171,6 +212,8 @@ impl Primary {
             } else {
                 lineage.continues(newest)
             };
+            // Another connection may have found one, too.
+            outcome = outcome.and(self.check_successor(&lineage, newest));
             if outcome.is_err() {
                 return false;
             }
@@ -240,8 +283,7 @@ impl Primary {
         let error = most_telling.map_or(error, |(host, why)| self.error_of(host, why));
         // While switching to a new lineage, a host without a rejection may be about to become the
         // target.
-        let is_switching = self.status.borrow().target == TargetState::Switching;
-        if !is_switching || rejections.iter().all(Option::is_some) {
+        if !self.is_switching() || rejections.iter().all(Option::is_some) {
             self.end_epoch(TargetState::Down(error));
         }
     }
@@ -269,11 +311,15 @@ impl Primary {
             .is_some_and(|target| target.host == host)
     }
 
+    pub(super) fn is_switching(&self) -> bool {
+        self.status.borrow().target == TargetState::Switching
+    }
+
     fn was_last_target(&self, host: usize) -> bool {
         self.options.hosts.len() == 1 || *self.last_host.lock() == Some(host)
     }
 
-    fn error_of(&self, host: usize, rejection: &Rejection) -> StoreError {
+    pub(super) fn error_of(&self, host: usize, rejection: &Rejection) -> StoreError {
         match rejection {
             Rejection::Unreachable(error) => error.clone(),
             Rejection::Standby => connect::read_only(&self.options.context),
