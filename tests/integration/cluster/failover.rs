@@ -139,6 +139,45 @@ fn a_node_that_finds_only_the_old_primary_is_not_ready() {
     ));
 }
 
+/// Each node has its own proxy, as it has its own DNS cache.
+#[test]
+fn all_nodes_leave_the_old_primary_when_the_name_moves_for_one() {
+    let nodes = ProcessCluster::new(180);
+    let runtime = tokio::runtime::Builder::new_current_thread()
+        .enable_all()
+        .build()
+        .expect("a runtime");
+    let databases = runtime.block_on(ReplicatedPair::start());
+    let [(first, first_name), (second, second_name)] = [0, 1].map(|number| {
+        let name = Proxy::start(databases.primary.port());
+        let url = name.url(&databases.primary.url("postgres"));
+        let mut server = ProcessServer::absent();
+        nodes.run(&mut server, number, &[(URL, &url)]);
+        (server, name)
+    });
+    first.started();
+    second.started();
+    first.account("juliet");
+    first.account("romeo");
+    let mut romeo = managed(&second, "romeo", "first");
+    runtime.block_on(databases.promote_standby());
+    romeo.send(&message("stranded"));
+    romeo.read_until("h='1'");
+
+    first_name.redirect(&[databases.standby.port()]);
+    until_logged(&second, "it is an old primary (timeline 1, expected 2");
+    second_name.redirect(&[databases.standby.port()]);
+    until_logged(&second, "the database went back in time");
+    second.started();
+    let mut romeo = managed(&second, "romeo", "second");
+    romeo.send(&message("the end"));
+    assert!(!romeo.read_until("h='1'").contains("type='error'"));
+
+    let mut juliet = BlockingClient::login(first.client_port(), "juliet", "balcony");
+    juliet.appear();
+    assert!(!juliet.read_until("the end").contains("stranded"));
+}
+
 #[test]
 fn a_node_that_starts_on_a_physical_copy_does_not_switch_the_cluster_to_it() {
     let mut nodes = ProcessCluster::new(64);

@@ -12,6 +12,7 @@ mod large_partitions;
 mod leases;
 mod locks;
 mod missed_partitions;
+mod moved_name;
 mod multi_node;
 mod owned;
 mod owner_locks;

@@ -32,20 +32,20 @@ impl StoreObserver for Rollbacks {
 }
 
 /// A node that can be restarted.
-struct Node {
+pub(super) struct Node {
     folder: TempDir,
     rollbacks: Arc<Rollbacks>,
 }
 
 impl Node {
-    fn new() -> Node {
+    pub(super) fn new() -> Node {
         Node {
             folder: TempDir::new().expect("a temporary directory"),
             rollbacks: Arc::default(),
         }
     }
 
-    fn options(&self, url: &str) -> Options {
+    pub(super) fn options(&self, url: &str) -> Options {
         let mut options = options(url);
         options.context.watch = self.rollbacks.clone();
         options.state_file = Some(self.folder.path().join("database.json"));
@@ -61,7 +61,7 @@ impl Node {
             .expect("the store opens")
     }
 
-    fn rollbacks(&self) -> usize {
+    pub(super) fn rollbacks(&self) -> usize {
         self.rollbacks.0.load(Ordering::SeqCst)
     }
 }

@@ -3,6 +3,7 @@
 
 use std::io;
 use std::net::Ipv4Addr;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, LazyLock, Mutex};
 use std::time::Duration;
 
@@ -64,6 +65,9 @@ enum Stage {
 struct Shared {
     route: watch::Sender<Route>,
     armed: Mutex<Option<Armed>>,
+    /// Unless empty, these ports replace that of `Route::To`.
+    redirects: Mutex<Vec<u16>>,
+    forwarded: AtomicUsize,
 }
 
 struct Armed {
@@ -85,6 +89,8 @@ impl Proxy {
         let shared = Arc::new(Shared {
             route: watch::Sender::new(Route::To(target)),
             armed: Mutex::default(),
+            redirects: Mutex::default(),
+            forwarded: AtomicUsize::new(0),
         });
         Proxy {
             port,
@@ -103,6 +109,17 @@ impl Proxy {
 
     pub fn route(&self, route: Route) {
         self.shared.route.send_replace(route);
+    }
+
+    /// Forwards new connections to these ports in turn. Open connections keep working, as they do
+    /// when a DNS name moves.
+    pub fn redirect(&self, ports: &[u16]) {
+        *self.shared.redirects.lock().expect("not poisoned") = ports.to_vec();
+    }
+
+    /// Returns the number of connections that were forwarded so far.
+    pub fn forwarded(&self) -> usize {
+        self.shared.forwarded.load(Ordering::SeqCst)
     }
 
     /// Applies the fault to the next request that contains `marker`, and switches to the route
@@ -167,6 +184,15 @@ impl Trap {
     }
 }
 
+impl Shared {
+    fn next_port(&self, routed: u16) -> u16 {
+        let turn = self.forwarded.fetch_add(1, Ordering::SeqCst);
+        let redirects = self.redirects.lock().expect("not poisoned");
+        turn.checked_rem(redirects.len())
+            .map_or(routed, |index| redirects[index])
+    }
+}
+
 async fn accept(listener: std::net::TcpListener, shared: Arc<Shared>) {
     let listener = TcpListener::from_std(listener).expect("failed to register the listener");
     let mut connections = JoinSet::new();
@@ -179,7 +205,9 @@ async fn serve(mut client: TcpStream, shared: Arc<Shared>) -> io::Result<()> {
     let mut route = shared.route.subscribe();
     let target = *route.borrow_and_update();
     let mut server = match target {
-        Route::To(port) => TcpStream::connect((Ipv4Addr::LOCALHOST, port)).await?,
+        Route::To(port) => {
+            TcpStream::connect((Ipv4Addr::LOCALHOST, shared.next_port(port))).await?
+        }
         Route::Silent => return std::future::pending().await,
         Route::Closed => return Ok(()),
     };

@@ -53,6 +53,10 @@ impl PgBouncer {
         }
     }
 
+    pub fn port(&self) -> u16 {
+        self.port
+    }
+
     pub fn url(&self, database: &str) -> String {
         format!(
             "postgres://meerkat:secret@127.0.0.1:{}/{database}?sslmode=disable",

@@ -311,7 +311,10 @@ pub struct ReplicatedPair {
 
 impl ReplicatedPair {
     pub async fn start() -> ReplicatedPair {
-        let primary = PostgresServer::start("fsync = off");
+        ReplicatedPair::of(PostgresServer::start("fsync = off")).await
+    }
+
+    pub async fn of(primary: PostgresServer) -> ReplicatedPair {
         let pair = ReplicatedPair {
             standby: primary.standby(),
             primary,
@@ -349,6 +352,13 @@ impl ReplicatedPair {
     pub fn fail_over(&self) {
         self.primary.control("kill");
         self.standby.control("start");
+        self.standby.control("promote");
+    }
+
+    /// Promotes the standby once it has every commit so far. The primary keeps running.
+    pub async fn promote_standby(&self) {
+        self.until_standby("flush_lsn >= pg_current_wal_flush_lsn()")
+            .await;
         self.standby.control("promote");
     }
 
