@@ -32,9 +32,12 @@ async fn poll_until(fixture: &Fixture, mut holds: impl AsyncFnMut() -> bool) {
         fixture.node.directory.removals.notify_one();
         holds().await
     };
+    // The macro checks its limit only between attempts.
     wait_until!(
         TIMEOUT,
-        wake_and_check().await,
+        tokio::time::timeout(TIMEOUT, wake_and_check())
+            .await
+            .expect("the check ends in time"),
         "the background job had no effect"
     );
 }

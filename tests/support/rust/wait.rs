@@ -14,7 +14,7 @@ const FIRST_PAUSE: Duration = Duration::from_millis(5);
 const LONGEST_PAUSE: Duration = Duration::from_millis(50);
 
 /// Evaluates a condition until it is `true`, `Some` or `Ok`, and returns its value. Panics with the
-/// message once `limit` has passed.
+/// message once `limit` has passed. A condition that can hang needs a timeout of its own.
 #[macro_export]
 macro_rules! wait_until {
     ($limit:expr, $condition:expr, $($message:tt)+) => {
