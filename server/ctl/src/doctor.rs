@@ -4,7 +4,8 @@
 use std::io::{self, Write};
 use std::path::Path;
 use std::process::ExitCode;
-use std::time::Duration;
+use std::thread::sleep;
+use std::time::{Duration, Instant};
 
 use meerkat_admin::commands::server::ServerCommand;
 use meerkat_admin::commands::server::doctor_report::Report;
@@ -12,11 +13,15 @@ use meerkat_admin::{AdminCommand, Code, Refusal};
 use meerkat_installation::paths::ConfigArgs;
 
 use super::connection::{Connection, decode};
-use super::failure::{self, Failure};
+use super::failure::{self, Failure, ResponseError};
 use super::json::{self, ResultPath};
+use super::launch::{data_dir_of, is_locked};
+use super::lifecycle::POLL_INTERVAL;
 
 /// Long enough for the checks to finish when the database, a name server and a port all hang.
 const TIMEOUT: Duration = Duration::from_secs(90);
+/// Longer than the delay after which a node that waits for its cluster opens its control socket.
+const SOCKET_TIMEOUT: Duration = Duration::from_secs(8);
 
 pub fn run(
     place: &ConfigArgs,
@@ -25,9 +30,14 @@ pub fn run(
     path: &ResultPath,
     out: &mut impl Write,
 ) -> Result<ExitCode, Failure> {
-    let report = match request_report(socket) {
+    let requested = match request_report(socket) {
+        // The server has finished starting, or has restarted, during the checks.
+        Err(Failure::NoResponse(ResponseError::Closed { .. })) => request_report(socket),
+        requested => requested,
+    };
+    let report = match requested {
         Err(Failure::NoServer { error, .. }) if is_absent(&error) => {
-            meerkat_doctor::check_offline(place)
+            meerkat_doctor::check_offline(place, is_locked(data_dir_of(socket)))
                 .map(Report::new)
                 .map_err(|error| {
                     Failure::Refused(Refusal::new(Code::Unavailable, error.to_string()))
@@ -60,8 +70,22 @@ fn is_absent(error: &io::Error) -> bool {
 }
 
 fn request_report(socket: &Path) -> Result<Report, Failure> {
-    let mut connection = Connection::open(socket)?;
+    let mut connection = connect(socket)?;
     connection.set_timeout(TIMEOUT);
     let report = connection.request(&AdminCommand::Server(ServerCommand::Doctor {}))?;
     decode(&report, "findings")
+}
+
+/// Connects to the server, and gives a starting one the time to open its control socket.
+fn connect(socket: &Path) -> Result<Connection, Failure> {
+    let deadline = Instant::now() + SOCKET_TIMEOUT;
+    loop {
+        let opened = Connection::open(socket);
+        let is_missing =
+            matches!(&opened, Err(Failure::NoServer { error, .. }) if is_absent(error));
+        if !is_missing || deadline <= Instant::now() || !is_locked(data_dir_of(socket)) {
+            return opened;
+        }
+        sleep(POLL_INTERVAL);
+    }
 }

@@ -158,8 +158,7 @@ pub fn restart(arguments: &Watch, socket: &Path) -> Result<String, Failure> {
 /// Waits until no server is starting, running or stopping.
 pub fn stopped(arguments: &Watch, socket: &Path) -> Result<String, Failure> {
     let deadline = Instant::now() + Duration::from_secs(arguments.timeout.into());
-    let data_dir = socket.parent().unwrap_or(Path::new("."));
-    while is_listening(socket)? || is_locked(data_dir) {
+    while is_listening(socket)? || is_locked(data_dir_of(socket)) {
         if deadline <= Instant::now() {
             return Err(LaunchError::StillRunning(arguments.timeout).into());
         }
@@ -304,9 +303,14 @@ fn is_listening(socket: &Path) -> Result<bool, Failure> {
     }
 }
 
+/// Returns the data directory of the server that has this control socket.
+pub fn data_dir_of(socket: &Path) -> &Path {
+    socket.parent().unwrap_or(Path::new("."))
+}
+
 /// A server holds this lock for longer than its socket: from before it opens the store until it
 /// exits.
-fn is_locked(data_dir: &Path) -> bool {
+pub fn is_locked(data_dir: &Path) -> bool {
     DataLock::for_offline_command(data_dir).is_err()
 }
 

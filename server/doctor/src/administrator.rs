@@ -32,8 +32,9 @@ pub async fn diagnose(config: &Config, node: Option<&Node>) -> Vec<Finding> {
         ];
     }
     let mut findings = Vec::new();
+    let mut is_store_available = true;
     for admin in general.admins.iter().take(MAX_ADMINS) {
-        let Some(node) = node else {
+        let Some(node) = node.filter(|_| is_store_available) else {
             findings.push(Finding::ok(CHECK, format!("{admin} is configured")));
             continue;
         };
@@ -49,8 +50,11 @@ pub async fn diagnose(config: &Config, node: Option<&Node>) -> Vec<Finding> {
         findings.push(match node.directory.find(admin).await {
             Ok(Some(_)) => Finding::ok(CHECK, format!("{admin} has an account")),
             Ok(None) => diagnose_missing(admin, config, node).await,
-            // The `store` check reports the error.
-            Err(_) => Finding::ok(CHECK, format!("{admin} is configured")),
+            // Another check reports the error. Each further read would also wait for its timeout.
+            Err(_) => {
+                is_store_available = false;
+                Finding::ok(CHECK, format!("{admin} is configured"))
+            }
         });
     }
     findings

@@ -5,18 +5,28 @@ use std::net::{IpAddr, SocketAddr};
 use std::path::Path;
 use std::time::Duration;
 
-use meerkat_base::finding::Finding;
+use futures_util::future::join_all;
+use meerkat_base::finding::{Finding, Level};
 use meerkat_config::Config;
-use meerkat_membership::{ClusterPlan, NodeReport, PeerNode, Plan, Role};
+use meerkat_membership::{ClusterPlan, ClusterReport, NodeReport, PeerNode, Plan, Role};
 use meerkat_node::Node;
 use tokio::net::TcpStream;
 
+use super::ServerState;
+
 const CHECK: &str = "cluster";
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
+/// The maximum number of addresses of `cluster.dns` that are probed.
+const MAX_DISCOVERED: usize = 64;
 const SET_COOKIE: &str =
     "set CLUSTER_COOKIE (or cluster.cookie) to the same long random secret on all nodes";
 
-pub async fn diagnose(config: &Config, data_dir: &Path, node: Option<&Node>) -> Vec<Finding> {
+pub(super) async fn diagnose(
+    config: &Config,
+    data_dir: &Path,
+    node: Option<&Node>,
+    state: ServerState,
+) -> Vec<Finding> {
     let Plan {
         name,
         cluster: part,
@@ -77,9 +87,17 @@ pub async fn diagnose(config: &Config, data_dir: &Path, node: Option<&Node>) -> 
         }
     }
     let mut configured = others(&part);
+    let mut is_outside = !matches!(state, ServerState::Stopped | ServerState::Running);
     if let Some(node) = node {
-        findings.extend(check_membership(node).await);
-        let members = node.membership.list(0).await;
+        let report = node.cluster_report().await;
+        is_outside = report.reason.is_some();
+        findings.extend(check_membership(&report));
+        // An isolated node sees healthy members as down, and must not recommend their removal.
+        let members = if is_outside && report.advice.is_none() {
+            Vec::new()
+        } else {
+            node.membership.list(0).await
+        };
         for member in members.iter().filter(|member| !member.own) {
             if member.state == "down" {
                 configured.retain(|other| other.address != member.address);
@@ -88,9 +106,19 @@ pub async fn diagnose(config: &Config, data_dir: &Path, node: Option<&Node>) -> 
         }
     }
     findings.extend(check_advertised_address(&part).await);
-    for other in configured {
-        findings.extend(check_peer(&other).await);
+    if is_outside && let Some(dns) = &part.dns {
+        match discover(dns, &part.address).await {
+            Ok(found) => configured.extend(found),
+            Err(finding) => findings.push(finding),
+        }
     }
+    let mut probes = Vec::new();
+    for other in &configured {
+        probes.push(check_peer(other));
+    }
+    let mut peers = join_all(probes).await;
+    peers.retain(|finding| is_outside || finding.level != Level::Ok);
+    findings.extend(peers);
     if findings.is_empty() {
         findings.push(Finding::ok(
             CHECK,
@@ -100,13 +128,20 @@ pub async fn diagnose(config: &Config, data_dir: &Path, node: Option<&Node>) -> 
     findings
 }
 
-async fn check_membership(node: &Node) -> Option<Finding> {
-    let report = node.membership.status().await;
-    let (seen, advice) = match report.reason {
-        Some(reason) => ("this node takes no part in the cluster", reason),
-        None => ("the cluster has no quorum", report.advice?),
-    };
-    Some(Finding::failed(CHECK, seen, advice))
+fn check_membership(report: &ClusterReport) -> Vec<Finding> {
+    let mut findings = Vec::new();
+    if let Some(reason) = &report.reason {
+        let seen = match report.state.as_str() {
+            "joining" => "this node has not joined its cluster",
+            "up" => "this node conflicts with other nodes",
+            _ => "this node takes no part in the cluster",
+        };
+        findings.push(Finding::failed(CHECK, seen, reason));
+    }
+    if let Some(advice) = &report.advice {
+        findings.push(Finding::failed(CHECK, "the cluster has no quorum", advice));
+    }
+    findings
 }
 
 fn down_member(member: &NodeReport) -> Finding {
@@ -159,7 +194,27 @@ fn others(part: &ClusterPlan) -> Vec<PeerNode> {
     with.into_iter().chain(part.seeds.iter().cloned()).collect()
 }
 
-async fn check_peer(other: &PeerNode) -> Option<Finding> {
+/// Returns the other nodes that `cluster.dns` resolves to.
+async fn discover(dns: &str, own_address: &str) -> Result<Vec<PeerNode>, Finding> {
+    let own = meerkat_membership::lookup(own_address)
+        .await
+        .unwrap_or_default();
+    let mut found = meerkat_membership::lookup(dns).await.map_err(|error| {
+        Finding::warning(
+            CHECK,
+            format!("failed to resolve {dns}: {error}"),
+            "start the other nodes, or correct cluster.dns",
+        )
+    })?;
+    found.retain(|address| !own.contains(address));
+    let peers = found.iter().take(MAX_DISCOVERED).map(|address| PeerNode {
+        name: None,
+        address: address.to_string(),
+    });
+    Ok(peers.collect())
+}
+
+async fn check_peer(other: &PeerNode) -> Finding {
     let name = other
         .name
         .as_ref()
@@ -167,13 +222,13 @@ async fn check_peer(other: &PeerNode) -> Option<Finding> {
     let connecting =
         async { TcpStream::connect(&*meerkat_membership::lookup(&other.address).await?).await };
     let error = match tokio::time::timeout(CONNECT_TIMEOUT, connecting).await {
-        Ok(Ok(_)) => return None,
+        Ok(Ok(_)) => return Finding::ok(CHECK, format!("{name} responds at {}", other.address)),
         Ok(Err(error)) => error.to_string(),
         Err(_) => format!("no response within {} s", CONNECT_TIMEOUT.as_secs()),
     };
-    Some(Finding::warning(
+    Finding::warning(
         CHECK,
         format!("{name} is unreachable at {}: {error}", other.address),
         "if that node should be up, check that it is running and that the firewall allows its port",
-    ))
+    )
 }

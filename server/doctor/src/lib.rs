@@ -22,6 +22,7 @@ mod probe_client;
 mod s2s;
 mod settings;
 mod tracing;
+mod waiting;
 mod webhooks;
 
 use std::path::{Path, PathBuf};
@@ -36,6 +37,8 @@ use meerkat_installation::paths::ConfigArgs;
 use meerkat_net::tls;
 use meerkat_node::{Listening, Node};
 
+pub use waiting::{WaitingServer, check_waiting_server};
+
 /// Overall timeout for checking one service, in addition to the service's own timeouts.
 const SERVICE_TIMEOUT: Duration = Duration::from_secs(30);
 
@@ -46,9 +49,21 @@ struct Subject<'a> {
     /// files.
     configured: &'a Config,
     data_dir: &'a Path,
+    state: ServerState,
     /// The listeners of the running server.
     listening: Option<&'a Listening>,
     node: Option<&'a Node>,
+}
+
+/// The state of the server's process.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum ServerState {
+    Stopped,
+    /// It holds the data directory, but has no control socket, so `meerkatctl` runs the checks.
+    Starting,
+    AwaitingCluster,
+    AwaitingDiskSpace,
+    Running,
 }
 
 /// Runs the checks in the running server.
@@ -62,29 +77,39 @@ pub fn check_running_server<'a>(
         let config = &node.config();
         let configured = &node.configured();
         let data_dir = &node.data_dir;
-        let mut findings = settings::of_server(configured, config_option, data_option);
+        let state = ServerState::Running;
+        let mut findings = settings::of_server(configured, config_option, data_option, state);
         let subject = Subject {
             config,
             configured,
             data_dir,
+            state,
             listening: Some(listening),
             node: Some(node),
         };
-        findings.extend(diagnose(&subject).await);
-        findings.extend(node.examine_shared_directories().await);
+        let (general, directories) =
+            tokio::join!(diagnose(&subject), node.examine_shared_directories());
+        findings.extend(general);
+        findings.extend(directories);
         findings
     })
 }
 
-/// Runs the checks in `meerkatctl`, when no server is running. Fails only if the async runtime
-/// cannot be started.
-pub fn check_offline(config_args: &ConfigArgs) -> std::io::Result<Vec<Finding>> {
+/// Runs the checks in `meerkatctl`, when there is no control socket. `is_starting` means that a
+/// process holds the data directory. Fails only if the async runtime cannot be started.
+pub fn check_offline(config_args: &ConfigArgs, is_starting: bool) -> std::io::Result<Vec<Finding>> {
     // Install the process-wide default TLS provider.
     let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()?;
-    let (config, mut findings) = settings::of_file(config_args);
+    let (config, mut findings) = settings::of_file(config_args, is_starting);
+    let state = if is_starting {
+        findings.insert(0, waiting::without_socket());
+        ServerState::Starting
+    } else {
+        ServerState::Stopped
+    };
     if let Some(config) = config {
         let data_dir: PathBuf = config_args.data_dir(&config);
         let mut config = config;
@@ -93,6 +118,7 @@ pub fn check_offline(config_args: &ConfigArgs) -> std::io::Result<Vec<Finding>> 
             config: &config,
             configured: &config,
             data_dir: &data_dir,
+            state,
             listening: None,
             node: None,
         };
@@ -106,6 +132,7 @@ async fn diagnose(subject: &Subject<'_>) -> Vec<Finding> {
         config,
         configured,
         data_dir,
+        state,
         listening,
         node,
     } = subject;
@@ -128,9 +155,9 @@ async fn diagnose(subject: &Subject<'_>) -> Vec<Finding> {
     let events = node.and_then(|node| node.events.as_deref());
     let (names, ports, services, cluster, collector, backends, features, admins, webhooks, filter) = tokio::join!(
         dns::diagnose(config),
-        listeners::diagnose(config, *listening),
+        listeners::diagnose(config, *listening, *state),
         join_all(services),
-        cluster::diagnose(config, data_dir, *node),
+        Box::pin(cluster::diagnose(config, data_dir, *node, *state)),
         tracing::diagnose(&config.tracing),
         Box::pin(authentication::diagnose(config)),
         Box::pin(features::diagnose(subject)),
@@ -159,7 +186,8 @@ async fn diagnose(subject: &Subject<'_>) -> Vec<Finding> {
     findings.extend(backends);
     findings.extend(cluster);
     findings.extend(collector);
-    findings.extend(machine::diagnose(config, data_dir, listening.is_some()));
+    let is_server = !matches!(state, ServerState::Stopped | ServerState::Starting);
+    findings.extend(machine::diagnose(config, data_dir, is_server));
     findings.extend(
         node.and_then(Node::memory_report)
             .map(machine::memory_budget),

@@ -9,12 +9,20 @@ use meerkat_config::{Config, HttpTls, Listen, TlsMode};
 use meerkat_node::Listening;
 use tokio::time::Instant;
 
-use super::probe_client;
+use super::{ServerState, probe_client};
 
-pub async fn diagnose(config: &Config, listening: Option<&Listening>) -> Vec<Finding> {
-    match listening {
-        Some(listening) => of_server(config, listening).await,
-        None => of_configuration(config),
+pub(super) async fn diagnose(
+    config: &Config,
+    listening: Option<&Listening>,
+    state: ServerState,
+) -> Vec<Finding> {
+    match (listening, state) {
+        (Some(listening), _) => of_server(config, listening).await,
+        (None, ServerState::Stopped | ServerState::AwaitingCluster) => {
+            of_configuration(config, state)
+        }
+        // The server may still hold any port, or may be about to bind it.
+        (None, _) => Vec::new(),
     }
 }
 
@@ -234,8 +242,8 @@ pub(super) fn local_address(address: SocketAddr) -> SocketAddr {
     SocketAddr::new(ip, address.port())
 }
 
-/// Checks that the configured ports can be bound. Used when no server is running.
-fn of_configuration(config: &Config) -> Vec<Finding> {
+/// Checks that the configured ports can be bound. A waiting server already holds its metrics ports.
+fn of_configuration(config: &Config, state: ServerState) -> Vec<Finding> {
     let listen = &config.listen;
     let c2s = listen
         .c2s
@@ -248,6 +256,7 @@ fn of_configuration(config: &Config) -> Vec<Finding> {
     let metrics = listen
         .metrics
         .iter()
+        .filter(|_| state == ServerState::Stopped)
         .map(|at| (check_bind("metrics", at.ip, at.port), at.is_optional()));
     let needed = c2s
         .chain(http)
@@ -302,7 +311,7 @@ fn check_bind(kind: &str, ip: IpAddr, port: u16) -> Finding {
         bound => bound,
     };
     let advice = match &bound {
-        Ok(_) => return Finding::ok(check, "the port is free; the server is not running"),
+        Ok(_) => return Finding::ok(check, "the port is free; the server is not listening"),
         Err(error) if error.kind() == io::ErrorKind::AddrInUse => {
             "another program is using the port (`ss -ltnp` shows which): stop it, or use another port"
         }

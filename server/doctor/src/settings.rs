@@ -6,16 +6,17 @@ use meerkat_base::finding::Finding;
 use meerkat_config::Config;
 use meerkat_installation::paths::ConfigArgs;
 
-use super::read;
+use super::{ServerState, read};
 
 const CHECK: &str = "configuration";
 
 /// Compares the current file with the running configuration. Both options are those that the server
 /// was started with.
-pub fn of_server(
+pub(super) fn of_server(
     running: &Config,
     option: Option<&Path>,
     data_option: Option<&Path>,
+    state: ServerState,
 ) -> Vec<Finding> {
     let (file, config) = read(option, data_option);
     let name = name(file.as_deref());
@@ -38,25 +39,30 @@ pub fn of_server(
         )];
     }
     let keys: Vec<&str> = changes.iter().map(|change| change.key.as_str()).collect();
+    let advice = if state == ServerState::Running {
+        "run `meerkatctl server reload`, which applies the changes and reports those that need a restart"
+    } else {
+        "stop the server and start it again to apply the changes"
+    };
     vec![Finding::warning(
         CHECK,
         format!(
             "{name}: valid, but changed since the server loaded it: {}",
             keys.join(", ")
         ),
-        "run `meerkatctl server reload`, which applies the changes and reports those that need a restart",
+        advice,
     )]
 }
 
 /// Checks the file that a server would read.
-pub fn of_file(config_args: &ConfigArgs) -> (Option<Config>, Vec<Finding>) {
+pub fn of_file(config_args: &ConfigArgs, is_starting: bool) -> (Option<Config>, Vec<Finding>) {
     let (file, config) = read(config_args.config_option(), config_args.data_option());
     match config {
         Ok(config) => {
-            let seen = format!(
-                "{}: valid; no server is running, so these are the results that it would get",
-                name(file.as_deref())
-            );
+            let mut seen = format!("{}: valid", name(file.as_deref()));
+            if !is_starting {
+                seen += "; no server is running, so these are the results that it would get";
+            }
             (Some(config), vec![Finding::ok(CHECK, seen)])
         }
         Err(problems) => (

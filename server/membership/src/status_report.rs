@@ -44,7 +44,7 @@ pub struct ClusterReport {
     pub id: Option<u32>,
     /// `alone`, `joining`, `up`, `refused`, `dead`, `out` or `stopped`.
     pub state: String,
-    /// The reason for the states `refused`, `dead` and `out`.
+    /// The reason why this node takes no part in the cluster, or conflicts with other nodes.
     pub reason: Option<String>,
     pub identity: Option<String>,
     pub leader: Option<String>,

@@ -6,6 +6,7 @@ mod admin_ports;
 pub mod allocator;
 mod assembly;
 pub mod broadcasts;
+mod cluster_report;
 mod commands;
 pub mod counters;
 mod daily;
@@ -148,6 +149,16 @@ pub struct Node {
     listeners_condition: Condition,
 }
 
+/// A node that cannot be built before its cluster has provided the database.
+pub struct JoiningNode {
+    /// The configuration at startup.
+    pub config: Arc<Config>,
+    /// The conditions that the node is waiting for.
+    pub health: Health,
+    /// The replicated store.
+    pub store: Arc<dyn Store>,
+}
+
 /// The cluster components that a node is built with.
 pub struct ClusterParts {
     /// The node's membership, which provides the session table.
@@ -214,12 +225,12 @@ impl Node {
         Node::open_observed(config, data_dir, oneshot::channel().0)
     }
 
-    /// Like `open`. `joining` receives the node's health if the node needs other nodes for its
+    /// Like `open`. `joining` receives the node's state if the node needs other nodes for its
     /// database, which may take indefinitely.
     pub fn open_observed(
         config: Config,
         data_dir: &Path,
-        joining: oneshot::Sender<Health>,
+        joining: oneshot::Sender<JoiningNode>,
     ) -> Fut<'_, Result<Arc<Node>, StartError>> {
         Box::pin(Node::open_now(config, data_dir, joining))
     }
@@ -227,7 +238,7 @@ impl Node {
     async fn open_now(
         mut config: Config,
         data_dir: &Path,
-        joining: oneshot::Sender<Health>,
+        joining: oneshot::Sender<JoiningNode>,
     ) -> Result<Arc<Node>, StartError> {
         meerkat_backends::resolve_paths(&mut config, data_dir.to_owned());
         create_data_dir(data_dir)?;
@@ -244,7 +255,11 @@ impl Node {
             meerkat_membership::open_store(&*backend, &plan, metrics.clone()).await?
         };
         if store.replica().is_some() {
-            let _ = joining.send(monitoring.health.clone());
+            let _ = joining.send(JoiningNode {
+                config: Arc::new(config.clone()),
+                health: monitoring.health.clone(),
+                store: store.clone(),
+            });
         }
         legacy_addresses::enforce_until_upgraded(&store).await;
         let cluster = ClusterParts::planned(&config, data_dir, plan, &store, monitoring).await?;

@@ -6,10 +6,9 @@ use std::io::{self, ErrorKind, Write};
 use std::path::Path;
 use std::time::Duration;
 
-use meerkat_admin::socket::ControlSocket;
+use meerkat_admin::socket::{ControlSocket, StartingServer};
 use meerkat_installation::paths::SOCKET_NAME;
 use meerkat_membership::ClusterDirectory;
-use meerkat_telemetry::health::Health;
 
 /// The environment variable that is `true` in a process that such a restart has started.
 pub const MARKER: &str = "MEERKAT_RESTARTED_AFTER_LOG_FAILURE";
@@ -27,27 +26,24 @@ pub enum Recovery {
 }
 
 /// Waits, without a timeout, while the log's disk is full. `uptime` is that of this process.
-pub async fn wait(data_dir: &Path, uptime: Duration) -> Recovery {
+pub async fn wait(server: StartingServer<'_>, uptime: Duration) -> Recovery {
     let is_repeated = uptime < STABLE_AFTER && std::env::var(MARKER).is_ok_and(|set| set == "true");
-    let directory = ClusterDirectory::of(data_dir);
+    let directory = ClusterDirectory::of(server.data_dir);
     tokio::select! {
         writable = until_writable(directory.path()) => match writable {
             Ok(was_full) if was_full || !is_repeated => Recovery::Restart,
             _ => Recovery::Failed,
         },
-        () = until_stop_requested(data_dir) => Recovery::StopRequested,
+        () = until_stop_requested(server) => Recovery::StopRequested,
     }
 }
 
 /// Serves the control socket, if the disk has room to create it.
-async fn until_stop_requested(data_dir: &Path) {
-    let Ok(socket) = ControlSocket::bind(&data_dir.join(SOCKET_NAME)) else {
+async fn until_stop_requested(server: StartingServer<'_>) {
+    let Ok(socket) = ControlSocket::bind(&server.data_dir.join(SOCKET_NAME)) else {
         return std::future::pending().await;
     };
-    let health = Health::default();
-    let reason = "the Raft log has failed; waiting for free space";
-    health.condition("disk").bad(reason);
-    socket.serve_starting(health).await;
+    socket.serve_starting(server).await;
 }
 
 /// Returns whether the directory's disk was full at first, or any other disk error.

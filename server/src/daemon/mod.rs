@@ -16,7 +16,7 @@ use std::time::{Duration, Instant};
 
 use clap::Parser;
 use meerkat_admin::Admin;
-use meerkat_admin::socket::{ControlSocket, SocketError};
+use meerkat_admin::socket::{ControlSocket, SocketError, StartingServer, StartupWait};
 use meerkat_base::task::{self, Task};
 use meerkat_config::{Config, permissions};
 use meerkat_installation::config_file;
@@ -25,8 +25,7 @@ use meerkat_installation::paths::SOCKET_NAME;
 use meerkat_installation::server_arguments::Arguments;
 use meerkat_membership::OpenError;
 use meerkat_net::open_files;
-use meerkat_node::{Node, StartError};
-use meerkat_telemetry::health::Health;
+use meerkat_node::{JoiningNode, Node, StartError};
 use meerkat_telemetry::logging::{self, Logging};
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::oneshot;
@@ -201,13 +200,13 @@ async fn serve(
 
     let started = Instant::now();
     // Opening may wait for the database. A stop signal during that wait is not a failure.
-    let (joining, health) = oneshot::channel();
+    let (joining, observed) = oneshot::channel();
     let node = tokio::select! {
         node = Node::open_observed(config, data_dir, joining) => match node {
             Err(StartError::Cluster(OpenError::MustRestart(_))) => return Ok(ExitReason::Restart),
             node => node?,
         },
-        stop = serve_while_joining(health, data_dir) => return Ok(stop?),
+        stop = serve_while_joining(observed, arguments, data_dir) => return Ok(stop?),
         _ = task::until_fatal_panic() => return Ok(ExitReason::Stopped),
         _ = terminate.recv() => return Ok(ExitReason::Stopped),
         _ = interrupt.recv() => return Ok(ExitReason::Stopped),
@@ -273,8 +272,13 @@ async fn serve(
     if node.is_restart_requested() {
         ended = ExitReason::Restart;
     } else if let (ExitReason::ReplicaLogFailed(_), None) = (&ended, task::fatal_panic()) {
+        let server = starting_server(
+            StartupWait::DiskSpace(node.configured()),
+            arguments,
+            data_dir,
+        );
         tokio::select! {
-            recovery = disk_recovery::wait(data_dir, started.elapsed()) => match recovery {
+            recovery = disk_recovery::wait(server, started.elapsed()) => match recovery {
                 Recovery::Restart => ended = ExitReason::Recovered,
                 Recovery::StopRequested => ended = ExitReason::Stopped,
                 Recovery::Failed => {}
@@ -295,18 +299,33 @@ async fn until_stop_is_overdue() {
 
 /// Serves the control socket for a node whose wait for its cluster drags on, until a stop request.
 async fn serve_while_joining(
-    health: oneshot::Receiver<Health>,
+    observed: oneshot::Receiver<JoiningNode>,
+    arguments: &Arguments,
     data_dir: &Path,
 ) -> Result<ExitReason, SocketError> {
     /// Longer than a normal start, after which scripts expect the socket to accept commands.
     const DELAY: Duration = Duration::from_secs(4);
-    let Ok(health) = health.await else {
+    let Ok(node) = observed.await else {
         return std::future::pending().await;
     };
     tokio::time::sleep(DELAY).await;
     let socket = ControlSocket::bind(&data_dir.join(SOCKET_NAME))?;
-    socket.serve_starting(health).await;
+    let server = starting_server(StartupWait::Cluster(node), arguments, data_dir);
+    socket.serve_starting(server).await;
     Ok(ExitReason::Stopped)
+}
+
+fn starting_server<'a>(
+    wait: StartupWait,
+    arguments: &'a Arguments,
+    data_dir: &'a Path,
+) -> StartingServer<'a> {
+    StartingServer {
+        wait,
+        data_dir,
+        config_option: arguments.config.as_deref(),
+        data_option: arguments.data.as_deref(),
+    }
 }
 
 #[cfg(test)]

@@ -109,12 +109,25 @@ pub struct ReplicaStatus {
     pub committed: u64,
     /// Whether the node is fetching a copy of the database, or waiting for one.
     pub is_copying: bool,
+    /// The stage of the current attempt to fetch a copy; `None` between attempts.
+    pub copy_stage: Option<CopyStage>,
     /// The number of copies that this process has installed.
     pub copies: u64,
     /// The reason why entries cannot be applied at the moment.
     pub error: Option<String>,
     /// Describes how the file differs from the cluster's data. The node must then stop serving.
     pub divergence: Option<String>,
+}
+
+/// The stage of an attempt to fetch a copy of the database.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum CopyStage {
+    /// The source is writing the copy.
+    Preparing,
+    /// This percentage has been received.
+    Receiving(u64),
+    /// The copy is being verified and installed.
+    Installing,
 }
 
 /// The receivers of requests between nodes. The discriminants are sent on the wire.

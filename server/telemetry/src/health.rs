@@ -59,6 +59,16 @@ impl Health {
         report
     }
 
+    /// Returns the name and the reason of each condition that was reported as bad.
+    pub fn failures(&self) -> Vec<(&'static str, String)> {
+        let conditions = self.conditions.lock();
+        let failures = conditions.iter().filter_map(|(name, state)| match state {
+            State::Bad(reason) => Some((*name, reason.clone())),
+            State::Pending | State::Good => None,
+        });
+        failures.collect()
+    }
+
     /// Returns the conditions that are not good, as lines of the report.
     pub fn unmet(&self) -> Vec<String> {
         let conditions = self.conditions.lock();

@@ -370,7 +370,7 @@ async fn running_nodes(admin: &Admin) -> Result<RunningNodes, Refusal> {
 }
 
 async fn status(admin: &Admin) -> Result<Printed<ClusterReport>, Refusal> {
-    Ok(Printed(admin.node.membership.status().await))
+    Ok(Printed(admin.node.cluster_report().await))
 }
 
 pub(super) async fn leave(admin: &Admin) -> Result<String, Refusal> {

@@ -6,13 +6,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use meerkat_base::future::Fut;
-use meerkat_telemetry::health::Health;
 use serde_json::Value;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::UnixStream;
 use tokio::net::unix::{OwnedReadHalf, OwnedWriteHalf};
 use tokio::time::timeout;
 
+use super::StartingServer;
 use super::protocol::{ControlRequest, Line, MAX_LINE_BYTES, VERSION, Versioned};
 use crate::commands::server::ServerCommand;
 use crate::{Admin, AdminCommand, Caller, Code, Completion, Interface, Output, Refusal};
@@ -70,24 +70,19 @@ pub async fn serve(admin: Arc<Admin>, stream: UnixStream) -> io::Result<()> {
     }
 }
 
-/// Answers one request for a node that is still starting, and returns whether it was `stop`. Any
-/// other command is refused with the reason for the wait.
-pub async fn serve_starting(health: &Health, stream: UnixStream) -> io::Result<bool> {
+/// Answers one request for a node that is still starting, and returns whether it was `stop`.
+pub async fn serve_starting(server: &StartingServer<'_>, stream: UnixStream) -> io::Result<bool> {
     let (reading, stream) = stream.into_split();
     let mut line = Vec::new();
     if !read_line(&mut BufReader::new(reading), &mut line).await? {
         return Ok(false);
     }
-    let answer = parse(&line).and_then(|request| match request.command {
-        AdminCommand::Server(ServerCommand::Stop {}) => {
-            Ok(Completion::Single("The server is stopping".into()))
-        }
-        _ => {
-            let reason = format!("the server is starting: {}", health.unmet().join(", "));
-            Err(Refusal::new(Code::Unavailable, reason))
-        }
-    });
-    let stops = answer.is_ok();
+    let command = parse(&line).map(|request| request.command);
+    let stops = matches!(command, Ok(AdminCommand::Server(ServerCommand::Stop {})));
+    let answer = match command {
+        Ok(command) => server.respond(&command).await,
+        Err(refusal) => Err(refusal),
+    };
     Responder::new(stream).finish(answer).await?;
     Ok(stops)
 }

@@ -2,6 +2,7 @@
 
 mod connection;
 pub mod protocol;
+mod starting;
 
 use std::io;
 use std::os::unix::fs::{FileTypeExt, MetadataExt, PermissionsExt};
@@ -10,20 +11,22 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures_util::StreamExt;
+use futures_util::stream::FuturesUnordered;
 use meerkat_base::task::Task;
-use meerkat_telemetry::health::Health;
 use socket2::{Domain, SockAddr, Socket, Type};
 use tokio::net::UnixListener;
 use tokio::sync::Semaphore;
 
 use super::Admin;
+pub use starting::{StartingServer, StartupWait};
 
 /// The listen backlog.
 const BACKLOG: i32 = 64;
 /// Maximum number of concurrent control connections. Further connections get a `busy` error.
 const MAX_CONNECTIONS: usize = 32;
-/// Timeout of a request to a starting node, which serves one at a time.
-const STARTING_TIMEOUT: Duration = Duration::from_secs(2);
+/// Timeout of a request to a starting node. It covers the checks of `doctor`.
+const STARTING_TIMEOUT: Duration = Duration::from_secs(90);
 
 /// The listening socket. Dropping it deletes the socket file.
 pub struct ControlSocket {
@@ -79,15 +82,24 @@ impl ControlSocket {
     }
 
     /// Tells operators what a starting node is waiting for. Returns when one requests a stop.
-    pub async fn serve_starting(self, health: Health) {
+    pub async fn serve_starting(self, server: StartingServer<'_>) {
+        // These are not tasks, so that `doctor` cannot probe a port while the node binds it.
+        let mut requests = FuturesUnordered::new();
         loop {
-            let Ok((stream, _)) = self.listener.accept().await else {
-                tokio::time::sleep(Duration::from_secs(1)).await;
-                continue;
-            };
-            let serving = connection::serve_starting(&health, stream);
-            if let Ok(Ok(true)) = tokio::time::timeout(STARTING_TIMEOUT, serving).await {
-                return;
+            let has_room = requests.len() < MAX_CONNECTIONS;
+            tokio::select! {
+                accepted = self.listener.accept(), if has_room => match accepted {
+                    Ok((stream, _)) => {
+                        let serving = connection::serve_starting(&server, stream);
+                        requests.push(tokio::time::timeout(STARTING_TIMEOUT, serving));
+                    }
+                    Err(_) => tokio::time::sleep(Duration::from_secs(1)).await,
+                },
+                Some(served) = requests.next() => {
+                    if matches!(served, Ok(Ok(true))) {
+                        return;
+                    }
+                }
             }
         }
     }

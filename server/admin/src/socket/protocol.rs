@@ -28,6 +28,10 @@ pub const VERSION: u32 = 1;
 /// Maximum length of a line, including the line break.
 pub const MAX_LINE_BYTES: usize = 1 << 20;
 
+/// Occurs in the refusals of a starting node while it fetches the database. `meerkatctl` then
+/// extends its wait, so the text must not change.
+pub const COPY_IN_PROGRESS: &str = "a database copy is in progress";
+
 /// One line from the client.
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]

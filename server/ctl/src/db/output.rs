@@ -63,6 +63,13 @@ fn flush_server(socket: &Path) -> Result<(), Failure> {
     };
     connection.send(&AdminCommand::Server(ServerCommand::Flush {}))?;
     match connection.next()? {
+        // The file may be outdated, which a scheduled backup must not hide.
+        Line::Refused(refusal) if refusal.code == Code::Unavailable => {
+            let why = format!(
+                "{refusal}\nto back up this node's SQLite file as it is, stop the node first (`meerkatctl stop`)"
+            );
+            Err(Failure::Refused(Refusal::new(Code::Unavailable, why)))
+        }
         Line::Refused(refusal) if refusal.code != Code::BadRequest => {
             Err(Failure::Refused(refusal))
         }

@@ -164,6 +164,10 @@ fn restarts_once_it_has_space(role: Role) {
         .ctl(&["cluster", "status"])
         .refused();
     assert!(refusal.contains("waiting for free space"), "{refusal}");
+    let report = cluster.servers[faulty].ctl(&["doctor"]).out;
+    assert!(report.contains("waiting for free space"), "{report}");
+    assert!(report.contains("FAILED   disk "), "{report}");
+    assert!(!report.contains("another program"), "{report}");
     load.romeo.send(20);
     cluster.servers[(faulty + 2) % 3].account("tybalt");
 

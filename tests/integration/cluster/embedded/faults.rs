@@ -228,6 +228,7 @@ fn younger_of_two_clusters_is_not_ready() {
         assert_eq!(identity(server), older);
         romeo.assert_archived_on(server);
     }
+    super::waiting::assert_reported(&servers[0], "belongs to another cluster");
     // The younger cluster keeps its data until the operator decides.
     assert_eq!(identity(&servers[0]), younger);
     let users = ["account", "listUsers", "--domain", "localhost"];

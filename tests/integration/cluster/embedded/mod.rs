@@ -11,6 +11,7 @@ mod large_copy;
 mod loop_disk;
 mod reconfiguring;
 mod resizing;
+mod waiting;
 
 use std::io::{Read, Write};
 use std::net::{Ipv4Addr, SocketAddr, TcpStream};

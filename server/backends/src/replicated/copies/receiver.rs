@@ -8,7 +8,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use cluster::NodeId;
 use meerkat_base::task::job;
-use meerkat_storage::replica::{PeerService, ReplicaParts};
+use meerkat_storage::replica::{CopyStage, PeerService, ReplicaParts};
 use meerkat_storage::{Store, StoreError};
 use sha2::{Digest, Sha256};
 use tokio::fs::{self, File};
@@ -110,6 +110,7 @@ impl ReplicatedStore {
                 Ok(())
             }
             .await;
+            self.status.lock().copy_stage = None;
             if result.is_ok() {
                 break;
             }
@@ -124,6 +125,7 @@ impl ReplicatedStore {
         source: NodeId,
         position: u64,
     ) -> Result<u64, StoreError> {
+        self.status.lock().copy_stage = Some(CopyStage::Preparing);
         let offered = timeout(PREPARE_TIMEOUT, until_offered(cluster, source, position)).await;
         let offer = offered.map_err(|_| failed("was not written in time"))??;
         let path = incoming_path(&self.options);
@@ -133,6 +135,7 @@ impl ReplicatedStore {
         let mut file = private.open(&path).await.map_err(error)?;
         let (mut hash, mut offset) = (Sha256::new(), 0);
         while offset < offer.bytes {
+            self.status.lock().copy_stage = Some(CopyStage::Receiving(offset * 100 / offer.bytes));
             let block = read_block(cluster, source, offer, offset).await?;
             hash.update(&block);
             file.write_all(&block).await.map_err(error)?;
@@ -143,6 +146,7 @@ impl ReplicatedStore {
                 file.sync_data().await.map_err(error)?;
             }
         }
+        self.status.lock().copy_stage = Some(CopyStage::Installing);
         file.flush().await.map_err(error)?;
         file.sync_all().await.map_err(error)?;
         if <[u8; 32]>::from(hash.finalize()) != offer.sum {
