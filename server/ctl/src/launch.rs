@@ -27,7 +27,8 @@ pub const UNIT: &str = "meerkat.service";
 pub const LOG_NAME: &str = "meerkat.log";
 /// The time for which a server may still hold its data directory after `stop` has returned.
 const EXIT_GRACE: Duration = Duration::from_secs(2);
-const STATUS_TIMEOUT: Duration = Duration::from_secs(5);
+/// The timeout of one request for the server's status.
+pub const STATUS_TIMEOUT: Duration = Duration::from_secs(5);
 /// The size of the end of the log that a failed start prints.
 const LOG_TAIL_BYTES: u64 = 4_096;
 
@@ -314,7 +315,8 @@ pub fn is_locked(data_dir: &Path) -> bool {
     DataLock::for_offline_command(data_dir).is_err()
 }
 
-fn is_alive(pid: u32) -> bool {
+/// Returns whether a process is running, and is visible from this one.
+pub fn is_alive(pid: u32) -> bool {
     let id = i32::try_from(pid).ok().and_then(Pid::from_raw);
     let exists = id.is_some_and(|id| test_kill_process(id) != Err(rustix::io::Errno::SRCH));
     // A detached server stays a zombie in a container whose process 1 does not reap orphans.

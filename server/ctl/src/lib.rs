@@ -11,6 +11,7 @@ mod doctor;
 mod export;
 mod failure;
 mod import;
+mod joining;
 mod json;
 mod kubernetes;
 mod launch;
@@ -41,6 +42,7 @@ use meerkat_installation::paths::ConfigArgs;
 use connection::Connection;
 use db::DatabaseCommand;
 use failure::Failure;
+use joining::JoinWatch;
 use json::ResultPath;
 use manual::ManualPage;
 use print::Presentation;
@@ -342,6 +344,7 @@ fn run_command(
     password::fill(&mut command)?;
     let path = json::path(&command);
     let is_stream = path.is_stream();
+    let watch = JoinWatch::before(&command, socket);
     connection.send(&command)?;
     // JSON output is the response itself, so it keeps the fields that only a newer server knows.
     let present = print::presenter(command);
@@ -372,7 +375,12 @@ fn run_command(
                 return Ok(ExitCode::SUCCESS);
             }
             Line::Done(result) => {
-                let Presentation { text, failure } = present(&result);
+                let Presentation { mut text, failure } = present(&result);
+                if let Some(watch) = &watch
+                    && let Some(node) = watch.after(&mut connection)?
+                {
+                    text = text.map(|text| format!("{text}\nThe server {node} is ready"));
+                }
                 if json {
                     json::done(out, &path, &result).map_err(Failure::Output)?;
                 } else if let Some(text) = text {

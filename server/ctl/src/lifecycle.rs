@@ -20,7 +20,7 @@ pub const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// Maximum time between the closing of the connection and the server's exit.
 const EXIT_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// Waits until the server is ready.
+/// Waits until the server is ready, also across restarts.
 pub fn started(
     socket: &Path,
     seconds: u64,
@@ -33,6 +33,10 @@ pub fn started(
     loop {
         let left = until.saturating_duration_since(Instant::now());
         let failure = match status(socket, left.max(POLL_INTERVAL)) {
+            // The conditions remain good for a moment after a request to stop or restart.
+            Ok((status, _)) if status.status_code == "STOPPING" && status.ready => {
+                Failure::Refused(Refusal::new(Code::Unavailable, "the server is stopping"))
+            }
             Ok((status, value)) if status.ready => {
                 let printed = if json {
                     json::done(out, path, &value)

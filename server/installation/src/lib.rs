@@ -4,5 +4,6 @@
 pub mod config_file;
 pub mod data_lock;
 pub mod paths;
+pub mod restart_failure;
 pub mod server_arguments;
 pub mod setup;

@@ -22,6 +22,7 @@ use meerkat_config::{Config, permissions};
 use meerkat_installation::config_file;
 use meerkat_installation::data_lock::DataLock;
 use meerkat_installation::paths::SOCKET_NAME;
+use meerkat_installation::restart_failure::RestartFailure;
 use meerkat_installation::server_arguments::Arguments;
 use meerkat_membership::OpenError;
 use meerkat_net::open_files;
@@ -101,20 +102,30 @@ pub fn main() -> ExitCode {
         Ok(ExitReason::Restart) => restart(false),
         Ok(ExitReason::Recovered) => restart(true),
         Ok(ExitReason::Refused(reason)) => {
-            eprintln!("meerkat: {reason}");
+            report_failure(&data_dir, &reason);
             REFUSED.into()
         }
         Ok(ExitReason::Failed(reason) | ExitReason::ReplicaLogFailed(reason)) => {
-            eprintln!("meerkat: {reason}");
+            report_failure(&data_dir, &reason);
             ExitCode::FAILURE
         }
         Err(error) => {
-            eprintln!("meerkat: {}", permissions::explain(&error, denied));
+            report_failure(&data_dir, &permissions::explain(&error, denied));
             match error.downcast_ref::<StartError>() {
                 Some(StartError::Cluster(error)) if error.is_refusal() => REFUSED.into(),
                 _ => ExitCode::FAILURE,
             }
         }
+    }
+}
+
+/// Prints the error with which the server exits. After a restart, `meerkatctl` may be waiting for it.
+fn report_failure(data_dir: &Path, reason: &str) {
+    eprintln!("meerkat: {reason}");
+    // Every restart sets this variable.
+    if std::env::var_os(disk_recovery::MARKER).is_some() {
+        // Without the file, `meerkatctl` refers to the log.
+        let _ = RestartFailure::record(data_dir, reason);
     }
 }
 

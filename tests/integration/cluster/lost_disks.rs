@@ -49,9 +49,10 @@ fn single_node_returning_without_a_disk_needs_a_manual_bootstrap() {
         "{output}"
     );
     servers[1].ctl(&["cluster", "bootstrap", "--force"]).done();
-    until(&servers[1], |server| {
-        server.ctl(&["started", "--timeout", "1"]).code == 0
-    });
+    assert_eq!(
+        servers[1].json(&["status"])["server"]["status"]["ready"],
+        true
+    );
     drop(BlockingClient::login(
         servers[1].client_port(),
         "juliet",

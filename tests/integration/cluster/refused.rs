@@ -134,7 +134,8 @@ fn standalone_server_survives_a_failed_join() {
     );
     assert!(output.starts_with(&expected), "{output}");
     single.started();
-    single.ctl(&["join_cluster", "-f", &primary]).done();
+    let output = single.ctl(&["join_cluster", "-f", &primary]).refused();
+    assert!(output.contains("the cookies differ"), "{output}");
     assert_eq!(single.wait(), Some(2), "{}", single.log());
     assert_eq!(
         lines(&single).last(),
@@ -152,5 +153,6 @@ fn standalone_server_survives_a_failed_join() {
     nodes.run(&mut single, 1, &[standalone, ("CLUSTER_WITH", "")]);
     single.started();
     single.ctl(&["join_cluster", "-f", &primary]).done();
+    assert_eq!(up(&single).len(), 2);
     until(&servers[0], |server| up(server).len() == 2);
 }

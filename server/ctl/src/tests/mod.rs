@@ -1,4 +1,5 @@
 mod command_tables;
+mod restarts;
 
 use std::collections::BTreeSet;
 

@@ -73,6 +73,42 @@ fn node_outside_its_cluster_reports_the_reason_and_how_to_back_it_up() {
     removed.ctl(&backup).done();
 }
 
+#[test]
+fn join_returns_the_refusal_or_a_ready_member() {
+    let nodes = ProcessCluster::embedded(208);
+    let servers = nodes.joined(1);
+    servers[0].account("nurse");
+    let target = nodes.primary_by_address();
+    let (no_target, no_ordinal) = (
+        ("CLUSTER_WITH", ""),
+        ("MEERKAT_CLUSTER_BY_HOSTNAME", "false"),
+    );
+    let mut other = ProcessServer::absent();
+    nodes.run(
+        &mut other,
+        1,
+        &[no_target, no_ordinal, ("CLUSTER_COOKIE", "sesame")],
+    );
+    other.started();
+    let refusal = other.ctl(&["cluster", "join", &target]).refused();
+    assert!(refusal.contains("the cookies differ"), "{refusal}");
+    assert_eq!(other.wait(), Some(2), "{}", other.log());
+
+    nodes.run(&mut other, 1, &[no_target, no_ordinal]);
+    other.started();
+    let result = other.json(&["server", "joinCluster", "--node", &target]);
+    let message = format!("{} is restarting to join {target}", ProcessCluster::name(1));
+    assert_eq!(result["server"]["joinCluster"], message);
+    assert_eq!(other.json(&["status"])["server"]["status"]["ready"], true);
+    let users = ["account", "listUsers", "--domain", "localhost"];
+    assert!(other.ctl(&users).done().contains("nurse"));
+
+    let output = other
+        .ctl(&["cluster", "join", &ProcessCluster::name(0)])
+        .done();
+    assert!(output.contains("already clustered"), "{output}");
+}
+
 /// Asserts that every diagnostic command shows this reason why a running node is not ready.
 #[track_caller]
 pub(super) fn assert_reported(server: &ProcessServer, reason: &str) {

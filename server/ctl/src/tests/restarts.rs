@@ -1,0 +1,86 @@
+//! The commands that wait for a restarting server, against scripted responses.
+
+use std::io::{BufRead, BufReader, Write};
+use std::os::unix::net::UnixListener;
+use std::path::PathBuf;
+use std::time::Duration;
+
+use meerkat_admin::socket::protocol::{COPY_IN_PROGRESS, Line};
+use meerkat_admin::{Code, Refusal};
+use meerkat_installation::restart_failure::RestartFailure;
+use tempfile::TempDir;
+
+use crate::joining::JoinWatch;
+use crate::json::ResultPath;
+use crate::lifecycle;
+
+/// Answers each connection with the next response, and returns the socket.
+#[expect(clippy::disallowed_methods, reason = "the peer of a blocking client")]
+fn serve(folder: &TempDir, responses: Vec<Line>) -> PathBuf {
+    let socket = folder.path().join("ctl.sock");
+    let listener = UnixListener::bind(&socket).unwrap();
+    std::thread::spawn(move || {
+        for response in responses {
+            let mut stream = BufReader::new(listener.accept().unwrap().0);
+            stream.read_line(&mut String::new()).unwrap();
+            let line = serde_json::to_string(&response).unwrap();
+            writeln!(stream.get_mut(), "{line}").unwrap();
+        }
+    });
+    socket
+}
+
+fn ready(node: &str, status_code: &str) -> Line {
+    Line::Done(serde_json::json!({
+        "statusCode": status_code, "message": "", "version": "", "node": node,
+        "pid": std::process::id(), "uptime": 0, "hosts": [], "dataDir": "", "clients": [],
+        "metrics": [], "sessions": 0, "ready": true, "conditions": [],
+    }))
+}
+
+fn starting(reason: &str) -> Line {
+    Line::Refused(Refusal::new(Code::Unavailable, reason))
+}
+
+#[test]
+fn started_waits_through_a_restart() {
+    let folder = TempDir::new().unwrap();
+    let responses = vec![
+        ready("old", "STOPPING"),
+        starting("no quorum"),
+        ready("new", "RUNNING"),
+    ];
+    let socket = serve(&folder, responses);
+    let path = ResultPath::new("server", "started");
+    let mut out: Vec<u8> = Vec::new();
+    assert!(lifecycle::started(&socket, 30, false, &path, &mut out).is_ok());
+    assert_eq!(out, b"The server new is ready\n");
+}
+
+#[test]
+fn only_a_copy_in_progress_extends_the_wait_for_a_join() {
+    let folder = TempDir::new().unwrap();
+    let responses = vec![
+        ready("old", "RUNNING"),
+        starting(COPY_IN_PROGRESS),
+        starting(COPY_IN_PROGRESS),
+        starting("the disk is full"),
+    ];
+    let socket = serve(&folder, responses);
+    let waited = JoinWatch::new(&socket).until_ready(Duration::ZERO);
+    let error = waited.unwrap_err().to_string();
+    assert!(error.starts_with("timed out: the disk is full"), "{error}");
+}
+
+#[test]
+fn only_a_new_exit_fails_a_join_even_if_the_server_is_back() {
+    let folder = TempDir::new().unwrap();
+    let socket = serve(&folder, (0..3).map(|_| ready("node", "RUNNING")).collect());
+    RestartFailure::record(folder.path(), "an earlier error").unwrap();
+    let watch = JoinWatch::new(&socket);
+    assert_eq!(watch.until_ready(Duration::ZERO).unwrap(), "node");
+
+    RestartFailure::record(folder.path(), "the cookies differ").unwrap();
+    let error = watch.until_ready(Duration::ZERO).unwrap_err().to_string();
+    assert_eq!(error, "the server has exited: the cookies differ");
+}
