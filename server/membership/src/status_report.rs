@@ -77,6 +77,9 @@ pub struct ClusterReport {
     /// Advice on restoring logins when there is no quorum. Set only by `cluster status`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub advice: Option<String>,
+    /// Number of uploads that this node has not fetched yet. Set only by `cluster status`, on SQLite.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub missing_uploads: Option<u64>,
 }
 
 /// The newest wire version that a member reads, as it announced at its last start.
@@ -160,6 +163,7 @@ impl Membership {
             members: Vec::new(),
             upgrade_waits_for: Vec::new(),
             advice: None,
+            missing_uploads: None,
         }
     }
 
@@ -347,6 +351,7 @@ impl ClusterNode {
             members: status.nodes.iter().map(MemberReport::of).collect(),
             upgrade_waits_for: Vec::new(),
             advice: None,
+            missing_uploads: None,
         }
     }
 

@@ -246,8 +246,16 @@ impl<'a> Assembly<'a> {
         let expiry = Arc::new(ExpiryClock::open(self.clock, &**store).await?);
         let events =
             wiring::events(config, router, &storage.stanza_id_key, &expiry, metrics).await?;
-        let uploads =
-            wiring::uploads(live, self.data_dir, store, &expiry, &directory, metrics).await?;
+        let uploads = wiring::uploads(
+            router.node(),
+            live,
+            self.data_dir,
+            store,
+            &expiry,
+            &directory,
+            metrics,
+        )
+        .await?;
         Ok(Services {
             directory,
             expiry,

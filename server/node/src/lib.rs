@@ -428,6 +428,9 @@ impl Node {
         self.metrics.cluster.set(self.membership.metrics_reading());
         let status = self.router.store().replica().map(|copy| copy.status());
         self.metrics.replica.set(status);
+        if let Some(blobs) = self.uploads.backends.replicated() {
+            self.metrics.replica.set_missing_uploads(blobs.missing());
+        }
     }
 }
 

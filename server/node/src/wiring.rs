@@ -173,6 +173,7 @@ pub(super) async fn cold(
 }
 
 pub(super) async fn uploads(
+    node: cluster::NodeId,
     live: &Arc<ArcSwap<Config>>,
     data_dir: &Path,
     store: &Arc<dyn Store>,
@@ -186,7 +187,7 @@ pub(super) async fn uploads(
         Some(calls) => {
             let observer = metrics.clone();
             let disk = meerkat_backends::open_replicated_uploads(&live.load(), data_dir, observer)?;
-            Some(ReplicatedBlobs::new(disk, calls))
+            Some(ReplicatedBlobs::new(node, disk, calls))
         }
         None => None,
     };

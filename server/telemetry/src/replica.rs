@@ -9,16 +9,24 @@ use crate::page::Page;
 
 /// The latest status of the replica, for the metrics page.
 #[derive(Debug, Default)]
-pub struct ReplicaMetrics(Mutex<Option<ReplicaStatus>>);
+pub struct ReplicaMetrics {
+    status: Mutex<Option<ReplicaStatus>>,
+    missing_uploads: Mutex<u64>,
+}
 
 impl ReplicaMetrics {
     /// Replaces the status, which is `None` unless the store is replicated.
     pub fn set(&self, status: Option<ReplicaStatus>) {
-        *self.0.lock() = status;
+        *self.status.lock() = status;
+    }
+
+    /// Sets the number of uploads that this node's directory lacks.
+    pub fn set_missing_uploads(&self, count: u64) {
+        *self.missing_uploads.lock() = count;
     }
 
     pub(crate) fn write_metrics(&self, page: &mut Page) -> fmt::Result {
-        let Some(status) = self.0.lock().clone() else {
+        let Some(status) = self.status.lock().clone() else {
             return Ok(());
         };
         let gauges: [(&str, &str, u64); 4] = [
@@ -47,6 +55,9 @@ impl ReplicaMetrics {
         for (name, help, value) in gauges {
             page.gauge(name, help, None, i64::try_from(value).unwrap_or(i64::MAX))?;
         }
+        let help = "Uploads that the database lists, and that this node has not fetched yet.";
+        let missing = i64::try_from(*self.missing_uploads.lock()).unwrap_or(i64::MAX);
+        page.gauge("meerkat_replica_missing_uploads", help, None, missing)?;
         let help = "Copies of the database that this node has fetched and installed.";
         page.counter("meerkat_replica_copies", help, None, status.copies)
     }

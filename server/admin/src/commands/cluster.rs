@@ -292,6 +292,9 @@ impl fmt::Display for Printed<ClusterReport> {
             report.queued_messages, report.queued_bytes
         );
         row(f, "links", links)?;
+        if let Some(missing) = report.missing_uploads {
+            row(f, "uploads", format!("{missing} missing on this node"))?;
+        }
         if let Some(version) = report.cluster_version {
             row(f, "version", versions(version, &report.members))?;
         }
@@ -370,7 +373,10 @@ async fn running_nodes(admin: &Admin) -> Result<RunningNodes, Refusal> {
 }
 
 async fn status(admin: &Admin) -> Result<Printed<ClusterReport>, Refusal> {
-    Ok(Printed(admin.node.cluster_report().await))
+    let mut report = admin.node.cluster_report().await;
+    let uploads = admin.node.uploads.backends.replicated();
+    report.missing_uploads = uploads.map(|blobs| blobs.missing());
+    Ok(Printed(report))
 }
 
 pub(super) async fn leave(admin: &Admin) -> Result<String, Refusal> {

@@ -524,6 +524,12 @@ impl ActiveUpload<'_> {
         };
         match uploads.store.write(stored).await {
             Ok(_) => {
+                if let Some(replicated) = uploads.backends.replicated()
+                    && public_url.kind == BlobKind::Disk
+                {
+                    let confirming = replicated.confirm(&public_url.name, self.file.size);
+                    Box::pin(confirming).await.map_err(UploadError::Store)?;
+                }
                 tracing::debug!(%name, size = self.file.size, "a file was uploaded");
                 Ok(())
             }

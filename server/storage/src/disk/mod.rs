@@ -44,6 +44,8 @@ pub(crate) struct ListedBlob {
     pub(crate) size: u64,
     /// The time since the blob was written.
     pub(crate) age: Duration,
+    /// The time at which it was written.
+    pub(crate) written: SystemTime,
 }
 
 impl Disk {
@@ -71,6 +73,17 @@ impl Disk {
     ) -> Result<HashMap<BlobName, ListedBlob>, StoreError> {
         self.walk(move |folder| list_range(folder, &after, last.as_deref()))
             .await
+    }
+
+    /// Returns for each blob whether the directory has it, with this size.
+    pub async fn has(&self, blobs: Vec<(BlobName, u64)>) -> Result<Vec<bool>, StoreError> {
+        self.walk(move |folder| {
+            let each = blobs
+                .iter()
+                .map(|(name, size)| has_blob(folder, name, *size));
+            each.collect()
+        })
+        .await
     }
 
     fn path(&self, name: &BlobName) -> PathBuf {
@@ -294,6 +307,13 @@ pub(crate) fn create_private_dir(folder: &Path) -> io::Result<()> {
         .create(folder)
 }
 
+pub(crate) fn has_blob(folder: &Path, name: &BlobName, size: u64) -> io::Result<bool> {
+    match std::fs::metadata(folder.join(path_of(name))) {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(false),
+        metadata => Ok(metadata?.len() == size),
+    }
+}
+
 fn list_range(
     folder: &Path,
     after: &str,
@@ -318,9 +338,11 @@ fn list_range(
                 Err(error) if error.kind() == io::ErrorKind::NotFound => continue,
                 metadata => metadata?,
             };
+            let written = metadata.modified()?;
             let blob = ListedBlob {
                 size: metadata.len(),
-                age: metadata.modified()?.elapsed().unwrap_or_default(),
+                age: written.elapsed().unwrap_or_default(),
+                written,
             };
             blobs.insert(name, blob);
         }
@@ -329,7 +351,7 @@ fn list_range(
 }
 
 /// Lists a directory. A missing directory is treated as empty.
-fn entries(folder: &Path) -> io::Result<Vec<std::fs::DirEntry>> {
+pub(crate) fn entries(folder: &Path) -> io::Result<Vec<std::fs::DirEntry>> {
     match std::fs::read_dir(folder) {
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(Vec::new()),
         entries => entries?.collect(),

@@ -6,86 +6,102 @@
 //! Deletions are local. [`ReplicatedBlobs::run`] makes each directory follow the file rows, which
 //! creates the remaining copies and deletes the obsolete ones.
 
+mod checkpoint;
+mod copying;
+mod handover;
 mod ownership;
+mod pages;
 mod peer_reader;
 mod reconcile;
 mod wire;
 
+pub use handover::{FileList, UploadHandoverError};
 pub use ownership::MARKER;
+pub use pages::UploadPages;
 
 use std::ops::Range;
 use std::sync::Arc;
+use std::sync::atomic::AtomicU64;
 use std::time::Duration;
 
 use bytes::Bytes;
+use cluster::NodeId;
 use futures_util::StreamExt;
 use meerkat_base::future::Fut;
-use tokio::sync::Semaphore;
+use meerkat_base::time::Millis;
+use parking_lot::Mutex;
+use tokio::sync::{Semaphore, mpsc};
 
 use crate::disk::Disk;
 use crate::replica::{PeerCallHandler, PeerCalls, PeerService};
 use crate::{BlobHeaders, BlobKind, BlobName, BlobStore, Content, PutError, StoreError, StoreFut};
 use peer_reader::PeerReader;
-use wire::{BLOCK_BYTES, Request};
+use wire::Request;
 
-/// The time that another node has to copy a new blob, plus one second for each block.
-const COPY_TIMEOUT: Duration = Duration::from_secs(15);
 /// The maximum number of new blobs that other nodes copy from this node at a time.
 const MAX_COPIES: usize = 8;
+/// The maximum number of new blobs that await further copies. The others wait for a pass.
+const MAX_QUEUED: usize = 4_096;
 
 /// A directory of uploads that is kept equal to those of the other nodes.
 pub struct ReplicatedBlobs {
+    own: NodeId,
     disk: Disk,
     calls: Arc<dyn PeerCalls>,
     /// Limits the copies of new blobs, each of which holds a block in memory on both nodes.
     copies: Semaphore,
+    /// The new blobs that not all nodes have yet, with their sizes.
+    new_blobs: mpsc::Sender<(BlobName, u64)>,
+    /// Taken by the background job when it starts.
+    new_blobs_receiver: Mutex<Option<mpsc::Receiver<(BlobName, u64)>>>,
+    /// The checkpoint after this process's last pass that left no blob of unknown origin.
+    verified_checkpoint: Mutex<Option<Millis>>,
+    /// The number of listed uploads that the directory lacks.
+    missing: AtomicU64,
 }
 
 impl ReplicatedBlobs {
     /// Wraps `disk`, and answers the requests of other nodes until the result is dropped.
-    pub fn new(disk: Disk, calls: Arc<dyn PeerCalls>) -> Arc<ReplicatedBlobs> {
+    pub fn new(own: NodeId, disk: Disk, calls: Arc<dyn PeerCalls>) -> Arc<ReplicatedBlobs> {
+        let (new_blobs, receiver) = mpsc::channel(MAX_QUEUED);
         let blobs = Arc::new(ReplicatedBlobs {
+            own,
             disk,
             calls,
             copies: Semaphore::new(MAX_COPIES),
+            new_blobs,
+            new_blobs_receiver: Mutex::new(Some(receiver)),
+            verified_checkpoint: Mutex::default(),
+            missing: AtomicU64::new(0),
         });
         let handler = Arc::downgrade(&blobs);
         blobs.calls.serve(PeerService::Uploads, handler);
         blobs
     }
 
-    /// Has one other node copy a blob. Succeeds without a copy only if no other node is up.
-    async fn replicate(&self, name: &BlobName, size: u64) -> Result<(), StoreError> {
-        let permit = self.copies.acquire().await;
-        let _permit = permit.map_err(|_| StoreError::closed())?;
-        let request = Request::Fetch(name.clone(), size).encode();
-        let limit = COPY_TIMEOUT + Duration::from_secs(size / BLOCK_BYTES);
-        let mut failure = None;
-        for node in self.calls.peers() {
-            let call = self
-                .calls
-                .call(node, PeerService::Uploads, request.clone(), limit);
-            match call.await {
-                Ok(_) => return Ok(()),
-                Err(error) => failure = Some(error),
-            }
-        }
-        match failure {
-            Some(error) if !self.calls.peers().is_empty() => Err(StoreError::Unavailable(format!(
-                "failed to copy the upload {name} to a second node: {}",
-                error.reason()
-            ))),
-            _ => Ok(()),
-        }
-    }
-
-    /// Copies a blob of exactly `size` bytes from another node into this node's directory.
+    /// Copies a blob of exactly `size` bytes into this node's directory, from the files that this
+    /// node has set aside or from another node.
     async fn fetch(&self, name: &BlobName, size: u64) -> Result<(), StoreError> {
+        let kept = ownership::read_set_aside(&self.disk, name, size).await;
+        if let Some(content) = kept
+            && self.store_copy(name, size, content).await.is_ok()
+        {
+            return Ok(());
+        }
         let Some(content) = self.read_from_peers(name, 0..size).await? else {
             return Err(StoreError::Unavailable(format!(
                 "no reachable node has the upload {name}"
             )));
         };
+        self.store_copy(name, size, content).await
+    }
+
+    async fn store_copy(
+        &self,
+        name: &BlobName,
+        size: u64,
+        content: Content,
+    ) -> Result<(), StoreError> {
         // A directory stores no headers.
         let headers = BlobHeaders {
             media_type: None,
@@ -184,9 +200,11 @@ impl PeerCallHandler for ReplicatedBlobs {
                 Some(Request::Fetch(name, size)) => {
                     self.fetch(&name, size).await.map(|()| Bytes::new())
                 }
-                None => Err(StoreError::Unavailable(
-                    "invalid request for an upload".to_owned(),
-                )),
+                Some(Request::Has(blobs)) => {
+                    let found = self.disk.has(blobs).await?;
+                    Ok(found.into_iter().map(u8::from).collect::<Bytes>())
+                }
+                None => Err(StoreError::Unavailable(wire::INVALID.to_owned())),
             }
         })
     }

@@ -3,18 +3,19 @@
 //! ```text
 //! DIRECTORY/.cluster               the creation time of the cluster that owns the blobs
 //! DIRECTORY/orphaned/a5/a5f0...    a blob of unknown origin; never listed or deleted
+//! DIRECTORY.discarded-TIME         the directory of a database that this node has set aside
 //! ```
 //!
 //! The creation time identifies the database, because a forced bootstrap does not change it.
 
 use std::fs::{self, File};
 use std::io::{self, Write};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use meerkat_base::time::Millis;
 
-use crate::disk::{Disk, create_private_dir, path_of};
-use crate::{BlobName, StoreError};
+use crate::disk::{Disk, create_private_dir, entries, has_blob, path_of};
+use crate::{BlobName, BlobStore, Content, StoreError};
 
 /// The name of the file that marks an upload directory as a cluster's.
 pub const MARKER: &str = ".cluster";
@@ -56,6 +57,35 @@ pub(super) async fn set_aside(disk: &Disk, name: &BlobName) -> Result<(), StoreE
         File::open(directory.join(shelf))?.sync_all()
     })
     .await
+}
+
+/// Opens a blob that was set aside, alone or with its directory (delivery: one-disk).
+///
+/// The file may belong to an unrelated database. The whole name must match, whose random digits
+/// differ for each upload attempt, even between two imports of one URL.
+pub(super) async fn read_set_aside(disk: &Disk, name: &BlobName, size: u64) -> Option<Content> {
+    let wanted = name.clone();
+    let found = disk.walk(move |directory| {
+        let mut places = set_aside_directories(&std::path::absolute(directory)?).into_iter();
+        Ok(places.find(|place| has_blob(place, &wanted, size).unwrap_or(false)))
+    });
+    let place = Disk::new(found.await.ok()??);
+    place.read(name, 0..size).await.ok()?
+}
+
+fn set_aside_directories(directory: &Path) -> Vec<PathBuf> {
+    let mut places = vec![directory.join(ORPHANED)];
+    let (Some(parent), Some(name)) = (directory.parent(), directory.file_name()) else {
+        return places;
+    };
+    let prefix = format!("{}.discarded-", name.to_string_lossy());
+    // The parent of a mount point need not be readable.
+    for entry in entries(parent).unwrap_or_default() {
+        if entry.file_name().to_string_lossy().starts_with(&prefix) {
+            places.extend([entry.path(), entry.path().join(ORPHANED)]);
+        }
+    }
+    places
 }
 
 fn marker_content(begun: Millis) -> Vec<u8> {

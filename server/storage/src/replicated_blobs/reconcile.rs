@@ -2,13 +2,16 @@
 
 use std::path::Path;
 use std::sync::Arc;
-use std::time::Duration;
+use std::sync::atomic::Ordering::Relaxed;
+use std::time::{Duration, UNIX_EPOCH};
 
 use meerkat_base::task::job;
+use meerkat_base::time::Clock;
 use tokio::time::Instant;
 
-use super::{ReplicatedBlobs, ownership};
-use crate::{BlobKind, BlobName, BlobStore, Store, StoreError, UploadedFile};
+use super::pages::stored_on_disk;
+use super::{ReplicatedBlobs, UploadPages, checkpoint, ownership};
+use crate::{BlobName, BlobStore, Store, StoreError, UploadedFile};
 
 /// The pause after a pass is this multiple of its duration, within the two limits below, so that a
 /// large directory does not keep the disk busy.
@@ -34,14 +37,26 @@ pub(super) struct PassReport {
 }
 
 impl ReplicatedBlobs {
-    /// Fetches missing blobs and deletes those that no row refers to, at once and then
-    /// periodically, until the task is dropped.
+    /// Distributes new blobs, fetches missing ones and deletes those that no row refers to, until
+    /// the task is dropped.
     pub async fn run(self: Arc<Self>, store: Arc<dyn Store>) {
+        tokio::join!(self.distribute_new_blobs(), self.run_passes(store));
+    }
+
+    /// Returns the number of uploads that this node lacked at its last pass, or at its start, and
+    /// has not fetched since.
+    pub fn missing(&self) -> u64 {
+        self.missing.load(Relaxed)
+    }
+
+    async fn run_passes(&self, store: Arc<dyn Store>) {
         // Reads during startup may be stale, and a missing row would cause a deletion. The job
         // therefore waits for the replica, and its first pass deletes nothing.
         if let Some(replica) = store.replica() {
             replica.until_ready().await;
         }
+        // A new node's first pass is long, and the count shows its progress. The pass reports errors.
+        let _ = self.count_missing(&*store).await;
         let mut min_age = Duration::MAX;
         let mut was_missing = 0;
         loop {
@@ -84,7 +99,8 @@ impl ReplicatedBlobs {
     /// at a time. A failed read of the store ends the pass.
     ///
     /// Nothing is deleted until a complete pass has left no blob of unknown origin, and has marked
-    /// the directory as this cluster's.
+    /// the directory as this cluster's. After a start, the same holds for the blobs that are newer
+    /// than the checkpoint.
     pub(super) async fn reconcile(
         &self,
         store: &dyn Store,
@@ -96,12 +112,18 @@ impl ReplicatedBlobs {
             Some(begun) => ownership::is_owned(&self.disk, begun).await?,
             None => false,
         };
+        let now = Clock::System.now();
+        let recorded = checkpoint::read(store, self.own).await?;
+        let is_verified = *self.verified_checkpoint.lock() == Some(recorded);
+        let listed_until = UNIX_EPOCH + Duration::from_millis(recorded);
+        let mut has_newer_blobs = false;
         let mut after = String::new();
         loop {
             let rows = store.files(None, &after, PAGE).await?;
             // The last page also covers all names after its last row.
             let last = rows.get(PAGE - 1).map(|row| row.name.clone());
             let mut local = self.disk.list(after, last.clone()).await?;
+            has_newer_blobs |= local.values().any(|blob| blob.written >= listed_until);
             for row in &rows {
                 let Some(name) = stored_on_disk(row) else {
                     continue;
@@ -110,7 +132,11 @@ impl ReplicatedBlobs {
                     continue;
                 }
                 match self.fetch(&name, row.size).await {
-                    Ok(()) => report.fetched += 1,
+                    Ok(()) => {
+                        report.fetched += 1;
+                        self.missing
+                            .store(self.missing().saturating_sub(1), Relaxed);
+                    }
                     Err(error) => {
                         job::record_error(&error);
                         tracing::debug!(%name, %error, "failed to fetch an upload");
@@ -122,9 +148,10 @@ impl ReplicatedBlobs {
                 if !is_orphan(store, name).await? {
                     continue;
                 }
+                let was_listed = is_owned && (is_verified || blob.written < listed_until);
                 if blob.age < min_age {
-                    report.deferred += u64::from(!is_owned);
-                } else if is_owned {
+                    report.deferred += u64::from(!was_listed);
+                } else if was_listed {
                     self.disk.remove(name).await?;
                     report.removed += 1;
                 } else {
@@ -137,13 +164,28 @@ impl ReplicatedBlobs {
                 None => break,
             }
         }
+        self.missing.store(report.missing, Relaxed);
         if let Some(begun) = begun
-            && !is_owned
             && report.deferred == 0
         {
-            ownership::mark_owned(&self.disk, begun).await?;
+            if !is_owned {
+                ownership::mark_owned(&self.disk, begun).await?;
+            }
+            if has_newer_blobs {
+                checkpoint::write(store, self.own, now).await?;
+            }
+            *self.verified_checkpoint.lock() = Some(if has_newer_blobs { now } else { recorded });
         }
         Ok(report)
+    }
+
+    async fn count_missing(&self, store: &dyn Store) -> Result<(), StoreError> {
+        let mut pages = UploadPages::default();
+        while let Some(blobs) = pages.next_page(store).await? {
+            let lacking = self.lacking(self.own, &blobs).await?;
+            self.missing.fetch_add(lacking.len() as u64, Relaxed);
+        }
+        Ok(())
     }
 }
 
@@ -153,12 +195,6 @@ async fn is_orphan(store: &dyn Store, name: &BlobName) -> Result<bool, StoreErro
     // file was deleted. The page of rows is older than the listing.
     let row = store.file(name.file()).await?;
     Ok(!row.is_some_and(|row| may_need(&row, name)))
-}
-
-/// Returns the name of the file's blob, if its upload is complete and did not go to S3.
-fn stored_on_disk(row: &UploadedFile) -> Option<BlobName> {
-    let location = row.location()?;
-    (row.stored && location.kind == BlobKind::Disk).then_some(location.name)
 }
 
 /// Returns false if the row records a different attempt. Until then, any attempt can still win.

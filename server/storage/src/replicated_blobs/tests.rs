@@ -3,14 +3,13 @@ use std::io;
 use std::path::PathBuf;
 use std::sync::Weak;
 
-use cluster::NodeId;
 use futures_util::stream;
-use parking_lot::Mutex;
 use tempfile::TempDir;
 use xmpp_core::BareJid;
 
 use super::ownership::{MARKER, ORPHANED};
 use super::reconcile::{PAGE, PassReport};
+use super::wire::BLOCK_BYTES;
 use super::*;
 use crate::disk::path_of;
 use crate::memory::MemoryStore;
@@ -58,11 +57,15 @@ struct TestNode {
 impl TestNode {
     fn start(network: &Network, id: u32) -> TestNode {
         let directory = TempDir::new().expect("a temporary directory");
+        TestNode::start_in(directory, network, id)
+    }
+
+    fn start_in(directory: TempDir, network: &Network, id: u32) -> TestNode {
         let calls = Arc::new(MemoryCalls {
             own: NodeId(id),
             network: network.clone(),
         });
-        let blobs = ReplicatedBlobs::new(Disk::new(directory.path()), calls);
+        let blobs = ReplicatedBlobs::new(NodeId(id), Disk::new(directory.path()), calls);
         TestNode { blobs, directory }
     }
 
@@ -98,6 +101,19 @@ impl TestNode {
         let report = self.blobs.reconcile(&rows.store, min_age).await;
         let report: PassReport = report.expect("a pass");
         (report.fetched, report.removed, report.missing)
+    }
+}
+
+/// Answers like a release that does not know `Request::Has`.
+struct EarlierRelease(Arc<ReplicatedBlobs>);
+
+impl PeerCallHandler for EarlierRelease {
+    fn answer(self: Arc<Self>, request: Bytes) -> StoreFut<'static, Bytes> {
+        if request.starts_with(b"H") {
+            let reason = "meerkat@old: invalid request for an upload".to_owned();
+            return Box::pin(std::future::ready(Err(StoreError::Unavailable(reason))));
+        }
+        self.0.clone().answer(request)
     }
 }
 
@@ -328,4 +344,146 @@ async fn invalid_requests_are_rejected() {
     ] {
         assert!(node.blobs.clone().answer(request).await.is_err());
     }
+}
+
+#[tokio::test]
+async fn handover_copies_every_upload_to_all_remaining_nodes() {
+    // The departing node runs it for `leave`, and a remaining one for `remove`.
+    for is_leave in [true, false] {
+        let (network, rows) = (Network::default(), Rows::new().await);
+        let first = TestNode::start(&network, 1);
+        for number in 1..PAGE {
+            rows.grant(&blob(number), 1).await;
+        }
+        let files = [(blob(PAGE), "one"), (blob(PAGE + 1), "")];
+        for (name, text) in &files {
+            assert_eq!(first.put(name, text.as_bytes()).await, Ok(()));
+            rows.add(name, text.len() as u64).await;
+        }
+        let moved = ownership::set_aside(&first.blobs.disk, &blob(PAGE)).await;
+        assert_eq!(moved, Ok(()));
+        // No node has this one, so it is not lost by the departure.
+        rows.add(&blob(PAGE + 2), 1).await;
+        let [second, third] = [2, 3].map(|id| TestNode::start(&network, id));
+        let earlier: Arc<dyn PeerCallHandler> = Arc::new(EarlierRelease(third.blobs.clone()));
+        network.lock().insert(NodeId(3), Arc::downgrade(&earlier));
+
+        let blobs = if is_leave {
+            &first.blobs
+        } else {
+            &second.blobs
+        };
+        let done = blobs
+            .hand_over(&rows.store, NodeId(1), &[NodeId(2), NodeId(3)])
+            .await;
+        assert_eq!(done, Ok(()));
+        for (name, text) in &files {
+            assert_eq!(second.local(name).as_deref(), Some(text.as_bytes()));
+            assert_eq!(
+                blobs.has_one(NodeId(3), name, text.len() as u64).await,
+                Ok(true)
+            );
+            assert_eq!(third.local(name).as_deref(), Some(text.as_bytes()));
+        }
+    }
+}
+
+#[tokio::test]
+async fn failed_handover_names_the_node_and_the_loss() {
+    let (network, rows) = (Network::default(), Rows::new().await);
+    let first = TestNode::start(&network, 1);
+    assert_eq!(first.put(&blob(1), b"one").await, Ok(()));
+    rows.add(&blob(1), 3).await;
+    rows.add(&blob(2), 4).await;
+    let second = TestNode::start(&network, 2);
+    std::fs::write(second.directory.path().join("incoming"), b"").expect("a write");
+    let remaining = [NodeId(2)];
+    let failed = first
+        .blobs
+        .hand_over(&rows.store, NodeId(1), &remaining)
+        .await;
+    assert!(matches!(
+        failed,
+        Err(UploadHandoverError::Node(NodeId(2), _))
+    ));
+
+    // Once the first node is down, it cannot report that it lacks the second file.
+    for expected in ["1 file of 3 bytes", "2 files of 7 bytes"] {
+        let mut lost = FileList::default();
+        let listing = second
+            .blobs
+            .list_loss(&rows.store, NodeId(1), &remaining, &mut lost);
+        assert_eq!(listing.await, Ok(()));
+        let text = lost.to_string();
+        assert!(
+            text.starts_with(expected) && text.contains(blob(1).file()),
+            "{text}"
+        );
+        network.lock().remove(&NodeId(1));
+    }
+}
+
+#[tokio::test]
+async fn upload_is_copied_again_if_its_second_node_left_before_the_row() {
+    let network = Network::default();
+    let [first, _second, third] = [1, 2, 3].map(|id| TestNode::start(&network, id));
+    assert_eq!(first.put(&blob(1), b"one").await, Ok(()));
+    network.lock().remove(&NodeId(2));
+    assert_eq!(first.blobs.confirm(&blob(1), 3).await, Ok(()));
+    assert!(third.local(&blob(1)).is_some());
+}
+
+#[tokio::test]
+async fn uploads_that_a_reverted_database_never_listed_are_kept() {
+    let (network, rows) = (Network::default(), Rows::new().await);
+    let node = TestNode::start(&network, 1);
+    let (deleted, unlisted) = (blob(1), blob(2));
+    let write_at = |name: &BlobName, time: std::time::SystemTime| {
+        let file = std::fs::File::open(node.path(name)).expect("the blob");
+        file.set_modified(time).expect("a new time");
+    };
+    rows.add(&deleted, 1).await;
+    assert_eq!(node.put(&deleted, b"x").await, Ok(()));
+    write_at(&deleted, std::time::UNIX_EPOCH);
+    assert_eq!(node.reconcile(&rows, Duration::MAX).await, (0, 0, 0));
+    let name = deleted.file().to_owned();
+    rows.store
+        .write(Write::RemoveFile { name })
+        .await
+        .expect("a deletion");
+    assert_eq!(node.put(&unlisted, b"y").await, Ok(()));
+    // The file system's clock is coarser than that of the checkpoint.
+    write_at(&unlisted, std::time::SystemTime::now());
+
+    let node = TestNode::start_in(node.directory, &network, 1);
+    assert_eq!(node.reconcile(&rows, Duration::MAX).await, (0, 0, 0));
+    assert_eq!(node.reconcile(&rows, Duration::ZERO).await, (0, 1, 0));
+    assert!(node.orphaned(&deleted).is_none());
+    assert!(node.orphaned(&unlisted).is_some());
+
+    // The operator has found a newer database.
+    rows.add(&unlisted, 1).await;
+    assert_eq!(node.reconcile(&rows, Duration::ZERO).await, (1, 0, 0));
+    assert_eq!(node.local(&unlisted), Some(b"y".to_vec()));
+}
+
+#[tokio::test]
+async fn only_the_same_upload_is_recovered_from_a_discarded_directory() {
+    let parent = TempDir::new().expect("a temporary directory");
+    let directory = TempDir::new_in(parent.path()).expect("a temporary directory");
+    let node = TestNode::start_in(directory, &Network::default(), 1);
+    for number in 1..=3 {
+        assert_eq!(node.put(&blob(number), b"old").await, Ok(()));
+    }
+    let kept = PathBuf::from(format!("{}.discarded-1", node.directory.path().display()));
+    std::fs::rename(node.directory.path(), &kept).expect("renamed");
+
+    let rows = Rows::new().await;
+    rows.add(&blob(1), 3).await;
+    rows.add(&blob(2).attempt(2), 3).await;
+    rows.add(&blob(3), 2).await;
+    assert_eq!(node.reconcile(&rows, Duration::ZERO).await, (1, 0, 2));
+    assert_eq!(node.blobs.missing(), 2);
+    assert_eq!(node.local(&blob(1)), Some(b"old".to_vec()));
+    assert!(kept.join(path_of(&blob(1))).exists());
 }

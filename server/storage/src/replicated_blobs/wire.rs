@@ -4,6 +4,7 @@
 //! request                       response
 //! 'R' start:u64 end:u64 name    1 and the bytes of the range; empty if the node lacks the blob
 //! 'F' size:u64 name             empty, once the node has stored a copy
+//! 'H' (size:u64 name '\n')*     a byte for each blob: 1 if the node has it, otherwise 0
 //! ```
 
 use std::ops::Range;
@@ -16,15 +17,20 @@ use crate::BlobName;
 pub(super) const BLOCK_BYTES: u64 = 1 << 20;
 /// The first byte of a response that contains a block.
 pub(super) const FOUND: u8 = 1;
+/// The error for an unknown request. Releases without [`Request::Has`] send the same text.
+pub(super) const INVALID: &str = "invalid request for an upload";
 
 const READ: u8 = b'R';
 const FETCH: u8 = b'F';
+const HAS: u8 = b'H';
 
 pub(super) enum Request {
     /// Returns a range of a blob from the receiver's directory.
     Read(BlobName, Range<u64>),
     /// Makes the receiver copy a blob of this size from any node that has it.
     Fetch(BlobName, u64),
+    /// Asks which of these blobs the receiver's directory has, with these sizes.
+    Has(Vec<(BlobName, u64)>),
 }
 
 impl Request {
@@ -41,6 +47,15 @@ impl Request {
                 bytes.push(FETCH);
                 bytes.extend_from_slice(&size.to_be_bytes());
                 name
+            }
+            Request::Has(blobs) => {
+                bytes.push(HAS);
+                for (name, size) in blobs {
+                    bytes.extend_from_slice(&size.to_be_bytes());
+                    bytes.extend_from_slice(name.as_str().as_bytes());
+                    bytes.push(b'\n');
+                }
+                return Bytes::from(bytes);
             }
         };
         bytes.extend_from_slice(name.as_str().as_bytes());
@@ -61,9 +76,21 @@ impl Request {
                 let (size, rest) = split_number(rest)?;
                 Some(Request::Fetch(parse_name(rest)?, size))
             }
+            HAS => parse_blobs(rest).map(Request::Has),
             _ => None,
         }
     }
+}
+
+fn parse_blobs(mut bytes: &[u8]) -> Option<Vec<(BlobName, u64)>> {
+    let mut blobs = Vec::new();
+    while !bytes.is_empty() {
+        let (size, rest) = split_number(bytes)?;
+        let end = rest.iter().position(|byte| *byte == b'\n')?;
+        blobs.push((parse_name(&rest[..end])?, size));
+        bytes = &rest[end + 1..];
+    }
+    Some(blobs)
 }
 
 fn split_number(bytes: &[u8]) -> Option<(u64, &[u8])> {
@@ -98,5 +125,17 @@ mod tests {
             assert_eq!(decoded.encode(), stored);
         }
         assert_eq!((FOUND, BLOCK_BYTES), (1, 1_048_576));
+    }
+
+    #[test]
+    fn list_of_blobs_keeps_its_encoding() {
+        let text = "a5".repeat(20);
+        let name = BlobName::parse(&text).expect("a name");
+        let entry = format!("\0\0\0\0\0\0\0\n{text}\n");
+        let stored = Bytes::from(format!("H{entry}{entry}"));
+        assert_eq!(Request::Has(vec![(name, 10); 2]).encode(), stored);
+        let decoded = Request::decode(&stored).expect("a request");
+        assert_eq!(decoded.encode(), stored);
+        assert!(Request::decode(&stored[..stored.len() - 1]).is_none());
     }
 }

@@ -1,0 +1,138 @@
+//! Has other nodes copy blobs: one node before an upload is acknowledged, and the rest afterwards.
+
+use std::time::Duration;
+
+use cluster::NodeId;
+
+use super::ReplicatedBlobs;
+use super::wire::{BLOCK_BYTES, FOUND, INVALID, Request};
+use crate::replica::PeerService::Uploads;
+use crate::{BlobName, StoreError};
+
+/// The time that another node has to copy a blob, plus one second for each block.
+const COPY_TIMEOUT: Duration = Duration::from_secs(15);
+/// The time that another node has to report which blobs it has.
+const QUERY_TIMEOUT: Duration = Duration::from_secs(10);
+
+impl ReplicatedBlobs {
+    /// Completes an upload whose row has been written, and queues its remaining copies.
+    ///
+    /// A handover does not see a blob without a row, so the node that took the second copy may
+    /// have left with it (delivery: handover).
+    pub async fn confirm(&self, name: &BlobName, size: u64) -> Result<(), StoreError> {
+        let _ = self.new_blobs.try_send((name.clone(), size));
+        for node in self.calls.peers() {
+            if self.has_one(node, name, size).await == Ok(true) {
+                return Ok(());
+            }
+        }
+        self.replicate(name, size).await
+    }
+
+    /// Has one other node copy a blob. Succeeds without a copy only if no other node is up.
+    pub(super) async fn replicate(&self, name: &BlobName, size: u64) -> Result<(), StoreError> {
+        let permit = self.copies.acquire().await;
+        let _permit = permit.map_err(|_| StoreError::closed())?;
+        let mut failure = None;
+        for node in self.calls.peers() {
+            match self.copy_to(node, name, size).await {
+                Ok(()) => return Ok(()),
+                Err(error) => failure = Some(error),
+            }
+        }
+        match failure {
+            Some(error) if !self.calls.peers().is_empty() => Err(StoreError::Unavailable(format!(
+                "failed to copy the upload {name} to a second node: {}",
+                error.reason()
+            ))),
+            _ => Ok(()),
+        }
+    }
+
+    /// Copies each new blob to the nodes that lack it. A node's own pass makes up for a failure.
+    pub(super) async fn distribute_new_blobs(&self) {
+        let receiver = self.new_blobs_receiver.lock().take();
+        let Some(mut receiver) = receiver else { return };
+        while let Some((name, size)) = receiver.recv().await {
+            for node in self.calls.peers() {
+                if self.has_one(node, &name, size).await == Ok(false)
+                    && let Err(error) = self.copy_to(node, &name, size).await
+                {
+                    tracing::debug!(%name, node = node.0, %error, "failed to copy an upload");
+                }
+            }
+        }
+    }
+
+    /// Has a node, which may be this one, fetch a blob from wherever it finds it.
+    pub(super) async fn copy_to(
+        &self,
+        node: NodeId,
+        name: &BlobName,
+        size: u64,
+    ) -> Result<(), StoreError> {
+        if node == self.own {
+            return self.fetch(name, size).await;
+        }
+        let request = Request::Fetch(name.clone(), size).encode();
+        let limit = COPY_TIMEOUT + Duration::from_secs(size / BLOCK_BYTES);
+        self.calls
+            .call(node, Uploads, request, limit)
+            .await
+            .map(drop)
+    }
+
+    pub(super) async fn has_one(
+        &self,
+        node: NodeId,
+        name: &BlobName,
+        size: u64,
+    ) -> Result<bool, StoreError> {
+        let lacking = self.lacking(node, &[(name.clone(), size)]).await?;
+        Ok(lacking.is_empty())
+    }
+
+    /// Returns those of `blobs` that a node lacks, which may be this one.
+    pub(super) async fn lacking(
+        &self,
+        node: NodeId,
+        blobs: &[(BlobName, u64)],
+    ) -> Result<Vec<(BlobName, u64)>, StoreError> {
+        if blobs.is_empty() {
+            return Ok(Vec::new());
+        }
+        let found = if node == self.own {
+            self.disk.has(blobs.to_vec()).await?
+        } else {
+            self.ask_for(node, blobs).await?
+        };
+        let mut found = found.into_iter();
+        let mut lacking = blobs.to_vec();
+        lacking.retain(|_| found.next() != Some(true));
+        Ok(lacking)
+    }
+
+    async fn ask_for(
+        &self,
+        node: NodeId,
+        blobs: &[(BlobName, u64)],
+    ) -> Result<Vec<bool>, StoreError> {
+        let request = Request::Has(blobs.to_vec()).encode();
+        match self.calls.call(node, Uploads, request, QUERY_TIMEOUT).await {
+            Ok(found) => return Ok(found.iter().map(|byte| *byte == FOUND).collect()),
+            Err(error) if error.reason().ends_with(INVALID) => {}
+            Err(error) => return Err(error),
+        }
+        // A node of an earlier release shows that it has a blob by returning its last byte.
+        let mut found = Vec::new();
+        for (name, size) in blobs {
+            let request = Request::Read(name.clone(), size.saturating_sub(1)..*size).encode();
+            let block = self
+                .calls
+                .call(node, Uploads, request, QUERY_TIMEOUT)
+                .await?;
+            found.push(!block.is_empty());
+        }
+        Ok(found)
+    }
+}
