@@ -38,7 +38,7 @@ spec:
       serviceAccountName: {{ include "meerkat.serviceAccount" . }}
       # `preStop` uses the token to check whether this node will be restarted.
       automountServiceAccountToken: true
-      # Long enough to drain and then to shut down.
+      # Long enough to drain and then to shut down. On a scale-down, the handover uses what the drain leaves.
       terminationGracePeriodSeconds: {{ add (mul 2 .Values.drainSeconds) 25 }}
       securityContext: {{- toYaml .Values.podSecurityContext | nindent 8 }}
       {{- with .Values.priorityClassName }}
@@ -126,6 +126,7 @@ spec:
         {{- end }}
         {{- with .Values.extraVolumes }}{{ toYaml . | nindent 8 }}{{ end }}
   {{- with .Values.persistence }}{{ if .enabled }}
+  # The default retention policy must stay: a pod that has not finished its handover needs its volume.
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -10,6 +10,7 @@ use meerkat_net::tls::CertificateErrorKind;
 use meerkat_storage::StoreError;
 
 use super::cluster_directory::ClusterDirectory;
+use super::departure::{HandoverError, Loss};
 use super::plan::PlanError;
 
 /// An error that prevents a node from starting.
@@ -194,7 +195,20 @@ pub enum ActionError {
         "the other nodes would have no quorum without {0}: start those that are down, or remove them \
          first (`meerkatctl cluster remove`)"
     )]
-    StillNeeded(NodeName),
+    StillNeeded(String),
+    #[error(
+        "{name} remains a member: {cause}. With --discard-data, `meerkatctl cluster leave` and \
+         `cluster remove` skip the handover, which loses {loss}"
+    )]
+    HandoverFailed {
+        name: String,
+        cause: Box<HandoverError>,
+        loss: Loss,
+    },
+    #[error("{0} is still handing over its data: try again when it has left")]
+    OtherDeparture(String),
+    #[error("a later command has replaced this handover: check `meerkatctl cluster list`")]
+    DepartureSuperseded,
     #[error("there is no node {0} in the cluster")]
     UnknownNode(String),
     #[error("{0} is this node: use `meerkatctl cluster leave` to remove it")]
@@ -318,6 +332,7 @@ impl ActionError {
             | Store(_)
             | Directory { .. }
             | RemovalPending(_)
+            | OtherDeparture(_)
             | TransferFailed(_)
             | UpgradeTimedOut
             | Recreate(_) => ActionErrorKind::Unavailable,

@@ -7,6 +7,7 @@
 //! * `replicated` replaces parts of both if each node has its own copy of the database.
 //! * `operator_actions.rs` implements the operator's commands, with `force_new_cluster.rs` for
 //!   disaster recovery and `upgrading.rs` for upgrades.
+//! * `departure` removes a node, after the handover of its data.
 //! * `status_report.rs` builds the status reports.
 //! * `addresses.rs` follows members whose address has changed.
 //! * `log_position.rs` detects a Raft log that was restored from a backup.
@@ -18,6 +19,7 @@ mod addresses;
 mod clones;
 mod cluster_directory;
 mod conflicts;
+mod departure;
 mod environment;
 mod erlang;
 mod error;
@@ -53,6 +55,7 @@ use tokio::sync::{Notify, watch};
 
 pub use cluster_directory::ClusterDirectory;
 use cluster_directory::NodeFile;
+pub use departure::{Departure, HandoverError, Loss};
 pub use environment::read_plan;
 pub use erlang::running_db_nodes;
 pub use error::{ActionError, ActionErrorKind, OpenError};

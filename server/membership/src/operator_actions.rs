@@ -16,7 +16,7 @@ use super::status_report::matches_name_or_id;
 use super::{ActionError, ClusterMode, ClusterNode, JoinProgress, Membership};
 
 /// Timeout for a membership change.
-const CHANGE_TIMEOUT: Duration = Duration::from_secs(20);
+pub(super) const CHANGE_TIMEOUT: Duration = Duration::from_secs(20);
 
 type Done = Result<String, ActionError>;
 
@@ -160,91 +160,6 @@ impl Membership {
         }
     }
 
-    /// Removes this node from the cluster. It serves no clients afterwards.
-    pub async fn leave(&self) -> Done {
-        let inner = self.inner()?;
-        if inner
-            .member
-            .status()
-            .nodes
-            .iter()
-            .filter(|node| node.node != inner.id)
-            .count()
-            == 0
-        {
-            return Err(ActionError::OnlyNode(self.name.clone()));
-        }
-        let member = inner.member.clone();
-        let id = inner.id;
-        // A replica cannot write once it has left.
-        let is_replica = inner.store.replica().is_some();
-        if is_replica {
-            // The mark in the database is final, so the removal must be able to complete.
-            if !can_continue_without(&inner.member.status(), id) {
-                return Err(ActionError::StillNeeded(self.name.clone()));
-            }
-            inner.forget(id).await?;
-        }
-        let is_complete = inner
-            .thread
-            .run(async move { member.remove(id, CHANGE_TIMEOUT).await })
-            .await
-            == Some(true);
-        // The id may be retired although the rest of the removal timed out. The leader then
-        // completes it, based on the database.
-        if !is_complete && !inner.member.is_removed() {
-            return Err(if is_replica {
-                ActionError::RemovalPending(self.name.to_string())
-            } else {
-                ActionError::NoQuorum
-            });
-        }
-        if !is_replica {
-            inner.forget(id).await?;
-        }
-        let cluster_directory = &inner.directory;
-        let forgotten = cluster_directory
-            .set_join_target(None)
-            .and_then(|()| std::fs::remove_file(cluster_directory.path().join("node.json")));
-        if let Err(error) = forgotten {
-            tracing::warn!(%error, "failed to remove the node's identity from the data directory");
-        }
-        inner.mark_removed("has left the cluster");
-        Ok(format!("{} has left the cluster", self.name))
-    }
-
-    /// Removes another node, given by name or id.
-    pub async fn remove(&self, node: &str, force: bool) -> Done {
-        let inner = self.inner()?;
-        let status = inner.member.status();
-        let found = find_node(&status, node)?;
-        let id = found.node;
-        let name = found.peer.name.clone();
-        if id == inner.id {
-            return Err(ActionError::RemoveSelf(name));
-        }
-        if found.is_up && !force {
-            return Err(ActionError::NodeIsUp(name));
-        }
-        if !status.has_quorum {
-            return Err(ActionError::NoQuorum);
-        }
-        // Update the database first: a node that is down learns of its removal there, and no member
-        // admits it again.
-        inner.forget(id).await?;
-        let member = inner.member.clone();
-        if inner
-            .thread
-            .run(async move { member.remove(id, CHANGE_TIMEOUT).await })
-            .await
-            != Some(true)
-        {
-            return Err(ActionError::RemovalPending(name));
-        }
-        inner.links.removed(id);
-        Ok(format!("{name} was removed from the cluster"))
-    }
-
     /// Transfers leadership to one of the available nodes in `candidates`. Without a name, prefers a
     /// voter.
     pub async fn transfer_leader(&self, to: Option<&str>, candidates: &[NodeId]) -> Done {
@@ -324,32 +239,11 @@ impl Membership {
     }
 }
 
-impl ClusterNode {
-    async fn forget(&self, id: NodeId) -> Result<(), ActionError> {
-        let address = if id == self.id {
-            self.part.address.clone()
-        } else {
-            String::new()
-        };
-        self.store
-            .update_node(id.0, &address, NodeState::Removed)
-            .await?;
-        Ok(())
-    }
-}
-
-/// Returns whether a majority of the other voters is up or, if there are none, any other node.
-fn can_continue_without(status: &ClusterStatus, id: NodeId) -> bool {
-    let others = || status.nodes.iter().filter(|node| node.node != id);
-    let voters = || others().filter(|node| node.role != Role::Learner);
-    match voters().count() {
-        0 => others().any(|node| node.is_up),
-        count => 2 * voters().filter(|node| node.is_up).count() > count,
-    }
-}
-
 /// Chooses the next leader among the available nodes, preferring a voter.
-fn next_leader<'a>(status: &'a ClusterStatus, candidates: &[NodeId]) -> Option<&'a NodeStatus> {
+pub(super) fn next_leader<'a>(
+    status: &'a ClusterStatus,
+    candidates: &[NodeId],
+) -> Option<&'a NodeStatus> {
     let others = status
         .nodes
         .iter()
@@ -359,7 +253,10 @@ fn next_leader<'a>(status: &'a ClusterStatus, candidates: &[NodeId]) -> Option<&
         .min_by_key(|node| node.role == Role::Learner)
 }
 
-fn find_node<'a>(status: &'a ClusterStatus, node: &str) -> Result<&'a NodeStatus, ActionError> {
+pub(super) fn find_node<'a>(
+    status: &'a ClusterStatus,
+    node: &str,
+) -> Result<&'a NodeStatus, ActionError> {
     let found = status
         .nodes
         .iter()

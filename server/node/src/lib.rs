@@ -10,6 +10,7 @@ mod cluster_report;
 mod commands;
 pub mod counters;
 mod daily;
+mod departure;
 mod draining;
 mod failover;
 mod jobs;

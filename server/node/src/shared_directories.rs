@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
+use cluster::NodeId;
 use meerkat_base::finding::{Finding, Level};
 use meerkat_config::{ColdStore, Config, UploadStore};
 use meerkat_storage::disk::marker;
@@ -122,6 +123,38 @@ impl Node {
                 return;
             }
         }
+    }
+
+    /// Returns this node's directory, if the markers show that `departing` has one of its own.
+    /// Another node can be compared only with this one.
+    pub(super) async fn directory_if_unshared(
+        &self,
+        kind: SharedDirectory,
+        departing: NodeId,
+    ) -> Result<Option<PathBuf>, StoreError> {
+        let Some(directory) = kind.path(&self.config()) else {
+            return Ok(None);
+        };
+        let own = self.router.node();
+        let mut others = self.membership.names();
+        others.retain(|(id, _)| *id != own && (departing == own || departing == *id));
+        let mut is_separate = false;
+        for (NodeId(id), _) in others {
+            let Some(nonce) = self.published(id, kind).await? else {
+                continue;
+            };
+            let exists = on_disk(&directory, move |directory| {
+                marker::exists(directory, id, nonce)
+            });
+            let exists = timeout(CHECK_TIMEOUT, exists).await.map_err(|_| {
+                StoreError::Unavailable(format!("{} is not responding", directory.display()))
+            })?;
+            if exists? {
+                return Ok(None);
+            }
+            is_separate = true;
+        }
+        Ok(is_separate.then_some(directory))
     }
 
     async fn compare(

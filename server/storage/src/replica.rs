@@ -23,6 +23,8 @@ pub trait Replica: Send + Sync {
     fn status(&self) -> ReplicaStatus;
     /// Returns the requests to other nodes, or `None` before [`Replica::start`].
     fn calls(&self) -> Option<Arc<dyn PeerCalls>>;
+    /// Returns whether another node's copy has reached `position`. Fails if it is not usable.
+    fn has_applied(&self, node: NodeId, position: u64) -> StoreFut<'_, bool>;
     /// Returns what the database file holds.
     fn content(&self) -> StoreFut<'_, ReplicaContent>;
     /// Returns a shared item without waiting for a quorum. The value may be outdated.

@@ -57,6 +57,16 @@ fn separate_directories_are_reported() {
         log.contains("the nodes do not share this directory") && !log.contains("damaged"),
         "{log}"
     );
+
+    // The file would be lost with the first node (delivery: handover).
+    let removal = second.ctl(&["remove_from_cluster", &ProcessCluster::name(0)]);
+    for error in [
+        removal.refused(),
+        first.ctl(&["cluster", "leave"]).refused(),
+    ] {
+        assert!(error.contains("loses 1 file of 6 bytes"), "{error}");
+    }
+    second.ctl(&["cluster", "leave"]).done();
 }
 
 #[test]

@@ -92,7 +92,7 @@ SLOW_TESTS = {
                       "departures::statements::statements_do_not_grow_with_sessions",
                       "directories::separate_directories_are_reported",
                       "embedded::backups::", "embedded::faults::", "embedded::resizing::", "embedded::reconfiguring::",
-                      "embedded::disks::", "embedded::flipped_bits::", "embedded::large_copy::",
+                      "embedded::disks::", "embedded::flipped_bits::", "embedded::large_copy::", "embedded::handover::",
                       "embedded::forming::node_with_its_own_accounts_is_refused_and_keeps_them",
                       "embedded::waiting::",
                       "joining::unresolvable_address_is_reported_on_both_nodes",

@@ -92,6 +92,10 @@ pub struct Leave {
     #[arg(short, long)]
     #[serde(default)]
     pub force: bool,
+    /// Skip the handover of the node's data, and list what is lost
+    #[arg(long)]
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub discard_data: bool,
 }
 
 /// Arguments of `remove`.
@@ -105,6 +109,10 @@ pub struct RemoveNode {
     #[arg(short, long)]
     #[serde(default)]
     pub force: bool,
+    /// Skip the handover of the node's data, and list what is lost
+    #[arg(long)]
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub discard_data: bool,
 }
 
 /// Arguments of `sessions`.
@@ -139,6 +147,10 @@ pub struct DrainNode {
     #[arg(long, conflicts_with = "stop")]
     #[serde(default)]
     pub leave: bool,
+    /// Skip the handover of the node's data, and list what is lost
+    #[arg(long, requires = "leave", conflicts_with_all = ["stop", "kubernetes"])]
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub discard_data: bool,
     /// Run as a pod's preStop hook: wait until load balancers stop sending clients, and leave the
     /// cluster only if the StatefulSet is being scaled down
     #[arg(long, conflicts_with_all = ["stop", "leave"])]
@@ -349,7 +361,9 @@ impl ClusterCommand {
             Self::Join(Join { node, discard, .. }) => {
                 to.single(move |admin| join(admin, node, discard))
             }
-            Self::Leave(_) => to.single(leave),
+            Self::Leave(Leave { discard_data, .. }) => {
+                to.single(move |admin| leave(admin, discard_data))
+            }
             Self::Remove(arguments) => to.single(|admin| remove(admin, arguments)),
             Self::Sessions(SessionFilter { node }) => {
                 to.list(|admin, items| sessions(admin, node, items))
@@ -357,7 +371,11 @@ impl ClusterCommand {
             Self::TransferLeader(TransferLeader { node }) => {
                 to.single(|admin| transfer_leader(admin, node))
             }
-            Self::Drain(DrainNode { leave, .. }) => to.single(move |admin| drain(admin, leave)),
+            Self::Drain(DrainNode {
+                leave,
+                discard_data,
+                ..
+            }) => to.single(move |admin| drain(admin, leave, discard_data)),
             Self::Upgrade {} => to.single(upgrade),
             Self::Snapshot {} => to.single(snapshot),
             Self::Bootstrap(Bootstrap { force, .. }) => {
@@ -379,13 +397,22 @@ async fn status(admin: &Admin) -> Result<Printed<ClusterReport>, Refusal> {
     Ok(Printed(report))
 }
 
-pub(super) async fn leave(admin: &Admin) -> Result<String, Refusal> {
-    log_outcome(admin.node.membership.leave().await)
+pub(super) async fn leave(admin: &Admin, discard_data: bool) -> Result<String, Refusal> {
+    log_outcome(admin.node.leave_cluster(discard_data).await)
 }
 
 pub(super) async fn remove(admin: &Admin, arguments: RemoveNode) -> Result<String, Refusal> {
-    let membership = &admin.node.membership;
-    log_outcome(membership.remove(&arguments.node, arguments.force).await)
+    let RemoveNode {
+        node,
+        force,
+        discard_data,
+    } = arguments;
+    log_outcome(
+        admin
+            .node
+            .remove_from_cluster(&node, force, discard_data)
+            .await,
+    )
 }
 
 async fn sessions(
@@ -452,7 +479,7 @@ async fn list(
     Ok(())
 }
 
-async fn drain(admin: &Admin, leaves: bool) -> Result<DrainedNode, Refusal> {
+async fn drain(admin: &Admin, leaves: bool, discard_data: bool) -> Result<DrainedNode, Refusal> {
     let membership = &admin.node.membership;
     let router = &admin.node.router;
     let here = membership.local_report();
@@ -469,20 +496,21 @@ async fn drain(admin: &Admin, leaves: bool) -> Result<DrainedNode, Refusal> {
     }
     tracing::info!("draining this node at an operator's request");
     let drained = admin.node.drain_clients().await;
-    if leaves {
-        membership.leave().await.map_err(to_refusal)?;
-    }
+    let has_left = if leaves {
+        let message = leave(admin, discard_data).await.map_err(|mut refusal| {
+            refusal.message += ". The node stays drained until it restarts";
+            refusal
+        })?;
+        format!("; {}", message.replacen(&here.node, "the node", 1))
+    } else {
+        String::new()
+    };
     let Drained {
         sessions,
         transferred: fetched,
         left,
     } = drained;
     let node = here.node;
-    let has_left = if leaves {
-        "; the node has left the cluster"
-    } else {
-        ""
-    };
     let message = match left {
         0 => format!(
             "{node} was drained of {sessions} sessions; {fetched} resumed on other nodes{has_left}"

@@ -31,6 +31,10 @@ impl Replica for ReplicatedStore {
         self.cluster.get().map(|parts| parts.calls.clone())
     }
 
+    fn has_applied(&self, node: NodeId, position: u64) -> StoreFut<'_, bool> {
+        Box::pin(self.ask_has_applied(node, position))
+    }
+
     fn content(&self) -> StoreFut<'_, ReplicaContent> {
         Box::pin(async {
             let Some(file) = self.file.load_full() else {

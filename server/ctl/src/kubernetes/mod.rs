@@ -1,5 +1,6 @@
 //! `cluster drain --kubernetes`, a pod's `preStop` hook. A node that is being restarted stays in
-//! the cluster. A node that is removed by scaling down its StatefulSet leaves it.
+//! the cluster. A node that is removed by scaling down its StatefulSet leaves it, unless the pod
+//! is killed before the end of the handover (delivery: handover).
 
 pub mod api;
 
@@ -31,6 +32,7 @@ pub fn before_stop(socket: &Path, json: bool, out: &mut impl Write) -> Result<Ex
     let drain = DrainNode {
         stop: false,
         leave: !is_wanted,
+        discard_data: false,
         kubernetes: false,
     };
     match super::run_command(
@@ -40,8 +42,8 @@ pub fn before_stop(socket: &Path, json: bool, out: &mut impl Write) -> Result<Ex
         out,
     ) {
         // A single node cannot move its clients, which reconnect after the restart. This must not
-        // fail the hook.
-        Err(Failure::Refused(refusal)) => {
+        // fail the hook. A failure to leave must, because Kubernetes then reports it as an event.
+        Err(Failure::Refused(refusal)) if is_wanted => {
             eprintln!("{}", refusal.message);
             Ok(ExitCode::SUCCESS)
         }

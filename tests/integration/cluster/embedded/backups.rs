@@ -199,14 +199,14 @@ fn accounts(server: &ProcessServer) -> Vec<String> {
 }
 
 /// Uploads a file as Juliet, and returns the path of its URL.
-fn upload(server: &ProcessServer) -> String {
+pub(super) fn upload(server: &ProcessServer) -> String {
     let (put, path) = slot(server, "prologue.txt", UPLOAD.len() as u64);
     assert_eq!(http_request(server, "PUT", &put, UPLOAD), "201");
     path
 }
 
 #[track_caller]
-fn assert_serves_upload(server: &ProcessServer, path: &str) {
+pub(super) fn assert_serves_upload(server: &ProcessServer, path: &str) {
     let response = get(server, "http", path);
     assert!(
         response.starts_with("HTTP/1.1 200") && response.contains(UPLOAD),

@@ -6,6 +6,7 @@ mod disks;
 mod faults;
 mod flipped_bits;
 mod forming;
+mod handover;
 mod inspection;
 mod large_copy;
 mod loop_disk;

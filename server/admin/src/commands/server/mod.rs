@@ -117,12 +117,27 @@ impl ServerCommand {
             Self::JoinCluster(NodeOption { node }) => {
                 to.single(|admin| cluster::join(admin, node, false))
             }
-            Self::LeaveCluster {} => to.single(cluster::leave),
-            Self::RemoveFromCluster(NodeOption { node }) => {
-                to.single(|admin| cluster::remove(admin, cluster::RemoveNode { node, force: true }))
-            }
-            Self::RemoveNode(NodeOption { node }) => to
-                .single(|admin| cluster::remove(admin, cluster::RemoveNode { node, force: false })),
+            Self::LeaveCluster {} => to.single(|admin| cluster::leave(admin, false)),
+            Self::RemoveFromCluster(NodeOption { node }) => to.single(|admin| {
+                cluster::remove(
+                    admin,
+                    cluster::RemoveNode {
+                        node,
+                        force: true,
+                        discard_data: false,
+                    },
+                )
+            }),
+            Self::RemoveNode(NodeOption { node }) => to.single(|admin| {
+                cluster::remove(
+                    admin,
+                    cluster::RemoveNode {
+                        node,
+                        force: false,
+                        discard_data: false,
+                    },
+                )
+            }),
         }
     }
 }

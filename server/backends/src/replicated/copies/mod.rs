@@ -3,6 +3,7 @@
 //! The source writes it once with `VACUUM INTO`, and then serves it in blocks. The receiver installs
 //! it only if it is complete and intact.
 
+mod progress;
 mod receiver;
 mod source;
 
@@ -15,6 +16,8 @@ use crate::sqlite::{Options, suffixed};
 pub use source::CopySource;
 
 const BLOCK_BYTES: usize = 1 << 20;
+/// Releases without [`CopyRequest::HasApplied`] answer it with the same text.
+const INVALID: &str = "invalid message about a database copy";
 
 /// The variants' order is the wire format.
 #[derive(Debug, Serialize, Deserialize)]
@@ -24,6 +27,8 @@ enum CopyRequest {
     Prepare { position: u64 },
     /// The response is the block's bytes.
     Read { sum: [u8; 32], offset: u64 },
+    /// Asks whether the node's own file has reached a position. The response is a `bool`.
+    HasApplied { position: u64 },
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -54,7 +59,7 @@ fn file_error(path: &Path, error: &std::io::Error) -> StoreError {
 }
 
 fn codec_error(error: postcard::Error) -> StoreError {
-    StoreError::Unavailable(format!("invalid message about a database copy: {error}"))
+    StoreError::Unavailable(format!("{INVALID}: {error}"))
 }
 
 #[cfg(test)]
@@ -70,6 +75,7 @@ mod format_tests {
     fn messages_keep_their_encoding() {
         let (sum, digits) = ([0x5a; 32], "5a".repeat(32));
         assert_eq!(encode(&CopyRequest::Prepare { position: 300 }), "00ac02");
+        assert_eq!(encode(&CopyRequest::HasApplied { position: 300 }), "02ac02");
         let read = CopyRequest::Read { sum, offset: 300 };
         assert_eq!(encode(&read), format!("01{digits}ac02"));
         let offer = CopyOffer { bytes: 300, sum };

@@ -53,6 +53,7 @@ impl PeerCallHandler for ReplicatedStore {
                     Ok(offer.map_err(codec_error)?.into())
                 }
                 CopyRequest::Read { sum, offset } => self.read_block(sum, offset).await,
+                CopyRequest::HasApplied { position } => self.answer_has_applied(position),
             }
         })
     }
