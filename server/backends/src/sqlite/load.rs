@@ -7,7 +7,7 @@ use sqlx::SqliteConnection;
 
 use super::delete::delete_acknowledged;
 use super::failure::ErrorContext;
-use super::packed::{Owners, Range, unpack_owners, unpack_pairs, unpack_ranges};
+use super::packed::{Owners, Range, unpack_note, unpack_owners, unpack_ranges};
 use super::unindexed_tail::{AckedIn, Entry, Row, UnindexedTail};
 
 /// The state from which the writer resumes.
@@ -43,7 +43,7 @@ pub async fn load(
     for (id, owners, note, _) in &rows {
         let owners = unpack_owners(owners)
             .ok_or_else(|| named.damaged(format!("message {id} has no owners")))?;
-        let noted = unpack_pairs(note).ok_or_else(|| {
+        let noted = unpack_note(MessageId(*id as u64), note).ok_or_else(|| {
             named.damaged(format!(
                 "message {id} is not a valid acknowledgement record"
             ))

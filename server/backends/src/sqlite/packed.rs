@@ -75,6 +75,14 @@ pub fn unpack_pairs(mut bytes: &[u8]) -> Option<Vec<Pair>> {
     Some(pairs)
 }
 
+/// Decodes the note in the row `id`. An acknowledgement of a later message had no effect when the
+/// note was written, so it must have none after a restart.
+pub fn unpack_note(id: MessageId, bytes: &[u8]) -> Option<Vec<Pair>> {
+    let mut pairs = unpack_pairs(bytes)?;
+    pairs.retain(|pair| pair.1 < id);
+    Some(pairs)
+}
+
 /// Encodes ranges, which must be sorted and must not touch.
 pub fn pack_ranges(ranges: &[Range]) -> Vec<u8> {
     let mut out = Vec::new();

@@ -9,9 +9,10 @@ pub async fn replace(
     id: MessageId,
     stanza: &[u8],
 ) -> Result<(), sqlx::Error> {
-    // Delete and re-insert the row, because the delete trigger removes its words.
-    let delete =
-        sqlx::query_as("DELETE FROM message WHERE id = ? RETURNING time, owners").bind(id.0 as i64);
+    // Delete and re-insert the row, because the delete trigger removes its words. A row without
+    // owners is a note of acknowledgements, which the next start reads.
+    let sql = "DELETE FROM message WHERE id = ? AND length(owners) > 0 RETURNING time, owners";
+    let delete = sqlx::query_as(sql).bind(id.0 as i64);
     let deleted: Vec<(String, Vec<u8>)> = delete.fetch_all(&mut *connection).await?;
     for (time, owners) in deleted {
         let insert =
