@@ -14,6 +14,7 @@ pub mod blobs;
 pub mod cache;
 mod cold;
 pub mod cold_archive;
+pub mod comparison;
 pub mod device_mark;
 pub mod disk;
 mod error;

@@ -13,6 +13,7 @@ use meerkat_base::future::Fut;
 use meerkat_base::time::Millis;
 
 use crate::StoreFut;
+use crate::comparison::{Comparison, ScanSpeed};
 
 /// The collection of shared items in which each node records its Raft log position, by its id.
 pub const LOG_POSITIONS: &str = "cluster log";
@@ -62,6 +63,11 @@ pub trait Replica: Send + Sync {
     /// Makes reads linearizable. Until this call they need no quorum, so that a server without one
     /// can start and answer its operator.
     fn end_startup(&self);
+    /// Compares the copies of all members at a log position after all earlier commits, and stores
+    /// the result. Fails if this node cannot write. A difference stops no node.
+    fn compare_copies(&self, speed: ScanSpeed) -> StoreFut<'_, Comparison>;
+    /// Returns the last result that any member has stored, without waiting for a quorum.
+    fn last_comparison(&self) -> StoreFut<'_, Option<Comparison>>;
 }
 
 /// The arguments of [`Replica::start`].
@@ -140,6 +146,8 @@ pub enum PeerService {
     Membership = b'M',
     /// Copies of the database file.
     DatabaseCopy = b'C',
+    /// Digests of the database's tables. Needs cluster version 6.
+    Digests = b'D',
     /// Copies of uploaded files.
     Uploads = b'U',
 }

@@ -173,32 +173,32 @@ fn kind(error: StoreError) -> &'static str {
 }
 
 /// A deterministic random generator (xorshift64*).
-struct Random {
+pub struct Random {
     state: u64,
-    owners: Vec<AccountNumber>,
+    pub owners: Vec<AccountNumber>,
 }
 
 impl Random {
-    fn new(seed: u64) -> Random {
+    pub fn new(seed: u64) -> Random {
         Random {
             state: seed,
             owners: Vec::new(),
         }
     }
 
-    fn below(&mut self, bound: u64) -> u64 {
+    pub fn below(&mut self, bound: u64) -> u64 {
         self.state ^= self.state >> 12;
         self.state ^= self.state << 25;
         self.state ^= self.state >> 27;
         (self.state.wrapping_mul(0x2545_f491_4f6c_dd1d) >> 33) % bound
     }
 
-    fn one_of<T: Copy>(&mut self, all: &[T]) -> T {
+    pub fn one_of<T: Copy>(&mut self, all: &[T]) -> T {
         all[self.below(all.len() as u64) as usize]
     }
 
     /// Picks an account that exists, was deleted, or never existed.
-    fn owner(&mut self) -> AccountNumber {
+    pub fn owner(&mut self) -> AccountNumber {
         let number = self.below(self.owners.len() as u64 + 1) as usize;
         self.owners
             .get(number)
@@ -206,7 +206,7 @@ impl Random {
             .unwrap_or(AccountNumber(999))
     }
 
-    fn write(&mut self) -> Write {
+    pub fn write(&mut self) -> Write {
         let owner = self.owner();
         let from = self.one_of(&NAMES);
         let to = self.one_of(&NAMES);

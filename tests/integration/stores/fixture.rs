@@ -284,14 +284,14 @@ impl Fixture {
     }
 }
 
-async fn connect_sqlite(folder: &Path) -> SqliteConnection {
+pub async fn connect_sqlite(folder: &Path) -> SqliteConnection {
     let file = SqliteConnectOptions::new()
         .filename(folder.join("meerkat.db"))
         .create_if_missing(true);
     file.connect().await.expect("opens")
 }
 
-async fn execute_sqlite(folder: &Path, sql: &str) {
+pub async fn execute_sqlite(folder: &Path, sql: &str) {
     let mut connection = connect_sqlite(folder).await;
     sqlx::raw_sql(AssertSqlSafe(sql.to_owned()))
         .execute(&mut connection)

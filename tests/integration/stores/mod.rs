@@ -2,6 +2,7 @@
 
 mod accounts;
 mod archives;
+mod copies;
 mod equivalence;
 mod expiry;
 mod files;

@@ -28,6 +28,8 @@ const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// A cluster whose files and Raft logs survive restarts.
 pub struct Replicas {
+    /// The newest cluster version that the nodes support, from their next start on.
+    pub reads: u8,
     running: Vec<RunningNode>,
     disks: Vec<NodeDisk>,
     /// The index of the node that tests use, modulo the number of nodes.
@@ -56,6 +58,7 @@ impl Replicas {
             log: MemoryDisk::default(),
         };
         Replicas {
+            reads: cluster::wire::READS,
             running: Vec::new(),
             disks: (0..count).map(disk).collect(),
             // The second node starts as a follower, with a fetched copy.
@@ -86,12 +89,28 @@ impl Replicas {
 
     /// Forms the cluster, or restarts all its nodes. `options` receives each node's directory.
     pub async fn start(&mut self, options: impl Fn(&Path) -> Options) {
+        Box::pin(self.launch(options)).await;
+        let is_complete = |node: &RunningNode| {
+            let nodes = node.member.status().nodes.into_iter();
+            let voters = nodes.filter(|seen| seen.is_up && seen.role != Role::Learner);
+            voters.count() == self.running.len()
+        };
+        wait_until!(
+            TIMEOUT,
+            self.running.iter().all(is_complete),
+            "a node is down or does not vote"
+        );
+    }
+
+    /// Like `start`, but does not wait until the nodes are up.
+    pub async fn launch(&mut self, options: impl Fn(&Path) -> Options) {
         self.stop().await;
         self.starts += 1;
         let network = Network {
             raft: MemoryNetwork::new(self.starts, NetworkConditions::reliable()),
             handlers: Handlers::default(),
             start: self.starts * 1_000_000,
+            reads: self.reads,
         };
         for (index, disk) in self.disks.iter_mut().enumerate() {
             let opened = ReplicatedStore::open(options(disk.folder.path())).await;
@@ -117,16 +136,6 @@ impl Replicas {
         for node in &self.running {
             node.until_ready().await;
         }
-        let is_complete = |node: &RunningNode| {
-            let nodes = node.member.status().nodes.into_iter();
-            let voters = nodes.filter(|seen| seen.is_up && seen.role != Role::Learner);
-            voters.count() == self.running.len()
-        };
-        wait_until!(
-            TIMEOUT,
-            self.running.iter().all(is_complete),
-            "a node is down or does not vote"
-        );
     }
 
     /// Closes the stores first, because their last writes need a quorum.
@@ -147,6 +156,18 @@ impl Replicas {
     /// Returns the store of a node. The index wraps around.
     pub fn store_at(&self, index: usize) -> Arc<dyn Store> {
         self.running[index % self.running.len()].store.clone()
+    }
+
+    pub fn replica_at(&self, index: usize) -> &dyn Replica {
+        self.running[index % self.running.len()].replica()
+    }
+
+    pub fn member_at(&self, index: usize) -> &Member {
+        &self.running[index % self.running.len()].member
+    }
+
+    pub fn folder_at(&self, index: usize) -> &Path {
+        self.disks[index % self.disks.len()].folder.path()
     }
 }
 
@@ -171,6 +192,7 @@ struct Network {
     handlers: Handlers,
     /// The start number of all members.
     start: u64,
+    reads: u8,
 }
 
 impl Network {
@@ -225,7 +247,7 @@ impl Network {
             },
             seed: self.start + u64::from(id.0),
             start: self.start,
-            table: Arc::new(SessionTable::default()),
+            table: Arc::new(SessionTable::default().reading(self.reads)),
             events: Arc::new(NoEvents),
         };
         let started = Member::start_with_records(parts, LOG_KEEP_BYTES).await;

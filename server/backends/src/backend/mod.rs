@@ -101,6 +101,11 @@ pub trait Backend: Send + Sync {
         self.check()
     }
 
+    /// Returns the names of the nodes that have a copy of the database, if it is replicated.
+    fn replica_names(&self) -> StoreFut<'_, Vec<String>> {
+        Box::pin(std::future::ready(Ok(Vec::new())))
+    }
+
     /// Records that the database intentionally replaces the previous one. Only a store that
     /// implements `Failover` needs this.
     fn accept(&self) -> StoreFut<'_, AcceptedDatabase> {

@@ -101,6 +101,10 @@ impl Backend for SqliteBackend<'_> {
     fn check(&self) -> StoreFut<'_, Vec<String>> {
         Box::pin(async move { tools::check(&self.options()).await })
     }
+
+    fn replica_names(&self) -> StoreFut<'_, Vec<String>> {
+        Box::pin(async move { tools::replica_names(&self.options()).await })
+    }
 }
 
 impl Backup for SqliteBackend<'_> {

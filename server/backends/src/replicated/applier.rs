@@ -191,13 +191,14 @@ impl ReplicatedStore {
                 batch,
             };
             match transactions.last_mut() {
-                Some(entries) if !entry.reads_archives() => entries.push(entry),
+                Some(entries) if can_share_transaction(entries, &entry) => entries.push(entry),
                 _ => transactions.push(vec![entry]),
             }
         }
         for entries in transactions {
             let entries: Arc<[LogEntry]> = entries.into();
             let outcomes = file.apply_entries(entries.clone()).await?;
+            self.scan_at_marker(&entries).await;
             for (entry, outcome) in entries.iter().zip(outcomes) {
                 damage = damage.or_else(|| outcome.damage());
                 self.proposals.applied(entry.batch.id, outcome);
@@ -213,4 +214,9 @@ pub(super) fn unhashed(index: u64) -> LogMark {
         index,
         ..LogMark::default()
     }
+}
+
+/// A marker ends its transaction, so that a snapshot can be taken at its position.
+fn can_share_transaction(earlier: &[LogEntry], next: &LogEntry) -> bool {
+    !next.reads_archives() && earlier.last().and_then(LogEntry::marker).is_none()
 }

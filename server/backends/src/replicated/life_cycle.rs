@@ -8,12 +8,13 @@ use bytes::Bytes;
 use cluster::{LogMark, NodeId, StoredLog};
 use meerkat_base::future::Fut;
 use meerkat_base::task::Task;
+use meerkat_storage::comparison::{Comparison, ScanSpeed};
 use meerkat_storage::replica::{
     FileProgress, PeerCalls, PeerService, Replica, ReplicaContent, ReplicaParts, ReplicaStatus,
 };
 use meerkat_storage::{Items, StoreError, StoreFut};
 
-use super::{ReplicatedStore, applier, proposer};
+use super::{ReplicatedStore, applier, comparison, proposer};
 use crate::sqlite::replica::{FirstNode, Rewrite};
 use crate::sqlite::tools;
 
@@ -143,6 +144,8 @@ impl Replica for ReplicatedStore {
         if self.cluster.set(parts).is_err() {
             return;
         }
+        let verification = Task::job("copy verification").spawn(comparison::run(store.clone()));
+        self.tasks.lock().push(verification);
         self.tasks
             .lock()
             .push(Task::job("replication").spawn(async move {
@@ -165,6 +168,14 @@ impl Replica for ReplicatedStore {
 
     fn end_startup(&self) {
         self.is_starting.store(false, Ordering::Relaxed);
+    }
+
+    fn compare_copies(&self, speed: ScanSpeed) -> StoreFut<'_, Comparison> {
+        Box::pin(self.compare(speed))
+    }
+
+    fn last_comparison(&self) -> StoreFut<'_, Option<Comparison>> {
+        Box::pin(self.stored_comparison())
     }
 }
 

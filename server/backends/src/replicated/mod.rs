@@ -12,6 +12,7 @@ mod acks;
 mod applier;
 mod barrier;
 mod codec;
+mod comparison;
 mod copies;
 #[cfg(test)]
 mod format_tests;
@@ -36,6 +37,7 @@ use tokio::task::JoinHandle;
 use crate::sqlite::{Options, Sqlite};
 use acks::PendingAcks;
 use barrier::{Awaited, Barriers};
+use comparison::Scans;
 use copies::CopySource;
 use proposer::Proposals;
 
@@ -66,6 +68,7 @@ pub struct ReplicatedStore {
     barriers: Barriers,
     acks: PendingAcks,
     copy_source: CopySource,
+    scans: Scans,
     tasks: Mutex<Vec<JoinHandle<()>>>,
 }
 
@@ -101,6 +104,7 @@ impl ReplicatedStore {
                 barriers: Barriers::default(),
                 acks: PendingAcks::default(),
                 copy_source: CopySource::default(),
+                scans: Scans::default(),
                 tasks: Mutex::default(),
                 options,
             }))

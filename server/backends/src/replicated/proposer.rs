@@ -200,8 +200,8 @@ pub async fn run(store: &ReplicatedStore, cluster: &ReplicaParts) {
     }
     // This also settles the last batch of the previous process.
     proposer.commit_empty_batch().await;
+    // `comparison/verification.rs` then lets the node come up.
     store.is_ready.send_replace(true);
-    cluster.log.mark_ready();
     loop {
         let gathered = proposer.gather().await;
         proposer.commit(gathered).await;

@@ -1,5 +1,6 @@
 //! One log applied to two files gives equal results, and the log's format is stable.
 
+use std::collections::BTreeMap;
 use std::os::unix::fs::FileExt;
 use std::path::Path;
 use std::sync::Arc;
@@ -18,6 +19,7 @@ use super::applier::unhashed;
 use super::codec::{
     DecodeError, EncodedBatch, decode, encode_change, encode_save, may_have_changes,
 };
+use crate::sqlite::replica::digest::{Demand, Snapshot};
 use crate::sqlite::replica::entry::{
     BatchId, ChangeOutcome, EntryOutcome, FencedSave, LogEntry, ReplicatedChange, WriteBatch,
 };
@@ -182,6 +184,73 @@ async fn contents(file: &Sqlite) -> Vec<String> {
         answers.push(format!("{:?}", file.account(&jid(owner.0)).await));
     }
     answers
+}
+
+async fn snapshot(path: &Path) -> Snapshot {
+    let taken = Snapshot::take(&Options::new(path)).await;
+    taken.expect("a snapshot")
+}
+
+/// Omits the table with the time at which each file became a first copy.
+async fn digests(snapshot: Snapshot) -> BTreeMap<String, String> {
+    let mut digest = snapshot.digest(Demand::default()).await.expect("scans");
+    digest.tables.remove("replica_node");
+    digest.tables
+}
+
+#[tokio::test]
+async fn digests_depend_only_on_the_position_of_their_snapshot() {
+    let folder = tempfile::tempdir().expect("a directory");
+    let [lazy_path, eager_path] = ["lazy.db", "eager.db"].map(|name| folder.path().join(name));
+    let lazy = first_copy(options(&lazy_path, 8_192)).await;
+    let eager = first_copy(options(&eager_path, 7)).await;
+    let mut log = random_log(1);
+    let removal = write(Write::RemoveAccount { jid: jid(2) });
+    log[59].batch.changes.push(removal);
+    for entries in log.chunks(10) {
+        let earlier = snapshot(&eager_path).await;
+        let expected = digests(snapshot(&lazy_path).await).await;
+        for entry in entries.chunks(1) {
+            apply(&lazy, entry).await;
+            apply(&eager, entry).await;
+        }
+        assert_eq!(digests(earlier).await, expected);
+    }
+    lazy.close().await;
+    eager.close().await;
+}
+
+#[tokio::test]
+async fn a_note_has_the_same_effect_after_a_restart() {
+    let folder = tempfile::tempdir().expect("a directory");
+    let settings = options(&folder.path().join("a.db"), 8_192);
+    let file = first_copy(settings.clone()).await;
+    let owner = AccountNumber(1);
+    // Messages 1 and 3 surround the note, which acknowledges both, and is then retracted.
+    let retract = write(Write::Retract {
+        id: MessageId(2),
+        tombstone: Bytes::from_static(b"<message/>"),
+        owners: vec![owner],
+    });
+    let mut log = [entry(1, vec![create(1)]), entry(2, vec![retract])];
+    log[0].batch.acknowledged = vec![(owner, MessageId(1)), (owner, MessageId(3))];
+    for entry in &mut log {
+        let draft = NewMessage {
+            time: START,
+            owners: [Owner::queued(owner)].into_iter().collect(),
+            stanza: Bytes::from_static(b"<m/>"),
+        };
+        entry.batch.saves.push(FencedSave {
+            fence: None,
+            drafts: vec![draft],
+        });
+    }
+    apply(&file, &log).await;
+    let expected = contents(&file).await;
+    file.close().await;
+    let file = Sqlite::open(settings).await.expect("opens");
+    assert_eq!(contents(&file).await, expected);
+    file.close().await;
 }
 
 #[tokio::test]

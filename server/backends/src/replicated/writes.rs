@@ -222,7 +222,10 @@ impl ReplicatedStore {
         Ok(cleared)
     }
 
-    async fn change(&self, change: ReplicatedChange) -> Result<ChangeOutcome, StoreError> {
+    pub(super) async fn change(
+        &self,
+        change: ReplicatedChange,
+    ) -> Result<ChangeOutcome, StoreError> {
         let invalid = || StoreError::Conflict("the write cannot be encoded".to_owned());
         let change = encode_change(&change).ok_or_else(invalid)?;
         self.propose(|reply| Proposal::Change(change, reply)).await

@@ -149,6 +149,21 @@ pub async fn check(options: &Options) -> Result<Vec<String>, StoreError> {
     Ok(findings)
 }
 
+/// Returns the names of the nodes of the file's cluster, if it belongs to one.
+pub async fn replica_names(options: &Options) -> Result<Vec<String>, StoreError> {
+    let named = ErrorContext::new(&options.path, options.watch.clone());
+    let mut connection = read(options, &named).await?;
+    let error = |error: sqlx::Error| named.error(&error);
+    let state = super::replica::state::read(&mut connection).await;
+    if state.map_err(error)?.is_none() {
+        return Ok(Vec::new());
+    }
+    sqlx::query_scalar("SELECT name FROM replica_node WHERE state <> 'removed' ORDER BY id")
+        .fetch_all(&mut connection)
+        .await
+        .map_err(error)
+}
+
 pub(super) async fn read(
     options: &Options,
     named: &ErrorContext,

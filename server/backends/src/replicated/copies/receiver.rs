@@ -198,6 +198,7 @@ impl ReplicatedStore {
     }
 
     pub(in crate::replicated) async fn close_file(&self) {
+        self.scans.cancel();
         if let Some(file) = self.file.swap(None) {
             file.close().await;
         }

@@ -163,6 +163,9 @@ impl ChangeApplier<'_> {
                 let exists = nodes::update(connection, *id, address, *state, now).await?;
                 return Ok(Ok(ChangeOutcome::Node(exists.then_some(*id))));
             }
+            ReplicatedChange::Compare { .. } => {
+                return Ok(Ok(ChangeOutcome::Written(WriteResult::Done)));
+            }
         };
         let mut outcomes = self.apply_unchecked(connection, vec![change]).await?;
         outcomes.pop().ok_or(sqlx::Error::RowNotFound)

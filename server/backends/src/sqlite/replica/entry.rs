@@ -76,6 +76,12 @@ pub enum ReplicatedChange {
         address: String,
         state: NodeState,
     },
+    /// The *marker* of a comparison: every node scans its file as it is after this entry. Needs
+    /// cluster version 6.
+    Compare {
+        /// The node whose copy breaks a tie. All nodes must use the same.
+        leader: Option<u32>,
+    },
 }
 
 /// The result of a successful [`ReplicatedChange`].
@@ -118,6 +124,12 @@ impl LogEntry {
     /// Returns whether a change reads archive entries, which the tail does not have yet.
     pub fn reads_archives(&self) -> bool {
         self.indexed_before().is_some()
+    }
+
+    /// Returns the entry's `ReplicatedChange::Compare`, if it has one.
+    pub fn marker(&self) -> Option<&ReplicatedChange> {
+        let mut changes = self.batch.changes.iter();
+        changes.find(|change| matches!(change, ReplicatedChange::Compare { .. }))
     }
 
     /// Returns the time before which all messages must be indexed for this entry.

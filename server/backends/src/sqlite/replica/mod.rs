@@ -8,8 +8,10 @@
 //! The tables here exist only while the file belongs to a cluster, and are not part of the schema.
 
 pub(super) mod changes;
+pub mod digest;
 pub mod entry;
 mod nodes;
+mod origin;
 pub(super) mod priority;
 pub(super) mod state;
 
@@ -44,6 +46,8 @@ pub enum Rewrite {
     Close,
     /// Makes the file the first copy of a cluster.
     CreateCluster(FirstNode),
+    /// Records that the file was found equal to the other copies.
+    SetOrigin(String),
     /// As `Nodes::force_new_cluster`.
     ForceNewCluster {
         was: String,

@@ -5,7 +5,7 @@ use meerkat_storage::replica::LOG_POSITIONS;
 use meerkat_storage::{ClusterRow, NodeRow, NodeState, StoreError};
 use sqlx::SqliteConnection;
 
-use super::{Rewrite, state};
+use super::{Rewrite, origin, state};
 use crate::sqlite::Sqlite;
 
 /// The number of the most recent ids whose rows are kept after the removal of their nodes.
@@ -118,6 +118,7 @@ impl Rewrite {
                 restart.execute(&mut *connection).await?;
                 let id = register(connection, &first.name, &first.address, now).await?;
                 keep_only(connection, id, now).await?;
+                origin::write(connection, origin::FIRST_COPY).await?;
             }
             Rewrite::Close => {
                 let close = sqlx::query("UPDATE replica SET is_final = 1, syncs = syncs + 1");
@@ -129,7 +130,9 @@ impl Rewrite {
                 let forget = sqlx::query("DELETE FROM shared_item WHERE collection = ?");
                 forget.bind(LOG_POSITIONS).execute(&mut *connection).await?;
                 register(connection, &first.name, &first.address, now).await?;
+                origin::write(connection, origin::FIRST_COPY).await?;
             }
+            Rewrite::SetOrigin(digest) => origin::write(connection, digest).await?,
             // The cluster keeps its age, so that the old one's nodes never count as the older cluster.
             Rewrite::ForceNewCluster { was, identity, by } => {
                 let sql = "UPDATE replica SET identity = ?2 WHERE identity IN (?1, ?2)";
