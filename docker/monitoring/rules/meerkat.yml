@@ -137,6 +137,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has been fetching a copy of the database for half an hour"
           runbook_url: docs/operate/runbooks.md#replicacopyslow
+      - alert: ReplicasDiffer
+        expr: max by (namespace, job) (meerkat_replica_differing_copies) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.job }}: the nodes' copies of the database differ"
+          runbook_url: docs/operate/runbooks.md#replicasdiffer
       - alert: OutboxLag
         expr: max by (namespace, job) (meerkat_outbox_age_seconds) > 60
         for: 1m

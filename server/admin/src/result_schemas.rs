@@ -66,6 +66,47 @@ pub struct ArchiveCheckReport {
     out_of_order: u64,
 }
 
+/// The result of comparing the copies of the database. Each member is in one of the three lists.
+#[derive(Deserialize, JsonSchema)]
+#[serde(remote = "meerkat_storage::comparison::Comparison")]
+pub struct Comparison {
+    /// The log position at which the copies were read, or 0 if none was read.
+    position: u64,
+    /// The end of the comparison in milliseconds since 1970, or 0 if no copy was read.
+    time: u64,
+    /// The nodes whose copies are the reference.
+    equal: Vec<String>,
+    /// The copies that differ from the reference.
+    #[schemars(with = "Vec<DifferingCopy>")]
+    differing: Vec<meerkat_storage::comparison::DifferingCopy>,
+    /// The copies that could not be compared.
+    #[schemars(with = "Vec<UncomparedCopy>")]
+    uncompared: Vec<meerkat_storage::comparison::UncomparedCopy>,
+}
+
+/// A copy that differs from the reference.
+#[derive(Deserialize, JsonSchema)]
+#[serde(remote = "meerkat_storage::comparison::DifferingCopy")]
+pub struct DifferingCopy {
+    /// The node's name.
+    node: String,
+    /// The tables that differ.
+    tables: Vec<String>,
+}
+
+/// A copy that could not be compared.
+#[derive(Deserialize, JsonSchema)]
+#[serde(remote = "meerkat_storage::comparison::UncomparedCopy")]
+#[serde(rename_all = "camelCase")]
+pub struct UncomparedCopy {
+    /// The node's name.
+    node: String,
+    /// The cause.
+    reason: String,
+    /// Whether the cause is a corrupt file.
+    is_damaged: bool,
+}
+
 /// The totals of a move, or of a dry run.
 #[derive(Deserialize, JsonSchema)]
 #[serde(remote = "meerkat_storage::cold_archive::MoveReport")]

@@ -5,7 +5,7 @@ use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::path::PathBuf;
 use std::str::FromStr;
 
-use crate::values::Secret;
+use crate::values::{Limit, Secret};
 
 /// The default port for connections between nodes.
 pub const CLUSTER_PORT: u16 = 4369;
@@ -61,6 +61,9 @@ settings! {
         /// In a cluster on SQLite, the amount of the Raft log that is kept, for up to a day, for
         /// nodes that are down. A node that has missed more fetches a copy of the database.
         restart log_keep_bytes: u64 = 256 << 20, in 64 << 10..=1 << 36;
+        /// In a cluster on SQLite, the interval at which the nodes compare their copies of the
+        /// database in the background. With "none", only `meerkatctl db check` compares them.
+        now compare_seconds: Limit = Limit::AtMost(86_400), in 1..=31_536_000;
     }
 }
 

@@ -12,6 +12,7 @@ mod admin_api;
 mod administrator;
 mod authentication;
 mod cluster;
+mod copies;
 mod credentials;
 mod dns;
 mod features;
@@ -91,6 +92,7 @@ pub fn check_running_server<'a>(
             tokio::join!(diagnose(&subject), node.examine_shared_directories());
         findings.extend(general);
         findings.extend(directories);
+        findings.extend(copies::diagnose(node).await);
         findings
     })
 }

@@ -44,6 +44,9 @@ impl Node {
         if let Some(cold) = &self.cold {
             self.spawn_cold_archive_job(cold);
         }
+        if self.router.store().replica().is_some() {
+            Task::scheduled_job("copy comparison").spawn(node().watch_copies());
+        }
         if let Some(events) = &self.events {
             events.start();
         }

@@ -8,6 +8,7 @@ mod assembly;
 pub mod broadcasts;
 mod cluster_report;
 mod commands;
+mod copy_comparison;
 pub mod counters;
 mod daily;
 mod departure;

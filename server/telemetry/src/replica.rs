@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use meerkat_storage::comparison::Comparison;
 use meerkat_storage::replica::ReplicaStatus;
 use parking_lot::Mutex;
 
@@ -12,6 +13,7 @@ use crate::page::Page;
 pub struct ReplicaMetrics {
     status: Mutex<Option<ReplicaStatus>>,
     missing_uploads: Mutex<u64>,
+    comparison: Mutex<Comparison>,
 }
 
 impl ReplicaMetrics {
@@ -25,11 +27,32 @@ impl ReplicaMetrics {
         *self.missing_uploads.lock() = count;
     }
 
+    /// Replaces the result of the cluster's last comparison.
+    pub fn set_comparison(&self, last: Option<&Comparison>) {
+        *self.comparison.lock() = last.cloned().unwrap_or_default();
+    }
+
     pub(crate) fn write_metrics(&self, page: &mut Page) -> fmt::Result {
         let Some(status) = self.status.lock().clone() else {
             return Ok(());
         };
-        let gauges: [(&str, &str, u64); 4] = [
+        let comparison = self.comparison.lock().clone();
+        let gauges: [(&str, &str, u64); 7] = [
+            (
+                "meerkat_replica_differing_copies",
+                "Copies of the database that differed or were corrupt in the cluster's last comparison.",
+                comparison.faults().len() as u64,
+            ),
+            (
+                "meerkat_replica_uncompared_copies",
+                "Copies of the database that the cluster's last comparison could not include.",
+                comparison.omissions().len() as u64,
+            ),
+            (
+                "meerkat_replica_comparison_timestamp_seconds",
+                "Time of the cluster's last comparison of its database copies, or 0 if there was none.",
+                comparison.time / 1_000,
+            ),
             (
                 "meerkat_replica_position",
                 "Index of the last Raft log entry that this node's database reflects.",

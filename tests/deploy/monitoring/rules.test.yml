@@ -83,6 +83,22 @@ tests:
               summary: "c has been fetching a copy of the database for half an hour"
               runbook_url: docs/operate/runbooks.md#replicacopyslow
 
+  - name: all nodes report a differing copy, which gives one alert until it is repaired
+    interval: 1m
+    input_series:
+      - { series: 'meerkat_replica_differing_copies{job="meerkat",instance="a"}', values: "0 0 1 1 1 0" }
+      - { series: 'meerkat_replica_differing_copies{job="meerkat",instance="b"}', values: "0 0 1 1 1 0" }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: ReplicasDiffer }
+      - eval_time: 4m
+        alertname: ReplicasDiffer
+        exp_alerts:
+          - exp_labels: { severity: critical, job: meerkat }
+            exp_annotations:
+              summary: "meerkat: the nodes' copies of the database differ"
+              runbook_url: docs/operate/runbooks.md#replicasdiffer
+      - { eval_time: 5m, alertname: ReplicasDiffer }
+
   - name: certificates with 13 and 15 days left, on a node that reports no lifetime; time starts in 1970
     interval: 1m
     input_series:

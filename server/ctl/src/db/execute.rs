@@ -30,9 +30,9 @@ impl Outcome {
 
 impl DatabaseCommand {
     /// Runs the command on the calling thread.
-    pub(super) fn run(self) -> Result<Outcome, DatabaseError> {
+    pub(super) fn run(self, socket: &Path) -> Result<Outcome, DatabaseError> {
         let (config, data_dir) = super::read_config(self.place())?;
-        block_on(self.dispatch(&config, &data_dir)).map_err(|error| {
+        block_on(self.dispatch(&config, &data_dir, socket)).map_err(|error| {
             // File permissions are irrelevant to a database server, whose commands may run on any
             // machine.
             if meerkat_backends::backend(&config, &data_dir).is_local_file() {
@@ -43,14 +43,19 @@ impl DatabaseCommand {
         })
     }
 
-    async fn dispatch(self, config: &Config, data_dir: &Path) -> Result<Outcome, DatabaseError> {
+    async fn dispatch(
+        self,
+        config: &Config,
+        data_dir: &Path,
+        socket: &Path,
+    ) -> Result<Outcome, DatabaseError> {
         let backend = &*meerkat_backends::backend(config, data_dir);
         Ok(match self {
             DatabaseCommand::Status(_) => status::show(backend, config).await?,
             DatabaseCommand::Migrate { finish, .. } => {
                 status::migrate(backend, config, finish).await?
             }
-            DatabaseCommand::Check(_) => status::check(backend).await?,
+            DatabaseCommand::Check(_) => status::check(backend, socket).await?,
             DatabaseCommand::Accept(_) => status::accept(backend).await?,
             DatabaseCommand::Copy {
                 from: CopySource::Sqlite,

@@ -2,6 +2,7 @@
 //! configuration as the server.
 
 mod backup;
+mod comparison;
 mod copy;
 mod error;
 mod execute;
@@ -30,7 +31,8 @@ pub enum DatabaseCommand {
         #[command(flatten)]
         place: ConfigArgs,
     },
-    /// Check database consistency. Exit code: 0 if there are no problems, 1 otherwise
+    /// Check database consistency, and compare the copies of a cluster on SQLite. Exit code: 0 if
+    /// there are no problems, 1 otherwise
     Check(ConfigArgs),
     /// Accept a PostgreSQL database that intentionally replaced the previous one, for example after
     /// pg_upgrade or a restore

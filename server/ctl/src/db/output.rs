@@ -127,7 +127,7 @@ pub fn run(
         flush_server(socket)?;
     }
     let writes_archive = command.writes_archive();
-    let outcome = command.run().map_err(refused)?;
+    let outcome = command.run(socket).map_err(refused)?;
     if writes_archive {
         outcome.lines.iter().for_each(|line| eprintln!("{line}"));
         return Ok(ExitCode::SUCCESS);

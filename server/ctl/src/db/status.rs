@@ -1,11 +1,14 @@
 //! `meerkatctl db status`, `db migrate`, `db check` and `db accept`, and their output.
 
+use std::path::Path;
+
 use meerkat_backends::Backend;
 use meerkat_backends::maintenance::status::{AcceptedDatabase, DatabaseStatus};
 use meerkat_config::Config;
 use meerkat_storage::StoreError;
 use xmpp_core::date::format_utc;
 
+use super::comparison::compare;
 use super::execute::Outcome;
 
 /// Shows the status of the database.
@@ -28,20 +31,37 @@ pub async fn migrate(
     show(backend, config).await
 }
 
-/// Checks the database. Any inconsistency makes the outcome a failure.
-pub async fn check(backend: &dyn Backend) -> Result<Outcome, StoreError> {
-    let findings = backend.check().await?;
+/// Checks the database, and compares it with any other copies. Any inconsistency makes the outcome
+/// a failure. A node that is down is named, but is no inconsistency.
+pub async fn check(backend: &dyn Backend, socket: &Path) -> Result<Outcome, StoreError> {
+    let mut findings = backend.check().await?;
     let schema = backend.schema_status().await?;
-    let result = serde_json::json!({
-        "findings": findings,
+    let copies = match backend.replica_names().await {
+        Ok(nodes) => compare(nodes, socket),
+        Err(error) => {
+            findings.push(error.reason());
+            None
+        }
+    };
+    let mut result = serde_json::json!({
         "schema": schema.version,
         "newestSchema": schema.newest,
         "preparedSchema": schema.prepared,
     });
+    let mut lines = findings.clone();
+    if let Some(copies) = &copies {
+        findings.extend(copies.faults());
+        lines.extend(copies.lines());
+        result["copies"] = serde_json::json!(copies);
+    }
+    result["findings"] = serde_json::json!(findings);
     let is_failure = !findings.is_empty();
-    let mut lines = findings;
     if !is_failure {
-        lines.push("no inconsistencies found".to_owned());
+        let caveat = match copies {
+            Some(copies) if !copies.are_all_equal() => ", but not all copies were compared",
+            _ => "",
+        };
+        lines.push(format!("no inconsistencies found{caveat}"));
     }
     // An upgrade in progress is not an error.
     if schema.can_be_finished() {

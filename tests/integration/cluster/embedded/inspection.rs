@@ -37,8 +37,8 @@ pub fn audit_archives(servers: &[ProcessServer], sent: u32, accepted: &[u32]) {
     }
 }
 
-/// Runs a statement that returns a number on the database of a stopped server. This also moves the
-/// content of the WAL into the file.
+/// Runs a statement that returns a number on a server's database. If the server is stopped, this
+/// also moves the content of the WAL into the file.
 pub fn query_number(file: &Path, sql: &'static str) -> i64 {
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()

@@ -2,6 +2,7 @@
 //! through the Raft log.
 
 mod backups;
+mod comparing;
 mod disks;
 mod faults;
 mod flipped_bits;

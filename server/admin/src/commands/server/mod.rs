@@ -1,5 +1,6 @@
 //! `meerkatctl server ...`, and `status`, `version` and `stop`, which need no category.
 
+mod copies;
 pub mod doctor_report;
 mod jobs;
 mod lifecycle;
@@ -49,6 +50,8 @@ pub enum ServerCommand {
     FinishUpgrade {},
     /// Write pending in-memory changes to the SQLite database, for example before a disk snapshot
     Flush {},
+    /// Compare the database copies of a cluster on SQLite; fails if any differs or cannot be compared
+    CompareCopies {},
     /// Stop gracefully, and start again in the same process with the current configuration
     Restart {},
     /// Stop gracefully: close all streams and flush pending writes
@@ -77,6 +80,7 @@ pub(super) const RULES: &[Rule] = &[
     Rule::admin("server/console", Change, &[]),
     Rule::admin("server/finishUpgrade", Change, &[]),
     Rule::admin("server/flush", Read, &[]),
+    Rule::admin("server/compareCopies", Read, &[]),
     Rule::admin("server/restart", Change, &[]),
     Rule::admin("server/stop", Change, &[]),
     Rule::monitor("server/hostTypes", &[]).ad_hoc(false),
@@ -111,6 +115,7 @@ impl ServerCommand {
             Self::Console {} => to.single(super::console::create_link),
             Self::FinishUpgrade {} => to.single(finish_upgrade),
             Self::Flush {} => to.single(flush),
+            Self::CompareCopies {} => to.check(copies::compare),
             Self::Restart {} => to.single(restart),
             Self::Stop {} => to.single(|_| stop()),
             Self::HostTypes {} => to.list(host_types::list),

@@ -1,0 +1,44 @@
+//! `server compareCopies`, which `db check` also uses.
+
+use std::fmt;
+
+use meerkat_storage::comparison::{Comparison, ScanSpeed};
+use serde::{Deserialize, Serialize};
+
+use crate::{Admin, CheckResult, Code, Refusal};
+
+/// The result of `server compareCopies`.
+#[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub(super) struct ComparedCopies {
+    #[serde(flatten)]
+    #[cfg_attr(test, schemars(with = "crate::result_schemas::Comparison"))]
+    comparison: Comparison,
+}
+
+pub(super) async fn compare(admin: &Admin) -> Result<ComparedCopies, Refusal> {
+    let compared = match admin.node.router.store().replica() {
+        Some(replica) => replica.compare_copies(ScanSpeed::Full).await,
+        None => Ok(Comparison::default()),
+    };
+    let comparison = compared.map_err(|error| Refusal::new(Code::Unavailable, error.reason()))?;
+    Ok(ComparedCopies { comparison })
+}
+
+impl CheckResult for ComparedCopies {
+    const HAS_DETAILS: bool = true;
+
+    fn failure(&self) -> Option<String> {
+        let message = "some copies of the database differ, or were not compared";
+        (!self.comparison.are_all_equal()).then(|| message.to_owned())
+    }
+}
+
+impl fmt::Display for ComparedCopies {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if self.comparison.members() <= 1 {
+            return f.write_str("no other node has a copy of the database");
+        }
+        f.write_str(&self.comparison.lines().join("\n"))
+    }
+}

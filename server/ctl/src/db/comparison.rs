@@ -1,0 +1,32 @@
+//! The part of `db check` that has the running server compare the copies of a cluster on SQLite.
+
+use std::path::Path;
+
+use meerkat_admin::commands::server::ServerCommand;
+use meerkat_admin::{AdminCommand, Code};
+use meerkat_storage::comparison::Comparison;
+
+use crate::connection::{Connection, decode};
+use crate::failure::Failure;
+
+/// Returns `None` if there is nothing to compare. `nodes` are the members according to the file.
+pub fn compare(nodes: Vec<String>, socket: &Path) -> Option<Comparison> {
+    if nodes.is_empty() {
+        return None;
+    }
+    let comparison = match request(socket) {
+        Ok(comparison) => comparison,
+        Err(Failure::Refused(refusal)) if refusal.code == Code::BadRequest => {
+            let reason = "this server runs an earlier release, which cannot compare copies: upgrade all nodes";
+            Comparison::impossible(nodes, reason)
+        }
+        Err(failure) => Comparison::impossible(nodes, &failure.to_string()),
+    };
+    (comparison.members() > 1).then_some(comparison)
+}
+
+/// The server limits the duration, which depends on the size of the database.
+fn request(socket: &Path) -> Result<Comparison, Failure> {
+    let command = AdminCommand::Server(ServerCommand::CompareCopies {});
+    decode(&Connection::open(socket)?.request(&command)?, "comparison")
+}
