@@ -6,6 +6,7 @@ use meerkat_tests::client::Client;
 use tokio::time::{sleep, timeout};
 
 use crate::clients::login_limit;
+use crate::differing::upgrade_differing;
 use crate::nodes::{Nodes, Roles};
 use crate::upgrade::upgrade;
 
@@ -33,6 +34,8 @@ pub enum Fault {
     /// A rolling upgrade from the released version to the current one, with a rollback
     /// (`upgrade.rs`).
     Upgrade,
+    /// The same on SQLite, with a copy that already differs (`differing.rs`).
+    UpgradeDiffering,
 }
 
 impl Fault {
@@ -73,13 +76,14 @@ impl Fault {
             Fault::DatabaseFrozen => "database-frozen",
             Fault::RollingRestart => "rolling-restart",
             Fault::Upgrade => "upgrade",
+            Fault::UpgradeDiffering => "upgrade-differing",
         }
     }
 
     pub fn named(name: &str) -> Option<Fault> {
         Fault::ALL
             .into_iter()
-            .chain([Fault::Upgrade])
+            .chain([Fault::Upgrade, Fault::UpgradeDiffering])
             .find(|fault| fault.name() == name)
     }
 
@@ -217,6 +221,7 @@ pub async fn happen(fault: Fault, nodes: &mut Nodes, lasts: Duration) -> Seen {
             bind_again(nodes, &all, &mut seen).await;
         }
         Fault::Upgrade => upgrade(nodes, lasts, &mut seen).await,
+        Fault::UpgradeDiffering => Box::pin(upgrade_differing(nodes, lasts, &mut seen)).await,
         Fault::RollingRestart => {
             for node in &all {
                 nodes.stop(*node).await;

@@ -4,10 +4,11 @@
 //!
 //! `chaos BINARY [--nodes 3] [--seconds 60] [--store postgres|sqlite] [--keep FOLDER] [FAULT ...]`, or
 //! `chaos BINARY --released BINARY [--nodes 3] ... upgrade`, where all nodes start on the released
-//! version.
+//! version. With `--store sqlite`, that fault is `upgrade-differing`.
 
 mod account;
 mod clients;
+mod differing;
 mod faults;
 mod net;
 mod nodes;
@@ -279,7 +280,11 @@ fn arguments() -> Arguments {
     if let Some(fault) = arguments.faults.iter().find(|fault| !suits_store(fault)) {
         panic!("{} needs PostgreSQL", fault.name());
     }
-    if (arguments.faults == [Fault::Upgrade]) != arguments.released.is_some() {
+    let is_upgrade = matches!(
+        arguments.faults[..],
+        [Fault::Upgrade | Fault::UpgradeDiffering]
+    );
+    if is_upgrade != arguments.released.is_some() {
         panic!("upgrade must be the only fault, and requires --released BINARY");
     }
     if arguments.faults.is_empty() {

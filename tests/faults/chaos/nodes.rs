@@ -116,6 +116,15 @@ impl Nodes {
         self.processes[node] = Some(command.spawn().expect("failed to start the server"));
     }
 
+    /// Returns the output of all the node's processes so far.
+    pub fn log(&self, node: usize) -> String {
+        let read = |name: &str| {
+            let file = self.folder.join(format!("node{}.{name}", node + 1));
+            std::fs::read_to_string(file).unwrap_or_default()
+        };
+        [read("out"), read("err")].concat()
+    }
+
     /// Sets the binary that the node runs from its next start.
     pub fn set_binary(&mut self, node: usize, binary: &Path) {
         self.binaries[node] = binary.to_owned();

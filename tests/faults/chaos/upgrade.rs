@@ -17,6 +17,17 @@ const TIMEOUT: Duration = Duration::from_secs(60);
 pub async fn upgrade(nodes: &mut Nodes, lasts: Duration, seen: &mut Seen) {
     let today = nodes.today.clone();
     let released = nodes.released.clone().expect("--released is required");
+    roll(nodes, lasts, seen).await;
+    finish(nodes, seen).await;
+    is_refused(nodes, &released, seen).await;
+    nodes.set_binary(0, &today);
+    nodes.start(0);
+}
+
+/// Upgrades the nodes one by one, rolls them back, and upgrades them again.
+pub async fn roll(nodes: &mut Nodes, lasts: Duration, seen: &mut Seen) {
+    let today = nodes.today.clone();
+    let released = nodes.released.clone().expect("--released is required");
     println!("chaos: upgrade from {}", released.display());
     let rounds = [
         ("the current", &today),
@@ -39,10 +50,6 @@ pub async fn upgrade(nodes: &mut Nodes, lasts: Duration, seen: &mut Seen) {
             sleep(each).await;
         }
     }
-    finish(nodes, seen).await;
-    is_refused(nodes, &released, seen).await;
-    nodes.set_binary(0, &today);
-    nodes.start(0);
 }
 
 /// Finalizes the upgrade once no node runs the released version. This applies the

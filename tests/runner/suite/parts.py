@@ -55,13 +55,14 @@ LONGEST = {
     "scenarios-replicas": 1, "scenarios-replica": 1, "chaos-sqlite": 1.5,
     "helm": 1, "docker-guides": 1, "guides": 1, "failover": 1, "chaos": 1, **{f"upgrade-{commit}": 1 for commit in RELEASES},
     "migration": 1, "meerkatctl": 1, "compat": 1, "chart": 1, "cold": 1, "count": 1, "access": 1, "redis": 0.5,
-    "store_faults": 0.5,
+    "upgrade-differing": 1, "store_faults": 0.5,
     "docker": 0.5, "uploads": 0.5, "timely": 0.5, "monitoring": 0.5, "links": 0.5, "diagnostics": 0.5,
 }
 # Rust tests that only the long form runs, by suite. Keep the summary in docs/development/testing.md current.
 SLOW_TESTS = {
     "tests/access": ["opt_outs::"],
-    "tests/stores": ["on_postgres_over_tls::", "on_three_replicas"],
+    "tests/stores": ["on_postgres_over_tls::", "on_three_replicas", "copies::random_writes", "copies::the_upgrade",
+                     "copies::a_node_that_missed"],
     "tests/kafka": ["kill::one_server_on_sqlite", "kill::two_servers_on_postgres", "secure::every_mechanism_over_tls",
                     "full::drop_policy_discards_the_oldest_events_and_chat_continues", "logins::client_certificate_authenticates_to_the_broker",
                     "logins::tokens_are_refreshed_and_an_endpoint_outage_lets_chat_through_in_time",
@@ -94,7 +95,7 @@ SLOW_TESTS = {
                       "embedded::backups::", "embedded::faults::", "embedded::resizing::", "embedded::reconfiguring::",
                       "embedded::disks::", "embedded::flipped_bits::", "embedded::large_copy::", "embedded::handover::",
                       "embedded::forming::node_with_its_own_accounts_is_refused_and_keeps_them",
-                      "embedded::waiting::",
+                      "embedded::waiting::", "embedded::comparing::",
                       "joining::unresolvable_address_is_reported_on_both_nodes",
                       "lost_disks::survivor_of_two_nodes_accepts_logins_again",
                       "cookie::the_cookie_changes_with_a_stop_of_all_nodes",
@@ -272,6 +273,8 @@ def chaos(source, _programs, binaries, is_long):
 def upgrade(source, _programs, binaries, _is_long):
     rolling = [job for commit in RELEASES
                for job in in_networks(f"upgrade-{commit}", ["--released", released(commit), "upgrade"], 60, source, binaries)]
+    rolling += in_networks("upgrade-differing", ["--released", released("e7a1fcc9"), "--store", "sqlite", "upgrade-differing"],
+                           30, source, binaries)
     tokens = job("upgrade-tokens", ["tests/interop/network/run", "tokens_of_the_well_known_cookie_end_with_the_upgrade"],
                  folder=source, environment={"MEERKAT_RELEASED": str(released("e7a1fcc9"))})
     return [*rolling, tokens] if rolling else []
