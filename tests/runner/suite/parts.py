@@ -22,6 +22,7 @@ PARTS = {
     "migration": "imports from real Prosody and ejabberd servers and from MongooseIM's tables; exports to them",
     "federation": "hosts with names: other servers, components, directories, push services, proxies, browsers (needs root)",
     "kill": "SIGKILL at random moments under load; every acknowledged message accounted for",
+    "operators": "simulated operators revert, clone, rename, wipe, add and remove the nodes of a cluster on SQLite",
     "chaos": "real servers that are one cluster, in network namespaces: faults under load (needs root)",
     "upgrade": "the same with servers of each earlier release: a rolling upgrade, a rollback, and the upgrade again (needs root)",
     "failover": "three nodes under load while Patroni fails over between two PostgreSQL servers (needs root)",
@@ -95,7 +96,8 @@ SLOW_TESTS = {
                       "embedded::backups::", "embedded::faults::", "embedded::resizing::", "embedded::reconfiguring::",
                       "embedded::disks::", "embedded::flipped_bits::", "embedded::large_copy::", "embedded::handover::",
                       "embedded::forming::node_with_its_own_accounts_is_refused_and_keeps_them",
-                      "embedded::waiting::", "embedded::comparing::",
+                      "embedded::waiting::", "embedded::comparing::", "embedded::reverts::",
+                      "restored::node_whose_log_differs", "restored::clone_exits",
                       "joining::unresolvable_address_is_reported_on_both_nodes",
                       "lost_disks::survivor_of_two_nodes_accepts_logins_again",
                       "cookie::the_cookie_changes_with_a_stop_of_all_nodes",
@@ -259,6 +261,11 @@ def kill(_source, _programs, binaries, is_long):
             tells="^kill: sent.*")
         for store, kills, seed in (("sqlite", 200 if is_long else 20, 1), ("postgres", 50 if is_long else 5, 2))
     ]
+
+
+def operators(_source, _programs, binaries, is_long):
+    firsts, seeds = (range(1, 501, 100), 100) if is_long else ([1], 3)
+    return [job(f"operators/{first}", [binaries["operators"], first, seeds], limit=3600) for first in firsts]
 
 
 def chaos(source, _programs, binaries, is_long):

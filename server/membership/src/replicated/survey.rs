@@ -166,9 +166,10 @@ impl Surveyor {
                 .find(|one| test(one))
                 .map(|one| (report, one.name()))
         };
-        let reverted = match responses.iter().any(Response::has_quorum) {
-            true => Report::RevertedBesideQuorum,
-            false => Report::RevertedWithoutQuorum,
+        let reverted = if responses.iter().any(Response::has_quorum) {
+            Report::RevertedBesideQuorum
+        } else {
+            Report::RevertedWithoutQuorum
         };
         let (report, source) = first(Report::Removed, &|one| {
             is_member && one.shows_removal(has_own_quorum)

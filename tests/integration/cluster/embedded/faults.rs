@@ -1,13 +1,12 @@
 //! Killed nodes, and lost, damaged or outdated copies of the database.
 
 use std::fs;
-use std::path::{Path, PathBuf};
-use std::process::Command;
 use std::time::Instant;
 
 use meerkat_tests::client::BlockingClient;
 use meerkat_tests::process::cluster::{
-    ProcessCluster, kill_and_lose_the_disk, leader, status, stop, until, up,
+    ProcessCluster, copy_data, kill, kill_and_lose_the_disk, leader, restore_data, status, stop,
+    until, up,
 };
 use meerkat_tests::process::server::ProcessServer;
 
@@ -332,23 +331,6 @@ fn forced_bootstrap_keeps_the_data_of_the_surviving_node() {
     assert_ne!(identity(&servers[1]), second);
     drop(online(&servers[1], "nurse"));
     romeo.assert_archived_on(&servers[1]);
-}
-
-fn copy_data(server: &ProcessServer) -> PathBuf {
-    let (data, backup) = (server.data(), server.folder().join("backup"));
-    let copied = Command::new("cp").arg("-a").args([&data, &backup]).status();
-    assert!(copied.expect("cp starts").success());
-    backup
-}
-
-fn restore_data(server: &ProcessServer, backup: &Path) {
-    fs::remove_dir_all(server.data()).expect("the directory exists");
-    fs::rename(backup, server.data()).expect("the backup exists");
-}
-
-fn kill(server: &mut ProcessServer) {
-    server.signal("-KILL");
-    server.wait();
 }
 
 fn identity(server: &ProcessServer) -> String {

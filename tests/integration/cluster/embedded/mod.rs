@@ -13,6 +13,7 @@ mod large_copy;
 mod loop_disk;
 mod reconfiguring;
 mod resizing;
+mod reverts;
 mod waiting;
 
 use std::io::{Read, Write};

@@ -1,6 +1,8 @@
 //! Cluster nodes on separate loopback addresses, configured only through environment variables,
 //! like containers.
 
+use std::path::{Path, PathBuf};
+use std::process::Command;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -133,6 +135,20 @@ impl ProcessCluster {
         server
     }
 
+    /// Starts a copy of a running node at another address.
+    pub fn start_clone(&self, original: &ProcessServer, number: u8) -> ProcessServer {
+        let mut clone = ProcessServer::absent();
+        std::fs::rename(copy_data(original), clone.data()).expect("the copy exists");
+        let address = self.address(number + 100);
+        let moved = ["MEERKAT__CLUSTER__LISTEN", "MEERKAT__CLUSTER__ADVERTISE"];
+        self.run(
+            &mut clone,
+            number,
+            &moved.map(|name| (name, address.as_str())),
+        );
+        clone
+    }
+
     /// Starts `count` nodes and waits until they form one cluster.
     pub fn joined(&self, count: u8) -> Vec<ProcessServer> {
         let servers: Vec<ProcessServer> = (0..count).map(|number| self.start(number)).collect();
@@ -148,6 +164,36 @@ impl ProcessCluster {
 pub fn stop(server: &mut ProcessServer) {
     server.signal("-TERM");
     assert_eq!(server.wait(), Some(0), "{}", server.log());
+}
+
+pub fn kill(server: &mut ProcessServer) {
+    server.signal("-KILL");
+    server.wait();
+}
+
+/// Takes a snapshot of the data directory. A running server is paused meanwhile.
+pub fn copy_data(server: &ProcessServer) -> PathBuf {
+    let (data, backup) = (server.data(), server.folder().join("backup"));
+    let is_running = std::os::unix::net::UnixStream::connect(server.socket()).is_ok();
+    let signal = |name| is_running.then(|| server.signal(name));
+    signal("-STOP");
+    let copied = Command::new("cp").arg("-a").args([&data, &backup]).status();
+    signal("-CONT");
+    assert!(copied.expect("cp starts").success());
+    backup
+}
+
+pub fn restore_data(server: &ProcessServer, backup: &Path) {
+    std::fs::remove_dir_all(server.data()).expect("the directory exists");
+    std::fs::rename(backup, server.data()).expect("the backup exists");
+}
+
+/// Waits until `cluster status` works, and gives this reason why the node does not serve.
+#[track_caller]
+pub fn until_reason(server: &ProcessServer, text: &str) {
+    until(server, |server| {
+        server.ctl(&["cluster", "status"]).out.contains(text)
+    });
 }
 
 /// Returns the IDs and names of the nodes that are up, as seen by `server`.
