@@ -83,7 +83,7 @@ impl Watch<'_> {
             let ahead = node
                 .member
                 .node_ahead()
-                .filter(|_| !node.member.status().has_quorum);
+                .filter(|_| node.sponsors.is_empty() && !node.member.status().has_quorum);
             return self.report(ahead.map(|other| node.describe_lag(other)));
         };
         let divergence = differs_from(&node.name_of_peer(rival.node));
@@ -189,6 +189,10 @@ impl ClusterNode {
 
     fn name_of_peer(&self, id: NodeId) -> String {
         let link = self.links.status().into_iter().find(|link| link.node == id);
-        link.map_or_else(|| format!("node {}", id.0), |link| link.name)
+        let linked = link.map(|link| link.name).filter(|name| !name.is_empty());
+        let greeted = self.peer_names.lock().get(&id).cloned();
+        greeted
+            .or(linked)
+            .unwrap_or_else(|| format!("node {}", id.0))
     }
 }

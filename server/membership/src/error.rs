@@ -44,7 +44,13 @@ pub enum OpenError {
         with: String,
         reason: Reason,
     },
-    /// The node was removed or refused, for this reason, before it had a copy of the database.
+    /// The node was removed before it had a copy of the database.
+    #[error(
+        "{0} was removed from the cluster before it had a copy of the database: make sure that no other node has \
+         its name, run `meerkatctl db forgetCluster`, and start it again"
+    )]
+    RemovedWithoutCopy(NodeName),
+    /// The node was refused, for this reason, before it had a copy of the database.
     #[error("{0}")]
     NotAdmitted(String),
     /// The node has given up its identity while it was starting, for this reason.
@@ -121,6 +127,7 @@ impl OpenError {
                 | OpenError::OwnData { .. }
                 | OpenError::Rejected { .. }
                 | OpenError::NotAdmitted(_)
+                | OpenError::RemovedWithoutCopy(_)
                 | OpenError::DuplicateName { .. }
         )
     }

@@ -38,7 +38,7 @@ impl Membership {
     /// the name of a node that is in contact with a leader, if there is one.
     pub async fn force_new_cluster(&self, force: bool, led: Option<&str>) -> Done {
         if let Ok(inner) = self.inner()
-            && inner.member.status().has_quorum
+            && inner.hears_quorum()
         {
             let status = inner.member.status();
             let name = |leader| super::status_report::name_of(&status, leader);
@@ -49,11 +49,12 @@ impl Membership {
             "{} is restarting to re-create the cluster as its only member",
             self.name
         );
-        let is_isolated = self.inner().is_ok_and(ClusterNode::is_isolated);
+        // Greetings are more exact than `led`, but an earlier release's do not show its quorum.
+        let is_mixed = self.cluster.version() < cluster::wire::HASHED;
         if let Some(surveyor) = self
             .surveyor
             .as_ref()
-            .filter(|_| led.is_none() || is_isolated)
+            .filter(|_| led.is_none() || !is_mixed)
         {
             return Ok(restarting + &recreating::request(surveyor, force).await?);
         }

@@ -404,13 +404,14 @@ async fn watch_membership(inner: &ClusterNode) {
 /// own removal. Returns the database rows of all nodes.
 async fn sync_with_database(inner: &ClusterNode) -> Result<Vec<NodeRow>, StoreError> {
     let rows = inner.store.nodes().await?;
-    // A replica that is waiting for its copy has no rows, and one that was removed gets no more.
-    if inner.store.replica().is_some() {
+    if let Some(replica) = inner.store.replica() {
+        // A replica that was removed gets no more rows.
         if inner.member.is_removed() {
             inner.mark_removed("was removed from the cluster");
         }
-        if rows.is_empty() {
-            return Ok(rows);
+        // The file may be from another history, or from before this node got its id.
+        if replica.status().position == 0 || rows.iter().all(|row| row.id != inner.id.0) {
+            return Ok(Vec::new());
         }
     }
     let own = rows.iter().find(|row| row.id == inner.id.0);

@@ -40,6 +40,7 @@ mod replicated;
 mod status_report;
 mod upgrading;
 
+use std::collections::BTreeMap;
 use std::io::Write;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
@@ -136,6 +137,8 @@ struct ClusterNode {
     joined_as: NodeFile,
     /// The members through which a new node joins, if its database cannot name them yet.
     sponsors: Vec<NodeRow>,
+    /// The names from greetings, because a node of another history may have no link.
+    peer_names: Mutex<BTreeMap<NodeId, String>>,
     leaders: Mutex<Leaders>,
     /// The Raft term in which this node joined; unset until then. Later terms count as observed
     /// elections.
@@ -280,16 +283,20 @@ impl ClusterNode {
         *self.progress.borrow() == JoinProgress::Up
     }
 
-    /// Unlike `ClusterStatus::has_quorum`, this is false if the node's leader has lost its quorum.
     fn is_in_quorum(&self) -> bool {
+        self.is_up() && self.hears_quorum()
+    }
+
+    /// Unlike `ClusterStatus::has_quorum`, this is false if the node's leader has lost its quorum.
+    fn hears_quorum(&self) -> bool {
         let history = self.member.history();
         let is_confirmed = !history.is_hashed() || history.quorum().is_some();
-        self.is_up() && is_confirmed && self.member.status().has_quorum
+        is_confirmed && self.member.status().has_quorum
     }
 
     /// Returns whether this node has no quorum, and a history that differs from another node's.
     fn is_isolated(&self) -> bool {
-        !self.is_in_quorum() && !self.member.conflicts().is_empty()
+        !self.hears_quorum() && !self.member.conflicts().is_empty()
     }
 
     /// Stops Raft at once, so that this node neither votes nor commits while the server stops.

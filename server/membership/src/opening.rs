@@ -429,6 +429,7 @@ impl NodeLinks {
             progress: watch::Sender::new(JoinProgress::Joining),
             joined_as: marker,
             sponsors,
+            peer_names: Default::default(),
             leaders: Default::default(),
             first_term,
         }))

@@ -24,11 +24,7 @@ impl World {
             self.must_write(at);
             self.snapshot_all();
         }
-        let has_voters = |world: &World| {
-            world
-                .node(0)
-                .is_some_and(|node| node.membership.local_report().voters == 3)
-        };
+        let has_voters = |world: &World| world.report(0).is_some_and(|report| report.voters == 3);
         assert!(self.run_until(HEALING_TIME, &has_voters));
         self.must_write(0);
     }
@@ -194,7 +190,7 @@ impl World {
         self.replace_disk(at, Disk::empty(self.machines[at].disk.name.clone()));
     }
 
-    fn delete_log(&mut self, at: usize) {
+    pub fn delete_log(&mut self, at: usize) {
         action("delete the log of", at);
         self.kill(at);
         ClusterDirectory::of(self.machines[at].disk.path())

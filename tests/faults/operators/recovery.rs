@@ -40,15 +40,12 @@ impl World {
     }
 
     fn nodes_up(&self, at: usize) -> u64 {
-        self.node(at)
-            .map_or(0, |node| node.membership.local_report().nodes_up)
+        self.report(at).map_or(0, |report| report.nodes_up)
     }
 
     /// Returns whether two machines run different members under one leader.
     fn is_beside(&self, at: usize, other: usize) -> bool {
-        let [Some(one), Some(two)] =
-            [at, other].map(|at| Some(self.node(at)?.membership.local_report()))
-        else {
+        let [Some(one), Some(two)] = [at, other].map(|at| self.report(at)) else {
             return false;
         };
         (one.identity, one.leader, one.term) == (two.identity, two.leader, two.term)
@@ -57,7 +54,7 @@ impl World {
 
     pub fn describe(&self) -> String {
         let describe = |at: usize| {
-            let report = self.node(at).map(|node| node.membership.local_report());
+            let report = self.report(at);
             let report = report.map(|of| {
                 (
                     of.state,
@@ -86,6 +83,8 @@ impl World {
             let complaints = self.complaints(at);
             if complaints.contains("give a clone a name of its own") {
                 self.rename(at);
+            } else if complaints.contains("db forgetCluster") {
+                self.delete_log(at);
             } else if self.machines[at].exit_error.is_some() {
                 let is_other_cluster = complaints.contains("move that file away")
                     || complaints.contains("empty the data directory");

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::FutureExt;
+use meerkat_membership::ClusterReport;
 use rand::SeedableRng;
 use rand::rngs::StdRng;
 
@@ -120,11 +121,13 @@ impl World {
             .cloned()
     }
 
+    pub fn report(&self, at: usize) -> Option<ClusterReport> {
+        let _clock = self.machines[at].process.as_ref()?.runtime.enter();
+        Some(self.node(at)?.membership.local_report())
+    }
+
     pub fn is_ready(&self, at: usize) -> bool {
-        self.complaints(at).is_empty()
-            && self
-                .node(at)
-                .is_some_and(|node| node.membership.local_report().quorum)
+        self.complaints(at).is_empty() && self.report(at).is_some_and(|report| report.quorum)
     }
 
     /// Returns the error with which the node has exited, or its unmet health conditions.

@@ -35,6 +35,7 @@ pub struct MembershipService {
     pub local: Mutex<LocalState>,
     /// The last greeting that arrived while this node was in no cluster.
     pub invitation: watch::Sender<Option<Greeting>>,
+    enrolling: tokio::sync::Mutex<()>,
     only_cluster: Condition,
     older_cluster_seen: Mutex<Option<Instant>>,
 }
@@ -72,6 +73,7 @@ impl MembershipService {
             name: opening.plan.name.clone(),
             local: Mutex::new(local),
             invitation: watch::Sender::new(None),
+            enrolling: Default::default(),
             only_cluster,
             older_cluster_seen: Mutex::default(),
         });
@@ -107,6 +109,9 @@ impl MembershipService {
         if let (Some(node), Some(own), Some(theirs)) = (self.calls.node(), self.summary(), theirs)
             && let Some(history) = theirs.history_beside(&own).filter(|_| theirs.id != 0)
         {
+            node.peer_names
+                .lock()
+                .insert(NodeId(theirs.id), theirs.name.clone());
             node.member.compare_history(NodeId(theirs.id), &history);
         }
     }
@@ -134,23 +139,25 @@ impl MembershipService {
         if applicant.begun.is_some_and(|begun| begun != cluster.begun) {
             return Ok(Enrollment::OtherCluster);
         }
-        let mut members = self.store.nodes().await?;
-        members.retain(|row| row.state == NodeState::Member);
-        if let Some(at) = members.iter().position(|row| row.name == applicant.name) {
-            let same_name = members.remove(at);
-            if is_running(&node, &same_name).await {
-                return Ok(Enrollment::DuplicateName(same_name.address));
-            }
-        }
+        let _one_at_a_time = self.enrolling.lock().await;
         // A write that is committed later would remove an id that the applicant may use again by then.
         if node.member.records().read_index().await.is_none() {
             return Err(unavailable("the cluster has no quorum"));
         }
+        let mut members = self.store.nodes().await?;
+        members.retain(|row| row.state != NodeState::Removed);
+        if let Some(at) = members.iter().position(|row| row.name == applicant.name) {
+            let same_name = members.remove(at);
+            if is_running(&node, &same_name, &applicant).await {
+                return Ok(Enrollment::DuplicateName(same_name.address));
+            }
+        }
+        members.retain(|row| row.state == NodeState::Member);
         // A renamed node replaces its previous identity, unless its data directory is a copy.
         let is_predecessor =
             |row: &NodeRow| applicant.predecessor == Some((cluster.identity.clone(), row.id));
         if let Some(at) = members.iter().position(is_predecessor)
-            && !is_running(&node, &members[at]).await
+            && !is_running(&node, &members[at], &applicant).await
         {
             let NodeRow { id, address, .. } = members.remove(at);
             let removing = self.store.update_node(id, &address, NodeState::Removed);
@@ -258,9 +265,13 @@ impl MembershipService {
     }
 }
 
-async fn is_running(node: &ClusterNode, member: &NodeRow) -> bool {
-    let probed = node.links.probe(&member.address, PROBE_TIMEOUT).await;
-    member.id == node.id.0 || probed.is_ok_and(|peer| peer.id == Some(NodeId(member.id)))
+async fn is_running(node: &ClusterNode, row: &NodeRow, applicant: &Applicant) -> bool {
+    let probed = node.links.probe(&row.address, PROBE_TIMEOUT).await;
+    // A node that has just enrolled does not present its id yet.
+    let is_new = row.state == NodeState::Joining && row.address != applicant.address;
+    row.id == node.id.0
+        || probed
+            .is_ok_and(|peer| peer.id == Some(NodeId(row.id)) || (is_new && peer.name == row.name))
 }
 
 fn unavailable(reason: &str) -> StoreError {

@@ -147,8 +147,10 @@ async fn until_readable(
         {
             break;
         }
-        if let JoinProgress::Out(reason) | JoinProgress::Refused(reason) = progress {
-            return Err(OpenError::NotAdmitted(reason));
+        match progress {
+            JoinProgress::Out(_) => return Err(OpenError::RemovedWithoutCopy(node.name.clone())),
+            JoinProgress::Refused(reason) => return Err(OpenError::NotAdmitted(reason)),
+            _ => {}
         }
         if node.member.status().is_dead {
             return Err(OpenError::LogFailed(node.directory.path().into()));
