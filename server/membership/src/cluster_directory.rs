@@ -99,6 +99,10 @@ impl ClusterDirectory {
         text(&self.0.join(DIVERGED_FILE))
     }
 
+    pub fn clear_divergence(&self) -> io::Result<()> {
+        remove(&self.0.join(DIVERGED_FILE))
+    }
+
     pub fn set_divergence(&self, description: &str) -> io::Result<()> {
         self.put(DIVERGED_FILE, description)
     }

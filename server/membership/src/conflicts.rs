@@ -98,7 +98,7 @@ impl Watch<'_> {
         if !node.has_own_data() {
             node.rejoin_as_new(&format!("{} has diverged: {divergence}", node.name))
                 .await;
-        } else if own.is_some() {
+        } else if own.is_some() || rival.is_within_epoch {
             node.stop_as_diverged(&divergence).await;
         } else if node.is_up() {
             // The restart closes its sessions, so that their clients move to the quorum.

@@ -226,10 +226,10 @@ pub enum ActionError {
     )]
     NodeIsUp(String),
     #[error(
-        "{0} is marked as removed in the database and has stopped serving clients; it will \
+        "{0} is marked as removed in the database{1}, and has stopped serving clients; it will \
          disappear from the list when the cluster has quorum again"
     )]
-    RemovalPending(String),
+    RemovalPending(String, String),
 
     // Transferring leadership.
     #[error("no suitable node is available to become the leader")]
@@ -338,7 +338,7 @@ impl ActionError {
             NoQuorum
             | Store(_)
             | Directory { .. }
-            | RemovalPending(_)
+            | RemovalPending(..)
             | OtherDeparture(_)
             | TransferFailed(_)
             | UpgradeTimedOut

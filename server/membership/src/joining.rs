@@ -32,6 +32,7 @@ const JOIN_TIMEOUT: Duration = Duration::from_secs(15);
 const POLL_INTERVAL: Duration = Duration::from_secs(3);
 /// Time after which a member that has failed to rejoin checks whether it was removed.
 const REJOIN_TIMEOUT: Duration = Duration::from_secs(5);
+const NO_QUORUM: &str = "no quorum yet; start the other nodes, or if a quorum cannot return, run `meerkatctl cluster bootstrap`";
 
 /// Joins the cluster and tracks its membership, until this node is removed or stops.
 pub async fn run(inner: Arc<ClusterNode>) {
@@ -144,6 +145,11 @@ async fn join_through_sponsors(inner: &ClusterNode) {
                 Ok(_) => {}
                 Err(error) => report_failure(inner, &error),
             }
+        }
+        if !inner.hears_quorum() {
+            inner
+                .condition
+                .bad(format!("joining the cluster: {NO_QUORUM}"));
         }
         if inner.member.is_removed() {
             return inner.mark_removed("was removed while it was joining the cluster");
@@ -325,9 +331,9 @@ async fn rejoin(inner: &ClusterNode) {
     inner
         .links
         .set_identity(inner.joined_as.identity.clone().into());
-    inner.condition.bad(
-        "rejoining the cluster: no quorum yet; start the other nodes, or if a quorum cannot return, run \
-         `meerkatctl cluster bootstrap`");
+    inner
+        .condition
+        .bad(format!("rejoining the cluster: {NO_QUORUM}"));
     loop {
         if let Err(error) = sync_with_database(inner).await {
             job::record_error(&error);

@@ -85,6 +85,7 @@ enum ClusterMode {
 
 /// A node that has started without Raft: it was removed, has diverged, or waits for a new id.
 struct NonMember {
+    is_removed: bool,
     condition: Condition,
     reason: Mutex<String>,
     /// Notified when the node can join.
@@ -92,8 +93,9 @@ struct NonMember {
 }
 
 impl NonMember {
-    fn new(condition: Condition, reason: String) -> Arc<NonMember> {
+    fn new(is_removed: bool, condition: Condition, reason: String) -> Arc<NonMember> {
         let node = NonMember {
+            is_removed,
             condition,
             reason: Mutex::default(),
             restart: Notify::new(),
@@ -190,6 +192,11 @@ impl Membership {
     /// Returns true if the server is not part of a cluster, and was not removed from one.
     pub fn is_standalone(&self) -> bool {
         matches!(self.kind, ClusterMode::Alone)
+    }
+
+    /// Returns true if the node has started without Raft because it was removed.
+    pub fn has_started_as_removed(&self) -> bool {
+        matches!(&self.kind, ClusterMode::Out(node) if node.is_removed)
     }
 
     /// Resolves with the reason when the cluster rejects this node. The process must then exit.

@@ -97,7 +97,7 @@ impl Membership {
         let known = identify(&opening, &part, &cluster_directory).await?;
         let kind = match known {
             ResolvedIdentity::Out(id) => {
-                ClusterMode::Out(NonMember::new(condition, describe_removal(&name, id)))
+                ClusterMode::Out(NonMember::new(true, condition, describe_removal(&name, id)))
             }
             ResolvedIdentity::In(marker) => {
                 let links = NodeLinks::start(&opening, &part, Some(&marker))?;

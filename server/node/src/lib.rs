@@ -275,7 +275,10 @@ impl Node {
         )
         .await?;
         // A removed node replicates nothing, and keeps reading its last copy.
-        if let Some(replica) = store.replica().filter(|replica| replica.calls().is_some()) {
+        if let Some(replica) = store
+            .replica()
+            .filter(|_| !node.membership.has_started_as_removed())
+        {
             replica.end_startup();
         }
         Ok(node)

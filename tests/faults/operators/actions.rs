@@ -7,6 +7,7 @@ use std::time::Duration;
 use meerkat_membership::{ClusterDirectory, Departure};
 use rand::Rng;
 use rand::seq::{IndexedRandom, SliceRandom};
+use xmpp_core::Jid;
 
 use crate::machine::Disk;
 use crate::transcript::{action, note};
@@ -82,6 +83,7 @@ impl World {
                 action("heal", at);
                 self.network.partition(BTreeSet::new());
             }
+            6 if self.random.random() => self.purge_logs(at),
             6 | 7 => self.snapshot_all(),
             8 => self.revert(at),
             9 | 10 => {
@@ -127,6 +129,26 @@ impl World {
             "the cluster does not heal: {}",
             self.describe()
         );
+    }
+
+    /// Lets the log outgrow the entries that are always kept, so that absent nodes need a copy.
+    fn purge_logs(&mut self, at: usize) {
+        let grown = self.command(at, |node| async move {
+            let (cluster, jid) = (
+                node.membership.cluster(),
+                Jid::parse("juliet@localhost/a").ok()?,
+            );
+            for _ in 0..260 {
+                cluster.open(&jid, cluster.next_session()).await.ok()?;
+            }
+            Some(())
+        });
+        if grown.flatten().is_some() {
+            action("purge the logs", at);
+            for at in 0..MACHINES {
+                self.spawn(at, |node| async move { node.membership.snapshot().await });
+            }
+        }
     }
 
     fn snapshot_all(&mut self) {

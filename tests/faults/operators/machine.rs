@@ -171,7 +171,10 @@ async fn open(mut config: Config, data_dir: PathBuf, health: &Health) -> Result<
         health,
     };
     let membership = Membership::open(parts).await?;
-    if let Some(replica) = store.replica().filter(|replica| replica.calls().is_some()) {
+    if let Some(replica) = store
+        .replica()
+        .filter(|_| !membership.has_started_as_removed())
+    {
         replica.end_startup();
     }
     health.condition("store").good();

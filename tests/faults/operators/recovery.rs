@@ -12,7 +12,7 @@ use crate::world::World;
 
 const ROUNDS: u32 = 8;
 /// The time for which the operator waits before each intervention.
-const PATIENCE: Duration = Duration::from_secs(8);
+const PATIENCE: Duration = Duration::from_secs(10);
 
 impl World {
     pub fn recover(&mut self) {
@@ -104,7 +104,18 @@ impl World {
                 self.join(at, chosen);
             }
         }
-        if chosen.is_none() {
+        let is_waiting_for_copy =
+            |at: &usize| self.machines[*at].process.is_some() && self.node(*at).is_none();
+        if used.iter().all(is_waiting_for_copy) {
+            // All disks are lost. The backup that the operator restores is empty.
+            let is_lost = used.iter().all(|at| self.machines[*at].stored.is_empty());
+            assert!(
+                is_lost,
+                "a node with data takes no commands: {}",
+                self.describe()
+            );
+            used.into_iter().for_each(|at| self.wipe(at));
+        } else if chosen.is_none() {
             self.bootstrap_newest();
         }
     }

@@ -6,7 +6,7 @@
 //! rejection: version | H | the receiver's history
 //! ```
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
@@ -34,6 +34,9 @@ pub struct Conflict {
     pub quorum: Option<QuorumRank>,
     /// When the logs were last compared.
     pub seen: Instant,
+    /// Whether one process has written both histories, because its memory was reverted too. Only
+    /// recent hashes show that, so a later process may not find the conflict again.
+    pub is_within_epoch: bool,
 }
 
 /// The role in which a node sends a request.
@@ -63,6 +66,8 @@ pub(crate) struct HistoryGuard {
 struct State {
     quorum: Option<(QuorumRank, Instant)>,
     conflicts: BTreeMap<NodeId, Conflict>,
+    /// The nodes with a conflict that `is_within_epoch`.
+    within_epoch: BTreeSet<NodeId>,
     /// The highest commit index that another node has reported. Only a reverted majority would
     /// elect a node whose log ends before it.
     reported_commit: Option<(u64, NodeId)>,
@@ -129,11 +134,21 @@ impl HistoryGuard {
     pub fn compare(&self, node: NodeId, theirs: &LogHistory) -> bool {
         let own = self.own.lock();
         let mut state = self.state.lock();
-        if own.conflicts_with(theirs) {
+        if own.conflicts_with(theirs) || state.within_epoch.contains(&node) {
+            if own.differs_within_epoch(theirs) {
+                state.within_epoch.insert(node);
+            }
+            let is_within_epoch = state.within_epoch.contains(&node);
             let (quorum, seen) = (theirs.quorum, Instant::now());
-            state
-                .conflicts
-                .insert(node, Conflict { node, quorum, seen });
+            state.conflicts.insert(
+                node,
+                Conflict {
+                    node,
+                    quorum,
+                    seen,
+                    is_within_epoch,
+                },
+            );
             return false;
         }
         if theirs.mark(own.committed.min(theirs.committed)).is_some() {

@@ -122,17 +122,23 @@ impl LogHistory {
     /// Returns whether the logs differ in a way that Raft cannot repair: in a committed entry, or
     /// in entries that have the same term and index.
     pub fn conflicts_with(&self, other: &LogHistory) -> bool {
-        let marks = |index| self.mark(index).zip(other.mark(index));
+        let common = self.committed.min(other.committed);
         let is_reused = |theirs: &Epoch| {
             let own = self
                 .epochs
                 .binary_search_by_key(&theirs.leader, |own| own.leader);
             own.is_ok_and(|at| self.epochs[at] != *theirs)
         };
-        let mut samples = other.hashes.iter().filter_map(|(index, _)| marks(*index));
-        marks(self.committed.min(other.committed)).is_some_and(|(own, theirs)| !own.matches(theirs))
+        let marks = self.mark(common).zip(other.mark(common));
+        marks.is_some_and(|(own, theirs)| own.epoch != theirs.epoch)
             || other.epochs.iter().any(is_reused)
-            || samples.any(|(own, theirs)| own.epoch == theirs.epoch && !own.matches(theirs))
+            || self.differs_within_epoch(other)
+    }
+
+    fn differs_within_epoch(&self, other: &LogHistory) -> bool {
+        let marks = |(index, _): &(u64, u64)| self.mark(*index).zip(other.mark(*index));
+        let mut samples = other.hashes.iter().filter_map(marks);
+        samples.any(|(own, theirs)| own.epoch == theirs.epoch && !own.matches(theirs))
     }
 
     /// Encodes the history for another node.

@@ -2,8 +2,10 @@ use openraft::EntryPayload;
 
 use super::sealing::{seal, unseal};
 use super::*;
+use crate::NodeId;
 use crate::raft::Proposal;
 use crate::raft::codec::read_log_id;
+use crate::transport::{MemoryNetwork, NetworkConditions};
 
 const UPGRADE: &[u8] = b"\x06";
 
@@ -80,11 +82,19 @@ fn term_that_is_used_again_is_a_conflict_even_with_equal_entries() {
 }
 
 /// A snapshot of a virtual machine can include its memory.
-#[test]
-fn process_that_is_reverted_within_its_term_is_a_conflict() {
+#[tokio::test]
+async fn process_that_is_reverted_within_its_term_is_a_conflict() {
     let one = extended(&base(), 1, 1, &[b"\0alice", b"\0same"]);
     let other = extended(&base(), 1, 1, &[b"\0bob", b"\0same", b"\0more"]);
     assert!(conflict(&one, &other));
+
+    // A heartbeat or a snapshot has no hash that both logs know, and must not end the conflict.
+    let transport = MemoryNetwork::new(1, NetworkConditions::reliable()).transport(NodeId(2));
+    let own = Arc::new(Mutex::new(committed(one)));
+    let guard = guard::HistoryGuard::new(own, Arc::new(transport), Default::default());
+    assert!(!guard.compare(NodeId(1), &other));
+    assert!(!guard.compare(NodeId(1), &other.up_to(other.last)));
+    assert!(guard.conflicts()[0].is_within_epoch);
 }
 
 #[test]

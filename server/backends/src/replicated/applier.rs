@@ -107,9 +107,9 @@ impl ReplicatedStore {
         let file = self.file.load_full().ok_or(ApplyError::NoCopy)?;
         let state = file.replica_state();
         let state = state.filter(|state| state.identity == cluster.identity);
-        let stored = state.ok_or(ApplyError::NoCopy)?.applied;
-        self.verify(&cluster.log, stored).await?;
-        let mut position = stored.index.max(*self.position.borrow());
+        let mut applied = state.ok_or(ApplyError::NoCopy)?.applied;
+        self.verify(&cluster.log, applied).await?;
+        let mut position = applied.index.max(*self.position.borrow());
         self.position.send_replace(position);
         let mut synced = None;
         let mut sync = std::pin::pin!(sleep(SYNC_INTERVAL));
@@ -136,9 +136,13 @@ impl ReplicatedStore {
                     }
                 }
                 page = cluster.log.read(position) => {
+                    // Any other history would give account numbers to other users, and a copy of it
+                    // would replace acknowledged writes (delivery: one-history).
+                    assert_eq!(cluster.log.verify(applied), Some(true), "the log does not continue the file");
                     let page = page?;
                     let damage = self.apply_page(&file, &page, &|index| cluster.log.mark(index)).await?;
                     position = page.end;
+                    applied = self.mark(position);
                     self.position.send_replace(position);
                     if let Some(reason) = damage {
                         return Err(ApplyError::DamagedRow(reason));

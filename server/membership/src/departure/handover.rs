@@ -6,9 +6,9 @@
 use std::time::Duration;
 
 use cluster::{ClusterStatus, NodeId, Role};
-use meerkat_storage::NodeState;
 use meerkat_storage::replica::Replica;
 use meerkat_storage::replicated_blobs::{ReplicatedBlobs, UploadHandoverError};
+use meerkat_storage::{NodeState, StoreError};
 use tokio::time::{Instant, sleep};
 
 use super::lock::DepartureLock;
@@ -67,7 +67,11 @@ impl Handover<'_> {
             match self.attempt(&remaining).await {
                 // A node may have failed during a long attempt.
                 Ok(()) => return self.remaining().await.map(|_| loss),
-                Err(error @ (HandoverError::Lagging(_) | HandoverError::Leadership)) => {
+                Err(
+                    error @ (HandoverError::Lagging(_)
+                    | HandoverError::Leadership
+                    | HandoverError::Differs),
+                ) => {
                     break Some(error);
                 }
                 Err(error) if attempts == ATTEMPTS => break Some(error),
@@ -78,11 +82,15 @@ impl Handover<'_> {
         match failure {
             Some(error) => Err(error.refuse(self.name, loss)),
             None if self.is_skipped || loss.is_empty() => Ok(loss),
+            None if loss.has_other_data => Err(HandoverError::Differs.refuse(self.name, loss)),
             None => Err(HandoverError::Down.refuse(self.name, loss)),
         }
     }
 
     async fn attempt(&self, remaining: &[NodeId]) -> Result<(), HandoverError> {
+        if self.has_other_data(remaining).await? {
+            return Err(HandoverError::Differs);
+        }
         let store = &*self.node.store;
         if let Some(uploads) = self.uploads {
             let copied = uploads.hand_over(store, self.departing, remaining).await;
@@ -148,6 +156,7 @@ impl Handover<'_> {
                 .await?;
         }
         let position = self.replica.status().committed;
+        loss.has_other_data = self.has_other_data(&remaining).await?;
         loss.has_database = self.departing == self.node.id;
         for id in remaining {
             if loss.has_database {
@@ -158,6 +167,20 @@ impl Handover<'_> {
             }
         }
         Ok(())
+    }
+
+    /// Returns whether the node has another history, or the last copy that was found to be right.
+    async fn has_other_data(&self, remaining: &[NodeId]) -> Result<bool, StoreError> {
+        let differing = self
+            .replica
+            .last_comparison()
+            .await?
+            .unwrap_or_default()
+            .differing;
+        let differs = |id: &NodeId| differing.iter().any(|copy| copy.node == self.name_of(*id));
+        let mut conflicts = self.node.member.conflicts().into_iter();
+        Ok(conflicts.any(|conflict| conflict.node == self.departing)
+            || (!differing.is_empty() && remaining.iter().all(differs)))
     }
 
     /// Returns the other members that are up. Fails unless they can complete the removal, whose

@@ -12,6 +12,8 @@ use crate::ActionError;
 pub struct Loss {
     pub files: FileList,
     pub has_database: bool,
+    /// Whether the node's database is known to differ from those that remain.
+    pub has_other_data: bool,
 }
 
 /// The reason why a node's data is not on the remaining nodes. Each `String` is a node's name.
@@ -21,6 +23,10 @@ pub enum HandoverError {
         "it is down, and may have the only copy of some uploads; start it, and run `meerkatctl cluster leave` there"
     )]
     Down,
+    #[error(
+        "its database differs from those that would remain; `meerkatctl db check` and its own status say what to do"
+    )]
+    Differs,
     #[error(
         "it does not share its directory of uploads or of the cold archive; copy its files into a \
          directory that all nodes share, and restart them with it"
@@ -54,14 +60,21 @@ impl HandoverError {
 
 impl Loss {
     pub(super) fn is_empty(&self) -> bool {
-        self.files.is_empty() && !self.has_database
+        self.files.is_empty() && !self.has_database && !self.has_other_data
     }
 }
 
 impl fmt::Display for Loss {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let database = "the only confirmed copy of the current database";
-        match (self.has_database, self.files.is_empty()) {
+        let database = if self.has_other_data {
+            "the writes that only its database has"
+        } else {
+            "the only confirmed copy of the current database"
+        };
+        match (
+            self.has_database || self.has_other_data,
+            self.files.is_empty(),
+        ) {
             (false, true) => f.write_str("no known data"),
             (false, false) => write!(f, "{}", self.files),
             (true, true) => f.write_str(database),

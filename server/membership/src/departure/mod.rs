@@ -62,7 +62,7 @@ impl Membership {
         // completes it, based on the database.
         if !is_complete && !inner.member.is_removed() {
             return Err(if is_replica {
-                ActionError::RemovalPending(self.name.to_string())
+                ActionError::RemovalPending(self.name.to_string(), note)
             } else {
                 ActionError::NoQuorum
             });
@@ -101,7 +101,7 @@ impl Membership {
             .await
             != Some(true)
         {
-            return Err(ActionError::RemovalPending(name));
+            return Err(ActionError::RemovalPending(name, note));
         }
         inner.links.removed(id);
         Ok(format!("{name} was removed from the cluster{note}"))

@@ -54,6 +54,13 @@ impl LocalState {
             Some(marker) => open_log(directory, marker.id, &others).await?,
             None => None,
         };
+        let needs_others = own_id
+            .zip(stored.as_ref())
+            .is_some_and(|(id, log)| !log.is_only_voter(NodeId(id)));
+        // The diverged file is gone. The quorum may need this node, and checks its log again.
+        if content == ReplicaContent::Empty && needs_others {
+            directory.clear_divergence().map_err(failed)?;
+        }
         let divergence = directory.divergence().map_err(failed)?;
         let is_retired = directory.is_retired() || divergence.is_some();
         let identity = marker.filter(|marker| {
@@ -64,11 +71,11 @@ impl LocalState {
             };
             has_log && marker.name == name && !is_retired
         });
-        let log = match (&identity, &stored) {
-            (None, _) if own_id.is_none() => LogState::Absent,
-            (None, _) => LogState::Unusable,
-            (Some(own), Some(log)) if !log.is_only_voter(NodeId(own.id)) => LogState::Member,
-            (Some(_), _) => LogState::OnlyVoter,
+        let log = match identity {
+            None if own_id.is_none() => LogState::Absent,
+            None => LogState::Unusable,
+            Some(_) if needs_others => LogState::Member,
+            Some(_) => LogState::OnlyVoter,
         };
         Ok(LocalState {
             content,

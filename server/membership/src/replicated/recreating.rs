@@ -7,6 +7,7 @@ use cluster::StoredLog;
 use meerkat_storage::replica::Replica;
 use meerkat_storage::{NodeRow, NodeState, Store};
 
+use super::greeting::Response;
 use super::local_state::keep_log;
 use super::summary::{DataSummary, Relation};
 use super::survey::Surveyor;
@@ -22,9 +23,13 @@ pub async fn request(surveyor: &Surveyor, force: bool) -> Result<String, ActionE
     let own = own.ok_or_else(|| ActionError::NoCopy(service.name.to_string()))?;
     let members = other_members(&*service.store, &own.name).await?;
     let (responses, _) = surveyor.greet_all(&members).await;
+    // An earlier release reports its quorum only to members, so other nodes must assume one.
+    let is_member = service.calls.node().is_some();
+    let is_known = |one: &&Response| one.standing.has_quorum.is_some() || !is_member;
     if let Some(other) = responses
         .iter()
-        .find(|one| one.standing.has_quorum == Some(true))
+        .filter(is_known)
+        .find(|one| one.has_quorum())
     {
         return Err(ActionError::OtherHasQuorum(other.name()));
     }

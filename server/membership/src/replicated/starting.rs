@@ -29,6 +29,8 @@ use crate::{
 
 /// The time for which a node with a copy of the database waits for a quorum before it starts without.
 const QUORUM_WAIT: Duration = Duration::from_secs(2);
+/// The same for a node that is joining, or fetching a newer copy.
+const STRANDED_AFTER: Duration = Duration::from_secs(6);
 
 pub(super) struct Starting<'a> {
     pub opening: &'a MembershipParts<'a>,
@@ -97,8 +99,8 @@ pub async fn open(
         ResolvedIdentity::Returning(marker, responses) => (marker, Vec::new(), responses),
         ResolvedIdentity::New(marker, sponsors) => (marker, sponsors, Vec::new()),
         ResolvedIdentity::Standby(obstacle, reason) => {
-            let node = NonMember::new(condition, reason);
-            if obstacle != Obstacle::Removed {
+            let node = NonMember::new(obstacle == Obstacle::Removed, condition, reason);
+            if !node.is_removed {
                 Task::job("cluster standby").spawn(standby::run(surveyor.clone(), node.clone()));
             }
             return Ok((ClusterMode::Out(node), surveyor));
@@ -133,18 +135,20 @@ async fn until_readable(
     store: &Condition,
 ) -> Result<(), OpenError> {
     let own = ReplicaContent::Cluster(node.joined_as.identity.clone());
+    let mut last_quorum = Instant::now();
     while timeout(QUORUM_WAIT, replica.until_ready()).await.is_err() {
         let status = replica.status();
         let progress = node.progress.borrow().clone();
         if let JoinProgress::Restarting(reason) = progress {
             return Err(OpenError::MustRestart(reason));
         }
+        if node.hears_quorum() {
+            last_quorum = Instant::now();
+        }
+        let is_stranded = last_quorum.elapsed() >= STRANDED_AFTER;
         let is_waiting =
-            status.is_copying && !progress.is_over() && node.member.status().has_quorum;
-        if node.joined_as.state == JoinState::Member
-            && !is_waiting
-            && replica.content().await? == own
-        {
+            node.joined_as.state != JoinState::Member || (status.is_copying && !progress.is_over());
+        if (is_stranded || !is_waiting) && replica.content().await? == own {
             break;
         }
         match progress {
@@ -255,6 +259,8 @@ impl Starting<'_> {
             survey.report == Report::Refusal || survey.responses.iter().any(is_sponsor)
         });
         let former = self.local.cluster.as_ref();
+        // The file is kept, so it must belong to the history that it joins (delivery: one-history).
+        assert!(!survey.responses.iter().any(Response::is_conflicting));
         let enrolled = match self.try_enroll(former, candidates).await? {
             Attempt::Enrolled(enrolled) => enrolled,
             Attempt::Waiting(message) => {
@@ -309,6 +315,8 @@ impl Starting<'_> {
     async fn create_cluster(&self) -> Result<ResolvedIdentity, OpenError> {
         // The only member may have been renamed.
         recreating::apply_stored_log(self.directory, self.replica).await?;
+        // Only an operator may abandon other members' data (delivery: one-disk).
+        assert!(self.local.others.is_empty());
         let identity = random_identity();
         let name = self.opening.plan.name.as_str();
         let creating = self

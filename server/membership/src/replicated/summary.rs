@@ -71,11 +71,12 @@ impl DataSummary {
         let Some(other) = other else {
             return Relation::Unknown;
         };
-        match other.recreated.cmp(&self.recreated) {
+        match (other.recreated, &other.identity).cmp(&(self.recreated, &self.identity)) {
+            // An earlier release does not record when it re-creates a cluster.
+            Greater | Less if self.recreated.max(other.recreated) == 0 => Relation::Unknown,
             Greater if self.written > other.recreated => Relation::ConflictingSuccessor,
             Greater => Relation::Successor,
             Less => Relation::Predecessor,
-            Equal if self.identity != other.identity => Relation::Unknown,
             Equal if other.is_diverged || self.contradicts(other) || other.contradicts(self) => {
                 Relation::Conflicting
             }
@@ -108,6 +109,13 @@ impl DataSummary {
             let log = one.history_beside(other);
             one.end().index >= other.end().index && log.is_some_and(|log| log.contains(other.end()))
         };
+        // Indexes are exact within an epoch, and are all that an earlier release records.
+        let (own, theirs) = (self.end(), other.end());
+        if self.identity == other.identity
+            && (own.epoch == theirs.epoch || own.epoch.min(theirs.epoch) == 0)
+        {
+            return own.index > theirs.index;
+        }
         let age = |of: &DataSummary| (of.written, of.recreated, of.end().index);
         !covers(other, self) && (covers(self, other) || age(self) > age(other))
     }

@@ -27,6 +27,14 @@ fn node_with_another_history_than_its_reverted_leader_stops_and_keeps_its_file()
     assert_reported(&servers[1], "meerkatctl cluster join NODE --discard");
     assert!(has_bytes(&servers[1], "alice@") && !has_bytes(&servers[1], "romeo@"));
 
+    let removal = servers[0]
+        .ctl(&["cluster", "remove", &ProcessCluster::name(1), "--force"])
+        .refused();
+    assert!(
+        removal.contains("the writes that only its database has"),
+        "{removal}"
+    );
+
     let first = ProcessCluster::name(0);
     let refusal = servers[1].ctl(&["cluster", "join", &first]).refused();
     assert!(refusal.contains("--discard"), "{refusal}");
@@ -83,6 +91,7 @@ fn node_that_is_reverted_to_when_it_was_alone_yields_to_the_quorum() {
     servers.iter_mut().for_each(kill);
     nodes.run(&mut servers[0], 0, &[]);
     until_reason(&servers[0], "has diverged");
+    servers[0].ctl(&LIST_USERS).refused();
     assert!(has_bytes(&servers[0], "bob@"));
 }
 

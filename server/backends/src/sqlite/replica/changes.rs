@@ -15,7 +15,7 @@ use crate::sqlite::failure::{ErrorContext, is_caused_by_data, is_damage};
 use crate::sqlite::outbox::Events;
 
 /// A lease that was renewed this far in the future has ended: its holder's clock was wrong.
-const MAX_CLOCK_SKEW: Millis = 10 * 60 * 1000;
+pub(super) const MAX_CLOCK_SKEW: Millis = 10 * 60 * 1000;
 
 type Outcome = Result<ChangeOutcome, StoreError>;
 /// The changes that have met a damaged page, by their batch and their position in it.

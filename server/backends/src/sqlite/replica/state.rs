@@ -8,6 +8,7 @@ use meerkat_storage::{MessageId, StoreError};
 use serde::{Deserialize, Serialize};
 use sqlx::{Row, SqliteConnection};
 
+use super::changes::MAX_CLOCK_SKEW;
 use super::entry::BatchId;
 use crate::sqlite::delete::parsed;
 use crate::sqlite::failure::ErrorContext;
@@ -102,6 +103,15 @@ impl ReplicaState {
         self.writers.insert(0, writer);
         self.writers.truncate(MAX_WRITERS);
         true
+    }
+
+    /// Records the entry of a batch that was proposed at `time`.
+    pub fn advance(&mut self, mark: LogMark, time: Millis) {
+        self.applied = mark;
+        // One node's wrong clock must not make this copy look the newest for good.
+        if time > self.written || self.written - time > MAX_CLOCK_SKEW {
+            self.written = time;
+        }
     }
 
     /// Writes the fields that applying changes.

@@ -223,8 +223,7 @@ impl Writer {
         for LogEntry { mark, batch } in entries {
             let is_new = progress.admit(batch.id, !batch.changes.is_empty());
             applied.push(applying.apply(&mut transaction, batch, is_new).await?);
-            progress.applied = *mark;
-            progress.written = progress.written.max(batch.time);
+            progress.advance(*mark, batch.time);
         }
         progress.next_message = applying.messages.end();
         applying.messages.append(&mut transaction).await?;
