@@ -103,7 +103,7 @@ pub struct UncomparedCopy {
     node: String,
     /// The cause.
     reason: String,
-    /// Whether the cause is a corrupt file.
+    /// Whether the cause is a corrupt or diverged file.
     is_damaged: bool,
 }
 

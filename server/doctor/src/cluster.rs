@@ -150,8 +150,8 @@ fn down_member(member: &NodeReport) -> Finding {
         CHECK,
         format!("{node} is down or unreachable at {address}"),
         format!(
-            "check that it is running and that the firewall allows its port; if it is permanently lost, run \
-             `meerkatctl cluster remove {node}`"
+            "check that it is running and that the firewall allows its port, and run `meerkatctl doctor` on it; if \
+             it is permanently lost, run `meerkatctl cluster remove {node}`"
         ),
     )
 }

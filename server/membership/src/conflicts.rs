@@ -5,6 +5,7 @@
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use cluster::{Conflict, NodeId};
@@ -12,9 +13,11 @@ use meerkat_config::NodeName;
 use meerkat_storage::replica::Replica;
 use tokio::time::{Instant, sleep};
 
-use crate::{ClusterNode, JoinProgress};
+use crate::{ClusterNode, JoinProgress, Membership};
 
 const CHECK_INTERVAL: Duration = Duration::from_millis(250);
+/// The time for which a greeting counts as current.
+const GREETING_LIFETIME: Duration = Duration::from_secs(10);
 
 pub fn differs_from(other: &str) -> String {
     format!(
@@ -139,7 +142,32 @@ impl Watch<'_> {
     }
 }
 
+impl Membership {
+    /// Returns whether this node's database is known to differ from that of other nodes.
+    pub fn has_diverged(&self) -> bool {
+        self.surveyor.as_ref().is_some_and(|surveyor| {
+            self.inner().is_ok_and(ClusterNode::is_isolated)
+                || surveyor.is_diverged.load(Ordering::Relaxed)
+        })
+    }
+}
+
 impl ClusterNode {
+    /// Returns whether another member is known to have another history.
+    pub(crate) fn has_diverged(&self, id: NodeId) -> bool {
+        let name = crate::status_report::name_of(&self.member.status(), id);
+        let greeted = self.diverged_peers.lock().get(&name).copied();
+        let is_up = self.member.table().node(id).is_some_and(|seen| seen.is_up);
+        (!is_up && greeted.is_some_and(|at| at.elapsed() < GREETING_LIFETIME))
+            || (id != self.id && self.member.conflicts().iter().any(|other| other.node == id))
+    }
+
+    pub(crate) fn record_diverged_peer(&self, name: &str) {
+        let mut peers = self.diverged_peers.lock();
+        peers.retain(|_, at| at.elapsed() < GREETING_LIFETIME);
+        peers.insert(name.to_owned(), Instant::now());
+    }
+
     /// Restarts this node, which then asks for a new id.
     pub(crate) async fn rejoin_as_new(&self, cause: &str) {
         let reason = format!("{cause}, so this node restarts and joins as a new node");

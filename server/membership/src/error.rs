@@ -194,6 +194,10 @@ pub enum ActionError {
         with: NodeName,
         addresses: Vec<String>,
     },
+    #[error(
+        "{0} has no quorum, so this node was left unchanged: name a node that serves, or recover that cluster first"
+    )]
+    TargetWithoutQuorum(NodeName),
 
     // Leaving, and removing a node.
     #[error("{0} is the only node of its cluster")]
@@ -263,8 +267,8 @@ pub enum ActionError {
     )]
     Partitioned { witness: String },
     #[error(
-        "{0} has a quorum: to continue with its data, run `meerkatctl cluster join {0}` here; to continue with \
-         this node's data, stop all nodes of that quorum first"
+        "{0} has a quorum: to continue with its data, run `meerkatctl cluster join {0} --discard` here; to \
+         continue with this node's data, stop all nodes of that quorum first"
     )]
     OtherHasQuorum(String),
     #[error(

@@ -141,6 +141,8 @@ struct ClusterNode {
     sponsors: Vec<NodeRow>,
     /// The names from greetings, because a node of another history may have no link.
     peer_names: Mutex<BTreeMap<NodeId, String>>,
+    /// When each node last showed another history in a greeting. It may have no id.
+    diverged_peers: Mutex<BTreeMap<String, tokio::time::Instant>>,
     leaders: Mutex<Leaders>,
     /// The Raft term in which this node joined; unset until then. Later terms count as observed
     /// elections.

@@ -430,6 +430,7 @@ impl NodeLinks {
             joined_as: marker,
             sponsors,
             peer_names: Default::default(),
+            diverged_peers: Default::default(),
             leaders: Default::default(),
             first_term,
         }))

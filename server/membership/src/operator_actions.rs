@@ -48,13 +48,13 @@ impl Membership {
             }));
         }
         let cluster_directory = super::ClusterDirectory::of(data_dir);
-        let is_isolated = can_replicate && self.inner().is_ok_and(ClusterNode::is_isolated);
-        if !discard && (is_isolated || matches!(cluster_directory.divergence(), Ok(Some(_)))) {
+        let has_diverged = self.has_diverged();
+        if has_diverged && !discard {
             return Err(ActionError::NeedsDiscard(self.name.clone()));
         }
         if let ClusterMode::In(inner) = &self.kind
             && !inner.progress.borrow().is_over()
-            && !is_isolated
+            && !has_diverged
         {
             let status = inner.member.status();
             if status
@@ -137,6 +137,16 @@ impl Membership {
     ) -> Result<(), ActionError> {
         let mut rows = store.nodes().await?;
         rows.retain(|row| row.state == NodeState::Member && row.name != self.name.as_str());
+        let target = rows
+            .iter()
+            .find(|row| row.name == with.as_str())
+            .map(|row| row.address.clone());
+        let target = target.unwrap_or_else(|| meerkat_config::address(with.host(), port));
+        if let Some(surveyor) = &self.surveyor
+            && !surveyor.may_be_admitted_by(&[target]).await
+        {
+            return Err(ActionError::TargetWithoutQuorum(with.clone()));
+        }
         let addresses: Vec<String> = if rows.iter().any(|row| row.name == with.as_str()) {
             rows.into_iter().map(|row| row.address).collect()
         } else {

@@ -3,6 +3,9 @@
 use meerkat_base::time::Millis;
 use serde::{Deserialize, Serialize};
 
+/// The reason why a node with another history is not compared.
+pub const DIVERGED: &str = "it has diverged, and `meerkatctl cluster status` on it says what to do";
+
 /// The speed at which the nodes read their copies.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -46,7 +49,7 @@ pub struct UncomparedCopy {
     pub node: String,
     /// The cause.
     pub reason: String,
-    /// Whether the cause is a corrupt file.
+    /// Whether the cause is a corrupt or diverged file.
     pub is_damaged: bool,
 }
 
@@ -62,6 +65,18 @@ impl Comparison {
             uncompared: nodes.into_iter().map(uncompared).collect(),
             ..Comparison::default()
         }
+    }
+
+    /// Returns the result on a node that has diverged.
+    pub fn of_diverged(node: String) -> Comparison {
+        let mut comparison = Comparison::impossible(vec![node], DIVERGED);
+        comparison.uncompared[0].is_damaged = true;
+        comparison
+    }
+
+    /// Returns whether most members have the reference's data.
+    pub fn has_majority(&self) -> bool {
+        self.equal.len() * 2 > self.members()
     }
 
     /// Returns the number of members.
@@ -97,7 +112,7 @@ impl Comparison {
 
     /// Returns the remedy for [`Comparison::faults`].
     pub fn advice(&self) -> String {
-        let caution = if self.equal.len() * 2 > self.members() {
+        let caution = if self.has_majority() {
             ""
         } else {
             "no majority has the same data, so first decide which copy is right; "

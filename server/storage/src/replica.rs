@@ -157,6 +157,10 @@ pub enum PeerService {
 pub trait PeerCalls: Send + Sync {
     /// Returns the other members that are up, with the leader last.
     fn peers(&self) -> Vec<NodeId>;
+    /// Returns whether a member is known to have another history than this node.
+    fn has_diverged(&self, _node: NodeId) -> bool {
+        false
+    }
     /// Sends a request. Fails with `Unavailable` on a timeout, or with the handler's description if
     /// it fails.
     fn call(

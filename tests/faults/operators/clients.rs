@@ -111,7 +111,7 @@ pub async fn compare_copies(node: Node) -> Option<Comparison> {
         .compare_copies(ScanSpeed::Full)
         .await
         .ok()?;
-    assert!(comparison.faults().is_empty(), "{comparison:?}");
+    assert!(comparison.differing.is_empty(), "{comparison:?}");
     Some(comparison)
 }
 

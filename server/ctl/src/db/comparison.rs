@@ -22,7 +22,7 @@ pub fn compare(nodes: Vec<String>, socket: &Path) -> Option<Comparison> {
         }
         Err(failure) => Comparison::impossible(nodes, &failure.to_string()),
     };
-    (comparison.members() > 1).then_some(comparison)
+    (comparison.members() > 1 || !comparison.faults().is_empty()).then_some(comparison)
 }
 
 /// The server limits the duration, which depends on the size of the database.

@@ -178,8 +178,7 @@ impl Handover<'_> {
             .unwrap_or_default()
             .differing;
         let differs = |id: &NodeId| differing.iter().any(|copy| copy.node == self.name_of(*id));
-        let mut conflicts = self.node.member.conflicts().into_iter();
-        Ok(conflicts.any(|conflict| conflict.node == self.departing)
+        Ok(self.node.has_diverged(self.departing)
             || (!differing.is_empty() && remaining.iter().all(differs)))
     }
 

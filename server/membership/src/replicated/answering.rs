@@ -106,9 +106,14 @@ impl MembershipService {
 
     /// Passes another node's history to Raft, which may have no link to that node.
     pub fn compare_logs(&self, theirs: Option<&DataSummary>) {
-        if let (Some(node), Some(own), Some(theirs)) = (self.calls.node(), self.summary(), theirs)
-            && let Some(history) = theirs.history_beside(&own).filter(|_| theirs.id != 0)
-        {
+        let (Some(node), Some(own), Some(theirs)) = (self.calls.node(), self.summary(), theirs)
+        else {
+            return;
+        };
+        if own.relation_to(Some(theirs)) == Relation::Conflicting {
+            node.record_diverged_peer(&theirs.name);
+        }
+        if let Some(history) = theirs.history_beside(&own).filter(|_| theirs.id != 0) {
             node.peer_names
                 .lock()
                 .insert(NodeId(theirs.id), theirs.name.clone());

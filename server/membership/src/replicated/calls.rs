@@ -121,6 +121,10 @@ impl PeerCalls for Calls {
         members.iter().map(|member| member.node).collect()
     }
 
+    fn has_diverged(&self, node: NodeId) -> bool {
+        self.node().is_some_and(|own| own.has_diverged(node))
+    }
+
     fn call(
         &self,
         node: NodeId,

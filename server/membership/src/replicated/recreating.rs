@@ -89,7 +89,7 @@ fn confirm(
     for other in &others {
         let note = match own.relation_to(Some(other)) {
             Relation::Same => "",
-            _ => " (another history)",
+            _ => " (another history: each side can have writes that the other lacks)",
         };
         copies += &format!("\n  {}{note}", other.describe());
     }

@@ -86,6 +86,7 @@ pub async fn open(
         directory,
         default_port: opening.config.cluster.listen.port(),
         incarnation: links.incarnation,
+        is_diverged: Default::default(),
     });
     let starting = Starting {
         opening,
@@ -180,8 +181,13 @@ impl Starting<'_> {
             if previous.replace(decision) != Some(decision) {
                 self.announce(decision, &survey);
             }
+            // Of nodes that start together, the last may have the newest data.
+            let awaits_others = matches!(survey.report, Report::Silence | Report::NoQuorum)
+                && survey.responses.len() < self.local.others.len()
+                && Instant::now() < standby_at;
             match (decision, self.local.identity.clone()) {
                 (Decision::Create, _) => return self.create_cluster().await,
+                (Decision::Resume, _) if awaits_others => {}
                 (Decision::Resume, Some(own)) => {
                     return Ok(ResolvedIdentity::Returning(own, survey.responses));
                 }

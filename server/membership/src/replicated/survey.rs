@@ -1,6 +1,7 @@
 //! Asks the other nodes about this one before it starts Raft, and derives the facts for `decision.rs`.
 
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use cluster::links::ConnectError;
@@ -21,6 +22,8 @@ use crate::{ClusterPlan, OpenError, PeerNode, Role, clones, conflicts};
 /// The time for which a node listens for other members before it leads a cluster alone.
 const LISTEN_TIME: Duration = Duration::from_secs(2);
 const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
+/// Enough to outlast the start of a node, and an election.
+const QUORUM_POLLS: u32 = 20;
 
 pub struct Surveyor {
     pub service: Arc<MembershipService>,
@@ -29,6 +32,8 @@ pub struct Surveyor {
     /// The cluster port of a node that is known only by its name.
     pub default_port: u16,
     pub incarnation: u64,
+    /// Whether the last decision was that this node has diverged.
+    pub is_diverged: AtomicBool,
 }
 
 pub struct Survey {
@@ -76,6 +81,8 @@ impl Surveyor {
             may_create,
             report,
         });
+        let is_diverged = decision == Decision::Wait(Obstacle::Diverged);
+        self.is_diverged.store(is_diverged, Ordering::Relaxed);
         if let (Decision::Wait(obstacle), Some(_)) = (decision, &local.identity) {
             let retired = self.retire_identity(obstacle, &survey.source);
             retired.map_err(|error| OpenError::directory(&self.directory, error))?;
@@ -126,6 +133,23 @@ impl Surveyor {
         addresses.sort();
         addresses.dedup();
         greeting::greet(&self.service, &self.part.address, &addresses).await
+    }
+
+    /// Returns `false` if the nodes at these addresses keep reporting that they have no quorum.
+    pub async fn may_be_admitted_by(&self, addresses: &[String]) -> bool {
+        for _ in 0..QUORUM_POLLS {
+            let (responses, _) =
+                greeting::greet(&self.service, &self.part.address, addresses).await;
+            if responses.is_empty()
+                || responses
+                    .iter()
+                    .any(|one| one.standing.has_quorum != Some(false))
+            {
+                return true;
+            }
+            sleep(super::standby::SURVEY_INTERVAL).await;
+        }
+        false
     }
 
     fn assess(&self, local: &LocalState, mut responses: Vec<Response>) -> Survey {

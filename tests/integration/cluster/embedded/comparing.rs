@@ -67,7 +67,7 @@ fn the_background_job_reports_a_difference_on_every_node_and_stops_none() {
     until_complete(&servers);
 }
 
-fn check(server: &ProcessServer) -> CommandOutput {
+pub(super) fn check(server: &ProcessServer) -> CommandOutput {
     let data = server.data();
     server.ctl(&["db", "check", "--data", data.to_str().expect("UTF-8")])
 }

@@ -27,6 +27,14 @@ fn node_with_another_history_than_its_reverted_leader_stops_and_keeps_its_file()
     assert_reported(&servers[1], "meerkatctl cluster join NODE --discard");
     assert!(has_bytes(&servers[1], "alice@") && !has_bytes(&servers[1], "romeo@"));
 
+    for server in &servers {
+        let output = super::comparing::check(server);
+        let text = output.out + &output.error;
+        assert!(
+            output.code == 1 && text.contains("it has diverged"),
+            "{text}"
+        );
+    }
     let removal = servers[0]
         .ctl(&["cluster", "remove", &ProcessCluster::name(1), "--force"])
         .refused();
@@ -54,6 +62,10 @@ fn reverted_voter_does_not_overwrite_a_running_node() {
     nodes.run(&mut servers[0], 0, &DEFAULT_TIMEOUTS);
     until_reason(&servers[0], "meerkatctl cluster bootstrap");
 
+    let refusal = servers[0]
+        .ctl(&["cluster", "join", &ProcessCluster::name(1)])
+        .refused();
+    assert!(refusal.contains("has no quorum"), "{refusal}");
     servers[1].ctl(&["cluster", "bootstrap", "--force"]).done();
     servers[0].started();
     assert!(servers[0].ctl(&LIST_USERS).done().contains("alice"));
@@ -77,6 +89,8 @@ fn node_that_is_reverted_to_when_it_was_alone_yields_to_the_quorum() {
     nodes.run(&mut servers[0], 0, &DEFAULT_TIMEOUTS);
     servers[0].started();
     servers[0].account("bob");
+    servers[0].account("juliet");
+    let path = upload(&servers[0]);
 
     run_from(&nodes, &mut servers, 1);
     until(&servers[0], |server| {
@@ -92,6 +106,7 @@ fn node_that_is_reverted_to_when_it_was_alone_yields_to_the_quorum() {
     nodes.run(&mut servers[0], 0, &[]);
     until_reason(&servers[0], "has diverged");
     servers[0].ctl(&LIST_USERS).refused();
+    assert!(super::get(&servers[0], "http", &path).starts_with("HTTP/1.1 503"));
     assert!(has_bytes(&servers[0], "bob@"));
 }
 

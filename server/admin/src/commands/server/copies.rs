@@ -17,7 +17,11 @@ pub(super) struct ComparedCopies {
 }
 
 pub(super) async fn compare(admin: &Admin) -> Result<ComparedCopies, Refusal> {
+    let membership = &admin.node.membership;
     let compared = match admin.node.router.store().replica() {
+        Some(_) if membership.has_diverged() => {
+            Ok(Comparison::of_diverged(membership.name.to_string()))
+        }
         Some(replica) => replica.compare_copies(ScanSpeed::Full).await,
         None => Ok(Comparison::default()),
     };
@@ -36,7 +40,7 @@ impl CheckResult for ComparedCopies {
 
 impl fmt::Display for ComparedCopies {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if self.comparison.members() <= 1 {
+        if self.comparison.members() <= 1 && self.comparison.are_all_equal() {
             return f.write_str("no other node has a copy of the database");
         }
         f.write_str(&self.comparison.lines().join("\n"))

@@ -94,6 +94,9 @@ async fn until_scanned(
 ) -> Result<ContentDigest, NoDigest> {
     let started = Instant::now();
     while started.elapsed() < SCAN_TIMEOUT {
+        if cluster.calls.has_diverged(member.node) {
+            return Err(NoDigest::Diverged);
+        }
         let reply = if member.node == cluster.node {
             local_reply(store, request).await
         } else {

@@ -38,6 +38,8 @@ pub(super) enum NoDigest {
     Failed(String),
     #[error("its database is damaged: {0}")]
     Damaged(String),
+    #[error("{}", meerkat_storage::comparison::DIVERGED)]
+    Diverged,
 }
 
 impl Tally {
@@ -73,7 +75,7 @@ impl Tally {
                 (Err(cause), _) => comparison.uncompared.push(UncomparedCopy {
                     node,
                     reason: cause.to_string(),
-                    is_damaged: matches!(cause, NoDigest::Damaged(_)),
+                    is_damaged: matches!(cause, NoDigest::Damaged(_) | NoDigest::Diverged),
                 }),
             }
         }

@@ -102,7 +102,11 @@ async fn attempt(
     };
     let differing = &comparison.differing;
     if let Some(copy) = differing.iter().find(|copy| copy.node == own.name) {
-        return Ok(Verdict::Differs(comparison.describe(copy)));
+        let mut description = comparison.describe(copy);
+        if !comparison.has_majority() {
+            description += "; no majority has the same data, so this copy may be the right one";
+        }
+        return Ok(Verdict::Differs(description));
     }
     let origin = reference.origin.clone();
     let origin = origin.unwrap_or_else(|| reference.total());
