@@ -42,6 +42,7 @@ pub async fn run(node: Arc<ClusterNode>) {
         logged: BTreeSet::new(),
     };
     while !node.progress.borrow().is_over() {
+        node.watch_quorum();
         watch.check().await;
         sleep(CHECK_INTERVAL).await;
     }

@@ -38,7 +38,7 @@ impl Membership {
     /// the name of a node that is in contact with a leader, if there is one.
     pub async fn force_new_cluster(&self, force: bool, led: Option<&str>) -> Done {
         if let Ok(inner) = self.inner()
-            && inner.hears_quorum()
+            && inner.has_quorum(&inner.member.status())
         {
             let status = inner.member.status();
             let name = |leader| super::status_report::name_of(&status, leader);

@@ -33,6 +33,7 @@ mod node_identity;
 mod opening;
 mod operator_actions;
 mod plan;
+mod quorum;
 mod raft_settings;
 mod raft_thread;
 mod removed_node;
@@ -143,6 +144,8 @@ struct ClusterNode {
     peer_names: Mutex<BTreeMap<NodeId, String>>,
     /// When each node last showed another history in a greeting. It may have no id.
     diverged_peers: Mutex<BTreeMap<String, tokio::time::Instant>>,
+    /// Since when this node has followed a leader that does not confirm its quorum.
+    unconfirmed_since: Mutex<Option<tokio::time::Instant>>,
     leaders: Mutex<Leaders>,
     /// The Raft term in which this node joined; unset until then. Later terms count as observed
     /// elections.
@@ -290,22 +293,6 @@ impl ClusterNode {
 
     fn is_up(&self) -> bool {
         *self.progress.borrow() == JoinProgress::Up
-    }
-
-    fn is_in_quorum(&self) -> bool {
-        self.is_up() && self.hears_quorum()
-    }
-
-    /// Unlike `ClusterStatus::has_quorum`, this is false if the node's leader has lost its quorum.
-    fn hears_quorum(&self) -> bool {
-        let history = self.member.history();
-        let is_confirmed = !history.is_hashed() || history.quorum().is_some();
-        is_confirmed && self.member.status().has_quorum
-    }
-
-    /// Returns whether this node has no quorum, and a history that differs from another node's.
-    fn is_isolated(&self) -> bool {
-        !self.hears_quorum() && !self.member.conflicts().is_empty()
     }
 
     /// Stops Raft at once, so that this node neither votes nor commits while the server stops.

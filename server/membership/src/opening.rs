@@ -431,6 +431,7 @@ impl NodeLinks {
             sponsors,
             peer_names: Default::default(),
             diverged_peers: Default::default(),
+            unconfirmed_since: Default::default(),
             leaders: Default::default(),
             first_term,
         }))

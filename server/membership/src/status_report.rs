@@ -385,12 +385,6 @@ impl ClusterNode {
         })
     }
 
-    /// Returns whether this node has had recent contact with a leader, or is the leader and in
-    /// contact with a quorum.
-    fn has_quorum(&self, status: &ClusterStatus) -> bool {
-        !status.is_dead && status.has_quorum
-    }
-
     async fn list(&self) -> Vec<NodeReport> {
         let status = self.observed_status();
         let links = self.links.status();

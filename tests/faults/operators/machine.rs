@@ -104,15 +104,18 @@ pub struct Process {
     pub runtime: Runtime,
     pub state: Arc<ProcessState>,
     _connection: JoinSet<()>,
+    _waker: Arc<OnceLock<Waker>>,
 }
 
 impl Process {
     pub fn start(config: Config, data_dir: PathBuf, connection: JoinSet<()>) -> Process {
         // Tokio advances a paused clock unless something wakes the runtime as it parks.
         let waker: Arc<OnceLock<Waker>> = Arc::default();
-        let parked = waker.clone();
+        let parked = Arc::downgrade(&waker);
         let hold_clock = move || {
-            if threads::wait_for_command() {
+            if threads::wait_for_command()
+                && let Some(parked) = parked.upgrade()
+            {
                 parked.get().into_iter().for_each(Waker::wake_by_ref);
             }
         };
@@ -141,6 +144,7 @@ impl Process {
             runtime,
             state,
             _connection: connection,
+            _waker: waker,
         }
     }
 
