@@ -281,7 +281,13 @@ async fn serve(
     commands.abort();
     let _ = commands.await;
     if node.is_restart_requested() {
-        ended = ExitReason::Restart;
+        // The new program would not see a signal that has arrived during the stop.
+        tokio::select! {
+            biased;
+            _ = terminate.recv() => {}
+            _ = interrupt.recv() => {}
+            () = std::future::ready(()) => ended = ExitReason::Restart,
+        }
     } else if let (ExitReason::ReplicaLogFailed(_), None) = (&ended, task::fatal_panic()) {
         let server = starting_server(
             StartupWait::DiskSpace(node.configured()),

@@ -46,7 +46,11 @@ pub async fn upgrade_differing(nodes: &mut Nodes, lasts: Duration, seen: &mut Se
     nodes.agree(TIMEOUT).await.expect("the node did not rejoin");
     wait_until!(
         TIMEOUT,
-        nodes.control(ODD, &["server", "compareCopies"]),
+        tokio::task::block_in_place(|| nodes.control_within(
+            TIMEOUT,
+            ODD,
+            &["server", "compareCopies"]
+        )),
         "the copies are not equal"
     );
 }

@@ -30,7 +30,7 @@ fn cited_promises_exist_and_every_promise_is_cited() {
     let mut unknown = Vec::new();
     for (file, text) in texts(&["rs", "scenario"]) {
         for citation in text.split(CITATION).skip(1) {
-            for name in names(citation) {
+            for name in names(citation, &promises) {
                 if !promises.contains(name.as_str()) {
                     unknown.push(format!("{file}: {name}"));
                 }
@@ -170,13 +170,15 @@ fn troubleshooting_page_quotes_existing_messages() {
 }
 
 /// Returns the promise names at the start of `citation`. Each contains a hyphen.
-fn names(citation: &str) -> Vec<String> {
+fn names(citation: &str, promises: &BTreeSet<&str>) -> Vec<String> {
     let is_of_names = |c: &char| c.is_ascii_lowercase() || "-, ".contains(*c);
     let list: String = citation.chars().take_while(is_of_names).collect();
     let first_words = list
         .split(", ")
         .map(|name| name.split(' ').next().unwrap_or_default().to_owned());
-    first_words.take_while(|name| name.contains('-')).collect()
+    first_words
+        .take_while(|name| name.contains('-') || promises.contains(name.as_str()))
+        .collect()
 }
 
 /// Returns the name and text of each file with one of these extensions. Lines are joined, without

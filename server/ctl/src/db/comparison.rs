@@ -2,9 +2,8 @@
 
 use std::path::Path;
 
-use meerkat_admin::commands::server::ServerCommand;
+use meerkat_admin::commands::server::{Comparison, ServerCommand};
 use meerkat_admin::{AdminCommand, Code};
-use meerkat_storage::comparison::Comparison;
 
 use crate::connection::{Connection, decode};
 use crate::failure::Failure;

@@ -9,6 +9,7 @@ mod maintenance;
 mod reload;
 mod status;
 
+pub use meerkat_storage::comparison::Comparison;
 use serde::{Deserialize, Serialize};
 
 use super::{cluster, host_types};
