@@ -156,11 +156,21 @@ impl Membership {
 impl ClusterNode {
     /// Returns whether another member is known to have another history.
     pub(crate) fn has_diverged(&self, id: NodeId) -> bool {
-        let name = crate::status_report::name_of(&self.member.status(), id);
+        let status = self.member.status();
+        let conflicts = self.member.conflicts().iter().any(|other| other.node == id);
+        if id == self.id
+            || status
+                .nodes
+                .iter()
+                .any(|other| other.node == id && other.is_up)
+        {
+            // A node can rejoin with the id that it had in the other history. Only the leader
+            // compares its log again.
+            return conflicts && id != self.id && status.leader == Some(self.id);
+        }
+        let name = crate::status_report::name_of(&status, id);
         let greeted = self.diverged_peers.lock().get(&name).copied();
-        let is_up = self.member.table().node(id).is_some_and(|seen| seen.is_up);
-        (!is_up && greeted.is_some_and(|at| at.elapsed() < GREETING_LIFETIME))
-            || (id != self.id && self.member.conflicts().iter().any(|other| other.node == id))
+        conflicts || greeted.is_some_and(|at| at.elapsed() < GREETING_LIFETIME)
     }
 
     pub(crate) fn record_diverged_peer(&self, name: &str) {
