@@ -1,7 +1,8 @@
 //! Greets the members that have no link to this node. Such a member may have returned with an empty
 //! disk, and must learn that the cluster exists before it creates another. Its response also shows
 //! whether this node was removed. The configured first node is greeted even if it is no member,
-//! because its replacement would create a cluster too.
+//! because its replacement would create a cluster too. So, less often, are the other seeds, on which
+//! an operator may have re-created the cluster during a partition.
 //!
 //! A node without a quorum greets all members and all configured nodes. Both sides thus learn
 //! changed addresses, which cannot be written to the database without a quorum.
@@ -23,6 +24,7 @@ use crate::{ClusterNode, JoinProgress, PeerNode, Role, log_position};
 
 /// Several greetings fit into the time for which an empty primary listens.
 const INTERVAL: Duration = Duration::from_millis(400);
+const ROUNDS_PER_SEED_CHECK: u64 = 10;
 const TIMEOUT: Duration = Duration::from_secs(1);
 
 /// One node's response to a greeting.
@@ -77,10 +79,10 @@ impl Response {
 /// Runs until this node is removed or stops.
 pub async fn run(node: Arc<ClusterNode>, service: Arc<MembershipService>) {
     let greeting = async {
-        loop {
+        for round in 1_u64.. {
             tokio::time::sleep(INTERVAL).await;
             service.forget_silent_cluster();
-            greet_unlinked(&node, &service).await;
+            greet_unlinked(&node, &service, round % ROUNDS_PER_SEED_CHECK == 0).await;
         }
     };
     tokio::select! {
@@ -89,12 +91,12 @@ pub async fn run(node: Arc<ClusterNode>, service: Arc<MembershipService>) {
     }
 }
 
-async fn greet_unlinked(node: &ClusterNode, service: &MembershipService) {
+async fn greet_unlinked(node: &ClusterNode, service: &MembershipService, with_seeds: bool) {
     let has_quorum = node.member.status().has_quorum;
     let links = node.links.status().into_iter();
     let greeted = links.filter(|link| !has_quorum || !is_working(link));
     let members: Vec<String> = greeted.filter_map(|link| link.address).collect();
-    let mut others = Vec::from_iter(absent_first_node(node));
+    let mut others = absent_nodes(node, with_seeds);
     if !has_quorum {
         let configured = join_candidates(&node.part, &[]).await.into_iter();
         others = configured.map(|other| other.address).collect();
@@ -156,10 +158,10 @@ pub fn locations(node: &ClusterNode) -> Vec<Location> {
     others.chain([own]).collect()
 }
 
-/// Returns the address of the configured first node, if it is not a member.
-fn absent_first_node(node: &ClusterNode) -> Option<String> {
+/// Returns the addresses of the configured first node and perhaps the seeds, unless they are members.
+fn absent_nodes(node: &ClusterNode, with_seeds: bool) -> Vec<String> {
     if !node.is_up() {
-        return None;
+        return Vec::new();
     }
     let members = node.member.status().nodes;
     let is_absent = |other: &&PeerNode| {
@@ -172,7 +174,13 @@ fn absent_first_node(node: &ClusterNode) -> Option<String> {
         Role::Joins(other) => Some(other),
         _ => node.part.seeds.iter().min_by_key(|seed| &seed.address),
     };
-    first.filter(is_absent).map(|other| other.address.clone())
+    let seeds = node
+        .part
+        .seeds
+        .iter()
+        .filter(|seed| with_seeds && Some(*seed) != first);
+    let absent = first.into_iter().chain(seeds).filter(is_absent);
+    absent.map(|other| other.address.clone()).collect()
 }
 
 /// Greets these nodes concurrently, if this node has a copy of the database. Returns the responses
