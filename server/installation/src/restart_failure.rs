@@ -4,10 +4,12 @@
 //! A start does not delete the file, because a service manager may start the server again before
 //! `meerkatctl` has read it.
 
-use std::fs::{self, File};
+use std::fs::File;
 use std::io::{self, Read};
 use std::path::Path;
 use std::time::SystemTime;
+
+use meerkat_base::atomic_file;
 
 const FILE_NAME: &str = "restart.error";
 const MAX_BYTES: u64 = 16 << 10;
@@ -23,9 +25,7 @@ pub struct RestartFailure {
 impl RestartFailure {
     /// Replaces the recorded error atomically.
     pub fn record(data_dir: &Path, reason: &str) -> io::Result<()> {
-        let temporary = data_dir.join(format!("{FILE_NAME}.new"));
-        fs::write(&temporary, reason)?;
-        fs::rename(&temporary, data_dir.join(FILE_NAME))
+        atomic_file::write(&data_dir.join(FILE_NAME), reason.as_bytes(), 0o644)
     }
 
     /// Returns `None` if no error is recorded, or the file is unreadable.

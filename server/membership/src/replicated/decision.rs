@@ -1,7 +1,7 @@
 //! Decides how a node with its own copy of the database starts. `survey.rs` gathers the facts, and
 //! `starting.rs` carries out the decision.
 
-/// What the database file holds.
+/// The state of the database file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum FileState {
     Empty,
@@ -13,7 +13,7 @@ pub enum FileState {
     Diverged,
 }
 
-/// What the cluster directory holds.
+/// The state of the cluster directory.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum LogState {
     /// No identity at all.
@@ -26,7 +26,7 @@ pub enum LogState {
     OnlyVoter,
 }
 
-/// What the other nodes say.
+/// The state that the other nodes report.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Report {
     /// Nothing shows that a cluster exists.

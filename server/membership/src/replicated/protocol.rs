@@ -68,7 +68,7 @@ pub struct Location {
     pub address: String,
 }
 
-/// What the receiver of a greeting knows about its sender and their cluster.
+/// The receiver's view of a greeting's sender and their cluster.
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub struct Standing {
     pub is_removed: bool,

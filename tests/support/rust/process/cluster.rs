@@ -230,8 +230,7 @@ pub fn leader(servers: &[ProcessServer]) -> usize {
 
 /// Kills the node and deletes its data directory.
 pub fn kill_and_lose_the_disk(server: &mut ProcessServer) {
-    server.signal("-KILL");
-    server.wait();
+    kill(server);
     std::fs::remove_dir_all(server.data()).expect("the directory exists");
 }
 
