@@ -8,10 +8,12 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use meerkat_backends::postgres::{Options, Postgres};
+use meerkat_storage::pubsub::{ChangedNode, NodeChange, NodeRef, PubsubItem, PubsubWrite};
 use meerkat_storage::{
     AccountNumber, MessageId, NewMessage, OfflineQueue, Owner, Store, StoreError, Write,
     WriteResult,
 };
+use meerkat_tests::pubsub::QUOTA;
 use meerkat_tests::wait_until;
 use xmpp_core::BareJid;
 
@@ -66,6 +68,39 @@ pub async fn save(
         stanza: Bytes::from(body.to_owned()),
     };
     store.save(vec![draft]).await.map(|ids| ids[0])
+}
+
+/// Creates an empty PubSub node.
+pub async fn create_node(store: &Postgres, owner: AccountNumber, name: &str) -> NodeRef {
+    let at = NodeRef::new(&bare("pubsub.example.com"), name, Some(owner));
+    change_node(store, NodeChange::of(at, 3))
+        .await
+        .expect("creates")
+        .at
+}
+
+/// Publishes a payload of `bytes` bytes. The PubSub node keeps three items.
+pub async fn publish(
+    store: &Postgres,
+    at: &NodeRef,
+    id: &str,
+    bytes: usize,
+) -> Result<ChangedNode, StoreError> {
+    let mut change = NodeChange::of(at.clone(), 3);
+    let item = PubsubItem::new(id.to_owned(), "", vec![b'x'; bytes].into(), 1);
+    change.publish.push(item);
+    change_node(store, change).await
+}
+
+async fn change_node(store: &Postgres, change: NodeChange) -> Result<ChangedNode, StoreError> {
+    let write = PubsubWrite {
+        changes: vec![change],
+        quota: QUOTA,
+    };
+    match store.write(Write::Pubsub(write)).await? {
+        WriteResult::Nodes(mut nodes) => Ok(nodes.remove(0)),
+        other => panic!("expected a PubSub node, got {other:?}"),
+    }
 }
 
 /// Returns the owner's offline messages by body. Panics on a duplicate body.

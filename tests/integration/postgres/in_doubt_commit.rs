@@ -39,7 +39,7 @@ impl Pair {
         }
     }
 
-    fn reconnect(&self) {
+    pub fn reconnect(&self) {
         self.proxy.route(Route::To(PostgresServer::shared().port()));
     }
 

@@ -2,6 +2,7 @@
 //! failures.
 
 mod addresses;
+mod autocommit;
 mod copy;
 mod error_messages;
 mod faults;

@@ -75,6 +75,7 @@ SLOW_TESTS = {
                         "push/hibernation_follows_registration on two nodes"],
     "tests/cold": ["archiving::move_ends_under_a_lease_of_one_second"],
     "tests/postgres": ["faults::hung_connections_cause_no_loss_or_duplicates",
+                       "autocommit::publish_", "autocommit::logout_",
                        "faults::database_restart_loses_nothing_and_is_overcome_in_time",
                        "large_partitions::partition_job_ends_under_a_lease_of_one_second",
                        "relays::four_nodes_share_a_backlog_in_order_and_replace_each_other",

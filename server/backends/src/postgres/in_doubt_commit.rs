@@ -21,8 +21,8 @@ pub const LOOKUP_LIMIT: Duration = Duration::from_secs(24 * 60 * 60);
 const RETRY_EVERY: Duration = Duration::from_millis(100);
 
 pub struct Settled {
-    /// The commit's first message id, or 0 if it has none. `None` if it was not committed and never
-    /// will be.
+    /// The commit's first message id, the number that a single statement recorded
+    /// (`apply/autocommit.rs`), or 0. `None` if it was not committed and never will be.
     pub first_id: Option<i64>,
     pub connection: PgConnection,
     pub backend: Backend,

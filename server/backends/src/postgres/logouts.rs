@@ -1,7 +1,7 @@
 //! Batched writes of the accounts' last logout times.
 //!
-//! Clients disconnect by the thousand, and a transaction for each would take four statements, a
-//! commit and one of the pool's connections.
+//! Clients disconnect by the thousand, and a write for each would take a commit and one of the pool's
+//! connections. The logouts that arrive during one commit share the next.
 
 use std::collections::HashSet;
 use std::sync::Arc;
@@ -11,18 +11,27 @@ use meerkat_storage::{StoreError, WriteResult};
 use sqlx::postgres::PgConnection;
 use tokio::sync::{mpsc, oneshot};
 
-use super::apply::Changes;
-use super::failure::ErrorContext;
+use super::apply::{Changes, Ticket};
+use super::failure::{ErrorContext, WriteFailure};
 use super::pool::Pool;
-use crate::sql::logouts::{BATCH_SIZE, INTERVAL, Logout, latest};
+use crate::sql::logouts::{BATCH_SIZE, Logout, latest};
 
-/// Locks the accounts in the order of their numbers, as all writes do, and updates them.
+/// Locks the accounts in the order of their numbers, as all writes do, and updates them. Returns the
+/// number of accounts that do not exist.
+const SET_BATCH: &str = "WITH updated AS (
+        UPDATE account
+        SET last_logout = 'epoch'::timestamptz + millis * interval '1 millisecond', last_status = status
+        FROM unnest($6::bigint[], $7::bigint[], $8::text[]) AS logout (owner, millis, status)
+        WHERE number = owner AND number = ANY (ARRAY(
+            SELECT number FROM account WHERE number = ANY ($6) AND (SELECT meerkat_admit(0, $5, 0) = 0)
+            ORDER BY number FOR NO KEY UPDATE
+        ))
+        RETURNING number
+    )
+    SELECT missing FROM (SELECT cardinality($6) - count(*) AS missing FROM updated) AS counted,
+        meerkat_note($1, $2, $3, $4, missing)";
 const SET: &str = "UPDATE account
-    SET last_logout = 'epoch'::timestamptz + millis * interval '1 millisecond', last_status = status
-    FROM unnest($1::bigint[], $2::bigint[], $3::text[]) AS logout (owner, millis, status)
-    WHERE number = owner AND number = ANY (ARRAY(
-        SELECT number FROM account WHERE number = ANY ($1) ORDER BY number FOR NO KEY UPDATE
-    ))";
+    SET last_logout = 'epoch'::timestamptz + $2 * interval '1 millisecond', last_status = $3 WHERE number = $1";
 const EXISTING: &str = "SELECT number FROM account WHERE number = ANY ($1)";
 
 type Reply = oneshot::Sender<Result<WriteResult, StoreError>>;
@@ -80,9 +89,6 @@ async fn run(mut queue: mpsc::Receiver<(Logout, Reply)>, changes: Changes, pool:
                 }
             }
         }
-        if queue.len() < BATCH_SIZE {
-            tokio::time::sleep(INTERVAL).await;
-        }
     }
 }
 
@@ -100,19 +106,44 @@ async fn write_batch(
     Ok(existing.into_iter().map(|(number,)| number).collect())
 }
 
-/// Updates the accounts. The result is `Done`, or `Dropped` with the number of missing accounts.
-pub async fn set(
+/// Commits a batch, and records the number of missing accounts with the commit.
+pub async fn commit(
     connection: &mut PgConnection,
     logouts: &[Logout],
+    ticket: Ticket<'_>,
 ) -> Result<WriteResult, sqlx::Error> {
     let latest = latest(logouts);
     let owners: Vec<i64> = latest.iter().map(|logout| logout.owner.0 as i64).collect();
     let times: Vec<i64> = latest.iter().map(|logout| logout.time as i64).collect();
     let statuses: Vec<&str> = latest.iter().map(|logout| &*logout.status).collect();
-    let set = sqlx::query(SET).bind(owners).bind(times).bind(statuses);
-    let updated = set.execute(connection).await?.rows_affected();
-    Ok(match latest.len() as u64 - updated {
+    let set = ticket
+        .query(SET_BATCH)
+        .bind(owners)
+        .bind(times)
+        .bind(statuses);
+    let (missing,): (i64,) = set.fetch_one(connection).await?;
+    Ok(result(missing as u64))
+}
+
+/// Returns the result of a batch: `Done`, or `Dropped` with the number of missing accounts.
+pub fn result(missing: u64) -> WriteResult {
+    match missing {
         0 => WriteResult::Done,
         missing => WriteResult::Dropped(missing),
-    })
+    }
+}
+
+/// Writes one logout inside a transaction, as a write under a lease requires.
+pub async fn set(
+    connection: &mut PgConnection,
+    logout: Logout,
+) -> Result<WriteResult, WriteFailure> {
+    let set = sqlx::query(SET)
+        .bind(logout.owner.0 as i64)
+        .bind(logout.time as i64)
+        .bind(logout.status);
+    match set.execute(connection).await?.rows_affected() {
+        0 => Err(StoreError::no_owner(logout.owner).into()),
+        _ => Ok(WriteResult::Done),
+    }
 }

@@ -45,7 +45,7 @@ const COMMIT_BYTES: usize = 1 << 20;
 const ATTEMPTS: u32 = 8;
 /// The database rejects a request that takes longer than this to arrive. This expires before a
 /// commit is reported as in doubt.
-const ARRIVAL_MILLIS: i64 = 3_000;
+pub const ARRIVAL_MILLIS: i64 = 3_000;
 /// The node is not ready while a commit takes longer than this.
 const OVERDUE: Duration = Duration::from_secs(2);
 /// The time for which probes fail after a save found the disk full. A probe is small enough to

@@ -4,8 +4,10 @@
 //! A transaction that changes an account's data first locks the account's row, so the functions
 //! below can read and then write without races. Accounts are locked in the order of their numbers.
 
+mod autocommit;
 mod engine;
 mod messages;
+mod publish;
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicI32, Ordering};
@@ -27,6 +29,8 @@ use super::primary::history::Commit;
 use super::{Options, in_doubt_commit, leases, logouts, outbox};
 use crate::sql;
 use crate::sql::logouts::Logout;
+use autocommit::Autocommit;
+pub use autocommit::Ticket;
 use engine::PostgresEngine;
 
 /// The maximum number of attempts for a write. Writes are retried after a deadlock or a lost
@@ -43,7 +47,6 @@ const MAX_IN_DOUBT: usize = 4;
 pub struct Changes(Arc<Inner>);
 
 /// The content of one transaction.
-#[derive(Clone)]
 enum Change {
     Write(Box<Write>),
     Logouts(Arc<[Logout]>),
@@ -90,7 +93,7 @@ impl Changes {
         self.run(Change::Write(Box::new(write))).await
     }
 
-    /// Writes a batch of logouts in one transaction. See [`logouts::set`] for the result.
+    /// Writes a batch of logouts in one statement. See [`logouts::result`] for the result.
     pub async fn write_logouts(&self, logouts: Arc<[Logout]>) -> Result<WriteResult, StoreError> {
         self.run(Change::Logouts(logouts)).await
     }
@@ -172,7 +175,7 @@ impl Inner {
         let mut attempt = 1;
         let (outcome, is_connection_good) = loop {
             commit.number += 1;
-            let failed = match self.attempt(&mut taken, commit, change.clone()).await {
+            let failed = match self.attempt(&mut taken, commit, &change).await {
                 Ok(outcome) => break (outcome, true),
                 Err(failed) => failed,
             };
@@ -220,17 +223,20 @@ impl Inner {
         &self,
         taken: &mut PooledConnection,
         commit: Commit,
-        change: Change,
+        change: &Change,
     ) -> Result<Result<WriteResult, StoreError>, FailedAttempt> {
-        let failed = |error: &sqlx::Error| FailedAttempt {
-            connection_lost: !classify(error).keeps_connection(),
-            retryable: classify(error) != ErrorClass::Permanent,
-            error: self.options.context.error(error),
+        if let Some(statement) = Autocommit::of(change)
+            && let Some(written) = self.autocommit(taken, commit, &statement).await?
+        {
+            return Ok(Ok(written));
+        }
+        let Change::Write(write) = change else {
+            unreachable!("logouts always take one statement")
         };
         let primary = &self.pool.primary;
         let backend = taken.backend;
         let limit = self.options.statement_timeout;
-        let preparing = self.prepare(&mut taken.connection, commit, change);
+        let preparing = self.prepare(&mut taken.connection, commit, Write::clone(write));
         let (written, transaction) = match primary
             .supervise(backend, limit * STATEMENT_TIMEOUTS_PER_WRITE, preparing)
             .await
@@ -238,47 +244,98 @@ impl Inner {
             Ok(Ok(prepared)) => prepared,
             Ok(Err(refused)) => return Ok(Err(refused)),
             // Nothing was committed: the server rolls back.
-            Err(error) => return Err(failed(&error)),
+            Err(error) => return Err(self.failed(&error)),
         };
         let sent = Instant::now();
         let committed = primary
             .supervise(backend, limit, transaction.commit())
             .await;
-        let error = match committed.and_then(|()| primary.record_commit(backend, commit)) {
-            Ok(()) => return Ok(Ok(written)),
-            Err(error) if classify(&error) == ErrorClass::ConnectionLost => error,
-            Err(error) => return Err(failed(&error)),
+        if let Err(error) = committed.and_then(|()| primary.record_commit(backend, commit)) {
+            Box::pin(self.look_up(taken, commit, sent, error, Some(&written))).await?;
+        }
+        Ok(Ok(written))
+    }
+
+    /// Makes one attempt with a single statement. Returns `None` if the write needs a transaction.
+    async fn autocommit(
+        &self,
+        taken: &mut PooledConnection,
+        commit: Commit,
+        statement: &Autocommit<'_>,
+    ) -> Result<Option<WriteResult>, FailedAttempt> {
+        let primary = &*self.pool.primary;
+        let limit = self.options.statement_timeout;
+        let sent = Instant::now();
+        let running = statement.run(&mut taken.connection, Ticket { primary, commit });
+        let error = match primary.supervise(taken.backend, limit, running).await {
+            Ok(None) => return Ok(None),
+            Ok(written) => match primary.record_commit(taken.backend, commit) {
+                Ok(()) => return Ok(written),
+                Err(error) => error,
+            },
+            Err(error) => error,
         };
+        let recorded = Box::pin(self.look_up(taken, commit, sent, error, None)).await?;
+        let recovering = statement.recover(&mut taken.connection, recorded);
+        let recovered = primary.supervise(taken.backend, limit, recovering).await;
+        // Any other error would promise that the write had no effect.
+        recovered
+            .map(Some)
+            .map_err(|error| self.report_in_doubt(commit, &error, None))
+    }
+
+    /// Handles the error of a commit. If only its reply was lost (delivery: unanswered-commit),
+    /// replaces the connection, and returns the number that the commit recorded.
+    async fn look_up(
+        &self,
+        taken: &mut PooledConnection,
+        commit: Commit,
+        sent: Instant,
+        error: sqlx::Error,
+        written: Option<&WriteResult>,
+    ) -> Result<i64, FailedAttempt> {
+        if classify(&error) != ErrorClass::ConnectionLost {
+            return Err(self.failed(&error));
+        }
         self.pool.close_idle();
-        // The reply was lost (delivery: unanswered-commit).
-        match timeout_at(
-            in_doubt_commit::deadline(sent),
-            in_doubt_commit::settle(primary, commit),
-        )
-        .await
-        {
-            Ok(settled) => {
-                (taken.connection, taken.backend) = (settled.connection, settled.backend);
-                settled.first_id.map(|_| Ok(written)).ok_or(FailedAttempt {
-                    connection_lost: false,
-                    ..failed(&error)
-                })
-            }
-            Err(_) => {
-                self.options.context.watch.in_doubt();
-                tracing::error!(%error, "the outcome of a commit is unknown");
-                let (doubt, resolver) =
-                    InDoubtCommit::new(failed(&error).error.reason(), Some(written));
-                Task::essential("commit lookup").spawn_in(
-                    &mut self.lookups.lock(),
-                    in_doubt_commit::resolve(primary.clone(), commit, resolver),
-                );
-                Err(FailedAttempt {
-                    connection_lost: true,
-                    retryable: false,
-                    error: StoreError::InDoubt(doubt),
-                })
-            }
+        let lookup = in_doubt_commit::settle(&self.pool.primary, commit);
+        let Ok(settled) = timeout_at(in_doubt_commit::deadline(sent), lookup).await else {
+            return Err(self.report_in_doubt(commit, &error, written.cloned()));
+        };
+        (taken.connection, taken.backend) = (settled.connection, settled.backend);
+        settled.first_id.ok_or_else(|| FailedAttempt {
+            connection_lost: false,
+            ..self.failed(&error)
+        })
+    }
+
+    /// Continues the lookup of a commit in the background.
+    fn report_in_doubt(
+        &self,
+        commit: Commit,
+        error: &sqlx::Error,
+        written: Option<WriteResult>,
+    ) -> FailedAttempt {
+        let context = &self.options.context;
+        context.watch.in_doubt();
+        tracing::error!(%error, "the outcome of a commit is unknown");
+        let (doubt, resolver) = InDoubtCommit::new(context.error(error).reason(), written);
+        Task::essential("commit lookup").spawn_in(
+            &mut self.lookups.lock(),
+            in_doubt_commit::resolve(self.pool.primary.clone(), commit, resolver),
+        );
+        FailedAttempt {
+            connection_lost: true,
+            retryable: false,
+            error: StoreError::InDoubt(doubt),
+        }
+    }
+
+    fn failed(&self, error: &sqlx::Error) -> FailedAttempt {
+        FailedAttempt {
+            connection_lost: !classify(error).keeps_connection(),
+            retryable: classify(error) != ErrorClass::Permanent,
+            error: self.options.context.error(error),
         }
     }
 
@@ -286,10 +343,10 @@ impl Inner {
         &self,
         connection: &'c mut PgConnection,
         commit: Commit,
-        change: Change,
+        write: Write,
     ) -> Result<Result<(WriteResult, Transaction<'c, Postgres>), StoreError>, sqlx::Error> {
         let mut transaction = connection.begin().await?;
-        let failure = match self.fill(&mut transaction, commit, change).await {
+        let failure = match self.fill(&mut transaction, commit, write).await {
             Ok(written) => return Ok(Ok((written, transaction))),
             Err(failure) => failure,
         };
@@ -309,7 +366,7 @@ impl Inner {
         &self,
         connection: &mut PgConnection,
         commit: Commit,
-        change: Change,
+        mut write: Write,
     ) -> Result<WriteResult, WriteFailure> {
         sqlx::query("SELECT meerkat_note($1, $2, $3, $4, NULL)")
             .bind(commit.boot)
@@ -318,10 +375,6 @@ impl Inner {
             .bind(commit.number)
             .execute(&mut *connection)
             .await?;
-        let mut write = match change {
-            Change::Write(write) => *write,
-            Change::Logouts(batch) => return Ok(logouts::set(connection, &batch).await?),
-        };
         while let Write::WithLease {
             lease,
             write: inner,
@@ -355,19 +408,14 @@ async fn apply(connection: &mut PgConnection, write: Write) -> Result<WriteResul
             owner,
             time,
             status,
-        } => match logouts::set(
-            connection,
-            &[Logout {
+        } => {
+            let logout = Logout {
                 owner,
                 time,
                 status,
-            }],
-        )
-        .await?
-        {
-            WriteResult::Done => Ok(WriteResult::Done),
-            _ => Err(StoreError::no_owner(owner).into()),
-        },
+            };
+            logouts::set(connection, logout).await
+        }
         Write::PurgeArchive {
             owner,
             before,
