@@ -5,10 +5,11 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use meerkat_backends::postgres::Postgres;
+use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::subscription::SubscriptionType;
 use meerkat_storage::{
-    MessageId, NewMessage, OfflineQueue, Owner, RemoteJidHash, Role, RosterLimits, Rosters, Store,
-    StoreError, Subscription, Write,
+    Archive, MessageId, NewMessage, OfflineQueue, Owner, RemoteJidHash, Role, RosterLimits,
+    Rosters, Store, StoreError, Subscription, Write,
 };
 use meerkat_tests::services::postgres::PostgresServer;
 use sqlx::Connection;
@@ -18,6 +19,30 @@ use crate::postgres::fixture::{bare, create, open, read_on, save, waiting};
 
 const SENDERS: usize = 8;
 const EACH: usize = 200;
+
+#[tokio::test]
+async fn repeated_query_by_time_finds_the_saves_of_another_server() {
+    const HOUR: u64 = 3_600_000;
+    let url = PostgresServer::prepared().await;
+    let (reader, writer) = (open(&url).await, open(&url).await);
+    let romeo = create(&writer, "romeo@example.com").await.expect("creates");
+    let filter = ArchiveFilter {
+        start: Some(5 * HOUR),
+        ..ArchiveFilter::default()
+    };
+    for (hour, expected) in [(1, 0), (2, 0), (5, 1), (9, 2)] {
+        let mut owner = Owner::queued(romeo);
+        owner.role.archived = true;
+        let draft = NewMessage {
+            time: hour * HOUR,
+            owners: [owner].into_iter().collect(),
+            stanza: "<message/>".into(),
+        };
+        writer.save(vec![draft]).await.expect("saves");
+        let page = reader.archived(romeo, &filter, PageEnd::Newest, 9).await;
+        assert_eq!(page.expect("reads").len(), expected);
+    }
+}
 
 /// A reader that continues after the last ID it saw misses no message (delivery: commit-order).
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]

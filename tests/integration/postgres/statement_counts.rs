@@ -1,4 +1,4 @@
-//! The number of statements that messages and logouts cost, as `pg_stat_statements` counts them.
+//! The number of statements that frequent operations cost, as `pg_stat_statements` counts them.
 
 use std::sync::Arc;
 
@@ -8,14 +8,17 @@ use meerkat_config::Config;
 use meerkat_node::{ClusterParts, Node};
 use meerkat_router::Router;
 use meerkat_router::session::{ClientConnection, MailboxBounds, Session};
-use meerkat_storage::{AccountNumber, Store, StoreError, Users, Write, WriteResult};
+use meerkat_storage::archive::{ArchiveFilter, PageEnd};
+use meerkat_storage::{AccountNumber, Archive, Store, StoreError, Users, Write, WriteResult};
 use meerkat_tests::services::postgres::PostgresServer;
 use sqlx::Connection;
 use sqlx::postgres::PgConnection;
 use tempfile::TempDir;
 use xmpp_core::{Jid, Stanza};
 
-use crate::postgres::fixture::{bare, create, eventually, open};
+use crate::postgres::fixture::{
+    bare, create, create_node, eventually, open, publish, save, waiting,
+};
 
 /// The number of messages in each measurement.
 const MESSAGES: usize = 100;
@@ -201,6 +204,50 @@ async fn concurrent_logouts_share_statements_and_each_gets_its_result() {
     assert_eq!(count(&mut connection, recorded).await, 1_000);
 }
 
+#[tokio::test]
+async fn frequent_store_calls_take_one_statement() {
+    // The pattern leaves out the statements of new connections and of background jobs.
+    const CALLS: &str = "SELECT sum(calls)::bigint FROM pg_stat_statements
+        WHERE query ~ '^BEGIN|^COMMIT|meerkat_(note|save)|pubsub_|FROM (waiting|message|archive|part)'
+            AND query !~ 'pg_stat_statements'";
+    let (_server, url, mut connection) = counting_server().await;
+    let store = open(&url).await;
+    let romeo = create(&store, "romeo@example.com").await.expect("creates");
+    let at = create_node(&store, romeo, "positions").await;
+    let mut before = count(&mut connection, CALLS).await;
+    let mut expect = async |name: &str, statements: usize| {
+        let after = count(&mut connection, CALLS).await;
+        assert_eq!(after - before, statements, "{name}");
+        before = after;
+    };
+
+    for (id, bytes) in [("a", 9), ("b", 9), ("c", 9), ("a", 9), ("a", 20), ("a", 1)] {
+        publish(&store, &at, id, bytes).await.expect("publishes");
+        expect("publish", 1).await;
+    }
+    save(&store, &[romeo], "hi").await.expect("saves");
+    expect("save", 1).await;
+    assert_eq!(waiting(&store, romeo).await.len(), 1);
+    expect("offline queue", 1).await;
+    // Nearby start times share the search for their first ID.
+    for (start, statements) in [(None, 1), (Some(3_600_001), 2), (Some(3_600_002), 1)] {
+        let filter = ArchiveFilter {
+            start,
+            ..ArchiveFilter::default()
+        };
+        let page = store.archived(romeo, &filter, PageEnd::Newest, 20);
+        page.await.expect("reads");
+        expect("archive page", statements).await;
+    }
+    let logout = Write::SetLastLogout {
+        owner: romeo,
+        time: 5,
+        status: String::new(),
+    };
+    store.write(logout).await.expect("writes");
+    expect("logout", 1).await;
+}
+
 /// The account cache relies on this to notice servers that do not send it invalidations.
 #[tokio::test]
 async fn write_counts_show_which_server_has_written() {
@@ -211,9 +258,7 @@ async fn write_counts_show_which_server_has_written() {
     let before = other.write_counts().await.expect("reads");
     assert_eq!(Vec::from_iter(before.keys()), [&one.writer_id()]);
 
-    crate::postgres::fixture::save(&one, &[romeo], "hi")
-        .await
-        .expect("saves");
+    save(&one, &[romeo], "hi").await.expect("saves");
     one.health().await.expect("probes");
     assert_eq!(other.write_counts().await.as_ref(), Ok(&before));
 

@@ -188,12 +188,8 @@ impl Postgres {
         let mut after = filter.after.map_or(-1, |id| signed(id.0));
         let mut before = filter.before.map_or(i64::MAX, |id| signed(id.0));
         if let Some(start) = filter.start {
-            after = after.max(
-                self.ids_around(start.saturating_sub(MAX_TIME_SKEW))
-                    .await?
-                    .0
-                    - 1,
-            );
+            let earliest = start.saturating_sub(MAX_TIME_SKEW);
+            after = after.max(self.start_bound(earliest).await? - 1);
         }
         if let Some(end) = filter.end {
             before = before.min(self.ids_around(end.saturating_add(MAX_TIME_SKEW)).await?.1);
@@ -243,7 +239,8 @@ impl Postgres {
                 && (begins_before || span.first == Span::ALL.first)
                 && (ends_behind || span.upper_bound == Span::ALL.upper_bound)
             {
-                return Ok((low, high));
+                // A save in progress may still commit below the oldest visible message.
+                return Ok((if begins_before { low } else { 0 }, high));
             }
         }
         Ok((0, i64::MAX))

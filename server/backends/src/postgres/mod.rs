@@ -41,6 +41,7 @@ mod rooms;
 mod rows;
 mod schema;
 mod spans;
+mod start_bounds;
 mod text;
 mod tls_files;
 pub mod tools;
@@ -74,6 +75,7 @@ use primary::{Primary, State, history};
 pub use schema::STEPS;
 pub use schema::pgsql;
 use spans::Spans;
+use start_bounds::StartBounds;
 use write_state::WriteState;
 use writer::{Job, SaveConditions, SaveRequest, Writer};
 
@@ -98,6 +100,7 @@ pub struct Postgres {
     /// Notifies the maintenance task of new acknowledgements.
     due: Arc<Notify>,
     spans: Spans,
+    start_bounds: StartBounds,
     /// Whether full-text search of archives is enabled.
     full_text: bool,
     import_border: Option<ImportBorder>,
@@ -178,6 +181,7 @@ impl Postgres {
             write_state,
             due,
             spans,
+            start_bounds: StartBounds::default(),
             full_text,
             import_border,
         })

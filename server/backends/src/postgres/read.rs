@@ -179,23 +179,34 @@ impl Postgres {
         let taken: Vec<i64> = taken.range(after..).map(|id| id.0 as i64).collect();
         let owner = owner.0 as i64;
         let mut after = after.0 as i64;
-        let range = format!(
-            "SELECT min(id), max(id) FROM (SELECT id FROM waiting WHERE {WAITS} ORDER BY id LIMIT $3) AS next"
+        let newest = self.spans.newest(&self.pool).await;
+        // The stanza is null for a message in an older span.
+        let page = format!(
+            "SELECT waiting.id, coalesce((extract(epoch FROM time) * 1000)::bigint, 0), bond = 2, stanza FROM waiting
+             LEFT JOIN LATERAL (SELECT time, stanza FROM message WHERE id = waiting.id AND {} OFFSET 0) AS message ON true
+             WHERE {WAITS} ORDER BY waiting.id LIMIT $3",
+            newest.condition("id")
         );
         loop {
-            // If the queue is empty, no message partition is opened.
             let query = || {
-                let query = sqlx::query_as(AssertSqlSafe(range.as_str()));
+                let query = sqlx::query_as(AssertSqlSafe(page.as_str()));
                 query
                     .bind(owner)
                     .bind(after)
                     .bind(bounded(limit))
                     .bind(&taken)
             };
-            let found: Option<(Option<i64>, Option<i64>)> = self.pool.one(&query).await?;
-            let Some((Some(first), Some(last))) = found else {
+            let found: Vec<(i64, i64, bool, Option<Vec<u8>>)> = self.pool.all(&query).await?;
+            let (Some(&(first, ..)), Some(&(last, ..))) = (found.first(), found.last()) else {
                 return Ok(Vec::new());
             };
+            let complete: Option<Vec<SavedRow>> = found
+                .into_iter()
+                .map(|(id, time, archived, stanza)| Some((id, time, archived, stanza?)))
+                .collect();
+            if let Some(rows) = complete {
+                return Ok(rows);
+            }
             let rows = self
                 .waiting_between(owner, first - 1, last + 1, limit, &taken)
                 .await?;

@@ -47,6 +47,12 @@ impl Spans {
         cut(&self.firsts(pool).await, after, before, end)
     }
 
+    /// Returns the span of the newest messages.
+    pub async fn newest(&self, pool: &Pool) -> Span {
+        let spans = self.between(pool, -1, i64::MAX, PageEnd::Newest).await;
+        spans.first().copied().unwrap_or(Span::ALL)
+    }
+
     async fn firsts(&self, pool: &Pool) -> Arc<[i64]> {
         let known = self.0.lock().clone();
         match known {
