@@ -18,7 +18,11 @@ pub async fn get(account: &AccountInfo, iq: &Iq<'_>, router: &Arc<Router>) -> Iq
     if let Some(session) = iq.session {
         session.begin_list(Wants::Blocklist);
     }
-    let blocked = router.store().small_tables().blocked(account.number).await;
+    // `account` is from before `begin_list`, so it may lack a change that is not pushed either.
+    let blocked = match router.exact_account(&account.jid) {
+        Some(now) if now.number == account.number => Ok(now.blocked.to_vec()),
+        _ => router.store().small_tables().blocked(account.number).await,
+    };
     if let Some(session) = iq.session {
         let session = session.clone();
         let router = router.clone();

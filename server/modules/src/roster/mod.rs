@@ -94,7 +94,7 @@ async fn get(account: &AccountInfo, iq: &Iq<'_>, router: &Arc<Router>) -> IqResu
     if let Some(session) = iq.session {
         session.begin_list(Wants::Roster);
     }
-    let read = read(account.number, iq.query.attribute("ver"), router).await;
+    let read = read(account, iq.query.attribute("ver"), router).await;
     let (answer, delta) = match read {
         Ok((answer, delta)) => (Ok(answer), Some(delta)),
         Err(error) => (Err(stanza_error(&error)), None),
@@ -116,11 +116,20 @@ async fn get(account: &AccountInfo, iq: &Iq<'_>, router: &Arc<Router>) -> IqResu
 /// Returns either the full roster, or `None` and the changes since the client's version
 /// (section 2.6.3).
 async fn read(
-    owner: AccountNumber,
+    account: &AccountInfo,
     known: Option<&str>,
     router: &Router,
 ) -> Result<(Option<Element>, RosterDelta), StoreError> {
-    if let Some(known) = known.and_then(|known| known.parse().ok())
+    let owner = account.number;
+    let known: Option<RosterVersion> = known.and_then(|known| known.parse().ok());
+    if let Some(known) = known
+        && let Some(now) = router.exact_account(&account.jid)
+        && (now.number, now.roster) == (owner, known)
+        && !now.is_guest()
+    {
+        return Ok((None, RosterDelta::of(Vec::new(), known)));
+    }
+    if let Some(known) = known
         && let Some(changes) = router.store().roster_since(owner, known).await?
     {
         return Ok((None, RosterDelta::of(changes, known)));

@@ -46,6 +46,8 @@ struct State {
     unsettled_writes: usize,
     /// The time until which an earlier such write may be committed.
     settled: Option<Second>,
+    /// The end of the last audit that could not rule out another writer.
+    last_other_writer: Option<Instant>,
 }
 
 /// Stops renewals on all nodes while it exists, and for `SETTLING` afterwards.
@@ -90,6 +92,22 @@ impl Renewal {
     /// Records that the entries read so far may have missed an invalidation.
     pub fn record_loss(&self) {
         self.state.lock().last_loss = Some(self.second(Instant::now()));
+    }
+
+    /// Records that another process may have written to the database until now.
+    pub fn record_other_writer(&self) {
+        self.state.lock().last_other_writer = Some(Instant::now());
+    }
+
+    /// Returns whether every commit since this time was one that this process made and saw end.
+    /// Only audits can show that for a database that `is_shared`.
+    pub fn is_only_writer_since(&self, since: Instant, is_shared: bool) -> bool {
+        let (state, now) = (self.state.lock(), Instant::now());
+        (!is_shared || state.is_audited(now))
+            && state.last_other_writer < Some(since)
+            && state.unsettled_writes == 0
+            && state.settled < Some(self.second(since))
+            && now.duration_since(since).as_secs() < u64::from(MAX_AGE_SECONDS)
     }
 
     /// Records a write of this node whose outcome is not known when its invalidations are due.

@@ -26,6 +26,7 @@ const REPLY_TIMEOUT: Duration = Duration::from_secs(3);
 /// The observations of one audit.
 #[derive(Default)]
 struct Audit {
+    has_run: bool,
     counts: WriteCounts,
     /// The other processes that have written since the audit before.
     writers: BTreeSet<WriterId>,
@@ -44,6 +45,7 @@ pub async fn run(router: Weak<Router>) {
             match strong.peers().audit(&mut previous).await {
                 Ok(has_passed) => strong.accounts.renewal.record_audit(begun, has_passed),
                 Err(error) => {
+                    strong.accounts.renewal.record_other_writer();
                     job::record_error(&error);
                     tracing::debug!(%error, "failed to audit the account cache");
                 }
@@ -65,6 +67,10 @@ impl Peers<'_> {
             .filter(|(id, count)| **id != own && previous.counts.get(*id) != Some(*count))
             .map(|(id, _)| *id)
             .collect();
+        // The first audit also finds the writes from before this process started.
+        if !self.is_alone() || (previous.has_run && !writers.is_empty()) {
+            self.router.accounts.renewal.record_other_writer();
+        }
         // A writer is asked twice, because its first reply may fall between a commit and its
         // invalidation.
         let mut unconfirmed = &writers | &previous.writers;
@@ -83,6 +89,7 @@ impl Peers<'_> {
             );
         }
         *previous = Audit {
+            has_run: true,
             counts,
             writers,
             nodes,

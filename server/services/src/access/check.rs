@@ -101,7 +101,9 @@ impl Access {
             salts = record.map(|(_, salts)| salts);
         }
         let needs_password = stage == Stage::Login || config.auth.password_change_ends_access;
-        if let Some(own) = credentials.salt.filter(|_| needs_password) {
+        if let Some(own) = credentials.salt.filter(|_| needs_password)
+            && !(stage == Stage::Login && self.login_reads.confirms(jid, own, &router))
+        {
             let salts = match salts {
                 Some(salts) => salts,
                 None => match router.store().cached_secrets(jid).await? {

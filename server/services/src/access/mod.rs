@@ -6,6 +6,7 @@
 
 mod check;
 mod holdings;
+mod login_reads;
 
 use std::sync::{Arc, Weak};
 
@@ -38,6 +39,7 @@ pub struct Access {
     invites: Arc<Invites>,
     uploads: Arc<Uploads>,
     config: Arc<ArcSwap<Config>>,
+    login_reads: login_reads::LoginReads,
 }
 
 /// The outcome of [`Access::recover`].
@@ -72,6 +74,7 @@ impl Access {
             invites,
             uploads,
             config,
+            login_reads: Default::default(),
         });
         router.set_access_check(access.clone());
         access

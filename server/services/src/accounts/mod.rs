@@ -133,6 +133,14 @@ impl AccountManager {
         Ok(())
     }
 
+    /// Returns whether [`AccountManager::complete_secrets`] has nothing to add to these credentials.
+    pub fn are_complete(&self, jid: &BareJid, secrets: &[ScramSecret], password: &str) -> bool {
+        match (self.policy(jid), PreparedPassword::new(password)) {
+            (Ok(policy), Ok(password)) => policy.is_complete(secrets, &password),
+            _ => false,
+        }
+    }
+
     /// Adds the SCRAM credentials that an account lacks, using the password from a successful
     /// login.
     ///

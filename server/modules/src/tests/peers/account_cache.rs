@@ -161,3 +161,19 @@ async fn releasing_memory_keeps_the_accounts_of_sessions() {
     assert!(matches!(accounts.find(&bare(JULIET)), MaybeReady::Now(_)));
     assert!(!matches!(accounts.find(&bare(ROMEO)), MaybeReady::Now(_)));
 }
+
+#[tokio::test(start_paused = true)]
+async fn cache_is_exact_only_for_the_only_writer() {
+    let pair = cluster_with_renewed_entry(2).await;
+    assert!(pair.nodes[1].router.exact_account(&bare(ROMEO)).is_none());
+
+    let cluster = cluster_with_renewed_entry(1).await;
+    let (router, romeo) = (&cluster.nodes[0].router, bare(ROMEO));
+    let stamp = router.account_stamp(&romeo);
+    assert!(router.exact_account(&romeo).is_some() && router.is_account_unchanged(&romeo, stamp));
+    ban(&cluster.store.connect()).await;
+    sleep(MINUTE / 5).await;
+    assert!(router.exact_account(&romeo).is_none());
+    sleep(2 * MINUTE).await;
+    assert!(router.has_exact_accounts() && !router.is_account_unchanged(&romeo, stamp));
+}

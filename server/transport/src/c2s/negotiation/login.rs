@@ -33,6 +33,8 @@ pub(super) struct LoginState {
     proof: Option<Proof>,
     /// The password of a successful PLAIN login.
     password: Option<Password>,
+    /// All credentials of the account, during a PLAIN login.
+    stored_secrets: Vec<ScramSecret>,
     /// The login was rejected by the rate limit on failed logins.
     limited: bool,
 }
@@ -135,22 +137,20 @@ impl Negotiator {
             return Lookup::Unavailable;
         }
         // Make only one query: the time of a second one would reveal that the account exists.
-        let store = self.c2s.router.store();
-        let read = if self
+        let is_known = self
             .c2s
             .known_clients
-            .has_logged_in(self.peer.ip(), account)
-        {
-            store.cached_secrets(account)
-        } else {
-            store.secrets(account)
-        };
-        let (secrets, banned) = match read.await {
+            .has_logged_in(self.peer.ip(), account);
+        let read = self.c2s.access.secrets_for_login(account, is_known).await;
+        let (secrets, banned) = match read {
             Ok(Some(secrets)) => (secrets.by_hash, secrets.banned),
             Ok(None) => return Lookup::Missing,
             Err(_) => return Lookup::Unavailable,
         };
         self.login.hashes = secrets.iter().map(|secret| secret.hash).collect();
+        if mechanism == Mechanism::Plain {
+            self.login.stored_secrets.clone_from(&secrets);
+        }
         self.login.secret = secret_for(mechanism, secrets);
         match (self.login.secret.clone(), banned) {
             (None, _) => {
@@ -199,14 +199,12 @@ impl Negotiator {
         self.login.proof = Some(proof);
         if let Some(password) = self.login.password.take() {
             self.login.hashes = ScramHash::ALL.into();
+            let stored = std::mem::take(&mut self.login.stored_secrets);
+            let (directory, password) = (&self.c2s.directory, password.as_str());
             // Boxed, so that other logins do not pay for the size of this future.
-            let completed = Box::pin(
-                self.c2s
-                    .directory
-                    .complete_secrets(account, password.as_str()),
-            )
-            .await;
-            if let Err(error) = completed {
+            if !directory.are_complete(account, &stored, password)
+                && let Err(error) = Box::pin(directory.complete_secrets(account, password)).await
+            {
                 // The account keeps its existing credentials, and the next login retries.
                 tracing::debug!(jid = %account, %error, "failed to store missing SCRAM credentials");
             }
