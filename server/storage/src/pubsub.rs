@@ -6,6 +6,7 @@ use meerkat_base::time::Millis;
 use serde::{Deserialize, Serialize};
 use xmpp_core::{BareJid, Jid};
 
+use crate::routing::SettingItem;
 use crate::wrapper::store_trait;
 use crate::{AccountNumber, Store, StoreError, StoreFut, StoreLimit};
 
@@ -219,6 +220,17 @@ pub struct ItemFilter<'a> {
     pub with_payloads: bool,
 }
 
+/// The result of [`PubsubStore::node_contents`].
+#[derive(Debug, Clone, Default, PartialEq)]
+pub struct NodeContents {
+    /// The node, if it exists.
+    pub node: Option<StoredNode>,
+    /// All of its items, oldest first. `None` if the node is missing or too large.
+    pub items: Option<Vec<PubsubItem>>,
+    /// The value of the account's setting, if it was requested and exists.
+    pub setting: Option<Bytes>,
+}
+
 store_trait! {
     /// Read access to PubSub nodes, items and subscriptions.
     #[wrapper(WrapPubsubStore, Store, pubsub)]
@@ -234,15 +246,26 @@ store_trait! {
         /// Returns the matching items, oldest first.
         #[forward(Tables)]
         fn find_items<'a>(&'a self, filter: ItemFilter<'a>) -> StoreFut<'a, Vec<PubsubItem>>;
+        /// Reads a node, its items if it has at most `max_bytes`, and a setting of an account, all in
+        /// one statement.
+        #[forward(Tables)]
+        fn node_contents<'a>(
+            &'a self,
+            service: &'a BareJid,
+            name: &'a str,
+            max_bytes: u64,
+            setting: Option<(AccountNumber, SettingItem)>,
+        ) -> StoreFut<'a, NodeContents>;
         /// Counts the items published at or after `since` whose sequence is less than `before`.
         #[forward(Tables)]
         fn count_items(&self, node: u64, since: Millis, before: u64) -> StoreFut<'_, u64>;
         /// Returns the newest item of each node of these services that has [`StoredConfig::sends_last`]
-        /// set.
+        /// set. With a `viewer`, omits the other accounts that are [`PubsubStore::hidden_from`] it.
         #[forward(Tables)]
         fn last_items<'a>(
             &'a self,
             services: &'a [BareJid],
+            viewer: Option<&'a Jid>,
             limit: usize,
         ) -> StoreFut<'a, Vec<(StoredNode, PubsubItem)>>;
         /// Returns a node's subscriptions with their states, ordered by JID. If `of` is set, returns

@@ -347,13 +347,13 @@ fn file(owner: AccountNumber, number: u64) -> UploadedFile {
 async fn compare(one: &dyn Store, other: &dyn Store) {
     let last = one
         .pubsub()
-        .last_items(&[bare(&name(1))], 9)
+        .last_items(&[bare(&name(1))], None, 9)
         .await
         .expect("reads");
     assert_eq!(
         other
             .pubsub()
-            .last_items(&[bare(&name(1))], 9)
+            .last_items(&[bare(&name(1))], None, 9)
             .await
             .as_ref(),
         Ok(&last)

@@ -2,6 +2,7 @@
 
 use futures_util::future::join_all;
 use meerkat_storage::pubsub::*;
+use meerkat_storage::routing::SettingItem;
 use meerkat_storage::{RosterItem, SmallTableWrite, StoreError, Subscription, Write, WriteResult};
 use meerkat_tests::pubsub::{QUOTA, populated_node};
 use rand::prelude::*;
@@ -11,7 +12,8 @@ use crate::stores::fixture::{Fixture, bare};
 crate::on_every_store![
     random_changes_match_the_memory_store,
     concurrent_publishers_get_distinct_sequence_numbers,
-    rosters_and_block_lists_hide_accounts
+    rosters_and_block_lists_hide_accounts,
+    contents_equal_the_separate_reads
 ];
 
 const JULIET: &str = "juliet@example.com";
@@ -158,7 +160,7 @@ async fn history(fixture: Fixture) -> Vec<String> {
             after = Some(at);
         }
         let last = store
-            .last_items(&juliet, 9)
+            .last_items(&juliet, None, 9)
             .await
             .expect("reads")
             .into_iter()
@@ -241,6 +243,7 @@ async fn rosters_and_block_lists_hide_accounts(fixture: Fixture) {
             .zip([Subscription::From, Subscription::To, Subscription::Both])
     {
         let owner = fixture.create(jid.as_str()).await;
+        fixture.done(populated_node(jid, owner, "feed")).await;
         let blocked = if subscription == Subscription::Both {
             ROMEO
         } else {
@@ -274,4 +277,50 @@ async fn rosters_and_block_lists_hide_accounts(fixture: Fixture) {
             .expect("reads"),
         accounts[1..]
     );
+    for (viewer, visible) in [(viewer, &accounts[0]), (accounts[1].jid(), &accounts[1])] {
+        let last = fixture
+            .store
+            .pubsub()
+            .last_items(&accounts, Some(&viewer), 9)
+            .await;
+        let last = last.expect("reads");
+        let services: Vec<_> = last.iter().map(|(node, _)| &node.at.service).collect();
+        assert_eq!(services, [visible]);
+    }
+}
+
+async fn contents_equal_the_separate_reads(fixture: Fixture) {
+    let (juliet, owner) = (bare(JULIET), fixture.create(JULIET).await);
+    let (collection, key) = ("private", "list");
+    fixture.done(populated_node(&juliet, owner, "feed")).await;
+    fixture
+        .done(Write::SetItem {
+            owner,
+            collection: collection.into(),
+            key: key.into(),
+            value: "old".into(),
+            limit_bytes: 999,
+        })
+        .await;
+    let store = fixture.store.pubsub();
+    let feed = node(&fixture, "feed").await.expect("it was created");
+    let items = store.find_items(ItemFilter::all(feed.at.number)).await;
+    let bytes = feed.counters.bytes;
+    let setting = Some((owner, SettingItem { collection, key }));
+    for (name, max_bytes, setting, node, items) in [
+        ("feed", bytes, setting, Some(feed.clone()), items.ok()),
+        ("feed", bytes - 1, None, Some(feed), None),
+        ("missing", bytes, setting, None, None),
+    ] {
+        let found = store.node_contents(&juliet, name, max_bytes, setting).await;
+        let setting = setting.map(|_| "old".into());
+        assert_eq!(
+            found,
+            Ok(NodeContents {
+                node,
+                items,
+                setting
+            })
+        );
+    }
 }

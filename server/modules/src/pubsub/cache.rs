@@ -1,5 +1,5 @@
 //! The PubSub caches of one cluster node. Cached PubSub nodes and subscribers are validated by
-//! version. An account's last items are invalidated by each of its events. In a cluster, only the
+//! version. An account's last items are invalidated by their events. In a cluster, only the
 //! nodes with a session of the account receive all of those, so only they cache its last items.
 
 use std::collections::BTreeMap;
@@ -22,6 +22,8 @@ use super::node::{Node, SUBSCRIBED};
 /// Maximum age of cached last items if other cluster nodes can write, so that a lost event causes
 /// only temporary staleness.
 const LIFETIME: Duration = Duration::from_secs(60);
+/// How long a write can still be committed after its request has ended.
+const SETTLING: Duration = Duration::from_secs(120);
 /// Maximum number of last items in one read for several accounts.
 const ROWS: usize = 4_096;
 /// Number of hash buckets of JIDs for which invalidations are tracked separately.
@@ -48,12 +50,23 @@ pub struct Cache {
 
 #[derive(Default)]
 struct LastByAccount {
-    items: SizeLimitedLru<BareJid, (LastItems, Instant), { 64 << 20 }>,
+    /// Holds about 10,000 accounts with four items each.
+    items: SizeLimitedLru<BareJid, CachedItems, { 128 << 20 }>,
+    /// Until this time, a write of this cluster node may be committed without an invalidation.
+    settled: Option<Instant>,
     /// Counts invalidations, so that the result of a read that began before one is not cached after
     /// it.
     events: u64,
     last_event: HashMap<u64, u64>,
     cleared: u64,
+}
+
+#[derive(Clone)]
+struct CachedItems {
+    items: LastItems,
+    read: Instant,
+    /// Whether the account's vCard has been checked for a photo to convert.
+    is_vcard_checked: bool,
 }
 
 /// An LRU cache whose total size is limited to `BYTES`.
@@ -111,25 +124,52 @@ impl Cache {
 
     /// Returns an account's cached last items, and whether they are fresh enough to be sent.
     pub fn last_items(&self, account: &BareJid, router: &Arc<Router>) -> Option<(LastItems, bool)> {
-        let (items, read) = self.last.lock().items.get(account)?;
-        Some((
-            items,
-            read.elapsed() < LIFETIME || !router.store().is_shared() && router.peers().is_alone(),
-        ))
+        let (CachedItems { items, read, .. }, settled) = {
+            let mut last = self.last.lock();
+            (last.items.get(account)?, last.settled)
+        };
+        let is_fresh = read.elapsed() < LIFETIME
+            || (!router.store().is_shared() && router.peers().is_alone())
+            || (settled < Some(read) && router.is_only_writer_since(read));
+        Some((items, is_fresh))
+    }
+
+    /// Returns whether the account's vCard needs no conversion. Only another writer can store a
+    /// photo without converting it.
+    pub fn is_vcard_checked(&self, account: &BareJid, router: &Router) -> bool {
+        let cached = self.last.lock().items.get(account);
+        cached.is_some_and(|it| it.is_vcard_checked && router.is_only_writer_since(it.read))
+    }
+
+    pub fn record_vcard_check(&self, account: &BareJid) {
+        if let Some((cached, _)) = self.last.lock().items.entries.peek_mut(account) {
+            cached.is_vcard_checked = true;
+        }
+    }
+
+    pub fn record_unsettled_commit(&self) {
+        self.last.lock().settled = Some(Instant::now() + SETTLING);
     }
 
     /// Reads the last items of a prefix of `accounts`: as many accounts as fit in one read, and at
-    /// least one. Caches the items of the accounts that are `cacheable`.
+    /// least one. Caches the items of the accounts that are `cacheable`. The accounts that hide
+    /// from a `viewer` have no items, and must not be cacheable.
     pub async fn read_last_items(
         &self,
         mut accounts: &[BareJid],
+        viewer: Option<&Jid>,
         cacheable: impl Fn(&BareJid) -> bool,
         router: &Router,
     ) -> Result<Vec<LastItems>, StoreError> {
         let events_before = self.last.lock().events;
+        let read = Instant::now();
         let rows = loop {
             let limit = if accounts.len() > 1 { ROWS } else { usize::MAX };
-            let rows = router.store().pubsub().last_items(accounts, limit).await?;
+            let rows = router
+                .store()
+                .pubsub()
+                .last_items(accounts, viewer, limit)
+                .await?;
             if rows.len() < limit {
                 break rows;
             }
@@ -153,8 +193,12 @@ impl Cache {
                 && last.cleared <= events_before
                 && last.last_event.get(&last.bucket_of(account)) <= Some(&events_before)
             {
-                last.items
-                    .put(account.clone(), (items.clone(), Instant::now()), bytes);
+                let cached = CachedItems {
+                    items: items.clone(),
+                    read,
+                    is_vcard_checked: false,
+                };
+                last.items.put(account.clone(), cached, bytes);
             }
             items
         };

@@ -255,12 +255,16 @@ impl Node {
         }
     }
 
+    /// Returns whether the account's last items include this node. The avatar hash in presence is
+    /// also taken from them.
+    pub(super) fn is_in_last_items(&self) -> bool {
+        self.config.text(Field::SendLast) == ON_PRESENCE || self.at.name == ns::AVATAR_METADATA
+    }
+
     fn stored_config(&self) -> StoredConfig {
         StoredConfig {
             json: serde_json::to_string(&*self.config).unwrap_or_default(),
-            // The avatar hash in presence is taken from the last items.
-            sends_last: self.config.text(Field::SendLast) == ON_PRESENCE
-                || self.at.name == ns::AVATAR_METADATA,
+            sends_last: self.is_in_last_items(),
             expires: self.config.number(Field::ItemExpire) < u64::MAX,
         }
     }

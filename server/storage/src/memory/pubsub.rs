@@ -8,7 +8,8 @@ use xmpp_core::{BareJid, Jid};
 use super::MemoryStore;
 use super::state::State;
 use crate::pubsub::*;
-use crate::{AccountNumber, Rosters, SmallTables, StoreError, StoreFut, Users, WriteResult};
+use crate::routing::SettingItem;
+use crate::{AccountNumber, Items, Rosters, SmallTables, StoreError, StoreFut, Users, WriteResult};
 
 #[derive(Default)]
 pub struct PubsubNodes {
@@ -81,6 +82,34 @@ impl PubsubStore for MemoryStore {
         })
     }
 
+    fn node_contents<'a>(
+        &'a self,
+        service: &'a BareJid,
+        name: &'a str,
+        max_bytes: u64,
+        setting: Option<(AccountNumber, SettingItem)>,
+    ) -> StoreFut<'a, NodeContents> {
+        let read = self.read(|state| {
+            let node = state
+                .pubsub
+                .by_name
+                .get(&(service.clone(), name.to_owned()));
+            let small = node.filter(|node| node.counters.bytes <= max_bytes);
+            Ok(NodeContents {
+                node: node.map(Node::stored),
+                items: small.map(|node| node.items.clone()),
+                setting: None,
+            })
+        });
+        Box::pin(async move {
+            let mut contents = read.await?;
+            if let Some((owner, SettingItem { collection, key })) = setting {
+                contents.setting = self.item(owner, collection, key).await?;
+            }
+            Ok(contents)
+        })
+    }
+
     fn count_items(&self, node: u64, since: Millis, before: u64) -> StoreFut<'_, u64> {
         Box::pin(async move {
             Ok(self
@@ -97,8 +126,17 @@ impl PubsubStore for MemoryStore {
     fn last_items<'a>(
         &'a self,
         services: &'a [BareJid],
+        viewer: Option<&'a Jid>,
         limit: usize,
     ) -> StoreFut<'a, Vec<(StoredNode, PubsubItem)>> {
+        if let Some(viewer) = viewer {
+            return Box::pin(async move {
+                let hidden = self.hidden_from(services, viewer).await?;
+                let mut visible = services.to_vec();
+                visible.retain(|jid| *jid == viewer.bare() || !hidden.contains(jid));
+                self.last_items(&visible, None, limit).await
+            });
+        }
         self.read(|state| {
             let nodes = state
                 .pubsub

@@ -2,12 +2,13 @@
 
 use meerkat_base::time::Millis;
 use meerkat_storage::pubsub::*;
+use meerkat_storage::routing::SettingItem;
 use meerkat_storage::{AccountNumber, StoreFut};
 use xmpp_core::{BareJid, Jid};
 
 use crate::sql::executor::SqlReads;
 use crate::sql::value::SqlValue::Number;
-use crate::sql::value::{InvalidRow, SqlRow, bare_jid, list, text};
+use crate::sql::value::{InvalidRow, SqlRow, SqlValue, bare_jid, list, text};
 
 pub(super) const COUNTERS: &str = "n.sequence, audience, items, subscribers, n.bytes";
 /// The columns of a PubSub node. Affiliations are separated by spaces, which a bare JID cannot
@@ -15,6 +16,14 @@ pub(super) const COUNTERS: &str = "n.sequence, audience, items, subscribers, n.b
 const NODE: &str = "service, name, number, version, account, config,
     (SELECT string_agg(jid || ' ' || state, ' ') FROM pubsub_entity WHERE node = number AND relation = 0)";
 const ITEM: &str = "id, i.sequence, published, publisher, i.bytes";
+
+/// The kinds of rows in the contents of a node.
+const NODE_ROW: u64 = 0;
+const ITEM_ROW: u64 = 1;
+const SETTING_ROW: u64 = 2;
+/// The fillers for an item without its payload, and for a node with its counters.
+const NO_ITEM: &str = "NULL, NULL, NULL, NULL, NULL";
+const NO_NODE: &str = "NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL";
 
 impl PubsubStore for SqlReads {
     fn find_nodes<'a>(
@@ -110,6 +119,29 @@ impl PubsubStore for SqlReads {
         })
     }
 
+    fn node_contents<'a>(
+        &'a self,
+        service: &'a BareJid,
+        name: &'a str,
+        max_bytes: u64,
+        setting: Option<(AccountNumber, SettingItem)>,
+    ) -> StoreFut<'a, NodeContents> {
+        let mut sql = format!(
+            "SELECT {NODE_ROW}, {NO_ITEM}, NULL, {COUNTERS}, {NODE} FROM pubsub_node n WHERE service = $1 AND name = $2
+            UNION ALL SELECT {ITEM_ROW}, {ITEM}, payload, {NO_NODE} FROM pubsub_item i
+            WHERE node = (SELECT number FROM pubsub_node n WHERE service = $1 AND name = $2 AND n.bytes <= $3)"
+        );
+        let mut values = vec![text(service), text(name), Number(max_bytes)];
+        if let Some((owner, SettingItem { collection, key })) = setting {
+            sql += &format!(
+                " UNION ALL SELECT {SETTING_ROW}, {NO_ITEM}, value, {NO_NODE} FROM item
+                WHERE owner = $4 AND collection = $5 AND key = $6"
+            );
+            values.extend([Number(owner.0), text(collection), text(key)]);
+        }
+        self.parsed(self.0.rows(sql.into(), values), max_bytes, contents)
+    }
+
     fn count_items(&self, node: u64, since: Millis, before: u64) -> StoreFut<'_, u64> {
         let sql = "SELECT count(*) FROM pubsub_item WHERE node = $1 AND published + 0 >= $2 AND sequence < $3";
         self.one(sql, [node, since, before].map(Number), SqlRow::number)
@@ -118,17 +150,24 @@ impl PubsubStore for SqlReads {
     fn last_items<'a>(
         &'a self,
         services: &'a [BareJid],
+        viewer: Option<&'a Jid>,
         limit: usize,
     ) -> StoreFut<'a, Vec<(StoredNode, PubsubItem)>> {
+        let mut values = vec![list(services)];
+        let mut is_visible = String::new();
+        if let Some(viewer) = viewer {
+            values.extend(viewer_values(viewer));
+            is_visible = format!("AND (service = $2 OR {} IS NOT NULL)", shown_by("service"));
+        }
+        values.push(Number(limit as u64));
         let sql = format!(
             "SELECT {COUNTERS}, {NODE}, {ITEM}, CASE WHEN i.bytes <= {SMALL_ITEM_BYTES} THEN payload END
             FROM pubsub_node n CROSS JOIN pubsub_item i WHERE service {} AND sends_last = 1 AND i.node = number
-            AND i.sequence = (SELECT max(sequence) FROM pubsub_item WHERE node = number) LIMIT $2",
-            (self.dialect().one_of)("$1")
+            AND i.sequence = (SELECT max(sequence) FROM pubsub_item WHERE node = number) {is_visible} LIMIT ${}",
+            (self.dialect().one_of)("$1"),
+            values.len()
         );
-        self.all(sql, vec![list(services), Number(limit as u64)], |row| {
-            Ok((node(row)?, item(row)?))
-        })
+        self.all(sql, values, |row| Ok((node(row)?, item(row)?)))
     }
 
     fn subscriptions<'a>(
@@ -154,20 +193,49 @@ impl PubsubStore for SqlReads {
         viewer: &'a Jid,
     ) -> StoreFut<'a, Vec<BareJid>> {
         let sql = format!(
-            "SELECT value FROM {} WHERE (SELECT (
-                SELECT 1 FROM roster WHERE owner = number AND contact = $2 AND subscription IN ('from', 'both')
-                AND (SELECT count(*) FROM blocked b WHERE b.owner = number AND b.jid IN ($2, $3, $4)) = 0
-            ) FROM account WHERE jid = value) IS NULL",
-            (self.dialect().table_of)("$1")
+            "SELECT value FROM {} WHERE {} IS NULL",
+            (self.dialect().table_of)("$1"),
+            shown_by("value")
         );
-        let values = vec![
-            list(accounts),
-            text(viewer.bare_str()),
-            text(viewer),
-            text(viewer.domain()),
-        ];
+        let mut values = vec![list(accounts)];
+        values.extend(viewer_values(viewer));
         self.all(sql, values, SqlRow::bare_jid)
     }
+}
+
+/// Builds an expression that is NULL if the account with the JID in this column hides from the
+/// viewer, whose [`viewer_values`] are `$2` to `$4`.
+fn shown_by(column: &str) -> String {
+    format!(
+        "(SELECT (
+            SELECT 1 FROM roster WHERE owner = a.number AND contact = $2 AND subscription IN ('from', 'both')
+            AND (SELECT count(*) FROM blocked b WHERE b.owner = a.number AND b.jid IN ($2, $3, $4)) = 0
+        ) FROM account a WHERE jid = {column})"
+    )
+}
+
+fn viewer_values(viewer: &Jid) -> [SqlValue; 3] {
+    [text(viewer.bare_str()), text(viewer), text(viewer.domain())]
+}
+
+fn contents(rows: Vec<SqlRow>, max_bytes: u64) -> Result<NodeContents, InvalidRow> {
+    let mut contents = NodeContents::default();
+    let mut items = Vec::new();
+    for mut row in rows {
+        match (row.number()?, item(&mut row)?) {
+            (NODE_ROW, _) => contents.node = Some(node(&mut row)?),
+            (ITEM_ROW, item) => items.push(item),
+            (_, item) => contents.setting = Some(item.payload),
+        }
+    }
+    items.sort_by_key(|item| item.sequence);
+    let is_small = |node: &StoredNode| node.counters.bytes <= max_bytes;
+    contents.items = contents
+        .node
+        .as_ref()
+        .is_some_and(is_small)
+        .then_some(items);
+    Ok(contents)
 }
 
 pub(super) fn counters(row: &mut SqlRow) -> Result<NodeCounters, InvalidRow> {

@@ -153,11 +153,16 @@ impl<'a> CatchUpReader<'a> {
             return Ok(());
         };
         let request = Request::new(self.pubsub, own.jid.clone(), Some(own), self.router);
-        for name in [ns::AVATAR_METADATA, ns::BOOKMARKS_LEGACY] {
-            if names.contains(name) {
-                // If this fails, the next access converts the data.
-                let _ = request.convert(name).await;
-            }
+        // If a conversion fails, the next access repeats it.
+        let cache = &self.pubsub.cache;
+        if names.contains(ns::AVATAR_METADATA)
+            && !cache.is_vcard_checked(&request.service, self.router)
+            && request.convert(ns::AVATAR_METADATA).await.is_ok()
+        {
+            cache.record_vcard_check(&request.service);
+        }
+        if names.contains(ns::BOOKMARKS_LEGACY) {
+            let _ = request.convert(ns::BOOKMARKS_LEGACY).await;
         }
         if names.contains(ns::BOOKMARKS_LEGACY)
             && let Some(node) =
@@ -170,14 +175,15 @@ impl<'a> CatchUpReader<'a> {
         Ok(())
     }
 
-    /// Collects last items, with one read for those that are not cached and one for the accounts
-    /// that hide from the listener.
+    /// Collects last items, with one read for those that are not cached.
     async fn last_items(&mut self, accounts: &[BareJid], names: &BTreeSet<String>) -> Done {
         let cache = &self.pubsub.cache;
         // A contact's event may not have been sent to this cluster node before the listener came.
         let viewer = self.listener.jid.bare();
         let gets_all_events = !self.pubsub.targets_events(self.router);
         let cacheable = |account: &BareJid| gets_all_events || *account == viewer;
+        // If the contacts' items are not cached, the same read can omit the hidden ones.
+        let visible_to = (!gets_all_events).then_some(&self.listener.jid);
         let mut known = Vec::new();
         let mut missing = Vec::new();
         for account in accounts {
@@ -191,6 +197,7 @@ impl<'a> CatchUpReader<'a> {
                 let read = cache
                     .read_last_items(
                         &missing[..missing.len().min(ACCOUNT_BATCH_SIZE)],
+                        visible_to,
                         cacheable,
                         self.router,
                     )
@@ -198,14 +205,20 @@ impl<'a> CatchUpReader<'a> {
                 missing.drain(..read.len());
                 known.extend(read);
             }
-            self.choose(&std::mem::take(&mut known), names).await?;
+            self.choose(&std::mem::take(&mut known), names, visible_to.is_none())
+                .await?;
             if missing.is_empty() {
                 return Ok(());
             }
         }
     }
 
-    async fn choose(&mut self, all: &[LastItems], names: &BTreeSet<String>) -> Done {
+    async fn choose(
+        &mut self,
+        all: &[LastItems],
+        names: &BTreeSet<String>,
+        may_be_hidden: bool,
+    ) -> Done {
         let viewer = self.listener.jid.bare();
         let now = self.router.now();
         let is_sent = |LastItem { node, item, .. }: &&LastItem| {
@@ -218,20 +231,13 @@ impl<'a> CatchUpReader<'a> {
             .flat_map(|items| names.iter().filter_map(|name| items.get(name)))
             .filter(is_sent)
             .collect();
-        let mut hidden: Vec<BareJid> = wanted
+        let mut contacts: Vec<BareJid> = wanted
             .iter()
             .map(|last| last.node.at.service.clone())
-            .filter(|account| *account != viewer)
+            .filter(|account| may_be_hidden && *account != viewer)
             .collect();
-        hidden.dedup();
-        if !hidden.is_empty() {
-            hidden = self
-                .router
-                .store()
-                .pubsub()
-                .hidden_from(&hidden, &self.listener.jid)
-                .await?;
-        }
+        contacts.dedup();
+        let hidden = self.hidden(contacts).await?;
         for LastItem { node, notice, .. } in wanted {
             let rights = Rights {
                 affiliation: node.affiliation_of(&viewer),
@@ -248,6 +254,24 @@ impl<'a> CatchUpReader<'a> {
             }
         }
         Ok(())
+    }
+
+    /// Returns those of `contacts` that block the listener, or do not share their presence with it.
+    async fn hidden(&self, contacts: Vec<BareJid>) -> Result<Vec<BareJid>, StoreError> {
+        let (jid, viewer) = (&self.listener.jid, self.listener.jid.bare());
+        let (mut hidden, mut unknown) = (Vec::new(), Vec::new());
+        for contact in contacts {
+            match self.router.exact_account(&contact) {
+                Some(it) if it.shows_presence_to(&viewer) && !it.is_on_block_list(jid) => {}
+                Some(_) => hidden.push(contact),
+                None => unknown.push(contact),
+            }
+        }
+        if !unknown.is_empty() {
+            let store = self.router.store().pubsub();
+            hidden.extend(store.hidden_from(&unknown, jid).await?);
+        }
+        Ok(hidden)
     }
 
     async fn since(

@@ -241,7 +241,10 @@ impl Pubsub {
         is_origin: bool,
         router: &Arc<Router>,
     ) {
-        self.cache.invalidate_last_items(&event.service);
+        // On the origin, the commit or the recovery has done this if it was necessary.
+        if !is_origin || occasion != Occasion::Commit {
+            self.cache.invalidate_last_items(&event.service);
+        }
         // The same lock covers ordering the event and filling the mailboxes (delivery: item-order).
         let mut order = self.order.lock(&event.service);
         let is_seen = occasion != Occasion::Commit && order.has_seen_any(event);

@@ -126,6 +126,7 @@ impl Pubsub {
         let service = &node.at.service;
         let owner = router.accounts().find(service).get().await?;
         let audience = self.audience(node, owner.as_deref(), router).await?;
+        self.cache.invalidate_last_items(service);
         // One cluster node notifies the subscribers on other servers.
         let is_origin = gap.is_shared || router.cluster().owner_node(service) == router.node();
         let deliver = |event: &Event, audience: &Audience| {

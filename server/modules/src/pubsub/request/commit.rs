@@ -76,7 +76,12 @@ impl Request {
         else {
             return Ok(());
         };
-        self.pubsub.cache.invalidate_last_items(&self.service);
+        // A client publishes a read position for every message, which changes no last item.
+        if nodes.iter().any(Node::is_in_last_items)
+            || changes.iter().any(|change| change.config.is_some())
+        {
+            self.pubsub.cache.invalidate_last_items(&self.service);
+        }
         for ((node, change), changed) in nodes.into_iter().zip(&changes).zip(changed) {
             let node = Node {
                 at: changed.at,
@@ -205,6 +210,7 @@ impl Request {
 impl Drop for Request {
     fn drop(&mut self) {
         if self.unannounced_commits > 0 {
+            self.pubsub.cache.record_unsettled_commit();
             // A catch-up finds only new items, but the commit may have removed some.
             if self.owner.is_some() {
                 self.pubsub.broadcast(

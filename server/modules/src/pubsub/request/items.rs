@@ -4,24 +4,73 @@
 //! `@17`, because an item ID is also accepted as a boundary and may be numeric.
 
 use meerkat_services::archive::rsm::{self, Page};
-use meerkat_storage::pubsub::{ItemFilter, PubsubItem};
+use meerkat_storage::pubsub::{ItemFilter, NodeContents, PubsubItem};
+use meerkat_storage::routing::SettingItem;
 use xmpp_core::{Element, Jid, StanzaError, forms, ns};
 
-use super::{Request, store_error};
+use super::{Request, name_in, store_error};
 use crate::pubsub::node::Node;
 use crate::pubsub::unsupported;
+use crate::pubsub::views::legacy_location;
 
 /// Maximum number of items per page. More would not fit in a reply.
 const PAGE_ITEMS: usize = 10_000;
+/// Maximum size of a node whose items are read together with it. They fit in one page.
+const CONTENTS_BYTES: u64 = 128 << 10;
 
 impl Request {
+    /// Reads a PEP node with its items and its legacy value, which is all that the usual request
+    /// needs. Returns `None` if the request needs separate reads, or a conversion first.
+    pub(super) async fn read_contents(
+        &self,
+        items: &Element,
+        query: &Element,
+    ) -> Result<Option<Box<NodeContents>>, StanzaError> {
+        let name = name_in(items)?;
+        let Some(owner) = &self.owner else {
+            return Ok(None);
+        };
+        // The time of the read must not reveal a closed node (delivery: no-account-probing).
+        let is_stranger = !owner.shows_presence_to(&self.from.bare()) || owner.blocks(&self.from);
+        let is_partial = items.elements().next().is_some() || query.find("set", ns::RSM).is_some();
+        if is_stranger || is_partial || name == ns::BOOKMARKS_LEGACY {
+            return Ok(None);
+        }
+        let legacy = legacy_location(name);
+        let setting =
+            legacy.map(|(collection, key)| (owner.number, SettingItem { collection, key }));
+        let max_bytes = self.answer_bytes().min(CONTENTS_BYTES);
+        let store = self.router.store().pubsub();
+        let contents = store
+            .node_contents(&self.service, name, max_bytes, setting)
+            .await;
+        let contents = contents.map_err(store_error)?;
+        let is_converted = legacy
+            .zip(contents.setting.as_deref())
+            .is_none_or(|(location, value)| self.is_converted(location, value));
+        Ok(is_converted.then(|| Box::new(contents)))
+    }
+
     pub(super) async fn items(
         &mut self,
         items: &Element,
         query: &Element,
+        contents: Option<Box<NodeContents>>,
     ) -> Result<Element, StanzaError> {
-        let (node, rights) = self.existing(items).await?;
+        let (node, all) = match contents {
+            Some(contents) => {
+                let node = contents.node.map(Node::parse).transpose();
+                (node.map_err(store_error)?, contents.items)
+            }
+            None => (self.find(name_in(items)?).await?, None),
+        };
+        let (node, rights) = self.with_rights(node).await?;
         rights.check_read()?;
+        // A client that fetches its read positions goes on to publish some.
+        let cache = &self.pubsub.cache;
+        if node.at.name == ns::DISPLAYED && cache.node(&self.service, ns::DISPLAYED).is_none() {
+            cache.put_node(&node);
+        }
         if node.max_items() == 0 {
             return Err(unsupported("persistent-items"));
         }
@@ -40,7 +89,14 @@ impl Request {
                 .parse()
                 .map_err(|_| forms::unreadable("max_items"))?;
         }
-        let (found, set) = self.page_of_items(&node, filter, query).await?;
+        let (found, set) = match all {
+            Some(mut all) => {
+                all.retain(|item| item.published >= filter.since);
+                let surplus = (all.len() as u64).saturating_sub(filter.limit);
+                (all.split_off(surplus as usize), None)
+            }
+            None => self.page_of_items(&node, filter, query).await?,
+        };
         let reader = if self.router.is_served(self.from.domain()) {
             let account = self.router.accounts().find(&self.from.bare()).get().await;
             account.map_err(store_error)?

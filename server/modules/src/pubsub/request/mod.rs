@@ -170,13 +170,18 @@ impl Request {
         let action = action
             .filter(|_| query.name() == "pubsub")
             .ok_or_else(|| StanzaError::bad_request().with_text("<pubsub/> contains no request"))?;
+        if (query.ns(), action.name(), is_set) == (ns::PUBSUB, "items", false)
+            && let Some(contents) = self.read_contents(action, query).await?
+        {
+            return self.items(action, query, Some(contents)).await.map(Some);
+        }
         if self.owner.is_some()
             && let Some(answer) = Box::pin(self.answer_for_view(action, is_set)).await?
         {
             return Ok(answer);
         }
         let child = match (query.ns(), action.name(), is_set) {
-            (ns::PUBSUB, "items", false) => return self.items(action, query).await.map(Some),
+            (ns::PUBSUB, "items", false) => return self.items(action, query, None).await.map(Some),
             (ns::PUBSUB, "publish", true) => {
                 self.publish(action, query.find("publish-options", ns::PUBSUB))
                     .await
@@ -223,10 +228,12 @@ impl Request {
 
     /// Returns the node that an element names, and the sender's rights on it.
     async fn existing(&mut self, action: &Element) -> Result<(Node, Rights), StanzaError> {
-        let node = self
-            .find(name_in(action)?)
-            .await?
-            .ok_or_else(node_not_found)?;
+        let node = self.find(name_in(action)?).await?;
+        self.with_rights(node).await
+    }
+
+    async fn with_rights(&mut self, node: Option<Node>) -> Result<(Node, Rights), StanzaError> {
+        let node = node.ok_or_else(node_not_found)?;
         let rights = self.rights(&node).await?;
         match &node.config.redirect_uri {
             Some(uri) => Err(StanzaError::new(Condition::Gone)

@@ -325,7 +325,7 @@ impl Pubsub {
         tokio::time::timeout(
             STORE_TIMEOUT,
             self.cache
-                .read_last_items(std::slice::from_ref(account), |_| true, router),
+                .read_last_items(std::slice::from_ref(account), None, |_| true, router),
         )
         .await
         .ok()?

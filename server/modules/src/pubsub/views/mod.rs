@@ -36,6 +36,15 @@ pub struct SeenBySession {
     photo: Option<Box<str>>,
 }
 
+/// Returns where earlier releases store the data of the node with this name.
+pub(super) fn legacy_location(name: &str) -> Option<LegacyLocation> {
+    match name {
+        ns::BOOKMARKS | ns::BOOKMARKS_LEGACY => Some(bookmarks::LEGACY_BOOKMARKS),
+        ns::AVATAR_DATA | ns::AVATAR_METADATA => Some(avatar::LEGACY_LOCATION),
+        _ => None,
+    }
+}
+
 impl Request {
     /// Handles a request to a view. Returns `None` if the request is for a real node.
     pub(super) async fn answer_for_view(
@@ -58,10 +67,8 @@ impl Request {
     /// Converts the legacy data for the node with this name. If the data exceeds the quota, it
     /// stays in its legacy location.
     pub(super) async fn convert(&self, name: &str) -> Result<(), StanzaError> {
-        let location = match name {
-            ns::BOOKMARKS | ns::BOOKMARKS_LEGACY => bookmarks::LEGACY_BOOKMARKS,
-            ns::AVATAR_DATA | ns::AVATAR_METADATA => avatar::LEGACY_LOCATION,
-            _ => return Ok(()),
+        let Some(location) = legacy_location(name) else {
+            return Ok(());
         };
         let Some((old, false)) = self.read_legacy(location).await.map_err(store_error)? else {
             return Ok(());
@@ -103,7 +110,20 @@ impl Request {
         else {
             return Ok(None);
         };
-        let all = Element::parse(&[b"<all>", &*value, b"</all>"].concat());
+        self.parse_legacy(key, &value)
+    }
+
+    /// Returns whether `convert` has nothing to do for this legacy value.
+    pub(super) fn is_converted(&self, location: LegacyLocation, value: &[u8]) -> bool {
+        match (self.parse_legacy(location.1, value), location) {
+            (Ok(Some((old, false))), bookmarks::LEGACY_BOOKMARKS) => !bookmarks::has_rooms(&old),
+            (Ok(Some((old, false))), _) => !avatar::has_photo(&old),
+            (parsed, _) => parsed.is_ok(),
+        }
+    }
+
+    fn parse_legacy(&self, key: &str, value: &[u8]) -> Result<Option<(Element, bool)>, StoreError> {
+        let all = Element::parse(&[b"<all>", value, b"</all>"].concat());
         let all = all.map_err(|_| {
             StoreError::Corrupt(format!("failed to parse {key} of {}", self.service))
         })?;

@@ -1,4 +1,4 @@
-use meerkat_storage::{Items, Store, Users, Write};
+use meerkat_storage::{Items, Store, StoreError, Users, Write};
 use xmpp_core::{BareJid, ns};
 
 use super::{avatar, bookmarks};
@@ -59,4 +59,29 @@ async fn bookmarks_and_photos_of_earlier_releases_are_converted_once() {
         let left = format!("{:?}", server.store.item(owner, collection, key).await);
         assert!(left.contains(rest) && !left.contains(moved), "{left}");
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn avatar_hash_stays_cached_after_a_read_position() {
+    let server = TestServer::new().await;
+    let mut juliet = server.bind("juliet@example.com/balcony").await;
+    for (node, payload) in [
+        (ns::DISPLAYED, "displayed"),
+        (ns::AVATAR_METADATA, "metadata"),
+        (ns::DISPLAYED, "displayed"),
+    ] {
+        let publish = format!(
+            "<pubsub xmlns='{}'><publish node='{node}'><item id='romeo@example.com'>\
+             <{payload} xmlns='{node}'><info id='c0ffee'/></{payload}></item></publish></pubsub>",
+            ns::PUBSUB
+        );
+        let reply = juliet.send_iq("set", None, &publish).await;
+        assert!(reply.contains("<publish"), "{reply}");
+    }
+    server
+        .store
+        .fail_reads(StoreError::Unavailable("a test".to_owned()));
+    juliet.send("<presence/>").await;
+    let presence = juliet.received().await.concat();
+    assert!(presence.contains("c0ffee"), "{presence}");
 }
