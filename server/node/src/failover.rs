@@ -102,6 +102,7 @@ async fn reload_on_new_generation(node: Weak<Node>, mut generation: watch::Recei
         let Some(node) = node.upgrade() else { return };
         tracing::info!("the database was restarted, promoted or restored: dropping cached data");
         node.rooms.reload();
+        node.rooms.pages.clear();
         node.pubsub.clear_caches();
         while let Err(error) = node.reload_from_database().await {
             job::record_error(&error);

@@ -16,7 +16,7 @@ use unicode_normalization::char::canonical_combining_class;
 use xmpp_core::BareJid;
 
 use crate::wrapper::store_trait;
-use crate::{AccountNumber, EntryKind, Lease, MessageId, StoreFut, StoredMessage};
+use crate::{AccountNumber, EntryKind, Lease, MessageId, StoreError, StoreFut, StoredMessage};
 
 /// A hash of the other party's bare JID, as stored in an archive's index.
 ///
@@ -106,6 +106,49 @@ pub enum PageEnd {
     Newest,
 }
 
+/// The end of an archive, which apps request at every start.
+#[derive(Debug, Clone, Default)]
+pub struct NewestPage {
+    /// The newest messages, ordered by id.
+    pub messages: Vec<StoredMessage>,
+    /// The number of messages before them, as far as they were counted.
+    pub earlier: u64,
+    /// Whether the owner has offline messages, if the same statement could find that out.
+    pub has_queued: Option<bool>,
+}
+
+impl NewestPage {
+    /// Completes a page with separate reads. It must hold or count all messages from `before` on.
+    /// For the limits, see [`Archive::newest_page`].
+    pub async fn complete<A: Archive + ?Sized>(
+        mut self,
+        archive: &A,
+        owner: AccountNumber,
+        before: Option<MessageId>,
+        limit: usize,
+        count_limit: u64,
+    ) -> Result<NewestPage, StoreError> {
+        let mut filter = ArchiveFilter {
+            before,
+            ..ArchiveFilter::default()
+        };
+        let missing = limit - self.messages.len();
+        if missing > 0 {
+            let mut older = archive
+                .archived(owner, &filter, PageEnd::Newest, missing)
+                .await?;
+            filter.before = older.first().map(|message| message.id);
+            older.append(&mut self.messages);
+            self.messages = older;
+        }
+        if self.messages.len() == limit && self.earlier < count_limit {
+            let uncounted = count_limit - self.earlier;
+            self.earlier += archive.count_archived(owner, &filter, uncounted).await?;
+        }
+        Ok(self)
+    }
+}
+
 store_trait! {
     /// Read access to MAM archives, and their maintenance.
     #[wrapper(WrapArchive)]
@@ -128,6 +171,17 @@ store_trait! {
             filter: &'a ArchiveFilter,
             at_most: u64,
         ) -> StoreFut<'a, u64>;
+        /// Returns the owner's newest `limit` messages, and counts up to `count_limit` earlier ones.
+        /// `limit` must be positive.
+        #[forward(Messages)]
+        fn newest_page<'a>(
+            &'a self,
+            owner: AccountNumber,
+            limit: usize,
+            count_limit: u64,
+        ) -> StoreFut<'a, NewestPage> {
+            Box::pin(NewestPage::default().complete(self, owner, None, limit, count_limit))
+        };
         /// Returns those of `owners` whose oldest entry of this kind is older than `before`, in any
         /// order. The result may include others, and repetitions.
         #[forward(Messages)]

@@ -11,6 +11,7 @@ use crate::stores::fixture::{Fixture, bare};
 
 crate::on_every_store![
     queries_match_a_reference_list,
+    newest_page_counts_the_earlier_messages,
     acknowledged_message_stays_in_the_archive,
     archive_is_deleted_with_its_account,
     offline_message_reports_whether_it_is_archived,
@@ -534,4 +535,20 @@ async fn offline_message_reports_whether_it_is_archived(fixture: Fixture) {
         .map(|message| message.archived)
         .collect();
     assert_eq!(archived, [true, false]);
+}
+
+async fn newest_page_counts_the_earlier_messages(fixture: Fixture) {
+    let owner = fixture.create("juliet@example.com").await;
+    let empty = fixture.store.newest_page(owner, 2, 9).await.expect("reads");
+    assert_eq!((empty.messages.len(), empty.earlier), (0, 0));
+    let drafts: Vec<NewMessage> = (0..6).map(|n| message(n, owner).0).collect();
+    let ids = fixture.save(drafts).await;
+    for (limit, count_limit, earlier) in [(2, 9, 4), (2, 3, 3), (6, 9, 0), (7, 9, 0)] {
+        let page = fixture.store.newest_page(owner, limit, count_limit).await;
+        let page = page.expect("reads");
+        let found: Vec<MessageId> = page.messages.iter().map(|it| it.id).collect();
+        assert_eq!(found, ids[ids.len().saturating_sub(limit)..]);
+        assert_eq!(page.earlier, earlier);
+        assert_ne!(page.has_queued, Some(true));
+    }
 }

@@ -213,6 +213,7 @@ async fn purge(admin: &Admin, arguments: Purge) -> Result<PurgeResult, Refusal> 
                 .saturating_sub(u64::from(days).saturating_mul(DAY))
         }
     };
+    let _deletion = admin.node.rooms.pages.begin_deletion();
     let (of, messages) = match (&arguments.domain, &arguments.user) {
         (_, Some(user)) => {
             let account = args::find_account(admin, user).await?;

@@ -12,7 +12,7 @@
 
 use meerkat_base::time::Millis;
 use meerkat_storage::archive::{
-    ArchiveFilter, MAX_TIME_SKEW, MaintenanceReport, PageEnd, RetentionPolicy,
+    ArchiveFilter, MAX_TIME_SKEW, MaintenanceReport, NewestPage, PageEnd, RetentionPolicy,
 };
 use meerkat_storage::*;
 use sqlx::AssertSqlSafe;
@@ -140,6 +140,15 @@ impl Archive for Postgres {
             }
             Ok(count)
         })
+    }
+
+    fn newest_page<'a>(
+        &'a self,
+        owner: AccountNumber,
+        limit: usize,
+        count_limit: u64,
+    ) -> StoreFut<'a, NewestPage> {
+        Box::pin(self.read_newest_page(owner, limit, count_limit))
     }
 
     fn expired_owners<'a>(

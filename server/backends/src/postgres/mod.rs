@@ -27,6 +27,7 @@ mod leases;
 mod locks;
 mod logouts;
 mod maintenance;
+mod newest_page;
 mod nodes;
 mod options;
 mod outbox;

@@ -305,6 +305,7 @@ impl Rooms {
                 let account = routed.sender_account.clone();
                 let blocked = BlockedAuthors::of(account, &requester, sees_real_jids);
                 let view = RoomView {
+                    pages: self.pages.clone(),
                     reader,
                     sees_real_jids,
                     strip: log::strip,

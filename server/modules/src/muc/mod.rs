@@ -46,7 +46,7 @@ use meerkat_base::topic::Topic;
 use meerkat_config::{Config, HostedService, ServiceDomains};
 use meerkat_router::federation::WIRE_VERSION;
 use meerkat_router::{Router, retry_later_error};
-use meerkat_services::archive::ArchiveQueries;
+use meerkat_services::archive::{ArchiveQueries, RoomPages};
 use parking_lot::Mutex;
 use tokio::sync::{Notify, Semaphore, oneshot};
 use tokio::time::Instant;
@@ -94,6 +94,8 @@ pub struct Rooms {
     creations: Mutex<RateLimit>,
     messages: Mutex<RateLimit>,
     archive_queries: ArchiveQueries,
+    /// The newest pages of the archives. Code that deletes archived messages must suspend them.
+    pub pages: Arc<RoomPages>,
     relays: Arc<Semaphore>,
     /// Wakes the cluster watcher in `muc/maintenance.rs` immediately.
     cluster_changed: Arc<Notify>,
@@ -129,6 +131,7 @@ impl Rooms {
             creations: RateLimit::per(Duration::from_secs(86_400)).into(),
             messages: RateLimit::per(Duration::from_secs(1)).into(),
             archive_queries: ArchiveQueries::default(),
+            pages: Arc::default(),
             relays: Arc::new(Semaphore::new(MAX_RELAYED_IQS)),
             cluster_changed: Arc::default(),
             layout: Mutex::new((None, Instant::now())),

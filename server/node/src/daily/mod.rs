@@ -90,6 +90,7 @@ impl Node {
         if job != Job::Partitions {
             return self.expire_all(turn, &config, now).await;
         }
+        let _deletion = self.rooms.pages.begin_deletion();
         let tended = retention::maintain_partitions(turn, &config, now).await?;
         if tended != MaintenanceReport::default() {
             let MaintenanceReport {
@@ -174,6 +175,7 @@ impl Node {
                 }
             }
             Step::Archives => {
+                let _deletion = self.rooms.pages.begin_deletion();
                 let dropped = retention::expire_archives(turn, config, now).await?;
                 if dropped > 0 {
                     tracing::info!(dropped, "deleted expired messages from archives");

@@ -231,6 +231,7 @@ fn excess_bytes(usage: Usage, mut being_freed: usize, freed_later: usize) -> usi
 fn drop_caches(node: &Node) {
     node.router.accounts().release_unused();
     node.pubsub.free_cache_memory();
+    node.rooms.pages.clear();
     if let Some(cold) = &node.cold {
         cold.free_cache_memory();
     }

@@ -7,6 +7,7 @@ mod queries;
 mod query;
 pub mod reference;
 pub mod retention;
+mod room_pages;
 pub mod rsm;
 
 use std::sync::Arc;
@@ -18,6 +19,7 @@ use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use xmpp_core::{BareJid, Element, Stanza, StanzaError, date, ns};
 
 pub use queries::ArchiveQueries;
+pub use room_pages::{Deletion, RoomPages};
 
 /// The namespace of XEP-0313 up to version 0.5, which apps written for MongooseIM use. Its queries
 /// are a subset of the current ones.
@@ -35,6 +37,8 @@ pub struct ArchiveSource {
 
 /// The access rights of one reader to a room's archive.
 pub struct RoomView {
+    /// The cache of the newest pages of all rooms.
+    pub pages: Arc<RoomPages>,
     /// The reader's real JID.
     pub reader: BareJid,
     /// True if the reader may see the real JIDs of occupants.

@@ -6,12 +6,12 @@ use std::sync::Arc;
 use meerkat_config::Mam;
 use meerkat_router::session::Delivery;
 use meerkat_router::{Router, StanzaIds, stanza_error};
-use meerkat_storage::archive::{ArchiveFilter, PageEnd};
+use meerkat_storage::archive::{ArchiveFilter, NewestPage, PageEnd};
 use meerkat_storage::{AccountNumber, MessageId, StoredMessage};
 use xmpp_core::{Element, Jid, Payload, Stanza, StanzaError, Type, date, ns};
 
 use super::former_ids::IdLookup;
-use super::position::Position;
+use super::position::{COUNT_LIMIT, Position};
 use super::query::{Page, Query, is_with};
 use super::rsm::{indexed_set, set};
 use super::{ArchiveSource, QueryResponse};
@@ -66,7 +66,23 @@ pub async fn query(
             fin(namespace, count == Some(0), set(None, count)),
         ));
     }
-    let mut found = read(source, &query, filter, max, router).await?;
+    let is_newest = query.page.end() == PageEnd::Newest && filter == ArchiveFilter::default();
+    let is_counted = query.with.is_none() && !query.is_simple && settings.cold.store.is_none();
+    let mut newest = None;
+    if is_newest && is_counted && max <= CHUNK {
+        let page = match &source.room {
+            Some(room) => room.pages.newest(owner, max + 1, router).await,
+            None => {
+                router
+                    .store()
+                    .newest_page(owner, max + 1, COUNT_LIMIT)
+                    .await
+            }
+        };
+        newest = Some(page.map_err(|error| stanza_error(&error))?);
+    }
+    let newest = newest.as_ref();
+    let mut found = read(source, &query, filter, max, newest, router).await?;
     if query.page.end() == PageEnd::Newest {
         found.messages.reverse();
     }
@@ -76,16 +92,24 @@ pub async fn query(
     // If no scanned message matches, the client continues from the last one scanned.
     let stopped = found.last.as_ref().filter(|_| !found.complete).map(id);
     let edges = edges.or_else(|| stopped.clone().zip(stopped));
-    let position = Position::find(owner, &query, &found, settings, router).await;
+    let position = Position::find(owner, &query, &found, newest, settings, router).await;
     let Position { index, count } = position.map_err(|error| stanza_error(&error))?;
     if query.flipped {
         found.messages.reverse();
     }
     let fin = fin(namespace, found.complete, indexed_set(edges, index, count));
-    Ok((
-        results(requester, source, namespace, &query, found.messages, router).await,
-        fin,
-    ))
+    // A message that is still in the offline queue is acknowledged with its result, so it is not
+    // delivered again (delivery: first-willing-session).
+    let is_pending = match newest.and_then(|newest| newest.has_queued) {
+        _ if source.room.is_some() || found.messages.is_empty() => false,
+        Some(has_queued) => has_queued,
+        None => router.store().count_queued(owner).await != Ok(0),
+    };
+    let messages = found.messages;
+    let results = results(
+        requester, source, namespace, &query, messages, is_pending, router,
+    );
+    Ok((results, fin))
 }
 
 /// Returns true if all `ids` are in the owner's archive (section 4.1.3).
@@ -122,7 +146,15 @@ async fn count(
             .await;
         return count.map(Some).map_err(|error| stanza_error(&error));
     }
-    let found = read(source, query, query.filter.clone(), MAX_SCANNED, router).await?;
+    let found = read(
+        source,
+        query,
+        query.filter.clone(),
+        MAX_SCANNED,
+        None,
+        router,
+    )
+    .await?;
     Ok(found.complete.then_some(found.messages.len() as u64))
 }
 
@@ -141,11 +173,13 @@ fn page_filter(query: &Query) -> ArchiveFilter {
     }
 }
 
+/// Reads up to `max` matches. `newest` is the first chunk, if it was read with the limit `max + 1`.
 async fn read(
     source: &ArchiveSource,
     query: &Query,
     mut filter: ArchiveFilter,
     max: usize,
+    mut newest: Option<&NewestPage>,
     router: &Router,
 ) -> Result<Found, StanzaError> {
     let mut found = Found::default();
@@ -154,12 +188,18 @@ async fn read(
     let end = query.page.end();
     loop {
         // Read one extra message to find out whether more follow.
-        let limit = CHUNK.min(max + 1 - found.messages.len());
-        let page = router
-            .store()
-            .archived(source.number, &filter, end, limit)
-            .await;
-        let mut page = page.map_err(|error| stanza_error(&error))?;
+        let wanted = max + 1 - found.messages.len();
+        let (mut page, limit) = match newest.take() {
+            Some(newest) => (newest.messages.clone(), wanted),
+            None => {
+                let limit = CHUNK.min(wanted);
+                let page = router
+                    .store()
+                    .archived(source.number, &filter, end, limit)
+                    .await;
+                (page.map_err(|error| stanza_error(&error))?, limit)
+            }
+        };
         let has_more = page.len() == limit;
         scanned += page.len();
         if end == PageEnd::Newest {
@@ -201,22 +241,15 @@ async fn read(
 }
 
 /// Wraps each message in its own result stanza.
-async fn results(
+fn results(
     requester: &Jid,
     source: &ArchiveSource,
     namespace: &str,
     query: &Query,
     messages: Vec<(StoredMessage, Stanza)>,
+    is_pending: bool,
     router: &Router,
 ) -> Vec<Arc<Delivery>> {
-    // A message that is still in the offline queue is acknowledged with its result, so it is not
-    // delivered again (delivery: first-willing-session).
-    let is_pending = source.room.is_none()
-        && router
-            .store()
-            .count_queued(source.number)
-            .await
-            .map_or(true, |count| count > 0);
     let results = messages.into_iter().map(|(message, mut stanza)| {
         source
             .room

@@ -3,7 +3,7 @@
 
 use meerkat_config::Mam;
 use meerkat_router::Router;
-use meerkat_storage::archive::{ArchiveFilter, PageEnd};
+use meerkat_storage::archive::{ArchiveFilter, NewestPage, PageEnd};
 use meerkat_storage::{AccountNumber, MessageId, StoreError};
 
 use super::page::Found;
@@ -11,6 +11,8 @@ use super::query::Query;
 
 /// The maximum number of matches outside a page that are counted.
 const MAX_COUNTED: u64 = 1_000;
+/// A count stops here, which shows that it exceeds `MAX_COUNTED`.
+pub(super) const COUNT_LIMIT: u64 = MAX_COUNTED + 1;
 
 #[derive(Default)]
 pub(super) struct Position {
@@ -26,6 +28,7 @@ impl Position {
         owner: AccountNumber,
         query: &Query,
         page: &Found,
+        newest: Option<&NewestPage>,
         settings: &Mam,
         router: &Router,
     ) -> Result<Position, StoreError> {
@@ -56,6 +59,10 @@ impl Position {
         };
         let index = if is_first {
             Some(0)
+        } else if let Some(newest) = newest
+            && let Some(at) = newest.messages.iter().position(|it| it.id == first.id)
+        {
+            Some(newest.earlier + at as u64).filter(|index| *index <= MAX_COUNTED)
         } else {
             count(
                 ArchiveFilter {

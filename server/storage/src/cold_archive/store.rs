@@ -5,7 +5,7 @@ use meerkat_base::time::Millis;
 use xmpp_core::BareJid;
 
 use super::TieredStore;
-use crate::archive::{ArchiveFilter, MaintenanceReport, PageEnd, RetentionPolicy};
+use crate::archive::{ArchiveFilter, MaintenanceReport, NewestPage, PageEnd, RetentionPolicy};
 use crate::wrapper::{Access, Call, Wrapper};
 use crate::*;
 
@@ -92,6 +92,15 @@ impl wrapper::WrapArchive for TieredStore {
                 "messages are being moved to the cold archive: try again".to_owned(),
             ))
         })
+    }
+
+    fn newest_page<'a>(
+        &'a self,
+        owner: AccountNumber,
+        limit: usize,
+        count_limit: u64,
+    ) -> StoreFut<'a, NewestPage> {
+        Box::pin(NewestPage::default().complete(self, owner, None, limit, count_limit))
     }
 
     fn expired_owners<'a>(

@@ -129,11 +129,16 @@ impl Room {
         let Some(fence) = self.fence.filter(|_| !drafts.is_empty()) else {
             return Ok(Vec::new());
         };
-        self.router
-            .store()
-            .save_for_room(fence, drafts)
-            .await
-            .map_err(|error| self.handle_store_error(error))
+        let contents: Vec<_> = drafts
+            .iter()
+            .map(|it| (it.time, it.stanza.clone()))
+            .collect();
+        let saved = self.router.store().save_for_room(fence, drafts).await;
+        match &saved {
+            Ok(ids) => self.rooms.pages.append(fence.room, ids, &contents),
+            Err(_) => self.rooms.pages.forget(fence.room),
+        }
+        saved.map_err(|error| self.handle_store_error(error))
     }
 
     /// Checks that the sender may speak, and returns the message as the room broadcasts it.

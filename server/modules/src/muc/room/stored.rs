@@ -92,6 +92,7 @@ impl Room {
                 }
             }
             self.fence = Some(claimed.fence);
+            self.rooms.pages.forget(claimed.fence.room);
             self.log = Log::starting_after(Mark::of(claimed.newest));
             remote_occupants
                 .iter()
@@ -330,10 +331,9 @@ impl Room {
     ) -> Result<(), StanzaError> {
         let fence = self.fence.ok_or_else(StanzaError::item_not_found)?;
         let write = Write::for_room(write(fence), events);
-        self.router
-            .store()
-            .write(write)
-            .await
+        let written = self.router.store().write(write).await;
+        self.rooms.pages.forget(fence.room);
+        written
             .map(drop)
             .map_err(|error| self.handle_store_error(error))
     }

@@ -1,0 +1,255 @@
+//! The newest page of each room's archive, which all of its members request.
+//!
+//! A room's task reports each of its writes here before it announces it. That keeps a page exact
+//! only while this node is the database's only writer, so the nodes of a cluster cache none.
+
+use std::sync::Arc;
+
+use ahash::RandomState;
+use bytes::Bytes;
+use lru::LruCache;
+use meerkat_base::time::Millis;
+use meerkat_router::Router;
+use meerkat_storage::archive::NewestPage;
+use meerkat_storage::{AccountNumber, MessageId, StoreError, StoredMessage};
+use parking_lot::Mutex;
+use tokio::time::Instant;
+
+use super::position::COUNT_LIMIT;
+
+const TOTAL_BYTES: usize = 64 << 20;
+const PAGE_BYTES: usize = 256 << 10;
+/// The memory that an entry or a message needs besides its stanzas.
+const OVERHEAD_BYTES: usize = 160;
+
+/// An LRU cache of pages, limited in bytes.
+pub struct RoomPages {
+    state: Mutex<State>,
+    /// Shared with each [`Deletion`].
+    deletions: Arc<()>,
+}
+
+/// Keeps the cache empty until it is dropped.
+#[must_use]
+pub struct Deletion {
+    _count: Arc<()>,
+}
+
+struct State {
+    entries: LruCache<AccountNumber, Entry, RandomState>,
+    bytes: usize,
+    last_ticket: u64,
+}
+
+enum Entry {
+    /// The read with this ticket is in progress. A write removes the entry, and so discards it.
+    Reading(u64),
+    /// A page of at most `limit` messages, whose read began at `since`.
+    Cached {
+        page: NewestPage,
+        limit: usize,
+        since: Instant,
+    },
+}
+
+impl Default for RoomPages {
+    fn default() -> RoomPages {
+        RoomPages {
+            state: Mutex::new(State {
+                entries: LruCache::unbounded_with_hasher(RandomState::new()),
+                bytes: 0,
+                last_ticket: 0,
+            }),
+            deletions: Arc::default(),
+        }
+    }
+}
+
+impl RoomPages {
+    /// Adds the messages that a room has saved under these IDs, each as its time and stanza.
+    pub fn append(&self, room: AccountNumber, ids: &[MessageId], saved: &[(Millis, Bytes)]) {
+        let mut state = self.state.lock();
+        let Some(Entry::Cached {
+            mut page,
+            limit,
+            since,
+        }) = state.remove(room)
+        else {
+            return;
+        };
+        for (id, (time, stanza)) in ids.iter().zip(saved) {
+            // The page may have been read after the commit.
+            if page.messages.last().is_none_or(|last| last.id < *id) {
+                page.messages.push(StoredMessage {
+                    id: *id,
+                    time: *time,
+                    archived: true,
+                    // The original may have spare capacity, which is not counted.
+                    stanza: Bytes::copy_from_slice(stanza),
+                });
+                keep_newest(&mut page, limit);
+            }
+        }
+        state.insert(room, Entry::Cached { page, limit, since });
+    }
+
+    /// Drops a room's page. Call it after any other write of the room, and after a claim.
+    pub fn forget(&self, room: AccountNumber) {
+        self.state.lock().remove(room);
+    }
+
+    /// Suspends the cache while messages are deleted without the knowledge of their rooms.
+    pub fn begin_deletion(&self) -> Deletion {
+        let deletion = Deletion {
+            _count: self.deletions.clone(),
+        };
+        self.clear();
+        deletion
+    }
+
+    /// Drops all pages.
+    pub fn clear(&self) {
+        let mut state = self.state.lock();
+        state.entries.clear();
+        state.bytes = 0;
+    }
+
+    /// Returns the newest `limit` messages of a room, from memory if possible.
+    pub(super) async fn newest(
+        &self,
+        room: AccountNumber,
+        limit: usize,
+        router: &Router,
+    ) -> Result<NewestPage, StoreError> {
+        if let Some((page, since)) = self.find(room, limit)
+            && router.is_only_writer_since(since)
+        {
+            return Ok(page);
+        }
+        let since = Instant::now();
+        let ticket = self.begin_read(room, router.is_only_writer_since(since));
+        let page = router.store().newest_page(room, limit, COUNT_LIMIT).await?;
+        if let Some(ticket) = ticket {
+            let page = page.clone();
+            self.end_read(room, ticket, Entry::Cached { page, limit, since });
+        }
+        Ok(page)
+    }
+
+    fn find(&self, room: AccountNumber, wanted: usize) -> Option<(NewestPage, Instant)> {
+        match self.state.lock().entries.get(&room)? {
+            Entry::Cached { page, limit, since } if *limit >= wanted => {
+                let mut page = page.clone();
+                keep_newest(&mut page, wanted);
+                Some((page, *since))
+            }
+            _ => None,
+        }
+    }
+
+    /// Returns a ticket if the result of the read may be cached.
+    fn begin_read(&self, room: AccountNumber, is_only_writer: bool) -> Option<u64> {
+        let mut state = self.state.lock();
+        if !is_only_writer || Arc::strong_count(&self.deletions) > 1 {
+            state.remove(room);
+            return None;
+        }
+        state.last_ticket += 1;
+        let ticket = state.last_ticket;
+        state.insert(room, Entry::Reading(ticket));
+        Some(ticket)
+    }
+
+    fn end_read(&self, room: AccountNumber, ticket: u64, entry: Entry) {
+        let mut state = self.state.lock();
+        if matches!(state.entries.peek(&room), Some(Entry::Reading(own)) if *own == ticket) {
+            state.insert(room, entry);
+        }
+    }
+}
+
+impl State {
+    fn insert(&mut self, room: AccountNumber, entry: Entry) {
+        self.remove(room);
+        if entry.bytes() <= PAGE_BYTES {
+            self.bytes += entry.bytes();
+            self.entries.put(room, entry);
+        }
+        while self.bytes > TOTAL_BYTES
+            && let Some((_, evicted)) = self.entries.pop_lru()
+        {
+            self.bytes -= evicted.bytes();
+        }
+    }
+
+    fn remove(&mut self, room: AccountNumber) -> Option<Entry> {
+        let entry = self.entries.pop(&room)?;
+        self.bytes -= entry.bytes();
+        Some(entry)
+    }
+}
+
+impl Entry {
+    fn bytes(&self) -> usize {
+        let Entry::Cached { page, .. } = self else {
+            return OVERHEAD_BYTES;
+        };
+        let stanzas: usize = page.messages.iter().map(|it| it.stanza.len()).sum();
+        stanzas + OVERHEAD_BYTES * (1 + page.messages.len())
+    }
+}
+
+fn keep_newest(page: &mut NewestPage, limit: usize) {
+    let surplus = page.messages.len().saturating_sub(limit);
+    page.messages.drain(..surplus);
+    page.earlier += surplus as u64;
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const ROOM: AccountNumber = AccountNumber(7);
+
+    /// Caches an empty page, and calls `meanwhile` during its read.
+    fn read(pages: &RoomPages, meanwhile: fn(&RoomPages)) {
+        let ticket = pages.begin_read(ROOM, true).expect("no deletion");
+        meanwhile(pages);
+        let (page, limit, since) = (NewestPage::default(), 2, Instant::now());
+        pages.end_read(ROOM, ticket, Entry::Cached { page, limit, since });
+    }
+
+    fn save(pages: &RoomPages, id: u64, bytes: usize) {
+        pages.append(ROOM, &[MessageId(id)], &[(0, vec![0u8; bytes].into())]);
+    }
+
+    #[test]
+    fn page_follows_the_saves_within_its_limits() {
+        let pages = RoomPages::default();
+        read(&pages, |_| {});
+        for id in [1, 2, 3, 3] {
+            save(&pages, id, 1);
+        }
+        let (page, _) = pages.find(ROOM, 1).expect("a page");
+        assert_eq!((page.messages[0].id, page.earlier), (MessageId(3), 2));
+        assert!(pages.find(ROOM, 3).is_none());
+        save(&pages, 4, PAGE_BYTES);
+        assert_eq!(pages.state.lock().bytes, 0);
+    }
+
+    #[test]
+    fn read_that_overlaps_a_write_is_not_cached() {
+        let pages = RoomPages::default();
+        let writes: [fn(&RoomPages); 3] = [
+            |pages| save(pages, 1, 1),
+            |pages| pages.forget(ROOM),
+            |pages| drop(pages.begin_deletion()),
+        ];
+        for write in writes {
+            read(&pages, write);
+            assert!(pages.find(ROOM, 1).is_none());
+        }
+        let _deletion = pages.begin_deletion();
+        assert!(pages.begin_read(ROOM, true).is_none());
+    }
+}
