@@ -145,11 +145,16 @@ impl Delegation {
         if routed.instance().is_some() && config.component(from.domain()) == Some(manager) {
             return None;
         }
-        let forwarded = forward(request.clone(), host, manager.name.jid(), router);
-        Some(MaybeReady::Now(forwarded.map_or(
-            Verdict::Refuse(StanzaError::service_unavailable()),
-            |()| Verdict::Done,
-        )))
+        let manager = manager.name.jid();
+        Some(MaybeReady::later(async move {
+            if !routed.until_turn().await {
+                return Verdict::Drop;
+            }
+            forward(request.clone(), host, manager, router)
+                .map_or(Verdict::Refuse(StanzaError::service_unavailable()), |()| {
+                    Verdict::Done
+                })
+        }))
     }
 
     /// Answers disco#info. For a delegated namespace, the component's features replace the server's

@@ -2,13 +2,14 @@
 //! a client attaches to a message.
 //!
 //! Unlike most hooks, this one writes to the store: the mark must not end up in archives or
-//! carbons.
+//! carbons. The write runs beside the save of the message, so that they can share a commit.
 
 use std::sync::Arc;
 
 use meerkat_router::Router;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
 use meerkat_router::hooks::{MaybeReady, OnSent, RoutedStanza, Verdict};
+use meerkat_router::session::OverlapKind;
 use xmpp_core::{Element, Kind, ns};
 
 use crate::pubsub::{Pubsub, Request};
@@ -60,10 +61,25 @@ impl OnSent for Displayed {
                 .child(item),
         );
         let mut request = Request::new(&self.0, account.jid.clone(), Some(account.clone()), router);
-        MaybeReady::later(async move {
+        let session = routed.session().cloned();
+        let sender = session.clone();
+        let publish = Box::pin(async move {
             // Ignore failure: the message matters more than the mark, which the next one replaces.
             let _ = request.answer(&query, true).await;
+            if let Some(sender) = sender {
+                sender.inbound.until_turn_of_overlap().await;
+            }
             request.send_notifications().await;
+        });
+        MaybeReady::later(async move {
+            match session {
+                Some(session) => {
+                    session
+                        .spawn_overlap(OverlapKind::PartOfMessage, publish)
+                        .await
+                }
+                None => publish.await,
+            }
             Verdict::Pass
         })
     }

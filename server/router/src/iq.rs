@@ -28,7 +28,9 @@ impl Router {
             return Handled::Now;
         }
         let IqOutcome { result, mut after } = self.answer(&routed, &to).await;
-        if let Some((session, reply)) = self.reply_if_room(&routed, result) {
+        if routed.until_turn().await
+            && let Some((session, reply)) = self.reply_if_room(&routed, result)
+        {
             // The request counts as handled once its reply waits, so the effects of a change must
             // come first (delivery: no-self-wait).
             if let Some(effects) = after.take_if(|_| routed.stanza.type_ == Type::Set) {

@@ -45,7 +45,7 @@ impl Undecided {
         refusal.inspect(|error| _ = router.refuse(&self.0, error));
         if let Some(session) = self.0.session() {
             router.metrics.routed(self.0.received_at.elapsed());
-            session.inbound.finish(self.0.stanza.payload.len_bytes());
+            session.finish_stanza(self.0.stanza.payload.len_bytes());
         }
     }
 }
@@ -58,7 +58,7 @@ impl Drop for Undecided {
             && let Some(session) = self.session()
         {
             session.inbound.abandon_connection();
-            session.inbound.finish(self.0.stanza.payload.len_bytes());
+            session.finish_stanza(self.0.stanza.payload.len_bytes());
             session.end(End::InDoubt);
         }
     }

@@ -131,7 +131,7 @@ impl InDoubtBatch {
         }
         for session in self.sessions.values() {
             session.inbound.abandon_connection();
-            session.inbound.finish(0);
+            session.finish_stanza(0);
         }
         let mut unsaved: Vec<PendingStanza> =
             self.stanzas.into_iter().chain(self.followers).collect();

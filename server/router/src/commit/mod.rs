@@ -147,7 +147,7 @@ impl Router {
             }
             let is_abandoned = session.inbound.is_abandoned();
             if is_abandoned {
-                session.inbound.finish(pending.bytes);
+                session.finish_stanza(pending.bytes);
             }
             !is_abandoned
         });

@@ -135,7 +135,7 @@ impl Router {
             }
             if let Some(session) = routed.session() {
                 self.metrics.routed(now - routed.received_at);
-                session.inbound.finish(pending.bytes);
+                session.finish_stanza(pending.bytes);
             }
         }
     }
@@ -144,7 +144,7 @@ impl Router {
         self.refuse(&pending.routed, &error);
         if let Some(session) = pending.routed.session() {
             self.metrics.routed(pending.routed.received_at.elapsed());
-            session.inbound.finish(pending.bytes);
+            session.finish_stanza(pending.bytes);
         }
     }
 }

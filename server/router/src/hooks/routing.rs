@@ -100,6 +100,8 @@ pub struct RoutedStanza {
     pub is_from_user_api: bool,
     /// A hook found the recipient's offline queue full. The stanza error must not reveal this.
     pub is_offline_queue_full: bool,
+    /// The stanza is routed beside earlier ones of its session; see [`RoutedStanza::until_turn`].
+    pub overlaps: bool,
     /// The tracing span, which ends when the stanza is handled.
     pub span: Span,
 }
@@ -120,6 +122,7 @@ impl RoutedStanza {
             is_privileged: false,
             is_from_user_api: false,
             is_offline_queue_full: false,
+            overlaps: false,
             span: Span::default(),
         }
     }

@@ -25,7 +25,10 @@ pub struct SessionControl {
     blocked: AtomicBool,
     /// The session's task has finished: queues processed, presence sent, session table updated.
     finished: AtomicBool,
-    finish: Notify,
+    /// Notified when the task is blocked or finished, the reader ends, half of the mailbox is free
+    /// again, the last pending response is complete, or the session ends. Waiters are rare, so
+    /// they share it to keep idle sessions small.
+    pub(super) changed: Notify,
 }
 
 /// Signals that the task has not seen yet.
@@ -108,7 +111,7 @@ impl SessionControl {
         let signals = self.signals.lock();
         self.blocked.store(signals.is_none(), Ordering::Release);
         drop(signals);
-        self.finish.notify_waiters();
+        self.changed.notify_waiters();
     }
 
     /// Waits until the task needs an acknowledgement that it has not been given.
@@ -171,7 +174,7 @@ impl SessionControl {
             *reader = None;
         }
         drop(reader);
-        self.finish.notify_waiters();
+        self.changed.notify_waiters();
     }
 
     /// Stops the reader if it is of this generation. A later connection's reader keeps running.
@@ -206,7 +209,7 @@ impl SessionControl {
     /// Marks the session's task as finished, and wakes the callers of `until_finished`.
     pub fn finished(&self) {
         self.finished.store(true, Ordering::Release);
-        self.finish.notify_waiters();
+        self.changed.notify_waiters();
     }
 
     /// Returns whether the session's task has finished.
@@ -221,7 +224,7 @@ impl SessionControl {
 
     async fn until(&self, done: impl Fn() -> bool) {
         loop {
-            let changed = self.finish.notified();
+            let changed = self.changed.notified();
             tokio::pin!(changed);
             changed.as_mut().enable();
             if done() {

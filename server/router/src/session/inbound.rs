@@ -5,18 +5,22 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 
 use arc_swap::ArcSwapOption;
+use meerkat_base::future::Fut;
+use meerkat_base::task::Task;
 use meerkat_base::time::Millis;
+use parking_lot::Mutex;
 use tokio::sync::Notify;
+
+use super::counts::{Counts, OverlapKind, REQUESTS_MAX};
+use super::{End, Session};
 
 /// The counters of a session's pending and handled inbound stanzas.
 #[derive(Default)]
 pub struct Inbound {
-    /// Number of handled stanzas. This is `h` once stream management (XEP-0198) is enabled.
-    handled: AtomicU32,
+    /// Only the lock of the session's signals is taken while this one is held.
+    counts: Mutex<Counts>,
     /// The queue that holds the pending stanzas: 0 for the commit queue, otherwise a room's.
     lane: AtomicU32,
-    pending: AtomicU32,
-    pending_bytes: AtomicU32,
     /// Stream management is enabled, so the client resends uncounted stanzas.
     is_managed: AtomicBool,
     /// No further stanza of this connection is handled or counted, so that the client resends them.
@@ -25,7 +29,7 @@ pub struct Inbound {
     checkpoint: AtomicU32,
     /// The account's other sessions at that time, if there were any.
     siblings: ArcSwapOption<Vec<u64>>,
-    /// Notified when `pending` decreases.
+    /// Notified when a pending stanza or an overlapping write is finished.
     decided: Notify,
 }
 
@@ -38,28 +42,19 @@ impl Inbound {
     /// Waits for the current lane to drain, and switches to `lane`. Order is preserved only within
     /// a lane.
     pub async fn change_lane(&self, lane: u32) {
-        self.until_empty().await;
+        self.until(|counts| counts.pending == 0).await;
         self.lane.store(lane, Ordering::Relaxed);
     }
 
     /// Records that a stanza has entered the queue.
     pub fn begin(&self, bytes: usize) {
-        self.pending_bytes.fetch_add(bytes as u32, Ordering::AcqRel);
-        self.pending.fetch_add(1, Ordering::AcqRel);
-    }
-
-    /// Records that a queued stanza has been handled.
-    pub fn finish(&self, bytes: usize) {
-        self.pending_bytes.fetch_sub(bytes as u32, Ordering::AcqRel);
-        self.handled_now();
-        self.pending.fetch_sub(1, Ordering::AcqRel);
-        self.decided.notify_one();
+        self.counts.lock().begin(bytes);
     }
 
     /// Counts a stanza that was handled immediately, with no earlier one pending.
     pub fn handled_now(&self) {
-        self.handled
-            .fetch_add(u32::from(!self.is_abandoned()), Ordering::AcqRel);
+        let mut counts = self.counts.lock();
+        counts.handled = counts.handled.wrapping_add(u32::from(!self.is_abandoned()));
     }
 
     /// Stops handling and counting stanzas until the session has a new connection.
@@ -123,43 +118,126 @@ impl Inbound {
 
     /// Continues the count of a session transferred from another node.
     pub fn resume_counting(&self, handled: u32) {
-        self.handled.store(handled, Ordering::Release);
+        self.counts.lock().handled = handled;
         self.is_managed.store(true, Ordering::Relaxed);
     }
 
     /// Returns the number of handled stanzas, modulo 2^32.
     pub fn handled(&self) -> u32 {
-        self.handled.load(Ordering::Acquire)
+        self.counts.lock().handled
     }
 
-    /// Returns whether no stanza is pending.
+    /// Returns whether all of the client's stanzas are handled.
     pub fn is_empty(&self) -> bool {
-        self.pending.load(Ordering::Acquire) == 0
+        self.counts.lock().is_empty()
+    }
+
+    /// Returns whether a write of [`Session::spawn_overlap`] is in progress.
+    pub fn has_overlap(&self) -> bool {
+        self.counts.lock().has_overlap()
     }
 
     /// Returns the number of pending stanzas, and their size in bytes.
     pub fn pending(&self) -> (usize, usize) {
-        (
-            self.pending.load(Ordering::Acquire) as usize,
-            self.pending_bytes.load(Ordering::Acquire) as usize,
-        )
+        let counts = self.counts.lock();
+        (counts.pending as usize, counts.pending_bytes as usize)
     }
 
-    /// Waits until all of the client's stanzas are handled. Supports only one waiter: the session's
-    /// reader.
+    /// Waits until all of the client's stanzas are handled.
     pub async fn until_empty(&self) {
-        self.below(1, usize::MAX).await;
+        self.until(|counts| counts.is_empty()).await;
     }
 
-    /// Waits until the pending stanzas are below both limits. Supports only one waiter: the
-    /// session's reader.
+    /// Waits until no overlapping write is in progress.
+    pub async fn until_no_overlap(&self) {
+        self.until(|counts| !counts.has_overlap()).await;
+    }
+
+    /// Waits until the stanzas before the overlapping write are handled.
+    pub async fn until_turn_of_overlap(&self) {
+        self.until(|counts| counts.is_turn_of_overlap()).await;
+    }
+
+    /// Waits until the session's task has the answers to each `<r/>` and to an overlapping write.
+    pub async fn until_answered(&self) {
+        self.until(|counts| !counts.has_requests() && !counts.has_overlap())
+            .await;
+    }
+
+    /// Waits until the pending stanzas are below both limits.
     pub async fn below(&self, stanzas: usize, bytes: usize) {
+        self.until(|counts| {
+            counts.pending == 0
+                || ((counts.pending as usize) < stanzas && (counts.pending_bytes as usize) < bytes)
+        })
+        .await;
+    }
+
+    async fn until(&self, is_done: impl Fn(&mut Counts) -> bool) {
         loop {
-            let (pending, pending_bytes) = self.pending();
-            if pending == 0 || (pending < stanzas && pending_bytes < bytes) {
-                return;
-            }
-            self.decided.notified().await;
+            // Created under the lock, so that no wakeup is missed.
+            let decided = {
+                let mut counts = self.counts.lock();
+                if is_done(&mut counts) {
+                    return;
+                }
+                self.decided.notified()
+            };
+            decided.await;
         }
+    }
+}
+
+impl Session {
+    /// Handles an `<r/>`. The session's task answers it once all earlier stanzas are handled.
+    pub fn answer_when_handled(&self) {
+        let mut counts = self.inbound.counts.lock();
+        if counts.is_empty() {
+            self.signal_answers(1);
+        } else {
+            counts.push_request();
+        }
+    }
+
+    /// Starts a write beside the pending stanzas, so that they can share a commit. A session has one
+    /// such write at a time. It must await [`Inbound::until_turn_of_overlap`] before it sends
+    /// anything, and must not wait for the client (delivery: sender-order, no-self-wait).
+    pub async fn spawn_overlap(self: &Arc<Self>, kind: OverlapKind, write: Fut<'static, ()>) {
+        self.inbound
+            .until(|counts| counts.begin_overlap(kind))
+            .await;
+        let session = self.clone();
+        Task::isolated("session").spawn(async move {
+            let has_panicked = Task::isolated("read position").catch(write).await.is_err();
+            session.inbound.until_turn_of_overlap().await;
+            if has_panicked {
+                session.inbound.abandon_connection();
+                session.end(End::InDoubt);
+            }
+            session.decide(Counts::finish_overlap);
+        });
+    }
+
+    /// Records that the oldest pending stanza has been handled.
+    pub(crate) fn finish_stanza(&self, bytes: usize) {
+        self.decide(|counts, is_counted| counts.finish(bytes, is_counted));
+    }
+
+    fn decide(&self, finish: impl FnOnce(&mut Counts, bool)) {
+        let mut counts = self.inbound.counts.lock();
+        finish(&mut counts, !self.inbound.is_abandoned());
+        // Under the lock, so that the reader cannot end the stream before these answers.
+        let due = counts.take_due_requests();
+        if due > 0 {
+            self.signal_answers(due);
+        }
+        drop(counts);
+        self.inbound.decided.notify_waiters();
+    }
+
+    fn signal_answers(&self, count: u16) {
+        self.control.signal(self, |signals| {
+            signals.answers_due = (signals.answers_due + count).min(REQUESTS_MAX);
+        });
     }
 }

@@ -7,6 +7,7 @@
 
 mod access;
 pub mod control;
+mod counts;
 mod delivery;
 mod held_memory;
 mod ids;
@@ -40,6 +41,7 @@ use crate::access::SaltDigest;
 use crate::account_cache::AccountInfo;
 use access::AccessDetails;
 use control::SessionControl;
+pub use counts::OverlapKind;
 pub use delivery::{Addressing, Delivery};
 pub use held_memory::HeldMemory;
 use ids::Ids;

@@ -115,7 +115,7 @@ impl Session {
         }
         state.transfer = Some(Box::new(Transfer::Out { to, flushing }));
         // A pending response may wait for this space.
-        self.bounds.room.notify_waiters();
+        self.control.changed.notify_waiters();
         SessionContents {
             mailbox: std::mem::take(&mut state.queue),
             delivered_ids: state.delivered_ids.all(),

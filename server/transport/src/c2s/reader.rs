@@ -12,7 +12,7 @@ use meerkat_base::rate_limit::token_bucket::TokenBucket;
 use meerkat_base::task::Task;
 use meerkat_net::socket::{Socket, buffers};
 use meerkat_router::session::{Delivery, End, Session};
-use meerkat_router::{Handled, Router};
+use meerkat_router::{Handled, Router, may_overtake_read_position};
 use meerkat_telemetry::limit::LimitKind;
 use tokio::sync::Notify;
 use tokio::time::Instant;
@@ -21,10 +21,6 @@ use xmpp_core::{Condition, Element, Stanza, StreamCondition, StreamError, ns, sm
 
 use super::read_ahead::{ReadAhead, Turn};
 use crate::admission::Permit;
-
-/// Maximum number of pending `<r/>` requests that each get their own `<a/>`. Further ones share an
-/// answer.
-const ANSWERS_DUE_MAX: u16 = 1000;
 
 pub struct ReaderSettings {
     pub pending_stanzas: usize,
@@ -192,8 +188,11 @@ impl Reader {
             let mut frame = match next {
                 Ok(Some(frame)) => frame,
                 Ok(None) => return None,
-                Err(error) => return Some(self.fail(&error)),
+                Err(error) => return Some(Box::pin(self.fail_in_order(error)).await),
             };
+            if self.session.inbound.has_overlap() && follows_read_position(&frame) {
+                self.session.inbound.until_no_overlap().await;
+            }
             if self.follows_responses(&frame) {
                 if ahead.is_none() {
                     self.mark_normalized_nick(&mut frame);
@@ -204,7 +203,7 @@ impl Reader {
                         Turn::Stopped(stop) => return Some(stop),
                         Turn::Overflowed => match Box::pin(self.refuse_request(frame)).await {
                             Ok(()) => continue,
-                            Err(error) => return Some(self.fail(&error)),
+                            Err(error) => return Some(Box::pin(self.fail_in_order(error)).await),
                         },
                     }
                 }
@@ -235,7 +234,7 @@ impl Reader {
                 Frame::Close => return Some(self.close().await),
             };
             if let Err(error) = handled {
-                return Some(self.fail(&error));
+                return Some(Box::pin(self.fail_in_order(error)).await);
             }
         }
     }
@@ -264,11 +263,14 @@ impl Reader {
             stanza.lang = self.lang.clone();
         }
         let inbound = &self.session.inbound;
-        // Only messages are pipelined, because the commit queue keeps their order. Other stanzas
-        // may read the store or cause a reply, so they wait for all earlier ones
+        // Messages are pipelined, because the commit queue keeps their order. Other stanzas may
+        // read the store or cause a reply, so all but a read position wait for the earlier ones
         // (delivery: sender-order).
         let handled = if stanza.kind == xmpp_core::Kind::Message {
             self.router.submit(&self.session, stanza).await
+        } else if self.router.may_overlap(&self.session, &stanza) {
+            self.router.submit_overlapping(&self.session, stanza).await;
+            return Ok(());
         } else {
             inbound.until_empty().await;
             if inbound.is_abandoned() {
@@ -352,12 +354,7 @@ impl Reader {
     pub(super) async fn element(&mut self, element: Element) -> Result<(), StreamError> {
         match (element.ns(), element.name()) {
             (ns::SM, "r") if self.session.inbound.is_managed() => {
-                // Answer after all earlier stanzas are handled. The counter is read when `<a/>` is
-                // written.
-                self.session.inbound.until_empty().await;
-                self.session.control.signal(&self.session, |signals| {
-                    signals.answers_due = (signals.answers_due + 1).min(ANSWERS_DUE_MAX);
-                });
+                self.session.answer_when_handled()
             }
             (ns::SM, "a") if self.session.inbound.is_managed() => {
                 let h =
@@ -416,6 +413,12 @@ impl Reader {
             .signal(&self.session, |signals| signals.bytes = Some(bytes));
     }
 
+    /// Like `fail`, but after the answers to earlier requests, which cannot follow a stream error.
+    async fn fail_in_order(&self, error: StreamError) -> Stop {
+        self.session.inbound.until_answered().await;
+        self.fail(&error)
+    }
+
     /// Ends the session with a stream error.
     fn fail(&self, error: &StreamError) -> Stop {
         tracing::debug!(jid = %self.session.jid, ?error, "closing client stream with an error");
@@ -423,6 +426,15 @@ impl Reader {
         self.signal_output(error.to_xml());
         self.session.end(End::Failed);
         Stop::Ended
+    }
+}
+
+/// Returns whether the frame must wait for a read position that is being written.
+fn follows_read_position(frame: &Frame) -> bool {
+    match frame {
+        Frame::Stanza(stanza) => !may_overtake_read_position(stanza),
+        Frame::Element(_) => false,
+        Frame::Header(_) | Frame::Malformed(_) | Frame::Close => true,
     }
 }
 

@@ -212,6 +212,11 @@ impl SessionTask {
                 let deadline = self.deadline();
                 timer.as_mut().reset(deadline);
             }
+            // The result of a read position usually comes from the same commit as this wake-up.
+            // If its task is runnable, the two share a socket write.
+            if self.session.inbound.has_overlap() {
+                tokio::task::yield_now().await;
+            }
         }
     }
 

@@ -8,7 +8,6 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use meerkat_storage::MessageId;
-use tokio::sync::Notify;
 use xmpp_core::{Kind, Type};
 
 use self::responses::Closing;
@@ -38,9 +37,6 @@ pub struct MailboxBounds {
     /// Maximum total size in bytes. A single stanza may exceed it.
     pub bytes: u32,
     queued_bytes: AtomicUsize,
-    /// Notified when half of the mailbox is free again, when the last pending response is complete,
-    /// and when the session ends.
-    pub(super) room: Notify,
 }
 
 impl MailboxBounds {
@@ -50,7 +46,6 @@ impl MailboxBounds {
             stanzas: stanzas.try_into().unwrap_or(u32::MAX),
             bytes: bytes.try_into().unwrap_or(u32::MAX),
             queued_bytes: AtomicUsize::new(0),
-            room: Notify::new(),
         }
     }
 }
@@ -171,7 +166,7 @@ impl Session {
     ) -> PutResult {
         loop {
             // Created before the check, so that no wakeup is missed.
-            let room = self.bounds.room.notified();
+            let room = self.control.changed.notified();
             match self.reserve() {
                 Reservation::Reserved => return self.put_reserved(read),
                 Reservation::NoRoom => {
@@ -286,7 +281,7 @@ impl Session {
         }
         drop(state);
         if left == self.bounds.stanzas as usize / 2 {
-            self.bounds.room.notify_waiters();
+            self.control.changed.notify_waiters();
         }
         Some(delivery)
     }
@@ -297,7 +292,7 @@ impl Session {
         let half = self.bounds.bytes as usize / 2;
         let before = self.bounds.queued_bytes.fetch_sub(bytes, Ordering::Relaxed);
         if before > half && before.saturating_sub(bytes) <= half {
-            self.bounds.room.notify_waiters();
+            self.control.changed.notify_waiters();
         }
     }
 
@@ -319,7 +314,7 @@ impl Session {
     /// Wakes the session's task and all tasks waiting for space, after the session has ended.
     pub(super) fn wake_for_end(&self) {
         self.wake.notify_one();
-        self.bounds.room.notify_waiters();
+        self.control.changed.notify_waiters();
     }
 
     /// Marks a saved message as acknowledged by this session. Returns whether it was

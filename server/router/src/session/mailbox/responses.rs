@@ -78,7 +78,7 @@ impl Session {
     /// Waits until no response is pending, or the session has ended.
     pub async fn until_responded(&self) {
         loop {
-            let changed = self.bounds.room.notified();
+            let changed = self.control.changed.notified();
             if !self.is_responding() || self.ended().is_some() {
                 return;
             }
@@ -94,7 +94,7 @@ impl Session {
             state.closing = Closing::Announced;
         }
         drop(state);
-        self.bounds.room.notify_waiters();
+        self.control.changed.notify_waiters();
     }
 
     /// Returns whether [`Session::announce_close`] was called.
@@ -143,7 +143,7 @@ impl Session {
         while let Some(next) = self.next_response() {
             next.await;
         }
-        self.bounds.room.notify_waiters();
+        self.control.changed.notify_waiters();
     }
 
     fn next_response(&self) -> Option<Fut<'static, ()>> {
