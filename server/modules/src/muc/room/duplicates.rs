@@ -20,25 +20,84 @@ const CLIENT_RETRY_MESSAGES: usize = 128;
 const REPLICA_RETRY_MESSAGES: usize = 2_048;
 /// Allows for the sender's other sessions, on nodes whose clocks differ.
 const MARGIN: Millis = 15_000;
+/// How long a sender's latest messages are cached. Every message in the first minute of a session
+/// may be a retry, and would otherwise need a read.
+const CACHED_FOR: Millis = 60_000;
+/// Maximum number of messages that a room caches, for all senders. A sender counts as one more.
+const CACHED_MESSAGES: usize = 8 * REPLICA_RETRY_MESSAGES;
 
-/// The latest archived messages of each sender, cached for the requests of one commit.
-pub type RecentMessagesBySender = HashMap<BareJid, RecentMessages>;
+/// The latest archived messages of the senders that may be retrying. It stays complete because only
+/// the room's task adds to the archive: once another has claimed the room, this one cannot save.
+#[derive(Default)]
+pub struct RecentMessagesBySender {
+    senders: HashMap<BareJid, RecentMessages>,
+    /// Counts towards `CACHED_MESSAGES`. Replaced entries stay counted until the next expiry.
+    size: usize,
+}
 
 #[derive(Default)]
-pub struct RecentMessages {
+struct RecentMessages {
+    /// The time of the request for which the archive was read. An earlier request may need older
+    /// messages.
+    time: Millis,
     requests: HashSet<RequestId>,
     fingerprints: HashSet<u64>,
+}
+
+impl RecentMessagesBySender {
+    /// Records a message that the room has saved.
+    pub fn record(&mut self, message: &Message) {
+        if let Some(latest) = self.senders.get_mut(&message.sender.bare()) {
+            latest.add(message);
+            self.size += 1;
+        }
+        if self.size > CACHED_MESSAGES {
+            self.clear();
+        }
+    }
+
+    pub fn expire(&mut self, now: Millis) {
+        self.senders
+            .retain(|_, latest| latest.time.abs_diff(now) < CACHED_FOR);
+        self.senders.shrink_to_fit();
+        self.size = self.senders.values().map(RecentMessages::size).sum();
+    }
+
+    pub fn clear(&mut self) {
+        *self = RecentMessagesBySender::default();
+    }
+
+    fn find(&self, sender: &BareJid, time: Millis) -> Option<&RecentMessages> {
+        self.senders
+            .get(sender)
+            .filter(|latest| latest.time <= time)
+    }
+
+    fn insert(&mut self, sender: BareJid, latest: RecentMessages) {
+        if self.size + latest.size() > CACHED_MESSAGES {
+            self.clear();
+        }
+        self.size += latest.size();
+        self.senders.insert(sender, latest);
+    }
+}
+
+impl RecentMessages {
+    fn add(&mut self, message: &Message) {
+        self.requests.insert(message.request);
+        self.fingerprints.extend(retry_fingerprint(&message.stanza));
+    }
+
+    fn size(&self) -> usize {
+        self.requests.len().max(self.fingerprints.len()) + 1
+    }
 }
 
 impl Room {
     /// Returns whether a retried request was already executed, here or on the room's previous owner
     /// node. If the archive cannot be read, the request must not be rejected: the task exits, and
     /// its successor receives the request again.
-    pub(super) async fn is_duplicate(
-        &mut self,
-        request: &Request,
-        archived: &mut RecentMessagesBySender,
-    ) -> Result<bool, StanzaError> {
+    pub(super) async fn is_duplicate(&mut self, request: &Request) -> Result<bool, StanzaError> {
         let (Action::Stanza(stanza) | Action::Command(stanza)) = &request.action else {
             return Ok(false);
         };
@@ -56,19 +115,25 @@ impl Room {
         if self.log.messages.iter().any(|message| is_original(message)) {
             return Ok(true);
         }
-        if self.is_archived() && self.tenure != Tenure::Ended && !archived.contains_key(&sender) {
+        if self.is_archived()
+            && self.tenure != Tenure::Ended
+            && self.recent.find(&sender, request.time).is_none()
+        {
             match self.read_latest(&sender, request.time).await {
-                Ok(latest) => _ = archived.insert(sender.clone(), latest),
+                Ok(latest) => self.recent.insert(sender.clone(), latest),
                 Err(_) => self.tenure = Tenure::Ended,
             }
         }
         if self.tenure == Tenure::Ended {
             return Err(store_unavailable(()));
         }
-        Ok(archived.get(&sender).is_some_and(|latest| {
-            latest.requests.contains(&request.id)
-                || fingerprint.is_some_and(|own| latest.fingerprints.contains(&own))
-        }))
+        Ok(self
+            .recent
+            .find(&sender, request.time)
+            .is_some_and(|latest| {
+                latest.requests.contains(&request.id)
+                    || fingerprint.is_some_and(|own| latest.fingerprints.contains(&own))
+            }))
     }
 
     async fn read_latest(
@@ -93,15 +158,15 @@ impl Room {
         if saved.len() == CLIENT_RETRY_MESSAGES && saved[0].time + MARGIN >= time {
             saved = read(MARGIN, REPLICA_RETRY_MESSAGES).await?;
         }
-        let mut latest = RecentMessages::default();
+        let mut latest = RecentMessages {
+            time,
+            ..RecentMessages::default()
+        };
         for message in saved
             .iter()
             .filter_map(|saved| Message::read(saved, self.number(), &self.router))
         {
-            latest.requests.insert(message.request);
-            latest
-                .fingerprints
-                .extend(retry_fingerprint(&message.stanza));
+            latest.add(&message);
         }
         Ok(latest)
     }

@@ -8,7 +8,6 @@ use meerkat_services::archive::reference::{self, CORRECTION, FASTENING};
 use meerkat_storage::{MessageId, NewMessage};
 use xmpp_core::{ChildRef, Jid, Kind, Stanza, StanzaError, Type, ns};
 
-use super::duplicates::RecentMessagesBySender;
 use super::moderate::MODERATION_0;
 use super::{Actor, Origin, Room, Tenure};
 use crate::muc::affiliation::{Affiliation, Role};
@@ -47,9 +46,8 @@ pub fn is_subject(stanza: &Stanza) -> bool {
 impl Room {
     pub(super) async fn post_batch(&mut self, batch: Vec<(Origin, Box<Request>)>) {
         let mut accepted = Vec::with_capacity(batch.len());
-        let mut archived = RecentMessagesBySender::default();
         for (_, request) in &batch {
-            let mut outcome = match self.is_duplicate(request, &mut archived).await {
+            let mut outcome = match self.is_duplicate(request).await {
                 Ok(false) => self.accept(&self.actor(request), request).map(Some),
                 other => other.map(|_| None),
             };
@@ -217,6 +215,9 @@ impl Room {
                 self.number(),
                 message.mark.id(),
             );
+        }
+        if saved.is_some() {
+            self.recent.record(&message);
         }
         let message = Arc::new(message);
         self.add_to_history(&message);

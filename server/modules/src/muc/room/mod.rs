@@ -57,6 +57,7 @@ use super::record::{Member, RoomRecord};
 use super::wire::{Action, Outcome, Position, Reply, Request};
 use super::{RoomInbox, Rooms, nick, temporary_error};
 pub use avatar::{photo_hashes, vcard_item};
+use duplicates::RecentMessagesBySender;
 use invite::SentInvitation;
 use replicas::AttachedReplica;
 pub use stored::Claims;
@@ -91,6 +92,8 @@ struct Room {
     log: Log,
     /// The discussion history sent on join. `None` if not loaded yet.
     history: Option<Log>,
+    /// The archived messages that a retry is compared with.
+    recent: RecentMessagesBySender,
     replicas: Vec<AttachedReplica>,
     /// Nodes that were requested to attach and have not done so, each with the starting position
     /// for its new followers.

@@ -35,7 +35,7 @@ impl Room {
         {
             return Err(StanzaError::bad_request().with_text("<retract/> is missing"));
         }
-        if self.is_duplicate(request, &mut Default::default()).await? {
+        if self.is_duplicate(request).await? {
             return Ok(());
         }
         let missing =

@@ -22,7 +22,7 @@ impl Room {
         stanza: &Stanza,
         request: &Request,
     ) -> Result<(), StanzaError> {
-        if self.is_duplicate(request, &mut Default::default()).await? {
+        if self.is_duplicate(request).await? {
             return Ok(());
         }
         let message = self.accept(actor, request)?;

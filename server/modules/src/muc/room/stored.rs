@@ -227,6 +227,7 @@ impl Room {
             (
                 self.log,
                 self.history,
+                self.recent,
                 self.voices,
                 self.applicants,
                 self.invitations,

@@ -48,6 +48,7 @@ pub fn spawn(rooms: Arc<Rooms>, router: Arc<Router>, jid: BareJid) -> Arc<RoomIn
         occupant_sessions: Default::default(),
         log: Default::default(),
         history: None,
+        recent: Default::default(),
         replicas: Default::default(),
         awaited_nodes: Default::default(),
         unsent_attach_requests: Vec::new(),
@@ -240,6 +241,7 @@ impl Room {
             },
             now,
         );
+        self.recent.expire(now);
         self.requests.shrink_to_fit();
         for (session, presence) in std::mem::take(&mut self.postponed) {
             self.apply_presence(&session, &presence);
