@@ -31,6 +31,8 @@ pub(crate) struct Child {
 }
 
 const INHERITS: u32 = u32::MAX;
+/// The space reserved for serializing an element. Most need no more, so the buffer rarely grows.
+const ELEMENT_BYTES: usize = 512;
 
 /// One first-level child.
 #[derive(Debug, Clone, Copy)]
@@ -153,7 +155,7 @@ impl Payload {
 
     /// Creates a payload with these children, in order.
     pub fn from_elements(elements: &[Element]) -> Payload {
-        let mut builder = Builder::default();
+        let mut builder = Builder::with_capacity(ELEMENT_BYTES);
         for element in elements {
             builder.push(element);
         }
@@ -252,7 +254,7 @@ impl Payload {
 
     /// Returns a copy with `element` appended.
     pub fn with(&self, element: &Element) -> Payload {
-        let mut builder = self.to_builder(0);
+        let mut builder = self.to_builder(ELEMENT_BYTES);
         builder.push(element);
         builder.finish()
     }
@@ -277,7 +279,7 @@ impl Payload {
         if kept.iter().all(|keep| *keep) {
             return;
         }
-        let mut builder = Builder::default();
+        let mut builder = Builder::with_capacity(self.len_bytes());
         let bytes: &[u8] = self.bytes();
         let mut at = 0;
         for (child, keep) in self.index().iter().zip(kept) {
@@ -313,13 +315,19 @@ impl PartialEq for Payload {
 }
 
 /// Collects canonical bytes and their index.
-#[derive(Default)]
 struct Builder {
     bytes: Vec<u8>,
     children: SmallVec<[Child; 6]>,
 }
 
 impl Builder {
+    fn with_capacity(bytes: usize) -> Builder {
+        Builder {
+            bytes: Vec::with_capacity(bytes),
+            children: SmallVec::new(),
+        }
+    }
+
     fn push(&mut self, element: &Element) {
         let start = self.bytes.len();
         element.write(ns::CLIENT, &mut self.bytes);

@@ -8,6 +8,7 @@ use meerkat_storage::MessageId;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
+use xmpp_core::xml::escape;
 use xmpp_core::{BareJid, Element, Jid, Stanza, Type, ns};
 
 use super::affiliation::{Affiliation, Role};
@@ -133,6 +134,23 @@ impl PresenceDetails {
             ..PresenceDetails::answering(presence)
         }
     }
+
+    /// Writes the part of `<item/>` that follows its attributes.
+    fn finish_item(&self, xml: &mut Vec<u8>) {
+        if self.actor.is_none() && self.reason.is_none() {
+            return xml.extend_from_slice(b"/>");
+        }
+        xml.push(b'>');
+        if let Some(nick) = &self.actor {
+            let actor = Element::new("actor", ns::MUC_USER).attr("nick", nick);
+            actor.write(ns::MUC_USER, xml);
+        }
+        if let Some(reason) = &self.reason {
+            let reason = Element::new("reason", ns::MUC_USER).text(reason);
+            reason.write(ns::MUC_USER, xml);
+        }
+        xml.extend_from_slice(b"</item>");
+    }
 }
 
 impl Occupant {
@@ -227,39 +245,34 @@ impl Occupant {
         let (occupant_session, presence) = self.newest();
         let is_own = reader == PresenceRecipient::Own;
         let has_left = type_ == Type::Unavailable && note.new_nick.is_none();
-        let item = item(
-            self.affiliation,
-            if has_left { Role::None } else { self.role },
-        )
-        .attr_opt(
-            "jid",
-            (reader
-                != PresenceRecipient::Other {
-                    sees_real_jids: false,
-                })
-            .then_some(occupant_session.jid.as_str()),
-        )
-        .attr_opt("nick", note.new_nick.as_ref())
-        .children(
-            note.actor
-                .iter()
-                .map(|nick| Element::new("actor", ns::MUC_USER).attr("nick", nick)),
-        )
-        .children(
-            note.reason
-                .iter()
-                .map(|reason| Element::new("reason", ns::MUC_USER).text(reason)),
-        );
+        let role = if has_left { Role::None } else { self.role };
+        // Written without a tree, because a join needs this for every occupant.
+        let mut xml = Vec::with_capacity(256);
+        xml.extend_from_slice(b"<x xmlns='http://jabber.org/protocol/muc#user'><item");
+        escape::attribute("affiliation", self.affiliation.as_str(), &mut xml);
+        escape::attribute("role", role.as_str(), &mut xml);
+        if !matches!(
+            reader,
+            PresenceRecipient::Other {
+                sees_real_jids: false
+            }
+        ) {
+            escape::attribute("jid", occupant_session.jid.as_str(), &mut xml);
+        }
+        if let Some(nick) = &note.new_nick {
+            escape::attribute("nick", nick, &mut xml);
+        }
+        note.finish_item(&mut xml);
         let codes = note
             .codes
             .iter()
             .copied()
             .filter(|code| is_own || *code != NICK_CHANGED);
         let codes = is_own.then_some(110).into_iter().chain(codes);
-        let x = Element::new("x", ns::MUC_USER)
-            .child(item)
-            .children(codes.map(status))
-            .children(note.extra_child.clone());
+        for child in codes.map(status).chain(note.extra_child.clone()) {
+            child.write(ns::MUC_USER, &mut xml);
+        }
+        xml.extend_from_slice(b"</x>");
         // The status text of an available presence must not be repeated when the occupant is
         // removed.
         let mut stanza = if presence.type_ == type_ {
@@ -272,10 +285,14 @@ impl Occupant {
             .iter()
             .filter(|_| !has_left)
             .for_each(|hats| stanza.payload.push(hats));
-        stanza
-            .with_from(self.address.clone())
-            .with_child(&x)
-            .with_child(&self.id_element())
+        stanza.payload.push_raw(&xml);
+        xml.clear();
+        xml.extend_from_slice(b"<occupant-id");
+        escape::attribute("xmlns", ns::OCCUPANT_ID, &mut xml);
+        escape::attribute("id", &self.id, &mut xml);
+        xml.extend_from_slice(b"/>");
+        stanza.payload.push_raw(&xml);
+        stanza.with_from(self.address.clone())
     }
 }
 

@@ -8,6 +8,7 @@ use meerkat_router::session::Delivery;
 use meerkat_router::{Router, StanzaIds, stanza_error};
 use meerkat_storage::archive::{ArchiveFilter, NewestPage, PageEnd};
 use meerkat_storage::{AccountNumber, MessageId, StoredMessage};
+use xmpp_core::xml::escape;
 use xmpp_core::{Element, Jid, Payload, Stanza, StanzaError, Type, date, ns};
 
 use super::former_ids::IdLookup;
@@ -276,18 +277,16 @@ fn results(
 }
 
 fn wrapped(namespace: &str, query: &Query, id: &str, time: u64, stanza: &Stanza) -> Payload {
-    let attributes = Element::new("result", namespace)
-        .attr_opt("queryid", query.queryid.as_deref())
-        .attr("id", id);
-    let delay = Element::new("delay", ns::DELAY).attr("stamp", date::format_utc(time));
-    let forwarded = Element::new("forwarded", ns::FORWARD).child(delay);
-    let result = attributes.to_xml();
-    let forwarded = forwarded.to_xml();
     let mut xml = Vec::with_capacity(stanza.payload.len_bytes() + 600);
-    // Reopen both elements: `<result/>` is self-closing, and `<forwarded>` has an end tag.
-    xml.extend_from_slice(result.trim_end_matches("/>").as_bytes());
-    xml.extend_from_slice(b">");
-    xml.extend_from_slice(forwarded.trim_end_matches("</forwarded>").as_bytes());
+    xml.extend_from_slice(b"<result");
+    escape::attribute("xmlns", namespace, &mut xml);
+    if let Some(queryid) = query.queryid.as_deref() {
+        escape::attribute("queryid", queryid, &mut xml);
+    }
+    escape::attribute("id", id, &mut xml);
+    xml.extend_from_slice(b"><forwarded xmlns='urn:xmpp:forward:0'><delay xmlns='urn:xmpp:delay'");
+    escape::attribute("stamp", &date::format_utc(time), &mut xml);
+    xml.extend_from_slice(b"/>");
     stanza.write_in(ns::CLIENT, &mut xml);
     xml.extend_from_slice(b"</forwarded></result>");
     let mut payload = Payload::empty();
