@@ -11,6 +11,7 @@ mod bind;
 pub(crate) mod bosh;
 mod finish;
 mod hibernation;
+mod login_queue;
 mod negotiation;
 mod overload;
 mod read_ahead;

@@ -19,6 +19,7 @@ use tokio::time::Instant;
 use xmpp_core::xml::{Fault, Frame, Malformed, Scanner};
 use xmpp_core::{Condition, Element, Stanza, StreamCondition, StreamError, ns, sm};
 
+use super::login_queue::{AFTER_BIND, LoginQueue};
 use super::read_ahead::{ReadAhead, Turn};
 use crate::admission::Permit;
 
@@ -31,6 +32,8 @@ pub struct ReaderSettings {
     pub resume_seconds: Option<u32>,
     /// Whether Client State Indication (XEP-0352) is enabled.
     pub csi: bool,
+    /// Shared by all connections since the last reload.
+    pub logins: LoginQueue,
 }
 
 pub struct Reader {
@@ -279,8 +282,14 @@ impl Reader {
             let router = self.router.clone();
             let session = self.session.clone();
             let submit = Box::pin(async move { router.submit(&session, stanza).await });
+            let respond = pin!(self.session.respond(submit));
+            let handled = if self.router.now() < self.session.opened + AFTER_BIND {
+                self.settings.logins.proceed(respond).await
+            } else {
+                respond.await
+            };
             // A stanza whose response waits for the client has taken effect.
-            self.session.respond(submit).await.unwrap_or(Handled::Now)
+            handled.unwrap_or(Handled::Now)
         };
         match handled {
             Handled::AfterCommit => {

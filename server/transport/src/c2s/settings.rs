@@ -112,6 +112,7 @@ fn task_settings(config: &Config) -> TaskSettings {
 fn reader_settings(config: &Config) -> ReaderSettings {
     let resume = config.c2s.resume_seconds;
     ReaderSettings {
+        logins: Default::default(),
         pending_stanzas: config.limits.pending_commit_stanzas as usize,
         pending_bytes: config.limits.pending_commit_bytes as usize,
         read_ahead_bytes: config.limits.mailbox_bytes as usize,

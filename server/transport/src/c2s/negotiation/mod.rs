@@ -8,6 +8,7 @@ mod login;
 
 use std::io::ErrorKind;
 use std::net::SocketAddr;
+use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -259,23 +260,27 @@ impl Negotiator {
         let Some(action) = self.negotiation.poll_action() else {
             return Progress::NeedsInput;
         };
+        let reader = self.settings.reader.clone();
+        let logins = &reader.logins;
         match action {
             Action::Send(bytes) => self.unsent.extend(bytes),
             Action::StartTls { proceed } => return self.start_tls(proceed).await,
             Action::NewStream => self.scanner.reset(),
             Action::Secret { account, mechanism } => {
-                let lookup = self.secret(&account, mechanism).await;
+                let lookup = logins.start(pin!(self.secret(&account, mechanism))).await;
                 self.negotiation.answer_secret(lookup, &mut random_bytes);
             }
-            Action::CheckPassword(check) => self.check_password(check).await,
+            Action::CheckPassword(check) => logins.proceed(pin!(self.check_password(check))).await,
             Action::VerifyPassword { account, password } => {
-                let verified = Box::pin(self.verify(&account, &password)).await;
+                let verified = logins
+                    .start(Box::pin(self.verify(&account, &password)))
+                    .await;
                 self.negotiation
                     .answer_checked(verified.map_or_else(Verdict::Refused, |_| Verdict::Right));
             }
             Action::VerifyBearer { host, token } => {
                 let verified = match BareJid::new(None, &host.name) {
-                    Ok(domain) => Box::pin(self.verify(&domain, &token)).await,
+                    Ok(domain) => logins.start(Box::pin(self.verify(&domain, &token))).await,
                     Err(_) => Err(AuthError::Unavailable),
                 };
                 self.negotiation
@@ -287,12 +292,19 @@ impl Negotiator {
                 mechanism,
                 proof,
             } => {
-                let verified =
-                    Box::pin(self.verify_token(account, &agent, mechanism, &proof)).await;
+                let verified = logins
+                    .start(Box::pin(
+                        self.verify_token(account, &agent, mechanism, &proof),
+                    ))
+                    .await;
                 self.negotiation.answer_verified(verified);
             }
             Action::StoredHashes { .. } => self.negotiation.answer_hashes(&self.login.hashes),
-            Action::Inline { account, inline } => Box::pin(self.inline(&account, inline)).await,
+            Action::Inline { account, inline } => {
+                logins
+                    .proceed(Box::pin(self.inline(&account, inline)))
+                    .await
+            }
             Action::Authenticated { account, mechanism } => {
                 self.authenticated(&account, mechanism).await
             }
@@ -324,7 +336,9 @@ impl Negotiator {
                         .handle_error(StreamCondition::NotAuthorized.into()),
                 }
             }
-            Action::Bind { jid, by_server } => self.bind(jid, by_server).await,
+            Action::Bind { jid, by_server } => {
+                logins.proceed(pin!(self.bind(jid, by_server))).await
+            }
             Action::Resume { account, resume } => self.resume(&account, resume).await,
             Action::Established(established) => {
                 if self.flush().await == Progress::Continue {
