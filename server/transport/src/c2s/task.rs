@@ -212,12 +212,17 @@ impl SessionTask {
                 let deadline = self.deadline();
                 timer.as_mut().reset(deadline);
             }
-            // The result of a read position usually comes from the same commit as this wake-up.
-            // If its task is runnable, the two share a socket write.
-            if self.session.inbound.has_overlap() {
+            if self.expects_more_output() {
                 tokio::task::yield_now().await;
             }
         }
+    }
+
+    /// Returns whether tasks that are runnable now are likely to add output, which can then share a
+    /// socket write. The result of a read position comes from the same commit as its marker, and
+    /// a contact's presence is followed by its presence in common rooms.
+    fn expects_more_output(&self) -> bool {
+        self.session.inbound.has_overlap() || self.session.has_single_presence()
     }
 
     /// Applies the signals from the reader and other tasks.

@@ -270,6 +270,14 @@ impl Session {
         state.queue.iter().any(|delivery| predicate(delivery))
     }
 
+    /// Returns whether the mailbox holds a single stanza, which is available or unavailable presence.
+    pub fn has_single_presence(&self) -> bool {
+        let state = self.state.lock();
+        state.queue.len() == 1
+            && state.queue[0].stanza.kind == Kind::Presence
+            && matches!(state.queue[0].stanza.type_, Type::None | Type::Unavailable)
+    }
+
     /// Takes the next stanza from the mailbox. Only the session's task calls this, followed by
     /// `unqueued` when it is done with the stanza.
     pub fn take(&self) -> Option<Arc<Delivery>> {
