@@ -364,3 +364,38 @@ fn messages_survive_late_or_lost_database_responses() {
     let retries: usize = for_each_seed(storm).into_iter().sum();
     assert!(retries > 0, "no client had to retry");
 }
+
+/// The read position is decided long before the message that it overlaps (delivery: sender-order).
+#[tokio::test(start_paused = true)]
+async fn read_position_is_not_counted_after_a_lost_commit() {
+    let servers = Servers::new(2).await;
+    servers.create_account("user0").await;
+    let (mut client, id) = servers.log_in(0, "user0", "phone").await;
+    servers.store.interrupt_next_save(Interruption::RequestLost);
+    let (pubsub, node, sm) = (ns::PUBSUB, ns::DISPLAYED, ns::SM);
+    let stanzas = format!(
+        "<message to='user0@localhost' type='chat'><body>1</body></message>\
+         <iq type='set' id='p'><pubsub xmlns='{pubsub}'><publish node='{node}'>\
+         <item id='a@localhost'><displayed xmlns='{node}'/></item></publish></pubsub></iq>\
+         <r xmlns='{sm}'/>"
+    );
+    client.send(&stanzas).await;
+    assert!(client.element("a", "error").await.is_none());
+    servers.store.heal();
+
+    let mut client = servers.authenticate(1, "user0").await;
+    let resume = format!("<resume xmlns='{sm}' previd='{id}' h='0'/>");
+    client.send(&resume).await;
+    let answer = client
+        .element("resumed", "failed")
+        .await
+        .expect("an answer");
+    // Only the initial presence is counted.
+    assert_eq!(
+        (answer.name(), answer.attribute("h")),
+        ("resumed", Some("1"))
+    );
+    while let Some(stanza) = client.stanza().await {
+        assert_ne!(stanza.id.as_deref(), Some("p"));
+    }
+}
