@@ -18,4 +18,5 @@ pub mod invites;
 pub mod last_logout;
 pub mod offline_retention;
 mod sealed;
+pub mod size_limited_lru;
 pub mod uploads;

@@ -2,40 +2,51 @@
 //! (delivery: client-retry).
 //!
 //! For one minute after resource binding, a message that equals one of the account's recent
-//! messages is acknowledged and dropped.
+//! messages is acknowledged and dropped. Phones bind often, so a session reads only the messages that
+//! are newer than those which the account's previous session has read.
 
-use std::collections::HashSet;
-use std::num::NonZeroUsize;
 use std::sync::Arc;
 use std::time::Duration;
 
 use cluster::SessionId;
-use lru::LruCache;
+use meerkat_base::time::Millis;
 use meerkat_router::hooks::{MaybeReady, RoutedStanza, Verdict};
 use meerkat_router::session::Session;
 use meerkat_router::{RETRY_MAX_AGE, Router, retry_fingerprint};
+use meerkat_services::size_limited_lru::SizeLimitedLru;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
-use meerkat_storage::{AccountNumber, StoreError};
+use meerkat_storage::{AccountNumber, MessageId, StoreError, StoredMessage};
 use parking_lot::Mutex;
 use tokio::time::{Instant, sleep};
 use xmpp_core::Stanza;
 
 /// Number of the sender's recent messages that are searched for the original.
 const LATEST: usize = 1024;
-/// Number of sessions whose recent messages are cached. After an eviction they are read again.
-const SESSIONS: NonZeroUsize = NonZeroUsize::new(1024).unwrap();
+/// Number of an account's sessions that are remembered. Any other reads the archive again.
+const SESSIONS: usize = 10;
+const CACHE_BYTES: usize = 32 << 20;
 /// How long the check waits for a database that is unavailable, as during a switchover, before the
 /// stream is ended.
 const READ_TIMEOUT: Duration = Duration::from_secs(5);
 const RETRY_INTERVAL: Duration = Duration::from_millis(250);
 
-/// The fingerprints of the messages that each session's account had sent before.
-pub struct Retries(Mutex<LruCache<SessionId, HashSet<u64>>>);
+#[derive(Default)]
+pub struct Retries(Mutex<SizeLimitedLru<AccountNumber, Recent, CACHE_BYTES>>);
 
-impl Default for Retries {
-    fn default() -> Retries {
-        Retries(Mutex::new(LruCache::new(SESSIONS)))
-    }
+/// The latest messages that an account has sent.
+#[derive(Clone, Default)]
+struct Recent {
+    /// Oldest first.
+    messages: Vec<Sent>,
+    /// Each session that has read them, with the newest ID at that time.
+    sessions: Vec<(SessionId, MessageId)>,
+}
+
+#[derive(Clone, Copy)]
+struct Sent {
+    id: MessageId,
+    time: Millis,
+    fingerprint: Option<u64>,
 }
 
 impl Retries {
@@ -58,55 +69,100 @@ impl Retries {
             router.deliver_original(&routed.stanza.to.as_ref().unwrap_or(&session.jid).bare());
             Verdict::Drop
         };
-        let cached = self
-            .0
-            .lock()
-            .get(&session.id)
-            .map(|latest| latest.contains(&fingerprint));
-        if let Some(is_retry) = cached {
-            return MaybeReady::Now(verdict(is_retry));
-        }
+        let mut recent = match self.0.lock().get_mut(&session.account) {
+            None => Recent::default(),
+            Some(recent) => match recent.precedes(session.id, fingerprint) {
+                Some(is_retry) => return MaybeReady::Now(verdict(is_retry)),
+                None => recent.clone(),
+            },
+        };
         MaybeReady::later(async move {
-            let Ok(latest) = read_with_retries(session, router).await else {
+            if recent.read_with_retries(session, router).await.is_err() {
                 return Verdict::Refuse(routed.refusal_if_unchecked());
-            };
-            let is_retry = latest.contains(&fingerprint);
-            self.0.lock().put(session.id, latest);
+            }
+            let is_retry = recent.precedes(session.id, fingerprint) == Some(true);
+            let bytes = size_of_val(&*recent.messages) + size_of_val(&*recent.sessions);
+            self.0.lock().put(session.account, recent, bytes);
             verdict(is_retry)
         })
     }
 }
 
-/// Reads the fingerprints, retrying while the database is unavailable. A client without stream
-/// management gets an immediate temporary error instead.
-async fn read_with_retries(session: &Session, router: &Router) -> Result<HashSet<u64>, StoreError> {
-    let deadline = Instant::now() + READ_TIMEOUT;
-    loop {
-        match read(session.account, router).await {
-            Err(_) if session.inbound.is_managed() && Instant::now() < deadline => {
-                sleep(RETRY_INTERVAL).await
+impl Recent {
+    /// Returns whether such a message was sent before the session's read, or `None` if the session
+    /// has yet to read.
+    fn precedes(&self, session: SessionId, fingerprint: u64) -> Option<bool> {
+        let (_, newest) = self.sessions.iter().find(|(id, _)| *id == session)?;
+        let is_original = |sent: &Sent| sent.fingerprint == Some(fingerprint) && sent.id <= *newest;
+        Some(self.messages.iter().any(is_original))
+    }
+
+    /// Reads the messages, retrying while the database is unavailable. A client without stream
+    /// management gets an immediate temporary error instead.
+    async fn read_with_retries(
+        &mut self,
+        session: &Session,
+        router: &Router,
+    ) -> Result<(), StoreError> {
+        let deadline = Instant::now() + READ_TIMEOUT;
+        while let Err(error) = self.read(session.account, router).await {
+            if !session.inbound.is_managed() || Instant::now() >= deadline {
+                return Err(error);
             }
-            latest => return latest,
+            sleep(RETRY_INTERVAL).await;
+        }
+        let newest = self.messages.last().map_or(MessageId(0), |sent| sent.id);
+        self.sessions.truncate(SESSIONS - 1);
+        self.sessions.insert(0, (session.id, newest));
+        Ok(())
+    }
+
+    async fn read(&mut self, owner: AccountNumber, router: &Router) -> Result<(), StoreError> {
+        router.until_saves_settle(owner).await?;
+        let start = router.now().saturating_sub(RETRY_MAX_AGE);
+        self.messages.retain(|sent| sent.time >= start);
+        if let Some(known) = self.messages.last().map(|sent| sent.id) {
+            let newer = read_sent(owner, Some(MessageId(known.0 - 1)), None, router).await?;
+            // If the last known message is missing, a failover may have lost earlier ones too.
+            if newer.first().is_some_and(|first| first.id == known) {
+                self.messages.extend(newer[1..].iter().map(Sent::of));
+                self.messages
+                    .drain(..self.messages.len().saturating_sub(LATEST));
+                self.messages.shrink_to_fit();
+                return Ok(());
+            }
+        }
+        let all = read_sent(owner, None, Some(start), router).await?;
+        self.messages = all.iter().map(Sent::of).collect();
+        Ok(())
+    }
+}
+
+impl Sent {
+    fn of(message: &StoredMessage) -> Sent {
+        let stanza = Stanza::read(&message.stanza).ok();
+        Sent {
+            id: message.id,
+            time: message.time,
+            fingerprint: stanza.as_ref().and_then(retry_fingerprint),
         }
     }
 }
 
-async fn read(owner: AccountNumber, router: &Router) -> Result<HashSet<u64>, StoreError> {
-    router.until_saves_settle(owner).await?;
-    let start = Some(router.now().saturating_sub(RETRY_MAX_AGE));
+async fn read_sent(
+    owner: AccountNumber,
+    after: Option<MessageId>,
+    start: Option<Millis>,
+    router: &Router,
+) -> Result<Vec<StoredMessage>, StoreError> {
     let filter = ArchiveFilter {
         sent: true,
+        after,
         start,
         ..ArchiveFilter::default()
     };
-    let latest = router
+    router
         .store()
         .archived(owner, &filter, PageEnd::Newest, LATEST)
-        .await?;
-    let stanzas = latest
-        .iter()
-        .filter_map(|message| Stanza::read(&message.stanza).ok());
-    Ok(stanzas
-        .filter_map(|stanza| retry_fingerprint(&stanza))
-        .collect())
+        .await
 }

@@ -3,13 +3,12 @@
 //! nodes with a session of the account receive all of those, so only they cache its last items.
 
 use std::collections::BTreeMap;
-use std::hash::Hash;
 use std::sync::Arc;
 use std::time::Duration;
 
-use ahash::{HashMap, RandomState};
-use lru::LruCache;
+use ahash::HashMap;
 use meerkat_router::Router;
+use meerkat_services::size_limited_lru::SizeLimitedLru;
 use meerkat_storage::StoreError;
 use meerkat_storage::pubsub::{PubsubItem, SMALL_ITEM_BYTES};
 use parking_lot::Mutex;
@@ -67,12 +66,6 @@ struct CachedItems {
     read: Instant,
     /// Whether the account's vCard has been checked for a photo to convert.
     is_vcard_checked: bool,
-}
-
-/// An LRU cache whose total size is limited to `BYTES`.
-struct SizeLimitedLru<K, V, const BYTES: usize> {
-    entries: LruCache<K, (V, usize), RandomState>,
-    bytes: usize,
 }
 
 impl Cache {
@@ -142,7 +135,7 @@ impl Cache {
     }
 
     pub fn record_vcard_check(&self, account: &BareJid) {
-        if let Some((cached, _)) = self.last.lock().items.entries.peek_mut(account) {
+        if let Some(cached) = self.last.lock().items.get_mut(account) {
             cached.is_vcard_checked = true;
         }
     }
@@ -229,39 +222,5 @@ impl Cache {
 impl LastByAccount {
     fn bucket_of(&self, account: &BareJid) -> u64 {
         self.last_event.hasher().hash_one(account) % INVALIDATION_BUCKETS
-    }
-}
-
-impl<K: Hash + Eq, V, const BYTES: usize> Default for SizeLimitedLru<K, V, BYTES> {
-    fn default() -> Self {
-        SizeLimitedLru {
-            entries: LruCache::unbounded_with_hasher(RandomState::new()),
-            bytes: 0,
-        }
-    }
-}
-
-impl<K: Hash + Eq, V: Clone, const BYTES: usize> SizeLimitedLru<K, V, BYTES> {
-    const ENTRY_BYTES: usize = 192;
-
-    fn get(&mut self, key: &K) -> Option<V> {
-        self.entries.get(key).map(|(value, _)| value.clone())
-    }
-
-    fn put(&mut self, key: K, value: V, bytes: usize) {
-        self.bytes += bytes + Self::ENTRY_BYTES;
-        self.bytes -= self
-            .entries
-            .put(key, (value, bytes + Self::ENTRY_BYTES))
-            .map_or(0, |(_, replaced)| replaced);
-        while self.bytes > BYTES
-            && let Some((_, (_, evicted))) = self.entries.pop_lru()
-        {
-            self.bytes -= evicted;
-        }
-    }
-
-    fn remove(&mut self, key: &K) {
-        self.bytes -= self.entries.pop(key).map_or(0, |(_, bytes)| bytes);
     }
 }

@@ -5,9 +5,7 @@
 
 use std::sync::Arc;
 
-use ahash::RandomState;
 use bytes::Bytes;
-use lru::LruCache;
 use meerkat_base::time::Millis;
 use meerkat_router::Router;
 use meerkat_storage::archive::NewestPage;
@@ -16,6 +14,7 @@ use parking_lot::Mutex;
 use tokio::time::Instant;
 
 use super::position::COUNT_LIMIT;
+use crate::size_limited_lru::SizeLimitedLru;
 
 const TOTAL_BYTES: usize = 64 << 20;
 const PAGE_BYTES: usize = 256 << 10;
@@ -23,6 +22,7 @@ const PAGE_BYTES: usize = 256 << 10;
 const OVERHEAD_BYTES: usize = 160;
 
 /// An LRU cache of pages, limited in bytes.
+#[derive(Default)]
 pub struct RoomPages {
     state: Mutex<State>,
     /// Shared with each [`Deletion`].
@@ -35,12 +35,13 @@ pub struct Deletion {
     _count: Arc<()>,
 }
 
+#[derive(Default)]
 struct State {
-    entries: LruCache<AccountNumber, Entry, RandomState>,
-    bytes: usize,
+    entries: SizeLimitedLru<AccountNumber, Entry, TOTAL_BYTES>,
     last_ticket: u64,
 }
 
+#[derive(Clone)]
 enum Entry {
     /// The read with this ticket is in progress. A write removes the entry, and so discards it.
     Reading(u64),
@@ -52,19 +53,6 @@ enum Entry {
     },
 }
 
-impl Default for RoomPages {
-    fn default() -> RoomPages {
-        RoomPages {
-            state: Mutex::new(State {
-                entries: LruCache::unbounded_with_hasher(RandomState::new()),
-                bytes: 0,
-                last_ticket: 0,
-            }),
-            deletions: Arc::default(),
-        }
-    }
-}
-
 impl RoomPages {
     /// Adds the messages that a room has saved under these IDs, each as its time and stanza.
     pub fn append(&self, room: AccountNumber, ids: &[MessageId], saved: &[(Millis, Bytes)]) {
@@ -73,7 +61,7 @@ impl RoomPages {
             mut page,
             limit,
             since,
-        }) = state.remove(room)
+        }) = state.entries.remove(&room)
         else {
             return;
         };
@@ -95,7 +83,7 @@ impl RoomPages {
 
     /// Drops a room's page. Call it after any other write of the room, and after a claim.
     pub fn forget(&self, room: AccountNumber) {
-        self.state.lock().remove(room);
+        self.state.lock().entries.remove(&room);
     }
 
     /// Suspends the cache while messages are deleted without the knowledge of their rooms.
@@ -109,9 +97,7 @@ impl RoomPages {
 
     /// Drops all pages.
     pub fn clear(&self) {
-        let mut state = self.state.lock();
-        state.entries.clear();
-        state.bytes = 0;
+        self.state.lock().entries = SizeLimitedLru::default();
     }
 
     /// Returns the newest `limit` messages of a room, from memory if possible.
@@ -137,7 +123,7 @@ impl RoomPages {
     }
 
     fn find(&self, room: AccountNumber, wanted: usize) -> Option<(NewestPage, Instant)> {
-        match self.state.lock().entries.get(&room)? {
+        match self.state.lock().entries.get_mut(&room)? {
             Entry::Cached { page, limit, since } if *limit >= wanted => {
                 let mut page = page.clone();
                 keep_newest(&mut page, wanted);
@@ -151,7 +137,7 @@ impl RoomPages {
     fn begin_read(&self, room: AccountNumber, is_only_writer: bool) -> Option<u64> {
         let mut state = self.state.lock();
         if !is_only_writer || Arc::strong_count(&self.deletions) > 1 {
-            state.remove(room);
+            state.entries.remove(&room);
             return None;
         }
         state.last_ticket += 1;
@@ -162,7 +148,7 @@ impl RoomPages {
 
     fn end_read(&self, room: AccountNumber, ticket: u64, entry: Entry) {
         let mut state = self.state.lock();
-        if matches!(state.entries.peek(&room), Some(Entry::Reading(own)) if *own == ticket) {
+        if matches!(state.entries.get_mut(&room), Some(Entry::Reading(own)) if *own == ticket) {
             state.insert(room, entry);
         }
     }
@@ -170,22 +156,10 @@ impl RoomPages {
 
 impl State {
     fn insert(&mut self, room: AccountNumber, entry: Entry) {
-        self.remove(room);
-        if entry.bytes() <= PAGE_BYTES {
-            self.bytes += entry.bytes();
-            self.entries.put(room, entry);
+        match entry.bytes() {
+            bytes @ ..=PAGE_BYTES => self.entries.put(room, entry, bytes),
+            _ => drop(self.entries.remove(&room)),
         }
-        while self.bytes > TOTAL_BYTES
-            && let Some((_, evicted)) = self.entries.pop_lru()
-        {
-            self.bytes -= evicted.bytes();
-        }
-    }
-
-    fn remove(&mut self, room: AccountNumber) -> Option<Entry> {
-        let entry = self.entries.pop(&room)?;
-        self.bytes -= entry.bytes();
-        Some(entry)
     }
 }
 
@@ -234,7 +208,7 @@ mod tests {
         assert_eq!((page.messages[0].id, page.earlier), (MessageId(3), 2));
         assert!(pages.find(ROOM, 3).is_none());
         save(&pages, 4, PAGE_BYTES);
-        assert_eq!(pages.state.lock().bytes, 0);
+        assert!(pages.find(ROOM, 1).is_none());
     }
 
     #[test]

@@ -1,0 +1,57 @@
+//! An LRU cache for values whose sizes differ widely.
+
+use std::hash::Hash;
+
+use ahash::RandomState;
+use lru::LruCache;
+
+/// The memory that an entry needs besides its value's content.
+const ENTRY_BYTES: usize = 192;
+
+/// An LRU cache whose total size is limited to `BYTES`.
+pub struct SizeLimitedLru<K, V, const BYTES: usize> {
+    entries: LruCache<K, (V, usize), RandomState>,
+    bytes: usize,
+}
+
+impl<K: Hash + Eq, V, const BYTES: usize> Default for SizeLimitedLru<K, V, BYTES> {
+    fn default() -> Self {
+        SizeLimitedLru {
+            entries: LruCache::unbounded_with_hasher(RandomState::new()),
+            bytes: 0,
+        }
+    }
+}
+
+impl<K: Hash + Eq, V: Clone, const BYTES: usize> SizeLimitedLru<K, V, BYTES> {
+    /// Returns a copy of a value.
+    pub fn get(&mut self, key: &K) -> Option<V> {
+        self.get_mut(key).cloned()
+    }
+
+    /// Returns a value, whose size the caller must not change.
+    pub fn get_mut(&mut self, key: &K) -> Option<&mut V> {
+        self.entries.get_mut(key).map(|(value, _)| value)
+    }
+
+    /// Adds or replaces a value of this size.
+    pub fn put(&mut self, key: K, value: V, bytes: usize) {
+        self.bytes += bytes + ENTRY_BYTES;
+        self.bytes -= self
+            .entries
+            .put(key, (value, bytes + ENTRY_BYTES))
+            .map_or(0, |(_, replaced)| replaced);
+        while self.bytes > BYTES
+            && let Some((_, (_, evicted))) = self.entries.pop_lru()
+        {
+            self.bytes -= evicted;
+        }
+    }
+
+    /// Removes a value, and returns it.
+    pub fn remove(&mut self, key: &K) -> Option<V> {
+        let (value, bytes) = self.entries.pop(key)?;
+        self.bytes -= bytes;
+        Some(value)
+    }
+}
