@@ -10,7 +10,7 @@ const POLL_INTERVAL: Duration = Duration::from_micros(500);
 /// Limits each wait, because a statement can wait for a lock that only a later step releases.
 const MAX_POLLS: u32 = 200;
 
-/// The commands to sqlx's threads. Each carries the sender's span, which its thread enters.
+/// The commands to SQLite's threads. Each carries the sender's span, which its thread enters.
 struct Commands {
     /// An overestimate, because other code asks for the current span too.
     queued: u32,

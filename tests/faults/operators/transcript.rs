@@ -71,7 +71,7 @@ pub fn take() -> (String, Option<String>) {
     )
 }
 
-/// Has one span, which is always current, so that sqlx reports its commands to `threads`.
+/// Has one span, which is always current, so that the store reports its commands to `threads`.
 struct Recorder {
     main: ThreadId,
     span: OnceLock<&'static Metadata<'static>>,

@@ -105,9 +105,15 @@ const RULES: &[Rule] = &[
     },
     Rule {
         layer: "server/backends/src",
-        except: &["server/backends/src/sqlite", "server/backends/src/postgres"],
+        except: &["server/backends/src/postgres"],
         never: &["sqlx::"],
-        reason: "only the two database backends use sqlx",
+        reason: "only the PostgreSQL backend uses sqlx",
+    },
+    Rule {
+        layer: "server/backends/src",
+        except: &["server/backends/src/sqlite"],
+        never: &["rusqlite::"],
+        reason: "only the SQLite backend uses rusqlite",
     },
 ];
 
@@ -144,7 +150,15 @@ const CRATES: &[(&str, &str)] = &[
 
 /// Prefixes of the libraries that only `backends` may depend on. `sources` also uses sqlx, to read
 /// the databases of other servers.
-const DRIVERS: &[&str] = &["sqlx", "aws-sdk", "aws-config", "rdkafka", "redis", "ldap3"];
+const DRIVERS: &[&str] = &[
+    "sqlx",
+    "rusqlite",
+    "aws-sdk",
+    "aws-config",
+    "rdkafka",
+    "redis",
+    "ldap3",
+];
 
 /// The parts of `modules` that other modules build on.
 const SHARED_MODULES: &[&str] = &[

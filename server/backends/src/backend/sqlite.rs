@@ -157,18 +157,7 @@ pub(super) fn has_data(path: &Path) -> bool {
     if path.metadata().map_or(true, |file| file.len() == 0) {
         return false;
     }
-    let query = || {
-        let runtime = tokio::runtime::Builder::new_current_thread()
-            .enable_all()
-            .build()
-            .ok()?;
-        runtime.block_on(tools::has_data(&Options::new(path))).ok()
-    };
-    // Callers may be inside a runtime, where another one cannot be started.
-    std::thread::scope(|scope| scope.spawn(query).join())
-        .ok()
-        .flatten()
-        .unwrap_or(true)
+    tools::has_data(&Options::new(path)).unwrap_or(true)
 }
 
 /// Reports a database on a network file system, as startup does.

@@ -7,6 +7,7 @@ use meerkat_storage::{NewMessage, StoreError};
 use crate::postgres::import::Import;
 use crate::sql::tables::{self, Table, Transfer, Type};
 use crate::sqlite::export::Export;
+use crate::sqlite::threads::ConnectionThread;
 
 /// Rows of a table, as JSON with binary values in hexadecimal.
 pub struct Rows {
@@ -105,36 +106,49 @@ pub async fn copy(
         .unwrap_or_else(|_| from.path.clone())
         .display()
         .to_string();
-    let mut export = Export::open(from).await?;
+    let (_lock, mut export) = Export::open(from).await?;
+    let last_message = export.between_calls().last_message;
     let (mut import, mut progress) = Import::open(to, &source).await?;
-    let last_account = export.last_assigned("account").await?;
-    let last_event = export.last_assigned("outbox").await?;
+    let last_account = export
+        .call(move |file| file.last_assigned("account"))
+        .await?;
+    let last_event = export
+        .call(move |file| file.last_assigned("outbox"))
+        .await?;
     // Numbers and ids may have gaps, but they increase, which is enough for a progress bar.
     let done = |part: u64, all: u64| (u128::from(part) * 500 / u128::from(all.max(1))) as u64;
-    while let Some(page) = export.accounts(progress.account).await? {
+    while let Some(page) = export
+        .call(move |file| file.accounts(progress.account))
+        .await?
+    {
         progress.account = page.last;
         import.accounts(page).await?;
         tell(done(progress.account, last_account));
     }
     if !progress.shared {
-        import.shared(&export.shared().await?).await?;
+        import
+            .shared(&export.call(move |file| file.shared()).await?)
+            .await?;
     }
     // After an import, ids start far above zero.
     let mut first = None;
-    while let Some(page) = export.messages(progress.message).await? {
+    while let Some(page) = export
+        .call(move |file| file.messages(progress.message))
+        .await?
+    {
         let first = *first.get_or_insert(page.last);
         progress.message = page.last;
         import.messages(page).await?;
-        tell(500 + done(progress.message - first, export.last_message - first));
+        tell(500 + done(progress.message - first, last_message - first));
     }
     // Rows from an earlier attempt are skipped.
     let mut told = 0;
-    while let Some(page) = export.outbox(told).await? {
+    while let Some(page) = export.call(move |file| file.outbox(told)).await? {
         told = page.last;
         import.outbox(page).await?;
     }
     let mut filed = 0;
-    while let Some(page) = export.cold(filed).await? {
+    while let Some(page) = export.call(move |file| file.cold(filed)).await? {
         filed = page.number;
         import.cold(page).await?;
     }
@@ -143,23 +157,32 @@ pub async fn copy(
             continue;
         }
         let mut row = 0;
-        while let Some((last, page)) = export.by_rowid(table, row).await? {
+        while let Some((last, page)) = export.call(move |file| file.by_rowid(table, row)).await? {
             row = last;
             import.by_rowid(page).await?;
         }
     }
     let mut copied = compare(&mut export, &mut import).await?;
-    copied.extend(export.omitted_rows().await?);
+    copied.extend(export.call(move |file| file.omitted_rows()).await?);
     import
-        .finish(last_account, export.last_message, last_event)
+        .finish(last_account, last_message, last_event)
         .await?;
+    export.close().await;
     tell(1000);
     Ok(copied)
 }
 
-async fn compare(export: &mut Export, import: &mut Import) -> Result<Vec<String>, StoreError> {
+async fn compare(
+    export: &mut ConnectionThread<Export>,
+    import: &mut Import,
+) -> Result<Vec<String>, StoreError> {
     let mut lines = Vec::new();
-    for (read, there) in export.sums().await?.into_iter().zip(import.sums().await?) {
+    for (read, there) in export
+        .call(move |file| file.sums())
+        .await?
+        .into_iter()
+        .zip(import.sums().await?)
+    {
         if read != there {
             return Err(StoreError::Corrupt(format!(
                 "the copy differs from the source: expected {read:?}, found {there:?}"

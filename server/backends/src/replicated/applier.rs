@@ -112,6 +112,7 @@ impl ReplicatedStore {
         let mut position = applied.index.max(*self.position.borrow());
         self.position.send_replace(position);
         let mut synced = None;
+        let mut is_lowered = false;
         let mut sync = std::pin::pin!(sleep(SYNC_INTERVAL));
         let mut next_check = Instant::now();
         loop {
@@ -121,10 +122,10 @@ impl ReplicatedStore {
                     file.rewrite(Rewrite::Advance(self.mark(position))).await?;
                     cluster.log.release(position);
                     synced = Some(position);
-                    // A starting node catches up at the normal priority. The call is repeated
-                    // because a connection that is reopened after an error has a new thread.
-                    if *self.is_ready.borrow() {
+                    // A starting node catches up at the normal priority.
+                    if !is_lowered && *self.is_ready.borrow() {
                         file.lower_priority().await?;
+                        is_lowered = true;
                     }
                     sync.as_mut().reset(Instant::now() + SYNC_INTERVAL);
                 }

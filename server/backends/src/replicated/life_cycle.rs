@@ -46,10 +46,16 @@ impl Replica for ReplicatedStore {
                 return Ok(ReplicaContent::Cluster(state.identity));
             }
             // An unreadable file counts as having data, so that it is never replaced.
-            Ok(match tools::has_data(&self.options).await {
-                Ok(false) => ReplicaContent::Empty,
-                Ok(true) | Err(_) => ReplicaContent::Standalone,
-            })
+            Ok(
+                match tools::on_thread(&self.options, |options, named| {
+                    tools::has_data(options).map_err(|error| named.error(&error))
+                })
+                .await
+                {
+                    Ok(false) => ReplicaContent::Empty,
+                    Ok(true) | Err(_) => ReplicaContent::Standalone,
+                },
+            )
         })
     }
 

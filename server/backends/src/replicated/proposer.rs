@@ -25,6 +25,7 @@ use super::barrier::Awaited;
 use super::codec::EncodedBatch;
 use super::{QUORUM_TIMEOUT, RETRY_DELAY, ReplicatedStore, since_epoch};
 use crate::sqlite::Options;
+use crate::sqlite::batching::let_senders_run;
 use crate::sqlite::replica::entry::{BatchId, ChangeOutcome, EntryOutcome};
 
 /// The limits of a batch. Its last write may exceed them.
@@ -223,6 +224,9 @@ impl Proposer<'_> {
             first = self.queue.recv() => first,
             () = acks_due => None,
         };
+        if let Some((first, _)) = &next {
+            let_senders_run(&self.queue, matches!(first, Proposal::Save(..))).await;
+        }
         let mut gathered = Gathered::default();
         let (mut writes, mut bytes) = (0, 0);
         while let Some((proposal, _permit)) = next {

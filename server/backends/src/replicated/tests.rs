@@ -11,8 +11,7 @@ use meerkat_storage::outbox::{OutboxGate, OutboxLimits, WhenFull};
 use meerkat_storage::*;
 use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng};
-use sqlx::sqlite::SqliteConnectOptions;
-use sqlx::{Connection, SqliteConnection};
+use rusqlite::params;
 use xmpp_core::BareJid;
 
 use super::applier::unhashed;
@@ -325,8 +324,8 @@ async fn an_sql_error_of_one_write_does_not_stop_the_log() {
     let trigger =
         "CREATE TRIGGER rejects BEFORE INSERT ON account WHEN new.jid = 'user2@example.com'
         BEGIN SELECT raise(ABORT, 'rejected'); END";
-    let mut connection = settings.connect().await.expect("connects");
-    let created = sqlx::query(trigger).execute(&mut connection).await;
+    let connection = settings.connect().expect("connects");
+    let created = connection.script(trigger);
     created.expect("creates the trigger");
     let outcomes = apply(&file, &[entry(1, (1..=3).map(create).collect())]).await;
     let [EntryOutcome::Applied { changes, .. }] = &outcomes[..] else {
@@ -386,22 +385,17 @@ async fn a_full_disk_applies_nothing_and_the_entry_succeeds_later() {
 
 /// Overwrites the root page of a table, which may be in use.
 async fn damage_table(path: &Path, table: &str) {
-    let options = SqliteConnectOptions::new().filename(path);
-    let mut connection = SqliteConnection::connect_with(&options)
-        .await
-        .expect("opens");
+    let connection = Options::new(path).connect().expect("opens");
     let sql =
         "SELECT (rootpage - 1) * page_size FROM sqlite_schema, pragma_page_size WHERE name = ?";
-    let offset = sqlx::query_scalar::<_, i64>(sql).bind(table);
-    let offset = offset
-        .fetch_one(&mut connection)
-        .await
+    let offset = connection
+        .one::<i64>(sql, params![table])
         .expect("the table exists");
     // A change and a checkpoint make other connections read the page from the file again.
     let sql = "UPDATE replica SET syncs = syncs + 1; PRAGMA wal_checkpoint(TRUNCATE)";
-    let checkpoint = sqlx::raw_sql(sql).execute(&mut connection);
-    checkpoint.await.expect("checkpoints");
-    connection.close().await.expect("closes");
+    let checkpoint = connection.script(sql);
+    checkpoint.expect("checkpoints");
+    connection.close().expect("closes");
     let file = std::fs::File::options().write(true).open(path);
     let written = file.expect("opens").write_all_at(&[0xa5; 8], offset as u64);
     written.expect("writes");

@@ -9,6 +9,7 @@ use xmpp_core::{BareJid, Jid, JidError};
 ///
 /// PostgreSQL fixes the types of a statement's parameters at its first use, so a NULL parameter
 /// must have the type of the value that it stands for.
+#[derive(Clone)]
 pub enum SqlValue {
     /// Any NULL in a result. As a parameter, it stands for a number or a time.
     Null,

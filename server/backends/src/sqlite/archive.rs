@@ -8,12 +8,19 @@
 use meerkat_base::time::Millis;
 use meerkat_storage::archive::{ArchiveFilter, MAX_TIME_SKEW, PageEnd};
 use meerkat_storage::*;
+use parking_lot::Mutex;
+use rusqlite::{Row, params};
 use xmpp_core::date::format_utc;
 
 use super::Sqlite;
 use super::apply::Change;
-use super::read::{SavedRow, saved};
+use super::connection::Connection;
+use super::failure::SqliteError;
+use super::read::saved;
+use super::rows::column;
 use super::text::matching;
+use super::write_state::WriteState;
+use crate::sql::import::ImportBorder;
 
 /// Strings that sort before and after all timestamps.
 const ALL_TIMES: (&str, &str) = ("", "~");
@@ -101,24 +108,9 @@ pub const COUNT_ALL: &str = "SELECT count(*) FROM (SELECT 1 FROM archive
     WHERE archive.owner = ?1 AND archive.id > ?2 AND archive.id < ?3 AND sent >= ?6
     AND EXISTS (SELECT 1 FROM account WHERE number = ?1) LIMIT ?7)";
 
-/// ?1 ids, ?2 and ?3 the first and last time, ?4 limit.
-macro_rules! tail {
-    ($what:literal, $order:literal) => {
-        concat!(
-            "SELECT ",
-            $what,
-            " FROM message WHERE id IN (SELECT value FROM json_each(?1)) AND time >= ?2 AND time <= ?3",
-            $order,
-            " LIMIT ?4"
-        )
-    };
-}
-
-pub const OF_TAIL: [&str; 3] = [
-    tail!("id, time, stanza, owners", " ORDER BY id"),
-    tail!("id, time, stanza, owners", " ORDER BY id DESC"),
-    concat!("SELECT count(*) FROM (", tail!("1", ""), ")"),
-];
+/// ?1 id, ?2 and ?3 the first and last time. A list of ids would cost a temporary table.
+pub const OF_TAIL: &str =
+    "SELECT id, time, stanza, owners FROM message WHERE id = ?1 AND time >= ?2 AND time <= ?3";
 
 /// Parameters: ?8 the match expression, ?9 the optional peer, ?10 the optional ids. The tables are
 /// read in the order listed, because matches are already sorted by id.
@@ -164,14 +156,26 @@ enum Form {
     Count = 2,
 }
 
-/// The query's bounds, as statement parameters.
-struct Bounds {
-    after: i64,
-    before: i64,
-    first: String,
-    last: String,
-    limit: i64,
+/// A query inside its read transaction.
+struct Query<'a> {
+    connection: &'a Connection,
+    owner: AccountNumber,
+    filter: &'a ArchiveFilter,
+    /// The match expression of a full-text search.
+    words: Option<String>,
+    /// The end from which the query reads.
+    end: PageEnd,
+    limit: usize,
+    import_border: Option<ImportBorder>,
+    /// The last indexed id.
+    indexed: MessageId,
+    /// The ids in the tail that match the filter apart from its time range, in reading order.
+    tail: Vec<MessageId>,
+    first_time: String,
+    last_time: String,
 }
+
+type Visit<'a> = &'a mut dyn FnMut(&Row<'_>) -> Result<(), SqliteError>;
 
 impl Archive for Sqlite {
     fn archived<'a>(
@@ -181,38 +185,7 @@ impl Archive for Sqlite {
         end: PageEnd,
         limit: usize,
     ) -> StoreFut<'a, Vec<StoredMessage>> {
-        Box::pin(async move {
-            let (indexed, mut tail) = self.sources(owner, filter).await?;
-            let bounds = self.bounds(filter, indexed, limit as u64).await?;
-            if filter.start.is_none() && filter.end.is_none() {
-                // All of them match, so only one page of them needs reading.
-                match end {
-                    PageEnd::Oldest => tail.truncate(limit),
-                    PageEnd::Newest => drop(tail.drain(..tail.len().saturating_sub(limit))),
-                }
-            }
-            let mut rows = match end {
-                PageEnd::Oldest => self.entries(owner, filter, &bounds, Form::Oldest).await?,
-                PageEnd::Newest => self.tail(tail.clone(), &bounds, Form::Newest).await?,
-            };
-            // Fill the rest of the page from the other source, which comes next in reading order.
-            let bounds = Bounds {
-                limit: bounds.limit - rows.len() as i64,
-                ..bounds
-            };
-            if bounds.limit > 0 {
-                rows.extend(match end {
-                    PageEnd::Oldest => self.tail(tail, &bounds, Form::Oldest).await?,
-                    PageEnd::Newest => self.entries(owner, filter, &bounds, Form::Newest).await?,
-                });
-            }
-            if end == PageEnd::Newest {
-                rows.reverse();
-            }
-            rows.into_iter()
-                .map(|row| saved(row, owner, &self.context))
-                .collect()
-        })
+        Box::pin(self.query(owner, filter, end, limit, |query| query.page()))
     }
 
     fn count_archived<'a>(
@@ -221,14 +194,8 @@ impl Archive for Sqlite {
         filter: &'a ArchiveFilter,
         at_most: u64,
     ) -> StoreFut<'a, u64> {
-        Box::pin(async move {
-            let (indexed, tail) = self.sources(owner, filter).await?;
-            let bounds = self.bounds(filter, indexed, at_most).await?;
-            let entries: Vec<(i64,)> = self.entries(owner, filter, &bounds, Form::Count).await?;
-            let tail: Vec<(i64,)> = self.tail(tail, &bounds, Form::Count).await?;
-            let count: i64 = entries.iter().chain(&tail).map(|row| row.0).sum();
-            Ok((count as u64).min(at_most))
-        })
+        let limit = usize::try_from(at_most).unwrap_or(usize::MAX);
+        Box::pin(self.query(owner, filter, PageEnd::Oldest, limit, |query| query.count()))
     }
 
     fn expired_owners<'a>(
@@ -246,154 +213,184 @@ impl Archive for Sqlite {
 }
 
 impl Sqlite {
-    /// Returns the last indexed id, and the ids in the tail that match the filter apart from its
-    /// time range.
-    async fn sources(
+    async fn query<T: Default + Send + 'static>(
         &self,
         owner: AccountNumber,
         filter: &ArchiveFilter,
-    ) -> Result<(MessageId, Vec<MessageId>), StoreError> {
-        let Some(text) = &filter.text else {
-            return Ok(self.write_state.lock().archived(owner, filter));
-        };
-        let Some(matching) = matching(owner, text) else {
-            return Ok(Default::default());
-        };
-        self.change(Change::UpdateTextIndex).await?;
-        let (indexed, tail) = self.write_state.lock().archived(owner, filter);
-        if tail.is_empty() {
-            return Ok((indexed, tail));
+        end: PageEnd,
+        limit: usize,
+        answer: fn(&Query<'_>) -> Result<T, SqliteError>,
+    ) -> Result<T, StoreError> {
+        let words = filter.text.as_ref().and_then(|text| matching(owner, text));
+        if words.is_some() {
+            self.change(Change::UpdateTextIndex).await?;
+        } else if filter.text.is_some() {
+            return Ok(T::default());
         }
-        let query = sqlx::query_as(TAIL_OF_TEXT)
-            .bind(json(&tail))
-            .bind(matching)
-            .bind(indexed.0 as i64);
-        let found: Vec<(i64,)> = self.all(query).await?;
-        Ok((
-            indexed,
-            found
-                .into_iter()
-                .map(|row| MessageId(row.0 as u64))
-                .collect(),
-        ))
+        let filter = Box::new(filter.clone());
+        let (write_state, import_border) = (self.write_state.clone(), self.import_border);
+        let read = self.readers.read(move |connection| {
+            let text =
+                |time: Option<Millis>, ever: &str| time.map_or_else(|| ever.to_owned(), format_utc);
+            let reading = connection.begin_read()?;
+            let mut query = Query {
+                connection: &reading,
+                owner,
+                filter: &filter,
+                words,
+                end,
+                limit,
+                import_border,
+                indexed: MessageId(0),
+                tail: Vec::new(),
+                first_time: text(filter.start, ALL_TIMES.0),
+                last_time: text(filter.end, ALL_TIMES.1),
+            };
+            query.search_tail(&write_state)?;
+            let answer = answer(&query)?;
+            reading.commit().map(|()| answer)
+        });
+        read.await
+    }
+}
+
+impl Query<'_> {
+    /// Must precede all statements, so that the snapshot is not older than the tail.
+    fn search_tail(&mut self, write_state: &Mutex<WriteState>) -> Result<(), SqliteError> {
+        let all_match = !self.has_times() && self.words.is_none();
+        let limit = if all_match { self.limit } else { usize::MAX };
+        (self.indexed, self.tail) =
+            write_state
+                .lock()
+                .tail()
+                .archived(self.owner, self.filter, self.end, limit);
+        if self.words.is_some() && !self.tail.is_empty() {
+            let values = params![json(&self.tail), self.words, self.indexed.0 as i64];
+            let mut found: Vec<i64> = self.connection.all(TAIL_OF_TEXT, values)?;
+            found.sort_unstable();
+            self.tail
+                .retain(|id| found.binary_search(&(id.0 as i64)).is_ok());
+        }
+        Ok(())
     }
 
-    async fn bounds(
+    fn page(&self) -> Result<Vec<StoredMessage>, SqliteError> {
+        let mut page = Vec::new();
+        let add: Visit<'_> = &mut |row| saved(row, self.owner).map(|message| page.push(message));
+        match self.end {
+            PageEnd::Oldest => {
+                let found = self.read_entries(Form::Oldest, self.limit, add)?;
+                self.read_tail(self.limit - found, add)?;
+            }
+            PageEnd::Newest => {
+                let found = self.read_tail(self.limit, add)?;
+                self.read_entries(Form::Newest, self.limit - found, add)?;
+                page.reverse();
+            }
+        }
+        Ok(page)
+    }
+
+    fn count(&self) -> Result<u64, SqliteError> {
+        let in_tail = if self.has_times() {
+            self.read_tail(self.limit, &mut |_| Ok(()))?
+        } else {
+            self.tail.len().min(self.limit)
+        };
+        let mut entries: i64 = 0;
+        self.read_entries(Form::Count, self.limit - in_tail, &mut |row| {
+            column(row, 0).map(|count| entries = count)
+        })?;
+        Ok(in_tail as u64 + entries as u64)
+    }
+
+    /// Returns the number of rows.
+    fn read_tail(&self, limit: usize, visit: Visit<'_>) -> Result<usize, SqliteError> {
+        let mut select = self.connection.prepare(OF_TAIL)?;
+        let mut found = 0;
+        for id in &self.tail {
+            if found == limit {
+                break;
+            }
+            let mut rows = select.query((id.0 as i64, &self.first_time, &self.last_time))?;
+            if let Some(row) = rows.next()? {
+                visit(row)?;
+                found += 1;
+            }
+        }
+        Ok(found)
+    }
+
+    /// Returns the number of rows.
+    fn read_entries(
         &self,
-        filter: &ArchiveFilter,
-        indexed: MessageId,
-        limit: u64,
-    ) -> Result<Bounds, StoreError> {
-        let mut after = filter.after.map_or(0, |after| after.0);
-        let mut before = filter
-            .before
-            .map_or(u64::MAX, |before| before.0)
-            .min(indexed.0 + 1);
-        if let Some(start) = filter.start {
-            after = after.max(
-                self.first_at(start.saturating_sub(MAX_TIME_SKEW))
-                    .await?
-                    .saturating_sub(1),
-            );
+        form: Form,
+        limit: usize,
+        visit: Visit<'_>,
+    ) -> Result<usize, SqliteError> {
+        if limit == 0 {
+            return Ok(0);
         }
-        if let Some(end) = filter.end {
-            before = before.min(self.first_at(end.saturating_add(MAX_TIME_SKEW)).await?);
-        }
-        let text =
-            |time: Option<Millis>, ever: &str| time.map_or_else(|| ever.to_owned(), format_utc);
-        Ok(Bounds {
-            after: number(after),
-            before: number(before),
-            first: text(filter.start, ALL_TIMES.0),
-            last: text(filter.end, ALL_TIMES.1),
-            limit: number(limit),
-        })
+        let peer = self.filter.with.map(|peer| peer.0 as i64);
+        let ids = self.filter.ids.as_deref().map(json);
+        let (sql, conditions) = match (form, &ids, peer) {
+            _ if self.words.is_some() => (OF_TEXT[form as usize], params![self.words, peer, ids]),
+            (Form::Count, None, None) if !self.has_times() => (COUNT_ALL, params![]),
+            (_, None, None) => (OF_ALL[form as usize], params![]),
+            (_, None, Some(_)) => (OF_PEER[form as usize], params![peer]),
+            (_, Some(_), None) => (OF_IDS[form as usize], params![ids]),
+            (_, Some(_), Some(_)) => (OF_BOTH[form as usize], params![ids, peer]),
+        };
+        let (after, before) = self.id_bounds()?;
+        let bounds = params![
+            self.owner.0 as i64,
+            number(after),
+            number(before),
+            self.first_time,
+            self.last_time,
+            self.filter.sent,
+            number(limit as u64)
+        ];
+        let mut found = 0;
+        self.connection
+            .for_each(sql, &[bounds, conditions].concat(), &mut |row| {
+                found += 1;
+                visit(row)
+            })?;
+        Ok(found)
     }
 
-    async fn first_at(&self, time: Millis) -> Result<u64, StoreError> {
+    /// Returns the exclusive bounds of the entries' ids.
+    fn id_bounds(&self) -> Result<(u64, u64), SqliteError> {
+        let mut after = self.filter.after.map_or(0, |after| after.0);
+        let mut before = self.filter.before.map_or(u64::MAX, |before| before.0);
+        if let Some(start) = self.filter.start {
+            let first = self.first_at(start.saturating_sub(MAX_TIME_SKEW))?;
+            after = after.max(first.saturating_sub(1));
+        }
+        if let Some(end) = self.filter.end {
+            before = before.min(self.first_at(end.saturating_add(MAX_TIME_SKEW))?);
+        }
+        Ok((after, before.min(self.indexed.0 + 1)))
+    }
+
+    fn first_at(&self, time: Millis) -> Result<u64, SqliteError> {
         if let Some(id) = self
             .import_border
             .and_then(|border| border.first_id_at(time))
         {
             return Ok(id.0);
         }
-        let row: Option<(i64,)> = self
-            .one(sqlx::query_as(FIRST_AT).bind(format_utc(time)))
-            .await?;
-        Ok(row.map_or(0, |row| row.0 as u64))
+        let id: Option<i64> = self
+            .connection
+            .optional(FIRST_AT, params![format_utc(time)])?;
+        Ok(id.unwrap_or(0) as u64)
     }
 
-    async fn entries<T: Row>(
-        &self,
-        owner: AccountNumber,
-        filter: &ArchiveFilter,
-        bounds: &Bounds,
-        form: Form,
-    ) -> Result<Vec<T>, StoreError> {
-        let text = match &filter.text {
-            None => None,
-            Some(text) => match matching(owner, text) {
-                None => return Ok(Vec::new()),
-                text => text,
-            },
-        };
-        let statements = match (&filter.ids, filter.with) {
-            _ if text.is_some() => OF_TEXT,
-            (None, None) => OF_ALL,
-            (None, Some(_)) => OF_PEER,
-            (Some(_), None) => OF_IDS,
-            (Some(_), Some(_)) => OF_BOTH,
-        };
-        let times = filter.start.is_some() || filter.end.is_some();
-        let statement = match (form, &filter.ids, filter.with) {
-            (Form::Count, None, None) if !times && text.is_none() => COUNT_ALL,
-            _ => statements[form as usize],
-        };
-        let mut query = sqlx::query_as(statement)
-            .bind(owner.0 as i64)
-            .bind(bounds.after)
-            .bind(bounds.before)
-            .bind(&bounds.first)
-            .bind(&bounds.last)
-            .bind(i64::from(filter.sent))
-            .bind(bounds.limit);
-        if let Some(text) = text {
-            let peer = filter.with.map(|peer| peer.0 as i64);
-            let ids = filter.ids.as_deref().map(json);
-            return self.all(query.bind(text).bind(peer).bind(ids)).await;
-        }
-        if let Some(ids) = &filter.ids {
-            query = query.bind(json(ids));
-        }
-        if let Some(with) = filter.with {
-            query = query.bind(with.0 as i64);
-        }
-        self.all(query).await
-    }
-
-    async fn tail<T: Row>(
-        &self,
-        ids: Vec<MessageId>,
-        bounds: &Bounds,
-        form: Form,
-    ) -> Result<Vec<T>, StoreError> {
-        if ids.is_empty() {
-            return Ok(Vec::new());
-        }
-        let query = sqlx::query_as(OF_TAIL[form as usize]);
-        let query = query
-            .bind(json(&ids))
-            .bind(&bounds.first)
-            .bind(&bounds.last)
-            .bind(bounds.limit);
-        self.all(query).await
+    fn has_times(&self) -> bool {
+        self.filter.start.is_some() || self.filter.end.is_some()
     }
 }
-
-/// A result row: a message or a count.
-trait Row: Send + Unpin + for<'r> sqlx::FromRow<'r, sqlx::sqlite::SqliteRow> {}
-impl Row for SavedRow {}
-impl Row for (i64,) {}
 
 fn json(ids: &[MessageId]) -> String {
     let ids: Vec<String> = ids.iter().map(|id| id.0.to_string()).collect();

@@ -8,16 +8,16 @@ use std::time::Duration;
 
 use meerkat_storage::{BlobLocation, StoreError};
 use parking_lot::Mutex;
-use sqlx::Connection;
+use rusqlite::params;
 use tokio::fs::File;
 use tokio::time::sleep;
 
-use super::failure::{ErrorContext, is_damage};
+use super::failure::{ErrorContext, SqliteError, is_damage};
 use super::load::load;
 use super::maintenance::Maintenance;
 use super::open::{self, Options};
 use super::schema::{self, APPLICATION_ID};
-use super::tools::read;
+use super::tools::{on_thread, read};
 use super::write_state::WriteState;
 use crate::sql::migrations::refuse_newer;
 use crate::sql::tables;
@@ -30,9 +30,9 @@ const ID_GAP: i64 = 1 << 36;
 const NUMBER_GAP: i64 = 1 << 24;
 const EVENT_GAP: i64 = 1 << 32;
 const SKIP_NUMBERS: &str = "INSERT INTO sqlite_sequence (name, seq)
-        SELECT value, 0 FROM json_each(?) WHERE value NOT IN (SELECT name FROM sqlite_sequence);
-    UPDATE sqlite_sequence SET seq = seq + iif(name = 'outbox', ?, ?);
-    UPDATE pubsub_node SET sequence = sequence + ?";
+        SELECT value, 0 FROM json_each(?1) WHERE value NOT IN (SELECT name FROM sqlite_sequence);
+    UPDATE sqlite_sequence SET seq = seq + iif(name = 'outbox', ?2, ?3);
+    UPDATE pubsub_node SET sequence = sequence + ?4";
 
 /// A new file is synced each time it has grown by this many bytes.
 pub const SYNC_BYTES: u64 = 4 << 20;
@@ -58,24 +58,20 @@ pub async fn copy(from: &Options, to: &Path) -> Result<(), StoreError> {
             to.display()
         ))
     })?;
-    let named = |path: &Path| ErrorContext::new(path, from.watch.clone());
-    let mut connection = read(from, &named(&from.path)).await?;
-    let mut copying = pin!(
-        sqlx::query("VACUUM INTO ?")
-            .bind(target)
-            .execute(&mut connection)
-    );
+    let target = target.to_owned();
+    let of_copy = ErrorContext::new(to, from.watch.clone());
+    let mut copying = pin!(on_thread(from, move |from, named| {
+        let copied = read(from, named)?.execute("VACUUM INTO ?", params![target]);
+        // Except for corruption, errors concern the new file.
+        copied.map_err(|error| if is_damage(&error) { named } else { &of_copy }.error(&error))
+    }));
     let mut synced = 0;
-    let copied = loop {
+    loop {
         tokio::select! {
-            copied = &mut copying => break copied,
+            copied = &mut copying => return copied.map(drop),
             () = sleep(POLL_EVERY) => synced = sync_if_grown(to, synced).await?,
         }
-    };
-    // Except for corruption, errors concern the new file.
-    let copied = copied
-        .map_err(|error| named(if is_damage(&error) { &from.path } else { to }).error(&error));
-    copied.map(drop)
+    }
 }
 
 /// Syncs a growing file incrementally, and returns the synced length. Syncing it all at once would
@@ -100,117 +96,116 @@ async fn sync_if_grown(path: &Path, synced: u64) -> Result<u64, StoreError> {
 
 /// Returns the locations of the files that the database refers to.
 pub async fn places(of: &Options) -> Result<BlobLocations, StoreError> {
-    let named = ErrorContext::new(&of.path, of.watch.clone());
-    let mut connection = read(of, &named).await?;
-    let mut all = async |sql: &'static str| {
-        let places: Vec<String> = sqlx::query_scalar(sql)
-            .fetch_all(&mut connection)
-            .await
-            .map_err(|error| named.error(&error))?;
-        let parse = |place: &String| {
-            BlobLocation::parse(place)
-                .ok_or_else(|| named.damaged(format!("{place} is not a valid file location")))
+    on_thread(of, |of, named| {
+        let connection = read(of, named)?;
+        let all = |sql: &'static str| {
+            let places: Vec<String> = connection
+                .all(sql, &[])
+                .map_err(|error| named.error(&error))?;
+            let parse = |place: &String| {
+                BlobLocation::parse(place)
+                    .ok_or_else(|| named.damaged(format!("{place} is not a valid file location")))
+            };
+            places
+                .iter()
+                .map(parse)
+                .collect::<Result<Vec<BlobLocation>, StoreError>>()
         };
-        places
-            .iter()
-            .map(parse)
-            .collect::<Result<Vec<BlobLocation>, StoreError>>()
-    };
-    Ok(BlobLocations {
-        uploads: all(UPLOADS).await?,
-        cold: all(COLD).await?,
+        Ok(BlobLocations {
+            uploads: all(UPLOADS)?,
+            cold: all(COLD)?,
+        })
     })
+    .await
 }
 
 pub async fn accounts(of: &Options) -> Result<u64, StoreError> {
-    let named = ErrorContext::new(&of.path, of.watch.clone());
-    let mut connection = read(of, &named).await?;
-    let count = sqlx::query_scalar(
-        "SELECT count(*) FROM account WHERE domain <> 'meerkat.invalid'
+    on_thread(of, |of, named| {
+        let connection = read(of, named)?;
+        let count = connection.one(
+            "SELECT count(*) FROM account WHERE domain <> 'meerkat.invalid'
                 AND NOT EXISTS (SELECT 1 FROM item WHERE owner = number AND collection = 'room')",
-    )
-    .fetch_one(&mut connection)
-    .await;
-    count
-        .map(|count: i64| count as u64)
-        .map_err(|error| named.error(&error))
+            &[],
+        );
+        count
+            .map(|count: i64| count as u64)
+            .map_err(|error| named.error(&error))
+    })
+    .await
 }
 
 /// Checks that the file is an intact Meerkat database that this release can use.
 pub async fn validate(copy: &Options) -> Result<(), StoreError> {
-    let damaged = |why: &dyn std::fmt::Display| {
-        StoreError::Unavailable(format!(
-            "{} is damaged, or is not a backup ({why}): use another backup",
-            copy.path.display()
-        ))
-    };
-    let mut connection = copy
-        .connect_to_read()
-        .await
-        .map_err(|error| damaged(&error))?;
-    let found = async {
-        let application: i64 = sqlx::query_scalar("PRAGMA application_id")
-            .fetch_one(&mut connection)
-            .await?;
-        let schema = schema::read_status(&mut connection).await?;
-        let finding: String = sqlx::query_scalar("PRAGMA integrity_check(1)")
-            .fetch_one(&mut connection)
-            .await?;
-        Ok::<_, sqlx::Error>((application, schema, finding))
-    };
-    let (application, schema, finding) = found.await.map_err(|error| damaged(&error))?;
-    if application != APPLICATION_ID {
-        return Err(damaged(&"it is a database of another program"));
-    }
-    refuse_newer(schema, &copy.path.display().to_string())?;
-    if finding == "ok" {
-        Ok(())
-    } else {
-        Err(damaged(&finding))
-    }
+    on_thread(copy, |copy, _| {
+        let damaged = |why: &dyn std::fmt::Display| {
+            StoreError::Unavailable(format!(
+                "{} is damaged, or is not a backup ({why}): use another backup",
+                copy.path.display()
+            ))
+        };
+        let connection = copy.connect_to_read().map_err(|error| damaged(&error))?;
+        let found = || {
+            let application: i64 = connection.one("PRAGMA application_id", &[])?;
+            let schema = schema::read_status(&connection)?;
+            let finding: String = connection.one("PRAGMA integrity_check(1)", &[])?;
+            Ok::<_, SqliteError>((application, schema, finding))
+        };
+        let (application, schema, finding) = found().map_err(|error| damaged(&error))?;
+        if application != APPLICATION_ID {
+            return Err(damaged(&"it is a database of another program"));
+        }
+        refuse_newer(schema, &copy.path.display().to_string())?;
+        if finding == "ok" {
+            Ok(())
+        } else {
+            Err(damaged(&finding))
+        }
+    })
+    .await
 }
 
 /// Prepares a restored copy for use. Clients remember message ids and roster versions that were
 /// assigned after the backup, and none of these may be reused with another meaning.
 pub async fn prepare_restored(copy: &Path) -> Result<(), StoreError> {
-    let options = Options::new(copy);
-    let named = ErrorContext::new(copy, options.watch.clone());
-    let error = |error: sqlx::Error| named.error(&error);
-    let mut connection = open::open(&options, &named).await?;
+    on_thread(&Options::new(copy), skip_assigned_numbers).await
+}
+
+fn skip_assigned_numbers(options: &Options, named: &ErrorContext) -> Result<(), StoreError> {
+    let error = |error: SqliteError| named.error(&error);
+    let mut connection = open::open(options, named)?;
     // A restored database starts a new cluster.
-    let detached = super::replica::state::drop_tables(&mut connection).await;
+    let detached = super::replica::state::drop_tables(&connection);
     detached.map_err(error)?;
     // Once every message is indexed, the next id is the one after `indexed`.
-    let start = load(&mut connection, &named).await?;
+    let start = load(&mut connection, named)?;
     let write_state = Mutex::new(WriteState::new(start.tail));
     let mut maintenance = Maintenance::new(start.dead, start.removals, None, options.bulk_rows);
     maintenance
         .index_all(&mut connection, &write_state)
-        .await
         .map_err(error)?;
-    let leave_out = sqlx::query("UPDATE progress SET indexed = ?");
     // The same backup may be restored twice, and must continue with different numbers each time.
     let spread = rand::random_range(0..4096);
     let gap = |least: i64| least + (least >> 8) * spread;
     let last = start.next.0 as i64 + gap(ID_GAP);
-    leave_out
-        .bind(last)
-        .execute(&mut connection)
-        .await
+    connection
+        .execute("UPDATE progress SET indexed = ?", params![last])
         .map_err(error)?;
     let numbered = tables::all().filter(|table| table.serial().is_some());
     let numbered: Vec<&str> = numbered.map(|table| table.name).collect();
-    let leave_out = sqlx::query(SKIP_NUMBERS)
-        .bind(serde_json::json!(numbered).to_string())
-        .bind(gap(EVENT_GAP))
-        .bind(gap(NUMBER_GAP));
-    leave_out
-        .bind(gap(ID_GAP))
-        .execute(&mut connection)
-        .await
+    connection
+        .execute(
+            SKIP_NUMBERS,
+            params![
+                serde_json::json!(numbered).to_string(),
+                gap(EVENT_GAP),
+                gap(NUMBER_GAP),
+                gap(ID_GAP)
+            ],
+        )
         .map_err(error)?;
-    let renew = sqlx::query("UPDATE account SET roster_epoch = random()");
-    renew.execute(&mut connection).await.map_err(error)?;
+    connection
+        .execute("UPDATE account SET roster_epoch = random()", &[])
+        .map_err(error)?;
     // Closing checkpoints the WAL into the file.
-    connection.close().await.map_err(error)
+    connection.close().map_err(error)
 }

@@ -5,6 +5,7 @@
 
 use meerkat_base::time::Millis;
 use meerkat_storage::*;
+use rusqlite::params;
 
 use super::Sqlite;
 use super::apply::Change;
@@ -40,11 +41,13 @@ impl Catalogue for Sqlite {
         limit: usize,
     ) -> StoreFut<'a, Vec<ColdCandidate>> {
         Box::pin(async move {
-            let query = sqlx::query_as(MESSAGES)
-                .bind(after.0 as i64)
-                .bind(below.0 as i64)
-                .bind(sql_limit(limit));
-            let messages: Vec<MessageRow> = self.all(query).await?;
+            let read = self.readers.read(move |connection| {
+                connection.all(
+                    MESSAGES,
+                    params![after.0 as i64, below.0 as i64, sql_limit(limit)],
+                )
+            });
+            let messages: Vec<MessageRow> = read.await?;
             let mut pairs = Vec::new();
             for (id, _, owners, _) in &messages {
                 let owners = unpack_owners(owners);
@@ -53,8 +56,12 @@ impl Catalogue for Sqlite {
                 let archived = owners.into_iter().filter(|owner| owner.role.archived);
                 pairs.extend(archived.map(|owner| (owner.account.0, *id)));
             }
-            let query = sqlx::query_as(ENTRIES).bind(serde_json::json!(pairs).to_string());
-            let mut entries: Vec<EntryRow> = self.all(query).await?;
+            let mut entries: Vec<EntryRow> = self
+                .readers
+                .read(move |connection| {
+                    connection.all(ENTRIES, params![serde_json::json!(pairs).to_string()])
+                })
+                .await?;
             entries.sort_unstable_by_key(|entry| (entry.1, entry.0));
             let mut candidates = Vec::with_capacity(messages.len());
             for (id, time, _, stanza) in messages {

@@ -1,4 +1,4 @@
-//! The credentials of accounts that log in repeatedly, which saves a round trip to a driver thread.
+//! The credentials of accounts that log in repeatedly, which saves a round trip to a reader thread.
 //!
 //! Only this process writes to the file, so the cache is exact: it is emptied before any write that
 //! can change a password, a ban or the existence of an account, and stays empty until that write

@@ -1,40 +1,40 @@
 //! Deletes entries, and their messages unless other entries refer to them.
 //!
-//! The rows to delete are first read as one JSON value, because fetching a driver row for each
-//! would cost more than the deletion.
+//! The rows to delete are first read as one JSON value, which the following statements take as
+//! their parameter.
 
 use std::collections::HashSet;
 
 use meerkat_base::time::Millis;
 use meerkat_storage::{AccountNumber, MessageId, RemoteJidHash, WriteResult};
-use sqlx::{Connection, SqliteConnection};
+use rusqlite::params;
 use xmpp_core::date::format_utc;
 
+use super::connection::Connection;
+use super::failure::SqliteError;
 use super::maintenance::json;
 use super::packed::{Owners, Pair, unpack_owners};
 use super::unindexed_tail::Entry;
 
 /// Deletes the offline entries of acknowledged messages. Returns the pairs that existed.
-pub async fn delete_acknowledged(
-    connection: &mut SqliteConnection,
+pub fn delete_acknowledged(
+    connection: &mut Connection,
     pairs: &[Pair],
-) -> Result<Vec<Pair>, sqlx::Error> {
+) -> Result<Vec<Pair>, SqliteError> {
     let entries = json(pairs.iter().map(|(owner, id)| Entry {
         owner: *owner,
         id: *id,
         flag: false,
         peer: RemoteJidHash::default(),
     }));
-    let mut transaction = connection.begin_with("BEGIN IMMEDIATE").await?;
-    let found: String = sqlx::query_scalar(
+    let transaction = connection.begin()?;
+    let found: String = transaction.one(
         "SELECT json_group_array(json_array(owner, id, alone)) FROM waiting
          WHERE (owner, id) IN (SELECT value ->> 0, value ->> 1 FROM json_each(?))",
-    )
-    .bind(entries)
-    .fetch_one(&mut *transaction)
-    .await?;
-    let found = delete(&mut transaction, FROM_WAITING, found).await?;
-    transaction.commit().await?;
+        params![entries],
+    )?;
+    let found = delete(&transaction, FROM_WAITING, found)?;
+    transaction.commit()?;
     Ok(found
         .into_iter()
         .map(|(owner, id, _)| (AccountNumber(owner), MessageId(id)))
@@ -42,66 +42,54 @@ pub async fn delete_acknowledged(
 }
 
 /// Deletes one batch of a removed account's entries. Returns true if none were left.
-pub async fn delete_some_of(
-    connection: &mut SqliteConnection,
+pub fn delete_some_of(
+    connection: &mut Connection,
     owner: AccountNumber,
     rows: usize,
-) -> Result<bool, sqlx::Error> {
-    let mut transaction = connection.begin_with("BEGIN IMMEDIATE").await?;
+) -> Result<bool, SqliteError> {
+    let transaction = connection.begin()?;
     let mut done = true;
     for (read, from) in [(SOME_WAITING, FROM_WAITING), (SOME_ARCHIVED, FROM_ARCHIVE)] {
-        let read = sqlx::query_scalar(read)
-            .bind(owner.0 as i64)
-            .bind(rows as i64);
-        let found: String = read.fetch_one(&mut *transaction).await?;
-        done &= delete(&mut transaction, from, found).await?.is_empty();
+        let found: String = transaction.one(read, params![owner.0 as i64, rows as i64])?;
+        done &= delete(&transaction, from, found)?.is_empty();
     }
-    let runs = sqlx::query(SOME_RUNS)
-        .bind(owner.0 as i64)
-        .bind(rows as i64);
-    done &= runs.execute(&mut *transaction).await?.rows_affected() == 0;
+    done &= transaction.execute(SOME_RUNS, params![owner.0 as i64, rows as i64])? == 0;
     if done {
-        let forget = sqlx::query("DELETE FROM account_removed WHERE number = ?");
-        forget
-            .bind(owner.0 as i64)
-            .execute(&mut *transaction)
-            .await?;
+        transaction.execute(
+            "DELETE FROM account_removed WHERE number = ?",
+            params![owner.0 as i64],
+        )?;
     }
-    transaction.commit().await?;
+    transaction.commit()?;
     Ok(done)
 }
 
 /// Deletes the oldest entries of an account's archive, up to the first that is not older than
 /// `before`. Returns their number. Must be called inside a transaction.
-pub async fn purge(
-    connection: &mut SqliteConnection,
+pub fn purge(
+    connection: &Connection,
     owner: AccountNumber,
     before: Millis,
     limit: u32,
-) -> Result<u64, sqlx::Error> {
-    let read = sqlx::query_scalar(OLDEST)
-        .bind(owner.0 as i64)
-        .bind(i64::from(limit))
-        .bind(format_utc(before));
-    let found: String = read.fetch_one(&mut *connection).await?;
-    let forget = sqlx::query(FROM_FORMER_ID).bind(&found);
-    forget.execute(&mut *connection).await?;
-    delete_oldest(connection, found).await
+) -> Result<u64, SqliteError> {
+    let found: String = connection.one(
+        OLDEST,
+        params![owner.0 as i64, i64::from(limit), format_utc(before)],
+    )?;
+    connection.execute(FROM_FORMER_ID, params![found])?;
+    delete_oldest(connection, found)
 }
 
 /// Deletes the archive entries of up to `limit` messages in an id range, and reports the last id
 /// examined. Must be called inside a transaction.
-pub async fn clear_cold(
-    connection: &mut SqliteConnection,
+pub fn clear_cold(
+    connection: &Connection,
     after: MessageId,
     up_to: MessageId,
     limit: u32,
-) -> Result<WriteResult, sqlx::Error> {
-    let read = sqlx::query_scalar(ARCHIVED_OF)
-        .bind(after.0 as i64)
-        .bind(up_to.0 as i64)
-        .bind(limit);
-    let messages: String = read.fetch_one(&mut *connection).await?;
+) -> Result<WriteResult, SqliteError> {
+    let messages: String =
+        connection.one(ARCHIVED_OF, params![after.0 as i64, up_to.0 as i64, limit])?;
     let messages: Vec<(u64, String)> = parsed(&messages)?;
     let last = messages.last().map(|message| MessageId(message.0));
     let mut pairs = Vec::new();
@@ -110,47 +98,31 @@ pub async fn clear_cold(
         let archived = owners.iter().filter(|owner| owner.role.archived);
         pairs.extend(archived.map(|owner| (owner.account.0, id)));
     }
-    let read = sqlx::query_scalar(IN_ARCHIVES).bind(serde_json::json!(pairs).to_string());
-    let found: String = read.fetch_one(&mut *connection).await?;
-    let entries = delete_oldest(connection, found).await?;
+    let found: String =
+        connection.one(IN_ARCHIVES, params![serde_json::json!(pairs).to_string()])?;
+    let entries = delete_oldest(connection, found)?;
     Ok(WriteResult::Cleared { last, entries })
 }
 
 /// Deletes entries that are the oldest of their archives, and the runs that end with them. Returns
 /// the number of entries.
-async fn delete_oldest(
-    connection: &mut SqliteConnection,
-    entries: String,
-) -> Result<u64, sqlx::Error> {
-    let pairs: String = sqlx::query_scalar(PAIRS_OF)
-        .bind(&entries)
-        .fetch_one(&mut *connection)
-        .await?;
-    let found = delete(connection, FROM_ARCHIVE, entries).await?;
+fn delete_oldest(connection: &Connection, entries: String) -> Result<u64, SqliteError> {
+    let pairs: String = connection.one(PAIRS_OF, params![entries])?;
+    let found = delete(connection, FROM_ARCHIVE, entries)?;
     if let Some(last) = found.iter().map(|entry| entry.1).max() {
-        sqlx::query(RUNS_OF_PAIRS)
-            .bind(pairs)
-            .bind(last as i64)
-            .execute(connection)
-            .await?;
+        connection.execute(RUNS_OF_PAIRS, params![pairs, last as i64])?;
     }
     Ok(found.len() as u64)
 }
 
 /// Makes subsequent deletions overwrite their content, including freed pages.
-pub async fn secure_delete_on(connection: &mut SqliteConnection) -> Result<(), sqlx::Error> {
-    sqlx::query("PRAGMA secure_delete = ON")
-        .execute(connection)
-        .await
-        .map(|_| ())
+pub fn secure_delete_on(connection: &Connection) -> Result<(), SqliteError> {
+    connection.script("PRAGMA secure_delete = ON")
 }
 
 /// Makes subsequent deletions overwrite their content only if that needs no extra write.
-pub async fn secure_delete_fast(connection: &mut SqliteConnection) -> Result<(), sqlx::Error> {
-    sqlx::query("PRAGMA secure_delete = FAST")
-        .execute(connection)
-        .await
-        .map(|_| ())
+pub fn secure_delete_fast(connection: &Connection) -> Result<(), SqliteError> {
+    connection.script("PRAGMA secure_delete = FAST")
 }
 
 /// ?1 owner, ?2 limit, ?3 cutoff time. Also selects entries whose message is missing.
@@ -196,56 +168,44 @@ type Found = (u64, u64, u8);
 
 /// Deletes entries and their unreferenced messages. Must be called inside a transaction, so that
 /// both are deleted together.
-async fn delete(
-    connection: &mut SqliteConnection,
+fn delete(
+    connection: &Connection,
     from: &'static str,
     entries: String,
-) -> Result<Vec<Found>, sqlx::Error> {
+) -> Result<Vec<Found>, SqliteError> {
     let found: Vec<Found> = parsed(&entries)?;
     if found.is_empty() {
         return Ok(found);
     }
-    sqlx::query(from)
-        .bind(entries)
-        .execute(&mut *connection)
-        .await?;
+    connection.execute(from, params![entries])?;
     let others: Vec<u64> = found
         .iter()
         .filter(|entry| entry.2 == 0)
         .map(|entry| entry.1)
         .collect();
-    let needed = needed(connection, &others).await?;
+    let needed = needed(connection, &others)?;
     let ids: Vec<u64> = found
         .iter()
         .map(|entry| entry.1)
         .filter(|id| !needed.contains(id))
         .collect();
-    let delete = sqlx::query(FROM_MESSAGE);
-    delete
-        .bind(serde_json::json!(ids).to_string())
-        .execute(connection)
-        .await?;
+    connection.execute(FROM_MESSAGE, params![serde_json::json!(ids).to_string()])?;
     Ok(found)
 }
 
 /// Returns the messages for which some owner still has an entry.
-async fn needed(
-    connection: &mut SqliteConnection,
-    ids: &[u64],
-) -> Result<HashSet<u64>, sqlx::Error> {
+fn needed(connection: &Connection, ids: &[u64]) -> Result<HashSet<u64>, SqliteError> {
     if ids.is_empty() {
         return Ok(HashSet::new());
     }
-    let read = sqlx::query_scalar(OWNERS_OF).bind(serde_json::json!(ids).to_string());
-    let owners: String = read.fetch_one(&mut *connection).await?;
+    let owners: String = connection.one(OWNERS_OF, params![serde_json::json!(ids).to_string()])?;
     let owners: Vec<(u64, String)> = parsed(&owners)?;
     let mut pairs: Vec<(u64, u64)> = Vec::with_capacity(owners.len() * 2);
     for (id, hex) in owners {
         let owners = owners_in(&hex);
         pairs.extend(owners.iter().map(|owner| (owner.account.0, id)));
     }
-    let read = sqlx::query_scalar(NEEDED).bind(serde_json::json!(pairs).to_string());
-    let needed: String = read.fetch_one(connection).await?;
+    let needed: String = connection.one(NEEDED, params![serde_json::json!(pairs).to_string()])?;
     parsed(&needed)
 }
 
@@ -258,6 +218,6 @@ fn owners_in(hex: &str) -> Owners {
 }
 
 /// Parses JSON that SQLite built from numeric and binary columns.
-pub fn parsed<T: serde::de::DeserializeOwned>(json: &str) -> Result<T, sqlx::Error> {
-    serde_json::from_str(json).map_err(|error| sqlx::Error::Decode(error.into()))
+pub fn parsed<T: serde::de::DeserializeOwned>(json: &str) -> Result<T, SqliteError> {
+    serde_json::from_str(json).map_err(|error| SqliteError::Decode(error.into()))
 }

@@ -10,14 +10,19 @@ use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 use meerkat_storage::{AccountNumber, MessageId, RemoteJidHash};
-use sqlx::SqliteConnection;
+use rusqlite::params_from_iter;
 
-use super::maintenance::SLICE_ROWS;
+use super::connection::Connection;
+use super::failure::SqliteError;
 use super::unindexed_tail::Entry;
+
+/// The rows of one statement. Entries are so small that starting a statement for each would add
+/// considerably to their cost.
+const GROUP_ROWS: usize = 32;
 
 pub static INTO_WAITING: LazyLock<Inserts<Entry, 3>> = LazyLock::new(|| Inserts {
     columns: |entry| [entry.owner.0 as i64, entry.id.0 as i64, entry.flag.into()],
-    by_rows: statements(
+    statements: statements(
         "INSERT OR IGNORE INTO waiting (owner, id, alone) VALUES",
         "(?,?,?)",
         "",
@@ -33,7 +38,7 @@ pub static INTO_ARCHIVE: LazyLock<Inserts<Entry, 4>> = LazyLock::new(|| Inserts 
             entry.peer.0 as i64,
         ]
     },
-    by_rows: statements(
+    statements: statements(
         "INSERT OR IGNORE INTO archive (owner, id, sent, peer) VALUES",
         "(?,?,?,?)",
         "",
@@ -51,7 +56,7 @@ pub static INTO_RUNS: LazyLock<Inserts<Run, 4>> = LazyLock::new(|| Inserts {
             run.last.0 as i64,
         ]
     },
-    by_rows: statements(
+    statements: statements(
         "INSERT INTO run (owner, peer, first, last) VALUES",
         "(?,?,?,?)",
         " ON CONFLICT (owner, peer, first) DO UPDATE SET last = excluded.last",
@@ -87,73 +92,52 @@ pub fn runs_of(entries: &[Entry]) -> Vec<Run> {
     runs.into_values().collect()
 }
 
-/// One insert statement per batch size. SQLite processes parameters in half the time of JSON array
-/// elements.
-pub struct Inserts<Row: 'static, const COLUMNS: usize> {
+/// The statements that insert into one table.
+pub struct Inserts<Row, const COLUMNS: usize> {
     columns: fn(&Row) -> [i64; COLUMNS],
-    by_rows: Vec<(usize, String)>,
+    /// For `GROUP_ROWS` rows and for one row, each with that number.
+    statements: [(usize, String); 2],
 }
 
-impl<Row: Copy, const COLUMNS: usize> Inserts<Row, COLUMNS> {
-    /// Inserts all rows, in batches of the largest size.
-    pub async fn insert_all(
-        &'static self,
-        connection: &mut SqliteConnection,
-        rows: &[Row],
-    ) -> Result<(), sqlx::Error> {
-        for rows in rows.chunks(*SLICE_ROWS.end()) {
-            self.insert_batch(connection, rows, &mut 0, rows.len())
-                .await?;
+impl<Row, const COLUMNS: usize> Inserts<Row, COLUMNS> {
+    /// Inserts all rows. Must be called inside a transaction.
+    pub fn insert_all(&self, connection: &Connection, mut rows: &[Row]) -> Result<(), SqliteError> {
+        for (size, sql) in &self.statements {
+            let mut insert = connection.prepare(sql)?;
+            let groups = rows.chunks_exact(*size);
+            rows = groups.remainder();
+            for group in groups {
+                insert.execute(params_from_iter(group.iter().flat_map(self.columns)))?;
+            }
         }
         Ok(())
     }
 
-    /// Inserts up to `at_most` rows after the first `made`, and advances `made`. Returns false if
+    /// Commits up to `at_most` rows after the first `made`, and advances `made`. Returns false if
     /// no rows were left.
-    pub async fn insert_batch(
-        &'static self,
-        connection: &mut SqliteConnection,
+    pub fn insert_batch(
+        &self,
+        connection: &mut Connection,
         rows: &[Row],
         made: &mut usize,
         at_most: usize,
-    ) -> Result<bool, sqlx::Error> {
-        let left = rows.get(*made..).unwrap_or_default();
-        let fitting = self
-            .by_rows
-            .iter()
-            .find(|(size, _)| *size >= left.len().min(at_most));
-        let Some((size, sql)) = fitting.or(self.by_rows.last()) else {
+    ) -> Result<bool, SqliteError> {
+        let Some(slice) = rows[*made..].chunks(at_most).next() else {
             return Ok(false);
         };
-        let slice = left.get(..at_most.min(*size)).unwrap_or(left);
-        let Some(last) = slice.last() else {
-            return Ok(false);
-        };
-        let mut insert = sqlx::query(sql.as_str());
-        // If the statement is larger than the batch, pad it with the last row, which has no further
-        // effect.
-        for row in slice.iter().chain(std::iter::repeat(last)).take(*size) {
-            insert = (self.columns)(row)
-                .into_iter()
-                .fold(insert, |insert, column| insert.bind(column));
-        }
-        insert.execute(connection).await?;
+        let transaction = connection.begin()?;
+        self.insert_all(&transaction, slice)?;
+        transaction.commit()?;
         *made += slice.len();
         Ok(true)
     }
 }
 
-fn statements(into: &str, row: &str, on_conflict: &str) -> Vec<(usize, String)> {
-    let sizes = std::iter::successors(Some(*SLICE_ROWS.start()), |rows| Some(rows * 2));
-    let sizes = sizes.take_while(|rows| rows <= SLICE_ROWS.end());
-    sizes
-        .map(|rows| {
-            (
-                rows,
-                format!("{into} {}{on_conflict}", vec![row; rows].join(",")),
-            )
-        })
-        .collect()
+fn statements(into: &str, row: &str, on_conflict: &str) -> [(usize, String); 2] {
+    [GROUP_ROWS, 1].map(|rows| {
+        let values = vec![row; rows].join(",");
+        (rows, format!("{into} {values}{on_conflict}"))
+    })
 }
 
 #[cfg(test)]

@@ -3,15 +3,18 @@
 use std::borrow::Cow;
 use std::sync::Arc;
 
+use futures_util::FutureExt;
 use meerkat_storage::{StoreError, StoreFut};
-use sqlx::query::QueryAs;
-use sqlx::sqlite::{SqliteArguments, SqliteRow};
-use sqlx::{AssertSqlSafe, Executor, FromRow, Row, SqliteConnection, TypeInfo, ValueRef};
+use rusqlite::types::{Null, ToSqlOutput, ValueRef};
+use rusqlite::{Row, ToSql};
+use smallvec::SmallVec;
 use xmpp_core::date::format_utc;
 
-use super::failure::ErrorContext;
-use super::read::{ROUTING, all};
+use super::connection::Connection;
+use super::failure::{ErrorContext, SqliteError};
+use super::read::ROUTING;
 use super::readers::Readers;
+use super::rows::FromRow;
 use crate::sql::executor::{Dialect, Failure, SqlReader, SqlTransaction, Statements};
 use crate::sql::value::{InvalidRow, SqlRow, SqlValue};
 
@@ -49,7 +52,10 @@ impl SqlReader for PooledReader {
     }
 
     fn rows(&self, sql: Cow<'static, str>, values: Vec<SqlValue>) -> StoreFut<'_, Vec<SqlRow>> {
-        Box::pin(async move { all(&self.readers, &self.context, query(&sql, &values)).await })
+        Box::pin(
+            self.readers
+                .read(move |connection| connection.all(&sql, &parameters(&values))),
+        )
     }
 
     fn damaged(&self, error: InvalidRow) -> StoreError {
@@ -57,57 +63,63 @@ impl SqlReader for PooledReader {
     }
 }
 
-impl SqlTransaction for SqliteConnection {
+impl SqlTransaction for Connection {
     fn dialect(&self) -> &'static Dialect {
         &DIALECT
     }
 
     fn rows<'a>(&'a mut self, sql: &'a str, values: &'a [SqlValue]) -> Statements<'a, Vec<SqlRow>> {
-        Box::pin(async move {
-            query(sql, values)
-                .fetch_all(self)
-                .await
-                .map_err(Failure::driver)
-        })
+        Box::pin(async move { self.all(sql, &parameters(values)).map_err(Failure::driver) })
     }
 
     fn run<'a>(&'a mut self, sql: &'a str, values: &'a [SqlValue]) -> Statements<'a, u64> {
         Box::pin(async move {
-            let done = self.execute(query(sql, values)).await;
-            Ok(done.map_err(Failure::driver)?.rows_affected())
+            self.execute(sql, &parameters(values))
+                .map_err(Failure::driver)
         })
     }
 }
 
-fn query<'q>(
-    sql: &str,
-    values: &'q [SqlValue],
-) -> QueryAs<'q, sqlx::Sqlite, SqlRow, SqliteArguments> {
-    values.iter().fold(
-        sqlx::query_as(AssertSqlSafe(sql)),
-        |query, value| match value {
-            SqlValue::Null | SqlValue::NullText | SqlValue::NullBlob => query.bind(None::<i64>),
-            SqlValue::Number(number) => query.bind(i64::try_from(*number).unwrap_or(i64::MAX)),
-            SqlValue::Signed(number) => query.bind(*number),
-            SqlValue::Texts(texts) => query.bind(serde_json::json!(texts).to_string()),
-            SqlValue::Boolean(boolean) => query.bind(*boolean),
-            SqlValue::Time(time) => query.bind(format_utc(*time)),
-            SqlValue::Text(text) => query.bind(text.as_str()),
-            SqlValue::Blob(bytes) => query.bind(&**bytes),
-        },
-    )
+/// Runs shared code on a [`Connection`]. That code must await nothing but statements.
+pub fn run_now<T>(statements: impl Future<Output = T>) -> T {
+    statements
+        .now_or_never()
+        .expect("statements on a connection are ready at once")
 }
 
-impl FromRow<'_, SqliteRow> for SqlRow {
-    fn from_row(row: &SqliteRow) -> Result<SqlRow, sqlx::Error> {
-        let mut values = Vec::with_capacity(row.len());
-        for column in 0..row.len() {
-            let raw = row.try_get_raw(column)?;
-            values.push(match raw.type_info().name() {
-                _ if raw.is_null() => SqlValue::Null,
-                "TEXT" => SqlValue::Text(row.try_get_unchecked(column)?),
-                "BLOB" => SqlValue::Blob(row.try_get_unchecked::<Vec<u8>, _>(column)?.into()),
-                _ => SqlValue::Number(row.try_get::<i64, _>(column)? as u64),
+fn parameters(values: &[SqlValue]) -> SmallVec<[&dyn ToSql; 16]> {
+    values.iter().map(|value| value as &dyn ToSql).collect()
+}
+
+impl ToSql for SqlValue {
+    fn to_sql(&self) -> rusqlite::Result<ToSqlOutput<'_>> {
+        Ok(match self {
+            SqlValue::Null | SqlValue::NullText | SqlValue::NullBlob => Null.into(),
+            SqlValue::Number(number) => i64::try_from(*number).unwrap_or(i64::MAX).into(),
+            SqlValue::Signed(number) => (*number).into(),
+            SqlValue::Texts(texts) => serde_json::json!(texts).to_string().into(),
+            SqlValue::Boolean(boolean) => (*boolean).into(),
+            SqlValue::Time(time) => format_utc(*time).into(),
+            SqlValue::Text(text) => text.as_str().into(),
+            SqlValue::Blob(bytes) => (&**bytes).into(),
+        })
+    }
+}
+
+impl FromRow for SqlRow {
+    fn from_row(row: &Row<'_>) -> Result<SqlRow, SqliteError> {
+        let columns = row.as_ref().column_count();
+        let mut values = Vec::with_capacity(columns);
+        for column in 0..columns {
+            values.push(match row.get_ref(column)? {
+                ValueRef::Null => SqlValue::Null,
+                ValueRef::Text(text) => SqlValue::Text(
+                    str::from_utf8(text)
+                        .map_err(SqliteError::decode)?
+                        .to_owned(),
+                ),
+                ValueRef::Blob(bytes) => SqlValue::Blob(bytes.to_vec().into()),
+                number => SqlValue::Number(number.as_i64().map_err(SqliteError::decode)? as u64),
             });
         }
         Ok(SqlRow(values.into_iter()))

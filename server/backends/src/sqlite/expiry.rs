@@ -2,7 +2,7 @@
 
 use meerkat_base::time::Millis;
 use meerkat_storage::{AccountNumber, EntryKind, StoreError};
-use sqlx::AssertSqlSafe;
+use rusqlite::params;
 use xmpp_core::date::format_utc;
 
 use super::Sqlite;
@@ -26,10 +26,11 @@ impl Sqlite {
                  WHERE entry.owner = asked.value ORDER BY entry.id LIMIT 1) < ?2",
             entry_table(kind)
         );
-        let query = sqlx::query_as(AssertSqlSafe(sql))
-            .bind(serde_json::json!(owners).to_string())
-            .bind(format_utc(before));
-        let expired: Vec<(i64,)> = self.all(query).await?;
+        let owners = serde_json::json!(owners).to_string();
+        let expired: Vec<(i64,)> = self
+            .readers
+            .read(move |connection| connection.all(&sql, params![owners, format_utc(before)]))
+            .await?;
         let expired = expired.into_iter().map(|row| AccountNumber(row.0 as u64));
         Ok(expired.collect())
     }

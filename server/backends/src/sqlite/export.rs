@@ -10,13 +10,15 @@ use meerkat_storage::refusal::KEY_BYTES;
 use meerkat_storage::{
     AccountNumber, MessageId, NewMessage, Owner, RemoteJidHash, Role, StoreError,
 };
-use sqlx::{AssertSqlSafe, SqliteConnection};
+use rusqlite::params;
 use xmpp_core::date::parse_utc;
 
-use super::failure::ErrorContext;
+use super::connection::{Connection, Parameters};
+use super::failure::{ErrorContext, SqliteError};
 use super::load::{self, existing_accounts};
 use super::open::{self, Lock, Options};
 use super::packed::{Owners, unpack_owners};
+use super::threads::ConnectionThread;
 use super::unindexed_tail::UnindexedTail;
 use crate::maintenance::copy::{
     AccountPage, ColdRows, MessagePage, OutboxPage, Rows, TableChecksum, checksum_query,
@@ -32,16 +34,16 @@ const ROWS: i64 = 200;
 const OUTBOX_ROWS: i64 = 8;
 
 pub struct Export {
-    connection: SqliteConnection,
+    connection: Connection,
     named: ErrorContext,
     tail: UnindexedTail,
     /// The highest message id assigned.
     pub last_message: u64,
-    _lock: Lock,
 }
 
 impl Export {
-    pub async fn open(options: &Options) -> Result<Export, StoreError> {
+    /// Returns the file's lock, which the caller must hold, and the export on its thread.
+    pub async fn open(options: &Options) -> Result<(Lock, ConnectionThread<Export>), StoreError> {
         let named = ErrorContext::new(&options.path, options.watch.clone());
         if !options.path.exists() {
             return Err(StoreError::Unavailable(format!(
@@ -50,37 +52,39 @@ impl Export {
             )));
         }
         let lock = open::lock_for_tool(&options.path)?;
-        let mut connection = open::open(options, &named).await?;
-        super::importer::refuse_unfinished(&mut connection, options, &named).await?;
-        super::replica::state::check_complete(&mut connection, &options.path, &named).await?;
-        let start = load::load(&mut connection, &named).await?;
+        let options = options.clone();
+        let export = ConnectionThread::open("sqlite-export", move || Export::load(&options, named));
+        Ok((lock, export.await?))
+    }
+
+    fn load(options: &Options, named: ErrorContext) -> Result<Export, StoreError> {
+        let mut connection = open::open(options, &named)?;
+        super::importer::refuse_unfinished(&mut connection, options, &named)?;
+        super::replica::state::check_complete(&connection, &options.path, &named)?;
+        let start = load::load(&mut connection, &named)?;
         let last_message = start.next.0 - 1;
         Ok(Export {
             connection,
             named,
             tail: start.tail,
             last_message,
-            _lock: lock,
         })
     }
 
     /// Returns the next page of accounts after a number, with all their data except messages.
-    pub async fn accounts(&mut self, after: u64) -> Result<Option<AccountPage>, StoreError> {
-        let error = |error: sqlx::Error| self.named.error(&error);
-        let last: Option<i64> = sqlx::query_scalar(
-            "SELECT max(number) FROM (SELECT number FROM account WHERE number > ? ORDER BY number LIMIT ?)",
-        )
-        .bind(after as i64)
-        .bind(ACCOUNTS)
-        .fetch_one(&mut self.connection)
-        .await
-        .map_err(error)?;
+    pub fn accounts(&self, after: u64) -> Result<Option<AccountPage>, StoreError> {
+        let error = |error: SqliteError| self.named.error(&error);
+        let sql = "SELECT max(number) FROM (SELECT number FROM account WHERE number > ? ORDER BY number LIMIT ?)";
+        let last: Option<i64> = self
+            .connection
+            .one(sql, params![after as i64, ACCOUNTS])
+            .map_err(error)?;
         let Some(last) = last else { return Ok(None) };
         let mut rows = Vec::new();
         for table in tables::all() {
             if let (Transfer::WithAccounts, Some(owner)) = (table.transfer, table.owner()) {
                 let condition = format!("{owner} > ? AND {owner} <= ?");
-                rows.push(self.rows(table, &condition, &[after as i64, last]).await?);
+                rows.push(self.rows(table, &condition, params![after as i64, last])?);
             }
         }
         Ok(Some(AccountPage {
@@ -90,7 +94,7 @@ impl Export {
     }
 
     /// Returns the rows that belong to no account.
-    pub async fn shared(&mut self) -> Result<Vec<Rows>, StoreError> {
+    pub fn shared(&self) -> Result<Vec<Rows>, StoreError> {
         let mut rows = Vec::new();
         for table in tables::all() {
             let condition = match (table.transfer, table.owner()) {
@@ -99,21 +103,18 @@ impl Export {
                 (Transfer::WithAccounts, Some(owner)) => format!("{owner} IS NULL"),
                 _ => continue,
             };
-            rows.push(self.rows(table, &condition, &[]).await?);
+            rows.push(self.rows(table, &condition, &[])?);
         }
         Ok(rows)
     }
 
     /// Returns the next page of messages after an id. Messages without entries are omitted.
-    pub async fn messages(&mut self, after: u64) -> Result<Option<MessagePage>, StoreError> {
-        let rows: Vec<(i64, String, Vec<u8>, Vec<u8>)> = sqlx::query_as(
-            "SELECT id, time, owners, stanza FROM message WHERE id > ? AND owners <> x'' ORDER BY id LIMIT ?",
-        )
-        .bind(after as i64)
-        .bind(MESSAGES)
-        .fetch_all(&mut self.connection)
-        .await
-        .map_err(|error| self.named.error(&error))?;
+    pub fn messages(&self, after: u64) -> Result<Option<MessagePage>, StoreError> {
+        let sql = "SELECT id, time, owners, stanza FROM message WHERE id > ? AND owners <> x'' ORDER BY id LIMIT ?";
+        let rows: Vec<(i64, String, Vec<u8>, Vec<u8>)> = self
+            .connection
+            .all(sql, params![after as i64, MESSAGES])
+            .map_err(|error| self.named.error(&error))?;
         let Some(last) = rows.last().map(|row| row.0 as u64) else {
             return Ok(None);
         };
@@ -126,7 +127,6 @@ impl Export {
         }
         let mut entries = self
             .entries(&named)
-            .await
             .map_err(|error| self.named.error(&error))?;
         let mut page = MessagePage {
             last,
@@ -153,15 +153,12 @@ impl Export {
     }
 
     /// Returns the next page of outbox rows after a position.
-    pub async fn outbox(&mut self, after: u64) -> Result<Option<OutboxPage>, StoreError> {
-        let rows: Vec<(i64, i64, String, i64, Vec<u8>)> = sqlx::query_as(
-            "SELECT place, first, written, events, content FROM outbox WHERE place > ? ORDER BY place LIMIT ?",
-        )
-        .bind(after as i64)
-        .bind(OUTBOX_ROWS)
-        .fetch_all(&mut self.connection)
-        .await
-        .map_err(|error| self.named.error(&error))?;
+    pub fn outbox(&self, after: u64) -> Result<Option<OutboxPage>, StoreError> {
+        let sql = "SELECT place, first, written, events, content FROM outbox WHERE place > ? ORDER BY place LIMIT ?";
+        let rows: Vec<(i64, i64, String, i64, Vec<u8>)> = self
+            .connection
+            .all(sql, params![after as i64, OUTBOX_ROWS])
+            .map_err(|error| self.named.error(&error))?;
         Ok(rows
             .last()
             .map(|row| row.0 as u64)
@@ -169,17 +166,18 @@ impl Export {
     }
 
     /// Returns the next cold archive file after a number.
-    pub async fn cold(&mut self, after: u64) -> Result<Option<ColdRows>, StoreError> {
-        let next = sqlx::query_scalar("SELECT min(number) FROM cold_file WHERE number > ?")
-            .bind(after as i64);
-        let next: Result<Option<i64>, _> = next.fetch_one(&mut self.connection).await;
+    pub fn cold(&self, after: u64) -> Result<Option<ColdRows>, StoreError> {
+        let next: Result<Option<i64>, _> = self.connection.one(
+            "SELECT min(number) FROM cold_file WHERE number > ?",
+            params![after as i64],
+        );
         let Some(number) = next.map_err(|error| self.named.error(&error))? else {
             return Ok(None);
         };
         let mut rows = Vec::new();
         for table in tables::all() {
             if let Transfer::WithColdFile(file) = table.transfer {
-                rows.push(self.rows(table, &format!("{file} = ?"), &[number]).await?);
+                rows.push(self.rows(table, &format!("{file} = ?"), params![number])?);
             }
         }
         Ok(Some(ColdRows {
@@ -189,8 +187,8 @@ impl Export {
     }
 
     /// Returns the next page of rows after a row id, and the last row id in it.
-    pub async fn by_rowid(
-        &mut self,
+    pub fn by_rowid(
+        &self,
         table: &'static Table,
         after: i64,
     ) -> Result<Option<(i64, Rows)>, StoreError> {
@@ -199,21 +197,20 @@ impl Export {
                  (SELECT rowid AS row_id FROM {} WHERE rowid > ? ORDER BY rowid LIMIT {ROWS})",
             table.name
         );
-        let last = sqlx::query_scalar(AssertSqlSafe(sql)).bind(after);
-        let last: Result<Option<i64>, _> = last.fetch_one(&mut self.connection).await;
+        let last: Result<Option<i64>, _> = self.connection.one(&sql, params![after]);
         let Some(last) = last.map_err(|error| self.named.error(&error))? else {
             return Ok(None);
         };
         let page = "rowid > ? AND rowid <= ?";
-        Ok(Some((last, self.rows(table, page, &[after, last]).await?)))
+        Ok(Some((last, self.rows(table, page, params![after, last])?)))
     }
 
     /// Returns the rows that match a condition with these parameters.
-    async fn rows(
-        &mut self,
+    fn rows(
+        &self,
         table: &'static Table,
         condition: &str,
-        values: &[i64],
+        values: Parameters<'_>,
     ) -> Result<Rows, StoreError> {
         let sql = format!(
             "SELECT json_group_array({}) FROM {} WHERE {condition} AND {}",
@@ -221,28 +218,24 @@ impl Export {
             table.name,
             is_copied(table)
         );
-        let query = sqlx::query_scalar(AssertSqlSafe(sql));
-        let query = values.iter().fold(query, |query, value| query.bind(*value));
-        let json = query.fetch_one(&mut self.connection).await;
+        let json = self.connection.one(&sql, values);
         let json = json.map_err(|error| self.named.error(&error))?;
         Ok(Rows { table, json })
     }
 
     /// Returns the remaining entries of these messages.
-    async fn entries(
-        &mut self,
+    fn entries(
+        &self,
         rows: &[(MessageId, Owners)],
-    ) -> Result<HashMap<MessageId, Owners>, sqlx::Error> {
-        let accounts = existing_accounts(&mut self.connection, rows).await?;
+    ) -> Result<HashMap<MessageId, Owners>, SqliteError> {
+        let accounts = existing_accounts(&self.connection, rows)?;
         let indexed = self.tail.indexed();
         let (old, new): (Vec<_>, Vec<_>) = rows.iter().partition(|row| row.0 <= indexed);
         let pairs = old
             .iter()
             .flat_map(|(id, owners)| owners.iter().map(move |of| (of.account.0, id.0)));
         let pairs: Vec<String> = pairs.map(|(owner, id)| format!("[{owner},{id}]")).collect();
-        let mut found = self
-            .indexed_entries(&format!("[{}]", pairs.join(",")), &accounts)
-            .await?;
+        let mut found = self.indexed_entries(&format!("[{}]", pairs.join(",")), &accounts)?;
         for (id, owners) in new {
             let mut owners = owners.clone();
             owners.retain(|of| accounts.contains(&of.account));
@@ -257,22 +250,20 @@ impl Export {
         Ok(found)
     }
 
-    async fn indexed_entries(
-        &mut self,
+    fn indexed_entries(
+        &self,
         pairs: &str,
         accounts: &HashSet<AccountNumber>,
-    ) -> Result<HashMap<MessageId, Owners>, sqlx::Error> {
-        let rows: Vec<(i64, i64, bool, bool, bool, i64)> = sqlx::query_as(
+    ) -> Result<HashMap<MessageId, Owners>, SqliteError> {
+        let rows: Vec<(i64, i64, bool, bool, bool, i64)> = self.connection.all(
             "SELECT owner, id, max(waits), max(archived), max(sent), max(peer) FROM (
                  SELECT owner, id, 1 AS waits, 0 AS archived, 0 AS sent, NULL AS peer FROM waiting
                  WHERE (owner, id) IN (SELECT value ->> 0, value ->> 1 FROM json_each(?1))
                  UNION ALL SELECT owner, id, 0, 1, sent, peer FROM archive
                  WHERE (owner, id) IN (SELECT value ->> 0, value ->> 1 FROM json_each(?1))
              ) GROUP BY owner, id",
-        )
-        .bind(pairs)
-        .fetch_all(&mut self.connection)
-        .await?;
+            params![pairs],
+        )?;
         let mut entries: HashMap<MessageId, Owners> = HashMap::new();
         for (owner, id, waits, archived, sent, peer) in rows {
             let account = AccountNumber(owner as u64);
@@ -297,14 +288,12 @@ impl Export {
     }
 
     /// Returns the row count and checksum of each table that is copied unchanged.
-    pub async fn sums(&mut self) -> Result<Vec<TableChecksum>, StoreError> {
+    pub fn sums(&self) -> Result<Vec<TableChecksum>, StoreError> {
         let mut sums = Vec::new();
         for table in checksummed_tables() {
             let query = checksum_query(table, "json_array_length");
             let sql = format!("{query} WHERE {}", is_copied(table));
-            let sum = sqlx::query_as(AssertSqlSafe(sql))
-                .fetch_one(&mut self.connection)
-                .await;
+            let sum = self.connection.one(&sql, &[]);
             let (rows, sum): (i64, i64) = sum.map_err(|error| self.named.error(&error))?;
             sums.push(TableChecksum {
                 table: table.name,
@@ -317,16 +306,14 @@ impl Export {
 
     /// Returns a message for each table with rows that are omitted because their keys are too long
     /// for any store.
-    pub async fn omitted_rows(&mut self) -> Result<Vec<String>, StoreError> {
+    pub fn omitted_rows(&self) -> Result<Vec<String>, StoreError> {
         let mut lines = Vec::new();
         for table in tables::all() {
             let Some(key) = table.long_key else { continue };
             let table = table.name;
             let sql =
                 format!("SELECT count(*) FROM {table} WHERE octet_length({key}) > {KEY_BYTES}");
-            let count = sqlx::query_scalar(AssertSqlSafe(sql))
-                .fetch_one(&mut self.connection)
-                .await;
+            let count = self.connection.one(&sql, &[]);
             let count: i64 = count.map_err(|error| self.named.error(&error))?;
             if count > 0 {
                 lines.push(format!(
@@ -338,12 +325,9 @@ impl Export {
     }
 
     /// Returns the highest key that a table has ever assigned, including to deleted rows.
-    pub async fn last_assigned(&mut self, table: &str) -> Result<u64, StoreError> {
+    pub fn last_assigned(&self, table: &str) -> Result<u64, StoreError> {
         let sql = "SELECT coalesce(max(seq), 0) FROM sqlite_sequence WHERE name = ?";
-        let last: Result<i64, _> = sqlx::query_scalar(sql)
-            .bind(table)
-            .fetch_one(&mut self.connection)
-            .await;
+        let last: Result<i64, _> = self.connection.one(sql, params![table]);
         last.map(|last| last as u64)
             .map_err(|error| self.named.error(&error))
     }

@@ -1,12 +1,57 @@
 //! Maps SQLite errors to store errors.
 
+use std::error::Error;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use libsqlite3_sys::{
+    SQLITE_BUSY, SQLITE_CANTOPEN, SQLITE_CONSTRAINT, SQLITE_CORRUPT, SQLITE_ERROR, SQLITE_FULL,
+    SQLITE_LOCKED, SQLITE_MISMATCH, SQLITE_NOTADB, SQLITE_PERM, SQLITE_READONLY, SQLITE_TOOBIG,
+};
 use meerkat_storage::{Operation, QueueFull, StoreError, StoreObserver, observe};
 
 use crate::sql::executor::Failure;
 use crate::sql::value::InvalidRow;
+
+/// The reason why an operation on the file failed.
+#[derive(Debug, thiserror::Error)]
+pub enum SqliteError {
+    #[error("{0}{code}", code = code_suffix(.0))]
+    Driver(#[from] rusqlite::Error),
+    /// A stored value is invalid.
+    #[error("{0}")]
+    Decode(Box<dyn Error + Send + Sync>),
+    #[error("a statement returned no row")]
+    NoRow,
+    #[error("the store is closed")]
+    Closed,
+    #[error("all readers are busy")]
+    ReadersBusy,
+    #[error("the WAL must be checkpointed after a disk I/O error, but a reader is still using it")]
+    WalInUse,
+    #[error("a newer Meerkat has used it in a cluster: start that release again")]
+    NewerReplica,
+}
+
+impl SqliteError {
+    pub fn decode(error: impl Into<Box<dyn Error + Send + Sync>>) -> SqliteError {
+        SqliteError::Decode(error.into())
+    }
+
+    /// Returns the primary result code, which is the lowest byte of the extended one.
+    pub fn code(&self) -> Option<i32> {
+        match self {
+            SqliteError::Driver(error) => Some(error.sqlite_error()?.extended_code & 0xff),
+            _ => None,
+        }
+    }
+}
+
+fn code_suffix(error: &rusqlite::Error) -> String {
+    error.sqlite_error().map_or_else(String::new, |error| {
+        format!(", code {}", error.extended_code)
+    })
+}
 
 /// The reason why a write in a commit failed.
 pub enum WriteFailure {
@@ -15,7 +60,7 @@ pub enum WriteFailure {
     /// The write was rejected because it read an invalid row.
     Damaged(InvalidRow),
     /// The whole commit failed, and the connection is discarded.
-    Broken(sqlx::Error),
+    Broken(SqliteError),
 }
 
 impl From<StoreError> for WriteFailure {
@@ -32,14 +77,14 @@ impl From<Failure> for WriteFailure {
             Failure::Driver(error) => WriteFailure::Broken(
                 error
                     .downcast()
-                    .map_or_else(sqlx::Error::Decode, |error| *error),
+                    .map_or_else(SqliteError::Decode, |error| *error),
             ),
         }
     }
 }
 
-impl From<sqlx::Error> for WriteFailure {
-    fn from(error: sqlx::Error) -> WriteFailure {
+impl From<SqliteError> for WriteFailure {
+    fn from(error: SqliteError) -> WriteFailure {
         WriteFailure::Broken(error)
     }
 }
@@ -59,7 +104,7 @@ impl ErrorContext {
         }
     }
 
-    pub fn error(&self, error: &sqlx::Error) -> StoreError {
+    pub fn error(&self, error: &SqliteError) -> StoreError {
         self.counted(self.classify(error))
     }
 
@@ -86,8 +131,8 @@ impl ErrorContext {
     /// Runs a read, and records it in the metrics.
     pub async fn observe_read<T>(
         &self,
-        read: impl Future<Output = Result<T, sqlx::Error>>,
-    ) -> Result<T, sqlx::Error> {
+        read: impl Future<Output = Result<T, SqliteError>>,
+    ) -> Result<T, SqliteError> {
         observe(&self.watch, Operation::SqliteRead, read).await
     }
 
@@ -96,19 +141,17 @@ impl ErrorContext {
         error
     }
 
-    fn classify(&self, error: &sqlx::Error) -> StoreError {
+    fn classify(&self, error: &SqliteError) -> StoreError {
         let file = self.path.display();
-        let code = match error {
-            sqlx::Error::Database(error) => error.code().and_then(|code| code.parse::<u32>().ok()),
-            sqlx::Error::ColumnDecode { .. } | sqlx::Error::Decode(_) => return self.damage(error),
-            sqlx::Error::PoolClosed => return StoreError::closed(),
-            sqlx::Error::PoolTimedOut => {
+        match error {
+            SqliteError::Decode(_) => return self.damage(error),
+            SqliteError::Closed => return StoreError::closed(),
+            SqliteError::ReadersBusy => {
                 return StoreError::Unavailable(format!("all readers of {file} are busy"));
             }
-            _ => None,
-        };
-        // The lowest byte of an extended result code is the primary code.
-        match code.map(|code| code & 0xff) {
+            _ => {}
+        }
+        match error.code() {
             Some(SQLITE_FULL) => StoreError::no_space(format!(
                 "no disk space is left for {file}: free space on its disk, or raise its limit ({error})"
             )),
@@ -142,39 +185,15 @@ impl ErrorContext {
 }
 
 /// Returns whether the file is corrupt or not a database.
-pub fn is_damage(error: &sqlx::Error) -> bool {
-    let code = error
-        .as_database_error()
-        .and_then(|error| error.code()?.parse::<u32>().ok());
-    matches!(
-        code.map(|code| code & 0xff),
-        Some(SQLITE_CORRUPT | SQLITE_NOTADB)
-    )
+pub fn is_damage(error: &SqliteError) -> bool {
+    matches!(error.code(), Some(SQLITE_CORRUPT | SQLITE_NOTADB))
 }
 
 /// Returns whether the same statement fails on every copy of the database, unlike an error of the
 /// machine.
-pub fn is_caused_by_data(error: &sqlx::Error) -> bool {
-    let code = error
-        .as_database_error()
-        .and_then(|error| error.code()?.parse::<u32>().ok());
-    matches!(error, sqlx::Error::Encode(_))
-        || matches!(
-            code.map(|code| code & 0xff),
-            Some(SQLITE_ERROR | SQLITE_TOOBIG | SQLITE_CONSTRAINT | SQLITE_MISMATCH)
-        )
+pub fn is_caused_by_data(error: &SqliteError) -> bool {
+    matches!(
+        error.code(),
+        Some(SQLITE_ERROR | SQLITE_TOOBIG | SQLITE_CONSTRAINT | SQLITE_MISMATCH)
+    )
 }
-
-// https://www.sqlite.org/rescode.html
-const SQLITE_ERROR: u32 = 1;
-const SQLITE_PERM: u32 = 3;
-const SQLITE_BUSY: u32 = 5;
-const SQLITE_LOCKED: u32 = 6;
-const SQLITE_READONLY: u32 = 8;
-const SQLITE_CORRUPT: u32 = 11;
-const SQLITE_FULL: u32 = 13;
-const SQLITE_CANTOPEN: u32 = 14;
-const SQLITE_TOOBIG: u32 = 18;
-const SQLITE_CONSTRAINT: u32 = 19;
-const SQLITE_MISMATCH: u32 = 20;
-const SQLITE_NOTADB: u32 = 26;

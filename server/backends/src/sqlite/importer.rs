@@ -9,20 +9,22 @@ use std::sync::Arc;
 use meerkat_base::future::Fut;
 use meerkat_storage::import::{ImportTarget, ImportedMessage};
 use meerkat_storage::{MessageId, StoreError, StoreFut};
-use sqlx::{AssertSqlSafe, Connection, SqliteConnection};
+use rusqlite::params;
 use xmpp_core::date::format_utc;
 
+use super::connection::Connection;
 use super::delete::secure_delete_on;
 use super::entries::{INTO_ARCHIVE, INTO_RUNS, INTO_WAITING, runs_of};
-use super::failure::{ErrorContext, WriteFailure};
+use super::executor::{DIALECT, run_now};
+use super::failure::{ErrorContext, SqliteError, WriteFailure};
 use super::packed::pack_owners;
+use super::threads::ConnectionThread;
 use super::unindexed_tail::Entry;
 use super::{Options, Sqlite, open, replica, writer};
-use crate::sql::executor::{Failure, Statements};
+use crate::sql::executor::{Dialect, Failure, SqlTransaction, Statements};
 use crate::sql::import::{self, ImportBorder, ImportConnection, ImportDialect, status};
+use crate::sql::value::{SqlRow, SqlValue};
 
-/// The number of messages that one statement stages.
-const INSERT_ROWS: usize = 256;
 /// A flush samples one staged message in this many, and moves this many samples' worth at a time.
 const SAMPLING: usize = 256;
 
@@ -78,39 +80,43 @@ impl Sqlite {
 async fn open_target(options: Options) -> Result<ImportTarget, StoreError> {
     let named = ErrorContext::new(&options.path, options.watch.clone());
     let lock = open::lock_for_tool(&options.path)?;
-    let mut connection = open::open(&options, &named).await?;
-    let begun = begin(&mut connection, &options, &named).await;
-    let border = begun.map_err(|failure| named.failure(failure))?;
-    let second = options.connect().await;
-    let second = second.map_err(|error| named.error(&error))?;
-    let store = Sqlite::start(options, named.clone(), lock, second).await?;
+    let (settings, context) = (options.clone(), named.clone());
+    let open = move || open::open(&settings, &context);
+    let mut connection = ConnectionThread::open("sqlite-import", open).await?;
+    let (settings, context) = (options.clone(), named.clone());
+    let begun = connection.call(move |connection| begin(connection, &settings, &context));
+    let border = begun.await.map_err(|failure| named.failure(failure))?;
+    let store = Sqlite::start(options, lock, |options, named| {
+        options.connect().map_err(|error| named.error(&error))
+    });
+    let store = store.await?;
     let explain = Box::new(move |failure: Failure| named.failure(failure));
     import::target(Arc::new(store), Box::new(connection), explain, border).await
 }
 
-async fn begin(
-    connection: &mut SqliteConnection,
+fn begin(
+    connection: &mut Connection,
     options: &Options,
     named: &ErrorContext,
 ) -> Result<ImportBorder, WriteFailure> {
     // No copy of a message may remain in a freed page, where removing its account would miss it.
-    secure_delete_on(connection).await?;
+    secure_delete_on(connection)?;
     let place = options.path.display().to_string();
-    let mut transaction = connection.begin_with("BEGIN IMMEDIATE").await?;
-    let border = status::begin(&mut *transaction, &place, writer::time()).await?;
-    replica::state::leave_cluster(&mut transaction, &options.path, named).await?;
-    transaction.commit().await?;
+    let mut transaction = connection.begin()?;
+    let border = run_now(status::begin(&mut *transaction, &place, writer::time()))?;
+    replica::state::leave_cluster(&mut transaction, &options.path, named)?;
+    transaction.commit()?;
     Ok(border)
 }
 
 /// Rejects a file with an unfinished import.
-pub async fn refuse_unfinished(
-    connection: &mut SqliteConnection,
+pub fn refuse_unfinished(
+    connection: &mut Connection,
     options: &Options,
     named: &ErrorContext,
 ) -> Result<(), StoreError> {
     let place = options.path.display().to_string();
-    let checked = status::refuse_unfinished(connection, &place).await;
+    let checked = run_now(status::refuse_unfinished(connection, &place));
     checked.map_err(|failure| named.failure(failure))
 }
 
@@ -147,7 +153,7 @@ const IMPORT_DIALECT: ImportDialect = ImportDialect {
     finish: "DROP TABLE import_message",
 };
 
-impl ImportConnection for SqliteConnection {
+impl ImportConnection for Connection {
     fn import_dialect(&self) -> &'static ImportDialect {
         &IMPORT_DIALECT
     }
@@ -157,12 +163,9 @@ impl ImportConnection for SqliteConnection {
         mut rows: Vec<(MessageId, ImportedMessage)>,
     ) -> Statements<'_, ()> {
         Box::pin(async move {
-            insert_entries(self, &rows).await.map_err(Failure::driver)?;
+            insert_entries(self, &rows).map_err(Failure::driver)?;
             rows.sort_unstable_by_key(|row| row.0);
-            for rows in rows.chunks(INSERT_ROWS) {
-                stage(self, rows).await.map_err(Failure::driver)?;
-            }
-            Ok(())
+            stage(self, &rows).map_err(Failure::driver)
         })
     }
 
@@ -170,8 +173,9 @@ impl ImportConnection for SqliteConnection {
         Box::pin(async move {
             let sample =
                 "SELECT id FROM import_message INDEXED BY import_message_by_id WHERE place % ? = 0";
-            let sample = sqlx::query_scalar(sample).bind(SAMPLING as i64);
-            let mut ids: Vec<i64> = sample.fetch_all(self).await.map_err(Failure::driver)?;
+            let mut ids: Vec<i64> = self
+                .all(sample, params![SAMPLING as i64])
+                .map_err(Failure::driver)?;
             ids.sort_unstable();
             let bounds = ids.into_iter().step_by(SAMPLING).chain([i64::MAX]);
             Ok(bounds.map(|id| MessageId(id as u64)).collect())
@@ -181,10 +185,7 @@ impl ImportConnection for SqliteConnection {
     fn move_staged(&mut self, up_to: MessageId) -> Statements<'_, ()> {
         Box::pin(async move {
             for sql in MOVE {
-                let statement = sqlx::query(sql).bind(up_to.0 as i64);
-                statement
-                    .execute(&mut *self)
-                    .await
+                self.execute(sql, params![up_to.0 as i64])
                     .map_err(Failure::driver)?;
             }
             Ok(())
@@ -192,14 +193,53 @@ impl ImportConnection for SqliteConnection {
     }
 
     fn disconnect(self: Box<Self>) -> Fut<'static, ()> {
-        Box::pin(async move { drop(self.close().await) })
+        Box::pin(async move { drop(self) })
     }
 }
 
-async fn insert_entries(
-    connection: &mut SqliteConnection,
+/// The shared importer runs on the runtime, so each of its steps is a call.
+impl ImportConnection for ConnectionThread<Connection> {
+    fn import_dialect(&self) -> &'static ImportDialect {
+        &IMPORT_DIALECT
+    }
+
+    fn insert_messages(&mut self, rows: Vec<(MessageId, ImportedMessage)>) -> Statements<'_, ()> {
+        Box::pin(self.call(|connection| run_now(connection.insert_messages(rows))))
+    }
+
+    fn staged_bounds(&mut self) -> Statements<'_, Vec<MessageId>> {
+        Box::pin(self.call(|connection| run_now(connection.staged_bounds())))
+    }
+
+    fn move_staged(&mut self, up_to: MessageId) -> Statements<'_, ()> {
+        Box::pin(self.call(move |connection| run_now(connection.move_staged(up_to))))
+    }
+
+    fn disconnect(self: Box<Self>) -> Fut<'static, ()> {
+        Box::pin(self.close())
+    }
+}
+
+impl SqlTransaction for ConnectionThread<Connection> {
+    fn dialect(&self) -> &'static Dialect {
+        &DIALECT
+    }
+
+    fn rows<'a>(&'a mut self, sql: &'a str, values: &'a [SqlValue]) -> Statements<'a, Vec<SqlRow>> {
+        let (sql, values) = (sql.to_owned(), values.to_vec());
+        Box::pin(self.call(move |connection| run_now(connection.rows(&sql, &values))))
+    }
+
+    fn run<'a>(&'a mut self, sql: &'a str, values: &'a [SqlValue]) -> Statements<'a, u64> {
+        let (sql, values) = (sql.to_owned(), values.to_vec());
+        Box::pin(self.call(move |connection| run_now(connection.run(&sql, &values))))
+    }
+}
+
+fn insert_entries(
+    connection: &Connection,
     rows: &[(MessageId, ImportedMessage)],
-) -> Result<(), sqlx::Error> {
+) -> Result<(), SqliteError> {
     let mut archived = Vec::new();
     let mut queued = Vec::new();
     for (id, ImportedMessage { owner, .. }) in rows {
@@ -215,28 +255,23 @@ async fn insert_entries(
             queued.push(entry(true));
         }
     }
-    INTO_WAITING.insert_all(connection, &queued).await?;
-    INTO_ARCHIVE.insert_all(connection, &archived).await?;
-    INTO_RUNS.insert_all(connection, &runs_of(&archived)).await
+    INTO_WAITING.insert_all(connection, &queued)?;
+    INTO_ARCHIVE.insert_all(connection, &archived)?;
+    INTO_RUNS.insert_all(connection, &runs_of(&archived))
 }
 
-async fn stage(
-    connection: &mut SqliteConnection,
+fn stage(
+    connection: &Connection,
     rows: &[(MessageId, ImportedMessage)],
-) -> Result<(), sqlx::Error> {
-    let values = vec!["(?,?,?,?,?)"; rows.len()].join(",");
-    let sql =
-        format!("INSERT INTO import_message (id, owner, time, owners, stanza) VALUES {values}");
-    let mut insert = sqlx::query(AssertSqlSafe(sql)).persistent(rows.len() == INSERT_ROWS);
+) -> Result<(), SqliteError> {
+    let sql = "INSERT INTO import_message (id, owner, time, owners, stanza) VALUES (?, ?, ?, ?, ?)";
+    let mut insert = connection.prepare(sql)?;
+    let mut owners = Vec::new();
     for (id, message) in rows {
-        let mut owners = Vec::new();
+        owners.clear();
         pack_owners(&[message.owner], &mut owners);
-        insert = insert
-            .bind(id.0 as i64)
-            .bind(message.owner.account.0 as i64)
-            .bind(format_utc(message.time))
-            .bind(owners)
-            .bind(&*message.stanza);
+        let (owner, time) = (message.owner.account.0 as i64, format_utc(message.time));
+        insert.execute((id.0 as i64, owner, time, &owners, &*message.stanza))?;
     }
-    insert.execute(connection).await.map(drop)
+    Ok(())
 }

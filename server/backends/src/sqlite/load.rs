@@ -3,10 +3,11 @@
 use std::collections::HashSet;
 
 use meerkat_storage::{AccountNumber, MessageId, RemoteJidHash, StoreError};
-use sqlx::SqliteConnection;
+use rusqlite::params;
 
+use super::connection::Connection;
 use super::delete::delete_acknowledged;
-use super::failure::ErrorContext;
+use super::failure::{ErrorContext, SqliteError};
 use super::packed::{Owners, Range, unpack_note, unpack_owners, unpack_ranges};
 use super::unindexed_tail::{AckedIn, Entry, Row, UnindexedTail};
 
@@ -22,21 +23,15 @@ pub struct StartupState {
 /// interrupted bulk, and are re-created later.
 const CHUNK: usize = 512;
 
-pub async fn load(
-    connection: &mut SqliteConnection,
-    named: &ErrorContext,
-) -> Result<StartupState, StoreError> {
-    let error = |error: sqlx::Error| named.error(&error);
-    let (indexed, dead): (i64, Vec<u8>) =
-        sqlx::query_as("SELECT indexed, dead FROM progress WHERE one = 1")
-            .fetch_one(&mut *connection)
-            .await
-            .map_err(error)?;
-    let removals: Vec<i64> = sqlx::query_scalar("SELECT number FROM account_removed")
-        .fetch_all(&mut *connection)
-        .await
+pub fn load(connection: &mut Connection, named: &ErrorContext) -> Result<StartupState, StoreError> {
+    let error = |error: SqliteError| named.error(&error);
+    let (indexed, dead): (i64, Vec<u8>) = connection
+        .one("SELECT indexed, dead FROM progress WHERE one = 1", &[])
         .map_err(error)?;
-    let rows = rows_past(connection, indexed).await.map_err(error)?;
+    let removals: Vec<i64> = connection
+        .all("SELECT number FROM account_removed", &[])
+        .map_err(error)?;
+    let rows = rows_past(connection, indexed).map_err(error)?;
 
     let mut owned = Vec::with_capacity(rows.len());
     let mut taken = Vec::new();
@@ -51,8 +46,8 @@ pub async fn load(
         owned.push((MessageId(*id as u64), owners));
         taken.extend(noted);
     }
-    let accounts = existing_accounts(connection, &owned).await.map_err(error)?;
-    delete_entries(connection, &owned).await.map_err(error)?;
+    let accounts = existing_accounts(connection, &owned).map_err(error)?;
+    delete_entries(connection, &owned).map_err(error)?;
 
     let next = owned.last().map_or(indexed as u64, |last| last.0.0) + 1;
     let mut tail = UnindexedTail::new(MessageId(indexed as u64));
@@ -66,9 +61,7 @@ pub async fn load(
     }
     taken.retain(|(owner, id)| tail.acknowledge(*owner, *id) == AckedIn::Entries);
     for pairs in taken.chunks(CHUNK) {
-        delete_acknowledged(connection, pairs)
-            .await
-            .map_err(error)?;
+        delete_acknowledged(connection, pairs).map_err(error)?;
     }
     Ok(StartupState {
         tail,
@@ -84,45 +77,38 @@ pub async fn load(
 /// Id, owners, the acknowledgement note if the row is one, and the stanza's length.
 type Stored = (i64, Vec<u8>, Vec<u8>, i64);
 
-async fn rows_past(
-    connection: &mut SqliteConnection,
-    indexed: i64,
-) -> Result<Vec<Stored>, sqlx::Error> {
-    sqlx::query_as(
+fn rows_past(connection: &Connection, indexed: i64) -> Result<Vec<Stored>, SqliteError> {
+    connection.all(
         "SELECT id, owners, iif(length(owners) = 0, stanza, x''), length(stanza)
          FROM message WHERE id > ? ORDER BY id",
+        params![indexed],
     )
-    .bind(indexed)
-    .fetch_all(connection)
-    .await
 }
 
-pub async fn existing_accounts(
-    connection: &mut SqliteConnection,
+pub fn existing_accounts(
+    connection: &Connection,
     owned: &[(MessageId, Owners)],
-) -> Result<HashSet<AccountNumber>, sqlx::Error> {
+) -> Result<HashSet<AccountNumber>, SqliteError> {
     let named: HashSet<u64> = owned
         .iter()
         .flat_map(|row| &row.1)
         .map(|owner| owner.account.0)
         .collect();
     let named: Vec<String> = named.iter().map(u64::to_string).collect();
-    let numbers: Vec<i64> = sqlx::query_scalar(
+    let numbers: Vec<i64> = connection.all(
         "SELECT number FROM account WHERE number IN (SELECT value FROM json_each(?))",
-    )
-    .bind(format!("[{}]", named.join(",")))
-    .fetch_all(connection)
-    .await?;
+        params![format!("[{}]", named.join(","))],
+    )?;
     Ok(numbers
         .into_iter()
         .map(|number| AccountNumber(number as u64))
         .collect())
 }
 
-async fn delete_entries(
-    connection: &mut SqliteConnection,
+fn delete_entries(
+    connection: &Connection,
     owned: &[(MessageId, Owners)],
-) -> Result<(), sqlx::Error> {
+) -> Result<(), SqliteError> {
     for rows in owned.chunks(CHUNK) {
         let entries = rows.iter().flat_map(|(id, owners)| {
             owners.iter().map(|owner| Entry {
@@ -137,10 +123,7 @@ async fn delete_entries(
             "DELETE FROM waiting WHERE (owner, id) IN (SELECT value ->> 0, value ->> 1 FROM json_each(?))",
             "DELETE FROM archive WHERE (owner, id) IN (SELECT value ->> 0, value ->> 1 FROM json_each(?))",
         ] {
-            sqlx::query(sql)
-                .bind(&entries)
-                .execute(&mut *connection)
-                .await?;
+            connection.execute(sql, params![entries])?;
         }
     }
     Ok(())

@@ -6,11 +6,13 @@
 use std::collections::HashSet;
 
 use meerkat_storage::{AccountNumber, WriteResult};
-use sqlx::SqliteConnection;
+use rusqlite::params;
 use tokio::time::Instant;
 use xmpp_core::date::format_utc;
 
+use super::connection::Connection;
 use super::delete::parsed;
+use super::failure::SqliteError;
 use super::writer::Reply;
 pub use crate::sql::logouts::Logout;
 use crate::sql::logouts::{BATCH_SIZE, INTERVAL, latest};
@@ -54,27 +56,21 @@ impl Logouts {
 }
 
 /// Writes the logouts, and returns the accounts that no longer exist.
-pub async fn write(
-    connection: &mut SqliteConnection,
+pub fn write(
+    connection: &Connection,
     logouts: &[Logout],
-) -> Result<HashSet<AccountNumber>, sqlx::Error> {
+) -> Result<HashSet<AccountNumber>, SqliteError> {
     let latest = latest(logouts);
     let rows: Vec<_> = latest
         .iter()
         .map(|logout| (logout.owner.0, format_utc(logout.time), &logout.status))
         .collect();
     let rows = serde_json::json!(rows).to_string();
-    let set = sqlx::query(SET)
-        .bind(&rows)
-        .execute(&mut *connection)
-        .await?;
-    if set.rows_affected() == latest.len() as u64 {
+    let set = connection.execute(SET, params![rows])?;
+    if set == latest.len() as u64 {
         return Ok(HashSet::new());
     }
-    let gone: String = sqlx::query_scalar(MISSING_ACCOUNTS)
-        .bind(&rows)
-        .fetch_one(connection)
-        .await?;
+    let gone: String = connection.one(MISSING_ACCOUNTS, params![rows])?;
     Ok(parsed::<Vec<u64>>(&gone)?
         .into_iter()
         .map(AccountNumber)

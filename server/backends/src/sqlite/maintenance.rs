@@ -7,10 +7,12 @@ use std::fmt::Write;
 use std::time::{Duration, Instant};
 
 use meerkat_storage::{AccountNumber, MessageId};
-use sqlx::SqliteConnection;
+use rusqlite::params;
 
+use super::connection::Connection;
 use super::delete::{delete_acknowledged, delete_some_of, secure_delete_fast, secure_delete_on};
 use super::entries::{INTO_ARCHIVE, INTO_RUNS, INTO_WAITING, Run, runs_of};
+use super::failure::SqliteError;
 use super::packed::{Range, pack_ranges};
 use super::text;
 use super::unindexed_tail::{Bulk, Entry, UnindexedTail};
@@ -19,8 +21,13 @@ use super::write_state::WriteState;
 /// The stanza bytes in the tail that make a bulk due regardless of its row count, because startup
 /// has to scan the tail.
 const BULK_BYTES: usize = 16 << 20;
-/// The tail length, in bulks, at which backpressure applies: senders then wait for several slices.
-const LONG_TAIL: usize = 4;
+/// A bulk rewrites about two pages for each archive, however few entries it adds there. It
+/// therefore grows by its basic size for this many archives, up to `MAX_BULK_SCALE` times that size.
+const ARCHIVES_PER_BULK: usize = 1024;
+const MAX_BULK_SCALE: usize = 8;
+/// The excess of the tail over a bulk, in basic sizes, at which backpressure applies: senders then
+/// wait for several slices.
+const MAX_BACKLOG: usize = 3;
 /// The maximum number of full-text slices that a search waits for.
 const TEXT_SLICES: usize = 16;
 /// The duration of a slice, which delays the next commit.
@@ -29,7 +36,7 @@ const SLICE_TIME: Duration = Duration::from_millis(1);
 const LAGGING_SLICE_TIME: Duration = Duration::from_millis(4);
 /// The range of rows per slice. The size is halved or doubled to match `SLICE_TIME`. With fewer
 /// rows, disk latency would dominate.
-pub const SLICE_ROWS: std::ops::RangeInclusive<usize> = 128..=1024;
+const SLICE_ROWS: std::ops::RangeInclusive<usize> = 128..=1024;
 
 pub struct Maintenance {
     filling: Option<BulkInProgress>,
@@ -96,14 +103,14 @@ impl Maintenance {
     }
 
     /// Indexes the whole tail at once, for rare operations that read only entries.
-    pub async fn index_all(
+    pub fn index_all(
         &mut self,
-        connection: &mut SqliteConnection,
+        connection: &mut Connection,
         write_state: &parking_lot::Mutex<WriteState>,
-    ) -> Result<(), sqlx::Error> {
+    ) -> Result<(), SqliteError> {
         self.index_soon(write_state.lock().tail());
         while self.filling.is_some() || self.bulk_is_due(write_state.lock().tail()) {
-            self.fill(connection, write_state).await?;
+            self.fill(connection, write_state)?;
         }
         Ok(())
     }
@@ -123,66 +130,70 @@ impl Maintenance {
 
     /// Indexes recently saved messages before a search, up to `TEXT_SLICES` slices. A larger
     /// backlog, as just after enabling the feature, becomes searchable later.
-    pub async fn catch_up_text(
+    pub fn catch_up_text(
         &mut self,
-        connection: &mut SqliteConnection,
+        connection: &mut Connection,
         write_state: &parking_lot::Mutex<WriteState>,
-    ) -> Result<(), sqlx::Error> {
+    ) -> Result<(), SqliteError> {
         for _ in 0..TEXT_SLICES {
             if !self.text_is_due(write_state.lock().tail()) {
                 break;
             }
-            self.fill_text(connection, write_state).await?;
+            self.fill_text(connection, write_state)?;
         }
         Ok(())
     }
 
-    async fn fill_text(
+    fn fill_text(
         &mut self,
-        connection: &mut SqliteConnection,
+        connection: &mut Connection,
         write_state: &parking_lot::Mutex<WriteState>,
-    ) -> Result<(), sqlx::Error> {
+    ) -> Result<(), SqliteError> {
         let Some(indexed) = self.text else {
             return Ok(());
         };
         let newest = write_state.lock().tail().newest();
-        self.text = Some(text::fill(connection, indexed, newest, self.slice_rows).await?);
+        self.text = Some(text::fill(connection, indexed, newest, self.slice_rows)?);
         Ok(())
     }
 
     fn bulk_is_due(&self, tail: &UnindexedTail) -> bool {
-        tail.len() >= self.bulk_rows
-            || tail.bytes() >= BULK_BYTES
+        self.basic_bulks(tail) >= bulk_scale(tail)
             || (self.is_disk_full && tail.len() > 0)
             || (tail.indexed() < self.index_up_to && tail.len() > 0)
     }
 
     pub fn is_lagging(&self, tail: &UnindexedTail) -> bool {
-        tail.len() >= LONG_TAIL * self.bulk_rows || tail.bytes() >= LONG_TAIL * BULK_BYTES
+        self.basic_bulks(tail) >= bulk_scale(tail) + MAX_BACKLOG
+    }
+
+    /// Returns the length of the tail, in bulks of the basic size.
+    fn basic_bulks(&self, tail: &UnindexedTail) -> usize {
+        (tail.len() / self.bulk_rows).max(tail.bytes() / BULK_BYTES)
     }
 
     /// Runs one slice. Every step is idempotent, so it can be retried after an error.
-    pub async fn slice(
+    pub fn slice(
         &mut self,
-        connection: &mut SqliteConnection,
+        connection: &mut Connection,
         write_state: &parking_lot::Mutex<WriteState>,
-    ) -> Result<(), sqlx::Error> {
+    ) -> Result<(), SqliteError> {
         let start = Instant::now();
         if !self.removals.is_empty() {
-            secure_delete_on(connection).await?;
+            secure_delete_on(connection)?;
         }
         if !self.dead.is_empty() {
-            self.sweep(connection).await?;
+            self.sweep(connection)?;
         } else if self.filling.is_some() || self.bulk_is_due(write_state.lock().tail()) {
-            self.fill(connection, write_state).await?;
+            self.fill(connection, write_state)?;
         } else if let Some(owner) = self.removals.front().copied() {
             // After the bulk, which may have created entries for the owner.
-            if delete_some_of(connection, owner, self.slice_rows).await? {
+            if delete_some_of(connection, owner, self.slice_rows)? {
                 self.removals.pop_front();
-                secure_delete_fast(connection).await?;
+                secure_delete_fast(connection)?;
             }
         } else if self.text_is_due(write_state.lock().tail()) {
-            self.fill_text(connection, write_state).await?;
+            self.fill_text(connection, write_state)?;
         }
         let time = start.elapsed();
         let rows = self.slice_rows;
@@ -202,7 +213,7 @@ impl Maintenance {
         Ok(())
     }
 
-    async fn sweep(&mut self, connection: &mut SqliteConnection) -> Result<(), sqlx::Error> {
+    fn sweep(&mut self, connection: &Connection) -> Result<(), SqliteError> {
         let mut slice: Vec<Range> = Vec::new();
         let mut room = self.slice_rows as u64;
         let mut rest = self.dead.clone();
@@ -218,41 +229,38 @@ impl Maintenance {
             }
         }
         if let [(first, last)] = slice[..] {
-            let delete = sqlx::query("DELETE FROM message WHERE id BETWEEN ? AND ?");
-            delete
-                .bind(first as i64)
-                .bind(last as i64)
-                .execute(&mut *connection)
-                .await?;
+            connection.execute(
+                "DELETE FROM message WHERE id BETWEEN ? AND ?",
+                params![first as i64, last as i64],
+            )?;
         } else {
             let ids: Vec<String> = slice
                 .iter()
                 .flat_map(|range| range.0..=range.1)
                 .map(|id| id.to_string())
                 .collect();
-            let delete =
-                sqlx::query("DELETE FROM message WHERE id IN (SELECT value FROM json_each(?))");
-            delete
-                .bind(format!("[{}]", ids.join(",")))
-                .execute(&mut *connection)
-                .await?;
+            connection.execute(
+                "DELETE FROM message WHERE id IN (SELECT value FROM json_each(?))",
+                params![format!("[{}]", ids.join(","))],
+            )?;
         }
         if rest.is_empty() {
-            sqlx::query("UPDATE progress SET dead = x''")
-                .execute(connection)
-                .await?;
+            connection.execute("UPDATE progress SET dead = x''", &[])?;
         }
         self.dead = rest;
         Ok(())
     }
 
-    async fn fill(
+    fn fill(
         &mut self,
-        connection: &mut SqliteConnection,
+        connection: &mut Connection,
         write_state: &parking_lot::Mutex<WriteState>,
-    ) -> Result<(), sqlx::Error> {
+    ) -> Result<(), SqliteError> {
         let filling = self.filling.get_or_insert_with(|| {
-            let bulk = write_state.lock().tail().read_bulk(self.bulk_rows);
+            let rows = self
+                .bulk_rows
+                .saturating_mul(bulk_scale(write_state.lock().tail()));
+            let bulk = write_state.lock().tail().read_bulk(rows);
             BulkInProgress {
                 runs: runs_of(&bulk.archive),
                 bulk,
@@ -265,28 +273,21 @@ impl Maintenance {
             inserted: made,
         } = filling;
         let rows = self.slice_rows;
-        let made = INTO_WAITING
-            .insert_batch(connection, &bulk.waiting, &mut made.waiting, rows)
-            .await?
-            || INTO_ARCHIVE
-                .insert_batch(connection, &bulk.archive, &mut made.archive, rows)
-                .await?
-            || INTO_RUNS
-                .insert_batch(connection, runs, &mut made.runs, rows)
-                .await?;
+        let made = INTO_WAITING.insert_batch(connection, &bulk.waiting, &mut made.waiting, rows)?
+            || INTO_ARCHIVE.insert_batch(connection, &bulk.archive, &mut made.archive, rows)?
+            || INTO_RUNS.insert_batch(connection, runs, &mut made.runs, rows)?;
         if made {
             return Ok(());
         }
         if self.keeps_all_acks {
-            delete_all_acknowledged(connection, write_state).await?;
+            delete_all_acknowledged(connection, write_state)?;
         }
         // The previous bulk's remaining ranges still have to be deleted.
         let dead: Vec<Range> = self.dead.iter().chain(&bulk.dead).copied().collect();
-        sqlx::query("UPDATE progress SET indexed = ?, dead = ?")
-            .bind(bulk.end.0 as i64)
-            .bind(pack_ranges(&dead))
-            .execute(connection)
-            .await?;
+        connection.execute(
+            "UPDATE progress SET indexed = ?, dead = ?",
+            params![bulk.end.0 as i64, pack_ranges(&dead)],
+        )?;
         write_state.lock().indexed(bulk);
         self.dead = dead.into();
         self.filling = None;
@@ -294,16 +295,20 @@ impl Maintenance {
     }
 }
 
-async fn delete_all_acknowledged(
-    connection: &mut SqliteConnection,
+fn bulk_scale(tail: &UnindexedTail) -> usize {
+    (tail.archives() / ARCHIVES_PER_BULK).clamp(1, MAX_BULK_SCALE)
+}
+
+fn delete_all_acknowledged(
+    connection: &mut Connection,
     write_state: &parking_lot::Mutex<WriteState>,
-) -> Result<(), sqlx::Error> {
+) -> Result<(), SqliteError> {
     loop {
         let pairs = write_state.lock().acks(*SLICE_ROWS.end());
         if pairs.is_empty() {
             return Ok(());
         }
-        let deleted = delete_acknowledged(connection, &pairs).await;
+        let deleted = delete_acknowledged(connection, &pairs);
         let written = if deleted.is_ok() { &pairs[..] } else { &[] };
         let existed = deleted.as_deref().unwrap_or_default();
         write_state.lock().deleted(written, existed);
@@ -326,4 +331,37 @@ pub fn json(entries: impl Iterator<Item = Entry>) -> String {
     }
     text.push(']');
     text
+}
+
+#[cfg(test)]
+mod tests {
+    use meerkat_storage::Owner;
+
+    use super::*;
+    use crate::sqlite::unindexed_tail::Row;
+
+    fn rows_until_due(archives: u64) -> usize {
+        let maintenance = Maintenance::new(Vec::new(), Vec::new(), None, 8192);
+        let mut tail = UnindexedTail::default();
+        while !maintenance.is_due(&tail) {
+            let id = MessageId(tail.newest().0 + 1);
+            let mut owner = Owner::queued(AccountNumber(id.0 % archives));
+            owner.role.archived = true;
+            tail.push(Row {
+                id,
+                bytes: 100,
+                owners: [owner].into_iter().collect(),
+            });
+        }
+        assert!(!maintenance.is_lagging(&tail));
+        tail.len()
+    }
+
+    #[test]
+    fn bulks_grow_with_the_number_of_archives_up_to_a_limit() {
+        assert_eq!(
+            [60, 3_000, 50_000].map(rows_until_due),
+            [8192, 16_384, 65_536]
+        );
+    }
 }

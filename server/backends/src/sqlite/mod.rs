@@ -6,14 +6,16 @@
 //! are created in bulk, the in-memory tail tracks which accounts it is pending for
 //! (`unindexed_tail`, `maintenance`). Reads use separate connections and see committed data.
 //!
-//! Each statement costs a round trip to one of the driver's threads, so statements are kept few: a
-//! commit of messages is a single statement (`append`).
+//! Statements are synchronous (`connection`). A whole commit or read is one call to a thread
+//! (`threads`).
 
 mod append;
 mod apply;
 mod archive;
 pub(crate) mod backup;
+pub(crate) mod batching;
 mod cold;
+mod connection;
 mod credentials;
 mod delete;
 mod entries;
@@ -31,18 +33,17 @@ mod nodes;
 mod open;
 mod outbox;
 mod packed;
-mod plan_once;
 mod read;
 mod readers;
 pub(crate) mod replica;
+mod rows;
 mod schema;
-mod subscriptions;
 mod text;
+pub(crate) mod threads;
 pub(crate) mod tools;
 mod unindexed_tail;
 mod verify;
 mod wal;
-mod wal_space;
 mod write_state;
 mod writer;
 
@@ -63,19 +64,19 @@ use xmpp_core::BareJid;
 use crate::sql::executor::SqlReads;
 use crate::sql::import::{ImportBorder, status};
 use apply::Change;
+use connection::Connection;
 use credentials::RecentCredentials;
-use executor::PooledReader;
+use executor::{PooledReader, run_now};
 use failure::ErrorContext;
 use logouts::{Logout, Logouts};
-use maintenance::Maintenance;
 pub use open::{Options, disallowed_file_system, lock_for_tool, suffixed};
 use readers::Readers;
 #[cfg(test)]
 pub use schema::STEPS;
 pub use schema::schema;
-use wal::Wal;
+use threads::ConnectionThread;
 use write_state::WriteState;
-use writer::{Job, SaveRequest, Writer};
+use writer::{Committer, Durability, Job, SaveRequest, Writer};
 
 /// The longest time that a message waits for others to share its commit. A sync and its overhead
 /// cost as much as routing ten messages.
@@ -84,8 +85,6 @@ const COMMIT_DELAY: Duration = Duration::from_millis(3);
 /// The store backed by an SQLite file. It holds the file's lock until it is closed.
 pub struct Sqlite {
     jobs: mpsc::Sender<Job>,
-    /// The queue in front of `jobs` for subscription writes.
-    subscriptions: mpsc::Sender<subscriptions::Subscription>,
     credentials: Arc<RecentCredentials>,
     /// Limits the total bytes of queued messages.
     queue_bytes: Arc<Semaphore>,
@@ -116,59 +115,54 @@ impl Sqlite {
     }
 
     async fn open_now(options: Options) -> Result<Sqlite, StoreError> {
-        let named = ErrorContext::new(&options.path, options.watch.clone());
         let lock = open::lock(&options.path)?;
-        let mut connection = open::open(&options, &named).await?;
-        importer::refuse_unfinished(&mut connection, &options, &named).await?;
-        if !options.is_replica {
-            replica::state::leave_cluster(&mut connection, &options.path, &named).await?;
-        }
-        Sqlite::start(options, named, lock, connection).await
+        let store = Sqlite::start(options, lock, |options, named| {
+            let mut connection = open::open(options, named)?;
+            importer::refuse_unfinished(&mut connection, options, named)?;
+            if !options.is_replica {
+                replica::state::leave_cluster(&mut connection, &options.path, named)?;
+            }
+            Ok(connection)
+        });
+        store.await
     }
 
-    /// Loads the state of an open file, and starts the writer on `connection`.
+    /// Starts the writer, whose thread calls `connect` and loads the state of the file.
     async fn start(
         options: Options,
-        named: ErrorContext,
         lock: open::Lock,
-        mut connection: sqlx::SqliteConnection,
+        connect: fn(&Options, &ErrorContext) -> Result<Connection, StoreError>,
     ) -> Result<Sqlite, StoreError> {
-        let import_border = status::read_border(&mut connection).await;
-        let import_border = import_border.map_err(|failure| named.failure(failure))?;
-        let added = replica::state::add_columns(&mut connection).await;
-        added.map_err(|error| named.error(&error))?;
-        let replica = replica::state::read(&mut connection).await;
-        let replica = Arc::new(Mutex::new(replica.map_err(|error| named.error(&error))?));
-        let start = load::load(&mut connection, &named).await?;
-        outbox::init_gate(&mut connection, &options)
-            .await
-            .map_err(|error| named.error(&error))?;
-        let text = text::set_up(&mut connection, options.full_text, &named).await?;
-        let readers = Arc::new(Readers::new(options.clone()));
-        let write_state = Arc::new(Mutex::new(WriteState::new(start.tail)));
+        let named = ErrorContext::new(&options.path, options.watch.clone());
+        let (settings, context) = (options.clone(), named.clone());
+        let load = move || {
+            let connection = connect(&settings, &context)?;
+            Committer::load(settings, context, connection)
+        };
+        let mut committer = ConnectionThread::open("sqlite-writer", load).await?;
+        let border = committer.call(|committer| {
+            committer.with_connection(Durability::Immediate, |_, connection| {
+                Ok(run_now(status::read_border(connection)))
+            })
+        });
+        let border = border.await.map_err(|error| named.error(&error))?;
+        let import_border = border.map_err(|failure| named.failure(failure))?;
+        let replica = committer.between_calls().replica.clone();
+        let write_state = committer.between_calls().state.clone();
+        let readers = Arc::new(Readers::start(options.clone(), named.clone())?);
         let due = Arc::new(Notify::new());
         let (sender, jobs) = mpsc::channel(options.max_queued_writes.max(1));
         let waiting_bytes = options.max_queued_bytes.clamp(1, Semaphore::MAX_PERMITS);
         let is_replica = options.is_replica;
         let gate = options.outbox.clone();
-        let mut maintenance = Maintenance::new(start.dead, start.removals, text, options.bulk_rows);
-        maintenance.keeps_all_acks = options.is_replica;
-        let mut log = Wal::default();
-        log.prepare_connection(&mut connection)
-            .await
-            .map_err(|error| named.error(&error))?;
         let writer = Writer {
             options,
             context: named.clone(),
-            connection: Some(connection),
+            committer,
             readers: readers.clone(),
             jobs,
             state: write_state.clone(),
-            replica: replica.clone(),
             due: due.clone(),
-            next: start.next,
-            maintenance,
-            log,
             logouts: Logouts::default(),
             acks_at: None,
             failed: None,
@@ -178,7 +172,6 @@ impl Sqlite {
         Task::job("SQLite writer").spawn(writer.run());
         let room = Arc::new(Semaphore::new(waiting_bytes));
         Ok(Sqlite {
-            subscriptions: subscriptions::start(sender.clone()),
             credentials: Arc::default(),
             jobs: sender,
             queue_bytes: room,
@@ -209,15 +202,9 @@ impl Sqlite {
     /// Applies a write other than a logout.
     async fn apply(&self, write: Write) -> Result<WriteResult, StoreError> {
         let guard = self.credentials.guard(&write);
-        let is_subscription = matches!(write, Write::Subscribe { .. });
         let change = Change::Write(Box::new(write));
         let (answer, answered) = oneshot::channel();
-        if is_subscription {
-            let queued = self.subscriptions.try_send((change, answer));
-            queued.map_err(|error| self.refusal(&error))?;
-        } else {
-            self.enqueue(Job::Change { change, answer })?;
-        }
+        self.enqueue(Job::Change { change, answer })?;
         let answer = match guard {
             None => answered.await.ok(),
             // Spawned, because the write is committed even if the caller is cancelled.
@@ -400,8 +387,7 @@ impl Store for Sqlite {
     }
 
     fn queued_writes(&self) -> usize {
-        let subscriptions = self.subscriptions.max_capacity() - self.subscriptions.capacity();
-        self.jobs.max_capacity() - self.jobs.capacity() + subscriptions
+        self.jobs.max_capacity() - self.jobs.capacity()
     }
 
     fn flush<'a>(&'a self) -> StoreFut<'a, ()> {

@@ -10,18 +10,18 @@ use std::time::Duration;
 
 use meerkat_storage::outbox::OutboxGate;
 use meerkat_storage::{NoopObserver, StoreError, StoreObserver};
-use sqlx::sqlite::{SqliteConnectOptions, SqliteJournalMode, SqliteSynchronous};
-use sqlx::{ConnectOptions, SqliteConnection};
+use rusqlite::{OpenFlags, params};
 
-use super::failure::ErrorContext;
+use super::connection::Connection;
+use super::failure::{ErrorContext, SqliteError};
 use super::network_disk::network_file_system;
-use super::plan_once::plan_once;
 use super::schema::{self, APPLICATION_ID};
-use super::wal::CHECKPOINT_PAGES;
+use super::wal::CHECKPOINT_BYTES;
 
 /// Files up to this size are checked completely at startup, which takes a fraction of a second.
 const CHECKED_BYTES: u64 = 64 << 20;
-const PAGE_BYTES: u64 = 4096;
+/// The page size of a new file. An existing file keeps its own.
+const NEW_PAGE_BYTES: u64 = 4096;
 
 /// The location and limits of the SQLite database.
 #[derive(Debug, Clone)]
@@ -47,7 +47,8 @@ pub struct Options {
     pub outbox: Option<Arc<OutboxGate>>,
     /// The number of messages whose entries are created together. Until then they form the tail. A
     /// larger bulk puts more of an owner's entries on each page written: an archived message cost
-    /// 26 us with 2,048, and 15 us with 8,192.
+    /// 26 us with 2,048, and 15 us with 8,192. With thousands of active archives, bulks are a
+    /// multiple of this.
     pub bulk_rows: usize,
     /// Whether the file is one copy of a replicated store. Its commits then do not wait for the
     /// disk, because the Raft log has.
@@ -76,43 +77,34 @@ impl Options {
     }
 
     /// Opens a connection for writing.
-    pub async fn connect(&self) -> Result<SqliteConnection, sqlx::Error> {
-        let mut options = SqliteConnectOptions::new()
-            .filename(&self.path)
-            .journal_mode(SqliteJournalMode::Wal)
-            .synchronous(if self.is_replica {
-                SqliteSynchronous::Normal
-            } else {
-                SqliteSynchronous::Full
-            })
-            .busy_timeout(self.busy_timeout)
-            .pragma("cell_size_check", "ON")
-            .pragma("secure_delete", "FAST")
-            // In KiB. Entries go to pages all over the file, which are rewritten repeatedly.
-            .pragma("cache_size", "-16000")
-            // Applies to connections that do not manage checkpoints themselves, as the server's
-            // writer does.
-            .pragma("wal_autocheckpoint", CHECKPOINT_PAGES.to_string())
-            .pragma("journal_size_limit", "67108864");
+    pub(crate) fn connect(&self) -> Result<Connection, SqliteError> {
+        let access = OpenFlags::SQLITE_OPEN_READ_WRITE;
+        let mut connection = Connection::open(&self.path, access, self.busy_timeout)?;
+        connection.script(&format!("PRAGMA page_size = {NEW_PAGE_BYTES}"))?;
+        // Unlike a script, this reports an error of the commit that follows the result row.
+        connection.execute("PRAGMA journal_mode = WAL", &[])?;
+        connection.set_durable(!self.is_replica)?;
+        let page_bytes = connection.page_bytes()?;
+        // The server's writer overrides the cache size, which is in KiB, and the checkpoints.
+        connection.script(&format!(
+            "PRAGMA secure_delete = FAST; PRAGMA journal_size_limit = 67108864;
+             PRAGMA cache_size = -16000; PRAGMA wal_autocheckpoint = {}",
+            CHECKPOINT_BYTES / page_bytes
+        ))?;
         if let Some(bytes) = self.max_bytes {
-            options = options.pragma("max_page_count", (bytes / PAGE_BYTES).max(1).to_string());
+            let pages = (bytes / page_bytes).max(1);
+            connection.script(&format!("PRAGMA max_page_count = {pages}"))?;
         }
-        let mut connection = options.disable_statement_logging().connect().await?;
-        plan_once(&mut connection).await?;
         Ok(connection)
     }
 
     /// Opens a read-only connection. This works while a server is using the file.
-    pub async fn connect_to_read(&self) -> Result<SqliteConnection, sqlx::Error> {
-        let options = SqliteConnectOptions::new()
-            .filename(&self.path)
-            .read_only(true)
-            .row_buffer_size(256)
-            .busy_timeout(self.busy_timeout)
-            .pragma("cell_size_check", "ON");
-        let mut connection = options.disable_statement_logging().connect().await?;
-        plan_once(&mut connection).await?;
-        Ok(connection)
+    pub(crate) fn connect_to_read(&self) -> Result<Connection, SqliteError> {
+        Connection::open(
+            &self.path,
+            OpenFlags::SQLITE_OPEN_READ_ONLY,
+            self.busy_timeout,
+        )
     }
 }
 
@@ -182,22 +174,19 @@ fn lock_or_advise(path: &Path, advice: &str) -> Result<Lock, StoreError> {
 }
 
 /// Opens the database, checks that it is an intact Meerkat database, and migrates its schema.
-pub async fn open(options: &Options, named: &ErrorContext) -> Result<SqliteConnection, StoreError> {
+pub fn open(options: &Options, named: &ErrorContext) -> Result<Connection, StoreError> {
     let path = &options.path;
     check_disk(options)?;
-    refuse_foreign_untouched(options).await?;
+    refuse_foreign_untouched(options)?;
     make_private(path).map_err(|error| {
         StoreError::Unavailable(format!(
             "{} cannot be opened for writing: {error}",
             path.display()
         ))
     })?;
-    let mut connection = options
-        .connect()
-        .await
-        .map_err(|error| named.error(&error))?;
-    check(&mut connection, path, named).await?;
-    schema::migrate(&mut connection, path, named).await?;
+    let mut connection = options.connect().map_err(|error| named.error(&error))?;
+    check(&connection, path, named)?;
+    schema::migrate(&mut connection, path, named)?;
     Ok(connection)
 }
 
@@ -259,7 +248,7 @@ fn make_private(path: &Path) -> std::io::Result<()> {
 
 /// Rejects another program's database before its permissions and journal mode are changed. Errors are
 /// left for [`check`] to report.
-async fn refuse_foreign_untouched(options: &Options) -> Result<(), StoreError> {
+fn refuse_foreign_untouched(options: &Options) -> Result<(), StoreError> {
     // The application id is at offset 68 (https://www.sqlite.org/fileformat.html).
     let mut header = [0; 72];
     let read = File::open(&options.path).and_then(|mut file| file.read_exact(&mut header));
@@ -267,23 +256,18 @@ async fn refuse_foreign_untouched(options: &Options) -> Result<(), StoreError> {
         return Ok(());
     }
     // The current header of a new database may still be in its WAL.
-    let Ok(mut connection) = options.connect_to_read().await else {
+    let Ok(connection) = options.connect_to_read() else {
         return Ok(());
     };
-    let found = is_foreign(&mut connection).await;
-    let _ = sqlx::Connection::close(connection).await;
-    match found {
+    match is_foreign(&connection) {
         Ok(true) => Err(foreign_database(&options.path)),
         Ok(false) | Err(_) => Ok(()),
     }
 }
 
-async fn is_foreign(connection: &mut SqliteConnection) -> Result<bool, sqlx::Error> {
+fn is_foreign(connection: &Connection) -> Result<bool, SqliteError> {
     let sql = "SELECT application_id <> ? AND EXISTS (SELECT 1 FROM sqlite_schema) FROM pragma_application_id";
-    sqlx::query_scalar(sql)
-        .bind(APPLICATION_ID)
-        .fetch_one(connection)
-        .await
+    connection.one(sql, params![APPLICATION_ID])
 }
 
 fn foreign_database(path: &Path) -> StoreError {
@@ -294,20 +278,13 @@ fn foreign_database(path: &Path) -> StoreError {
     ))
 }
 
-async fn check(
-    connection: &mut SqliteConnection,
-    path: &Path,
-    named: &ErrorContext,
-) -> Result<(), StoreError> {
-    let error = |error: sqlx::Error| named.error(&error);
-    if is_foreign(connection).await.map_err(error)? {
+fn check(connection: &Connection, path: &Path, named: &ErrorContext) -> Result<(), StoreError> {
+    let error = |error: SqliteError| named.error(&error);
+    if is_foreign(connection).map_err(error)? {
         return Err(foreign_database(path));
     }
     // On a file system without shared memory, SQLite silently stays in its previous journal mode.
-    let mode: String = sqlx::query_scalar("PRAGMA journal_mode")
-        .fetch_one(&mut *connection)
-        .await
-        .map_err(error)?;
+    let mode: String = connection.one("PRAGMA journal_mode", &[]).map_err(error)?;
     if mode != "wal" {
         return Err(StoreError::Unavailable(format!(
             "the file system of {} does not support SQLite's write-ahead log: move storage.sqlite.path to another",
@@ -318,9 +295,8 @@ async fn check(
         .metadata()
         .is_ok_and(|metadata| metadata.len() <= CHECKED_BYTES)
     {
-        let finding: String = sqlx::query_scalar("PRAGMA quick_check(1)")
-            .fetch_one(&mut *connection)
-            .await
+        let finding: String = connection
+            .one("PRAGMA quick_check(1)", &[])
             .map_err(error)?;
         if finding != "ok" {
             return Err(named.damaged(finding));

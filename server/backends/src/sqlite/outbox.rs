@@ -6,12 +6,13 @@ use std::sync::Arc;
 use meerkat_base::time::Millis;
 use meerkat_storage::outbox::{OutboxGate, PackedRow, Packer, WriteEvents};
 use meerkat_storage::*;
-use sqlx::SqliteConnection;
+use rusqlite::params;
 use xmpp_core::date::format_utc;
 
 use super::Sqlite;
+use super::connection::Connection;
 use super::delete::parsed;
-use super::failure::WriteFailure;
+use super::failure::{SqliteError, WriteFailure};
 use super::open::Options;
 use super::read::millis;
 
@@ -125,15 +126,11 @@ impl Events {
 }
 
 /// Initialises the outbox gate at startup from the rows that remain.
-pub async fn init_gate(
-    connection: &mut SqliteConnection,
-    options: &Options,
-) -> Result<(), sqlx::Error> {
+pub fn init_gate(connection: &Connection, options: &Options) -> Result<(), SqliteError> {
     let Some(gate) = &options.outbox else {
         return Ok(());
     };
-    let (rows, bytes, _): (i64, i64, Option<String>) =
-        sqlx::query_as(SIZE).fetch_one(connection).await?;
+    let (rows, bytes, _): (i64, i64, Option<String>) = connection.one(SIZE, &[])?;
     gate.set(&OutboxSize {
         rows: rows as u64,
         bytes: bytes as u64,
@@ -143,40 +140,29 @@ pub async fn init_gate(
 }
 
 /// Deletes delivered rows. Must be called inside a transaction.
-pub async fn confirm(
-    connection: &mut SqliteConnection,
+pub fn confirm(
+    connection: &Connection,
     places: &[OutboxPosition],
 ) -> Result<WriteResult, WriteFailure> {
     let places: Vec<u64> = places.iter().map(|place| place.0).collect();
-    delete(connection, &serde_json::json!(places).to_string()).await
+    delete(connection, &serde_json::json!(places).to_string())
 }
 
 /// Deletes the oldest rows by size or age. Must be called inside a transaction.
-pub async fn discard(
-    connection: &mut SqliteConnection,
+pub fn discard(
+    connection: &Connection,
     bytes: u64,
     before: Millis,
     limit: u32,
 ) -> Result<WriteResult, WriteFailure> {
     let bytes = i64::try_from(bytes).unwrap_or(i64::MAX);
-    let places: String = sqlx::query_scalar(TO_DISCARD)
-        .bind(bytes)
-        .bind(format_utc(before))
-        .bind(limit)
-        .fetch_one(&mut *connection)
-        .await?;
-    delete(connection, &places).await
+    let places: String = connection.one(TO_DISCARD, params![bytes, format_utc(before), limit])?;
+    delete(connection, &places)
 }
 
-async fn delete(
-    connection: &mut SqliteConnection,
-    places: &str,
-) -> Result<WriteResult, WriteFailure> {
-    let (rows, events, bytes): (i64, i64, i64) = sqlx::query_as(FOUND)
-        .bind(places)
-        .fetch_one(&mut *connection)
-        .await?;
-    sqlx::query(DELETE).bind(places).execute(connection).await?;
+fn delete(connection: &Connection, places: &str) -> Result<WriteResult, WriteFailure> {
+    let (rows, events, bytes): (i64, i64, i64) = connection.one(FOUND, params![places])?;
+    connection.execute(DELETE, params![places])?;
     let deleted = OutboxDeletion {
         rows: rows as u64,
         events: events as u64,
@@ -193,8 +179,10 @@ impl Outbox for Sqlite {
         rows: u32,
     ) -> StoreFut<'a, Vec<OutboxRow>> {
         Box::pin(async move {
-            let sizes = sqlx::query_as(SIZES).bind(after.0 as i64).bind(rows);
-            let sizes: Option<(String,)> = self.one(sizes).await?;
+            let sizes: Option<(String,)> = self
+                .readers
+                .read(move |connection| connection.optional(SIZES, params![after.0 as i64, rows]))
+                .await?;
             let sizes = sizes.map_or_else(
                 || Ok(Vec::new()),
                 |(json,)| parsed::<Vec<(u64, u64)>>(&json),
@@ -209,8 +197,10 @@ impl Outbox for Sqlite {
             let Some((last, _)) = fitting.last() else {
                 return Ok(Vec::new());
             };
-            let query = sqlx::query_as(ROWS).bind(after.0 as i64).bind(last as i64);
-            let rows: Vec<(i64, i64, Vec<u8>)> = self.all(query).await?;
+            let rows: Vec<(i64, i64, Vec<u8>)> = self
+                .readers
+                .read(move |connection| connection.all(ROWS, params![after.0 as i64, last as i64]))
+                .await?;
             let row = |(place, first, content): (i64, i64, Vec<u8>)| OutboxRow {
                 position: OutboxPosition(place as u64),
                 first: MessageId(first as u64),
@@ -227,7 +217,10 @@ impl Outbox for Sqlite {
             };
             // This process applies every write, so the gate's counts are exact and no table scan is
             // needed.
-            let oldest: Option<(String,)> = self.one(sqlx::query_as(OLDEST)).await?;
+            let oldest: Option<(String,)> = self
+                .readers
+                .read(|connection| connection.optional(OLDEST, &[]))
+                .await?;
             let oldest = oldest
                 .map(|(time,)| millis(&time, &self.context))
                 .transpose()?;
@@ -242,8 +235,10 @@ impl Outbox for Sqlite {
 
     fn outbox_size_after<'a>(&'a self, after: OutboxPosition) -> StoreFut<'a, OutboxSize> {
         Box::pin(async move {
-            let query = sqlx::query_as(SIZE_AFTER).bind(after.0 as i64);
-            let row: Option<(i64, i64, Option<String>)> = self.one(query).await?;
+            let row: Option<(i64, i64, Option<String>)> = self
+                .readers
+                .read(move |connection| connection.optional(SIZE_AFTER, params![after.0 as i64]))
+                .await?;
             let (rows, bytes, oldest) = row.unwrap_or_default();
             let oldest = oldest.map(|time| millis(&time, &self.context));
             Ok(OutboxSize {
@@ -260,8 +255,10 @@ impl Outbox for Sqlite {
         limit: u32,
     ) -> StoreFut<'a, Vec<OutboxPosition>> {
         Box::pin(async move {
-            let query = sqlx::query_as(POSITIONS).bind(up_to.0 as i64).bind(limit);
-            let rows: Vec<(i64,)> = self.all(query).await?;
+            let rows: Vec<(i64,)> = self
+                .readers
+                .read(move |connection| connection.all(POSITIONS, params![up_to.0 as i64, limit]))
+                .await?;
             let position = |(place,): (i64,)| OutboxPosition(place as u64);
             Ok(rows.into_iter().map(position).collect())
         })
@@ -269,7 +266,10 @@ impl Outbox for Sqlite {
 
     fn outbox_end<'a>(&'a self) -> StoreFut<'a, OutboxPosition> {
         Box::pin(async move {
-            let row: Option<(i64,)> = self.one(sqlx::query_as(END)).await?;
+            let row: Option<(i64,)> = self
+                .readers
+                .read(|connection| connection.optional(END, &[]))
+                .await?;
             Ok(OutboxPosition(row.map_or(0, |(place,)| place as u64)))
         })
     }

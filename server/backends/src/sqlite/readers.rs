@@ -1,115 +1,105 @@
-//! A pool of read connections, which are opened on demand and kept.
+//! The read connections, which are opened on demand and kept.
 //!
-//! sqlx's own pool pings each returned connection to check that its thread is alive. That extra
-//! round trip costs as much as most reads.
+//! Their threads share one queue. Under load, a thread thus starts its next read without waiting
+//! for the runtime, whose own queue is then long.
 
-use std::ops::{Deref, DerefMut};
+use std::sync::Arc;
 use std::time::Duration;
 
+use meerkat_storage::StoreError;
 use parking_lot::Mutex;
-use sqlx::{Connection, SqliteConnection};
-use tokio::sync::{Semaphore, SemaphorePermit};
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+use tokio::time::timeout;
 
+use super::connection::Connection;
+use super::failure::{ErrorContext, SqliteError};
 use super::open::Options;
+use super::threads::Threads;
 
-/// The timeout for getting a connection.
-const WAIT: Duration = Duration::from_secs(10);
+/// The maximum number of reads that are queued for the threads, or running.
+const MAX_READS: u32 = 256;
+/// The timeout for a place in that queue. It covers a reconnect storm on a cold cache.
+const WAIT: Duration = Duration::from_secs(30);
 /// Sets the page cache of a connection, in KiB. SQLite discards a reader's cache after every commit
 /// of the writer, so a larger one would hold memory without saving reads.
 const SMALL_CACHE: &str = "PRAGMA cache_size = -256";
 
 pub struct Readers {
-    options: Options,
-    /// One permit per allowed connection. Closed with the store.
-    permits: Semaphore,
-    /// The idle connections. The most recently used is taken first, because its cache is the most
-    /// likely to have the pages.
-    idle: Mutex<Vec<SqliteConnection>>,
+    threads: Threads,
+    /// Admits reads in the order of their arrival. Closed with the store.
+    permits: Arc<Semaphore>,
+    pool: Arc<Pool>,
+    context: ErrorContext,
 }
 
-/// A checked-out connection. It returns to the pool on drop, even during a read, because the
-/// connection's thread finishes that read before it starts another.
-pub struct Reader<'a> {
-    readers: &'a Readers,
-    /// `None` only during drop and after an error.
-    connection: Option<SqliteConnection>,
-    _permit: SemaphorePermit<'a>,
+struct Pool {
+    options: Options,
+    /// The most recently used is taken first, because its cache is the most likely to have the
+    /// pages.
+    idle: Mutex<Vec<Connection>>,
 }
 
 impl Readers {
-    pub fn new(options: Options) -> Readers {
-        let permits = Semaphore::new(options.readers.max(1) as usize);
-        Readers {
-            options,
-            permits,
-            idle: Mutex::default(),
-        }
-    }
-
-    pub async fn get(&self) -> Result<Reader<'_>, sqlx::Error> {
-        let permit = tokio::time::timeout(WAIT, self.permits.acquire()).await;
-        let permit = permit
-            .map_err(|_| sqlx::Error::PoolTimedOut)?
-            .map_err(|_| sqlx::Error::PoolClosed)?;
-        let idle = self.idle.lock().pop();
-        let connection = match idle {
-            Some(connection) => connection,
-            None => self.connect().await?,
-        };
-        Ok(Reader {
-            readers: self,
-            connection: Some(connection),
-            _permit: permit,
+    pub fn start(options: Options, context: ErrorContext) -> Result<Readers, StoreError> {
+        Ok(Readers {
+            threads: Threads::start("sqlite-reader", options.readers as usize)?,
+            permits: Arc::new(Semaphore::new(MAX_READS as usize)),
+            pool: Arc::new(Pool {
+                options,
+                idle: Mutex::default(),
+            }),
+            context,
         })
     }
 
-    async fn connect(&self) -> Result<SqliteConnection, sqlx::Error> {
-        let mut connection = self.options.connect_to_read().await?;
-        sqlx::query(SMALL_CACHE).execute(&mut connection).await?;
-        Ok(connection)
+    /// Runs a read on a thread, and records it in the metrics.
+    pub async fn read<T: Send + 'static>(
+        &self,
+        read: impl FnOnce(&mut Connection) -> Result<T, SqliteError> + Send + 'static,
+    ) -> Result<T, StoreError> {
+        let reading = async {
+            let (permit, pool) = (self.admit().await?, self.pool.clone());
+            let call = self.threads.call(move || {
+                let _permit = permit;
+                let mut connection = pool.take()?;
+                // An error discards the connection, and with it any damaged pages in its cache.
+                let value = read(&mut connection)?;
+                pool.idle.lock().push(connection);
+                Ok(value)
+            });
+            call.await
+        };
+        let result = self.context.observe_read(reading).await;
+        result.map_err(|error| self.context.error(&error))
     }
 
-    /// Waits for running reads, rejects new ones, and closes the connections.
+    /// Waits for queued reads, rejects new ones, and closes the connections.
     pub async fn close(&self) {
-        let all = self.permits.acquire_many(self.options.readers.max(1)).await;
+        let all = self.permits.acquire_many(MAX_READS).await;
         self.permits.close();
         drop(all);
-        let idle = std::mem::take(&mut *self.idle.lock());
-        for connection in idle {
-            // An error cannot affect the file, because this connection wrote nothing.
-            let _ = connection.close().await;
+        let idle = std::mem::take(&mut *self.pool.idle.lock());
+        self.threads.call(|| drop(idle)).await;
+    }
+
+    async fn admit(&self) -> Result<OwnedSemaphorePermit, SqliteError> {
+        if let Ok(permit) = self.permits.clone().try_acquire_owned() {
+            return Ok(permit);
         }
+        let permit = Box::pin(timeout(WAIT, self.permits.clone().acquire_owned())).await;
+        permit
+            .map_err(|_| SqliteError::ReadersBusy)?
+            .map_err(|_| SqliteError::Closed)
     }
 }
 
-impl Reader<'_> {
-    /// Discards the connection after an error, because its thread may have exited. The pool opens a
-    /// replacement on demand.
-    pub fn discard(mut self) {
-        self.connection = None;
-    }
-}
-
-impl Deref for Reader<'_> {
-    type Target = SqliteConnection;
-
-    fn deref(&self) -> &SqliteConnection {
-        self.connection
-            .as_ref()
-            .expect("a reader has its connection until it is dropped")
-    }
-}
-
-impl DerefMut for Reader<'_> {
-    fn deref_mut(&mut self) -> &mut SqliteConnection {
-        self.connection
-            .as_mut()
-            .expect("a reader has its connection until it is dropped")
-    }
-}
-
-impl Drop for Reader<'_> {
-    fn drop(&mut self) {
-        self.readers.idle.lock().extend(self.connection.take());
+impl Pool {
+    fn take(&self) -> Result<Connection, SqliteError> {
+        if let Some(connection) = self.idle.lock().pop() {
+            return Ok(connection);
+        }
+        let connection = self.options.connect_to_read()?;
+        connection.script(SMALL_CACHE)?;
+        Ok(connection)
     }
 }

@@ -6,12 +6,12 @@ use std::time::Duration;
 
 use meerkat_base::time::Millis;
 use meerkat_storage::{Finish, SchemaStatus, StoreError, StoreFut, Upgrade};
-use sqlx::{AssertSqlSafe, Connection, SqliteConnection};
 use xmpp_core::date::parse_utc;
 
 use super::Sqlite;
 use super::apply::Change;
-use super::failure::ErrorContext;
+use super::connection::Connection;
+use super::failure::{ErrorContext, SqliteError};
 use crate::sql::migrations::{Migration, Migrations, refuse_newer};
 
 /// The migrations. A released migration is never changed.
@@ -48,60 +48,51 @@ fn marks(version: u32) -> String {
 }
 
 /// Reads the schema versions without changing anything.
-pub async fn read_status(connection: &mut SqliteConnection) -> Result<SchemaStatus, sqlx::Error> {
-    let (version, has_steps): (i64, bool) = sqlx::query_as(
+pub fn read_status(connection: &Connection) -> Result<SchemaStatus, SqliteError> {
+    let (version, has_steps): (i64, bool) = connection.one(
         "SELECT user_version, EXISTS (SELECT 1 FROM sqlite_schema WHERE name = 'meerkat_schema')
          FROM pragma_user_version",
-    )
-    .fetch_one(&mut *connection)
-    .await?;
+        &[],
+    )?;
     let mut prepared = version;
     if has_steps {
-        prepared = sqlx::query_scalar("SELECT prepared FROM meerkat_schema")
-            .fetch_one(connection)
-            .await?;
+        prepared = connection.one("SELECT prepared FROM meerkat_schema", &[])?;
     }
     Ok(STEPS.status(version, prepared))
 }
 
 /// Creates the tables of a new file, or applies the additive part of each pending migration.
 /// Rejects a schema that a newer Meerkat has finished.
-pub async fn migrate(
-    connection: &mut SqliteConnection,
+pub fn migrate(
+    connection: &mut Connection,
     path: &Path,
     named: &ErrorContext,
 ) -> Result<(), StoreError> {
-    let error = |error: sqlx::Error| named.error(&error);
-    let found = read_status(connection).await.map_err(error)?;
+    let error = |error: SqliteError| named.error(&error);
+    let found = read_status(connection).map_err(error)?;
     refuse_newer(found, &path.display().to_string())?;
     let SchemaStatus {
         version, newest, ..
     } = found;
     if version == 0 {
         let whole: Vec<&str> = STEPS.all_sql().collect();
-        change(connection, &whole, first_version())
-            .await
-            .map_err(error)?;
+        change(connection, &whole, first_version()).map_err(error)?;
         tracing::info!(path = %path.display(), version = newest, "initialised the database schema");
     }
     for (version, sql) in STEPS.released_after(version).filter(|_| version > 0) {
-        change(connection, &[sql], marks(version))
-            .await
-            .map_err(error)?;
+        change(connection, &[sql], marks(version)).map_err(error)?;
         tracing::info!(path = %path.display(), version, "migrated the database schema");
     }
-    let prepared = read_status(connection).await.map_err(error)?.prepared;
+    let prepared = read_status(connection).map_err(error)?.prepared;
     for version in prepared + 1..=newest {
         let Some(step) = STEPS.get(version) else {
             continue;
         };
         let note = format!("UPDATE meerkat_schema SET prepared = {version}, since = {NOW}");
-        change(connection, &[step.adds], note)
-            .await
-            .map_err(error)?;
+        change(connection, &[step.adds], note).map_err(error)?;
         tracing::info!(path = %path.display(), version, "the database is prepared for this version's schema");
     }
-    register(connection).await.map_err(error)
+    register(connection).map_err(error)
 }
 
 /// SQL for the current time, in the database's timestamp format.
@@ -109,54 +100,42 @@ const NOW: &str = "strftime('%Y-%m-%dT%H:%M:%fZ', 'now')";
 const HOUR_AGO: &str = "strftime('%Y-%m-%dT%H:%M:%fZ', 'now', '-1 hour')";
 
 /// Runs `parts` and then `note` in one transaction.
-async fn change(
-    connection: &mut SqliteConnection,
-    parts: &[&str],
-    note: String,
-) -> Result<(), sqlx::Error> {
-    let mut transaction = connection.begin_with("BEGIN IMMEDIATE").await?;
+fn change(connection: &mut Connection, parts: &[&str], note: String) -> Result<(), SqliteError> {
+    let transaction = connection.begin()?;
     for sql in parts.iter().map(|sql| (*sql).to_owned()).chain([note]) {
-        sqlx::raw_sql(AssertSqlSafe(sql))
-            .execute(&mut *transaction)
-            .await?;
+        transaction.script(&sql)?;
     }
-    transaction.commit().await
+    transaction.commit()
 }
 
 /// Records the newest schema that this release supports. Restarts the waiting period before the
 /// schema may be finished if an older release has used the file meanwhile, or no server has used it
 /// for an hour.
-async fn register(connection: &mut SqliteConnection) -> Result<(), sqlx::Error> {
+fn register(connection: &Connection) -> Result<(), SqliteError> {
     let sql = format!(
         "UPDATE meerkat_schema SET knows = {newest}, probed = (SELECT probed FROM progress),
              since = iif(knows >= {newest} AND probed IS (SELECT probed FROM progress)
                  AND coalesce(probed, since) > {HOUR_AGO}, since, {NOW})",
         newest = STEPS.newest()
     );
-    sqlx::raw_sql(AssertSqlSafe(sql))
-        .execute(connection)
-        .await
-        .map(|_| ())
+    connection.execute(&sql, &[]).map(drop)
 }
 
 /// Records a write probe, and that it came from a release that supports two-phase migrations.
-pub async fn probe(connection: &mut SqliteConnection) -> Result<(), sqlx::Error> {
+pub fn probe(connection: &Connection) -> Result<(), SqliteError> {
     let sql = format!(
         "UPDATE progress SET probed = {NOW};
          UPDATE meerkat_schema SET probed = (SELECT probed FROM progress)"
     );
-    sqlx::raw_sql(AssertSqlSafe(sql))
-        .execute(connection)
-        .await
-        .map(|_| ())
+    connection.execute(&sql, &[]).map(drop)
 }
 
 /// Finishes the prepared migrations if they are due. Runs inside the writer's transaction or on its
 /// own.
-pub async fn finish(connection: &mut SqliteConnection, when: Finish) -> Result<(), sqlx::Error> {
-    let schema = read_status(connection).await?;
+pub fn finish(connection: &mut Connection, when: Finish) -> Result<(), SqliteError> {
+    let schema = read_status(connection)?;
     if let Finish::After(time) = when
-        && !is_new_for(connection, time).await?
+        && !is_new_for(connection, time)?
     {
         return Ok(());
     }
@@ -164,23 +143,13 @@ pub async fn finish(connection: &mut SqliteConnection, when: Finish) -> Result<(
         let Some(step) = STEPS.get(version) else {
             continue;
         };
-        // This is a savepoint if a transaction is already open.
-        let mut transaction = connection.begin().await?;
-        let finished = async {
-            if !step.finish.is_empty() {
-                sqlx::raw_sql(step.finish)
-                    .execute(&mut *transaction)
-                    .await?;
-            }
-            sqlx::raw_sql(AssertSqlSafe(marks(version)))
-                .execute(&mut *transaction)
-                .await
-        };
-        if let Err(error) = finished.await {
-            transaction.rollback().await?;
+        let transaction = connection.savepoint()?;
+        let finished = transaction.script(step.finish);
+        if let Err(error) = finished.and_then(|()| transaction.script(&marks(version))) {
+            transaction.rollback()?;
             return Err(error);
         }
-        transaction.commit().await?;
+        transaction.commit()?;
         tracing::info!(
             version,
             "the schema is finished: older releases can no longer use the database"
@@ -189,20 +158,15 @@ pub async fn finish(connection: &mut SqliteConnection, when: Finish) -> Result<(
     Ok(())
 }
 
-async fn is_new_for(
-    connection: &mut SqliteConnection,
-    time: Duration,
-) -> Result<bool, sqlx::Error> {
+fn is_new_for(connection: &Connection, time: Duration) -> Result<bool, SqliteError> {
     let now = super::writer::time();
-    let since = new_since(connection).await?;
+    let since = new_since(connection)?;
     Ok(since.is_some_and(|since| u128::from(now.saturating_sub(since)) >= time.as_millis()))
 }
 
 /// Returns the time since which every server to open the file has supported the prepared schema.
-pub async fn new_since(connection: &mut SqliteConnection) -> Result<Option<Millis>, sqlx::Error> {
-    let since: String = sqlx::query_scalar("SELECT since FROM meerkat_schema")
-        .fetch_one(connection)
-        .await?;
+pub fn new_since(connection: &Connection) -> Result<Option<Millis>, SqliteError> {
+    let since: String = connection.one("SELECT since FROM meerkat_schema", &[])?;
     Ok(parse_utc(&since))
 }
 
@@ -210,7 +174,10 @@ impl Upgrade for Sqlite {
     fn schema<'a>(&'a self) -> StoreFut<'a, SchemaStatus> {
         Box::pin(async {
             let sql = "SELECT user_version, prepared FROM pragma_user_version, meerkat_schema";
-            let row: Option<(i64, i64)> = self.one(sqlx::query_as(sql)).await?;
+            let row: Option<(i64, i64)> = self
+                .readers
+                .read(move |connection| connection.optional(sql, &[]))
+                .await?;
             let (version, prepared) =
                 row.ok_or_else(|| self.context.damaged("no schema version is recorded"))?;
             Ok(STEPS.status(version, prepared))

@@ -7,11 +7,12 @@
 
 use meerkat_storage::archive::search_terms;
 use meerkat_storage::{AccountNumber, MessageId, StoreError};
-use sqlx::{Connection, SqliteConnection};
+use rusqlite::params;
 use xmpp_core::{Stanza, ns};
 
+use super::connection::Connection;
 use super::delete::{secure_delete_fast, secure_delete_on};
-use super::failure::ErrorContext;
+use super::failure::{ErrorContext, SqliteError};
 use super::packed::{Owners, unpack_owners};
 
 /// Creates the index. `secure-delete` ensures that a deleted message's words leave no trace in it.
@@ -34,49 +35,43 @@ const PUT: &str = "INSERT INTO message_text (rowid, owned, body)
     SELECT value ->> 0, value ->> 1, value ->> 2 FROM json_each(?)";
 
 /// Creates or drops the index. Returns the last indexed id if the feature is enabled.
-pub async fn set_up(
-    connection: &mut SqliteConnection,
+pub fn set_up(
+    connection: &mut Connection,
     on: bool,
     named: &ErrorContext,
 ) -> Result<Option<MessageId>, StoreError> {
-    let error = |error: sqlx::Error| named.error(&error);
+    let error = |error: SqliteError| named.error(&error);
     if !on {
         // The freed pages of a dropped table would keep its words, and deleting a message later
         // would not remove them.
-        secure_delete_on(connection).await.map_err(error)?;
+        secure_delete_on(connection).map_err(error)?;
     }
-    let mut transaction = connection
-        .begin_with("BEGIN IMMEDIATE")
-        .await
-        .map_err(error)?;
-    sqlx::raw_sql(if on { ON } else { OFF })
-        .execute(&mut *transaction)
-        .await
+    let transaction = connection.begin().map_err(error)?;
+    transaction
+        .script(if on { ON } else { OFF })
         .map_err(error)?;
     let mut indexed = None;
     if on {
-        let read = sqlx::query_scalar("SELECT indexed FROM text_progress WHERE one = 1");
-        let id: i64 = read.fetch_one(&mut *transaction).await.map_err(error)?;
+        let id: i64 = transaction
+            .one("SELECT indexed FROM text_progress WHERE one = 1", &[])
+            .map_err(error)?;
         indexed = Some(MessageId(id as u64));
     }
-    transaction.commit().await.map_err(error)?;
-    secure_delete_fast(connection).await.map_err(error)?;
+    transaction.commit().map_err(error)?;
+    secure_delete_fast(connection).map_err(error)?;
     Ok(indexed)
 }
 
 /// Indexes up to `rows` messages after `after`, up to `newest`. Returns the last id indexed, or
 /// `newest` if no more are pending.
-pub async fn fill(
-    connection: &mut SqliteConnection,
+pub fn fill(
+    connection: &mut Connection,
     after: MessageId,
     newest: MessageId,
     rows: usize,
-) -> Result<MessageId, sqlx::Error> {
-    let read = sqlx::query_as(READ)
-        .bind(after.0 as i64)
-        .bind(newest.0 as i64)
-        .bind(rows as i64);
-    let messages: Vec<(i64, Vec<u8>, Vec<u8>)> = read.fetch_all(&mut *connection).await?;
+) -> Result<MessageId, SqliteError> {
+    let messages: Vec<(i64, Vec<u8>, Vec<u8>)> =
+        connection.all(READ, params![after.0 as i64, newest.0 as i64, rows as i64])?;
     let last = if messages.len() < rows {
         None
     } else {
@@ -89,14 +84,13 @@ pub async fn fill(
             Some((id, owned(&unpack_owners(&owners)?)?, body(&stanza)?))
         })
         .collect();
-    let mut transaction = connection.begin_with("BEGIN IMMEDIATE").await?;
-    sqlx::query(PUT)
-        .bind(serde_json::json!(texts).to_string())
-        .execute(&mut *transaction)
-        .await?;
-    let progress = sqlx::query("UPDATE text_progress SET indexed = ?").bind(last.0 as i64);
-    progress.execute(&mut *transaction).await?;
-    transaction.commit().await?;
+    let transaction = connection.begin()?;
+    transaction.execute(PUT, params![serde_json::json!(texts).to_string()])?;
+    transaction.execute(
+        "UPDATE text_progress SET indexed = ?",
+        params![last.0 as i64],
+    )?;
+    transaction.commit()?;
     Ok(last)
 }
 

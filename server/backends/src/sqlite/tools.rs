@@ -1,55 +1,46 @@
 //! Operator commands for SQLite. The read-only ones also work while a server is running.
 
 use meerkat_storage::{Finish, SchemaStatus, StoreError};
-use sqlx::{Connection, SqliteConnection};
 
-use super::failure::ErrorContext;
+use super::connection::Connection;
+use super::failure::{ErrorContext, SqliteError};
 use super::open::{self, Options};
 use super::schema;
+use super::threads::Threads;
 use crate::maintenance::status::DatabaseStatus;
 
 pub async fn status(options: &Options) -> Result<DatabaseStatus, StoreError> {
-    let named = ErrorContext::new(&options.path, options.watch.clone());
-    let mut connection = read(options, &named).await?;
-    let error = |error: sqlx::Error| named.error(&error);
-    let schema = schema::read_status(&mut connection).await.map_err(error)?;
-    let software: String = sqlx::query_scalar("SELECT 'SQLite ' || sqlite_version()")
-        .fetch_one(&mut connection)
-        .await
+    on_thread(options, read_status).await
+}
+
+fn read_status(options: &Options, named: &ErrorContext) -> Result<DatabaseStatus, StoreError> {
+    let connection = read(options, named)?;
+    let error = |error: SqliteError| named.error(&error);
+    let schema = schema::read_status(&connection).map_err(error)?;
+    let software: String = connection
+        .one("SELECT 'SQLite ' || sqlite_version()", &[])
         .map_err(error)?;
     let mut new_since = None;
     if schema.prepared >= schema.newest && !schema.is_finished() {
-        new_since = schema::new_since(&mut connection).await.map_err(error)?;
+        new_since = schema::new_since(&connection).map_err(error)?;
     }
     let mut counts = (0, 0, 0);
     if schema.version > 0 {
         // Messages in the tail have no entries yet, so they are counted by row. Recently
         // acknowledged ones may still be included.
-        counts = sqlx::query_as::<_, (i64, i64, i64)>(
-            "SELECT (SELECT count(*) FROM account WHERE domain <> 'meerkat.invalid'
+        let sql = "SELECT (SELECT count(*) FROM account WHERE domain <> 'meerkat.invalid'
                 AND NOT EXISTS (SELECT 1 FROM item WHERE owner = number AND collection = 'room')),
                     (SELECT count(*) FROM message WHERE owners <> x''),
                  (SELECT count(*) FROM waiting) + (SELECT count(*) FROM message, progress
-                     WHERE id > indexed AND owners <> x'')",
-        )
-        .fetch_one(&mut connection)
-        .await
-        .map_err(error)?;
+                     WHERE id > indexed AND owners <> x'')";
+        counts = connection.one::<(i64, i64, i64)>(sql, &[]).map_err(error)?;
     }
     let is_searched = "SELECT count(*) FROM sqlite_schema WHERE name = 'text_progress'";
-    let is_searched: i64 = sqlx::query_scalar(is_searched)
-        .fetch_one(&mut connection)
-        .await
-        .map_err(error)?;
+    let is_searched: i64 = connection.one(is_searched, &[]).map_err(error)?;
     let unindexed = "SELECT count(*) FROM message, text_progress WHERE id > text_progress.indexed AND owners <> x''";
     let unindexed: Option<i64> = match is_searched {
         0 => None,
-        _ => Some(
-            sqlx::query_scalar(unindexed)
-                .fetch_one(&mut connection)
-                .await
-                .map_err(error)?,
-        ),
+        _ => Some(connection.one(unindexed, &[]).map_err(error)?),
     };
     Ok(DatabaseStatus {
         store: "sqlite",
@@ -73,101 +64,108 @@ pub async fn status(options: &Options) -> Result<DatabaseStatus, StoreError> {
 /// Returns whether the database has user data. The secrets and clock that a server writes at its
 /// first start do not count. Sequences outlive their rows, so the result does not change when the
 /// last account is deleted.
-pub async fn has_data(options: &Options) -> Result<bool, sqlx::Error> {
-    let mut connection = options.connect_to_read().await?;
-    let tables: i64 = sqlx::query_scalar("SELECT count(*) FROM sqlite_schema")
-        .fetch_one(&mut connection)
-        .await?;
+pub fn has_data(options: &Options) -> Result<bool, SqliteError> {
+    let connection = options.connect_to_read()?;
+    let tables: i64 = connection.one("SELECT count(*) FROM sqlite_schema", &[])?;
     let sql =
         "SELECT EXISTS (SELECT 1 FROM sqlite_sequence WHERE name <> 'shared_item' AND seq > 0)
             OR EXISTS (SELECT 1 FROM message)
             OR EXISTS (SELECT 1 FROM shared_item WHERE collection IN ('domain', 'invite'))";
-    let has_data = tables > 0
-        && sqlx::query_scalar::<_, bool>(sql)
-            .fetch_one(&mut connection)
-            .await?;
-    connection.close().await?;
+    let has_data = tables > 0 && connection.one::<bool>(sql, &[])?;
+    connection.close()?;
     Ok(has_data)
 }
 
 pub async fn migrate(options: &Options) -> Result<(), StoreError> {
-    let named = ErrorContext::new(&options.path, options.watch.clone());
-    let _lock = open::lock_for_tool(&options.path)?;
-    open::open(options, &named).await.map(|_| ())
+    on_thread(options, |options, named| {
+        let _lock = open::lock_for_tool(&options.path)?;
+        open::open(options, named).map(|_| ())
+    })
+    .await
 }
 
 /// Finishes the schema upgrade. Fails if a server is using the file.
 pub async fn finish(options: &Options) -> Result<(), StoreError> {
-    let named = ErrorContext::new(&options.path, options.watch.clone());
-    let _lock = open::lock_for_tool(&options.path)?;
-    let mut connection = open::open(options, &named).await?;
-    schema::finish(&mut connection, Finish::Now)
-        .await
-        .map_err(|error| named.error(&error))
+    on_thread(options, |options, named| {
+        let _lock = open::lock_for_tool(&options.path)?;
+        let mut connection = open::open(options, named)?;
+        schema::finish(&mut connection, Finish::Now).map_err(|error| named.error(&error))
+    })
+    .await
 }
 
 pub async fn schema_status(options: &Options) -> Result<SchemaStatus, StoreError> {
-    let named = ErrorContext::new(&options.path, options.watch.clone());
-    let mut connection = read(options, &named).await?;
-    schema::read_status(&mut connection)
-        .await
-        .map_err(|error| named.error(&error))
+    on_thread(options, |options, named| {
+        let connection = read(options, named)?;
+        schema::read_status(&connection).map_err(|error| named.error(&error))
+    })
+    .await
 }
 
 /// Returns a description of each inconsistency.
 pub async fn check(options: &Options) -> Result<Vec<String>, StoreError> {
-    let named = ErrorContext::new(&options.path, options.watch.clone());
-    let mut connection = read(options, &named).await?;
-    let error = |error: sqlx::Error| named.error(&error);
-    let mut findings: Vec<String> = sqlx::query_scalar("PRAGMA integrity_check(20)")
-        .fetch_all(&mut connection)
-        .await
-        .map_err(error)?;
-    findings.retain(|finding| finding != "ok");
-    let schema = schema::read_status(&mut connection).await.map_err(error)?;
-    if schema.prepared < schema.newest || schema.is_too_new() {
-        findings.push(format!(
-            "the schema is {}, and {} is the newest",
-            schema.version, schema.newest
-        ));
-        return Ok(findings);
-    }
-    for (what, sql) in CONSISTENCY_CHECKS {
-        let count: i64 = sqlx::query_scalar(sql)
-            .fetch_one(&mut connection)
-            .await
+    on_thread(options, |options, named| {
+        let mut connection = read(options, named)?;
+        let error = |error: SqliteError| named.error(&error);
+        let mut findings: Vec<String> = connection
+            .all("PRAGMA integrity_check(20)", &[])
             .map_err(error)?;
-        if count > 0 {
-            findings.push(format!("{count} {what}"));
+        findings.retain(|finding| finding != "ok");
+        let schema = schema::read_status(&connection).map_err(error)?;
+        if schema.prepared < schema.newest || schema.is_too_new() {
+            findings.push(format!(
+                "the schema is {}, and {} is the newest",
+                schema.version, schema.newest
+            ));
+            return Ok(findings);
         }
-    }
-    // The messages of an interrupted import count as missing while they are staged.
-    if !findings.is_empty() {
-        let checked = super::importer::refuse_unfinished(&mut connection, options, &named).await;
-        findings.extend(checked.err().map(|error| error.reason()));
-    }
-    Ok(findings)
+        for (what, sql) in CONSISTENCY_CHECKS {
+            let count: i64 = connection.one(sql, &[]).map_err(error)?;
+            if count > 0 {
+                findings.push(format!("{count} {what}"));
+            }
+        }
+        // The messages of an interrupted import count as missing while they are staged.
+        if !findings.is_empty() {
+            let checked = super::importer::refuse_unfinished(&mut connection, options, named);
+            findings.extend(checked.err().map(|error| error.reason()));
+        }
+        Ok(findings)
+    })
+    .await
 }
 
 /// Returns the names of the nodes of the file's cluster, if it belongs to one.
 pub async fn replica_names(options: &Options) -> Result<Vec<String>, StoreError> {
-    let named = ErrorContext::new(&options.path, options.watch.clone());
-    let mut connection = read(options, &named).await?;
-    let error = |error: sqlx::Error| named.error(&error);
-    let state = super::replica::state::read(&mut connection).await;
-    if state.map_err(error)?.is_none() {
-        return Ok(Vec::new());
-    }
-    sqlx::query_scalar("SELECT name FROM replica_node WHERE state <> 'removed' ORDER BY id")
-        .fetch_all(&mut connection)
-        .await
-        .map_err(error)
+    on_thread(options, |options, named| {
+        let connection = read(options, named)?;
+        let error = |error: SqliteError| named.error(&error);
+        let state = super::replica::state::read(&connection);
+        if state.map_err(error)?.is_none() {
+            return Ok(Vec::new());
+        }
+        connection
+            .all(
+                "SELECT name FROM replica_node WHERE state <> 'removed' ORDER BY id",
+                &[],
+            )
+            .map_err(error)
+    })
+    .await
 }
 
-pub(super) async fn read(
+/// Runs blocking work on the file on a thread of its own.
+pub async fn on_thread<T: Send + 'static>(
     options: &Options,
-    named: &ErrorContext,
-) -> Result<SqliteConnection, StoreError> {
+    work: impl FnOnce(&Options, &ErrorContext) -> Result<T, StoreError> + Send + 'static,
+) -> Result<T, StoreError> {
+    let options = options.clone();
+    let named = ErrorContext::new(&options.path, options.watch.clone());
+    let thread = Threads::start("sqlite-tool", 1)?;
+    thread.call(move || work(&options, &named)).await
+}
+
+pub(super) fn read(options: &Options, named: &ErrorContext) -> Result<Connection, StoreError> {
     if !options.path.exists() {
         return Err(StoreError::Unavailable(format!(
             "{} does not exist: start the server or run `meerkatctl db migrate` to create it",
@@ -176,7 +174,6 @@ pub(super) async fn read(
     }
     options
         .connect_to_read()
-        .await
         .map_err(|error| named.error(&error))
 }
 

@@ -13,7 +13,7 @@
 
 use std::collections::{HashMap, VecDeque};
 
-use meerkat_storage::archive::ArchiveFilter;
+use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{AccountNumber, MessageId, RemoteJidHash};
 
 use super::packed::{Owners, Pair, Range};
@@ -30,6 +30,8 @@ pub struct UnindexedTail {
     bytes: usize,
     /// The tail's offline messages by owner, in order.
     waiting: HashMap<AccountNumber, VecDeque<MessageId>, ahash::RandomState>,
+    /// The tail's archived messages by owner, in order.
+    archived: HashMap<AccountNumber, Vec<MessageId>, ahash::RandomState>,
     /// The last id of the bulk whose entries are being created.
     filling: MessageId,
     /// Messages acknowledged after their bulk was read. Their entries are created, and must then be
@@ -102,6 +104,12 @@ impl UnindexedTail {
                 .or_default()
                 .push_back(row.id);
         }
+        for owner in row.owners.iter().filter(|owner| owner.role.archived) {
+            let ids = self.archived.entry(owner.account).or_default();
+            if ids.last() != Some(&row.id) {
+                ids.push(row.id);
+            }
+        }
         self.bytes += row.bytes;
         self.rows.push_back(row);
     }
@@ -144,28 +152,41 @@ impl UnindexedTail {
         )
     }
 
-    /// Returns the last indexed id, and in order the owner's archived messages in the tail that
-    /// match the filter apart from its time range.
+    /// Returns the last indexed id, and up to `limit` of the owner's archived messages in the tail
+    /// that match the filter apart from its time range and text. They are ordered from `end`.
     pub fn archived(
         &self,
         owner: AccountNumber,
         filter: &ArchiveFilter,
+        end: PageEnd,
+        limit: usize,
     ) -> (MessageId, Vec<MessageId>) {
-        let first = filter
-            .after
-            .map_or(0, |after| self.rows.partition_point(|row| row.id <= after));
-        let end = filter.before.map_or(self.rows.len(), |before| {
-            self.rows.partition_point(|row| row.id < before)
-        });
-        let rows = self.rows.range(first..end.max(first)).filter(|row| {
-            row.owners.iter().any(|of| {
+        let ids = self.archived.get(&owner).map_or(&[][..], Vec::as_slice);
+        let ids = &ids[ids.partition_point(|id| filter.after.is_some_and(|after| *id <= after))..];
+        let ids = &ids[..ids.partition_point(|id| filter.before.is_none_or(|before| *id < before))];
+        let has_entry = |at: usize| {
+            self.rows[at].owners.iter().any(|of| {
                 of.account == owner
                     && of.role.archived
                     && (of.role.sent || !filter.sent)
                     && filter.with.is_none_or(|with| of.peer == with)
-            }) && filter.ids.as_ref().is_none_or(|ids| ids.contains(&row.id))
+            })
+        };
+        let is_any_entry = !filter.sent && filter.with.is_none();
+        let matching = ids.iter().copied().filter(|id| {
+            filter.ids.as_ref().is_none_or(|ids| ids.contains(id))
+                && (is_any_entry || self.position(*id).is_some_and(has_entry))
         });
-        (self.indexed, rows.map(|row| row.id).collect())
+        let found = match end {
+            PageEnd::Oldest => matching.take(limit).collect(),
+            PageEnd::Newest => matching.rev().take(limit).collect(),
+        };
+        (self.indexed, found)
+    }
+
+    /// Returns the number of archives that have messages in the tail.
+    pub fn archives(&self) -> usize {
+        self.archived.len()
     }
 
     pub fn is_pending(&self, owner: AccountNumber, id: MessageId) -> bool {
@@ -183,6 +204,7 @@ impl UnindexedTail {
     pub fn remove_owner(&mut self, owner: AccountNumber) {
         let newest = self.newest();
         self.removed.insert(owner, newest);
+        self.archived.remove(&owner);
         self.waiting.remove(&owner);
         for row in &mut self.rows {
             row.owners.retain(|of| of.account != owner);
@@ -239,6 +261,10 @@ impl UnindexedTail {
                 self.forget(owner.account, row.id);
             }
         }
+        self.archived.retain(|_, ids| {
+            *ids = ids.split_off(ids.partition_point(|id| *id <= end));
+            !ids.is_empty()
+        });
         self.indexed = end;
         self.removed
             .retain(|_, newest| newest.0.saturating_add(REMEMBERED) >= end.0);
@@ -439,6 +465,19 @@ mod tests {
         tail.advance(bulk.end);
         tail.push(row(4, owners([(ROMEO, Role::QUEUED)])));
         assert_eq!(tail.count_waiting(ROMEO), 0);
+    }
+
+    #[test]
+    fn archived_messages_leave_the_tail_with_their_bulk_or_their_owner() {
+        let mut tail = tail_of((1..=5).map(|id| (id, owners([(ROMEO, SENT), (JULIET, ARCHIVED)]))));
+        tail.advance(MessageId(2));
+        tail.remove_owner(ROMEO);
+        let page = |owner, end| tail.archived(owner, &ArchiveFilter::default(), end, 2).1;
+        assert_eq!(page(JULIET, PageEnd::Oldest), [3, 4].map(MessageId));
+        assert_eq!(page(JULIET, PageEnd::Newest), [5, 4].map(MessageId));
+        assert_eq!(page(ROMEO, PageEnd::Newest), []);
+        tail.advance(MessageId(5));
+        assert_eq!(tail.archives(), 0);
     }
 
     #[test]

@@ -4,13 +4,17 @@
 use meerkat_base::time::Millis;
 use meerkat_storage::archive::MAX_TIME_SKEW;
 use meerkat_storage::*;
-use sqlx::{Connection, SqliteConnection};
+use parking_lot::Mutex;
+use rusqlite::params;
 use xmpp_core::Stanza;
 use xmpp_core::date::parse_utc;
 
 use super::Sqlite;
+use super::connection::Connection;
 use super::delete::{NEEDED, parsed};
+use super::failure::SqliteError;
 use super::packed::{Owners, Range, unpack_owners, unpack_ranges};
+use super::write_state::WriteState;
 
 const BATCH_SIZE: i64 = 1_000;
 
@@ -35,19 +39,21 @@ impl Sqlite {
         let mut verified = ArchiveCheckReport::default();
         // Entries created during the run are counted through their messages.
         let indexed = self
-            .one(sqlx::query_as(PROGRESS))
+            .readers
+            .read(|connection| connection.optional(PROGRESS, &[]))
             .await?
             .map_or(0, |row: (i64, Vec<u8>)| row.0);
         let mut last = 0;
         let mut newest = 0;
         loop {
-            let error = |error: sqlx::Error| self.context.error(&error);
-            let mut reader = self.readers.get().await.map_err(error)?;
-            let mut reading = reader.begin().await.map_err(error)?;
-            let part = self
-                .messages(&mut reading, last, indexed, &mut verified)
-                .await
-                .map_err(error)?;
+            let write_state = self.write_state.clone();
+            let read = self.readers.read(move |connection| {
+                let reading = connection.begin_read()?;
+                let part = Sqlite::messages(&write_state, &reading, last, indexed, &mut verified)?;
+                reading.commit().map(|()| (part, verified))
+            });
+            let part;
+            (part, verified) = read.await?;
             let Some(times) = part else { break };
             for (id, time) in times {
                 verified.wrong_ids += u64::from(id <= last);
@@ -61,27 +67,25 @@ impl Sqlite {
     }
 
     /// Verifies one batch of messages. Returns their ids and times, or `None` after the last.
-    async fn messages(
-        &self,
-        reading: &mut SqliteConnection,
+    fn messages(
+        write_state: &Mutex<WriteState>,
+        reading: &Connection,
         after: i64,
         counted_below: i64,
         verified: &mut ArchiveCheckReport,
-    ) -> Result<Option<Vec<(i64, Millis)>>, sqlx::Error> {
-        let read = sqlx::query_as(MESSAGES).bind(after).bind(BATCH_SIZE);
-        let messages: Vec<Message> = read.fetch_all(&mut *reading).await?;
+    ) -> Result<Option<Vec<(i64, Millis)>>, SqliteError> {
+        let messages: Vec<Message> = reading.all(MESSAGES, params![after, BATCH_SIZE])?;
         if messages.is_empty() {
             return Ok(None);
         }
-        let (indexed, dead): (i64, Vec<u8>) =
-            sqlx::query_as(PROGRESS).fetch_one(&mut *reading).await?;
+        let (indexed, dead): (i64, Vec<u8>) = reading.one(PROGRESS, &[])?;
         let dead = unpack_ranges(&dead).unwrap_or_default();
         let messages: Vec<(Message, Option<Owners>)> = messages
             .into_iter()
             .map(|message| (unpack_owners(&message.2), message))
             .map(|(o, m)| (m, o))
             .collect();
-        let needed = needed(reading, &messages).await?;
+        let needed = needed(reading, &messages)?;
         let mut times = Vec::with_capacity(messages.len());
         for ((id, time, _, stanza), owners) in messages {
             let time = parse_utc(&time);
@@ -97,7 +101,7 @@ impl Sqlite {
             for owner in owners.iter().flatten().filter(|_| id > counted_below) {
                 verified.archived += u64::from(owner.role.archived);
                 let waits = || {
-                    self.write_state
+                    write_state
                         .lock()
                         .is_pending(owner.account, MessageId(id as u64))
                 };
@@ -116,11 +120,10 @@ impl Sqlite {
         let mut owner = 0;
         let mut id = 0;
         loop {
-            let part = sqlx::query_as(statement)
-                .bind(owner)
-                .bind(id)
-                .bind(BATCH_SIZE);
-            let part: Vec<Entry> = self.all(part).await?;
+            let part: Vec<Entry> = self
+                .readers
+                .read(move |connection| connection.all(statement, params![owner, id, BATCH_SIZE]))
+                .await?;
             let Some(last) = part.last() else {
                 return Ok(());
             };
@@ -153,10 +156,10 @@ impl Sqlite {
 }
 
 /// Returns the messages that have an entry.
-async fn needed(
-    reading: &mut SqliteConnection,
+fn needed(
+    reading: &Connection,
     messages: &[(Message, Option<Owners>)],
-) -> Result<std::collections::HashSet<u64>, sqlx::Error> {
+) -> Result<std::collections::HashSet<u64>, SqliteError> {
     let pairs: Vec<(u64, i64)> = messages
         .iter()
         .flat_map(|(message, owners)| {
@@ -166,8 +169,7 @@ async fn needed(
                 .map(|owner| (owner.account.0, message.0))
         })
         .collect();
-    let read = sqlx::query_scalar(NEEDED).bind(serde_json::json!(pairs).to_string());
-    let needed: String = read.fetch_one(reading).await?;
+    let needed: String = reading.one(NEEDED, params![serde_json::json!(pairs).to_string()])?;
     parsed(&needed)
 }
 

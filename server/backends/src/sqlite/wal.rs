@@ -14,38 +14,46 @@
 //! only up to its first hole. After an I/O error, nothing is therefore written until the whole log
 //! has been checkpointed.
 
-use meerkat_base::task::{Task, job};
-use sqlx::{Connection, SqliteConnection};
-use tokio::task::JoinHandle;
+use libsqlite3_sys::SQLITE_IOERR;
+use meerkat_storage::StoreError;
 
-use super::open::{Options, suffixed};
-use super::wal_space::WalSpace;
+use super::connection::Connection;
+use super::failure::SqliteError;
+use super::open::Options;
+use super::threads::{Call, Threads};
 
-/// The log size, in pages, that triggers a checkpoint. A page that was written several times
-/// meanwhile is copied only once.
-pub const CHECKPOINT_PAGES: i64 = 4000;
-/// The maximum number of pages that the writer checkpoints itself, which takes little longer than
-/// two syncs.
-const MAX_INLINE_PAGES: i64 = 400;
+/// The log size that triggers a checkpoint. A page that was written several times meanwhile is
+/// copied only once.
+pub const CHECKPOINT_BYTES: u64 = 16_000 << 10;
+/// The size that does so once the log has `MANY_COMMITS`. Syncing a file that has grown also writes
+/// its metadata, which adds half to the cost of a small commit, so the file should soon be reused.
+const EARLY_CHECKPOINT_BYTES: u64 = CHECKPOINT_BYTES / 4;
+const MANY_COMMITS: u64 = 256;
+/// The most that the writer checkpoints itself, which takes little longer than two syncs.
+const MAX_INLINE_BYTES: u64 = CHECKPOINT_BYTES / 10;
 /// The log size at which commits wait because background checkpoints do not keep up. This bounds
 /// the log.
-const MAX_PAGES: i64 = 4 * CHECKPOINT_PAGES;
-pub const PAGE_BYTES: usize = 4096;
-/// The approximate number of pages between checks of the log size. Each check costs a statement.
-const CHECK_EVERY_PAGES: usize = 500;
-// https://www.sqlite.org/rescode.html
-const SQLITE_IOERR: u32 = 10;
+const MAX_BYTES: u64 = 4 * CHECKPOINT_BYTES;
+/// The approximate growth between checks of the log size. Each check costs a call.
+const CHECK_EVERY_BYTES: u64 = 1 << 20;
+const CHECKPOINT: &str = "PRAGMA wal_checkpoint(PASSIVE)";
 
-#[derive(Default)]
 pub struct Wal {
-    /// The estimated number of pages written since the last check.
-    written: usize,
+    page_bytes: u64,
+    /// The estimated number of bytes written since the last check.
+    written: u64,
+    /// The size of the log at that check.
+    checked_bytes: u64,
+    /// The number of commits since a check found that the log had restarted.
+    commits: u64,
     may_have_a_hole: bool,
+    thread: Threads,
     /// The running checkpoint, which returns its connection.
-    checkpoint: Option<JoinHandle<Result<SqliteConnection, sqlx::Error>>>,
+    checkpoint: Option<Call<Result<Connection, SqliteError>>>,
     /// The connection kept for the next checkpoint.
-    connection: Option<SqliteConnection>,
-    space: WalSpace,
+    connection: Option<Connection>,
+    /// The error of a background checkpoint, until the writer's task records it for its job.
+    pub unreported: Option<SqliteError>,
 }
 
 /// The result of a checkpoint: whether it was blocked, the pages in the log, and the pages
@@ -53,40 +61,44 @@ pub struct Wal {
 type Checkpoint = (i64, i64, i64);
 
 impl Wal {
-    pub fn wrote(&mut self, bytes: usize) {
-        // Each commit also changes an index page.
-        self.written += 2 + bytes / PAGE_BYTES;
+    pub fn start(page_bytes: u64) -> Result<Wal, StoreError> {
+        Ok(Wal {
+            page_bytes,
+            written: 0,
+            checked_bytes: 0,
+            commits: 0,
+            may_have_a_hole: false,
+            thread: Threads::start("sqlite-wal", 1)?,
+            checkpoint: None,
+            connection: None,
+            unreported: None,
+        })
     }
 
-    pub fn failed(&mut self, error: &sqlx::Error) {
-        let code = error
-            .as_database_error()
-            .and_then(|error| error.code()?.parse::<u32>().ok());
-        if code.is_some_and(|code| code & 0xff == SQLITE_IOERR) && !self.may_have_a_hole {
-            job::record_error(&error);
+    pub fn wrote(&mut self, bytes: usize) {
+        // Each commit also changes an index page.
+        self.written += 2 * self.page_bytes + bytes as u64;
+        self.commits += 1;
+    }
+
+    pub fn failed(&mut self, error: &SqliteError) {
+        if error.code() == Some(SQLITE_IOERR) && !self.may_have_a_hole {
             tracing::warn!(%error, "disk I/O error: writes are suspended until the WAL is checkpointed");
             self.may_have_a_hole = true;
         }
     }
 
     /// Prepares a connection for writing.
-    pub async fn prepare_connection(
-        &mut self,
-        connection: &mut SqliteConnection,
-    ) -> Result<(), sqlx::Error> {
-        sqlx::query("PRAGMA wal_autocheckpoint = 0")
-            .execute(&mut *connection)
-            .await?;
+    pub fn prepare_connection(&mut self, connection: &Connection) -> Result<(), SqliteError> {
+        connection.script("PRAGMA wal_autocheckpoint = 0")?;
         if self.may_have_a_hole {
             // SQLite rejects a second concurrent checkpoint. The result of the first no longer
             // matters.
-            let _ = self.checkpoint_ended().await;
-            let (is_in_the_way, ..): Checkpoint = sqlx::query_as("PRAGMA wal_checkpoint(TRUNCATE)")
-                .fetch_one(connection)
-                .await?;
+            let _ = self.checkpoint_ended();
+            let (is_in_the_way, ..): Checkpoint =
+                connection.one("PRAGMA wal_checkpoint(TRUNCATE)", &[])?;
             if is_in_the_way != 0 {
-                let why = "the WAL must be checkpointed after a disk I/O error, but a reader is still using it";
-                return Err(sqlx::Error::Protocol(why.to_owned()));
+                return Err(SqliteError::WalInUse);
             }
             self.may_have_a_hole = false;
         }
@@ -96,65 +108,62 @@ impl Wal {
     /// Returns whether a disk error may have left a hole in the log. Call this before a commit. An
     /// error during the commit fails the commit too, because Linux 4.13 and later report it to
     /// every open file.
-    pub async fn check_for_failure(&mut self) -> bool {
-        if self
-            .checkpoint
-            .as_ref()
-            .is_some_and(JoinHandle::is_finished)
-            && let Err(error) = self.checkpoint_ended().await
+    pub fn check_for_failure(&mut self) -> bool {
+        if self.checkpoint.as_ref().is_some_and(Call::is_finished)
+            && let Err(error) = self.checkpoint_ended()
         {
-            job::record_error(&error);
             tracing::debug!(%error, "failed to checkpoint the WAL");
             self.failed(&error);
+            self.unreported = Some(error);
         }
         self.may_have_a_hole
     }
 
     pub fn is_due(&self) -> bool {
-        let pages = if self.checkpoint.is_some() {
-            MAX_PAGES as usize
+        let bytes = if self.checkpoint.is_some() {
+            MAX_BYTES
         } else {
-            CHECK_EVERY_PAGES
+            CHECK_EVERY_BYTES
         };
-        self.written >= pages
+        self.written >= bytes
     }
 
     /// Starts a checkpoint if the log is long, or completes the remainder of one. Call this between
     /// commits.
-    pub async fn checkpoint_if_long(
+    pub fn checkpoint_if_long(
         &mut self,
         options: &Options,
-        connection: &mut SqliteConnection,
-    ) -> Result<(), sqlx::Error> {
+        connection: &Connection,
+    ) -> Result<(), SqliteError> {
         // A checkpoint that is still running has not kept up, so wait for it.
-        self.checkpoint_ended().await?;
+        self.checkpoint_ended()?;
         self.written = 0;
-        // Appending is not atomic on a network file system.
-        if !options.network_disk {
-            self.space.allocate(suffixed(&options.path, "-wal"));
+        let (_, pages, folded): Checkpoint = connection.one("PRAGMA wal_checkpoint(NOOP)", &[])?;
+        let [bytes, folded] = [pages, folded].map(|pages| pages.max(0) as u64 * self.page_bytes);
+        if bytes < std::mem::replace(&mut self.checked_bytes, bytes) {
+            self.commits = 0;
         }
-        let look = sqlx::query_as("PRAGMA wal_checkpoint(NOOP)").fetch_one(&mut *connection);
-        let (_, pages, folded): Checkpoint = look.await?;
-        if pages < CHECKPOINT_PAGES || folded >= pages {
+        // The commits of a replica are not synced.
+        let limit = if self.commits >= MANY_COMMITS && !options.is_replica {
+            EARLY_CHECKPOINT_BYTES
+        } else {
+            CHECKPOINT_BYTES
+        };
+        if bytes < limit || folded >= bytes {
             return Ok(());
         }
-        if pages - folded <= MAX_INLINE_PAGES || pages >= MAX_PAGES {
-            return sqlx::query("PRAGMA wal_checkpoint(PASSIVE)")
-                .execute(connection)
-                .await
-                .map(drop);
+        if bytes - folded <= MAX_INLINE_BYTES || bytes >= MAX_BYTES {
+            return connection.script(CHECKPOINT);
         }
         let options = options.clone();
         let kept = self.connection.take();
-        self.checkpoint = Some(Task::essential("WAL checkpoint").spawn(async move {
-            let mut connection = match kept {
+        self.checkpoint = Some(self.thread.call(move || {
+            let connection = match kept {
                 Some(connection) => connection,
-                None => options.connect().await?,
+                None => options.connect()?,
             };
             for _ in 0..2 {
-                sqlx::query("PRAGMA wal_checkpoint(PASSIVE)")
-                    .execute(&mut connection)
-                    .await?;
+                connection.script(CHECKPOINT)?;
             }
             Ok(connection)
         }));
@@ -163,23 +172,21 @@ impl Wal {
 
     /// Closes the checkpoint connection. Call this before the writer closes its own, which must be
     /// the last.
-    pub async fn close(&mut self) {
-        self.space.finish().await;
-        let _ = self.checkpoint_ended().await;
+    pub fn close(&mut self) {
+        let _ = self.checkpoint_ended();
         if let Some(connection) = self.connection.take() {
-            let _ = connection.close().await;
+            let _ = connection.close();
         }
     }
 
     /// Waits for the running checkpoint, if any.
-    async fn checkpoint_ended(&mut self) -> Result<(), sqlx::Error> {
+    fn checkpoint_ended(&mut self) -> Result<(), SqliteError> {
         let Some(checkpoint) = self.checkpoint.take() else {
             return Ok(());
         };
-        // The task does not panic, and if the runtime stops, so does the writer.
-        self.connection = Some(checkpoint.await.map_err(|_| sqlx::Error::WorkerCrashed)??);
+        self.connection = Some(checkpoint.wait()?);
         // Check again soon, so that the remainder stays small.
-        self.written = CHECK_EVERY_PAGES;
+        self.written = CHECK_EVERY_BYTES;
         Ok(())
     }
 }

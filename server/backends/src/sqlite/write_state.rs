@@ -5,7 +5,6 @@ use std::collections::{BTreeSet, HashMap};
 use std::num::NonZeroUsize;
 
 use lru::LruCache;
-use meerkat_storage::archive::ArchiveFilter;
 use meerkat_storage::{AccountNumber, MessageId};
 
 use super::packed::Pair;
@@ -130,14 +129,6 @@ impl WriteState {
         }
     }
 
-    pub fn archived(
-        &self,
-        owner: AccountNumber,
-        filter: &ArchiveFilter,
-    ) -> (MessageId, Vec<MessageId>) {
-        self.tail.archived(owner, filter)
-    }
-
     /// Returns the length of the owner's offline queue, if it is cached.
     pub fn count_waiting(&mut self, owner: AccountNumber) -> WaitingCount {
         match self.counts.get(&owner).copied() {
@@ -234,12 +225,16 @@ impl WriteState {
         &mut self.tail
     }
 
+    pub fn has_acks(&self) -> bool {
+        self.acks_len > 0
+    }
+
     pub fn has_notes(&self) -> bool {
         !self.notes.is_empty()
     }
 
     pub fn has_acks_or_notes(&self) -> bool {
-        self.acks_len > 0 || self.has_notes()
+        self.has_acks() || self.has_notes()
     }
 }
 

@@ -3,7 +3,7 @@
 use bytes::Bytes;
 use meerkat_storage::subscription::PartyJid;
 use meerkat_storage::{AccountNumber, ItemChange, MessageId, StoreError};
-use sqlx::SqliteConnection;
+use rusqlite::params;
 use xmpp_core::BareJid;
 
 use super::messages;
@@ -11,10 +11,11 @@ use super::working_set::RosterWorkingSet;
 use crate::sql::engine::{Engine, RosterRow};
 use crate::sql::executor::{Failure, SqlTransaction, Statements};
 use crate::sql::value::SqlValue::Number;
-use crate::sqlite::failure::ErrorContext;
+use crate::sqlite::connection::Connection;
+use crate::sqlite::failure::{ErrorContext, SqliteError};
 
 pub struct SqliteEngine<'a> {
-    pub connection: &'a mut SqliteConnection,
+    pub connection: &'a mut Connection,
     pub context: &'a ErrorContext,
     pub rosters: &'a mut RosterWorkingSet,
     /// Receives the accounts that the write removes.
@@ -43,7 +44,7 @@ impl Engine for SqliteEngine<'_> {
 
     fn prepare_pairs<'a>(&'a mut self, pairs: &'a [[&'a BareJid; 2]]) -> Statements<'a, ()> {
         Box::pin(async move {
-            let loaded = RosterWorkingSet::of(self.connection, self.context, pairs).await;
+            let loaded = RosterWorkingSet::of(self.connection, self.context, pairs);
             *self.rosters = loaded.map_err(Failure::driver)?;
             Ok(())
         })
@@ -78,25 +79,19 @@ impl Engine for SqliteEngine<'_> {
 
     fn flush_rows(&mut self) -> Statements<'_, ()> {
         Box::pin(async move {
-            let written = self.rosters.write_back(self.connection).await;
+            let written = self.rosters.write_back(self.connection);
             written.map_err(Failure::driver)
         })
     }
 
     fn change_items(&mut self, room: AccountNumber, items: Vec<ItemChange>) -> Statements<'_, ()> {
-        Box::pin(async move {
-            change_items(self.connection, room, items)
-                .await
-                .map_err(Failure::driver)
-        })
+        Box::pin(async move { change_items(self.connection, room, items).map_err(Failure::driver) })
     }
 
     fn replace_message(&mut self, id: MessageId, stanza: Bytes) -> Statements<'_, ()> {
-        Box::pin(async move {
-            messages::replace(self.connection, id, &stanza)
-                .await
-                .map_err(Failure::driver)
-        })
+        Box::pin(
+            async move { messages::replace(self.connection, id, &stanza).map_err(Failure::driver) },
+        )
     }
 
     fn account_removed(&mut self, owner: AccountNumber) {
@@ -104,30 +99,27 @@ impl Engine for SqliteEngine<'_> {
     }
 }
 
-async fn change_items(
-    connection: &mut SqliteConnection,
+fn change_items(
+    connection: &Connection,
     room: AccountNumber,
     items: Vec<ItemChange>,
-) -> Result<(), sqlx::Error> {
+) -> Result<(), SqliteError> {
     for ItemChange {
         collection,
         key,
         value,
     } in items
     {
-        let change = match &value {
-            Some(value) => sqlx::query(
-                "INSERT OR REPLACE INTO item (value, owner, collection, key) VALUES (?, ?, ?, ?)",
-            )
-            .bind(&**value),
-            None => sqlx::query("DELETE FROM item WHERE owner = ? AND collection = ? AND key = ?"),
+        let sql = match value {
+            Some(_) => {
+                "INSERT OR REPLACE INTO item (owner, collection, key, value) VALUES (?, ?, ?, ?)"
+            }
+            None => "DELETE FROM item WHERE owner = ? AND collection = ? AND key = ?",
         };
-        change
-            .bind(room.0 as i64)
-            .bind(collection)
-            .bind(key)
-            .execute(&mut *connection)
-            .await?;
+        connection.execute(
+            sql,
+            params![room.0 as i64, collection, key, value.as_deref()],
+        )?;
     }
     Ok(())
 }

@@ -10,7 +10,7 @@ pub mod working_set;
 use meerkat_base::time::Millis;
 use meerkat_storage::outbox::WriteEvents;
 use meerkat_storage::{AccountNumber, Finish, MessageId, StoreError, Write, WriteResult};
-use sqlx::SqliteConnection;
+use rusqlite::params;
 use xmpp_core::BareJid;
 
 use super::delete::{clear_cold, purge};
@@ -19,6 +19,9 @@ use super::logouts::{self, Logout};
 use super::outbox::{self, Events};
 use super::schema;
 use crate::sql;
+use crate::sqlite::connection::Connection;
+use crate::sqlite::executor::run_now;
+use crate::sqlite::failure::SqliteError;
 use engine::SqliteEngine;
 use working_set::RosterWorkingSet;
 
@@ -99,13 +102,13 @@ impl Change {
 }
 
 /// Applies all changes of a commit in order, and adds the accounts that they remove to `removed`.
-pub async fn apply(
-    connection: &mut SqliteConnection,
+pub fn apply(
+    connection: &mut Connection,
     named: &ErrorContext,
     changes: Vec<Change>,
     removed: &mut Vec<AccountNumber>,
     events: &mut Events,
-) -> Result<Vec<Result<WriteResult, StoreError>>, sqlx::Error> {
+) -> Result<Vec<Result<WriteResult, StoreError>>, SqliteError> {
     let mut outcomes = Vec::with_capacity(changes.len());
     let mut rosters = RosterWorkingSet::default();
     let mut changes = changes.into_iter();
@@ -115,10 +118,10 @@ pub async fn apply(
             Some(first) if rosters.is_empty() => {
                 let others = changes.as_slice().iter().map_while(Change::subscribes);
                 let pairs: Vec<[&BareJid; 2]> = std::iter::once(first).chain(others).collect();
-                rosters = RosterWorkingSet::of(connection, named, &pairs).await?;
+                rosters = RosterWorkingSet::of(connection, named, &pairs)?;
             }
             Some(_) => {}
-            None => std::mem::take(&mut rosters).write_back(connection).await?,
+            None => std::mem::take(&mut rosters).write_back(connection)?,
         }
         // Any other write loads its own rows, which the next subscription must not find.
         let mut own_rows = RosterWorkingSet::default();
@@ -128,7 +131,7 @@ pub async fn apply(
         };
         let own_events = change.events(events.time());
         outcomes.push(
-            match apply_one(connection, named, change, rosters, removed).await {
+            match apply_one(connection, named, change, rosters, removed) {
                 Ok(written) => {
                     events.write(own_events);
                     Ok(written)
@@ -139,24 +142,23 @@ pub async fn apply(
             },
         );
     }
-    rosters.write_back(connection).await?;
+    rosters.write_back(connection)?;
     Ok(outcomes)
 }
 
 /// Applies one change. `rosters` holds the rows that a subscription affects; the caller writes them
 /// back later.
-async fn apply_one(
-    connection: &mut SqliteConnection,
+fn apply_one(
+    connection: &mut Connection,
     named: &ErrorContext,
     change: Change,
     rosters: &mut RosterWorkingSet,
     removed: &mut Vec<AccountNumber>,
 ) -> Result<WriteResult, WriteFailure> {
     match change {
-        Change::Write(write) => apply_write(connection, named, *write, rosters, removed).await,
+        Change::Write(write) => apply_write(connection, named, *write, rosters, removed),
         Change::ShareSecret { name, proposed } => {
-            let share = sqlx::query(sql::items::SHARE_SECRET);
-            share.bind(name).bind(proposed).execute(connection).await?;
+            connection.execute(sql::items::SHARE_SECRET, params![name, proposed])?;
             Ok(WriteResult::Done)
         }
         Change::UpdateTextIndex | Change::IndexOld(_) => Ok(WriteResult::Done),
@@ -164,13 +166,13 @@ async fn apply_one(
             after,
             up_to,
             limit,
-        } => Ok(clear_cold(connection, after, up_to, limit).await?),
+        } => Ok(clear_cold(connection, after, up_to, limit)?),
         Change::Probe => {
-            schema::probe(connection).await?;
+            schema::probe(connection)?;
             Ok(WriteResult::Done)
         }
         // It rolls itself back on failure, so the other writes of the commit are unaffected.
-        Change::FinishSchema(when) => match schema::finish(connection, when).await {
+        Change::FinishSchema(when) => match schema::finish(connection, when) {
             Ok(()) => Ok(WriteResult::Done),
             Err(error) => Err(WriteFailure::Refused(named.error(&error))),
         },
@@ -178,8 +180,8 @@ async fn apply_one(
 }
 
 /// Applies a write. The caller has already checked and unwrapped any lease.
-async fn apply_write(
-    connection: &mut SqliteConnection,
+fn apply_write(
+    connection: &mut Connection,
     named: &ErrorContext,
     write: Write,
     rosters: &mut RosterWorkingSet,
@@ -198,8 +200,7 @@ async fn apply_write(
                     time,
                     status,
                 }],
-            )
-            .await?;
+            )?;
             if gone.is_empty() {
                 Ok(WriteResult::Done)
             } else {
@@ -210,15 +211,15 @@ async fn apply_write(
             owner,
             before,
             limit,
-        } => Ok(WriteResult::Dropped(
-            purge(connection, owner, before, limit).await?,
-        )),
-        Write::ConfirmEvents { places } => outbox::confirm(connection, &places).await,
+        } => Ok(WriteResult::Dropped(purge(
+            connection, owner, before, limit,
+        )?)),
+        Write::ConfirmEvents { places } => outbox::confirm(connection, &places),
         Write::DiscardEvents {
             bytes,
             before,
             limit,
-        } => outbox::discard(connection, bytes, before, limit).await,
+        } => outbox::discard(connection, bytes, before, limit),
         write => {
             let mut engine = SqliteEngine {
                 connection,
@@ -226,7 +227,7 @@ async fn apply_write(
                 rosters,
                 removed,
             };
-            Ok(sql::apply(&mut engine, write).await?)
+            Ok(run_now(sql::apply(&mut engine, write))?)
         }
     }
 }

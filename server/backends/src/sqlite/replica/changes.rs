@@ -5,13 +5,14 @@ use meerkat_base::time::Millis;
 use meerkat_storage::{
     AccountNumber, Fence, Job, Lease, RoomWrite, StoreError, Write, WriteResult,
 };
-use sqlx::{Connection, SqliteConnection};
+use rusqlite::params;
 use xmpp_core::BareJid;
 
 use super::entry::{BatchId, ChangeOutcome, ReplicatedChange, WriteBatch};
 use super::nodes;
 use crate::sqlite::apply::{Change, apply};
-use crate::sqlite::failure::{ErrorContext, is_caused_by_data, is_damage};
+use crate::sqlite::connection::Connection;
+use crate::sqlite::failure::{ErrorContext, SqliteError, is_caused_by_data, is_damage};
 use crate::sqlite::outbox::Events;
 
 /// A lease that was renewed this far in the future has ended: its holder's clock was wrong.
@@ -32,21 +33,21 @@ pub struct ChangeApplier<'a> {
 
 impl ChangeApplier<'_> {
     /// Applies the changes in order. Any SQL error fails them all.
-    pub async fn apply_all(
+    pub fn apply_all(
         &mut self,
-        connection: &mut SqliteConnection,
+        connection: &mut Connection,
         changes: &[ReplicatedChange],
-    ) -> Result<Vec<Outcome>, sqlx::Error> {
+    ) -> Result<Vec<Outcome>, SqliteError> {
         let mut outcomes = Vec::with_capacity(changes.len());
         // Consecutive subscriptions share their reads and writes.
         for run in changes.chunk_by(|one, other| is_subscription(one) && is_subscription(other)) {
             if let [change] = run {
-                outcomes.push(self.apply_one(connection, change).await?);
+                outcomes.push(self.apply_one(connection, change)?);
                 continue;
             }
             let writes = run.iter().filter_map(ReplicatedChange::write);
             let writes = writes.map(|write| Change::Write(Box::new(write.clone())));
-            outcomes.extend(self.apply_unchecked(connection, writes.collect()).await?);
+            outcomes.extend(self.apply_unchecked(connection, writes.collect())?);
         }
         Ok(outcomes)
     }
@@ -56,12 +57,12 @@ impl ChangeApplier<'_> {
     ///
     /// SQLite refuses all further writes of a transaction that has met a damaged page. Such a change
     /// therefore fails the entry, and is added to `damaged`, which rejects it in the next attempt.
-    pub async fn apply_isolated(
+    pub fn apply_isolated(
         &mut self,
-        connection: &mut SqliteConnection,
+        connection: &mut Connection,
         batch: &WriteBatch,
         damaged: &mut DamagedChanges,
-    ) -> Result<Vec<Outcome>, sqlx::Error> {
+    ) -> Result<Vec<Outcome>, SqliteError> {
         let mut outcomes = Vec::with_capacity(batch.changes.len());
         for (position, change) in batch.changes.iter().enumerate() {
             let key = (batch.id, position);
@@ -69,14 +70,14 @@ impl ChangeApplier<'_> {
                 outcomes.push(Err(error.clone()));
                 continue;
             }
-            let mut savepoint = connection.begin().await?;
-            match self.apply_one(&mut savepoint, change).await {
+            let mut savepoint = connection.savepoint()?;
+            match self.apply_one(&mut savepoint, change) {
                 Ok(outcome) => {
-                    savepoint.commit().await?;
+                    savepoint.commit()?;
                     outcomes.push(outcome);
                 }
                 Err(error) if is_caused_by_data(&error) => {
-                    savepoint.rollback().await?;
+                    savepoint.rollback()?;
                     outcomes.push(Err(self.named.error(&error)));
                 }
                 Err(error) => {
@@ -90,11 +91,11 @@ impl ChangeApplier<'_> {
         Ok(outcomes)
     }
 
-    async fn apply_one(
+    fn apply_one(
         &mut self,
-        connection: &mut SqliteConnection,
+        connection: &mut Connection,
         change: &ReplicatedChange,
-    ) -> Result<Outcome, sqlx::Error> {
+    ) -> Result<Outcome, SqliteError> {
         let now = self.now;
         let change = match change {
             ReplicatedChange::Write(outer) => {
@@ -104,13 +105,13 @@ impl ChangeApplier<'_> {
                     write: inner,
                 } = write
                 {
-                    if !holds(connection, lease, now).await? {
+                    if !holds(connection, lease, now)? {
                         return Ok(Err(StoreError::lease_lost(lease.job.name())));
                     }
                     write = inner;
                 }
                 if let Some(fence) = fence_of(write)
-                    && !is_current(connection, fence).await?
+                    && !is_current(connection, fence)?
                 {
                     return Ok(Err(StoreError::stale_fence()));
                 }
@@ -125,7 +126,7 @@ impl ChangeApplier<'_> {
                 after,
                 up_to,
             } => {
-                if !holds(connection, lease, now).await? {
+                if !holds(connection, lease, now)? {
                     return Ok(Err(StoreError::lease_lost(lease.job.name())));
                 }
                 Change::ClearCold {
@@ -139,57 +140,52 @@ impl ChangeApplier<'_> {
                 holder,
                 millis,
             } => {
-                let epoch = acquire(connection, *job, holder, *millis, now).await?;
+                let epoch = acquire(connection, *job, holder, *millis, now)?;
                 return Ok(Ok(ChangeOutcome::Lease(epoch)));
             }
             ReplicatedChange::Release(lease) => {
                 let sql = "UPDATE replica_lease SET until = 0 WHERE job = ? AND epoch = ?";
-                let release = sqlx::query(sql).bind(lease.job.name());
-                release.bind(lease.epoch as i64).execute(connection).await?;
+                connection.execute(sql, params![lease.job.name(), lease.epoch as i64])?;
                 return Ok(Ok(ChangeOutcome::Written(WriteResult::Done)));
             }
             ReplicatedChange::ClaimRooms(rooms) => {
                 let mut fences = Vec::with_capacity(rooms.len());
                 for room in rooms {
-                    fences.push(claim(connection, room).await?);
+                    fences.push(claim(connection, room)?);
                 }
                 return Ok(Ok(ChangeOutcome::Claimed(fences)));
             }
             ReplicatedChange::RegisterNode { name, address } => {
-                let id = nodes::register(connection, name, address, now).await?;
+                let id = nodes::register(connection, name, address, now)?;
                 return Ok(Ok(ChangeOutcome::Node(Some(id))));
             }
             ReplicatedChange::UpdateNode { id, address, state } => {
-                let exists = nodes::update(connection, *id, address, *state, now).await?;
+                let exists = nodes::update(connection, *id, address, *state, now)?;
                 return Ok(Ok(ChangeOutcome::Node(exists.then_some(*id))));
             }
             ReplicatedChange::Compare { .. } => {
                 return Ok(Ok(ChangeOutcome::Written(WriteResult::Done)));
             }
         };
-        let mut outcomes = self.apply_unchecked(connection, vec![change]).await?;
-        outcomes.pop().ok_or(sqlx::Error::RowNotFound)
+        let mut outcomes = self.apply_unchecked(connection, vec![change])?;
+        outcomes.pop().ok_or(SqliteError::NoRow)
     }
 
-    async fn apply_unchecked(
+    fn apply_unchecked(
         &mut self,
-        connection: &mut SqliteConnection,
+        connection: &mut Connection,
         changes: Vec<Change>,
-    ) -> Result<Vec<Outcome>, sqlx::Error> {
-        let results = apply(connection, self.named, changes, self.removed, self.events).await?;
+    ) -> Result<Vec<Outcome>, SqliteError> {
+        let results = apply(connection, self.named, changes, self.removed, self.events)?;
         let outcome = |result: Result<_, _>| result.map(ChangeOutcome::Written);
         Ok(results.into_iter().map(outcome).collect())
     }
 }
 
 /// Returns whether the room exists, and has not been claimed since (delivery: room-order).
-pub async fn is_current(
-    connection: &mut SqliteConnection,
-    fence: Fence,
-) -> Result<bool, sqlx::Error> {
+pub fn is_current(connection: &Connection, fence: Fence) -> Result<bool, SqliteError> {
     let sql = "SELECT coalesce(epoch, 0) FROM account LEFT JOIN replica_room ON room = number WHERE number = ?";
-    let epoch = sqlx::query_scalar::<_, i64>(sql).bind(fence.room.0 as i64);
-    Ok(epoch.fetch_optional(connection).await? == Some(fence.epoch as i64))
+    Ok(connection.optional::<i64>(sql, params![fence.room.0 as i64])? == Some(fence.epoch as i64))
 }
 
 fn is_subscription(change: &ReplicatedChange) -> bool {
@@ -205,40 +201,33 @@ fn fence_of(write: &Write) -> Option<Fence> {
     }
 }
 
-async fn claim(
-    connection: &mut SqliteConnection,
-    room: &BareJid,
-) -> Result<Option<Fence>, sqlx::Error> {
+fn claim(connection: &Connection, room: &BareJid) -> Result<Option<Fence>, SqliteError> {
     let sql = "INSERT INTO replica_room (room, epoch) SELECT number, 1 FROM account WHERE jid = ?
         ON CONFLICT (room) DO UPDATE SET epoch = epoch + 1 RETURNING room, epoch";
-    let claim = sqlx::query_as::<_, (i64, i64)>(sql).bind(room.as_str());
-    let claimed = claim.fetch_all(connection).await?;
+    let claimed = connection.all::<(i64, i64)>(sql, params![room.as_str()])?;
     Ok(claimed.first().map(|(room, epoch)| Fence {
         room: AccountNumber(*room as u64),
         epoch: *epoch as u64,
     }))
 }
 
-async fn holds(
-    connection: &mut SqliteConnection,
-    lease: &Lease,
-    now: Millis,
-) -> Result<bool, sqlx::Error> {
+fn holds(connection: &Connection, lease: &Lease, now: Millis) -> Result<bool, SqliteError> {
     let sql =
         "SELECT EXISTS (SELECT 1 FROM replica_lease WHERE job = ? AND epoch = ? AND until > ?)";
-    let holds = sqlx::query_scalar(sql).bind(lease.job.name());
-    let holds = holds.bind(lease.epoch as i64).bind(now as i64);
-    holds.fetch_one(connection).await
+    connection.one(
+        sql,
+        params![lease.job.name(), lease.epoch as i64, now as i64],
+    )
 }
 
 /// Returns the epoch, or `None` if another process holds the lease.
-async fn acquire(
-    connection: &mut SqliteConnection,
+fn acquire(
+    connection: &Connection,
     job: Job,
     holder: &str,
     millis: u64,
     now: Millis,
-) -> Result<Option<u64>, sqlx::Error> {
+) -> Result<Option<u64>, SqliteError> {
     let sql =
         "INSERT INTO replica_lease (job, holder, epoch, renewed, until) VALUES (?1, ?2, 1, ?3, ?4)
         ON CONFLICT (job) DO UPDATE
@@ -246,8 +235,9 @@ async fn acquire(
         WHERE holder = ?2 OR until <= ?3 OR renewed > ?3 + ?5
         RETURNING epoch";
     let until = i64::try_from(now.saturating_add(millis)).unwrap_or(i64::MAX);
-    let acquire = sqlx::query_scalar::<_, i64>(sql).bind(job.name());
-    let acquire = acquire.bind(holder).bind(now as i64).bind(until);
-    let epochs = acquire.bind(MAX_CLOCK_SKEW as i64).fetch_all(connection);
-    Ok(epochs.await?.first().map(|epoch| *epoch as u64))
+    let epochs = connection.all::<i64>(
+        sql,
+        params![job.name(), holder, now as i64, until, MAX_CLOCK_SKEW as i64],
+    );
+    Ok(epochs?.first().map(|epoch| *epoch as u64))
 }

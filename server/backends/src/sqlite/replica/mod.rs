@@ -18,6 +18,7 @@ pub(super) mod state;
 use std::sync::Arc;
 
 use meerkat_storage::{AccountNumber, MessageId, StoreError};
+use rusqlite::params;
 use tokio::sync::oneshot;
 
 use super::Sqlite;
@@ -32,7 +33,7 @@ pub enum ReplicaJob {
     Apply(Arc<[LogEntry]>, Reply<Vec<EntryOutcome>>),
     /// Makes a change that is not in the log, and syncs the file.
     Rewrite(Rewrite, Reply<bool>),
-    /// Lowers the scheduling priority of the writer's connection.
+    /// Lowers the scheduling priority of the writer's thread.
     LowerPriority(Reply<()>),
 }
 
@@ -88,8 +89,10 @@ impl Sqlite {
         limit: u32,
     ) -> Result<Option<MessageId>, StoreError> {
         let sql = "SELECT max(id) FROM (SELECT id FROM message WHERE id > ? AND id <= ? ORDER BY id LIMIT ?)";
-        let query = sqlx::query_as(sql).bind(after.0 as i64);
-        let row: Option<(Option<i64>,)> = self.one(query.bind(up_to.0 as i64).bind(limit)).await?;
+        let read = self.readers.read(move |connection| {
+            connection.optional(sql, params![after.0 as i64, up_to.0 as i64, limit])
+        });
+        let row: Option<(Option<i64>,)> = read.await?;
         Ok(row.and_then(|row| row.0).map(|id| MessageId(id as u64)))
     }
 
@@ -100,7 +103,10 @@ impl Sqlite {
 
     /// Reads the whole file, and fails with `Corrupt` if its structure is damaged.
     pub(crate) async fn quick_check(&self) -> Result<(), StoreError> {
-        let finding: Option<(String,)> = self.one(sqlx::query_as("PRAGMA quick_check(1)")).await?;
+        let finding: Option<(String,)> = self
+            .readers
+            .read(|connection| connection.optional("PRAGMA quick_check(1)", &[]))
+            .await?;
         match finding {
             Some((finding,)) if finding != "ok" => Err(self.context.damaged(finding)),
             _ => Ok(()),

@@ -3,10 +3,12 @@
 use meerkat_base::time::Millis;
 use meerkat_storage::replica::LOG_POSITIONS;
 use meerkat_storage::{ClusterRow, NodeRow, NodeState, StoreError};
-use sqlx::SqliteConnection;
+use rusqlite::params;
 
 use super::{Rewrite, origin, state};
 use crate::sqlite::Sqlite;
+use crate::sqlite::connection::Connection;
+use crate::sqlite::failure::SqliteError;
 
 /// The number of the most recent ids whose rows are kept after the removal of their nodes.
 const REMOVED_KEPT: i64 = 1_024;
@@ -23,8 +25,12 @@ impl Sqlite {
         if self.replica.lock().is_none() {
             return Ok(None);
         }
-        let query = sqlx::query_as("SELECT identity, begun_by, begun FROM replica");
-        let row: Option<(String, u32, i64)> = self.one(query).await?;
+        let row: Option<(String, u32, i64)> = self
+            .readers
+            .read(|connection| {
+                connection.optional("SELECT identity, begun_by, begun FROM replica", &[])
+            })
+            .await?;
         Ok(row.map(|(identity, begun_by, begun)| ClusterRow {
             identity,
             begun_by,
@@ -37,7 +43,10 @@ impl Sqlite {
             return Ok(Vec::new());
         }
         let sql = "SELECT id, name, address, state, changed FROM replica_node ORDER BY id";
-        let rows: Vec<(u32, String, String, String, i64)> = self.all(sqlx::query_as(sql)).await?;
+        let rows: Vec<(u32, String, String, String, i64)> = self
+            .readers
+            .read(move |connection| connection.all(sql, &[]))
+            .await?;
         let node = |(id, name, address, state, changed): (_, _, _, String, i64)| {
             Ok(NodeRow {
                 id,
@@ -52,95 +61,87 @@ impl Sqlite {
 }
 
 /// Allocates an id, and marks any earlier node with this name as removed.
-pub async fn register(
-    connection: &mut SqliteConnection,
+pub fn register(
+    connection: &Connection,
     name: &str,
     address: &str,
     now: Millis,
-) -> Result<u32, sqlx::Error> {
+) -> Result<u32, SqliteError> {
     let sql = "UPDATE replica SET last_node = last_node + 1;
         UPDATE replica_node SET state = 'removed', changed = ?3 WHERE name = ?1 AND state <> 'removed';
         DELETE FROM replica_node WHERE state = 'removed' AND id < (SELECT last_node FROM replica) - ?4;
         INSERT INTO replica_node SELECT last_node, ?1, ?2, 'joining', ?3 FROM replica";
-    let insert = sqlx::query(sql).bind(name).bind(address).bind(now as i64);
-    insert.bind(REMOVED_KEPT).execute(&mut *connection).await?;
-    let id = sqlx::query_scalar("SELECT last_node FROM replica");
-    id.fetch_one(connection).await
+    connection.execute(sql, params![name, address, now as i64, REMOVED_KEPT])?;
+    connection.one("SELECT last_node FROM replica", &[])
 }
 
 /// Returns false if the id is unknown. A removal is final.
-pub async fn update(
-    connection: &mut SqliteConnection,
+pub fn update(
+    connection: &Connection,
     id: u32,
     address: &str,
     state: NodeState,
     now: Millis,
-) -> Result<bool, sqlx::Error> {
+) -> Result<bool, SqliteError> {
     let sql = "UPDATE replica_node SET address = ?2, state = iif(state = 'removed', state, ?3), changed = ?4
         WHERE id = ?1";
-    let update = sqlx::query(sql).bind(id).bind(address).bind(state.name());
-    let updated = update.bind(now as i64).execute(connection).await?;
-    Ok(updated.rows_affected() > 0)
+    let updated = connection.execute(sql, params![id, address, state.name(), now as i64])?;
+    Ok(updated > 0)
 }
 
 /// Makes a node the creator of the cluster, and marks all others as removed.
-async fn keep_only(
-    connection: &mut SqliteConnection,
-    id: u32,
-    now: Millis,
-) -> Result<(), sqlx::Error> {
+fn keep_only(connection: &Connection, id: u32, now: Millis) -> Result<(), SqliteError> {
     let sql = "UPDATE replica SET begun_by = ?1;
         UPDATE replica_node SET state = 'removed', changed = ?2 WHERE id <> ?1 AND state <> 'removed'";
-    let remove = sqlx::query(sql).bind(id).bind(now as i64);
-    remove.execute(connection).await.map(drop)
+    connection.execute(sql, params![id, now as i64]).map(drop)
 }
 
 impl Rewrite {
     /// Must be called inside a transaction.
-    pub(in crate::sqlite) async fn apply(
+    pub(in crate::sqlite) fn apply(
         &self,
-        connection: &mut SqliteConnection,
+        connection: &Connection,
         now: Millis,
-    ) -> Result<bool, sqlx::Error> {
+    ) -> Result<bool, SqliteError> {
         match self {
             Rewrite::Advance(mark) => {
                 let sql = "UPDATE replica SET position = ?1, log_epoch = ?2, log_hash = ?3 WHERE position < ?1;
                     UPDATE replica SET is_final = 0, syncs = syncs + 1";
-                let advance = sqlx::query(sql).bind(mark.index as i64);
-                let advance = advance.bind(mark.epoch as i64).bind(mark.hash as i64);
-                advance.execute(connection).await?;
+                connection.execute(
+                    sql,
+                    params![mark.index as i64, mark.epoch as i64, mark.hash as i64],
+                )?;
             }
             Rewrite::Recreate(first) => {
                 let sql =
                     "UPDATE replica SET identity = ?, recreated = max(?, recreated + 1, written),
                     position = 0, log_epoch = 0, log_hash = 0";
-                let restart = sqlx::query(sql).bind(&first.identity).bind(now as i64);
-                restart.execute(&mut *connection).await?;
-                let id = register(connection, &first.name, &first.address, now).await?;
-                keep_only(connection, id, now).await?;
-                origin::write(connection, origin::FIRST_COPY).await?;
+                connection.execute(sql, params![first.identity, now as i64])?;
+                let id = register(connection, &first.name, &first.address, now)?;
+                keep_only(connection, id, now)?;
+                origin::write(connection, origin::FIRST_COPY)?;
             }
             Rewrite::Close => {
-                let close = sqlx::query("UPDATE replica SET is_final = 1, syncs = syncs + 1");
-                close.execute(connection).await?;
+                connection.execute("UPDATE replica SET is_final = 1, syncs = syncs + 1", &[])?;
             }
             Rewrite::CreateCluster(first) => {
-                state::create_tables(connection, &first.identity, now).await?;
+                state::create_tables(connection, &first.identity, now)?;
                 // These belong to an earlier cluster, whose node ids are used again.
-                let forget = sqlx::query("DELETE FROM shared_item WHERE collection = ?");
-                forget.bind(LOG_POSITIONS).execute(&mut *connection).await?;
-                register(connection, &first.name, &first.address, now).await?;
-                origin::write(connection, origin::FIRST_COPY).await?;
+                connection.execute(
+                    "DELETE FROM shared_item WHERE collection = ?",
+                    params![LOG_POSITIONS],
+                )?;
+                register(connection, &first.name, &first.address, now)?;
+                origin::write(connection, origin::FIRST_COPY)?;
             }
-            Rewrite::SetOrigin(digest) => origin::write(connection, digest).await?,
+            Rewrite::SetOrigin(digest) => origin::write(connection, digest)?,
             // The cluster keeps its age, so that the old one's nodes never count as the older cluster.
             Rewrite::ForceNewCluster { was, identity, by } => {
                 let sql = "UPDATE replica SET identity = ?2 WHERE identity IN (?1, ?2)";
-                let rename = sqlx::query(sql).bind(was).bind(identity);
-                if rename.execute(&mut *connection).await?.rows_affected() == 0 {
+                if connection.execute(sql, params![was, identity])? == 0 {
                     return Ok(false);
                 }
-                keep_only(connection, *by, now).await?;
+                keep_only(connection, *by, now)?;
             }
         }
         Ok(true)

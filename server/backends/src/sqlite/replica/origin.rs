@@ -5,9 +5,11 @@
 //! with its value, so the file of an older cluster is unchanged until that version.
 
 use meerkat_storage::StoreError;
-use sqlx::SqliteConnection;
+use rusqlite::params;
 
 use crate::sqlite::Sqlite;
+use crate::sqlite::connection::Connection;
+use crate::sqlite::failure::SqliteError;
 
 /// The origin of a cluster's first copy, from which all others descend.
 pub const FIRST_COPY: &str = "first copy";
@@ -15,31 +17,29 @@ pub const FIRST_COPY: &str = "first copy";
 impl Sqlite {
     /// Returns whether the file has an origin.
     pub(crate) async fn is_verified(&self) -> Result<bool, StoreError> {
-        let error = |error: sqlx::Error| self.context.error(&error);
-        let mut reader = self.readers.get().await.map_err(error)?;
-        Ok(read(&mut reader).await.map_err(error)?.is_some())
+        let origin = self.readers.read(|connection| read(connection)).await?;
+        Ok(origin.is_some())
     }
 }
 
-pub async fn read(connection: &mut SqliteConnection) -> Result<Option<String>, sqlx::Error> {
-    if !has_column(connection).await? {
+pub fn read(connection: &Connection) -> Result<Option<String>, SqliteError> {
+    if !has_column(connection)? {
         return Ok(None);
     }
-    let origin = sqlx::query_scalar("SELECT origin FROM replica");
-    origin.fetch_one(connection).await
+    connection.one("SELECT origin FROM replica", &[])
 }
 
 /// Must be called inside a transaction.
-pub async fn write(connection: &mut SqliteConnection, origin: &str) -> Result<(), sqlx::Error> {
-    if !has_column(connection).await? {
-        let add = sqlx::query("ALTER TABLE replica ADD COLUMN origin TEXT");
-        add.execute(&mut *connection).await?;
+pub fn write(connection: &Connection, origin: &str) -> Result<(), SqliteError> {
+    if !has_column(connection)? {
+        connection.execute("ALTER TABLE replica ADD COLUMN origin TEXT", &[])?;
     }
-    let update = sqlx::query("UPDATE replica SET origin = ?").bind(origin);
-    update.execute(connection).await.map(drop)
+    connection
+        .execute("UPDATE replica SET origin = ?", params![origin])
+        .map(drop)
 }
 
-async fn has_column(connection: &mut SqliteConnection) -> Result<bool, sqlx::Error> {
+fn has_column(connection: &Connection) -> Result<bool, SqliteError> {
     let sql = "SELECT EXISTS (SELECT 1 FROM pragma_table_info('replica') WHERE name = 'origin')";
-    sqlx::query_scalar(sql).fetch_one(connection).await
+    connection.one(sql, &[])
 }

@@ -5,8 +5,6 @@
 
 use std::cell::Cell;
 
-use sqlx::SqliteConnection;
-
 /// The increase in niceness. The writer keeps a quarter of a core that another thread also wants.
 #[cfg(target_os = "linux")]
 const NICENESS: i32 = 5;
@@ -15,24 +13,10 @@ thread_local! {
     static IS_LOWERED: Cell<bool> = const { Cell::new(false) };
 }
 
-/// Lowers the priority of the thread that runs the connection's statements, unless that is done.
-pub async fn lower(connection: &mut SqliteConnection) -> Result<(), sqlx::Error> {
-    // sqlx does not expose that thread, but SQLite calls the progress handler on it.
-    let handler = || {
-        lower_this_thread();
-        true
-    };
-    connection
-        .lock_handle()
-        .await?
-        .set_progress_handler(1, handler);
-    sqlx::query("SELECT 1").execute(&mut *connection).await?;
-    connection.lock_handle().await?.remove_progress_handler();
-    Ok(())
-}
-
+/// Lowers the priority of the current thread, unless that is done.
+///
 /// Only Linux has a niceness per thread. A sandbox may deny the call, which only costs latency.
-fn lower_this_thread() {
+pub fn lower() {
     if !IS_LOWERED.replace(true) {
         #[cfg(target_os = "linux")]
         let _ = rustix::process::nice(NICENESS);
@@ -41,9 +25,9 @@ fn lower_this_thread() {
 
 #[cfg(all(test, target_os = "linux"))]
 mod tests {
-    use sqlx::Connection;
 
     use super::*;
+    use crate::sqlite::threads::Threads;
 
     fn niceness() -> i32 {
         rustix::process::getpriority_process(None).unwrap()
@@ -52,18 +36,10 @@ mod tests {
     #[tokio::test]
     async fn only_the_thread_of_the_connection_is_affected_and_only_once() {
         let before = niceness();
-        let mut connection = SqliteConnection::connect("sqlite::memory:").await.unwrap();
-        lower(&mut connection).await.unwrap();
-        lower(&mut connection).await.unwrap();
-
-        let (sender, seen) = std::sync::mpsc::channel();
-        let report = move || sender.send(niceness()).is_ok();
-        let mut handle = connection.lock_handle().await.unwrap();
-        handle.set_progress_handler(1, report);
-        drop(handle);
-        let query = sqlx::query("SELECT 2");
-        query.execute(&mut connection).await.unwrap();
-        assert_eq!(seen.try_recv(), Ok((before + NICENESS).min(19)));
+        let thread = Threads::start("test", 1).unwrap();
+        thread.call(lower).await;
+        thread.call(lower).await;
+        assert_eq!(thread.call(niceness).await, (before + NICENESS).min(19));
         assert_eq!(niceness(), before);
     }
 }

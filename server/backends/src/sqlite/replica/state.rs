@@ -5,13 +5,15 @@ use std::path::Path;
 use cluster::LogMark;
 use meerkat_base::time::Millis;
 use meerkat_storage::{MessageId, StoreError};
+use rusqlite::{Row, params};
 use serde::{Deserialize, Serialize};
-use sqlx::{Row, SqliteConnection};
 
 use super::changes::MAX_CLOCK_SKEW;
 use super::entry::BatchId;
+use crate::sqlite::connection::Connection;
 use crate::sqlite::delete::parsed;
-use crate::sqlite::failure::ErrorContext;
+use crate::sqlite::failure::{ErrorContext, SqliteError};
+use crate::sqlite::rows::{FromRow, column};
 
 /// The format of the tables below.
 const FORMAT: i64 = 1;
@@ -115,107 +117,108 @@ impl ReplicaState {
     }
 
     /// Writes the fields that applying changes.
-    pub async fn save(&self, connection: &mut SqliteConnection) -> Result<(), sqlx::Error> {
+    pub fn save(&self, connection: &Connection) -> Result<(), SqliteError> {
         let sql = "UPDATE replica SET position = ?, log_epoch = ?, log_hash = ?, written = ?, next_message = ?,
             writers = ?, is_final = 0";
-        sqlx::query(sql)
-            .bind(self.applied.index as i64)
-            .bind(self.applied.epoch as i64)
-            .bind(self.applied.hash as i64)
-            .bind(self.written as i64)
-            .bind(self.next_message.0 as i64)
-            .bind(serde_json::json!(self.writers).to_string())
-            .execute(connection)
-            .await
+        connection
+            .execute(
+                sql,
+                params![
+                    self.applied.index as i64,
+                    self.applied.epoch as i64,
+                    self.applied.hash as i64,
+                    self.written as i64,
+                    self.next_message.0 as i64,
+                    serde_json::json!(self.writers).to_string()
+                ],
+            )
             .map(drop)
     }
 }
 
 /// Returns `None` if the file belongs to no cluster.
-pub async fn read(connection: &mut SqliteConnection) -> Result<Option<ReplicaState>, sqlx::Error> {
+pub fn read(connection: &Connection) -> Result<Option<ReplicaState>, SqliteError> {
     let exists = "SELECT EXISTS (SELECT 1 FROM sqlite_schema WHERE name = 'replica')";
-    let exists: bool = sqlx::query_scalar(exists)
-        .fetch_one(&mut *connection)
-        .await?;
+    let exists: bool = connection.one(exists, &[])?;
     if !exists {
         return Ok(None);
     }
-    // A cached statement would keep the columns that the table had at first.
-    let query = sqlx::query("SELECT * FROM replica").persistent(false);
-    let row = query.fetch_one(connection).await?;
-    let number = |column: &str| match row.try_get::<i64, _>(column) {
-        Err(sqlx::Error::ColumnNotFound(_)) if ADDED_COLUMNS.contains(&column) => Ok(0),
-        value => value.map(|value| value as u64),
-    };
-    if number("format")? > FORMAT as u64 {
-        let reason = "a newer Meerkat has used it in a cluster: start that release again";
-        return Err(sqlx::Error::Protocol(reason.to_owned()));
+    connection.one("SELECT * FROM replica", &[]).map(Some)
+}
+
+impl FromRow for ReplicaState {
+    fn from_row(row: &Row<'_>) -> Result<ReplicaState, SqliteError> {
+        let text = |name| column::<String>(row, row.as_ref().column_index(name)?);
+        let number = |name| match row.as_ref().column_index(name) {
+            Err(_) if ADDED_COLUMNS.contains(&name) => Ok(0),
+            index => column::<i64>(row, index?).map(|value| value as u64),
+        };
+        if number("format")? > FORMAT as u64 {
+            return Err(SqliteError::NewerReplica);
+        }
+        Ok(ReplicaState {
+            identity: text("identity")?,
+            recreated: number("recreated")?,
+            applied: LogMark {
+                index: number("position")?,
+                epoch: number("log_epoch")?,
+                hash: number("log_hash")?,
+            },
+            written: number("written")?,
+            next_message: MessageId(number("next_message")?),
+            writers: parsed(&text("writers")?)?,
+        })
     }
-    Ok(Some(ReplicaState {
-        identity: row.try_get("identity")?,
-        recreated: number("recreated")?,
-        applied: LogMark {
-            index: number("position")?,
-            epoch: number("log_epoch")?,
-            hash: number("log_hash")?,
-        },
-        written: number("written")?,
-        next_message: MessageId(number("next_message")?),
-        writers: parsed(row.try_get("writers")?)?,
-    }))
 }
 
 /// Adds the columns that the table `replica` lacks, if it exists.
-pub async fn add_columns(connection: &mut SqliteConnection) -> Result<(), sqlx::Error> {
-    let names = sqlx::query_scalar("SELECT name FROM pragma_table_info('replica')");
-    let existing: Vec<String> = names.fetch_all(&mut *connection).await?;
+pub fn add_columns(connection: &Connection) -> Result<(), SqliteError> {
+    let existing: Vec<String> =
+        connection.all("SELECT name FROM pragma_table_info('replica')", &[])?;
     for column in ADDED_COLUMNS {
         if !existing.is_empty() && !existing.iter().any(|name| name == column) {
             let sql = format!("ALTER TABLE replica ADD COLUMN {column} INTEGER NOT NULL DEFAULT 0");
-            sqlx::raw_sql(sqlx::AssertSqlSafe(sql))
-                .execute(&mut *connection)
-                .await?;
+            connection.script(&sql)?;
         }
     }
     Ok(())
 }
 
 /// Creates the tables, replacing any earlier ones. Must be called inside a transaction.
-pub async fn create_tables(
-    connection: &mut SqliteConnection,
+pub fn create_tables(
+    connection: &Connection,
     identity: &str,
     begun: u64,
-) -> Result<(), sqlx::Error> {
-    drop_tables(connection).await?;
-    sqlx::raw_sql(CREATE).execute(&mut *connection).await?;
-    add_columns(connection).await?;
+) -> Result<(), SqliteError> {
+    drop_tables(connection)?;
+    connection.script(CREATE)?;
+    add_columns(connection)?;
     let sql = "INSERT INTO replica (one, format, identity, begun_by, begun, last_node) VALUES (1, ?, ?, 1, ?, 0)";
-    let insert = sqlx::query(sql).bind(FORMAT).bind(identity);
-    insert
-        .bind(begun as i64)
-        .execute(connection)
-        .await
+    connection
+        .execute(sql, params![FORMAT, identity, begun as i64])
         .map(drop)
 }
 
 /// Makes the file belong to no cluster.
-pub async fn drop_tables(connection: &mut SqliteConnection) -> Result<(), sqlx::Error> {
-    sqlx::raw_sql(DROP).execute(connection).await.map(drop)
+pub fn drop_tables(connection: &Connection) -> Result<(), SqliteError> {
+    connection.script(DROP)
 }
 
 /// Fails if the file is a replica that may lack writes which only its Raft log has.
 #[cfg(feature = "postgres")]
-pub async fn check_complete(
-    connection: &mut SqliteConnection,
+pub fn check_complete(
+    connection: &Connection,
     path: &Path,
     named: &ErrorContext,
 ) -> Result<(), StoreError> {
-    let error = |error: sqlx::Error| named.error(&error);
-    if read(connection).await.map_err(error)?.is_none() {
+    let error = |error: SqliteError| named.error(&error);
+    if read(connection).map_err(error)?.is_none() {
         return Ok(());
     }
-    let is_final = sqlx::query_scalar::<_, bool>("SELECT is_final FROM replica");
-    if is_final.fetch_one(connection).await.map_err(error)? {
+    if connection
+        .one::<bool>("SELECT is_final FROM replica", &[])
+        .map_err(error)?
+    {
         return Ok(());
     }
     Err(StoreError::Unavailable(format!(
@@ -227,25 +230,25 @@ pub async fn check_complete(
 
 /// Prepares a file for a standalone server. Fails if that would fork a cluster's database, or lose
 /// writes that only the Raft log has.
-pub async fn leave_cluster(
-    connection: &mut SqliteConnection,
+pub fn leave_cluster(
+    connection: &mut Connection,
     path: &Path,
     named: &ErrorContext,
 ) -> Result<(), StoreError> {
-    let error = |error: sqlx::Error| named.error(&error);
-    if read(connection).await.map_err(error)?.is_none() {
+    let error = |error: SqliteError| named.error(&error);
+    if read(connection).map_err(error)?.is_none() {
         return Ok(());
     }
     let sql = "SELECT is_final AND (SELECT count(*) FROM replica_node WHERE state = 'member') <= 1 FROM replica";
-    let may_leave = sqlx::query_scalar::<_, bool>(sql).fetch_one(&mut *connection);
-    if !may_leave.await.map_err(error)? {
+    let may_leave = connection.one::<bool>(sql, &[]);
+    if !may_leave.map_err(error)? {
         return Err(StoreError::Unavailable(format!(
             "{} belongs to a cluster, but this server has no cluster settings: start it with the settings that it \
              had; to run it alone, remove the other nodes and stop it with `meerkatctl stop`, or restore a backup",
             path.display()
         )));
     }
-    let mut transaction = sqlx::Connection::begin(connection).await.map_err(error)?;
-    drop_tables(&mut transaction).await.map_err(error)?;
-    transaction.commit().await.map_err(error)
+    let transaction = connection.savepoint().map_err(error)?;
+    drop_tables(&transaction).map_err(error)?;
+    transaction.commit().map_err(error)
 }

@@ -3,8 +3,6 @@
 
 use std::time::Duration;
 
-use sqlx::Connection;
-
 use super::*;
 use crate::sqlite::open::suffixed;
 
@@ -19,8 +17,8 @@ async fn writes_fail_while_another_process_locks_the_file() {
     let romeo = account(&store, "romeo@example.com").await;
     save(&store, romeo, 0..3).await;
 
-    let mut other = options.connect().await.expect("connects");
-    let holding = other.begin_with("BEGIN IMMEDIATE").await.expect("locks");
+    let mut other = options.connect().expect("connects");
+    let holding = other.begin().expect("locks");
     for refused in [
         store.save(drafts(romeo, 3..4, 0)).await.err(),
         store.health().await.err(),
@@ -35,7 +33,7 @@ async fn writes_fail_while_another_process_locks_the_file() {
     }
     // Reads are unaffected.
     assert_eq!(bodies(&store, romeo).await, [0, 1, 2]);
-    holding.rollback().await.expect("unlocks");
+    holding.rollback().expect("unlocks");
 
     save(&store, romeo, 4..5).await;
     assert_eq!(store.health().await, Ok(()));

@@ -88,7 +88,7 @@ async fn interrupted_upgrade_leaves_the_previous_schema() {
     );
     place.sql(&released).await;
     // There is no space for even one more table.
-    let max_bytes = Some(place.sql("PRAGMA page_count").await as u64 * 4096);
+    let max_bytes = Some(place.path().metadata().expect("exists").len());
     let refused = Sqlite::open(Options {
         max_bytes,
         ..Options::new(place.path())

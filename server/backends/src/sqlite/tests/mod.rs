@@ -1,5 +1,6 @@
 //! Tests specific to the SQLite store: its file, the file's contents, and crash recovery.
 
+mod batching;
 mod crashes;
 mod declarations;
 mod faults;
@@ -16,6 +17,7 @@ mod texts;
 mod wal;
 
 use bytes::Bytes;
+use rusqlite::fallible_iterator::FallibleIterator;
 use tempfile::TempDir;
 use xmpp_core::BareJid;
 
@@ -68,26 +70,30 @@ impl TestDir {
 
     /// Runs SQL directly on the file, and returns the first value or 0.
     async fn sql(&self, sql: &str) -> i64 {
-        let mut connection = Options::new(self.path()).connect().await.expect("connects");
-        let rows = sqlx::raw_sql(sqlx::AssertSqlSafe(sql))
-            .fetch_all(&mut connection)
-            .await
-            .expect("valid SQL");
-        sqlx::Connection::close(connection).await.expect("closes");
-        rows.first()
-            .and_then(|row| sqlx::Row::try_get(row, 0).ok())
-            .unwrap_or(0)
+        let (path, sql) = (self.path(), sql.to_owned());
+        let run = move || {
+            let connection = rusqlite::Connection::open(path)?;
+            connection.execute_batch("PRAGMA journal_mode = WAL; PRAGMA secure_delete = FAST")?;
+            let mut statements = rusqlite::Batch::new(&connection, &sql);
+            let mut first = None;
+            while let Some(mut statement) = statements.next()? {
+                let mut rows = statement.raw_query();
+                while let Some(row) = rows.next()? {
+                    first.get_or_insert(row.get(0).unwrap_or(0));
+                }
+            }
+            rusqlite::Result::Ok(first.unwrap_or(0))
+        };
+        let value: rusqlite::Result<i64> = tokio::task::spawn_blocking(run).await.expect("runs");
+        value.expect("valid SQL")
     }
 }
 
 impl TestDir {
     /// Runs a query, and returns its first column.
     async fn texts(&self, sql: &str) -> Vec<String> {
-        let mut connection = Options::new(self.path()).connect().await.expect("connects");
-        let texts = sqlx::query_scalar(sqlx::AssertSqlSafe(sql))
-            .fetch_all(&mut connection)
-            .await;
-        sqlx::Connection::close(connection).await.expect("closes");
+        let connection = Options::new(self.path()).connect().expect("connects");
+        let texts = connection.all(sql, &[]);
         texts.expect("valid SQL")
     }
 }

@@ -2,12 +2,11 @@
 
 use meerkat_storage::archive::PageEnd;
 use meerkat_storage::routing::WithRoster;
-use sqlx::Row;
 
 use super::*;
 use crate::sql::cold::{select_files, select_parts};
 use crate::sql::rosters::read::{APPROVERS, select_roster};
-use crate::sqlite::apply::working_set::select_rows;
+use crate::sqlite::apply::working_set::SELECT_ROW;
 use crate::sqlite::executor::DIALECT;
 use crate::sqlite::{archive, cold, delete, logouts, outbox, read, text, verify, writer};
 
@@ -115,7 +114,7 @@ fn statements() -> Vec<(&'static str, Vec<&'static str>)> {
             vec!["SEARCH waiting USING PRIMARY KEY ((owner,id)>(?,?))"],
         ),
         (
-            &*Box::leak(select_rows(2).into_boxed_str()),
+            SELECT_ROW.as_str(),
             vec![
                 "SEARCH account USING INDEX",
                 "SEARCH roster USING PRIMARY KEY (owner=? AND contact=?)",
@@ -140,7 +139,7 @@ fn statements() -> Vec<(&'static str, Vec<&'static str>)> {
             vec!["SEARCH account USING INTEGER PRIMARY KEY (rowid=?)"],
         ),
         (
-            writer::OLDEST_OF_TAIL,
+            writer::committer::OLDEST_OF_TAIL,
             vec!["SEARCH message USING INTEGER PRIMARY KEY (rowid>?)"],
         ),
     ];
@@ -170,7 +169,7 @@ fn statements() -> Vec<(&'static str, Vec<&'static str>)> {
         text::READ,
         vec!["SEARCH message USING INTEGER PRIMARY KEY (rowid>? AND rowid<?)"],
     ));
-    all.extend(archive::OF_TAIL.map(|sql| (sql, vec![MESSAGE])));
+    all.push((archive::OF_TAIL, vec![MESSAGE]));
     all
 }
 
@@ -178,28 +177,18 @@ fn statements() -> Vec<(&'static str, Vec<&'static str>)> {
 async fn every_statement_uses_an_index() {
     let place = TestDir::new();
     place.open().await.close().await;
-    let mut connection = Options::new(place.path())
-        .connect()
-        .await
-        .expect("connects");
+    let mut connection = Options::new(place.path()).connect().expect("connects");
     text::set_up(
         &mut connection,
         true,
         &ErrorContext::new(&place.path(), Arc::new(NoopObserver)),
     )
-    .await
     .expect("creates the full-text index");
     let tables = ["message", "archive", "run", "waiting", "account", "roster"];
     for (sql, steps) in statements() {
         let explain = format!("EXPLAIN QUERY PLAN {sql}");
-        let plan = sqlx::query(sqlx::AssertSqlSafe(explain))
-            .fetch_all(&mut connection)
-            .await;
-        let plan: Vec<String> = plan
-            .expect("valid SQL")
-            .iter()
-            .map(|row| row.get::<String, _>("detail"))
-            .collect();
+        let plan: Vec<(i64, i64, i64, String)> = connection.all(&explain, &[]).expect("valid SQL");
+        let plan: Vec<String> = plan.into_iter().map(|row| row.3).collect();
         for step in steps {
             assert!(
                 plan.iter().any(|line| line.starts_with(step)),

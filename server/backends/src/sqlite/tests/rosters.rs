@@ -1,12 +1,11 @@
 //! Measures roster changes in SQLite virtual machine steps, which are deterministic and increase
 //! with each row examined.
 
-use std::sync::atomic::{AtomicU64, Ordering};
-
 use meerkat_storage::subscription::SubscriptionType;
 
 use super::*;
 use crate::sqlite::apply::apply;
+use crate::sqlite::connection::VM_STEPS;
 use crate::sqlite::outbox::Events;
 
 const FILL: &str = "INSERT INTO account (jid, domain, created, roster_epoch)
@@ -26,20 +25,10 @@ async fn steps(contacts: u32, limits: RosterLimits) -> u64 {
         .sql(&FILL.replace("CONTACTS", &contacts.to_string()))
         .await;
     let options = Options::new(place.path());
-    let mut connection = options.connect().await.expect("connects");
+    let mut connection = options.connect().expect("connects");
     let mut events = Events::of(&options);
     let named = ErrorContext::new(&place.path(), Arc::new(NoopObserver));
-    let steps = Arc::new(AtomicU64::new(0));
-    let counted = steps.clone();
-    let count = move || {
-        counted.fetch_add(1, Ordering::Relaxed);
-        true
-    };
-    connection
-        .lock_handle()
-        .await
-        .expect("a handle")
-        .set_progress_handler(1, count);
+    VM_STEPS.set(0);
     let romeo = "romeo@example.com";
     let juliet = "juliet@example.com";
     for (from, verb, to) in [
@@ -66,13 +55,12 @@ async fn steps(contacts: u32, limits: RosterLimits) -> u64 {
             changes,
             &mut Vec::new(),
             &mut events,
-        )
-        .await;
+        );
         assert!(
             matches!(&done.expect("applied")[..], [Ok(WriteResult::Effects(effects, _))] if effects.len() > 1)
         );
     }
-    steps.load(Ordering::Relaxed)
+    VM_STEPS.get()
 }
 
 #[tokio::test]

@@ -1,13 +1,14 @@
 //! Tests that the write-ahead log stays bounded without blocking commits.
 
+use std::os::unix::fs::FileExt;
+
 use super::*;
 use crate::sqlite::open::suffixed;
-use crate::sqlite::wal::CHECKPOINT_PAGES;
-use crate::sqlite::wal_space::ALLOCATED_BYTES;
+use crate::sqlite::wal::CHECKPOINT_BYTES;
 
-/// The size of a message in bytes, and in pages.
+/// The size of a message in bytes, and rounded up to whole pages.
 const BYTES: usize = 60_000;
-const PAGES: usize = 15;
+const STORED_BYTES: usize = 60 << 10;
 
 #[tokio::test]
 async fn long_wal_is_checkpointed_in_the_background_and_restarts() {
@@ -21,7 +22,7 @@ async fn long_wal_is_checkpointed_in_the_background_and_restarts() {
     let mut saved = 0;
     while salt() == first {
         assert!(
-            saved * PAGES < 10 * CHECKPOINT_PAGES as usize,
+            saved * STORED_BYTES < 10 * CHECKPOINT_BYTES as usize,
             "the log has grown by {saved} messages"
         );
         store
@@ -31,7 +32,7 @@ async fn long_wal_is_checkpointed_in_the_background_and_restarts() {
         saved += 10;
     }
     assert!(
-        saved * PAGES >= CHECKPOINT_PAGES as usize,
+        saved * STORED_BYTES >= CHECKPOINT_BYTES as usize,
         "the log was checkpointed after only {saved} messages"
     );
     assert_eq!(bodies(&store, romeo).await.len(), saved);
@@ -43,17 +44,22 @@ async fn long_wal_is_checkpointed_in_the_background_and_restarts() {
 }
 
 #[tokio::test]
-async fn wal_is_allocated_under_load_and_recovers_every_commit() {
+async fn small_commits_reuse_a_short_wal_which_recovers_every_commit() {
     let place = TestDir::new();
     let store = place.open().await;
     let romeo = account(&store, "romeo@example.com").await;
     let wal = suffixed(&place.path(), "-wal");
     let length = || wal.metadata().expect("a log").len();
-    assert!(length() < ALLOCATED_BYTES / 4, "an idle log stays short");
-    // These commits run concurrently with the allocation, and alone would fill half of the space.
+    let salt = || {
+        let mut salt = [0; 8];
+        let log = std::fs::File::open(&wal).expect("a log");
+        log.read_exact_at(&mut salt, 16).expect("a header");
+        salt
+    };
+    let first = salt();
     let mut saved = 0;
-    while length() < ALLOCATED_BYTES {
-        assert!(saved < 2_000, "the log has {} bytes", length());
+    while salt() == first {
+        assert!(length() < CHECKPOINT_BYTES, "{saved} commits");
         save(&store, romeo, saved..saved + 1).await;
         saved += 1;
     }

@@ -1,9 +1,10 @@
 //! The task that performs all writes. `writer/work.rs` contains its work between commits.
 //!
 //! It awaits one job, drains the queue, and commits the batch. It then runs one maintenance slice
-//! while the next jobs accumulate. After an error it replaces its connection, so it recovers as
-//! soon as the cause is removed.
+//! while the next jobs accumulate. The task has the queue, the timers and the replies. Each commit
+//! or slice is one call to its thread (`writer/committer.rs`).
 
+pub(super) mod committer;
 mod replica;
 mod work;
 
@@ -14,29 +15,26 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use meerkat_base::task::job;
 use meerkat_base::time::Millis;
 use meerkat_storage::{
-    AccountNumber, BackendKind, MessageId, NewMessage, Operation, QueueFull, StoreError,
-    WriteResult,
+    BackendKind, MessageId, NewMessage, Operation, QueueFull, StoreError, WriteResult,
 };
 use parking_lot::Mutex;
-use sqlx::{Connection, SqliteConnection};
 use tokio::sync::{Notify, OwnedSemaphorePermit, mpsc, oneshot};
 use tokio::time::{Instant, Sleep, sleep_until};
-use xmpp_core::date::format_utc;
 
-use super::append::{Batch, append_events};
-use super::apply::{Change, apply};
-use super::delete::{secure_delete_fast, secure_delete_on};
+use super::apply::Change;
+use super::batching::let_senders_run;
 use super::failure::ErrorContext;
 use super::logouts::{Logout, Logouts};
-use super::maintenance::Maintenance;
 use super::open::{Lock, Options};
-use super::outbox::Events;
-use super::packed::{Owners, Pair};
+use super::packed::Pair;
 use super::readers::Readers;
-use super::replica::{ReplicaJob, ReplicaState};
-use super::unindexed_tail::Row;
-use super::wal::Wal;
+use super::replica::{ReplicaJob, priority};
+use super::threads::{Call, ConnectionThread};
 use super::write_state::WriteState;
+use crate::sqlite::connection::Connection;
+use crate::sqlite::failure::SqliteError;
+use committer::Committed;
+pub use committer::{Committer, Durability};
 
 /// The limits on jobs, messages and stanza bytes per commit. The last job may exceed them.
 const COMMIT_JOBS: usize = 512;
@@ -50,9 +48,6 @@ const NOTE_ROWS: usize = 16;
 const ACKS_WAIT: Duration = Duration::from_millis(100);
 /// The pause in maintenance after an error.
 const AFTER_ERROR: Duration = Duration::from_millis(500);
-
-pub const OLDEST_OF_TAIL: &str =
-    "SELECT time FROM message WHERE id > ? AND length(owners) > 0 ORDER BY id LIMIT 1";
 
 pub type Reply<T> = oneshot::Sender<Result<T, StoreError>>;
 
@@ -92,18 +87,11 @@ impl SaveRequest {
 pub struct Writer {
     pub options: Options,
     pub context: ErrorContext,
-    /// `None` after an error, until it is reopened.
-    pub connection: Option<SqliteConnection>,
+    pub committer: ConnectionThread<Committer>,
     pub readers: Arc<Readers>,
     pub jobs: mpsc::Receiver<Job>,
     pub state: Arc<Mutex<WriteState>>,
-    pub replica: Arc<Mutex<Option<ReplicaState>>>,
     pub due: Arc<Notify>,
-    /// The id of the next message. It never decreases, even after an error or a deletion: rows
-    /// after the indexed id are never deleted, and a restart continues after both.
-    pub next: MessageId,
-    pub maintenance: Maintenance,
-    pub log: Wal,
     pub logouts: Logouts,
     pub acks_at: Option<Instant>,
     /// The error of the latest commit, if it failed.
@@ -142,11 +130,14 @@ impl Writer {
         while close.is_none() {
             match self.next(timer.as_mut()).await {
                 Next::Job(job) => {
+                    if matches!(job, Job::Save(_) | Job::Change { .. }) {
+                        let_senders_run(&self.jobs, matches!(job, Job::Save(_))).await;
+                    }
                     let mut gathered = self.gather(job);
                     close = gathered.close.take();
                     let flushes = std::mem::take(&mut gathered.flushes);
                     let replica = gathered.replica.take();
-                    self.commit(gathered).await;
+                    self.commit(gathered, Durability::Immediate).await;
                     if let Some(job) = replica {
                         self.run_replica_job(job).await;
                     }
@@ -166,8 +157,6 @@ impl Writer {
             if let Err(error) = self.work().await {
                 job::record_error(&error);
                 tracing::debug!(%error, "store maintenance failed and will be retried");
-                self.log.failed(&error);
-                self.connection = None;
                 self.pause = Some(Instant::now() + AFTER_ERROR);
             }
         }
@@ -178,7 +167,7 @@ impl Writer {
     }
 
     async fn next(&mut self, mut timer: Pin<&mut Sleep>) -> Next {
-        let maintenance = self.maintenance.is_due(self.state.lock().tail());
+        let maintenance = self.maintenance_is_due();
         if maintenance && self.pause.is_none() {
             return match self.jobs.try_recv() {
                 Ok(job) => Next::Job(job),
@@ -246,7 +235,7 @@ impl Writer {
     }
 
     /// Commits the jobs atomically and sends each caller its result.
-    async fn commit(&mut self, gathered: CommitJobs) {
+    async fn commit(&mut self, gathered: CommitJobs, durability: Durability) {
         let CommitJobs {
             savings,
             changes,
@@ -255,21 +244,9 @@ impl Writer {
         } = gathered;
         let savings = self.admitted(savings);
         let messages = savings.iter().map(|saving| saving.drafts.len()).sum();
-        let bytes = savings.iter().map(SaveRequest::bytes).sum();
-        let mut batch = Batch::with_capacity(self.next, messages, bytes);
-        let mut events = Events::of(&self.options);
-        let mut rows: Vec<Row> = Vec::with_capacity(messages + 1);
-        for draft in savings.iter().flat_map(|saving| &saving.drafts) {
-            let id = batch.push(draft);
-            let bytes = draft.stanza.len();
-            let owners = draft.owners.clone();
-            events.message(id.0 - self.next.0, draft);
-            rows.push(Row { id, bytes, owners });
-        }
-        let notes = self.add_note(&mut batch, &mut rows);
-        // The ids are never reused, even if the commit fails.
-        self.next = batch.end();
-        if rows.is_empty() && changes.is_empty() {
+        let notes = self.take_notes(messages);
+        let rows = messages + usize::from(!notes.is_empty());
+        if rows == 0 && changes.is_empty() {
             return savings
                 .into_iter()
                 .for_each(|saving| send_reply(saving.answer, Ok(Vec::new())));
@@ -279,11 +256,18 @@ impl Writer {
             .iter()
             .filter(|change| change.is_pre_commit_only())
             .count();
-        let writes = rows.len() + changes.len() - asked;
+        let writes = rows + changes.len() - asked;
         let begun = Instant::now();
-        let mut removed = Vec::new();
-        let outcomes = match self.put(batch, changes, &mut removed, &mut events).await {
-            Ok(outcomes) => outcomes,
+        // The requests come back, so that all replies together cost one wake-up of the runtime.
+        let call = self.committer.call(move |committer| {
+            let committed = committer.with_connection(durability, |committer, connection| {
+                committer.commit(connection, &savings, changes, &notes)
+            });
+            (committed, savings, notes)
+        });
+        let (committed, savings, notes) = call.await;
+        let Committed { first, outcomes } = match committed {
+            Ok(committed) => committed,
             Err(error) => {
                 self.options.watch.operation_finished(
                     Operation::SqliteCommit,
@@ -310,14 +294,7 @@ impl Writer {
             self.options.watch.batched(BackendKind::Sqlite, writes);
         }
         self.record_success();
-        self.log.wrote(rows.iter().map(|row| row.bytes).sum());
-        events.committed(&outcomes);
-        let mut ids = rows
-            .iter()
-            .map(|row| row.id)
-            .collect::<Vec<_>>()
-            .into_iter();
-        self.record_committed(rows, &removed);
+        let mut ids = (first.0..).map(MessageId);
         for saving in savings {
             let saved = ids.by_ref().take(saving.drafts.len()).collect();
             send_reply(saving.answer, Ok(saved));
@@ -346,13 +323,13 @@ impl Writer {
         Vec::new()
     }
 
-    /// Adds a note of the tail's acknowledgements to the batch. The note is a row that is deleted
+    /// Takes the tail's acknowledgements for a commit's note. The note is a row that is deleted
     /// when its part of the tail is indexed. When messages arrive one at a time, not every commit
     /// gets a note, or half of the rows would be notes.
-    fn add_note(&mut self, batch: &mut Batch, rows: &mut Vec<Row>) -> Vec<Pair> {
+    fn take_notes(&mut self, messages: usize) -> Vec<Pair> {
         let soon = Instant::now() + ACKS_WAIT / 2;
-        let goes_along = rows.len() >= NOTE_ROWS || self.acks_at.is_some_and(|at| at <= soon);
-        if !(self.acks_are_due() || goes_along && !rows.is_empty()) {
+        let goes_along = messages >= NOTE_ROWS || self.acks_at.is_some_and(|at| at <= soon);
+        if !(self.acks_are_due() || goes_along && messages > 0) {
             return Vec::new();
         }
         let mut write_state = self.state.lock();
@@ -361,121 +338,59 @@ impl Writer {
         if !write_state.has_acks_or_notes() {
             self.acks_at = None;
         }
-        if !notes.is_empty() {
-            let id = batch.push_note(time(), &notes);
-            let bytes = notes.len();
-            rows.push(Row {
-                id,
-                bytes,
-                owners: Owners::new(),
-            });
-        }
         notes
     }
 
-    async fn put(
-        &mut self,
-        batch: Batch,
-        changes: Vec<Change>,
-        removed: &mut Vec<AccountNumber>,
-        events: &mut Events,
-    ) -> Result<Vec<Result<WriteResult, StoreError>>, sqlx::Error> {
-        let named = self.context.clone();
-        let purge = changes.iter().filter_map(Change::purges_before).max();
-        let removes = changes.iter().any(Change::removes_account);
-        if let Some(before) = changes.iter().filter_map(Change::needs_index_before).max() {
-            self.index_older_than(before).await?;
-        }
-        if changes
-            .iter()
-            .any(|change| matches!(change, Change::UpdateTextIndex))
-        {
-            let write_state = self.state.clone();
-            self.connection().await?;
-            let Some(connection) = &mut self.connection else {
-                return Ok(Vec::new());
-            };
-            self.maintenance
-                .catch_up_text(connection, &write_state)
-                .await?;
-        }
-        let connection = self.connection().await?;
-        if removes || purge.is_some() {
-            secure_delete_on(connection).await?;
-        }
-        if changes.is_empty() {
-            batch
-                .append_with_events(connection, events.finish())
-                .await?;
-            return Ok(Vec::new());
-        }
-        let mut transaction = connection.begin_with("BEGIN IMMEDIATE").await?;
-        let outcomes = apply(&mut transaction, &named, changes, removed, events).await?;
-        let first = batch.first();
-        batch.append(&mut transaction).await?;
-        append_events(&mut transaction, first, events.finish(), time()).await?;
-        transaction.commit().await?;
-        if purge.is_some() {
-            secure_delete_fast(connection).await?;
-        }
-        Ok(outcomes)
-    }
-
-    /// Indexes the tail if it has messages older than `before`. A purge sees only entries, and on a
-    /// quiet server old messages may still be in the tail.
-    async fn index_older_than(&mut self, before: Millis) -> Result<(), sqlx::Error> {
-        let indexed = self.state.lock().tail().indexed();
-        let write_state = self.state.clone();
-        self.connection().await?;
-        let Some(connection) = &mut self.connection else {
-            return Ok(());
-        };
-        let oldest: Option<String> = sqlx::query_scalar(OLDEST_OF_TAIL)
-            .bind(indexed.0 as i64)
-            .fetch_optional(&mut *connection)
-            .await?;
-        if oldest.is_some_and(|oldest| oldest < format_utc(before)) {
-            self.maintenance.index_all(connection, &write_state).await?;
-        }
-        Ok(())
-    }
-
-    /// Updates the in-memory state with the committed rows and the removed accounts.
-    fn record_committed(&mut self, rows: Vec<Row>, removed: &[AccountNumber]) {
-        let mut write_state = self.state.lock();
-        for owner in removed {
-            write_state.remove_owner(*owner);
-            self.maintenance.removed(*owner, write_state.tail());
-        }
-        rows.into_iter().for_each(|row| write_state.saved(row));
-    }
-
-    async fn connection(&mut self) -> Result<&mut SqliteConnection, sqlx::Error> {
-        if self.log.check_for_failure().await {
-            self.connection = None;
-        }
-        let connection = match self.connection.take() {
-            Some(connection) => connection,
-            None => {
-                let mut connection = self.options.connect().await?;
-                self.log.prepare_connection(&mut connection).await?;
-                connection
+    async fn run_replica_job(&mut self, job: ReplicaJob) {
+        match job {
+            ReplicaJob::Apply(entries, reply) => {
+                let begun = Instant::now();
+                let applied = self.call(Durability::Deferred, move |committer, connection| {
+                    committer.apply_entries(connection, &entries)
+                });
+                let applied = applied.await;
+                let watch = &self.options.watch;
+                watch.operation_finished(Operation::SqliteCommit, begun.elapsed(), applied.is_ok());
+                send_reply(reply, self.recorded(applied));
             }
-        };
-        Ok(self.connection.insert(connection))
+            ReplicaJob::Rewrite(rewrite, reply) => {
+                let rewritten = self.call(Durability::Immediate, move |committer, connection| {
+                    committer.rewrite(connection, &rewrite)
+                });
+                send_reply(reply, self.recorded(rewritten.await));
+            }
+            ReplicaJob::LowerPriority(reply) => {
+                self.committer.call(|_| priority::lower()).await;
+                send_reply(reply, Ok(()));
+            }
+        }
     }
 
-    /// Records a failed commit and discards the connection.
-    fn record_failure(&mut self, error: &sqlx::Error) -> StoreError {
-        self.log.failed(error);
+    /// Runs `work` on the writer's thread.
+    fn call<T: Send + 'static>(
+        &mut self,
+        durability: Durability,
+        work: impl FnOnce(&mut Committer, &mut Connection) -> Result<T, SqliteError> + Send + 'static,
+    ) -> Call<Result<T, SqliteError>> {
+        self.committer
+            .call(move |committer| committer.with_connection(durability, work))
+    }
+
+    fn recorded<T>(&mut self, result: Result<T, SqliteError>) -> Result<T, StoreError> {
+        let value = result.map_err(|error| self.record_failure(&error))?;
+        self.record_success();
+        Ok(value)
+    }
+
+    fn record_failure(&mut self, error: &SqliteError) -> StoreError {
         let error = self.context.error(error);
         job::record_error(&error);
         if self.failed.as_ref() != Some(&error) {
             tracing::error!(%error, "failed to write to the store");
         }
-        self.maintenance.is_disk_full = matches!(error, StoreError::OutOfSpace(_));
+        self.committer.between_calls().maintenance.is_disk_full =
+            matches!(error, StoreError::OutOfSpace(_));
         self.failed = Some(error.clone());
-        self.connection = None;
         error
     }
 
@@ -483,7 +398,7 @@ impl Writer {
         if self.failed.take().is_some() {
             tracing::info!("the store is writable again");
         }
-        self.maintenance.is_disk_full = false;
+        self.committer.between_calls().maintenance.is_disk_full = false;
     }
 
     /// Commits the queued jobs, writes the acknowledgements, and checkpoints the WAL.
@@ -491,19 +406,12 @@ impl Writer {
         self.jobs.close();
         while let Ok(job) = self.jobs.try_recv() {
             let gathered = self.gather(job);
-            self.commit(gathered).await;
+            self.commit(gathered, Durability::Immediate).await;
         }
         // Messages whose acknowledgements cannot be written are redelivered, as after a crash.
         let _ = self.flush_pending().await;
         self.readers.close().await;
-        self.log.close().await;
-        if let Some(mut connection) = self.connection.take() {
-            // Both calls are only for tidiness; the next start would do the same.
-            let _ = sqlx::query("PRAGMA wal_checkpoint(TRUNCATE)")
-                .execute(&mut connection)
-                .await;
-            let _ = connection.close().await;
-        }
+        self.committer.call(Committer::close).await;
         self.lock = None;
     }
 }

@@ -1,21 +1,22 @@
 //! The writer's jobs for a replica: applying log entries, and syncing the file.
 
+use std::time::Instant;
+
 use meerkat_base::time::{DAY, Millis};
-use meerkat_storage::{AccountNumber, BackendKind, MessageId, Operation, StoreError, WriteResult};
-use sqlx::{Connection, SqliteConnection};
-use tokio::time::Instant;
+use meerkat_storage::{AccountNumber, BackendKind, MessageId, StoreError, WriteResult};
+use rusqlite::params;
 use xmpp_core::date::format_utc;
 
-use super::{Writer, send_reply, time};
-use crate::sqlite::append::{Batch, append_events};
+use super::{Committer, time};
+use crate::sqlite::append::{Appender, append_events};
+use crate::sqlite::connection::Connection;
 use crate::sqlite::delete::{secure_delete_fast, secure_delete_on};
-use crate::sqlite::failure::{ErrorContext, is_caused_by_data, is_damage};
+use crate::sqlite::failure::{ErrorContext, SqliteError, is_caused_by_data, is_damage};
 use crate::sqlite::open::Options;
 use crate::sqlite::outbox::Events;
-use crate::sqlite::packed::Owners;
 use crate::sqlite::replica::changes::{ChangeApplier, DamagedChanges, is_current};
 use crate::sqlite::replica::entry::{ChangeOutcome, EntryOutcome, LogEntry, WriteBatch};
-use crate::sqlite::replica::{ReplicaJob, ReplicaState, Rewrite, priority, state};
+use crate::sqlite::replica::{ReplicaState, Rewrite, state};
 use crate::sqlite::unindexed_tail::Row;
 
 const HAS_OLDER: &str =
@@ -38,79 +39,53 @@ struct EntryTransaction<'a> {
     named: &'a ErrorContext,
     /// If set, each change gets a savepoint.
     isolation: Option<&'a mut DamagedChanges>,
-    /// The messages that have ids but are not appended yet.
-    messages: Batch,
+    /// The id of the next message.
+    next: MessageId,
 }
 
-impl Writer {
-    pub(super) async fn run_replica_job(&mut self, job: ReplicaJob) {
-        match job {
-            ReplicaJob::Apply(entries, reply) => {
-                let begun = Instant::now();
-                let applied = self.apply_entries(&entries).await;
-                let watch = &self.options.watch;
-                watch.operation_finished(Operation::SqliteCommit, begun.elapsed(), applied.is_ok());
-                send_reply(reply, self.recorded(applied));
-            }
-            ReplicaJob::Rewrite(rewrite, reply) => {
-                let rewritten = self.rewrite(&rewrite).await;
-                send_reply(reply, self.recorded(rewritten));
-            }
-            ReplicaJob::LowerPriority(reply) => {
-                let lowered = async { priority::lower(self.connection().await?).await }.await;
-                send_reply(reply, self.recorded(lowered));
-            }
-        }
-    }
-
-    fn recorded<T>(&mut self, result: Result<T, sqlx::Error>) -> Result<T, StoreError> {
-        let value = result.map_err(|error| self.record_failure(&error))?;
-        self.record_success();
-        Ok(value)
-    }
-
-    async fn rewrite(&mut self, rewrite: &Rewrite) -> Result<bool, sqlx::Error> {
-        let next_message = self.next;
-        let connection = self.connection().await?;
-        // After an error, the connection is discarded along with this setting.
-        let durable = sqlx::query("PRAGMA synchronous = FULL");
-        durable.execute(&mut *connection).await?;
-        let mut transaction = connection.begin_with("BEGIN IMMEDIATE").await?;
-        let is_done = rewrite.apply(&mut transaction, time()).await?;
-        let mut rewritten = state::read(&mut transaction).await?;
+impl Committer {
+    pub(super) fn rewrite(
+        &mut self,
+        connection: &mut Connection,
+        rewrite: &Rewrite,
+    ) -> Result<bool, SqliteError> {
+        // The log does not have this change.
+        connection.set_durable(true)?;
+        let transaction = connection.begin()?;
+        let is_done = rewrite.apply(&transaction, time())?;
+        let mut rewritten = state::read(&transaction)?;
         if let (Rewrite::CreateCluster(_), Some(created)) = (rewrite, &mut rewritten) {
-            created.next_message = next_message;
-            created.save(&mut transaction).await?;
+            created.next_message = self.next;
+            created.save(&transaction)?;
         }
-        transaction.commit().await?;
-        let usual = sqlx::query("PRAGMA synchronous = NORMAL");
-        usual.execute(connection).await?;
+        transaction.commit()?;
         *self.replica.lock() = rewritten;
         Ok(is_done)
     }
 
-    async fn apply_entries(
+    pub(super) fn apply_entries(
         &mut self,
+        connection: &mut Connection,
         entries: &[LogEntry],
-    ) -> Result<Vec<EntryOutcome>, sqlx::Error> {
+    ) -> Result<Vec<EntryOutcome>, SqliteError> {
         let begun = Instant::now();
         let damaged = match entries.first() {
-            Some(first) => self.index_for(first).await?,
+            Some(first) => self.index_for(connection, first)?,
             None => DamagedChanges::new(),
         };
         if let Some(LogEntry { batch, .. }) = entries.iter().find(|entry| only_acknowledges(entry))
         {
-            self.index_if_stale(batch.time).await?;
+            self.index_if_stale(connection, batch.time);
         }
         let (progress, applied) = if damaged.is_empty() {
-            match self.commit_entries(entries, None).await {
+            match self.commit_entries(connection, entries, None) {
                 Err(error) if is_caused_by_data(&error) || is_damage(&error) => {
-                    self.commit_isolated(entries, damaged).await
+                    self.commit_isolated(connection, entries, damaged)
                 }
                 committed => committed,
             }?
         } else {
-            self.commit_isolated(entries, damaged).await?
+            self.commit_isolated(connection, entries, damaged)?
         };
         self.next = progress.next_message;
         *self.replica.lock() = Some(progress);
@@ -126,34 +101,33 @@ impl Writer {
 
     /// Commits the entries without the changes that fail. Damaged pages reject a change only if no
     /// other copy can differ from this one, or replace it.
-    async fn commit_isolated<'a>(
+    fn commit_isolated<'a>(
         &mut self,
+        connection: &mut Connection,
         entries: &'a [LogEntry],
         mut damaged: DamagedChanges,
-    ) -> Result<(ReplicaState, Vec<AppliedEntry<'a>>), sqlx::Error> {
+    ) -> Result<(ReplicaState, Vec<AppliedEntry<'a>>), SqliteError> {
         loop {
             let known = damaged.len();
-            let committed = self.commit_entries(entries, Some(&mut damaged)).await;
-            if damaged.len() == known || !self.is_only_copy().await? {
+            let committed = self.commit_entries(connection, entries, Some(&mut damaged));
+            if damaged.len() == known || !is_only_copy(connection)? {
                 return committed;
             }
         }
     }
 
-    async fn is_only_copy(&mut self) -> Result<bool, sqlx::Error> {
-        let sql = "SELECT count(*) <= 1 FROM replica_node WHERE state <> 'removed'";
-        let connection = self.connection().await?;
-        sqlx::query_scalar(sql).fetch_one(connection).await
-    }
-
     /// Indexes the messages that the entry's changes read. Returns those changes if damaged pages of
     /// the only copy prevent that.
-    async fn index_for(&mut self, entry: &LogEntry) -> Result<DamagedChanges, sqlx::Error> {
+    fn index_for(
+        &mut self,
+        connection: &mut Connection,
+        entry: &LogEntry,
+    ) -> Result<DamagedChanges, SqliteError> {
         let Some(before) = entry.indexed_before() else {
             return Ok(DamagedChanges::new());
         };
-        match self.index_if_any_older(before).await {
-            Err(error) if is_damage(&error) && self.is_only_copy().await? => {
+        match self.index_if_any_older(connection, before) {
+            Err(error) if is_damage(&error) && is_only_copy(connection)? => {
                 let changes = entry.batch.changes.iter().enumerate();
                 Ok(changes
                     .filter(|(_, change)| change.indexed_before().is_some())
@@ -166,72 +140,65 @@ impl Writer {
 
     /// Indexes the whole tail if any of its messages is older than `before`. A change then sees the
     /// same old entries on every node, however long their tails are.
-    async fn index_if_any_older(&mut self, before: Millis) -> Result<(), sqlx::Error> {
-        let write_state = self.state.clone();
-        let indexed = write_state.lock().tail().indexed();
-        self.connection().await?;
-        let Some(connection) = &mut self.connection else {
-            return Ok(());
-        };
+    fn index_if_any_older(
+        &mut self,
+        connection: &mut Connection,
+        before: Millis,
+    ) -> Result<(), SqliteError> {
+        let indexed = self.state.lock().tail().indexed();
         let has_older = before == Millis::MAX || {
-            let query = sqlx::query_scalar(HAS_OLDER).bind(indexed.0 as i64);
-            let query = query.bind(format_utc(before));
-            query.fetch_one(&mut *connection).await?
+            connection.one(HAS_OLDER, params![indexed.0 as i64, format_utc(before)])?
         };
         if has_older {
-            self.maintenance.index_all(connection, &write_state).await?;
+            self.maintenance.index_all(connection, &self.state)?;
         }
         Ok(())
     }
 
     /// Indexes a tail that starts more than a day ago, which is the shortest retention. Expiry
     /// acknowledges messages, but their rows stay in a tail, and the job indexes only its own node's.
-    async fn index_if_stale(&mut self, now: Millis) -> Result<(), sqlx::Error> {
+    fn index_if_stale(&mut self, connection: &Connection, now: Millis) {
         let indexed = self.state.lock().tail().indexed();
-        let query = sqlx::query_scalar(FIRST_IS_OLDER).bind(format_utc(now.saturating_sub(DAY)));
-        let query = query.bind(indexed.0 as i64);
         // No result depends on this, so an error must not fail the entry.
-        if let Ok(Some(true)) = query.fetch_optional(self.connection().await?).await {
+        if let Ok(Some(true)) = connection.optional(
+            FIRST_IS_OLDER,
+            params![format_utc(now.saturating_sub(DAY)), indexed.0 as i64],
+        ) {
             self.maintenance.index_soon(self.state.lock().tail());
         }
-        Ok(())
     }
 
-    async fn commit_entries<'a>(
+    fn commit_entries<'a>(
         &mut self,
+        connection: &mut Connection,
         entries: &'a [LogEntry],
         isolation: Option<&mut DamagedChanges>,
-    ) -> Result<(ReplicaState, Vec<AppliedEntry<'a>>), sqlx::Error> {
+    ) -> Result<(ReplicaState, Vec<AppliedEntry<'a>>), SqliteError> {
         let progress = self.replica.lock().clone();
-        let mut progress = progress.ok_or(sqlx::Error::RowNotFound)?;
-        self.connection().await?;
-        let Some(connection) = &mut self.connection else {
-            return Err(sqlx::Error::PoolClosed);
-        };
+        let mut progress = progress.ok_or(SqliteError::NoRow)?;
         let erases = entries.iter().any(LogEntry::erases);
         if erases {
-            secure_delete_on(connection).await?;
+            secure_delete_on(connection)?;
         }
         let mut applying = EntryTransaction {
             options: &self.options,
             named: &self.context,
             isolation,
-            messages: Batch::with_capacity(progress.next_message.max(self.next), 0, 0),
+            next: progress.next_message.max(self.next),
         };
-        let mut transaction = connection.begin_with("BEGIN IMMEDIATE").await?;
+        let mut transaction = connection.begin()?;
         let mut applied = Vec::with_capacity(entries.len());
         for LogEntry { mark, batch } in entries {
             let is_new = progress.admit(batch.id, !batch.changes.is_empty());
-            applied.push(applying.apply(&mut transaction, batch, is_new).await?);
+            applied.push(applying.apply(&mut transaction, batch, is_new)?);
             progress.advance(*mark, batch.time);
         }
-        progress.next_message = applying.messages.end();
-        applying.messages.append(&mut transaction).await?;
-        progress.save(&mut transaction).await?;
-        transaction.commit().await?;
+        progress.next_message = applying.next;
+        progress.save(&transaction)?;
+        transaction.commit()?;
         // The entries are committed, so this must not fail them.
-        if erases && secure_delete_fast(connection).await.is_err() {
-            self.connection = None;
+        if erases {
+            let _ = secure_delete_fast(connection);
         }
         Ok((progress, applied))
     }
@@ -245,7 +212,6 @@ impl Writer {
             _ => None,
         });
         entry.events.committed_with(deletions);
-        self.log.wrote(entry.rows.iter().map(|row| row.bytes).sum());
         self.record_committed(entry.rows, &entry.removed);
         let mut write_state = self.state.lock();
         for (owner, id) in &entry.batch.acknowledged {
@@ -255,18 +221,23 @@ impl Writer {
     }
 }
 
+fn is_only_copy(connection: &Connection) -> Result<bool, SqliteError> {
+    let sql = "SELECT count(*) <= 1 FROM replica_node WHERE state <> 'removed'";
+    connection.one(sql, &[])
+}
+
 /// Such entries are rare under load, when the tail is indexed often anyway.
 fn only_acknowledges(entry: &LogEntry) -> bool {
     entry.batch.saves.is_empty() && !entry.batch.acknowledged.is_empty()
 }
 
 impl EntryTransaction<'_> {
-    async fn apply<'a>(
+    fn apply<'a>(
         &mut self,
-        connection: &mut SqliteConnection,
+        connection: &mut Connection,
         batch: &'a WriteBatch,
         is_new: bool,
-    ) -> Result<AppliedEntry<'a>, sqlx::Error> {
+    ) -> Result<AppliedEntry<'a>, SqliteError> {
         let mut entry = AppliedEntry {
             batch,
             outcome: EntryOutcome::Skipped,
@@ -277,51 +248,45 @@ impl EntryTransaction<'_> {
         if !is_new {
             return Ok(entry);
         }
-        let first = self.messages.end();
-        let changes = self.apply_changes(connection, &mut entry).await?;
+        let first = self.next;
+        let changes = self.apply_changes(connection, &mut entry)?;
+        let mut appender = Appender::new(connection, &mut self.next)?;
         let mut saves = Vec::with_capacity(batch.saves.len());
         for save in &batch.saves {
             if let Some(fence) = save.fence
-                && !is_current(connection, fence).await?
+                && !is_current(connection, fence)?
             {
                 saves.push(Err(StoreError::stale_fence()));
                 continue;
             }
             let mut ids: Vec<MessageId> = Vec::with_capacity(save.drafts.len());
             for draft in &save.drafts {
-                let id = self.messages.push(draft);
-                entry.events.message(id.0 - first.0, draft);
-                let (bytes, owners) = (draft.stanza.len(), draft.owners.clone());
-                entry.rows.push(Row { id, bytes, owners });
-                ids.push(id);
+                let row = appender.message(draft)?;
+                entry.events.message(row.id.0 - first.0, draft);
+                ids.push(row.id);
+                entry.rows.push(row);
             }
             saves.push(Ok(ids));
         }
         if !batch.acknowledged.is_empty() {
-            entry.rows.push(Row {
-                id: self.messages.push_note(batch.time, &batch.acknowledged),
-                bytes: batch.acknowledged.len(),
-                owners: Owners::new(),
-            });
+            entry
+                .rows
+                .push(appender.note(batch.time, &batch.acknowledged)?);
         }
-        append_events(connection, first, entry.events.finish(), batch.time).await?;
+        append_events(connection, first, entry.events.finish(), batch.time)?;
         entry.outcome = EntryOutcome::Applied { changes, saves };
         Ok(entry)
     }
 
-    async fn apply_changes(
+    fn apply_changes(
         &mut self,
-        connection: &mut SqliteConnection,
+        connection: &mut Connection,
         entry: &mut AppliedEntry<'_>,
-    ) -> Result<Vec<Result<ChangeOutcome, StoreError>>, sqlx::Error> {
+    ) -> Result<Vec<Result<ChangeOutcome, StoreError>>, SqliteError> {
         let changes = &entry.batch.changes;
         if changes.is_empty() {
             return Ok(Vec::new());
         }
-        // A change may refer to a message of an earlier entry.
-        let empty = Batch::with_capacity(self.messages.end(), 0, 0);
-        let earlier = std::mem::replace(&mut self.messages, empty);
-        earlier.append(connection).await?;
         let mut applier = ChangeApplier {
             named: self.named,
             now: entry.batch.time,
@@ -329,12 +294,8 @@ impl EntryTransaction<'_> {
             removed: &mut entry.removed,
         };
         match &mut self.isolation {
-            Some(damaged) => {
-                applier
-                    .apply_isolated(connection, entry.batch, damaged)
-                    .await
-            }
-            None => applier.apply_all(connection, changes).await,
+            Some(damaged) => applier.apply_isolated(connection, entry.batch, damaged),
+            None => applier.apply_all(connection, changes),
         }
     }
 }

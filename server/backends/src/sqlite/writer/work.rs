@@ -2,39 +2,27 @@
 
 use std::time::Duration;
 
+use meerkat_base::task::job;
 use meerkat_storage::{BackendKind, Operation, StoreError, WriteResult};
 use tokio::time::Instant;
 
-use super::{ACK_BATCH_SIZE, ACKS_WAIT, AFTER_ERROR, CommitJobs, Writer, send_reply};
-use crate::sqlite::delete::delete_acknowledged;
-use crate::sqlite::logouts;
-
-/// The estimated WAL growth per maintenance slice. Entries go to pages all over the file.
-const SLICE_BYTES: usize = 512 << 10;
-/// The estimated WAL growth per logout. A page holds many accounts, but those that log out together
-/// are scattered.
-const LOGOUT_BYTES: usize = 2 << 10;
-
-/// Makes each transaction durable when it returns.
-const DURABLE: &str = "PRAGMA synchronous = FULL";
-/// Makes a transaction durable only with the next durable one.
-const WITHOUT_WAITING: &str = "PRAGMA synchronous = NORMAL";
+use super::Durability::{self, Deferred, Immediate};
+use super::{ACKS_WAIT, AFTER_ERROR, CommitJobs, Committer, Writer, send_reply};
+use crate::sqlite::failure::SqliteError;
 
 impl Writer {
     /// Writes the acknowledgements that are due and runs a maintenance slice, or several if the
     /// tail grows faster than that.
-    pub(super) async fn work(&mut self) -> Result<(), sqlx::Error> {
+    pub(super) async fn work(&mut self) -> Result<(), SqliteError> {
         if self.pause.is_some_and(|pause| Instant::now() < pause) {
             return Ok(());
         }
         self.pause = None;
-        if self.log.is_due() {
-            self.connection().await?;
-            if let Some(connection) = &mut self.connection {
-                self.log
-                    .checkpoint_if_long(&self.options, connection)
-                    .await?;
-            }
+        if let Some(error) = self.committer.between_calls().log.unreported.take() {
+            job::record_error(&error);
+        }
+        if self.committer.between_calls().log.is_due() {
+            self.call(Immediate, Committer::checkpoint_if_long).await?;
         }
         if self.acks_at.is_none() && self.state.lock().has_acks_or_notes() {
             self.acks_at = Some(Instant::now() + ACKS_WAIT);
@@ -42,66 +30,33 @@ impl Writer {
         if self.acks_are_due() && !self.state.lock().has_acks_or_notes() {
             self.acks_at = None;
         }
-        let maintenance = self.maintenance.is_due(self.state.lock().tail());
-        if !maintenance && !self.acks_are_due() {
-            return Ok(());
-        }
-        // None of this needs to be durable immediately: work lost in a crash is redone, and the WAL
-        // preserves order, so the next message's commit makes it durable. After an error, the
-        // connection is discarded along with this setting.
-        self.set(WITHOUT_WAITING).await?;
         if self.acks_are_due() {
-            self.write_acks().await?;
+            self.write_acks(Deferred).await?;
         }
-        if maintenance {
-            self.maintain().await?;
-        }
-        self.set(DURABLE).await
-    }
-
-    async fn maintain(&mut self) -> Result<(), sqlx::Error> {
-        let write_state = self.state.clone();
-        while self.maintenance.is_due(write_state.lock().tail()) {
-            self.connection().await?;
-            let Some(connection) = &mut self.connection else {
-                return Ok(());
-            };
-            self.maintenance.slice(connection, &write_state).await?;
-            self.log.wrote(SLICE_BYTES);
-            if !self.maintenance.is_lagging(write_state.lock().tail()) {
+        while self.maintenance_is_due() {
+            let is_lagging = self.call(Deferred, Committer::maintain).await?;
+            if !is_lagging {
                 break;
             }
         }
         Ok(())
     }
 
-    async fn set(&mut self, pragma: &'static str) -> Result<(), sqlx::Error> {
-        if self.options.is_replica {
-            return Ok(());
-        }
-        sqlx::query(pragma)
-            .execute(self.connection().await?)
-            .await
-            .map(drop)
+    pub(super) fn maintenance_is_due(&self) -> bool {
+        let committer = self.committer.between_calls();
+        committer.maintenance.is_due(self.state.lock().tail())
     }
 
     pub(super) fn acks_are_due(&self) -> bool {
         self.acks_at.is_some_and(|at| at <= Instant::now())
     }
 
-    pub(super) async fn write_acks(&mut self) -> Result<(), sqlx::Error> {
+    async fn write_acks(&mut self, durability: Durability) -> Result<(), SqliteError> {
         if self.state.lock().has_notes() {
-            self.commit(CommitJobs::default()).await;
+            self.commit(CommitJobs::default(), durability).await;
         }
-        let pairs = self.state.lock().acks(ACK_BATCH_SIZE);
-        if !pairs.is_empty() {
-            let deleted =
-                async { delete_acknowledged(self.connection().await?, &pairs).await }.await;
-            let dealt_with = if deleted.is_ok() { &pairs[..] } else { &[] };
-            self.state
-                .lock()
-                .deleted(dealt_with, deleted.as_deref().unwrap_or_default());
-            deleted?;
+        if self.state.lock().has_acks() {
+            self.call(durability, Committer::delete_acks).await?;
         }
         let wait = if self.failed.is_some() {
             AFTER_ERROR
@@ -119,7 +74,7 @@ impl Writer {
         self.write_logouts().await;
         self.acks_at = Some(Instant::now());
         while self.acks_are_due() {
-            if let Err(error) = self.write_acks().await {
+            if let Err(error) = self.write_acks(Immediate).await {
                 return Err(self.record_failure(&error));
             }
         }
@@ -136,13 +91,16 @@ impl Writer {
             return;
         }
         let begun = Instant::now();
-        let written = async { logouts::write(self.connection().await?, &logouts).await }.await;
+        let written = self.call(Immediate, move |committer, connection| {
+            Ok((committer.write_logouts(connection, &logouts)?, logouts))
+        });
+        let written = written.await;
         let took = begun.elapsed();
         self.options
             .watch
             .operation_finished(Operation::SqliteCommit, took, written.is_ok());
-        let gone = match written {
-            Ok(gone) => gone,
+        let (gone, logouts) = match written {
+            Ok(written) => written,
             Err(error) => {
                 let error = self.record_failure(&error);
                 return answers
@@ -155,7 +113,6 @@ impl Writer {
             .watch
             .batched(BackendKind::Sqlite, logouts.len());
         self.record_success();
-        self.log.wrote(logouts.len() * LOGOUT_BYTES);
         for (logout, answer) in logouts.iter().zip(answers) {
             let is_gone = gone.contains(&logout.owner);
             send_reply(

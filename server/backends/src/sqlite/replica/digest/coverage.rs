@@ -120,8 +120,8 @@ mod tests {
 
         let sql = "SELECT name FROM sqlite_schema
             WHERE type = 'table' AND name NOT GLOB 'message_text_*' ORDER BY name";
-        let mut connection = options.connect().await.expect("connects");
-        let found = sqlx::query_scalar(sql).fetch_all(&mut connection).await;
+        let connection = options.connect().expect("connects");
+        let found = connection.all(sql, &[]);
         let found: Vec<String> = found.expect("reads");
         let classified: Vec<&str> = TABLES.iter().map(|table| table.0).collect();
         assert_eq!(found, classified, "list each table in `TABLES`, in order");

@@ -13,14 +13,16 @@
 
 use std::collections::HashSet;
 
-use futures_util::TryStreamExt;
 use meerkat_storage::{AccountNumber, EntryKind, MessageId, Owner};
-use sqlx::{Row, SqliteConnection};
+use rusqlite::params;
 
 use super::pace::Pace;
 use super::{RowSum, ScanError, hash_row};
+use crate::sqlite::connection::Connection;
+use crate::sqlite::failure::SqliteError;
 use crate::sqlite::load::existing_accounts;
 use crate::sqlite::packed::{Owners, Pair, Range, unpack_note, unpack_owners, unpack_ranges};
+use crate::sqlite::rows::{self, FromRow};
 use crate::sqlite::verify::{MESSAGES, PROGRESS};
 
 const PAGE_ROWS: i64 = 1_024;
@@ -57,17 +59,17 @@ struct MessageScan {
     run: RowSum,
 }
 
-pub(super) async fn scan(
-    connection: &mut SqliteConnection,
+pub(super) fn scan(
+    connection: &Connection,
     pace: &mut Pace,
 ) -> Result<Vec<(&'static str, RowSum)>, ScanError> {
-    let mut scan = MessageScan::start(connection).await?;
+    let mut scan = MessageScan::start(connection)?;
     let mut after = Some(i64::MIN);
     while let Some(id) = after {
-        after = scan.read_page(connection, id, pace).await?;
+        after = scan.read_page(connection, id, pace)?;
     }
     for kind in [EntryKind::Queued, EntryKind::Archived] {
-        scan.read_entries(connection, kind, pace).await?;
+        scan.read_entries(connection, kind, pace)?;
     }
     Ok(vec![
         ("message", scan.message),
@@ -78,11 +80,9 @@ pub(super) async fn scan(
 }
 
 impl MessageScan {
-    async fn start(connection: &mut SqliteConnection) -> Result<MessageScan, sqlx::Error> {
-        let (indexed, dead): (i64, Vec<u8>) =
-            sqlx::query_as(PROGRESS).fetch_one(&mut *connection).await?;
-        let notes = sqlx::query_as(NOTES).bind(indexed);
-        let notes: Vec<(i64, Vec<u8>)> = notes.fetch_all(connection).await?;
+    fn start(connection: &Connection) -> Result<MessageScan, SqliteError> {
+        let (indexed, dead): (i64, Vec<u8>) = connection.one(PROGRESS, &[])?;
+        let notes: Vec<(i64, Vec<u8>)> = connection.all(NOTES, params![indexed])?;
         let mut acknowledged = HashSet::new();
         for (id, note) in notes {
             acknowledged.extend(unpack_note(MessageId(id as u64), &note).unwrap_or_default());
@@ -96,19 +96,17 @@ impl MessageScan {
     }
 
     /// Adds the next messages. Returns the last id, or `None` if there were none.
-    async fn read_page(
+    fn read_page(
         &mut self,
-        connection: &mut SqliteConnection,
+        connection: &Connection,
         after: i64,
         pace: &mut Pace,
     ) -> Result<Option<i64>, ScanError> {
         let (mut page, mut hashes, mut last) = (Vec::new(), Vec::new(), None);
-        let query = sqlx::query(MESSAGES).bind(after).bind(PAGE_ROWS);
-        let mut rows = query.fetch(&mut *connection);
-        while let Some(row) = rows.try_next().await? {
-            let id: i64 = row.try_get(0)?;
-            let owners = unpack_owners(row.try_get_unchecked::<&[u8], _>(2)?);
-            let (hash, bytes) = hash_row(&row)?;
+        connection.for_each(MESSAGES, params![after, PAGE_ROWS], &mut |row| {
+            let id: i64 = rows::column(row, 0)?;
+            let owners = unpack_owners(rows::bytes(row, 2)?);
+            let (hash, bytes) = hash_row(row)?;
             match owners {
                 _ if self.is_dead(id as u64) => {}
                 Some(owners) => {
@@ -118,22 +116,21 @@ impl MessageScan {
                 None => self.message.add(hash),
             }
             last = Some(id);
-            pace.after_row(bytes).await?;
-        }
-        drop(rows);
+            pace.after_row(bytes)
+        })?;
         if !page.is_empty() {
-            self.add_page(connection, page, hashes).await?;
+            self.add_page(connection, page, hashes)?;
         }
         Ok(last)
     }
 
-    async fn add_page(
+    fn add_page(
         &mut self,
-        connection: &mut SqliteConnection,
+        connection: &Connection,
         page: Vec<(MessageId, Owners)>,
         hashes: Vec<u128>,
-    ) -> Result<(), sqlx::Error> {
-        let accounts = existing_accounts(connection, &page).await?;
+    ) -> Result<(), SqliteError> {
+        let accounts = existing_accounts(connection, &page)?;
         // The messages that maintenance may be about to delete, and their remaining owners.
         let mut doubtful: Vec<(i64, u128)> = Vec::new();
         let mut lookups: Vec<(u64, u64, bool)> = Vec::new();
@@ -155,8 +152,7 @@ impl MessageScan {
             }
         }
         let lookups = serde_json::json!(lookups).to_string();
-        let kept = sqlx::query_scalar(KEPT).bind(lookups);
-        let kept: Vec<i64> = kept.fetch_all(connection).await?;
+        let kept: Vec<i64> = connection.all(KEPT, params![lookups])?;
         let kept: HashSet<i64> = kept.into_iter().collect();
         for (id, hash) in doubtful {
             if kept.contains(&id) {
@@ -180,18 +176,18 @@ impl MessageScan {
         }
     }
 
-    async fn read_entries(
+    fn read_entries(
         &mut self,
-        connection: &mut SqliteConnection,
+        connection: &Connection,
         kind: EntryKind,
         pace: &mut Pace,
     ) -> Result<(), ScanError> {
-        let query = sqlx::query_as::<_, StoredEntry>(match kind {
+        let sql = match kind {
             EntryKind::Archived => ARCHIVED,
             EntryKind::Queued => QUEUED,
-        });
-        let mut rows = query.bind(self.indexed.0 as i64).fetch(connection);
-        while let Some((owner, id, sent, peer, in_tail, has_run)) = rows.try_next().await? {
+        };
+        connection.for_each(sql, params![self.indexed.0 as i64], &mut |row| {
+            let (owner, id, sent, peer, in_tail, has_run) = StoredEntry::from_row(row)?;
             let entry = [owner, id, sent, peer];
             if !is_implied(kind, entry, &in_tail.unwrap_or_default()) {
                 self.add_entry(kind, entry);
@@ -199,8 +195,8 @@ impl MessageScan {
             if !has_run {
                 self.run.add_numbers(entry);
             }
-            pace.after_row(0).await?;
-        }
+            pace.after_row(0)
+        })?;
         Ok(())
     }
 

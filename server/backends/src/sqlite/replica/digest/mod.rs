@@ -9,18 +9,20 @@ mod messages;
 mod pace;
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
-use futures_util::TryStreamExt;
 use meerkat_storage::StoreError;
+use rusqlite::Row;
+use rusqlite::types::ValueRef;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
-use sqlx::sqlite::SqliteRow;
-use sqlx::{AssertSqlSafe, Connection, Row, SqliteConnection};
 
 use super::{origin, priority};
 use crate::sqlite::Options;
-use crate::sqlite::failure::{ErrorContext, is_caused_by_data};
+use crate::sqlite::connection::Connection;
+use crate::sqlite::failure::{ErrorContext, SqliteError, is_caused_by_data};
 use crate::sqlite::schema::STEPS;
+use crate::sqlite::threads::ConnectionThread;
 pub use pace::Demand;
 use pace::Pace;
 
@@ -53,16 +55,15 @@ impl ContentDigest {
 
 /// A read transaction on its own connection. The WAL cannot restart while it exists.
 pub struct Snapshot {
-    connection: SqliteConnection,
+    connection: ConnectionThread<Connection>,
     options: Options,
-    origin: Option<String>,
 }
 
 /// The reason why a scan has no result.
 #[derive(Debug, thiserror::Error)]
 enum ScanError {
     #[error(transparent)]
-    Sql(#[from] sqlx::Error),
+    Sql(#[from] SqliteError),
     #[error(
         "its write-ahead log grew too large during the scan: check its free disk space, and try again under less load"
     )]
@@ -74,34 +75,46 @@ enum ScanError {
 impl Snapshot {
     /// Pins the file's current contents.
     pub async fn take(options: &Options) -> Result<Snapshot, StoreError> {
-        let error = |error: sqlx::Error| ScanError::Sql(error).into_store_error(options);
-        let mut connection = options.connect_to_read().await.map_err(error)?;
-        // A transaction gets its snapshot with its first read.
-        let begin = sqlx::query("BEGIN; SELECT position FROM replica");
-        begin.execute(&mut connection).await.map_err(error)?;
+        let settings = options.clone();
+        let open = move || {
+            let begun = settings.connect_to_read().and_then(|connection| {
+                // A transaction gets its snapshot with its first read.
+                connection.execute("BEGIN; SELECT position FROM replica", &[])?;
+                Ok(connection)
+            });
+            begun.map_err(|error| ScanError::Sql(error).into_store_error(&settings))
+        };
         Ok(Snapshot {
-            origin: origin::read(&mut connection).await.map_err(error)?,
-            connection,
+            connection: ConnectionThread::open("sqlite-digest", open).await?,
             options: options.clone(),
         })
     }
 
     /// Reads all tables, at the speed that `demand` has at each moment.
     pub async fn digest(mut self, demand: Demand) -> Result<ContentDigest, StoreError> {
-        let mut pace = Pace::new(&self.options.path, demand);
-        let tables = Box::pin(scan(&mut self.connection, &mut pace)).await;
-        // An error cannot affect the file, because this connection wrote nothing.
-        let _ = self.connection.close().await;
         let options = self.options;
-        if pace.is_wal_long() {
-            // The writer repeats a checkpoint that fails, and reports its error.
-            let _ = Box::pin(checkpoint(&options)).await;
-        }
-        Ok(ContentDigest {
-            format: (ALGORITHM, STEPS.newest()),
-            origin: self.origin,
-            tables: tables.map_err(|error| error.into_store_error(&options))?,
-        })
+        let caller = Arc::new(());
+        let mut pace = Pace::new(&options.path, demand, Arc::downgrade(&caller));
+        let scanning = self.connection.call(move |connection| {
+            let digest = scan(connection, &mut pace);
+            // An error cannot affect the file, because this connection wrote nothing.
+            let _ = connection.script("ROLLBACK");
+            // Without a caller, the store may be closed, and its file replaced.
+            if pace.is_wal_long() && pace.has_caller() {
+                // The writer repeats a checkpoint that fails, and reports its error.
+                let _ = checkpoint(&options);
+            }
+            digest.map_err(|error| error.into_store_error(&options))
+        });
+        let digest = scanning.await;
+        self.connection.close().await;
+        digest
+    }
+}
+
+impl From<rusqlite::Error> for ScanError {
+    fn from(error: rusqlite::Error) -> ScanError {
+        ScanError::Sql(error.into())
     }
 }
 
@@ -117,34 +130,31 @@ impl ScanError {
     }
 }
 
-async fn scan(
-    connection: &mut SqliteConnection,
-    pace: &mut Pace,
-) -> Result<BTreeMap<String, String>, ScanError> {
-    priority::lower(connection).await?;
-    let mut sums = messages::scan(connection, pace).await?;
+fn scan(connection: &Connection, pace: &mut Pace) -> Result<ContentDigest, ScanError> {
+    priority::lower();
+    let mut sums = messages::scan(connection, pace)?;
     for (table, sql) in coverage::queries() {
         let mut sum = RowSum::default();
-        let mut rows = sqlx::query(AssertSqlSafe(sql)).fetch(&mut *connection);
-        while let Some(row) = rows.try_next().await? {
-            let (hash, bytes) = hash_row(&row)?;
+        connection.for_each(&sql, &[], &mut |row| {
+            let (hash, bytes) = hash_row(row)?;
             sum.add(hash);
-            pace.after_row(bytes).await?;
-        }
+            pace.after_row(bytes)
+        })?;
         sums.push((table, sum));
     }
     let sums = sums.into_iter();
-    Ok(sums
-        .map(|(table, sum)| (table.to_owned(), format!("{:032x}", sum.0)))
-        .collect())
+    Ok(ContentDigest {
+        format: (ALGORITHM, STEPS.newest()),
+        origin: origin::read(connection)?,
+        tables: sums
+            .map(|(table, sum)| (table.to_owned(), format!("{:032x}", sum.0)))
+            .collect(),
+    })
 }
 
 /// Copies the pages that a scan has held back. The writer would do that between two commits.
-async fn checkpoint(options: &Options) -> Result<(), sqlx::Error> {
-    let mut connection = options.connect().await?;
-    let checkpoint = sqlx::query("PRAGMA wal_checkpoint(PASSIVE)");
-    checkpoint.execute(&mut connection).await?;
-    connection.close().await
+fn checkpoint(options: &Options) -> Result<(), SqliteError> {
+    options.connect()?.script("PRAGMA wal_checkpoint(PASSIVE)")
 }
 
 /// The digest of a set of rows.
@@ -167,10 +177,14 @@ impl RowSum {
 
 /// Returns the hash and the size of a row. Integers are read as text, which is unambiguous because
 /// the tables are `STRICT`.
-fn hash_row(row: &SqliteRow) -> Result<(u128, usize), sqlx::Error> {
+fn hash_row(row: &Row<'_>) -> Result<(u128, usize), SqliteError> {
     let (mut hash, mut bytes) = (Sha256::new(), 0);
-    for column in 0..row.len() {
-        let value: Option<&[u8]> = row.try_get_unchecked(column)?;
+    let mut digits = itoa::Buffer::new();
+    for column in 0..row.as_ref().column_count() {
+        let value = match row.get_ref(column)? {
+            ValueRef::Integer(number) => Some(digits.format(number).as_bytes()),
+            other => other.as_bytes_or_null().map_err(SqliteError::decode)?,
+        };
         let length = value.map_or(u64::MAX, |value| value.len() as u64);
         let value = value.unwrap_or_default();
         hash.update(length.to_be_bytes());

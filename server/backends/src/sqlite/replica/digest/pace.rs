@@ -1,12 +1,11 @@
 //! Throttles a scan, and ends it before the WAL that it holds back can fill the disk.
 
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
-use std::time::Duration;
+use std::sync::{Arc, Weak};
+use std::time::{Duration, Instant};
 
 use meerkat_storage::comparison::ScanSpeed;
 use parking_lot::Mutex;
-use tokio::time::{Instant, sleep};
 
 use super::ScanError;
 use crate::sqlite::suffixed;
@@ -48,40 +47,50 @@ impl Demand {
 pub(super) struct Pace {
     database: PathBuf,
     demand: Demand,
+    /// Dangles once the task that awaits the scan is cancelled.
+    caller: Weak<()>,
     started: Instant,
     slice_bytes: usize,
 }
 
 impl Pace {
-    pub(super) fn new(database: &Path, demand: Demand) -> Pace {
+    pub(super) fn new(database: &Path, demand: Demand, caller: Weak<()>) -> Pace {
         Pace {
             database: database.to_owned(),
             demand,
+            caller,
             started: Instant::now(),
             slice_bytes: 0,
         }
     }
 
-    pub(super) async fn after_row(&mut self, bytes: usize) -> Result<(), ScanError> {
+    pub(super) fn after_row(&mut self, bytes: usize) -> Result<(), ScanError> {
         self.slice_bytes += ROW_BYTES + bytes;
         if self.slice_bytes < SLICE_BYTES {
             return Ok(());
         }
         self.slice_bytes = 0;
+        self.pause_at(Instant::now()).map(std::thread::sleep)
+    }
+
+    pub(super) fn has_caller(&self) -> bool {
+        self.caller.strong_count() > 0
+    }
+
+    /// Returns the pause after a slice.
+    fn pause_at(&self, now: Instant) -> Result<Duration, ScanError> {
         let (speed, requested) = *self.demand.0.lock();
-        if requested.elapsed() > ABANDONED_AFTER {
+        if now - requested > ABANDONED_AFTER || !self.has_caller() {
             return Err(ScanError::Abandoned);
         }
         let is_wal_long = self.is_wal_long();
         if is_wal_long && self.file_bytes("-wal") > self.wal_limit() {
             return Err(ScanError::WalTooLarge);
         }
-        if speed == ScanSpeed::Full || is_wal_long || self.started.elapsed() > MAX_THROTTLED {
-            tokio::task::yield_now().await;
-        } else {
-            sleep(PAUSE).await;
+        if speed == ScanSpeed::Full || is_wal_long || now - self.started > MAX_THROTTLED {
+            return Ok(Duration::ZERO);
         }
-        Ok(())
+        Ok(PAUSE)
     }
 
     pub(super) fn is_wal_long(&self) -> bool {
@@ -106,35 +115,45 @@ impl Pace {
 mod tests {
     use super::*;
 
-    async fn pause_after_slice(pace: &mut Pace) -> Duration {
-        let started = Instant::now();
-        pace.after_row(SLICE_BYTES).await.expect("continues");
-        started.elapsed()
+    fn pause_after_slice(pace: &Pace) -> Duration {
+        pace.pause_at(pace.started).expect("continues")
     }
 
-    #[tokio::test(start_paused = true)]
-    async fn a_scan_follows_its_demand() {
+    #[test]
+    fn a_scan_follows_its_demand() {
         let folder = tempfile::tempdir().expect("a directory");
         let demand = Demand::default();
-        let mut pace = Pace::new(&folder.path().join("a.db"), demand.clone());
-        assert!(pause_after_slice(&mut pace).await >= PAUSE);
+        let caller = Arc::new(());
+        let mut pace = Pace::new(
+            &folder.path().join("a.db"),
+            demand.clone(),
+            Arc::downgrade(&caller),
+        );
+        assert!(pause_after_slice(&pace) >= PAUSE);
         demand.renew(ScanSpeed::Full);
         demand.renew(ScanSpeed::Throttled);
-        assert_eq!(pause_after_slice(&mut pace).await, Duration::ZERO);
-        sleep(2 * ABANDONED_AFTER).await;
-        let ended = pace.after_row(SLICE_BYTES).await;
+        assert_eq!(pause_after_slice(&pace), Duration::ZERO);
+        let ended = pace.pause_at(Instant::now() + 2 * ABANDONED_AFTER);
+        assert!(matches!(ended, Err(ScanError::Abandoned)));
+        drop(caller);
+        let ended = pace.after_row(SLICE_BYTES);
         assert!(matches!(ended, Err(ScanError::Abandoned)));
     }
 
-    #[tokio::test(start_paused = true)]
-    async fn a_growing_wal_ends_the_pauses_and_then_the_scan() {
+    #[test]
+    fn a_growing_wal_ends_the_pauses_and_then_the_scan() {
         let folder = tempfile::tempdir().expect("a directory");
-        let mut pace = Pace::new(&folder.path().join("a.db"), Demand::default());
+        let caller = Arc::new(());
+        let mut pace = Pace::new(
+            &folder.path().join("a.db"),
+            Demand::default(),
+            Arc::downgrade(&caller),
+        );
         let wal = std::fs::File::create(folder.path().join("a.db-wal")).expect("a file");
         wal.set_len(LONG_WAL_BYTES + 1).expect("a sparse file");
-        assert_eq!(pause_after_slice(&mut pace).await, Duration::ZERO);
+        assert_eq!(pause_after_slice(&pace), Duration::ZERO);
         wal.set_len(MAX_WAL_BYTES + 1).expect("a sparse file");
-        let ended = pace.after_row(SLICE_BYTES).await;
+        let ended = pace.after_row(SLICE_BYTES);
         assert!(matches!(ended, Err(ScanError::WalTooLarge)));
     }
 }
