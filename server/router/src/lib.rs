@@ -197,8 +197,7 @@ impl Router {
             is_database_agreed: watch::Sender::new(true),
         });
         router.accounts.set_peers(PeerInvalidation::of(&router));
-        let max_delay = router.store.commit_delay();
-        Task::job("commit queue").spawn(commit::run(Arc::downgrade(&router), pending, max_delay));
+        Task::job("commit queue").spawn(commit::run(Arc::downgrade(&router), pending));
         router.peers().spawn_tasks();
         Task::job("cluster contact").spawn(access::watch_contact(Arc::downgrade(&router)));
         router

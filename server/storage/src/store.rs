@@ -1,7 +1,5 @@
 //! The trait that combines all others, and makes changes durable.
 
-use std::time::Duration;
-
 use futures_util::TryFutureExt;
 use futures_util::future::MapOk;
 use meerkat_base::future::Fut;
@@ -90,11 +88,6 @@ pub trait Store:
     fn is_shared(&self) -> bool {
         self.parts().is_shared
     }
-    /// Returns how long a message should wait, under load, for others to share the cost of its
-    /// commit.
-    fn commit_delay(&self) -> Duration {
-        self.parts().commit_delay
-    }
     /// Returns this process's id in [`Store::write_counts`].
     fn writer_id(&self) -> WriterId {
         self.parts().writer_id
@@ -150,8 +143,6 @@ pub trait Store:
 pub struct StoreParts<'a> {
     /// See [`Store::is_shared`].
     pub is_shared: bool,
-    /// See [`Store::commit_delay`].
-    pub commit_delay: Duration,
     /// See [`Store::writer_id`].
     pub writer_id: WriterId,
     /// See [`Store::pubsub`].

@@ -249,7 +249,6 @@ impl Store for Postgres {
     fn parts(&self) -> StoreParts<'_> {
         StoreParts {
             is_shared: true,
-            commit_delay: Duration::ZERO,
             writer_id: self.writer_id,
             pubsub: &self.sql,
             small_tables: &self.sql,

@@ -13,8 +13,6 @@ use super::codec::{encode_change, encode_save};
 use super::proposer::Proposal;
 use crate::sqlite::replica::entry::{ChangeOutcome, ReplicatedChange};
 
-/// The longest time that a message waits, under load, for others to share its batch.
-const COMMIT_DELAY: Duration = Duration::from_millis(3);
 /// The time for the last batch. It cannot be committed if Raft has already stopped.
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(1);
 /// The number of messages whose archive entries one change deletes.
@@ -25,7 +23,6 @@ impl Store for ReplicatedStore {
         let node = self.cluster.get().map_or(0, |cluster| cluster.node.0);
         StoreParts {
             is_shared: true,
-            commit_delay: COMMIT_DELAY,
             writer_id: writer_id(node, self.proposals.start.load(Ordering::Relaxed)),
             pubsub: self,
             small_tables: self,

@@ -78,10 +78,6 @@ use threads::ConnectionThread;
 use write_state::WriteState;
 use writer::{Committer, Durability, Job, SaveRequest, Writer};
 
-/// The longest time that a message waits for others to share its commit. A sync and its overhead
-/// cost as much as routing ten messages.
-const COMMIT_DELAY: Duration = Duration::from_millis(3);
-
 /// The store backed by an SQLite file. It holds the file's lock until it is closed.
 pub struct Sqlite {
     jobs: mpsc::Sender<Job>,
@@ -272,7 +268,6 @@ impl Store for Sqlite {
     fn parts(&self) -> StoreParts<'_> {
         StoreParts {
             is_shared: false,
-            commit_delay: COMMIT_DELAY,
             writer_id: WriterId::default(),
             pubsub: &self.sql,
             small_tables: &self.sql,

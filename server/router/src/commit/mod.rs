@@ -5,14 +5,14 @@
 //! messages and call the store. Senders serialize their own stanzas (`pending.rs`), and other tasks
 //! deliver them (`deliveries.rs`).
 //!
-//! Batches form under load: the task awaits one stanza and drains the rest. It may also wait for
-//! more (`pacing.rs`). A stanza that needs no save also passes through here if it follows one that
-//! does, so that a session's stanzas stay in order.
+//! Batches form under load: the task awaits one stanza and drains the rest (`batch.rs`). A stanza
+//! that needs no save also passes through here if it follows one that does, so that a session's
+//! stanzas stay in order.
 
+mod batch;
 mod deliveries;
 mod groups;
 mod held;
-mod pacing;
 mod pending;
 
 use std::sync::{Arc, Weak};
@@ -24,9 +24,9 @@ use tokio::sync::mpsc;
 use tokio::time::{Instant, timeout};
 
 use crate::{Handled, Router, retry_later_error};
+use batch::{add_ready, fill_batch};
 use deliveries::Deliveries;
 use held::InDoubtBatch;
-use pacing::{Pace, fill_batch};
 pub(crate) use pending::PendingStanza;
 use pending::{AfterSave, assign_ids};
 
@@ -186,22 +186,15 @@ impl Router {
     }
 }
 
-/// Runs the commit task until the router is dropped. `max_delay` is the time that a message may
-/// wait for others to share its commit.
-pub(crate) async fn run(
-    router: Weak<Router>,
-    mut pending: mpsc::Receiver<PendingStanza>,
-    max_delay: Duration,
-) {
-    let mut pace = Pace::new(max_delay);
+/// Runs the commit task until the router is dropped.
+pub(crate) async fn run(router: Weak<Router>, mut pending: mpsc::Receiver<PendingStanza>) {
     let mut deliveries = Deliveries::new();
     let mut batch = Vec::new();
     while let Some(stanza) = pending.recv().await {
         batch.push(stanza);
         let has_room = fill_batch(&mut batch, &mut pending);
-        if has_room && let Some(first) = batch.iter().find(|pending| pending.needs_save()) {
-            let first = first.routed.received_at;
-            pace.collect(first, &mut batch, &mut pending).await;
+        if has_room && batch.iter().any(PendingStanza::needs_save) {
+            add_ready(&mut batch, &mut pending).await;
         }
         let Some(router) = router.upgrade() else {
             return;

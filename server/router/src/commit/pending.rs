@@ -9,7 +9,7 @@ use smallvec::SmallVec;
 use tokio::time::Instant;
 use xmpp_core::{Jid, StanzaError};
 
-use super::pacing::Weight;
+use super::batch::Weight;
 use crate::hooks::{RoutedStanza, Verdict};
 use crate::{Router, retry_later_error};
 

@@ -559,7 +559,6 @@ impl Store for MemoryStore {
     fn parts(&self) -> StoreParts<'_> {
         StoreParts {
             is_shared: false,
-            commit_delay: Duration::ZERO,
             writer_id: self.writer_id,
             pubsub: self,
             small_tables: self,
