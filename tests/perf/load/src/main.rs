@@ -99,13 +99,7 @@ fn start(workload: &Workload) -> Result<bool> {
     let Some(report) = report.map_err(|_| LoadError::Timeout("--time-limit"))?? else {
         return Ok(true);
     };
-    if output.json {
-        let json =
-            serde_json::to_string(&report).map_err(|error| LoadError::File(error.to_string()))?;
-        println!("{json}");
-    } else {
-        print!("{report}");
-    }
+    report.print(output.json)?;
     Ok(report.faults.none())
 }
 

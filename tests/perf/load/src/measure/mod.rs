@@ -5,3 +5,4 @@ pub mod meter;
 pub mod process;
 pub mod report;
 pub mod sequence;
+mod usage;

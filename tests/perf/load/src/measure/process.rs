@@ -8,7 +8,7 @@ use serde::Serialize;
 use crate::error::{LoadError, Result};
 
 /// The unit of the times in `/proc/PID/stat`. USER_HZ is 100 on current Linux systems.
-const MICROSECONDS_PER_TICK: u64 = 10_000;
+pub(super) const MICROSECONDS_PER_TICK: u64 = 10_000;
 
 /// The ID of a process to measure.
 #[derive(Clone, Copy)]
@@ -43,13 +43,24 @@ impl Process {
     }
 
     pub fn cpu_time(self) -> Result<CpuTime> {
+        Ok(self.cpu_times()?.0)
+    }
+
+    /// Returns the total CPU time, and that of each live process without its children.
+    pub(super) fn cpu_times(self) -> Result<(CpuTime, Vec<(Process, CpuTime)>)> {
         let table = process_table()?;
         let mut total = CpuTime::default();
+        let mut members = Vec::new();
         for line in self.tree(&table)? {
+            let own = CpuTime {
+                user_us: line.user * MICROSECONDS_PER_TICK,
+                system_us: line.system * MICROSECONDS_PER_TICK,
+            };
+            members.push((Process(line.pid), own));
             total.user_us += (line.user + line.children_user) * MICROSECONDS_PER_TICK;
             total.system_us += (line.system + line.children_system) * MICROSECONDS_PER_TICK;
         }
-        Ok(total)
+        Ok((total, members))
     }
 
     pub fn memory(self) -> Result<Memory> {
@@ -59,11 +70,11 @@ impl Process {
         for line in self.tree(&table)? {
             let status =
                 fs::read_to_string(format!("/proc/{}/status", line.pid)).unwrap_or_default();
-            rss_kib += field_kib(&status, "VmRSS:").unwrap_or(0);
+            rss_kib += field(&status, "VmRSS:").unwrap_or(0);
             let rollup =
                 fs::read_to_string(format!("/proc/{}/smaps_rollup", line.pid)).unwrap_or_default();
             pss_kib = pss_kib
-                .zip(field_kib(&rollup, "Pss:"))
+                .zip(field(&rollup, "Pss:"))
                 .map(|(sum, pss)| sum + pss);
         }
         Ok(Memory { rss_kib, pss_kib })
@@ -169,7 +180,8 @@ fn machine_time(stat: &str) -> Option<CpuTime> {
     })
 }
 
-fn field_kib(text: &str, name: &str) -> Option<u64> {
+/// Returns the number after `name` at the start of a line.
+pub(super) fn field(text: &str, name: &str) -> Option<u64> {
     let line = text.lines().find_map(|line| line.strip_prefix(name))?;
     line.split_whitespace().next()?.parse().ok()
 }

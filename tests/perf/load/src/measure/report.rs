@@ -10,7 +10,8 @@ use serde_json::Value;
 use super::histogram::Latency;
 use super::meter::Meter;
 use super::process::{CpuTime, Measured, Memory, Process};
-use crate::error::Result;
+use super::usage::{Sample, Usage};
+use crate::error::{LoadError, Result};
 
 #[derive(Serialize)]
 pub struct Report {
@@ -50,6 +51,12 @@ pub struct ServerUse {
     pub cpu_percent: f64,
     /// The database's CPU time per operation. `None` without `--database-pid`.
     pub database_us_per_operation: Option<f64>,
+    /// `None` if `/proc/PID/io` is not readable.
+    pub server_disk_bytes_per_operation: Option<f64>,
+    /// The same for `--database-pid`.
+    pub database_disk_bytes_per_operation: Option<f64>,
+    /// Context switches, voluntary or not.
+    pub server_switches_per_operation: f64,
     pub memory_before: Memory,
     pub memory_after: Memory,
 }
@@ -72,9 +79,9 @@ pub struct Faults {
 pub struct Stopwatch {
     process: Option<Measured>,
     memory_before: Memory,
-    server: CpuTime,
-    database: Option<CpuTime>,
-    tool: CpuTime,
+    server: Option<Sample>,
+    database: Option<Sample>,
+    tool: Sample,
     machine: Option<CpuTime>,
     started: Instant,
 }
@@ -87,12 +94,12 @@ impl Stopwatch {
             .map(|of| of.server.memory())
             .transpose()?
             .unwrap_or_default();
-        let tool = Process::own().cpu_time()?;
-        let server = process
-            .map(|of| of.server.cpu_time())
-            .transpose()?
-            .unwrap_or_default();
-        let database = database_time(process)?;
+        let tool = Sample::of(Process::own())?;
+        let server = process.map(|of| Sample::of(of.server)).transpose()?;
+        let database = process
+            .and_then(|of| of.database)
+            .map(Sample::of)
+            .transpose()?;
         let machine = CpuTime::of_machine();
         Ok(Stopwatch {
             process,
@@ -113,15 +120,9 @@ impl Stopwatch {
         latency_us: Option<Latency>,
     ) -> Result<Phase> {
         let seconds = self.started.elapsed().as_secs_f64();
-        let server = self
-            .process
-            .map(|of| of.server.cpu_time())
-            .transpose()?
-            .map(|cpu| cpu.since(self.server));
-        let database = database_time(self.process)?
-            .zip(self.database)
-            .map(|(now, then)| now.since(then));
-        let tool = Process::own().cpu_time()?.since(self.tool);
+        let server = usage(self.process.map(|of| of.server), self.server)?;
+        let database = usage(self.process.and_then(|of| of.database), self.database)?;
+        let tool = Sample::of(Process::own())?.since(&self.tool);
         let machine = CpuTime::of_machine()
             .zip(self.machine)
             .map(|(now, then)| now.since(then).total_us());
@@ -130,11 +131,12 @@ impl Stopwatch {
             .map(|of| of.server.memory())
             .transpose()?
             .unwrap_or_default();
-        let each = |microseconds: u64| microseconds as f64 / operations.max(1) as f64;
-        let percent = |cpu: CpuTime| cpu.total_us() as f64 / seconds / 10_000.0;
+        let each = |total: f64| total / operations.max(1) as f64;
+        let percent = |used: Usage| used.cpu_us / seconds / 10_000.0;
+        let disk_bytes = |used: Usage| used.disk_bytes.map(|bytes| each(bytes as f64));
         let others = machine.zip(server).map(|(machine, server)| {
-            let ours = server.total_us() + tool.total_us() + database.map_or(0, CpuTime::total_us);
-            machine.saturating_sub(ours) as f64 / seconds / 10_000.0
+            let ours = server.cpu_us + tool.cpu_us + database.map_or(0.0, |used| used.cpu_us);
+            (machine as f64 - ours).max(0.0) / seconds / 10_000.0
         });
         Ok(Phase {
             name,
@@ -143,27 +145,42 @@ impl Stopwatch {
             seconds,
             per_second: operations as f64 / seconds,
             latency_us,
-            server: server.map(|cpu| ServerUse {
-                cpu_us_per_operation: each(cpu.total_us()),
-                user_us_per_operation: each(cpu.user_us),
-                system_us_per_operation: each(cpu.system_us),
-                cpu_percent: percent(cpu),
-                database_us_per_operation: database.map(|cpu| each(cpu.total_us())),
+            server: server.map(|used| ServerUse {
+                cpu_us_per_operation: each(used.cpu_us),
+                user_us_per_operation: each(used.cpu_us - used.system_us),
+                system_us_per_operation: each(used.system_us),
+                cpu_percent: percent(used),
+                database_us_per_operation: database.map(|used| each(used.cpu_us)),
+                server_disk_bytes_per_operation: disk_bytes(used),
+                database_disk_bytes_per_operation: database.and_then(disk_bytes),
+                server_switches_per_operation: each(used.switches as f64),
                 memory_before: self.memory_before,
                 memory_after,
             }),
-            tool_cpu_us_per_operation: each(tool.total_us()),
+            tool_cpu_us_per_operation: each(tool.cpu_us),
             tool_cpu_percent: percent(tool),
             others_cpu_percent: others,
         })
     }
 }
 
-fn database_time(process: Option<Measured>) -> Result<Option<CpuTime>> {
-    process
-        .and_then(|of| of.database)
-        .map(Process::cpu_time)
-        .transpose()
+fn usage(process: Option<Process>, earlier: Option<Sample>) -> Result<Option<Usage>> {
+    let now = process.map(Sample::of).transpose()?;
+    Ok(now.zip(earlier).map(|(now, earlier)| now.since(&earlier)))
+}
+
+impl Report {
+    /// Prints the report as a table, or as one line of JSON.
+    pub fn print(&self, json: bool) -> Result<()> {
+        if json {
+            let line =
+                serde_json::to_string(self).map_err(|error| LoadError::File(error.to_string()))?;
+            println!("{line}");
+        } else {
+            print!("{self}");
+        }
+        Ok(())
+    }
 }
 
 impl Faults {
@@ -256,6 +273,21 @@ impl fmt::Display for Phase {
                 "  {:<22} {} before, {} after",
                 "server memory", server.memory_before, server.memory_after
             )?;
+            for (name, value) in [
+                ("server disk bytes", server.server_disk_bytes_per_operation),
+                (
+                    "database disk bytes",
+                    server.database_disk_bytes_per_operation,
+                ),
+                (
+                    "server switches",
+                    Some(server.server_switches_per_operation),
+                ),
+            ] {
+                if let Some(value) = value {
+                    writeln!(f, "  {name:<22} {value:.2} per {}", self.unit)?;
+                }
+            }
         }
         writeln!(
             f,
