@@ -26,6 +26,8 @@ pub enum LoadError {
     Options(String),
     /// The named file or `/proc` entry cannot be read.
     File(String),
+    /// The `--hook` program failed, for this reason.
+    Hook(String),
 }
 
 pub type Result<T> = std::result::Result<T, LoadError>;
@@ -43,6 +45,7 @@ impl fmt::Display for LoadError {
             LoadError::Scram(reason) => write!(f, "SCRAM: {reason}"),
             LoadError::Options(reason) => write!(f, "options: {reason}"),
             LoadError::File(reason) => write!(f, "file: {reason}"),
+            LoadError::Hook(reason) => write!(f, "hook: {reason}"),
         }
     }
 }

@@ -21,10 +21,9 @@ use tokio::runtime::{Builder, Runtime};
 use tokio::time::timeout;
 
 use error::{LoadError, Result};
-use measure::report::Report;
 use options::Output;
 use workloads::{
-    archive, chat, idle, login, many_to_one, offline, presence, register, room, roster,
+    archive, chat, idle, login, many_to_one, offline, phones, presence, register, room, roster,
 };
 
 #[global_allocator]
@@ -67,6 +66,8 @@ enum Workload {
     Archive(archive::Archive),
     /// Hold idle sessions and measure the server's memory.
     Idle(idle::Idle),
+    /// Imitate mobile apps: app starts, encrypted chats and group chats, with read markers.
+    Phones(phones::Phones),
     /// Run a server that only relays bytes, to measure the least CPU time that any server needs.
     FloorServer(floor_server::FloorServer),
     /// Run a stub server that only forwards stanzas, to measure this tool itself.
@@ -89,18 +90,13 @@ fn main() -> ExitCode {
 /// Runs the workload and prints its report. Returns `false` if it found faults.
 fn start(workload: &Workload) -> Result<bool> {
     let Some(output) = workload.output() else {
-        runtime(1)?.block_on(workload.run())?;
-        return Ok(true);
+        return runtime(1)?.block_on(workload.run());
     };
     let limit = Duration::from_secs(output.time_limit);
     let runtime = runtime(output.threads)?;
-    let report = runtime.block_on(async { timeout(limit, workload.run()).await });
+    let faultless = runtime.block_on(async { timeout(limit, workload.run()).await });
     runtime.shutdown_background();
-    let Some(report) = report.map_err(|_| LoadError::Timeout("--time-limit"))?? else {
-        return Ok(true);
-    };
-    report.print(output.json)?;
-    Ok(report.faults.none())
+    faultless.map_err(|_| LoadError::Timeout("--time-limit"))?
 }
 
 fn runtime(threads: usize) -> Result<Runtime> {
@@ -127,12 +123,13 @@ impl Workload {
             Workload::Offline(options) => Some(&options.output),
             Workload::Archive(options) => Some(&options.output),
             Workload::Idle(options) => Some(&options.output),
+            Workload::Phones(options) => Some(&options.output),
             Workload::FloorServer(_) | Workload::EchoServer(_) => None,
         }
     }
 
-    async fn run(&self) -> Result<Option<Report>> {
-        match self {
+    async fn run(&self) -> Result<bool> {
+        let report = match self {
             Workload::Register(options) => register::run(options).await,
             Workload::Roster(options) => roster::run(options).await.map(Some),
             Workload::Chat(options) => chat::run(options).await.map(Some),
@@ -148,9 +145,16 @@ impl Workload {
             Workload::Offline(options) => offline::run(options).await.map(Some),
             Workload::Archive(options) => archive::run(options).await.map(Some),
             Workload::Idle(options) => idle::run(options).await.map(Some),
+            // This prints a report after each of its operations.
+            Workload::Phones(options) => return phones::run(options).await,
             // This blocks the runtime, which has no other task.
             Workload::FloorServer(options) => floor_server::run(options).map(|()| None),
             Workload::EchoServer(options) => echo_server::run(options).await.map(|()| None),
-        }
+        }?;
+        let Some((report, output)) = report.zip(self.output()) else {
+            return Ok(true);
+        };
+        report.print(output.json)?;
+        Ok(report.faults.none())
     }
 }

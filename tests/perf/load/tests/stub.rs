@@ -1,8 +1,10 @@
 //! Runs the tool against its stub server and its floor server. The tool must report every injected
 //! fault and no others.
 
-use std::io::{BufRead, BufReader};
+use std::io::{self, BufRead, BufReader, Read, Write};
+use std::net::{Shutdown, TcpListener, TcpStream};
 use std::process::{Child, Command, Output, Stdio};
+use std::thread;
 
 use serde_json::Value;
 
@@ -62,6 +64,41 @@ impl Stub {
         let report =
             report.unwrap_or_else(|_| panic!("{}", String::from_utf8_lossy(&output.stderr)));
         (output.status.code().unwrap(), report)
+    }
+
+    /// Returns the exit code and the reports of a short run of `phones`.
+    fn phones(&self, arguments: &str) -> (i32, Vec<Value>) {
+        let command = format!("phones --accounts 20 --warmup 0 --duration 0.4 {arguments}");
+        let output = self.run(&command.split(' ').collect::<Vec<_>>());
+        eprintln!("{}", String::from_utf8_lossy(&output.stderr));
+        let reports = serde_json::Deserializer::from_slice(&output.stdout).into_iter();
+        (
+            output.status.code().unwrap(),
+            reports.map(Result::unwrap).collect(),
+        )
+    }
+
+    /// Puts a proxy before the server that replaces text in its output.
+    fn replacing(mut self, from: &'static str, to: &'static str) -> Stub {
+        let address = format!("127.0.0.1:{}", self.port);
+        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+        self.port = listener.local_addr().unwrap().port().to_string();
+        thread::spawn(move || {
+            for mut client in listener.incoming().flatten() {
+                let mut server = TcpStream::connect(&address).unwrap();
+                let mut upstream = (client.try_clone().unwrap(), server.try_clone().unwrap());
+                thread::spawn(move || io::copy(&mut upstream.0, &mut upstream.1));
+                thread::spawn(move || {
+                    let mut buffer = vec![0; 1 << 18];
+                    while let Ok(bytes @ 1..) = server.read(&mut buffer) {
+                        let text = String::from_utf8_lossy(&buffer[..bytes]);
+                        client.write_all(text.replace(from, to).as_bytes())?;
+                    }
+                    client.shutdown(Shutdown::Both)
+                });
+            }
+        });
+        self
     }
 }
 
@@ -324,4 +361,75 @@ fn floor_saves_messages_in_a_new_file() {
         .unwrap();
     assert_eq!(second.status.code(), Some(3));
     assert!(std::fs::read_to_string(&journal).unwrap() == saved);
+}
+
+#[test]
+fn floor_serves_every_operation_of_phones() {
+    let (code, reports) = Stub::floor(&[]).phones("reconnect,setup,start,chat,group,mixed");
+    assert_eq!(code, 0, "{reports:?}");
+    let expected = [
+        ("reconnect", 20),
+        ("setup", 20),
+        ("start", 4),
+        ("chat", 8),
+        ("group", 2),
+        ("mixed", 14),
+    ];
+    assert_eq!(reports.len(), expected.len());
+    for (report, (name, operations)) in reports.iter().zip(expected) {
+        assert_eq!(report["scenario"], format!("phones-{name}"));
+        assert_eq!(report["phases"][0]["operations"], operations, "{report}");
+    }
+    assert_eq!(reports[4]["phases"][0]["latency_us"]["count"], 2 * 19);
+}
+
+#[test]
+fn floor_saves_what_phones_need_to_be_durable() {
+    let folder = tempfile::tempdir().unwrap();
+    let journal = folder.path().join("journal");
+    let floor = Stub::floor(&["--sync", journal.to_str().unwrap()]);
+    assert_eq!(floor.phones("chat,group --separate-writes").0, 0);
+    let saved = std::fs::read_to_string(&journal).unwrap();
+    let count = |text| saved.matches(text).count();
+    assert_eq!(count("<composing "), 0);
+    assert_eq!(count("<encrypted "), 8 + 2);
+    assert_eq!(count("<received "), 8);
+    assert_eq!(count("<displayed xmlns='urn:xmpp:chat-markers"), 8 + 2 * 4);
+    assert_eq!(count("<publish "), 8 + 2 * 4);
+}
+
+#[test]
+fn phones_detect_faults() {
+    // The third group of an ID is 4002 for a receipt, 4003 for a publish, and from 4004 for markers.
+    let cases = [
+        ("chat", "-4002-8", "-none-8", "lost"),
+        ("chat", "-4003-8", "-none-8", "lost"),
+        ("group", "-4005-8", "-4004-8", "duplicated"),
+        ("chat", "<a xmlns", "<b xmlns", "unacknowledged"),
+        ("reconnect", "queryid='page-", "queryid='", "errors"),
+        (
+            "reconnect",
+            "<presence ",
+            "<presence type='error' ",
+            "errors",
+        ),
+    ];
+    thread::scope(|scope| {
+        for (operation, from, to, name) in cases {
+            scope.spawn(move || {
+                let floor = Stub::floor(&[]).replacing(from, to);
+                let (code, reports) = floor.phones(&format!("{operation} --drain 2"));
+                assert_eq!(code, 1, "{from}");
+                assert!(fault(&reports[0], name) > 0, "{from}: {reports:?}");
+            });
+        }
+    });
+}
+
+#[test]
+fn hook_runs_around_each_interval() {
+    let arguments = ["phones", "reconnect", "--accounts", "20", "--hook", "echo"];
+    let output = Stub::floor(&[]).run(&arguments);
+    let calls = String::from_utf8_lossy(&output.stderr);
+    assert_eq!(calls, "begin phones-reconnect\nend phones-reconnect\n");
 }

@@ -24,6 +24,8 @@ pub struct Connection {
     unwritten: Vec<u8>,
     /// The progress of the client's login.
     pub login: Login,
+    /// The number of the phone, if the client belongs to the `phones` workload.
+    pub phone: Option<usize>,
 }
 
 impl Connection {
@@ -37,6 +39,7 @@ impl Connection {
             incomplete: Vec::new(),
             unwritten: Vec::new(),
             login: Login::default(),
+            phone: None,
         })
     }
 

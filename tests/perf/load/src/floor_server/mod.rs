@@ -6,7 +6,9 @@
 
 mod connection;
 mod journal;
+mod phones;
 mod protocol;
+mod templates;
 
 use std::collections::HashMap;
 use std::io::{self, ErrorKind};
@@ -21,6 +23,7 @@ use mio::{Events, Interest, Poll, Token};
 use crate::error::{LoadError, Result};
 use connection::Connection;
 use journal::Journal;
+use phones::Phones;
 use protocol::{Request, Responder, Step};
 
 const LISTENER: Token = Token(0);
@@ -50,6 +53,7 @@ pub fn run(options: &FloorServer) -> Result<()> {
         sessions: HashMap::new(),
         last_token: LISTENER,
         responder: Responder::new(&options.password)?,
+        phones: Phones::new(),
         journal: options.sync.as_deref().map(Journal::create).transpose()?,
     };
     let mut listener = TcpListener::bind(SocketAddr::from(([127, 0, 0, 1], options.port)))?;
@@ -86,6 +90,7 @@ struct Relay {
     sessions: HashMap<Vec<u8>, Token>,
     last_token: Token,
     responder: Responder,
+    phones: Phones,
     journal: Option<Journal>,
 }
 
@@ -111,12 +116,19 @@ impl Relay {
         // Events are edge-triggered, and only a full buffer can leave input in the socket.
         let mut more = event.is_readable();
         while more {
-            let filled = find(&mut self.connections, token)?.read(buffer)?;
+            let connection = find(&mut self.connections, token)?;
+            let filled = connection.read(buffer)?;
             more = filled == buffer.len();
             let mut input = &buffer[..filled];
-            while let Some((request, rest)) = Request::split(input)? {
-                self.handle(token, request)?;
-                input = rest;
+            if let Some(phone) = connection.phone {
+                let rest = self.phones.handle(phone, input);
+                self.flush_phones()?;
+                input = rest?;
+            } else {
+                while let Some((request, rest)) = Request::split(input)? {
+                    self.handle(token, request)?;
+                    input = rest;
+                }
             }
             find(&mut self.connections, token)?.unread(input)?;
         }
@@ -140,6 +152,7 @@ impl Relay {
             Step::Bind => {
                 let user = connection.login.user.as_bytes();
                 self.sessions.insert(user.to_vec(), token);
+                connection.phone = self.phones.bind(token, &connection.login.user, element);
                 Ok(())
             }
             Step::Close => Err(LoadError::Closed),
@@ -161,12 +174,34 @@ impl Relay {
         Ok(())
     }
 
+    /// Completes a phone's read with at most one sync, and one write to each recipient.
+    fn flush_phones(&mut self) -> Result<()> {
+        if let Some(journal) = &mut self.journal
+            && !self.phones.unsaved.is_empty()
+        {
+            journal.save(&self.phones.unsaved)?;
+        }
+        self.phones.unsaved.clear();
+        while let Some((token, output)) = self.phones.next_output() {
+            if let Some(recipient) = self.connections.get_mut(&token)
+                && recipient.send(&output, self.poll.registry()).is_err()
+            {
+                self.close(token);
+            }
+        }
+        Ok(())
+    }
+
     fn close(&mut self, token: Token) {
         // Closing the socket also removes it from epoll.
-        if let Some(connection) = self.connections.remove(&token)
-            && self.sessions.get(connection.login.user.as_bytes()) == Some(&token)
-        {
+        let Some(connection) = self.connections.remove(&token) else {
+            return;
+        };
+        if self.sessions.get(connection.login.user.as_bytes()) == Some(&token) {
             self.sessions.remove(connection.login.user.as_bytes());
+            if let Some(phone) = connection.phone {
+                self.phones.leave(phone);
+            }
         }
     }
 }

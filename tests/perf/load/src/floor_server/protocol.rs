@@ -101,7 +101,9 @@ impl Responder {
             Step::Open if login.user.is_empty() => header(&format!(
                 "<mechanisms xmlns='{SASL}'><mechanism>SCRAM-SHA-1</mechanism></mechanisms>"
             )),
-            Step::Open => header("<bind xmlns='urn:ietf:params:xml:ns:xmpp-bind'/>"),
+            Step::Open => header(
+                "<bind xmlns='urn:ietf:params:xml:ns:xmpp-bind'/><sm xmlns='urn:xmpp:sm:3'/>",
+            ),
             Step::Auth => challenge(&sasl_text(element, "auth")?, login)?,
             Step::Proof => self.success(&sasl_text(element, "response")?, login)?,
             Step::Bind => format!(

@@ -7,7 +7,7 @@ use std::time::Instant;
 use super::histogram::Histogram;
 
 /// Maximum number of error messages kept. Further errors are only counted.
-const PROBLEMS_MAX: usize = 5;
+pub const PROBLEMS_MAX: usize = 5;
 
 pub struct Meter {
     /// A random number that every stanza of this run carries.

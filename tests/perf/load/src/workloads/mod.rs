@@ -20,6 +20,7 @@ pub mod idle;
 pub mod login;
 pub mod many_to_one;
 pub mod offline;
+pub mod phones;
 pub mod presence;
 pub mod register;
 pub mod room;

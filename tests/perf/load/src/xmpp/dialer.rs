@@ -124,8 +124,11 @@ impl Dialer {
         self.resumed.load(Ordering::Relaxed)
     }
 
+    /// Returns the account's keys, or else those of another, which fit if both have the same salt.
     pub fn keys(&self, account: usize, algorithm: Algorithm) -> Option<Keys> {
-        self.keys.lock().ok()?.get(&(account, algorithm)).cloned()
+        let kept = self.keys.lock().ok()?;
+        let other = || Some(kept.iter().find(|((_, of), _)| *of == algorithm)?.1);
+        kept.get(&(account, algorithm)).or_else(other).cloned()
     }
 
     pub fn keep_keys(&self, account: usize, algorithm: Algorithm, keys: Option<Keys>) {

@@ -80,6 +80,16 @@ impl Inbox {
         self.filled = (self.filled + bytes).min(self.buffer.len());
     }
 
+    /// Frees the buffer if all input is consumed.
+    pub fn shrink(&mut self) {
+        if self.start == self.filled {
+            *self = Inbox {
+                depth: self.depth,
+                ..Inbox::new()
+            };
+        }
+    }
+
     /// Returns the next complete frame, or `None` if more input is needed.
     pub fn next_frame(&mut self) -> Result<Option<Frame>> {
         loop {

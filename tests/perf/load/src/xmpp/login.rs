@@ -50,6 +50,15 @@ impl Dialer {
         Ok(session)
     }
 
+    /// Authenticates and disconnects, so that the account's next login has its SCRAM keys or token.
+    pub async fn prepare_credentials(&self, account: usize) -> Result<()> {
+        if self.mechanism == Mechanism::Fast {
+            return self.log_in_fast(account).await.map(drop);
+        }
+        let (wire, features) = self.open_stream().await?;
+        self.authenticate(wire, &features, account).await.map(drop)
+    }
+
     async fn log_in_by_steps(
         &self,
         login_options: LoginOptions<'_>,

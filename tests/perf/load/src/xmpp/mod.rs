@@ -3,6 +3,7 @@
 //! It assumes well-formed XML from the server, never blocks on one session, and allocates nothing
 //! per message.
 
+pub mod caps;
 pub mod dialer;
 mod fast;
 pub mod inbox;

@@ -61,6 +61,25 @@ impl Session {
             .map_or(0, |management| sent.saturating_sub(management.acknowledged))
     }
 
+    /// Like `unacknowledged`, but counts only the stanzas before the last `<r/>`.
+    pub fn awaiting_acknowledgement(&self) -> u64 {
+        self.management.as_ref().map_or(0, |management| {
+            management.requested.saturating_sub(management.acknowledged)
+        })
+    }
+
+    /// Queues an unrequested acknowledgement of all received stanzas.
+    pub fn acknowledge(&mut self) {
+        if let Some(management) = &self.management {
+            management.acknowledge(&mut self.wire.outbox);
+        }
+    }
+
+    /// Frees the input buffer, which a burst may have enlarged.
+    pub fn shrink(&mut self) {
+        self.wire.inbox.shrink();
+    }
+
     pub fn managed(&self) -> bool {
         self.management.is_some()
     }
@@ -199,6 +218,13 @@ impl Session {
     }
 }
 
+impl Management {
+    fn acknowledge(&self, outbox: &mut Outbox) {
+        let acknowledgement = format!("<a xmlns='urn:xmpp:sm:3' h='{}'/>", self.received);
+        outbox.other().extend_from_slice(acknowledgement.as_bytes());
+    }
+}
+
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Kind {
     Message,
@@ -231,10 +257,7 @@ fn answer(
 ) -> Result<()> {
     match (kind, management) {
         (Kind::StreamError, _) => return Err(LoadError::Stream(scan::excerpt(stanza))),
-        (Kind::Request, Some(management)) => {
-            let acknowledgement = format!("<a xmlns='urn:xmpp:sm:3' h='{}'/>", management.received);
-            outbox.other().extend_from_slice(acknowledgement.as_bytes());
-        }
+        (Kind::Request, Some(management)) => management.acknowledge(outbox),
         (Kind::Acknowledgement, Some(management)) => {
             let handled =
                 scan::attribute_text(scan::start_tag(stanza), "h").and_then(|h| h.parse().ok());
@@ -266,7 +289,8 @@ fn answer_query(stanza: &[u8], outbox: &mut Outbox) {
     }
     let id = scan::attribute_text(tag, "id").unwrap_or_default();
     let to = scan::attribute_text(tag, "from").map(|from| format!(" to='{}'", scan::escape(&from)));
-    let end = super::pep::info(stanza).map_or("/>".into(), |info| format!(">{info}</iq>"));
+    let info = super::pep::info(stanza).or_else(|| super::caps::info(stanza));
+    let end = info.map_or("/>".into(), |info| format!(">{info}</iq>"));
     let answer = format!(
         "<iq type='result' id='{}'{}{end}",
         scan::escape(&id),
