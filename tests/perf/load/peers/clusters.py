@@ -35,8 +35,9 @@ class Node(Server):
     def __init__(self, number, cluster):
         kind, save, port = cluster.kind, cluster.save, cluster.port
         cores = (cluster.cores[(number - 1) % len(cluster.cores)], cluster.tool_core)
-        archive = "sqlite" if cluster.store == "sqlite" else None
-        super().__init__(kind, cluster.folder, port, cores, cluster.binaries, save, archive)
+        # This enables the archive in the main database, which `fill` selects.
+        archive = "sqlite" if cluster.store == "sqlite" or cluster.phones else None
+        super().__init__(kind, cluster.folder, port, cores, cluster.binaries, save, archive, pep=cluster.phones)
         self.folder = cluster.folder / f"{kind}{number}"
         self.address = f"127.10.0.{number}"
         # One register of Erlang nodes for all of them has the part before the @ only once.
@@ -100,8 +101,8 @@ class Node(Server):
 class Cluster:
     """`count` running nodes with no accounts. The cores are dealt out to the nodes; the tool's is Postgres's, too."""
 
-    def __init__(self, kind, count, folder, port, cores, tool_core, binaries, save, tool, store="postgres"):
-        self.store = store
+    def __init__(self, kind, count, folder, port, cores, tool_core, binaries, save, tool, store="postgres", phones=False):
+        self.store, self.phones = store, phones
         self.kind, self.count, self.folder, self.port = kind, count, folder / "cluster", port
         self.cores, self.tool_core, self.binaries, self.save, self.tool = cores, tool_core, binaries, save, tool
         self.epmd_port = port + 4
@@ -122,7 +123,7 @@ class Cluster:
         if self.kind != "meerkat":
             self.epmd = self.start_epmd()
         elif self.store == "postgres":
-            self.database = Postgres(self.folder / "postgres", self.port + 2, self.tool_core)
+            self.database = Postgres(self.folder / "postgres", self.port + 2, self.tool_core, self.phones)
         self.nodes = [Node(number + 1, self) for number in range(self.count)]
         wanted = json.dumps([node.to_start() for node in self.nodes])
         with open(self.folder / "output", "wb") as output:

@@ -14,5 +14,5 @@ class FloorServer(Server):
         sync = ["--sync", str(self.folder / "data/journal")] if self.save == "always" else []
         return [str(self.tool), "floor-server", "--port", str(self.port), *sync], {}
 
-    def make_accounts(self, count):
+    def make_accounts(self, count, from_passwords=False):
         """Does nothing: the floor accepts every account."""

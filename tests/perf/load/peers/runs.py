@@ -8,7 +8,7 @@ def disturbance(report):
     """What neither the server nor the tool used, in percent of a core; a failed run is repeated, too."""
     if "error" in report:
         return float("inf")
-    return max(phase["others_cpu_percent"] or 0 for phase in report["phases"])
+    return max((phase["others_cpu_percent"] or 0 for phase in report["phases"]), default=0)
 
 
 def wait_until_quiet(options):

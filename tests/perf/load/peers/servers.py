@@ -8,6 +8,8 @@ import subprocess
 import time
 from pathlib import Path
 
+from credentials import accounts_csv
+
 HERE = Path(__file__).resolve().parent
 POSTGRES = Path("/usr/lib/postgresql/15/bin")
 CHECKOUT = HERE.parents[3]
@@ -15,7 +17,8 @@ CONFIGURATIONS = {"prosody": "prosody.cfg.lua", "ejabberd": "ejabberd.yml", "mee
 START_SECONDS = 60
 STOP_SECONDS = 30
 # Only for the rows that need it: it costs the peers something at each presence.
-PEP = {"prosody": '"pep";', "ejabberd": "mod_pubsub: {plugins: [flat, pep]}", "meerkat": '[modules.pubsub]\npublishes_per_second = "none"'}
+PEP = {"prosody": '"pep"; "bookmarks";', "ejabberd": "mod_pubsub: {plugins: [flat, pep]}",
+       "meerkat": '[modules.pubsub]\npublishes_per_second = "none"'}
 
 
 # What is filled in for @ARCHIVE@.
@@ -73,9 +76,11 @@ class Server:
 
     address = "127.0.0.1"
 
-    def __init__(self, kind, folder, port, cores, binaries, save="always", archive=None, streamed=False, pep=False):
+    def __init__(self, kind, folder, port, cores, binaries, save="always", archive=None, streamed=False, pep=False,
+                 counted=False):
         """`archive`: where one is kept, if it is; `streamed`: events go to a Kafka. A database or broker beside the
-        server gets the tool's core."""
+        server gets the tool's core. `counted`: PostgreSQL counts its statements."""
+        self.counted = counted
         self.kind, self.folder, self.port, self.direct = kind, folder / kind, port, port + 1
         self.http = port + 5
         self.core, self.other_core = cores
@@ -91,9 +96,12 @@ class Server:
             # Without its driver ejabberd still delivers messages, slowly, and archives none.
             if self.kind == "ejabberd" and not any(Path("/usr/lib/erlang/lib").glob("p1_pgsql*")):
                 raise Unavailable("ejabberd's PostgreSQL driver is not installed (apt-get install erlang-p1-pgsql)")
-            self.database = Postgres(self.folder / "postgres", self.port + 2, self.other_core)
+            self.database = Postgres(self.folder / "postgres", self.port + 2, self.other_core, self.counted)
         if self.streamed:
             self.broker = Kafka(self.folder / "kafka", self.port + 3, self.other_core)
+        return self.start()
+
+    def start(self):
         command, environment = self.configured()
         with open(self.folder / "output", "wb") as output:
             self.process = subprocess.Popen(
@@ -178,16 +186,21 @@ class Server:
             try:
                 for port in self.listening_ports:
                     socket.create_connection((self.address, port), 1).close()
-                time.sleep(1)
-                return
+                if self.kind in ("prosody", "ejabberd"):
+                    # They may listen before all their modules have started.
+                    time.sleep(1)
+                if self.kind != "meerkat" or (self.folder / "data/ctl.sock").exists():
+                    return
             except OSError:
-                time.sleep(0.2)
+                pass
+            time.sleep(0.05)
         raise RuntimeError(f"{self.kind} did not come up, see {self.folder}/output")
 
-    def make_accounts(self, count):
+    def make_accounts(self, count, from_passwords=False):
+        """`from_passwords`: Meerkat derives the credentials itself, which takes much longer."""
         if self.kind == "meerkat" and (self.binaries / "meerkatctl").exists():
             accounts = subprocess.run([self.tool, "register", "--csv", "--count", str(count)],
-                                      check=True, capture_output=True).stdout
+                                      check=True, capture_output=True).stdout if from_passwords else accounts_csv(count)
             listing = self.folder / "accounts.csv"
             listing.write_bytes(accounts)
             subprocess.run([self.binaries / "meerkatctl", "--socket", self.folder / "data/ctl.sock", "account",
@@ -217,7 +230,7 @@ class Server:
 class Postgres:
     """A PostgreSQL of its own, as shipped: fsync is on."""
 
-    def __init__(self, folder, port, core):
+    def __init__(self, folder, port, core, counted=False):
         if not (POSTGRES / "initdb").exists():
             raise Unavailable("PostgreSQL is not installed (apt-get install postgresql-15)")
         self.folder, self.port, self.password = folder, port, "bench"
@@ -232,6 +245,8 @@ class Postgres:
         self.run("initdb", "-D", folder / "data", "-U", "postgres", "-A", "scram-sha-256",
                  f"--pwfile={folder}/password", "-E", "UTF8", "--locale=C.UTF-8")
         options = f"-p {port} -k {folder} -c listen_addresses=127.0.0.1"
+        if counted:
+            options += " -c shared_preload_libraries=pg_stat_statements"
         self.run("pg_ctl", "-D", folder / "data", "-l", folder / "log", "-w", "-o", options, "start",
                  before=["taskset", "-c", str(core)])
         self.pid = int((folder / "data/postmaster.pid").read_text().split()[0])
@@ -242,6 +257,11 @@ class Postgres:
         command = [*before, "runuser", "-u", "postgres", "--", POSTGRES / program, *map(str, arguments)]
         subprocess.run(command, check=True, stdout=subprocess.DEVNULL, cwd="/",
                        env={**os.environ, "PGPASSWORD": self.password})
+
+    def query(self, statement: str) -> str:
+        """Runs a statement in the maintenance database, so that it is not counted with the server's."""
+        url = self.url.removesuffix("bench") + "postgres"
+        return subprocess.check_output([POSTGRES / "psql", "-XAtq", "-c", statement, url], text=True, timeout=STOP_SECONDS)
 
     def load(self, schema):
         self.run("psql", "-q", "-h", self.folder, "-p", self.port, "-U", "postgres", "-d", "bench", "-f", schema)

@@ -4,13 +4,14 @@ import copy
 import sys
 from pathlib import Path
 
+import phones
 from runs import disturbance
 from servers import Unavailable
 
 from .rows import DURABLE_FLOOR, FLOOR, rows
 from .table import Results, details, earlier, summary
 
-# With these, a run takes less than ten minutes.
+# With these, a run takes about ten minutes.
 DEFAULTS = {"runs": 1, "warmup": 2, "duration": 6, "settle": 5, "retries": 0, "patience": 3}
 SPACING = {"even": "evenly spaced", "random": "random (a Poisson process)"}
 
@@ -21,6 +22,8 @@ def add_arguments(parser):
     group.add_argument("--targets", action="store_true",
                        help=f"print the table of targets; ignores --servers, and changes the defaults to {defaults}")
     group.add_argument("--before", type=Path, metavar="PATH", help="with --targets: also measure this earlier meerkat binary")
+    group.add_argument("--without", type=lambda names: names.split(","), default=[], metavar="COLUMNS",
+                       help="with --targets: skip these columns of --servers, comma-separated")
     group.add_argument("--arrivals", choices=SPACING, default="even",
                        help="with --targets: the spacing of messages at a fixed rate (%(default)s)")
     group.add_argument("--idle-sessions", type=int, default=2000, help="with --targets: sessions to hold (%(default)s)")
@@ -35,21 +38,26 @@ def run(options, folder, measure):
     reports = {}
     # The servers of a workload run back to back, so that a drift in the machine's speed affects them alike.
     for _ in range(options.runs):
+        # The rows of the phones workload are phases of one command.
+        measured = {}
         for workload, columns in steps.items():
             for column in columns:
-                print(f"  {workload.name} {column}", file=sys.stderr)
-                try:
-                    if column in earlier_columns:
-                        report = measure(workload, earlier_columns[column], options_before, folder)
-                    else:
-                        report = measure(workload, column, options, folder)
-                except Unavailable as reason:
-                    print(f"left out: {column}: {reason}", file=sys.stderr)
+                server, key = earlier_columns.get(column, column), (workload.command, column)
+                if server in options.without:
                     continue
+                if key not in measured:
+                    print(f"  {workload.name} {column}", file=sys.stderr)
+                    try:
+                        measured[key] = measure(workload, server, options if server == column else options_before, folder)
+                    except Unavailable as reason:
+                        print(f"left out: {column}: {reason}", file=sys.stderr)
+                        continue
+                report = phones.only(workload.name, measured[key]) if workload.name in phones.ROWS else measured[key]
                 reports.setdefault(f"{workload.name}/{column}", []).append(report)
     results = Results(reports)
-    parts = [method(options, reports), summary(chosen, results, bool(options.before)), details(steps, results)]
-    return "\n".join(parts), reports
+    parts = [method(options, reports), summary(chosen, results, bool(options.before)), phones.table(reports),
+             details(steps, results)]
+    return "\n".join(filter(None, parts)), reports
 
 
 def choose(options):
@@ -66,7 +74,8 @@ def plan(chosen, with_before):
     """Returns the columns to measure for each workload. Targets share their measurements."""
     steps = {}
     for target in (target for targets in chosen.values() for target in targets):
-        floors = [FLOOR, DURABLE_FLOOR] if target.floor == DURABLE_FLOOR else [target.floor]
+        as_sum = target.floor == DURABLE_FLOOR and target.workload.name not in phones.ROWS
+        floors = [FLOOR, DURABLE_FLOOR] if as_sum else [target.floor]
         columns = [*floors, earlier(target.meerkat) if with_before else None, target.meerkat, *target.peers]
         planned = steps.setdefault(target.workload, [])
         planned += [column for column in columns if column and column not in planned]
@@ -90,7 +99,8 @@ def with_earlier_binary(options, folder):
 def method(options, reports):
     text = (f"Runs per figure: {options.runs}, of {options.duration:g} s each. The server is on core {options.server_core}, "
             f"and the load tool on core {options.tool_core}.\nMessages at a fixed rate are {SPACING[options.arrivals]}. "
-            "The floor at 500/s is the relay plus one write and `fdatasync`.\n")
+            "The floor at 500/s is the relay plus one write and `fdatasync`.\n"
+            "The peers keep archives only for phones, whose operations are always at random intervals.\n")
     disturbed = [name for name, runs in reports.items()
                  if any(report.get("scenario") not in (None, "idle") and disturbance(report) > options.quiet_percent
                         for report in runs)]

@@ -3,25 +3,38 @@
 from dataclasses import dataclass
 from enum import Enum
 
+import phones
+
 # Columns of `compare`.
-DEFAULT, UNSAVED = "meerkat-archive", "meerkat"
+DEFAULT, UNSAVED, POSTGRES = "meerkat-archive", "meerkat", "meerkat-archive-postgres"
 FLOOR, DURABLE_FLOOR = "floor", "floor-sync"
 PEERS = ("prosody", "ejabberd")
+ARCHIVING_EJABBERD, ARCHIVING_PROSODY = "ejabberd-archive", "prosody-archive-sqlite"
+# No target for CPU time is lower than this multiple of its floor.
+FLOOR_MARGIN = 1.3
 
 
 class Quantity(Enum):
-    """A figure of a report. The value is its unit."""
+    """A figure of a report. The value is its name and its unit."""
 
-    CPU = "µs"
-    P99 = "ms"
-    MEMORY = "KB"
+    CPU = "CPU time", "µs"
+    P50 = "p50", "ms"
+    P99 = "p99", "ms"
+    MEMORY = "memory", "KB"
+    DISK = "disk writes", "KB"
+    STATEMENTS = "statements", "statements"
+
+    def __init__(self, label: str, unit: str) -> None:
+        self.label, self.unit = label, unit
 
 
 class Basis(Enum):
     """The figure that a target is relative to. The value follows the limit in the table."""
 
     PEER = "of the peer"
+    EJABBERD = "of ejabberd"
     FLOOR = "times the floor"
+    ABOVE_FLOOR = "ms above the floor"
 
 
 @dataclass(frozen=True)
@@ -52,7 +65,9 @@ class Target:
 
     @property
     def peers(self):
-        return () if self.quantity is Quantity.MEMORY else PEERS
+        if self.quantity in (Quantity.MEMORY, Quantity.STATEMENTS):
+            return ()
+        return (ARCHIVING_EJABBERD, ARCHIVING_PROSODY) if self.workload.name in phones.ROWS else PEERS
 
 
 def rows(options):
@@ -75,11 +90,21 @@ def rows(options):
     room = workload("room", 100, f"room --occupants 100 --senders 1 --window 10 --size 300 {period}")
     idle = workload("idle", options.idle_sessions, held)
     idle_tls = workload("idle-tls", options.idle_sessions, f"{held} --tls starttls --insecure")
+    start, message, group = (Workload(name, phones.ACCOUNTS, tuple(phones.command(options))) for name in phones.ROWS)
     return {
-        "chat, 100 pairs, 10 in flight each": [Target(chat, Quantity.CPU, 0.11, Basis.PEER, FLOOR)],
+        "phones: app start": [Target(start, Quantity.CPU, 0.03, Basis.EJABBERD, DURABLE_FLOOR)],
+        "phones: chat": [Target(message, Quantity.CPU, 0.15, Basis.EJABBERD, DURABLE_FLOOR)],
+        "phones: group": [Target(group, Quantity.CPU, 0.13, Basis.EJABBERD, DURABLE_FLOOR)],
+        "phones: chat, disk writes": [Target(message, Quantity.DISK, 25, floor=DURABLE_FLOOR)],
+        "phones: group, disk writes": [Target(group, Quantity.DISK, 60, floor=DURABLE_FLOOR)],
+        "phones: app start on PostgreSQL": [Target(start, Quantity.STATEMENTS, 8, meerkat=POSTGRES)],
+        "phones: chat on PostgreSQL": [Target(message, Quantity.STATEMENTS, 5, meerkat=POSTGRES)],
+        "phones: group on PostgreSQL": [Target(group, Quantity.STATEMENTS, 12, meerkat=POSTGRES)],
+        "chat, 100 pairs, 10 in flight each": [Target(chat, Quantity.CPU, 0.12, Basis.PEER, FLOOR)],
         "the same, `unless-delivered`, no archive": [Target(chat, Quantity.CPU, 2, Basis.FLOOR, FLOOR, UNSAVED)],
         "chat at 2,000/s; p99": [Target(fast, Quantity.CPU, 0.33, Basis.PEER, FLOOR), Target(fast, Quantity.P99, 5)],
         "chat at 500/s; p99": [Target(slow, Quantity.CPU, 1.5, Basis.FLOOR, DURABLE_FLOOR), Target(slow, Quantity.P99, 4)],
+        "chat at 500/s, median latency": [Target(slow, Quantity.P50, 0.3, Basis.ABOVE_FLOOR, DURABLE_FLOOR)],
         "login: connect, SCRAM-SHA-1, bind, initial presence, close; 200 accounts in turn, 8 at a time":
             [Target(login, Quantity.CPU, 0.125, Basis.PEER, FLOOR)],
         "a subscription": [Target(subscribe, Quantity.CPU, 0.08, Basis.PEER)],

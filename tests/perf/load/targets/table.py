@@ -2,9 +2,11 @@
 
 import statistics
 
+import phones
+from formatting import markdown, number
 from runs import faults
 
-from .rows import DURABLE_FLOOR, FLOOR, Basis, Quantity
+from .rows import ARCHIVING_EJABBERD, DURABLE_FLOOR, FLOOR, FLOOR_MARGIN, Basis, Quantity, Target
 
 
 def earlier(column):
@@ -33,8 +35,10 @@ class Results:
         figures = self.figures(workload, column, quantity)
         return statistics.median(figures) if figures else None
 
-    def better_peer(self, target):
-        """Returns the peer with the least CPU time, or None unless all peers have a figure."""
+    def peer(self, target):
+        """Returns ejabberd for phones. Otherwise returns the peer with the least CPU time, if all peers have a figure."""
+        if ARCHIVING_EJABBERD in target.peers:
+            return ARCHIVING_EJABBERD
         times = {peer: self.median(target.workload, peer, Quantity.CPU) for peer in target.peers}
         return min(times, key=times.get) if times and None not in times.values() else None
 
@@ -43,9 +47,11 @@ class Results:
         own = self.median(target.workload, column, target.quantity)
         if own is None or target.basis is None:
             return own
-        other = target.floor if target.basis is Basis.FLOOR else self.better_peer(target)
+        other = target.floor if target.basis in (Basis.FLOOR, Basis.ABOVE_FLOOR) else self.peer(target)
         basis = self.median(target.workload, other, target.quantity)
-        return own / basis if basis else None
+        if not basis:
+            return None
+        return own - basis if target.basis is Basis.ABOVE_FLOOR else own / basis
 
 
 def figure(workload, report, quantity):
@@ -56,8 +62,13 @@ def figure(workload, report, quantity):
     phase = report["phases"][0]
     if not phase["operations"]:
         return None
-    if quantity is Quantity.P99:
-        return phase["latency_us"]["p99"] / 1000 if phase["latency_us"] else None
+    if quantity is Quantity.DISK:
+        # A file system in memory reports no writes, which must not meet a target.
+        return phones.disk_kilobytes(phase) or None
+    if quantity is Quantity.STATEMENTS:
+        return phase.get("statements_per_operation")
+    if quantity in (Quantity.P50, Quantity.P99):
+        return phase["latency_us"][quantity.label] / 1000 if phase["latency_us"] else None
     return phase["server"]["cpu_us_per_operation"] / workload.operations or None
 
 
@@ -67,10 +78,10 @@ def summary(rows, results, with_before):
         "floor": lambda target: floor_cell(target, results),
         "Meerkat before": lambda target: median_cell(target, earlier(target.meerkat), results),
         "Meerkat": lambda target: median_cell(target, target.meerkat, results),
-        "better peer, saving nothing": lambda target: peer_cell(target, results),
+        "peer": lambda target: peer_cell(target, results),
         "ratio before": lambda target: ratio_cell(target, earlier(target.meerkat), results),
         "ratio": lambda target: ratio_cell(target, target.meerkat, results),
-        "target": lambda target: f"{target.limit:g} {(target.basis or target.quantity).value}",
+        "target": lambda target: limit_cell(target, results),
         "result": lambda target: verdict(target, results),
     }
     if not with_before:
@@ -85,10 +96,11 @@ def details(plan, results):
     lines = []
     for workload, columns in plan.items():
         quantities = [Quantity.MEMORY] if workload.about_memory else [Quantity.CPU]
-        quantities += [Quantity.P99] if "--rate" in workload.command else []
+        quantities += [Quantity.P50, Quantity.P99] if "--rate" in workload.command else []
         for column in columns:
-            cells = [spread(results.figures(workload, column, quantity), quantity) for quantity in quantities]
-            lines.append([workload.name, column, "; p99 ".join(cells)])
+            cells = [f"{quantity.label} {spread(results.figures(workload, column, quantity), quantity)}"
+                     for quantity in quantities]
+            lines.append([workload.name, column, "; ".join(cells)])
     return markdown(["workload", "server", "median (minimum to maximum)"], lines)
 
 
@@ -96,16 +108,31 @@ def verdict(target, results):
     score = results.score(target, target.meerkat)
     if score is None:
         return "**unknown**"
+    if raised := raised_limit(target, results):
+        return "met" if results.median(target.workload, target.meerkat, Quantity.CPU) <= raised else "**missed**"
     return "met" if score <= target.limit else "**missed**"
+
+
+def raised_limit(target: Target, results: Results) -> float | None:
+    """Returns the CPU time that replaces a target which is too close to the floor."""
+    if target.basis not in (Basis.PEER, Basis.EJABBERD):
+        return None
+    floor, peer = (results.median(target.workload, column, Quantity.CPU) for column in (target.floor, results.peer(target)))
+    return FLOOR_MARGIN * floor if floor and peer and target.limit * peer < FLOOR_MARGIN * floor else None
+
+
+def limit_cell(target: Target, results: Results) -> str:
+    text = f"{target.limit:g} {target.basis.value if target.basis else target.quantity.unit}"
+    return f"{text}, raised to {FLOOR_MARGIN} times the floor" if raised_limit(target, results) else text
 
 
 def median_cell(target, column, results):
     median = results.median(target.workload, column, target.quantity)
-    return number(median) if median is None or target.quantity is Quantity.CPU else f"{number(median)} {target.quantity.value}"
+    return number(median) if median is None or target.quantity is Quantity.CPU else f"{number(median)} {target.quantity.unit}"
 
 
 def floor_cell(target, results):
-    if target.floor == DURABLE_FLOOR:
+    if target.floor == DURABLE_FLOOR and target.quantity is Quantity.CPU:
         relay, durable = (results.median(target.workload, column, target.quantity) for column in (FLOOR, DURABLE_FLOOR))
         if relay and durable and durable > relay:
             return f"{number(relay)} + {number(durable - relay)}"
@@ -115,7 +142,7 @@ def floor_cell(target, results):
 def peer_cell(target, results):
     if not target.peers:
         return None
-    peer = results.better_peer(target)
+    peer = results.peer(target)
     cell = median_cell(target, peer, results)
     return f"{cell} ({peer})" if peer and target.quantity is Quantity.CPU else cell
 
@@ -127,16 +154,5 @@ def ratio_cell(target, column, results):
 def spread(figures, quantity):
     if not figures:
         return number(None)
-    text = f"{number(statistics.median(figures))} {quantity.value}"
+    text = f"{number(statistics.median(figures))} {quantity.unit}"
     return f"{text} ({number(min(figures))} to {number(max(figures))})" if len(figures) > 1 else text
-
-
-def number(value):
-    """Formats a figure with at least three significant digits."""
-    if value is None:
-        return "n/a"
-    return f"{value:,.0f}" if abs(value) >= 99.95 else f"{value:#.3g}"
-
-
-def markdown(header, lines):
-    return "".join(f"| {' | '.join(cells)} |\n" for cells in [header, ["---"] * len(header), *lines])
