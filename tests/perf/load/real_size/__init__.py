@@ -1,0 +1,1 @@
+"""`size`: runs the phones workload with many accounts and a large archive."""
