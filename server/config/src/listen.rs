@@ -52,7 +52,7 @@ settings! {
         restart burst_bytes: Option<u64> = None, in 10_000..=1 << 40, like "100_000";
         /// The TCP listen backlog: the number of connections that the operating system queues until
         /// they are accepted.
-        restart backlog: u32 = 1024, in 1..=65_535;
+        restart backlog: u32 = 16_384, in 1..=65_535;
     }
 }
 

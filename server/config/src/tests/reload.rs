@@ -56,7 +56,7 @@ fn changed_added_and_removed_entries_are_reported() {
     let old = "[[listen.c2s]]\nport = 1\n[[listen.c2s]]\nport = 2\n";
     let new = "[[listen.c2s]]\nport = 3\n[[domain]]\nname = \"localhost\"\nmessages.save = \"unless-delivered\"\n";
     let removed = "{ ip = \"::\", port = 2, tls = \"starttls\", proxy_protocol_from = [], max_connections = \"none\", \
-                connections_per_second = \"none\", backlog = 1024 }";
+                connections_per_second = \"none\", backlog = 16_384 }";
     let added = "{ name = \"localhost\", strict_iq = false, messages = { save = \"unless-delivered\" }, auth = {}, \
                 modules = { mam = {}, muc = {}, muc_light = {}, pubsub = {}, push = {}, upload = {}, proxy = {} } }";
     assert_eq!(
