@@ -339,6 +339,28 @@ impl NodeChange {
         }
     }
 
+    /// Returns the item if the change does nothing but publish it to an existing node.
+    pub fn only_item(&self) -> Option<&PubsubItem> {
+        let NodeChange {
+            at,
+            expected_sequence: None,
+            config: None,
+            leaves_account: false,
+            removal: Removal::Nothing,
+            entities,
+            retract,
+            publish,
+            max_items: _,
+        } = self
+        else {
+            return None;
+        };
+        match (at.number, &entities[..], &retract[..], &publish[..]) {
+            (1.., [], [], [item]) => Some(item),
+            _ => None,
+        }
+    }
+
     /// Returns true if the change affects any record of this type.
     pub fn changes(&self, relation: Relation) -> bool {
         self.removal >= Removal::Contents

@@ -9,18 +9,20 @@ use meerkat_backends::sqlite::{self, Sqlite};
 use meerkat_backends::tables::{self, Transfer};
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::outbox::{OutboxGate, OutboxLimits, WhenFull};
+use meerkat_storage::pubsub::{NodeChange, NodeRef, PubsubItem, PubsubWrite};
 use meerkat_storage::subscription::SubscriptionType;
 use meerkat_storage::{
     AccountNumber, FileQuota, Items, MessageId, NewMessage, OfflineQueue, OutboxPosition, Owner,
     RemoteJidHash, Role, RosterLimits, SmallTableWrite, Store, StoreError, UploadedFile, Write,
     WriteResult,
 };
-use meerkat_tests::pubsub::populated_node;
+use meerkat_tests::pubsub::{QUOTA, populated_node};
 use meerkat_tests::services::postgres::PostgresServer;
 use sqlx::{Connection, SqliteConnection};
 use tempfile::TempDir;
 use tokio::sync::Notify;
 use xmpp_core::Jid;
+use xmpp_core::ns;
 use xmpp_core::sasl::{ScramHash, ScramSecret};
 
 use crate::postgres::fixture::{bare, open, options};
@@ -239,6 +241,22 @@ async fn fill_account(store: &Sqlite, owner: AccountNumber, number: u64) {
         .write(populated_node(&bare(&name(number)), owner, "mood"))
         .await
         .expect("publishes");
+    // SQLite keeps the second read position in a table of its own.
+    let mut at = NodeRef::new(&bare(&name(number)), ns::DISPLAYED, Some(owner));
+    for id in ["a", "b"] {
+        let changes = vec![NodeChange {
+            publish: vec![PubsubItem::new(id.into(), "", "<x/>".into(), 1)],
+            ..NodeChange::of(at, 2)
+        }];
+        let write = Write::Pubsub(PubsubWrite {
+            changes,
+            quota: QUOTA,
+        });
+        let Ok(WriteResult::Nodes(nodes)) = store.write(write).await else {
+            panic!("failed to publish a read position")
+        };
+        at = nodes[0].at.clone();
+    }
     let value = Bytes::from(vec![0, 1, 2, 254, 255]);
     let collection = "private".to_owned();
     let key = "a \"key\" ü".to_owned();
@@ -359,6 +377,12 @@ async fn compare(one: &dyn Store, other: &dyn Store) {
         Ok(&last)
     );
     let at = &last[0].0.at;
+    let positions = other
+        .pubsub()
+        .node_contents(&at.service, ns::DISPLAYED, 999, None);
+    let positions = positions.await.expect("reads");
+    assert_eq!(positions.items.map(|items| items.len()), Some(2));
+    assert_eq!(positions.node.map(|node| node.counters.items), Some(2));
     other
         .write(populated_node(
             &at.service,

@@ -57,6 +57,7 @@ cold_part: INSERT INTO cold_part VALUES (1, 0, 1, 1, 1)
 cold_note: INSERT INTO cold_note VALUES ('a', 1)
 pubsub_node sqlite_sequence: INSERT INTO pubsub_node (service, name) VALUES ('a', 'b')
 pubsub_item: INSERT INTO pubsub_item VALUES (1, 'a', 1, 1, '', 0, x'')
+read_position: INSERT INTO read_position VALUES (1, 'b', 2, 1, '', 0, x'')
 pubsub_entity: INSERT INTO pubsub_entity VALUES (1, 0, 'a', 'a', 'owner')
 pubsub_usage: INSERT INTO pubsub_usage VALUES (1, 1, 1)
 replica: UPDATE replica SET last_node = 9

@@ -6,11 +6,13 @@ use meerkat_storage::routing::SettingItem;
 use meerkat_storage::{RosterItem, SmallTableWrite, StoreError, Subscription, Write, WriteResult};
 use meerkat_tests::pubsub::{QUOTA, populated_node};
 use rand::prelude::*;
+use xmpp_core::ns;
 
 use crate::stores::fixture::{Fixture, bare};
 
 crate::on_every_store![
     random_changes_match_the_memory_store,
+    read_positions_among_other_changes_match_the_memory_store,
     concurrent_publishers_get_distinct_sequence_numbers,
     rosters_and_block_lists_hide_accounts,
     contents_equal_the_separate_reads
@@ -35,7 +37,7 @@ fn random_change(at: NodeRef, time: u64, rng: &mut StdRng) -> NodeChange {
     ids.shuffle(rng);
     change.config = (change.at.number == 0 || rng.random_bool(0.1)).then(|| StoredConfig {
         json: time.to_string(),
-        sends_last: rng.random(),
+        sends_last: rng.random::<bool>() && (change.at.name != ns::DISPLAYED || time > 130),
         expires: rng.random(),
     });
     match rng.random_range(0..12) {
@@ -69,9 +71,18 @@ fn random_change(at: NodeRef, time: u64, rng: &mut StdRng) -> NodeChange {
     change
 }
 
+fn random_read_position(at: NodeRef, time: u64, rng: &mut StdRng) -> NodeChange {
+    let id = ["a", "b", "17", "d", "e"][rng.random_range(0..5)];
+    let payload = vec![b'x'; rng.random_range(0..200)];
+    NodeChange {
+        publish: vec![PubsubItem::new(id.into(), JULIET, payload.into(), time)],
+        ..NodeChange::of(at, 4)
+    }
+}
+
 /// Applies random changes and returns a log of the results. The log omits PubSub node numbers,
 /// because a store may skip some.
-async fn history(fixture: Fixture) -> Vec<String> {
+async fn history(fixture: Fixture, names: &[&str]) -> Vec<String> {
     let juliet = [bare(JULIET)];
     let romeo = bare(ROMEO);
     let account = fixture.create(JULIET).await;
@@ -82,14 +93,19 @@ async fn history(fixture: Fixture) -> Vec<String> {
         let mut changes = Vec::new();
         let first = rng.random_range(0..4);
         for name in
-            (first..first + rng.random_range(1..3)).map(|number| format!("node{}", number % 4))
+            (first..first + rng.random_range(1..3)).map(|number| names[number % names.len()])
         {
-            let at = node(&fixture, &name)
+            let at = node(&fixture, name)
                 .await
-                .map_or(NodeRef::new(&juliet[0], &name, Some(account)), |node| {
+                .map_or(NodeRef::new(&juliet[0], name, Some(account)), |node| {
                     node.at
                 });
             changes.push(random_change(at, time, &mut rng));
+        }
+        if let Some(node) = node(&fixture, ns::DISPLAYED).await
+            && rng.random_bool(0.6)
+        {
+            changes = vec![random_read_position(node.at, time, &mut rng)];
         }
         // The memory store does not credit a removal to the quota of a node created in the same
         // write.
@@ -147,6 +163,10 @@ async fn history(fixture: Fixture) -> Vec<String> {
             let read = (
                 store.find_items(filter).await,
                 store
+                    .node_contents(&juliet[0], &at.name, 500, None)
+                    .await
+                    .map(|all| all.items),
+                store
                     .count_items(at.number, time / 2, counters.sequence)
                     .await,
                 store
@@ -170,13 +190,24 @@ async fn history(fixture: Fixture) -> Vec<String> {
     lines
 }
 
-async fn random_changes_match_the_memory_store(fixture: Fixture) {
-    let expected = history(Fixture::memory()).await;
-    let found = history(fixture).await;
+async fn verified_history(fixture: Fixture, names: &[&str]) -> Vec<String> {
+    let expected = history(Fixture::memory(), names).await;
+    let found = history(fixture, names).await;
     expected
         .iter()
         .zip(&found)
         .for_each(|(expected, found)| assert_eq!(found, expected));
+    found
+}
+
+/// Both databases have their own statements for a read position.
+async fn read_positions_among_other_changes_match_the_memory_store(fixture: Fixture) {
+    let found = verified_history(fixture, &[ns::DISPLAYED, "a", "b"]).await;
+    assert!(found.iter().any(|line| line.contains("PubsubBytes(1000)")));
+}
+
+async fn random_changes_match_the_memory_store(fixture: Fixture) {
+    let found = verified_history(fixture, &["node0", "node1", "node2", "node3"]).await;
     for refusal in ["Conflict", "PubsubNodes(3)", "PubsubBytes(1000)"] {
         assert!(found.iter().any(|line| line.contains(refusal)), "{refusal}");
     }

@@ -39,6 +39,8 @@ pub static DIALECT: Dialect = Dialect {
             (SELECT number FROM pubsub_node WHERE number = $2 FOR NO KEY UPDATE),
             (SELECT generation FROM lineage WHERE one)",
     ),
+    pubsub_items: "pubsub_item",
+    pubsub_counters: crate::sql::pubsub::read::COUNTERS,
     lock_contacts: Some(
         "SELECT number FROM account
          WHERE jid = $1 OR jid IN (SELECT contact FROM roster WHERE owner = (SELECT number FROM account WHERE jid = $1))

@@ -42,6 +42,10 @@ pub struct Dialect {
     /// Locks the account `$1` and then the PubSub node `$2` until the transaction ends. Its third
     /// column is the generation.
     pub lock_pubsub_node: Option<&'static str>,
+    /// The table or subquery with the items of all PubSub nodes.
+    pub pubsub_items: &'static str,
+    /// The counters of the PubSub node `n`, including all those items.
+    pub pubsub_counters: &'static str,
     /// Locks the account with the JID `$1` and those of its contacts, in the order of their numbers.
     pub lock_contacts: Option<&'static str>,
     /// Locks and selects the room `$1` if its epoch is `$2`. `None` if accounts have no epochs.

@@ -1,13 +1,10 @@
 //! The accounts' last logout times, which both databases write in batches.
 
 use std::collections::BTreeMap;
-use std::time::Duration;
 
 use meerkat_base::time::Millis;
 use meerkat_storage::AccountNumber;
 
-/// The minimum interval between two batches.
-pub const INTERVAL: Duration = Duration::from_millis(20);
 /// The batch size that triggers a write before the interval has passed.
 pub const BATCH_SIZE: usize = 512;
 

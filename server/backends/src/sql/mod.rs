@@ -16,7 +16,7 @@ pub mod import;
 pub mod items;
 pub mod logouts;
 pub mod migrations;
-mod pubsub;
+pub mod pubsub;
 mod rooms;
 pub mod rosters;
 pub mod routing;

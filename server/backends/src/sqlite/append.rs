@@ -11,7 +11,7 @@ use xmpp_core::date::format_utc;
 
 use super::connection::Connection;
 use super::failure::SqliteError;
-use super::packed::{Owners, Pair, pack_owners, pack_pairs};
+use super::packed::{Owners, Pair, attach_note, pack_owners, pack_pairs};
 use super::unindexed_tail::Row;
 
 const APPEND: &str = "INSERT INTO message (id, time, owners, stanza) VALUES (?, ?, ?, ?)";
@@ -22,6 +22,9 @@ const APPEND_EVENTS: &str =
 pub struct Appender<'a> {
     insert: CachedStatement<'a>,
     next: &'a mut MessageId,
+    /// The acknowledgements to store in the next message's row. A row of their own would have to be
+    /// deleted, which writes its page again.
+    pub attached_note: &'a [Pair],
     packed_owners: Vec<u8>,
     /// The last message's time and its formatted text. Most messages of a batch arrive within the
     /// same few milliseconds.
@@ -37,6 +40,7 @@ impl<'a> Appender<'a> {
         Ok(Appender {
             insert: connection.prepare(APPEND)?,
             next,
+            attached_note: &[],
             packed_owners: Vec::new(),
             stamp: None,
         })
@@ -72,6 +76,10 @@ impl<'a> Appender<'a> {
         let (_, stamp) = self.stamp.get_or_insert_with(|| (time, format_utc(time)));
         self.packed_owners.clear();
         pack_owners(owners, &mut self.packed_owners);
+        attach_note(
+            std::mem::take(&mut self.attached_note),
+            &mut self.packed_owners,
+        );
         self.insert
             .execute((id.0 as i64, stamp.as_str(), &self.packed_owners, stanza))?;
         Ok(id)

@@ -6,7 +6,7 @@
 //! from there on are compared exactly.
 
 use meerkat_base::time::Millis;
-use meerkat_storage::archive::{ArchiveFilter, MAX_TIME_SKEW, PageEnd};
+use meerkat_storage::archive::{ArchiveFilter, MAX_TIME_SKEW, NewestPage, PageEnd};
 use meerkat_storage::*;
 use parking_lot::Mutex;
 use rusqlite::{Row, params};
@@ -185,7 +185,7 @@ impl Archive for Sqlite {
         end: PageEnd,
         limit: usize,
     ) -> StoreFut<'a, Vec<StoredMessage>> {
-        Box::pin(self.query(owner, filter, end, limit, |query| query.page()))
+        Box::pin(self.query(owner, filter, end, limit, move |query| query.page(limit)))
     }
 
     fn count_archived<'a>(
@@ -196,6 +196,28 @@ impl Archive for Sqlite {
     ) -> StoreFut<'a, u64> {
         let limit = usize::try_from(at_most).unwrap_or(usize::MAX);
         Box::pin(self.query(owner, filter, PageEnd::Oldest, limit, |query| query.count()))
+    }
+
+    fn newest_page<'a>(
+        &'a self,
+        owner: AccountNumber,
+        limit: usize,
+        count_limit: u64,
+    ) -> StoreFut<'a, NewestPage> {
+        let answer = move |query: &Query<'_>| {
+            let messages = query.page(limit)?;
+            Ok(NewestPage {
+                earlier: query.count()?.saturating_sub(messages.len() as u64),
+                messages,
+                has_queued: None,
+            })
+        };
+        let counted = limit.saturating_add(count_limit as usize);
+        Box::pin(async move {
+            let all = ArchiveFilter::default();
+            self.query(owner, &all, PageEnd::Newest, counted, answer)
+                .await
+        })
     }
 
     fn expired_owners<'a>(
@@ -219,7 +241,7 @@ impl Sqlite {
         filter: &ArchiveFilter,
         end: PageEnd,
         limit: usize,
-        answer: fn(&Query<'_>) -> Result<T, SqliteError>,
+        answer: impl FnOnce(&Query<'_>) -> Result<T, SqliteError> + Send + 'static,
     ) -> Result<T, StoreError> {
         let words = filter.text.as_ref().and_then(|text| matching(owner, text));
         if words.is_some() {
@@ -274,17 +296,17 @@ impl Query<'_> {
         Ok(())
     }
 
-    fn page(&self) -> Result<Vec<StoredMessage>, SqliteError> {
+    fn page(&self, limit: usize) -> Result<Vec<StoredMessage>, SqliteError> {
         let mut page = Vec::new();
         let add: Visit<'_> = &mut |row| saved(row, self.owner).map(|message| page.push(message));
         match self.end {
             PageEnd::Oldest => {
-                let found = self.read_entries(Form::Oldest, self.limit, add)?;
-                self.read_tail(self.limit - found, add)?;
+                let found = self.read_entries(Form::Oldest, limit, add)?;
+                self.read_tail(limit - found, add)?;
             }
             PageEnd::Newest => {
-                let found = self.read_tail(self.limit, add)?;
-                self.read_entries(Form::Newest, self.limit - found, add)?;
+                let found = self.read_tail(limit, add)?;
+                self.read_entries(Form::Newest, limit - found, add)?;
                 page.reverse();
             }
         }

@@ -183,6 +183,7 @@ fn skip_assigned_numbers(options: &Options, named: &ErrorContext) -> Result<(), 
     maintenance
         .index_all(&mut connection, &write_state)
         .map_err(error)?;
+    super::read_positions::merge_all(&mut connection).map_err(error)?;
     // The same backup may be restored twice, and must continue with different numbers each time.
     let spread = rand::random_range(0..4096);
     let gap = |least: i64| least + (least >> 8) * spread;

@@ -20,6 +20,8 @@ pub struct Connection {
     inner: rusqlite::Connection,
     /// The last argument of `set_durable`.
     is_durable: Option<bool>,
+    /// Whether writes may use `read_position`, and attach notes to messages.
+    pub writes_compact_rows: bool,
 }
 
 /// A transaction or a savepoint. It is rolled back when it is dropped.
@@ -53,6 +55,7 @@ impl Connection {
         Ok(Connection {
             inner,
             is_durable: None,
+            writes_compact_rows: false,
         })
     }
 

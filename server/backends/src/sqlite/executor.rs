@@ -13,6 +13,7 @@ use xmpp_core::date::format_utc;
 use super::connection::Connection;
 use super::failure::{ErrorContext, SqliteError};
 use super::read::ROUTING;
+use super::read_positions;
 use super::readers::Readers;
 use super::rows::FromRow;
 use crate::sql::executor::{Dialect, Failure, SqlReader, SqlTransaction, Statements};
@@ -31,6 +32,8 @@ pub static DIALECT: Dialect = Dialect {
     for_update: "",
     for_no_key_update: "",
     lock_pubsub_node: None,
+    pubsub_items: read_positions::ITEMS,
+    pubsub_counters: read_positions::COUNTERS,
     lock_contacts: None,
     lock_room: None,
     lock_collection: None,

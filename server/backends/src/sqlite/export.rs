@@ -18,6 +18,7 @@ use super::failure::{ErrorContext, SqliteError};
 use super::load::{self, existing_accounts};
 use super::open::{self, Lock, Options};
 use super::packed::{Owners, unpack_owners};
+use super::read_positions;
 use super::threads::ConnectionThread;
 use super::unindexed_tail::UnindexedTail;
 use crate::maintenance::copy::{
@@ -61,6 +62,7 @@ impl Export {
         let mut connection = open::open(options, &named)?;
         super::importer::refuse_unfinished(&mut connection, options, &named)?;
         super::replica::state::check_complete(&connection, &options.path, &named)?;
+        read_positions::merge_all(&mut connection).map_err(|error| named.error(&error))?;
         let start = load::load(&mut connection, &named)?;
         let last_message = start.next.0 - 1;
         Ok(Export {

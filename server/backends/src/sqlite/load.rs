@@ -35,10 +35,10 @@ pub fn load(connection: &mut Connection, named: &ErrorContext) -> Result<Startup
 
     let mut owned = Vec::with_capacity(rows.len());
     let mut taken = Vec::new();
-    for (id, owners, note, _) in &rows {
-        let owners = unpack_owners(owners)
+    for (id, packed, note, _) in &rows {
+        let owners = unpack_owners(packed)
             .ok_or_else(|| named.damaged(format!("message {id} has no owners")))?;
-        let noted = unpack_note(MessageId(*id as u64), note).ok_or_else(|| {
+        let noted = unpack_note(MessageId(*id as u64), packed, note).ok_or_else(|| {
             named.damaged(format!(
                 "message {id} is not a valid acknowledgement record"
             ))

@@ -4,6 +4,7 @@
 //! for each logout would cost a third as much as a login.
 
 use std::collections::HashSet;
+use std::time::Duration;
 
 use meerkat_storage::{AccountNumber, WriteResult};
 use rusqlite::params;
@@ -15,7 +16,10 @@ use super::delete::parsed;
 use super::failure::SqliteError;
 use super::writer::Reply;
 pub use crate::sql::logouts::Logout;
-use crate::sql::logouts::{BATCH_SIZE, INTERVAL, latest};
+use crate::sql::logouts::{BATCH_SIZE, latest};
+
+/// The minimum interval between two batches.
+const INTERVAL: Duration = Duration::from_millis(20);
 
 /// Updates accounts from a JSON array of `[account, time, status]`.
 pub const SET: &str = "UPDATE account SET last_logout = value ->> 1, last_status = value ->> 2

@@ -34,6 +34,7 @@ mod open;
 mod outbox;
 mod packed;
 mod read;
+mod read_positions;
 mod readers;
 pub(crate) mod replica;
 mod rows;

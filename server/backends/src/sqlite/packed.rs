@@ -4,6 +4,7 @@
 //! ```text
 //! owners   for each owner   account << 3 | role       role: 1 offline, 2 archived, 4 sent;
 //!                          if archived, followed by the peer's hash in 8 bytes
+//!          optionally       a zero byte, and then `taken`: an attached note
 //! taken    for each pair    account, id
 //! dead     for each range   first - end of the previous range, length
 //! ```
@@ -18,6 +19,9 @@ pub type Pair = (AccountNumber, MessageId);
 /// First and last id.
 pub type Range = (u64, u64);
 
+/// No owner begins with this byte, because no account has the number 0.
+const NOTE_MARK: u8 = 0;
+
 pub fn pack_owners(owners: &[Owner], out: &mut Vec<u8>) {
     for owner in owners {
         let role = owner.role;
@@ -30,11 +34,27 @@ pub fn pack_owners(owners: &[Owner], out: &mut Vec<u8>) {
     }
 }
 
+/// Appends acknowledgements to packed owners.
+pub fn attach_note(pairs: &[Pair], owners: &mut Vec<u8>) {
+    if !pairs.is_empty() {
+        owners.push(NOTE_MARK);
+        owners.extend(pack_pairs(pairs));
+    }
+}
+
 /// Decodes the output of [`pack_owners`]. Like the other decoders, returns `None` for malformed
 /// input.
-pub fn unpack_owners(mut bytes: &[u8]) -> Option<Owners> {
+pub fn unpack_owners(bytes: &[u8]) -> Option<Owners> {
+    split_owners(bytes).map(|(owners, _)| owners)
+}
+
+/// Returns the owners and the attached note.
+fn split_owners(mut bytes: &[u8]) -> Option<(Owners, &[u8])> {
     let mut owners = Owners::new();
-    while !bytes.is_empty() {
+    while let [first, rest @ ..] = bytes {
+        if *first == NOTE_MARK {
+            return Some((owners, rest));
+        }
         let number = read_number(&mut bytes)?;
         let role = Role {
             waits: number & 1 != 0,
@@ -52,7 +72,7 @@ pub fn unpack_owners(mut bytes: &[u8]) -> Option<Owners> {
             peer,
         });
     }
-    Some(owners)
+    Some((owners, &[]))
 }
 
 pub fn pack_pairs(pairs: &[Pair]) -> Vec<u8> {
@@ -75,10 +95,15 @@ pub fn unpack_pairs(mut bytes: &[u8]) -> Option<Vec<Pair>> {
     Some(pairs)
 }
 
-/// Decodes the note in the row `id`. An acknowledgement of a later message had no effect when the
-/// note was written, so it must have none after a restart.
-pub fn unpack_note(id: MessageId, bytes: &[u8]) -> Option<Vec<Pair>> {
-    let mut pairs = unpack_pairs(bytes)?;
+/// Decodes the note in the row `id`: its stanza if it has no owners, and otherwise the attached one.
+/// An acknowledgement of a later message had no effect when the note was written, so it must have
+/// none after a restart.
+pub fn unpack_note(id: MessageId, owners: &[u8], stanza: &[u8]) -> Option<Vec<Pair>> {
+    let note = match owners {
+        [] => stanza,
+        _ => split_owners(owners)?.1,
+    };
+    let mut pairs = unpack_pairs(note)?;
     pairs.retain(|pair| pair.1 < id);
     Some(pairs)
 }
@@ -118,7 +143,7 @@ mod tests {
             sent: bits > 3,
         });
         let owners: Owners = roles
-            .zip([0, 1, 127, 128, 300, 1 << 20, 1 << 40, u64::MAX >> 3])
+            .zip([1, 2, 127, 128, 300, 1 << 20, 1 << 40, u64::MAX >> 3])
             .map(|(role, number)| {
                 let peer = if role.archived {
                     RemoteJidHash(number ^ u64::MAX)
@@ -134,7 +159,11 @@ mod tests {
             .collect();
         let mut bytes = Vec::new();
         pack_owners(&owners, &mut bytes);
+        assert_eq!(unpack_owners(&bytes), Some(owners.clone()));
+        let note = [8, 9].map(|id| (AccountNumber(7), MessageId(id)));
+        attach_note(&note, &mut bytes);
         assert_eq!(unpack_owners(&bytes), Some(owners));
+        assert_eq!(unpack_note(MessageId(9), &bytes, b"x"), Some(vec![note[0]]));
 
         let pairs = vec![
             (AccountNumber(7), MessageId(u64::MAX)),

@@ -4,9 +4,7 @@
 //! The statement has the effect of `sql/pubsub/write.rs`, or none. It leaves evictions and all
 //! rejections to that code.
 
-use meerkat_storage::pubsub::{
-    ChangedNode, NodeChange, NodeCounters, NodeRef, PubsubItem, PubsubWrite, Removal,
-};
+use meerkat_storage::pubsub::{ChangedNode, NodeCounters, NodeRef, PubsubItem, PubsubWrite};
 use meerkat_storage::{AccountNumber, WriteResult};
 use sqlx::postgres::PgConnection;
 
@@ -70,32 +68,16 @@ pub struct Publish<'a> {
 
 impl<'a> Publish<'a> {
     pub fn of(write: &'a PubsubWrite) -> Option<Publish<'a>> {
-        let [
-            NodeChange {
-                at,
-                expected_sequence: None,
-                config: None,
-                leaves_account: false,
-                removal: Removal::Nothing,
-                entities,
-                retract,
-                publish,
-                max_items,
-            },
-        ] = &write.changes[..]
-        else {
+        let [change] = &write.changes[..] else {
             return None;
         };
-        match (at.number, &entities[..], &retract[..], &publish[..]) {
-            (1.., [], [], [item]) => Some(Publish {
-                at,
-                account: at.account?,
-                item,
-                max_items: *max_items,
-                quota_bytes: write.quota.bytes,
-            }),
-            _ => None,
-        }
+        Some(Publish {
+            at: &change.at,
+            account: change.at.account?,
+            item: change.only_item()?,
+            max_items: change.max_items,
+            quota_bytes: write.quota.bytes,
+        })
     }
 
     /// Commits the item, and records its sequence with the commit. Returns `None` if the write needs

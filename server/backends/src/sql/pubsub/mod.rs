@@ -1,6 +1,6 @@
 //! PubSub nodes, with their items, affiliations and subscriptions.
 
-mod read;
+pub mod read;
 mod write;
 
 use super::tables::{Ownership, Table, Transfer, Type};
@@ -42,6 +42,22 @@ pub const TABLES: &[Table] = &[
             ("payload", Type::Blob),
         ],
     ),
+    // `db copy` first moves these rows to `pubsub_item`.
+    Table::new(
+        "read_position",
+        Ownership::Parent("node"),
+        Transfer::Never,
+        &[],
+    )
+    .in_sqlite(&[
+        ("node", Type::Integer),
+        ("id", Type::Text),
+        ("sequence", Type::Integer),
+        ("published", Type::Integer),
+        ("publisher", Type::Text),
+        ("bytes", Type::Integer),
+        ("payload", Type::Blob),
+    ]),
     Table::new(
         "pubsub_entity",
         Ownership::Parent("node"),

@@ -10,7 +10,8 @@ use crate::sql::executor::SqlReads;
 use crate::sql::value::SqlValue::Number;
 use crate::sql::value::{InvalidRow, SqlRow, SqlValue, bare_jid, list, text};
 
-pub(super) const COUNTERS: &str = "n.sequence, audience, items, subscribers, n.bytes";
+/// The stored counters of the PubSub node `n`.
+pub const COUNTERS: &str = "n.sequence, audience, items, subscribers, n.bytes";
 /// The columns of a PubSub node. Affiliations are separated by spaces, which a bare JID cannot
 /// contain.
 const NODE: &str = "service, name, number, version, account, config,
@@ -32,6 +33,7 @@ impl PubsubStore for SqlReads {
         after: Option<&'a NodeRef>,
         limit: usize,
     ) -> StoreFut<'a, Vec<StoredNode>> {
+        let (items, counters) = (self.dialect().pubsub_items, self.dialect().pubsub_counters);
         let by_number = |condition: &str| format!("{condition} AND number > $2 ORDER BY number");
         let (condition, more) = match filter {
             NodeFilter::Named(service, name) => (
@@ -58,13 +60,16 @@ impl PubsubStore for SqlReads {
             ),
             NodeFilter::Expiring => (by_number("expires = 1"), vec![]),
             NodeFilter::PublishedSince(time) => (
-                by_number("number IN (SELECT node FROM pubsub_item WHERE published >= $3)"),
+                by_number(&format!(
+                    "number IN (SELECT node FROM {items} i WHERE published >= $3)"
+                )),
                 vec![Number(time)],
             ),
             NodeFilter::PublishedFor(time, services, jid) => {
                 let condition = format!(
                     "number IN (SELECT number FROM pubsub_node WHERE service {} UNION SELECT node FROM pubsub_entity WHERE bare = $5)
-                    AND (SELECT published FROM pubsub_item WHERE node = number ORDER BY sequence DESC LIMIT 1) >= $3",
+                    AND (SELECT published FROM (SELECT published, i.sequence FROM {items} i
+                        WHERE node = number ORDER BY i.sequence DESC LIMIT 1) newest) >= $3",
                     (self.dialect().one_of)("$4")
                 );
                 (
@@ -78,7 +83,7 @@ impl PubsubStore for SqlReads {
             .into_iter()
             .chain(more);
         self.all(
-            format!("SELECT {COUNTERS}, {NODE} FROM pubsub_node n WHERE {condition} LIMIT $1"),
+            format!("SELECT {counters}, {NODE} FROM pubsub_node n WHERE {condition} LIMIT $1"),
             values.collect::<Vec<_>>(),
             node,
         )
@@ -99,8 +104,9 @@ impl PubsubStore for SqlReads {
             ),
             None => (String::new(), "sequence"),
         };
+        let items = self.dialect().pubsub_items;
         let sql = format!(
-            "SELECT {ITEM}{payload} FROM pubsub_item i WHERE node = $1 {ids} AND {sequence} > $2 AND {sequence} < $3
+            "SELECT {ITEM}{payload} FROM {items} i WHERE node = $1 {ids} AND {sequence} > $2 AND {sequence} < $3
             AND published + 0 >= $4 ORDER BY {sequence} {direction} LIMIT $5"
         );
         let values = [
@@ -126,9 +132,10 @@ impl PubsubStore for SqlReads {
         max_bytes: u64,
         setting: Option<(AccountNumber, SettingItem)>,
     ) -> StoreFut<'a, NodeContents> {
+        let (items, counters) = (self.dialect().pubsub_items, self.dialect().pubsub_counters);
         let mut sql = format!(
-            "SELECT {NODE_ROW}, {NO_ITEM}, NULL, {COUNTERS}, {NODE} FROM pubsub_node n WHERE service = $1 AND name = $2
-            UNION ALL SELECT {ITEM_ROW}, {ITEM}, payload, {NO_NODE} FROM pubsub_item i
+            "SELECT {NODE_ROW}, {NO_ITEM}, NULL, {counters}, {NODE} FROM pubsub_node n WHERE service = $1 AND name = $2
+            UNION ALL SELECT {ITEM_ROW}, {ITEM}, payload, {NO_NODE} FROM {items} i
             WHERE node = (SELECT number FROM pubsub_node n WHERE service = $1 AND name = $2 AND n.bytes <= $3)"
         );
         let mut values = vec![text(service), text(name), Number(max_bytes)];
@@ -143,7 +150,10 @@ impl PubsubStore for SqlReads {
     }
 
     fn count_items(&self, node: u64, since: Millis, before: u64) -> StoreFut<'_, u64> {
-        let sql = "SELECT count(*) FROM pubsub_item WHERE node = $1 AND published + 0 >= $2 AND sequence < $3";
+        let items = self.dialect().pubsub_items;
+        let sql = format!(
+            "SELECT count(*) FROM {items} i WHERE node = $1 AND published + 0 >= $2 AND sequence < $3"
+        );
         self.one(sql, [node, since, before].map(Number), SqlRow::number)
     }
 
@@ -238,7 +248,8 @@ fn contents(rows: Vec<SqlRow>, max_bytes: u64) -> Result<NodeContents, InvalidRo
     Ok(contents)
 }
 
-pub(super) fn counters(row: &mut SqlRow) -> Result<NodeCounters, InvalidRow> {
+/// Reads the columns of [`COUNTERS`].
+pub fn counters(row: &mut SqlRow) -> Result<NodeCounters, InvalidRow> {
     Ok(NodeCounters {
         sequence: row.number()?,
         audience: row.number()?,

@@ -17,7 +17,7 @@ use super::delete::{clear_cold, purge};
 use super::failure::{ErrorContext, WriteFailure};
 use super::logouts::{self, Logout};
 use super::outbox::{self, Events};
-use super::schema;
+use super::{read_positions, schema};
 use crate::sql;
 use crate::sqlite::connection::Connection;
 use crate::sqlite::executor::run_now;
@@ -214,6 +214,14 @@ fn apply_write(
         } => Ok(WriteResult::Dropped(purge(
             connection, owner, before, limit,
         )?)),
+        Write::Pubsub(write) => {
+            let may_add_rows = connection.writes_compact_rows;
+            Ok(run_now(read_positions::apply(
+                connection,
+                write,
+                may_add_rows,
+            ))?)
+        }
         Write::ConfirmEvents { places } => outbox::confirm(connection, &places),
         Write::DiscardEvents {
             bytes,

@@ -1,6 +1,7 @@
 //! Tests specific to the SQLite store: its file, the file's contents, and crash recovery.
 
 mod batching;
+mod compact_rows;
 mod crashes;
 mod declarations;
 mod faults;

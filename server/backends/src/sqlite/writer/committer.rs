@@ -21,10 +21,10 @@ use crate::sqlite::open::Options;
 use crate::sqlite::outbox::{self, Events};
 use crate::sqlite::packed::Pair;
 use crate::sqlite::replica::{self, ReplicaState};
-use crate::sqlite::text;
 use crate::sqlite::unindexed_tail::Row;
 use crate::sqlite::wal::Wal;
 use crate::sqlite::write_state::WriteState;
+use crate::sqlite::{schema, text};
 
 /// The estimated WAL growth per maintenance slice. Entries go to pages all over the file.
 const SLICE_BYTES: usize = 512 << 10;
@@ -34,6 +34,11 @@ const LOGOUT_BYTES: usize = 2 << 10;
 /// The cache is small (in KiB), because a commit that has rebalanced a b-tree scans all of it. The
 /// limits of commits and slices also limit the statement journals and temporary tables.
 const SETTINGS: &str = "PRAGMA cache_size = -4000; PRAGMA temp_store = MEMORY";
+
+/// From this schema version on, every release that opens the file reads compact rows.
+const COMPACT_ROWS_SCHEMA: u32 = 20;
+/// The most acknowledgements that are attached to a message, and so take space as long as it does.
+const MAX_ATTACHED_ACKS: usize = 32;
 
 pub const OLDEST_OF_TAIL: &str =
     "SELECT time FROM message WHERE id > ? AND length(owners) > 0 ORDER BY id LIMIT 1";
@@ -86,7 +91,7 @@ impl Committer {
         maintenance.keeps_all_acks = options.is_replica;
         let mut log = Wal::start(connection.page_bytes().map_err(error)?)?;
         Ok(Committer {
-            connection: Some(prepared(connection, &mut log).map_err(error)?),
+            connection: Some(prepared(connection, &options, &mut log).map_err(error)?),
             options,
             context,
             state: Arc::new(Mutex::new(WriteState::new(start.tail))),
@@ -112,13 +117,20 @@ impl Committer {
         result.inspect_err(|error| self.log.failed(error))
     }
 
+    /// Returns whether a short note needs no row of its own.
+    pub(super) fn attaches_notes(&self) -> bool {
+        self.connection
+            .as_ref()
+            .is_some_and(|connection| connection.writes_compact_rows)
+    }
+
     /// Commits messages, changes and a note of acknowledgements atomically.
     pub(super) fn commit(
         &mut self,
         connection: &mut Connection,
         savings: &[SaveRequest],
         changes: Vec<Change>,
-        notes: &[Pair],
+        mut notes: &[Pair],
     ) -> Result<Committed, SqliteError> {
         self.update_indexes(connection, &changes)?;
         let purges = changes
@@ -135,6 +147,9 @@ impl Committer {
         }
         let mut removed = Vec::new();
         let mut rows = Vec::with_capacity(drafts().count() + 1);
+        let finishes_schema = changes
+            .iter()
+            .any(|change| matches!(change, Change::FinishSchema(_)));
 
         let mut transaction = connection.begin()?;
         let outcomes = apply(
@@ -146,12 +161,18 @@ impl Committer {
         )?;
         let mut appender = Appender::new(&transaction, &mut self.next)?;
         for draft in drafts() {
+            if transaction.writes_compact_rows && notes.len() <= MAX_ATTACHED_ACKS {
+                appender.attached_note = std::mem::take(&mut notes);
+            }
             rows.push(appender.message(draft)?);
         }
         if !notes.is_empty() {
             rows.push(appender.note(now, notes)?);
         }
         drop(appender);
+        if finishes_schema {
+            select_row_format(&mut transaction, &self.options)?;
+        }
         append_events(&transaction, first, events.finish(), now)?;
         transaction.commit()?;
 
@@ -247,15 +268,27 @@ impl Committer {
         }
         let mut connection = match self.connection.take() {
             Some(connection) => connection,
-            None => prepared(self.options.connect()?, &mut self.log)?,
+            None => prepared(self.options.connect()?, &self.options, &mut self.log)?,
         };
         connection.set_durable(durability == Durability::Immediate && !self.options.is_replica)?;
         Ok(connection)
     }
 }
 
-fn prepared(connection: Connection, log: &mut Wal) -> Result<Connection, SqliteError> {
+fn prepared(
+    mut connection: Connection,
+    options: &Options,
+    log: &mut Wal,
+) -> Result<Connection, SqliteError> {
     connection.script(SETTINGS)?;
     log.prepare_connection(&connection)?;
+    select_row_format(&mut connection, options)?;
     Ok(connection)
+}
+
+/// The nodes of a cluster finish a migration at different times, but must write the same rows.
+fn select_row_format(connection: &mut Connection, options: &Options) -> Result<(), SqliteError> {
+    connection.writes_compact_rows =
+        !options.is_replica && schema::read_status(connection)?.version >= COMPACT_ROWS_SCHEMA;
+    Ok(())
 }

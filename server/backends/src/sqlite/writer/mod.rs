@@ -245,7 +245,7 @@ impl Writer {
         let savings = self.admitted(savings);
         let messages = savings.iter().map(|saving| saving.drafts.len()).sum();
         let notes = self.take_notes(messages);
-        let rows = messages + usize::from(!notes.is_empty());
+        let rows = messages.max(usize::from(!notes.is_empty()));
         if rows == 0 && changes.is_empty() {
             return savings
                 .into_iter()
@@ -323,12 +323,13 @@ impl Writer {
         Vec::new()
     }
 
-    /// Takes the tail's acknowledgements for a commit's note. The note is a row that is deleted
-    /// when its part of the tail is indexed. When messages arrive one at a time, not every commit
-    /// gets a note, or half of the rows would be notes.
+    /// Takes the tail's acknowledgements for a commit's note. If notes need rows of their own,
+    /// not every small commit gets one, or half of the rows would be notes.
     fn take_notes(&mut self, messages: usize) -> Vec<Pair> {
         let soon = Instant::now() + ACKS_WAIT / 2;
-        let goes_along = messages >= NOTE_ROWS || self.acks_at.is_some_and(|at| at <= soon);
+        let goes_along = messages >= NOTE_ROWS
+            || self.committer.between_calls().attaches_notes()
+            || self.acks_at.is_some_and(|at| at <= soon);
         if !(self.acks_are_due() || goes_along && messages > 0) {
             return Vec::new();
         }

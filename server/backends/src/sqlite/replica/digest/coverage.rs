@@ -38,6 +38,7 @@ const TABLES: &[(&str, Coverage)] = &[
     ("pubsub_item", Coverage::Whole),
     ("pubsub_node", Coverage::Whole),
     ("pubsub_usage", Coverage::Whole),
+    ("read_position", Coverage::Whole),
     (
         "replica",
         Coverage::Query("SELECT last_node, next_message FROM replica"),

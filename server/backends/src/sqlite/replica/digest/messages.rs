@@ -27,7 +27,8 @@ use crate::sqlite::verify::{MESSAGES, PROGRESS};
 
 const PAGE_ROWS: i64 = 1_024;
 
-const NOTES: &str = "SELECT id, stanza FROM message WHERE id > ? AND length(owners) = 0";
+const NOTES: &str =
+    "SELECT id, owners, iif(length(owners) = 0, stanza, x'') FROM message WHERE id > ?";
 /// Selects each `StoredEntry` of the existing accounts. ?1 is the last indexed id.
 /// `NOT INDEXED` reads the accounts, and thus the entries, in the order of the primary key.
 const ARCHIVED: &str = "SELECT owner, id, sent, peer,
@@ -82,10 +83,11 @@ pub(super) fn scan(
 impl MessageScan {
     fn start(connection: &Connection) -> Result<MessageScan, SqliteError> {
         let (indexed, dead): (i64, Vec<u8>) = connection.one(PROGRESS, &[])?;
-        let notes: Vec<(i64, Vec<u8>)> = connection.all(NOTES, params![indexed])?;
+        let notes: Vec<(i64, Vec<u8>, Vec<u8>)> = connection.all(NOTES, params![indexed])?;
         let mut acknowledged = HashSet::new();
-        for (id, note) in notes {
-            acknowledged.extend(unpack_note(MessageId(id as u64), &note).unwrap_or_default());
+        for (id, owners, note) in notes {
+            acknowledged
+                .extend(unpack_note(MessageId(id as u64), &owners, &note).unwrap_or_default());
         }
         Ok(MessageScan {
             indexed: MessageId(indexed as u64),
