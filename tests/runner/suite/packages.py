@@ -24,7 +24,7 @@ OF_PARTS = {
     "guides": ["python3-venv", "postgresql-15", "debhelper", "debootstrap", "binutils", "unbound", "prosody", "lua-unbound",
                "nginx-light", "iproute2", "iptables", "openssl", "go-sendxmpp", "zbar-tools"],
     "docker": ["docker.io", "docker-compose", "debootstrap", "iptables", "iproute2", "binutils", "go-sendxmpp", "kcat", "curl"],
-    "count": ["valgrind"],
+    "count": ["valgrind", "postgresql-15", "openssl"],
 }
 # `speed` runs tests of these parts.
 SPEED_PARTS = ["unit", *thresholds.PYTHON_SUITES.values(), *thresholds.WHOLE_PARTS.values()]

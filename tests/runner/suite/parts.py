@@ -32,7 +32,7 @@ PARTS = {
     "docker": "the image and the compose stack under a real Docker daemon (needs root)",
     "guides": "the commands of the README and of the install and backup guides, as written (needs root)",
     "helm": "the chart in a real control plane of Kubernetes, as an operator uses it (needs root)",
-    "count": "instructions, allocations and copies per routed message, against the numbers kept in tests/perf/callgrind",
+    "count": "the work per routed message and per operation of a phone, against the numbers kept in tests/perf",
     "storms": "the simulation of many nodes and the model of access, with many seeds",
     "fuzz": "each fuzz target for a minute",
     "speed": "the tests that have speed thresholds, one at a time, after all other parts",
@@ -56,7 +56,7 @@ LONGEST = {
     "scenarios-replicas": 1, "scenarios-replica": 1, "chaos-sqlite": 1.5,
     "helm": 1, "docker-guides": 1, "guides": 1, "failover": 1, "chaos": 1, **{f"upgrade-{commit}": 1 for commit in RELEASES},
     "migration": 1, "meerkatctl": 1, "compat": 1, "chart": 1, "cold": 1, "count": 1, "access": 1, "redis": 0.5,
-    "upgrade-differing": 1, "store_faults": 0.5,
+    "upgrade-differing": 1, "store_faults": 0.5, "phones": 0.5,
     "docker": 0.5, "uploads": 0.5, "timely": 0.5, "monitoring": 0.5, "links": 0.5, "diagnostics": 0.5,
 }
 # Rust tests that only the long form runs, by suite. Keep the summary in docs/development/testing.md current.
@@ -344,7 +344,9 @@ def count(source, _programs, binaries, is_long):
     more = {"folder": source, "limit": 3600, "tells": "^callgrind: .*"}
     tested = job("count", ["tests/perf/callgrind/run", "dev", binaries["route"]], **more)
     heap = job("count/heap", ["tests/perf/callgrind/heap", "dev", binaries["route"]], **{**more, "tells": "^heap: .*"})
-    return [tested, heap, Job("count/dist", ["tests/perf/callgrind/run", "dist"], 2, **more)] if is_long else [tested]
+    phones = job("count/phones", ["tests/perf/counts/run", Path(binaries["counted-server"]).parent], folder=source)
+    shipped = Job("count/dist", ["tests/perf/callgrind/run", "dist"], 2, **more)
+    return [tested, phones, heap, shipped] if is_long else [tested, phones]
 
 
 def storms(_source, programs, _binaries, _is_long):
