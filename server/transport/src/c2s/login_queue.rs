@@ -2,12 +2,14 @@
 //! They queue here, so that the queues for the store, for password hashing and for rooms stay short
 //! and reject nothing.
 //!
-//! A slot covers one step of the server's work, and never a wait for the client.
+//! A slot covers one step of the server's work, and never a wait for the client. Steps take turns,
+//! so no response is delayed by much. If logins in progress went first, the last client would wait
+//! for all others, and time out.
 
 use std::time::Duration;
 
 use meerkat_base::time::Millis;
-use tokio::sync::{Mutex, Semaphore, SemaphorePermit};
+use tokio::sync::Semaphore;
 use tokio::time::timeout;
 
 /// Enough steps to fill the batches of the store and of the session table.
@@ -21,45 +23,30 @@ pub const AFTER_BIND: Millis = 60_000;
 /// Each connection has at most one step in the queue.
 pub struct LoginQueue {
     slots: Semaphore,
-    /// Only one new login at a time competes for a slot, so those in progress finish first.
-    entrance: Mutex<()>,
 }
 
 impl Default for LoginQueue {
     fn default() -> LoginQueue {
         LoginQueue {
             slots: Semaphore::new(SLOTS),
-            entrance: Mutex::new(()),
         }
     }
 }
 
 impl LoginQueue {
-    /// Runs the first step of a login.
-    pub async fn start<F: Future + Unpin>(&self, step: F) -> F::Output {
-        let entrance = self.entrance.lock().await;
-        let slot = self.slots.acquire().await.ok();
-        drop(entrance);
-        run_in(slot, step).await
-    }
-
-    /// Runs a later step of a login.
-    pub async fn proceed<F: Future + Unpin>(&self, step: F) -> F::Output {
+    /// Runs a step of a login in its turn.
+    pub async fn run<F: Future + Unpin>(&self, mut step: F) -> F::Output {
         // `acquire` would make a busy reader yield even if a slot is free.
         let slot = match self.slots.try_acquire() {
             Ok(slot) => Some(slot),
             Err(_) => self.slots.acquire().await.ok(),
         };
-        run_in(slot, step).await
+        if let Ok(output) = timeout(SLOT_TIMEOUT, &mut step).await {
+            return output;
+        }
+        drop(slot);
+        step.await
     }
-}
-
-async fn run_in<F: Future + Unpin>(slot: Option<SemaphorePermit<'_>>, mut step: F) -> F::Output {
-    if let Ok(output) = timeout(SLOT_TIMEOUT, &mut step).await {
-        return output;
-    }
-    drop(slot);
-    step.await
 }
 
 #[cfg(test)]
@@ -79,9 +66,7 @@ mod tests {
         for _ in 0..4 * SLOTS {
             let queue = queue.clone();
             Task::isolated("test").spawn(async move {
-                queue
-                    .start(Box::pin(async move { sleep(step).await }))
-                    .await;
+                queue.run(Box::pin(async move { sleep(step).await })).await;
             });
         }
         sleep(STEP / 2).await;
@@ -89,20 +74,18 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn logins_in_progress_precede_new_ones() {
+    async fn steps_run_in_the_order_of_their_arrival() {
         let begun = Instant::now();
         let queue = crowded(STEP).await;
-        queue.proceed(std::future::ready(())).await;
-        assert!((STEP..2 * STEP).contains(&begun.elapsed()));
-        queue.start(std::future::ready(())).await;
-        assert!(begun.elapsed() >= 4 * STEP);
+        queue.run(std::future::ready(())).await;
+        assert!((4 * STEP..5 * STEP).contains(&begun.elapsed()));
     }
 
     #[tokio::test(start_paused = true)]
     async fn stalled_steps_release_their_slots() {
         let begun = Instant::now();
         let queue = crowded(100 * SLOT_TIMEOUT).await;
-        queue.start(std::future::ready(())).await;
+        queue.run(std::future::ready(())).await;
         assert!(begun.elapsed() < 5 * SLOT_TIMEOUT);
     }
 }

@@ -284,7 +284,7 @@ impl Reader {
             let submit = Box::pin(async move { router.submit(&session, stanza).await });
             let respond = pin!(self.session.respond(submit));
             let handled = if self.router.now() < self.session.opened + AFTER_BIND {
-                self.settings.logins.proceed(respond).await
+                self.settings.logins.run(respond).await
             } else {
                 respond.await
             };

@@ -63,7 +63,10 @@ impl Negotiator {
         }
         if let (None, Some(wanted)) = (&session, &inline.bind) {
             let mark = mark.unwrap_or_else(|| hex::encode(rand::random::<[u8; 6]>()));
-            session = self.bind_inline(account, wanted, &mark, &mut results).await;
+            // A resumption takes no slot, because it waits for the client's previous connection.
+            let reader = self.settings.reader.clone();
+            let bind = Box::pin(self.bind_inline(account, wanted, &mark, &mut results));
+            session = reader.logins.run(bind).await;
         }
         results.extend(recorded.token);
         self.negotiation

@@ -267,20 +267,19 @@ impl Negotiator {
             Action::StartTls { proceed } => return self.start_tls(proceed).await,
             Action::NewStream => self.scanner.reset(),
             Action::Secret { account, mechanism } => {
-                let lookup = logins.start(pin!(self.secret(&account, mechanism))).await;
+                let lookup = logins.run(pin!(self.secret(&account, mechanism))).await;
                 self.negotiation.answer_secret(lookup, &mut random_bytes);
             }
-            Action::CheckPassword(check) => logins.proceed(pin!(self.check_password(check))).await,
+            Action::CheckPassword(check) => logins.run(pin!(self.check_password(check))).await,
+            // An authentication backend has its own limit, and must not hold up other logins.
             Action::VerifyPassword { account, password } => {
-                let verified = logins
-                    .start(Box::pin(self.verify(&account, &password)))
-                    .await;
+                let verified = Box::pin(self.verify(&account, &password)).await;
                 self.negotiation
                     .answer_checked(verified.map_or_else(Verdict::Refused, |_| Verdict::Right));
             }
             Action::VerifyBearer { host, token } => {
                 let verified = match BareJid::new(None, &host.name) {
-                    Ok(domain) => logins.start(Box::pin(self.verify(&domain, &token))).await,
+                    Ok(domain) => Box::pin(self.verify(&domain, &token)).await,
                     Err(_) => Err(AuthError::Unavailable),
                 };
                 self.negotiation
@@ -293,18 +292,14 @@ impl Negotiator {
                 proof,
             } => {
                 let verified = logins
-                    .start(Box::pin(
+                    .run(Box::pin(
                         self.verify_token(account, &agent, mechanism, &proof),
                     ))
                     .await;
                 self.negotiation.answer_verified(verified);
             }
             Action::StoredHashes { .. } => self.negotiation.answer_hashes(&self.login.hashes),
-            Action::Inline { account, inline } => {
-                logins
-                    .proceed(Box::pin(self.inline(&account, inline)))
-                    .await
-            }
+            Action::Inline { account, inline } => Box::pin(self.inline(&account, inline)).await,
             Action::Authenticated { account, mechanism } => {
                 self.authenticated(&account, mechanism).await
             }
@@ -336,9 +331,7 @@ impl Negotiator {
                         .handle_error(StreamCondition::NotAuthorized.into()),
                 }
             }
-            Action::Bind { jid, by_server } => {
-                logins.proceed(pin!(self.bind(jid, by_server))).await
-            }
+            Action::Bind { jid, by_server } => logins.run(pin!(self.bind(jid, by_server))).await,
             Action::Resume { account, resume } => self.resume(&account, resume).await,
             Action::Established(established) => {
                 if self.flush().await == Progress::Continue {
