@@ -122,6 +122,14 @@ pub fn is_unimportant(stanza: &Stanza) -> bool {
     }
 }
 
+/// Returns whether a stanza is presence, or a chat state that is not stored.
+pub fn is_transient(delivery: &Delivery) -> bool {
+    let stanza = &delivery.stanza;
+    (stanza.kind == Kind::Presence || stanza.payload.has_ns(ns::CHAT_STATES))
+        && delivery.saved.is_none()
+        && is_unimportant(stanza)
+}
+
 fn is_unimportant_child(name: &str, ns: &str) -> bool {
     matches!(
         ns,

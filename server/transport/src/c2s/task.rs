@@ -27,7 +27,7 @@ use xmpp_core::sm::{self, Outgoing};
 use super::C2s;
 use super::overload::UNSENT_BYTES;
 use super::resume::refuse;
-use super::send_queue::{SendQueue, is_unimportant};
+use super::send_queue::{SendQueue, is_transient, is_unimportant};
 use super::transfer_out::TransferOut;
 
 /// Approximate size limit of one write.
@@ -35,6 +35,8 @@ const WRITE_BYTES: usize = 64 * 1024;
 /// Capacity of `due` that is retained for the next `<a/>`. A resumption grows the buffer far beyond
 /// it.
 const KEPT_DUE_BYTES: usize = 64;
+/// The number of unacknowledged stanzas from which even transient ones are followed by `<r/>`.
+const TRANSIENT_STANZAS: usize = 16;
 
 /// An outstanding ping or `<r/>` to an idle client.
 pub(super) struct PendingPing {
@@ -542,7 +544,7 @@ impl SessionTask {
 
     fn request_acknowledgement(&mut self, idle: bool, out: &mut Vec<u8>) {
         if let Some(unacknowledged) = &mut self.unacknowledged
-            && unacknowledged.queue.take_request(idle)
+            && unacknowledged.take_request(idle)
         {
             sm::write_r(out);
         }
@@ -587,6 +589,18 @@ impl SessionTask {
         {
             self.router.store().acknowledged(self.session.account, id);
         }
+    }
+}
+
+impl Unacknowledged {
+    /// Returns whether to write `<r/>`. A few transient stanzas need none: nothing waits for their
+    /// acknowledgement, which would cost the client a packet and the server a wake-up.
+    fn take_request(&mut self, idle: bool) -> bool {
+        let queue = &mut self.queue;
+        let is_useful = queue.len() >= TRANSIENT_STANZAS
+            || queue.is_full()
+            || !queue.iter().all(|delivery| is_transient(delivery));
+        queue.take_request(idle && is_useful)
     }
 }
 

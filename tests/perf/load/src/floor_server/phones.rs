@@ -17,6 +17,8 @@ use crate::xmpp::scan;
 
 const MALFORMED: LoadError = LoadError::Framing("an unsupported element");
 const MESSAGE_END: &[u8] = b"</message>";
+/// As in Meerkat, `<r/>` follows this many presences and chat states, or any other stanza.
+const REQUEST_WEIGHT: usize = 16;
 
 /// The sessions of one run of the workload at a time.
 pub struct Phones {
@@ -41,8 +43,8 @@ struct Session {
 
 #[derive(Default)]
 struct Outputs {
-    /// Each phone's unwritten bytes, and whether they include a stanza.
-    buffers: Vec<(Vec<u8>, bool)>,
+    /// Each phone's unwritten bytes, and the weight of its stanzas since the last `<r/>`.
+    buffers: Vec<(Vec<u8>, usize)>,
     /// The phones that have unwritten bytes.
     pending: VecDeque<usize>,
 }
@@ -66,8 +68,8 @@ impl Phones {
         self.population = population;
         let count = self.sessions.len().max(population.phones());
         self.sessions.resize_with(count, Session::default);
-        self.outputs.buffers.resize(count, (Vec::new(), false));
-        self.outputs.buffers[phone] = (Vec::new(), false);
+        self.outputs.buffers.resize(count, (Vec::new(), 0));
+        self.outputs.buffers[phone] = (Vec::new(), 0);
         self.numbers.remove(self.sessions[phone].user.as_bytes());
         self.numbers.insert(user.into(), phone);
         self.sessions[phone] = Session {
@@ -97,12 +99,14 @@ impl Phones {
         Ok(input)
     }
 
-    /// Returns the output for one connection. Stanzas are followed by one `<r/>`.
+    /// Returns the output for one connection.
     pub fn next_output(&mut self) -> Option<(Token, Vec<u8>)> {
         loop {
             let phone = self.outputs.pending.pop_front()?;
-            let (mut bytes, has_stanza) = mem::take(&mut self.outputs.buffers[phone]);
-            if has_stanza {
+            let (bytes, weight) = &mut self.outputs.buffers[phone];
+            let mut bytes = mem::take(bytes);
+            if *weight >= REQUEST_WEIGHT {
+                *weight = 0;
                 bytes.extend_from_slice(b"<r xmlns='urn:xmpp:sm:3'/>");
             }
             if let Some(token) = self.sessions[phone].token {
@@ -237,7 +241,12 @@ impl Phones {
 impl Outputs {
     fn stanza(&mut self, phone: usize, parts: &[impl AsRef<[u8]>]) {
         self.other(phone, parts);
-        self.buffers[phone].1 = true;
+        let is_transient = parts[0].as_ref().starts_with(b"<presence")
+            || parts.iter().any(|part| {
+                part.as_ref()
+                    .ends_with(b"<no-store xmlns='urn:xmpp:hints'/>")
+            });
+        self.buffers[phone].1 += if is_transient { 1 } else { REQUEST_WEIGHT };
     }
 
     fn other(&mut self, phone: usize, parts: &[impl AsRef<[u8]>]) {
