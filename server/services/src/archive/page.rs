@@ -6,14 +6,15 @@ use std::sync::Arc;
 use meerkat_config::Mam;
 use meerkat_router::session::Delivery;
 use meerkat_router::{Router, StanzaIds, stanza_error};
-use meerkat_storage::archive::{ArchiveFilter, NewestPage, PageEnd};
+use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{AccountNumber, MessageId, StoredMessage};
 use xmpp_core::xml::escape;
 use xmpp_core::{Element, Jid, Payload, Stanza, StanzaError, Type, date, ns};
 
 use super::former_ids::IdLookup;
-use super::position::{COUNT_LIMIT, Position};
+use super::position::Position;
 use super::query::{Page, Query, is_with};
+use super::room_pages::SharedPage;
 use super::rsm::{indexed_set, set};
 use super::{ArchiveSource, QueryResponse};
 
@@ -73,17 +74,12 @@ pub async fn query(
     if is_newest && is_counted && max <= CHUNK {
         let page = match &source.room {
             Some(room) => room.pages.newest(owner, max + 1, router).await,
-            None => {
-                router
-                    .store()
-                    .newest_page(owner, max + 1, COUNT_LIMIT)
-                    .await
-            }
+            None => SharedPage::read(owner, max + 1, router).await,
         };
         newest = Some(page.map_err(|error| stanza_error(&error))?);
     }
-    let newest = newest.as_ref();
-    let mut found = read(source, &query, filter, max, newest, router).await?;
+    let mut found = read(source, &query, filter, max, newest.as_ref(), router).await?;
+    let newest = newest.as_ref().map(|page| &page.stored);
     if query.page.end() == PageEnd::Newest {
         found.messages.reverse();
     }
@@ -180,7 +176,7 @@ async fn read(
     query: &Query,
     mut filter: ArchiveFilter,
     max: usize,
-    mut newest: Option<&NewestPage>,
+    newest: Option<&SharedPage>,
     router: &Router,
 ) -> Result<Found, StanzaError> {
     let mut found = Found::default();
@@ -190,8 +186,8 @@ async fn read(
     loop {
         // Read one extra message to find out whether more follow.
         let wanted = max + 1 - found.messages.len();
-        let (mut page, limit) = match newest.take() {
-            Some(newest) => (newest.messages.clone(), wanted),
+        let (mut page, limit) = match newest.filter(|_| scanned == 0) {
+            Some(newest) => (newest.stored.messages.clone(), wanted),
             None => {
                 let limit = CHUNK.min(wanted);
                 let page = router
@@ -211,7 +207,11 @@ async fn read(
                 return Ok(found);
             }
             found.last = Some(message.clone());
-            let stanza = match Stanza::read(&message.stanza) {
+            let parsed = newest.map_or_else(
+                || Stanza::read(&message.stanza),
+                |page| page.parse(&message),
+            );
+            let stanza = match parsed {
                 Ok(stanza) => stanza,
                 Err(error) => {
                     tracing::error!(jid = %source.jid, id = message.id.0, ?error, "failed to parse an archived message");

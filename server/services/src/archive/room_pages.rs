@@ -3,7 +3,7 @@
 //! A room's task reports each of its writes here before it announces it. That keeps a page exact
 //! only while this node is the database's only writer, so the nodes of a cluster cache none.
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use bytes::Bytes;
 use meerkat_base::time::Millis;
@@ -12,14 +12,15 @@ use meerkat_storage::archive::NewestPage;
 use meerkat_storage::{AccountNumber, MessageId, StoreError, StoredMessage};
 use parking_lot::Mutex;
 use tokio::time::Instant;
+use xmpp_core::{Stanza, StreamError};
 
 use super::position::COUNT_LIMIT;
 use crate::size_limited_lru::SizeLimitedLru;
 
 const TOTAL_BYTES: usize = 64 << 20;
-const PAGE_BYTES: usize = 256 << 10;
-/// The memory that an entry or a message needs besides its stanzas.
-const OVERHEAD_BYTES: usize = 160;
+const PAGE_BYTES: usize = 512 << 10;
+/// The memory that an entry or a message needs besides the stored and the parsed payload.
+const OVERHEAD_BYTES: usize = 512;
 
 /// An LRU cache of pages, limited in bytes.
 #[derive(Default)]
@@ -27,6 +28,14 @@ pub struct RoomPages {
     state: Mutex<State>,
     /// Shared with each [`Deletion`].
     deletions: Arc<()>,
+}
+
+/// The end of an archive. Its copies share the parsed form of each message.
+#[derive(Clone, Default)]
+pub(super) struct SharedPage {
+    pub stored: NewestPage,
+    /// One for each message.
+    parsed: Vec<Arc<OnceLock<Stanza>>>,
 }
 
 /// Keeps the cache empty until it is dropped.
@@ -47,7 +56,7 @@ enum Entry {
     Reading(u64),
     /// A page of at most `limit` messages, whose read began at `since`.
     Cached {
-        page: NewestPage,
+        page: SharedPage,
         limit: usize,
         since: Instant,
     },
@@ -67,14 +76,15 @@ impl RoomPages {
         };
         for (id, (time, stanza)) in ids.iter().zip(saved) {
             // The page may have been read after the commit.
-            if page.messages.last().is_none_or(|last| last.id < *id) {
-                page.messages.push(StoredMessage {
+            if page.stored.messages.last().is_none_or(|last| last.id < *id) {
+                page.stored.messages.push(StoredMessage {
                     id: *id,
                     time: *time,
                     archived: true,
                     // The original may have spare capacity, which is not counted.
                     stanza: Bytes::copy_from_slice(stanza),
                 });
+                page.parsed.push(Arc::default());
                 keep_newest(&mut page, limit);
             }
         }
@@ -106,7 +116,7 @@ impl RoomPages {
         room: AccountNumber,
         limit: usize,
         router: &Router,
-    ) -> Result<NewestPage, StoreError> {
+    ) -> Result<SharedPage, StoreError> {
         if let Some((page, since)) = self.find(room, limit)
             && router.is_only_writer_since(since)
         {
@@ -114,7 +124,7 @@ impl RoomPages {
         }
         let since = Instant::now();
         let ticket = self.begin_read(room, router.is_only_writer_since(since));
-        let page = router.store().newest_page(room, limit, COUNT_LIMIT).await?;
+        let page = SharedPage::read(room, limit, router).await?;
         if let Some(ticket) = ticket {
             let page = page.clone();
             self.end_read(room, ticket, Entry::Cached { page, limit, since });
@@ -122,7 +132,7 @@ impl RoomPages {
         Ok(page)
     }
 
-    fn find(&self, room: AccountNumber, wanted: usize) -> Option<(NewestPage, Instant)> {
+    fn find(&self, room: AccountNumber, wanted: usize) -> Option<(SharedPage, Instant)> {
         match self.state.lock().entries.get_mut(&room)? {
             Entry::Cached { page, limit, since } if *limit >= wanted => {
                 let mut page = page.clone();
@@ -154,6 +164,38 @@ impl RoomPages {
     }
 }
 
+impl SharedPage {
+    /// Reads the owner's newest `limit` messages from the store.
+    pub async fn read(
+        owner: AccountNumber,
+        limit: usize,
+        router: &Router,
+    ) -> Result<SharedPage, StoreError> {
+        let stored = router
+            .store()
+            .newest_page(owner, limit, COUNT_LIMIT)
+            .await?;
+        let parsed = stored.messages.iter().map(|_| Arc::default()).collect();
+        Ok(SharedPage { stored, parsed })
+    }
+
+    /// Parses a message, at most once if it is in this page.
+    pub fn parse(&self, message: &StoredMessage) -> Result<Stanza, StreamError> {
+        let Ok(at) = self
+            .stored
+            .messages
+            .binary_search_by_key(&message.id, |it| it.id)
+        else {
+            return Stanza::read(&message.stanza);
+        };
+        match self.parsed[at].get() {
+            Some(stanza) => Ok(stanza.clone()),
+            None => Stanza::read(&message.stanza)
+                .inspect(|stanza| _ = self.parsed[at].set(stanza.clone())),
+        }
+    }
+}
+
 impl State {
     fn insert(&mut self, room: AccountNumber, entry: Entry) {
         match entry.bytes() {
@@ -168,15 +210,16 @@ impl Entry {
         let Entry::Cached { page, .. } = self else {
             return OVERHEAD_BYTES;
         };
-        let stanzas: usize = page.messages.iter().map(|it| it.stanza.len()).sum();
-        stanzas + OVERHEAD_BYTES * (1 + page.messages.len())
+        let stanzas: usize = page.stored.messages.iter().map(|it| it.stanza.len()).sum();
+        2 * stanzas + OVERHEAD_BYTES * (1 + page.stored.messages.len())
     }
 }
 
-fn keep_newest(page: &mut NewestPage, limit: usize) {
-    let surplus = page.messages.len().saturating_sub(limit);
-    page.messages.drain(..surplus);
-    page.earlier += surplus as u64;
+fn keep_newest(page: &mut SharedPage, limit: usize) {
+    let surplus = page.stored.messages.len().saturating_sub(limit);
+    page.stored.messages.drain(..surplus);
+    page.parsed.drain(..surplus);
+    page.stored.earlier += surplus as u64;
 }
 
 #[cfg(test)]
@@ -189,7 +232,7 @@ mod tests {
     fn read(pages: &RoomPages, meanwhile: fn(&RoomPages)) {
         let ticket = pages.begin_read(ROOM, true).expect("no deletion");
         meanwhile(pages);
-        let (page, limit, since) = (NewestPage::default(), 2, Instant::now());
+        let (page, limit, since) = (SharedPage::default(), 2, Instant::now());
         pages.end_read(ROOM, ticket, Entry::Cached { page, limit, since });
     }
 
@@ -205,7 +248,10 @@ mod tests {
             save(&pages, id, 1);
         }
         let (page, _) = pages.find(ROOM, 1).expect("a page");
-        assert_eq!((page.messages[0].id, page.earlier), (MessageId(3), 2));
+        assert_eq!(
+            (page.stored.messages[0].id, page.stored.earlier),
+            (MessageId(3), 2)
+        );
         assert!(pages.find(ROOM, 3).is_none());
         save(&pages, 4, PAGE_BYTES);
         assert!(pages.find(ROOM, 1).is_none());
