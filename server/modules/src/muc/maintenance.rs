@@ -24,6 +24,8 @@ use super::wire::Action;
 use super::{IDLE_TIMEOUT, Rooms};
 
 const WATCH_INTERVAL: Duration = Duration::from_millis(100);
+/// No node joins a server whose store is not shared, and each wake-up costs as much as a message.
+const STANDALONE_INTERVAL: Duration = Duration::from_secs(2);
 /// Time that rooms get to notify their occupants of a shutdown.
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(2);
 /// Timeout for finding the rooms that have remote occupants and are not loaded.
@@ -47,10 +49,12 @@ pub async fn watch_cluster(rooms: Weak<Rooms>, router: Weak<Router>) {
             rooms.signal_cluster_change();
         }
         let has_rooms = !rooms.replicas.lock().is_empty() || !rooms.owned.lock().is_empty();
-        let pause = if has_rooms {
-            WATCH_INTERVAL
-        } else {
+        let pause = if !has_rooms {
             IDLE_TIMEOUT
+        } else if !router.store().is_shared() && router.peers().is_alone() {
+            STANDALONE_INTERVAL
+        } else {
+            WATCH_INTERVAL
         };
         if cluster.hears_leader() {
             last_leader_contact = Instant::now() + pause;

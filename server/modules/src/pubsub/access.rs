@@ -51,38 +51,31 @@ pub struct Rights {
 impl Rights {
     /// Checks read access to items, events and metadata. The errors are those of section 6.5.9.
     pub fn check_read(&self) -> Result<(), StanzaError> {
-        let (passes, condition, specific) = match (self.affiliation, self.access) {
-            (Affiliation::Outcast | Affiliation::PublishOnly, _) => {
-                return Err(StanzaError::forbidden());
+        Err(match (self.affiliation, self.access) {
+            _ if self.may_read() => return Ok(()),
+            (Affiliation::Outcast | Affiliation::PublishOnly, _) | (_, AccessModel::Open) => {
+                StanzaError::forbidden()
             }
-            (Affiliation::Owner | Affiliation::Publisher | Affiliation::Member, _)
-            | (_, AccessModel::Open) => return Ok(()),
-            (_, AccessModel::Presence) => (
-                self.sees_presence,
-                Condition::NotAuthorized,
-                "presence-subscription-required",
-            ),
-            (_, AccessModel::Roster) => (
-                self.sees_presence && self.is_in_groups,
-                Condition::NotAuthorized,
-                "not-in-roster-group",
-            ),
-            (_, AccessModel::Authorize) => (
-                self.is_subscribed,
-                Condition::NotAuthorized,
-                "not-subscribed",
-            ),
-            (_, AccessModel::Whitelist) => (false, Condition::NotAllowed, "closed-node"),
-        };
-        if passes {
-            Ok(())
-        } else {
-            Err(error(condition, specific))
-        }
+            (_, AccessModel::Presence) => {
+                error(Condition::NotAuthorized, "presence-subscription-required")
+            }
+            (_, AccessModel::Roster) => error(Condition::NotAuthorized, "not-in-roster-group"),
+            (_, AccessModel::Authorize) => error(Condition::NotAuthorized, "not-subscribed"),
+            (_, AccessModel::Whitelist) => error(Condition::NotAllowed, "closed-node"),
+        })
     }
 
+    /// Builds no error, because each event checks every contact.
     pub fn may_read(&self) -> bool {
-        self.check_read().is_ok()
+        match (self.affiliation, self.access) {
+            (Affiliation::Outcast | Affiliation::PublishOnly, _) => false,
+            (Affiliation::Owner | Affiliation::Publisher | Affiliation::Member, _)
+            | (_, AccessModel::Open) => true,
+            (_, AccessModel::Presence) => self.sees_presence,
+            (_, AccessModel::Roster) => self.sees_presence && self.is_in_groups,
+            (_, AccessModel::Authorize) => self.is_subscribed,
+            (_, AccessModel::Whitelist) => false,
+        }
     }
 
     /// Checks that the entity may request a subscription. If it passes this check but may not read,
