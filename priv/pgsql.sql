@@ -1234,5 +1234,7 @@ CREATE INDEX former_id_by_hash ON former_id (owner, hash, id);
 CREATE INDEX IF NOT EXISTS roster_by_approved_contact ON roster (contact, owner)
     WHERE approved OR subscription IN ('from', 'both');
 
-INSERT INTO meerkat_schema (one, version, prepared, changed) VALUES (true, 19, 19, now());
+-- No changes.
+
+INSERT INTO meerkat_schema (one, version, prepared, changed) VALUES (true, 20, 20, now());
 COMMIT;

@@ -320,7 +320,21 @@ CREATE INDEX former_id_by_hash ON former_id (owner, hash, id);
 -- Finds the accounts that share their presence with a name, when it is deleted or registered.
 CREATE INDEX IF NOT EXISTS roster_by_approved_contact ON roster (contact, owner)
     WHERE approved OR subscription IN ('from', 'both');
+-- Finishing this migration permits rows in this table, and acknowledgements at the end of message.owners
+-- (server/backends/src/sqlite/packed.rs).
 
-UPDATE meerkat_schema SET prepared = 19, knows = 19;
-PRAGMA application_id = 1298875458; PRAGMA user_version = 19;
+-- Items of XEP-0490 nodes that are not in pubsub_item, and that pubsub_node and pubsub_usage do not count.
+CREATE TABLE read_position (
+    node INTEGER NOT NULL REFERENCES pubsub_node (number) ON DELETE CASCADE,
+    id TEXT NOT NULL,
+    sequence INTEGER NOT NULL,
+    published INTEGER NOT NULL,
+    publisher TEXT NOT NULL,
+    bytes INTEGER NOT NULL,
+    payload BLOB NOT NULL,
+    PRIMARY KEY (node, id)
+) STRICT, WITHOUT ROWID;
+
+UPDATE meerkat_schema SET prepared = 20, knows = 20;
+PRAGMA application_id = 1298875458; PRAGMA user_version = 20;
 COMMIT;
