@@ -33,8 +33,9 @@ const BATCH_WRITES: usize = 512;
 const BATCH_BYTES: usize = 1 << 20;
 /// Leaves room in a record for the rest of a batch, and for all pending acknowledgements.
 const WRITE_MAX_BYTES: usize = RECORD_MAX_BYTES - 3 * BATCH_BYTES;
-/// The time for which acknowledgements wait for a batch of other writes.
-const ACKS_WAIT: Duration = Duration::from_millis(50);
+/// The time for which acknowledgements wait for a batch of other writes, as in the other stores.
+/// A batch of their own is synced and applied by every node.
+const ACKS_WAIT: Duration = Duration::from_millis(100);
 
 pub type Reply<T> = oneshot::Sender<Result<T, StoreError>>;
 

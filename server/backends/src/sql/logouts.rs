@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use meerkat_base::time::Millis;
 use meerkat_storage::AccountNumber;
 
-/// The batch size that triggers a write before the interval has passed.
+/// The number of logouts in a full batch.
 pub const BATCH_SIZE: usize = 512;
 
 /// The content of a `Write::SetLastLogout`.

@@ -103,10 +103,11 @@ pub const OF_BOTH: [&str; 3] = entries!(
     Oldest "archive.id", Newest "archive.id DESC"
 );
 
-/// Counts without reading the messages, for a filter without a time range.
-pub const COUNT_ALL: &str = "SELECT count(*) FROM (SELECT 1 FROM archive
-    WHERE archive.owner = ?1 AND archive.id > ?2 AND archive.id < ?3 AND sent >= ?6
-    AND EXISTS (SELECT 1 FROM account WHERE number = ?1) LIMIT ?7)";
+/// Counts without reading the messages, for a filter that has only id bounds. Skipping rows is
+/// several times faster than counting those of a limited subquery.
+pub const COUNT_ALL: &str = "SELECT coalesce(
+    (SELECT ?7 FROM archive WHERE owner = ?1 AND id > ?2 AND id < ?3 LIMIT 1 OFFSET ?7),
+    (SELECT count(*) FROM archive WHERE owner = ?1 AND id > ?2 AND id < ?3)) FROM account WHERE number = ?1";
 
 /// ?1 id, ?2 and ?3 the first and last time. A list of ids would cost a temporary table.
 pub const OF_TAIL: &str =
@@ -148,6 +149,9 @@ pub const OF_TEXT: [&str; 3] = [
 pub const TAIL_OF_TEXT: &str = "SELECT rowid FROM message_text
     WHERE message_text MATCH ?2 AND rowid > ?3 AND +rowid IN (SELECT value FROM json_each(?1))";
 
+/// The latest start time that was searched, and its id. Later saves get higher ids.
+pub type LastStart = Mutex<Option<(Millis, u64)>>;
+
 /// The index into a set of three statements.
 #[derive(Clone, Copy)]
 enum Form {
@@ -167,6 +171,7 @@ struct Query<'a> {
     end: PageEnd,
     limit: usize,
     import_border: Option<ImportBorder>,
+    last_start: &'a LastStart,
     /// The last indexed id.
     indexed: MessageId,
     /// The ids in the tail that match the filter apart from its time range, in reading order.
@@ -251,6 +256,7 @@ impl Sqlite {
         }
         let filter = Box::new(filter.clone());
         let (write_state, import_border) = (self.write_state.clone(), self.import_border);
+        let last_start = self.last_start.clone();
         let read = self.readers.read(move |connection| {
             let text =
                 |time: Option<Millis>, ever: &str| time.map_or_else(|| ever.to_owned(), format_utc);
@@ -263,6 +269,7 @@ impl Sqlite {
                 end,
                 limit,
                 import_border,
+                last_start: &last_start,
                 indexed: MessageId(0),
                 tail: Vec::new(),
                 first_time: text(filter.start, ALL_TIMES.0),
@@ -357,7 +364,9 @@ impl Query<'_> {
         let ids = self.filter.ids.as_deref().map(json);
         let (sql, conditions) = match (form, &ids, peer) {
             _ if self.words.is_some() => (OF_TEXT[form as usize], params![self.words, peer, ids]),
-            (Form::Count, None, None) if !self.has_times() => (COUNT_ALL, params![]),
+            (Form::Count, None, None) if !self.has_times() && !self.filter.sent => {
+                (COUNT_ALL, params![])
+            }
             (_, None, None) => (OF_ALL[form as usize], params![]),
             (_, None, Some(_)) => (OF_PEER[form as usize], params![peer]),
             (_, Some(_), None) => (OF_IDS[form as usize], params![ids]),
@@ -387,13 +396,27 @@ impl Query<'_> {
         let mut after = self.filter.after.map_or(0, |after| after.0);
         let mut before = self.filter.before.map_or(u64::MAX, |before| before.0);
         if let Some(start) = self.filter.start {
-            let first = self.first_at(start.saturating_sub(MAX_TIME_SKEW))?;
+            let first = self.start_bound(start.saturating_sub(MAX_TIME_SKEW))?;
             after = after.max(first.saturating_sub(1));
         }
         if let Some(end) = self.filter.end {
             before = before.min(self.first_at(end.saturating_add(MAX_TIME_SKEW))?);
         }
         Ok((after, before.min(self.indexed.0 + 1)))
+    }
+
+    /// Returns an id below which all messages are earlier than `time`. The checks for a client's
+    /// retry all read the last day, so those of one minute share a search.
+    fn start_bound(&self, time: Millis) -> Result<u64, SqliteError> {
+        let time = time - time % 60_000;
+        if let Some((known, id)) = *self.last_start.lock()
+            && known == time
+        {
+            return Ok(id);
+        }
+        let id = self.first_at(time)?;
+        *self.last_start.lock() = Some((time, id));
+        Ok(id)
     }
 
     fn first_at(&self, time: Millis) -> Result<u64, SqliteError> {

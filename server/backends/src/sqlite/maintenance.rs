@@ -22,8 +22,9 @@ use super::write_state::WriteState;
 /// has to scan the tail.
 const BULK_BYTES: usize = 16 << 20;
 /// A bulk rewrites about two pages for each archive, however few entries it adds there. It
-/// therefore grows by its basic size for this many archives, up to `MAX_BULK_SCALE` times that size.
-const ARCHIVES_PER_BULK: usize = 1024;
+/// therefore grows by its basic size each time that this number of archives doubles, up to
+/// `MAX_BULK_SCALE` times that size.
+const ARCHIVES_PER_BULK: usize = 64;
 const MAX_BULK_SCALE: usize = 8;
 /// The excess of the tail over a bulk, in basic sizes, at which backpressure applies: senders then
 /// wait for several slices.
@@ -296,7 +297,8 @@ impl Maintenance {
 }
 
 fn bulk_scale(tail: &UnindexedTail) -> usize {
-    (tail.archives() / ARCHIVES_PER_BULK).clamp(1, MAX_BULK_SCALE)
+    let doublings = (tail.archives() / ARCHIVES_PER_BULK).max(1).ilog2();
+    MAX_BULK_SCALE.min(1 + doublings as usize)
 }
 
 fn delete_all_acknowledged(
@@ -360,7 +362,7 @@ mod tests {
     #[test]
     fn bulks_grow_with_the_number_of_archives_up_to_a_limit() {
         assert_eq!(
-            [60, 3_000, 50_000].map(rows_until_due),
+            [60, 200, 50_000].map(rows_until_due),
             [8192, 16_384, 65_536]
         );
     }

@@ -103,6 +103,7 @@ pub struct Sqlite {
     /// Whether a replicated store has opened the file.
     is_replica: bool,
     import_border: Option<ImportBorder>,
+    last_start: Arc<archive::LastStart>,
 }
 
 impl Sqlite {
@@ -187,6 +188,7 @@ impl Sqlite {
             is_replica,
             gate,
             import_border,
+            last_start: Arc::default(),
         })
     }
 

@@ -20,8 +20,9 @@ use super::wal::CHECKPOINT_BYTES;
 
 /// Files up to this size are checked completely at startup, which takes a fraction of a second.
 const CHECKED_BYTES: u64 = 64 << 20;
-/// The page size of a new file. An existing file keeps its own.
-const NEW_PAGE_BYTES: u64 = 4096;
+/// The page size of a new file. An existing file keeps its own. A small commit writes up to four
+/// pages, so this size saves a quarter of the disk writes of the default size.
+const NEW_PAGE_BYTES: u64 = 2048;
 
 /// The location and limits of the SQLite database.
 #[derive(Debug, Clone)]

@@ -19,7 +19,7 @@ pub type Pair = (AccountNumber, MessageId);
 /// First and last id.
 pub type Range = (u64, u64);
 
-/// No owner begins with this byte, because no account has the number 0.
+/// No owner begins with this byte, because each has a role.
 const NOTE_MARK: u8 = 0;
 
 pub fn pack_owners(owners: &[Owner], out: &mut Vec<u8>) {

@@ -20,7 +20,7 @@ use crate::sql::value::{SqlRow, text};
 /// The maximum number of a node's rows, all of which each publish reads.
 const MAX_ROWS: u64 = 100;
 /// The maximum size of an item. A larger one would need overflow pages.
-const MAX_ITEM_BYTES: u64 = 1_000;
+const MAX_ITEM_BYTES: u64 = 500;
 
 /// The items of all nodes.
 pub const ITEMS: &str =

@@ -8,7 +8,6 @@ pub(super) mod committer;
 mod replica;
 mod work;
 
-use std::pin::{Pin, pin};
 use std::sync::Arc;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
@@ -19,7 +18,7 @@ use meerkat_storage::{
 };
 use parking_lot::Mutex;
 use tokio::sync::{Notify, OwnedSemaphorePermit, mpsc, oneshot};
-use tokio::time::{Instant, Sleep, sleep_until};
+use tokio::time::{Instant, sleep_until};
 
 use super::apply::Change;
 use super::batching::let_senders_run;
@@ -125,10 +124,8 @@ enum Next {
 impl Writer {
     pub async fn run(mut self) {
         let mut close = None;
-        // Reuse one timer, because each new timer that is due before all others wakes the runtime.
-        let mut timer = pin!(sleep_until(Instant::now()));
         while close.is_none() {
-            match self.next(timer.as_mut()).await {
+            match self.next().await {
                 Next::Job(job) => {
                     if matches!(job, Job::Save(_) | Job::Change { .. }) {
                         let_senders_run(&self.jobs, matches!(job, Job::Save(_))).await;
@@ -166,7 +163,7 @@ impl Writer {
         }
     }
 
-    async fn next(&mut self, mut timer: Pin<&mut Sleep>) -> Next {
+    async fn next(&mut self) -> Next {
         let maintenance = self.maintenance_is_due();
         if maintenance && self.pause.is_none() {
             return match self.jobs.try_recv() {
@@ -181,12 +178,8 @@ impl Writer {
             (acks, _) => acks,
         };
         let wake = wake.into_iter().chain(self.logouts.due()).min();
-        // The timer may fire early, when nothing is due yet.
-        if let Some(wake) = wake
-            && (timer.is_elapsed() || wake < timer.deadline())
-        {
-            timer.as_mut().reset(wake);
-        }
+        // A reused timer would wake the runtime even if a commit has taken the acknowledgements.
+        let timer = sleep_until(wake.unwrap_or_else(Instant::now));
         tokio::select! {
             biased;
             job = self.jobs.recv() => job.map_or(Next::Closed, Next::Job),
