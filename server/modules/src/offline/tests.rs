@@ -48,6 +48,7 @@ async fn offline_message_is_delivered_with_delay_stamp() {
         ))
         .await;
     let after = server.router.now();
+    romeo.session.inbound.until_empty().await;
     let mut juliet = server.bind(BALCONY).await;
     juliet.send("<presence/>").await;
     let message = juliet.received().await.remove(1);

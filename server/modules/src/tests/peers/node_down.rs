@@ -143,6 +143,7 @@ async fn node_failure_redelivers_unacknowledged_and_unannounced_messages() {
     romeo
         .send(&message("juliet@example.com/phone", "two"))
         .await;
+    romeo.session.inbound.until_empty().await;
     paris
         .send(&message("juliet@example.com/balcony", "three"))
         .await;
