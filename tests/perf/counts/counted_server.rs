@@ -17,8 +17,8 @@ use std::sync::atomic::Ordering::Relaxed;
 use meerkat_node::allocator::Allocator;
 use rusqlite::ffi;
 
-/// Smaller writes are the headers of WAL frames.
-const MIN_PAGE_BYTES: usize = 512;
+/// Pages are counted by their headers in the WAL. A checkpoint would add those of earlier operations.
+const FRAME_HEADER_BYTES: usize = 24;
 
 static ALLOCATIONS: AtomicU64 = AtomicU64::new(0);
 static STATEMENTS: AtomicU64 = AtomicU64::new(0);
@@ -103,6 +103,6 @@ extern "C" fn fdatasync(file: c_int) -> c_int {
 
 #[unsafe(no_mangle)]
 unsafe extern "C" fn pwrite64(file: c_int, data: *const u8, bytes: usize, offset: i64) -> isize {
-    PAGE_WRITES.fetch_add(u64::from(bytes >= MIN_PAGE_BYTES), Relaxed);
+    PAGE_WRITES.fetch_add(u64::from(bytes == FRAME_HEADER_BYTES), Relaxed);
     unsafe { libc::syscall(libc::SYS_pwrite64, file, data, bytes, offset) as isize }
 }
