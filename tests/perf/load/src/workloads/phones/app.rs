@@ -111,8 +111,11 @@ impl App {
             if !stanza.starts_with(b"<presence") {
                 return false;
             }
+            // A contact that is restarting may bounce this phone's presence meanwhile.
+            let from = scan::attribute(scan::start_tag(stanza), "from").unwrap_or_default();
+            let is_from_room = || rooms.iter().any(|room| from.starts_with(room.as_bytes()));
             match scan::attribute(scan::start_tag(stanza), "type") {
-                Some(b"error") => outcome = Err(refusal("join", stanza)),
+                Some(b"error") if is_from_room() => outcome = Err(refusal("join", stanza)),
                 Some(_) => {}
                 None => {
                     for status in scan::elements(stanza, "status") {
