@@ -68,8 +68,12 @@ async fn copy_transfers_all_data_and_resumes_after_interruption() {
     }
     let copied = copy(&from, &to, &mut |_| {}).await.expect("copies");
     // One line for each table that is copied row by row, and one for the messages.
-    let by_row = tables::all()
-        .filter(|table| !matches!(table.transfer, Transfer::Messages | Transfer::Never));
+    let by_row = tables::all().filter(|table| {
+        !matches!(
+            table.transfer,
+            Transfer::Messages | Transfer::AsPubsubItems | Transfer::Never
+        )
+    });
     assert_eq!(copied.len(), by_row.count() + 1, "{copied:?}");
     let again = copy(&from, &to, &mut |_| {}).await;
     let Err(StoreError::Conflict(message)) = again else {

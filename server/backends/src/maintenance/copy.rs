@@ -75,7 +75,12 @@ pub struct TableChecksum {
 /// Returns the tables that are copied row by row, and therefore have a [`TableChecksum`].
 pub(crate) fn checksummed_tables() -> Vec<&'static Table> {
     tables::all()
-        .filter(|table| !matches!(table.transfer, Transfer::Messages | Transfer::Never))
+        .filter(|table| {
+            !matches!(
+                table.transfer,
+                Transfer::Messages | Transfer::AsPubsubItems | Transfer::Never
+            )
+        })
         .collect()
 }
 

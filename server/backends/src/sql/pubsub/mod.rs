@@ -42,11 +42,10 @@ pub const TABLES: &[Table] = &[
             ("payload", Type::Blob),
         ],
     ),
-    // `db copy` first moves these rows to `pubsub_item`.
     Table::new(
         "read_position",
         Ownership::Parent("node"),
-        Transfer::Never,
+        Transfer::AsPubsubItems,
         &[],
     )
     .in_sqlite(&[

@@ -117,6 +117,8 @@ pub enum Transfer {
     Outbox,
     /// As messages with their entries, which each database stores in its own form.
     Messages,
+    /// As rows of `pubsub_item`, to which the export first moves them.
+    AsPubsubItems,
     /// Not at all, because the rows describe the database that they are in.
     Never,
 }
