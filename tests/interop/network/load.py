@@ -148,7 +148,8 @@ async def sleeping_members():
 
 
 async def room_with_sleepers(state):
-    server = Meerkat(UNBOUNDED + "c2s.resume_seconds = 3600")
+    # The members get their affiliations before they register.
+    server = Meerkat(UNBOUNDED + "c2s.resume_seconds = 3600\nmodules.register.inherit_rights = true")
     server.command = ["taskset", "-c", "0", *server.command]
     await server.start()
     room, notified = f"family@conference.{server.domain}", []
