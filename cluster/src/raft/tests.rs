@@ -62,7 +62,7 @@ impl StoreBuilder<Types, RedbLog, StateMachine, TempDir> for OnDisk {
     }
 }
 
-fn run<T>(play: impl Future<Output = T>) -> T {
+pub(super) fn run<T>(play: impl Future<Output = T>) -> T {
     let runtime = tokio::runtime::Builder::new_multi_thread()
         .worker_threads(1)
         .enable_all()
@@ -80,7 +80,7 @@ fn disk_log_passes_the_openraft_suite() {
     run(Suite::test_all(OnDisk)).unwrap();
 }
 
-fn log_id(index: u64) -> LogId {
+pub(super) fn log_id(index: u64) -> LogId {
     let mut bytes = Vec::new();
     [1, 1, index]
         .iter()
@@ -88,7 +88,7 @@ fn log_id(index: u64) -> LogId {
     super::codec::read_log_id(&mut crate::wire::Reader::new(bytes.into())).unwrap()
 }
 
-fn entry(index: u64, bytes: usize) -> Entry {
+pub(super) fn entry(index: u64, bytes: usize) -> Entry {
     let payload = openraft::EntryPayload::Normal(Proposal(vec![index as u8; bytes].into()));
     Entry {
         log_id: log_id(index),
@@ -96,7 +96,7 @@ fn entry(index: u64, bytes: usize) -> Entry {
     }
 }
 
-async fn append(log: &mut RedbLog, entries: Vec<Entry>) {
+pub(super) async fn append(log: &mut RedbLog, entries: Vec<Entry>) {
     use openraft::type_config::TypeConfigExt;
     let (flushed, is_flushed) = Types::oneshot();
     log.append(entries, openraft::storage::IOFlushed::signal(flushed))

@@ -58,7 +58,9 @@ pub fn audit(config: &Config, data_dir: &Path) -> Option<Denied> {
         .into_iter()
         .flatten()
         .flatten();
-    written.extend(logs.flat_map(|log| [log.path(), log.path().join("raft.redb")]));
+    for log in logs.map(|log| log.path()) {
+        written.extend([log.clone(), log.join("raft.redb"), log.join("raft.journal")]);
+    }
     written.push(or_default(&config.storage.disk.path, "uploads"));
     written.push(or_default(&config.modules.mam.cold.path, "cold"));
     if config.storage.main == crate::MainStore::Sqlite {

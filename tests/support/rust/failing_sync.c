@@ -1,20 +1,21 @@
-// To be preloaded: the next sync of a file whose name ends with FAILS_AT fails where the file that FAILS_ONCE names is
+// To be preloaded: the next sync of a file whose path matches FAILS_AT fails where the file that FAILS_ONCE names is
 // there, and removes that.
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <errno.h>
+#include <fnmatch.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 #include <unistd.h>
 
 static int fails(int fd) {
   char link[64], path[4096];
   snprintf(link, sizeof link, "/proc/self/fd/%d", fd);
   ssize_t length = readlink(link, path, sizeof path - 1);
-  const char *trigger = getenv("FAILS_ONCE"), *end = getenv("FAILS_AT");
-  if (!trigger || !end || length < (ssize_t)strlen(end)) return 0;
-  return !memcmp(path + length - strlen(end), end, strlen(end)) && !unlink(trigger);
+  const char *trigger = getenv("FAILS_ONCE"), *pattern = getenv("FAILS_AT");
+  if (!trigger || !pattern || length < 0) return 0;
+  path[length] = 0;
+  return !fnmatch(pattern, path, 0) && !unlink(trigger);
 }
 
 int fdatasync(int fd) {

@@ -37,13 +37,13 @@ impl FailingSync {
     }
 
     /// Returns the environment variables that enable the injection for files whose names end in
-    /// `name`.
+    /// `name`, which may have wildcards.
     pub fn environment(&self, name: &str) -> [(&'static str, String); 3] {
         let path = |name| self.folder.path().join(name).display().to_string();
         [
             ("LD_PRELOAD", path("library.so")),
             ("FAILS_ONCE", path("fail")),
-            ("FAILS_AT", name.to_owned()),
+            ("FAILS_AT", format!("*{name}")),
         ]
     }
 

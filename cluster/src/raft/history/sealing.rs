@@ -36,6 +36,10 @@ pub fn seal(entry: &mut Entry, previous: Option<u64>, salt: u64) {
     entry.payload = EntryPayload::Normal(Proposal(sealed.into()));
 }
 
+pub fn is_sealed(entry: &Entry) -> bool {
+    matches!(&entry.payload, EntryPayload::Normal(Proposal(bytes)) if stored_hash(bytes).is_some())
+}
+
 /// Returns the entry as it was proposed.
 pub fn unseal(mut entry: Entry) -> Entry {
     if let EntryPayload::Normal(Proposal(bytes)) = &entry.payload

@@ -121,14 +121,23 @@ async fn open_log(
         reason,
         "the Raft log is damaged, so this node joins as a new node"
     );
-    keep_log(directory, &file, "damaged").map(|()| None)
+    keep_log(directory, &directory.log(id), "damaged").map(|()| None)
 }
 
-/// Moves a log's file out of the cluster directory, whose logs are about to be deleted.
-pub fn keep_log(directory: &ClusterDirectory, file: &Path, label: &str) -> Result<(), OpenError> {
-    let name = format!("raft.redb.{label}-{}", Clock::System.now());
-    let kept = directory.path().with_file_name(name);
-    std::fs::rename(file, &kept).map_err(|error| OpenError::directory(directory, error))?;
+/// Moves a log's files out of the cluster directory, whose logs are about to be deleted.
+pub fn keep_log(directory: &ClusterDirectory, folder: &Path, label: &str) -> Result<(), OpenError> {
+    let suffix = format!("{label}-{}", Clock::System.now());
+    let keep = |name: &str| {
+        let kept = directory.path().with_file_name(format!("{name}.{suffix}"));
+        match std::fs::rename(folder.join(name), &kept) {
+            Ok(()) => Ok(kept),
+            Err(error) => Err(OpenError::directory(directory, error)),
+        }
+    };
+    let kept = keep("raft.redb")?;
+    if folder.join("raft.journal").exists() {
+        keep("raft.journal")?;
+    }
     tracing::warn!(path = %kept.display(), "kept this node's previous Raft log");
     Ok(())
 }

@@ -168,7 +168,7 @@ pub async fn apply_stored_log(
     tracing::warn!(
         "the Raft log is damaged or does not continue the database, which may lack some of its writes"
     );
-    keep_log(directory, &folder.join("raft.redb"), "discarded")
+    keep_log(directory, &folder, "discarded")
 }
 
 /// Returns the stored identity, if it is readable and has a log.

@@ -38,7 +38,10 @@ fn database_that_is_damaged_at_startup_is_kept_and_replaced() {
     until_complete(&servers);
     romeo.send(10);
     audit_archives(&servers, romeo.sent, &romeo.accepted);
-    assert_ne!(byte_at(&kept_file(&servers[2]), offset) & BIT, 0);
+    assert_ne!(
+        byte_at(&kept_file(&servers[2], "meerkat.db"), offset) & BIT,
+        0
+    );
 }
 
 #[test]
@@ -72,7 +75,10 @@ fn database_that_is_damaged_while_in_use_is_kept_and_replaced() {
     until_complete(&servers);
     romeo.send(10);
     audit_archives(&servers, romeo.sent, &romeo.accepted);
-    assert_ne!(byte_at(&kept_file(&servers[2]), offset) & BIT, 0);
+    assert_ne!(
+        byte_at(&kept_file(&servers[2], "meerkat.db"), offset) & BIT,
+        0
+    );
 }
 
 /// redb does not verify a file that was closed cleanly, so only the entry's checksum shows the
@@ -108,15 +114,15 @@ fn damaged_log_entry_is_skipped_by_a_copy() {
     audit_archives(&servers, romeo.sent, &romeo.accepted);
 }
 
-/// After a crash, redb verifies the whole file, and does not open it. The node has thus lost its
-/// votes and entries, and has to join as a new node.
+/// After a crash, the whole log is verified, and is not opened. The node has thus lost its votes
+/// and entries, and has to join as a new node.
 #[test]
 fn log_that_is_damaged_after_a_crash_is_kept_and_the_node_rejoins() {
     let nodes = ProcessCluster::embedded(124);
     let mut servers = three_nodes(&nodes, &[]);
     let mut romeo = save_messages(&servers[0]);
     let damaged = romeo.accepted[0];
-    // redb would repair damage in the pages of its last transaction by rolling that back.
+    // Damage in the last write would look like a write that the crash has interrupted.
     romeo.send(100);
     audit_archives(&servers[2..], romeo.sent, &romeo.accepted);
     servers[2].signal("-KILL");
@@ -128,24 +134,26 @@ fn log_that_is_damaged_after_a_crash_is_kept_and_the_node_rejoins() {
     until_complete(&servers);
     romeo.send(10);
     audit_archives(&servers, romeo.sent, &romeo.accepted);
-    let kept = fs::read(kept_file(&servers[2])).expect("the file is readable");
-    assert!(kept.starts_with(b"redb"));
+    let kept = |name| fs::read(kept_file(&servers[2], name)).expect("the file is readable");
+    assert!(kept("raft.redb").starts_with(b"redb"));
+    assert!(!kept("raft.journal").is_empty());
 }
 
 /// Flips a bit in the text of a message in the node's Raft log.
 fn damage_log_entry(server: &ProcessServer, number: u32) {
-    let log = entries(&server.data().join("cluster"))
+    let folder = entries(&server.data().join("cluster"))
         .into_iter()
-        .map(|folder| folder.join("raft.redb"))
-        .find(|log| log.exists())
+        .find(|folder| folder.join("raft.redb").exists())
         .expect("a Raft log");
-    let (bytes, text) = (fs::read(&log).expect("the log is readable"), body(number));
-    // redb copies pages on write, so free pages may have the entry too.
-    let offsets: Vec<usize> = memchr::memmem::find_iter(&bytes, text.as_bytes()).collect();
-    assert!(!offsets.is_empty(), "the log does not contain {text}");
-    for offset in offsets {
-        flip_bit(&log, (offset + "<body>".len()) as u64);
+    let (text, mut flipped) = (body(number), 0);
+    for file in ["raft.redb", "raft.journal"].map(|name| folder.join(name)) {
+        // Free pages and obsolete records may have the entry too.
+        for offset in memchr::memmem::find_iter(&fs::read(&file).unwrap_or_default(), &text) {
+            flip_bit(&file, (offset + "<body>".len()) as u64);
+            flipped += 1;
+        }
     }
+    assert_ne!(flipped, 0, "the log does not contain {text}");
 }
 
 fn flip_bit(path: &Path, offset: u64) {
@@ -161,13 +169,14 @@ fn byte_at(path: &Path, offset: u64) -> u8 {
     byte[0]
 }
 
-/// Returns the file `*.damaged-TIME` in the node's data directory.
+/// Returns the file `NAME.damaged-TIME` in the node's data directory.
 #[track_caller]
-fn kept_file(server: &ProcessServer) -> PathBuf {
+fn kept_file(server: &ProcessServer, name: &str) -> PathBuf {
     let is_kept = |path: &PathBuf| {
         let extension = path.extension().and_then(|extension| extension.to_str());
         let time = extension.and_then(|extension| extension.strip_prefix("damaged-"));
-        time.is_some_and(|time| time.parse::<u64>().is_ok())
+        path.file_stem().is_some_and(|stem| stem == name)
+            && time.is_some_and(|time| time.parse::<u64>().is_ok())
     };
     let Some(kept) = entries(&server.data()).into_iter().find(is_kept) else {
         panic!("the damaged file was not kept:\n{}", server.log());

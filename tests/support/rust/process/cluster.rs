@@ -122,7 +122,7 @@ impl ProcessCluster {
 
     /// Starts a node in which `disk` can make a sync of the Raft log fail.
     pub fn run_with_failing_log(&self, server: &mut ProcessServer, number: u8, disk: &FailingSync) {
-        let environment = disk.environment("raft.redb");
+        let environment = disk.environment("/raft.*");
         let environment = environment
             .each_ref()
             .map(|(name, value)| (*name, value.as_str()));

@@ -1,8 +1,13 @@
-//! The on-disk Raft log, stored in one redb file. A single writer thread does group commit: all
-//! writes queued during one transaction go into the next.
+//! The on-disk Raft log: a redb file, and a journal with the latest entries. A single writer thread
+//! does group commit: all writes queued during one sync go into the next.
 //!
 //! Raft sends no heartbeats while it waits for a purge. A purge therefore returns at once, and each
 //! later transaction deletes some of its entries, oldest first. The log on disk never has a gap.
+
+mod journal;
+#[cfg(test)]
+mod tests;
+mod writer;
 
 use std::fmt::Debug;
 use std::io;
@@ -19,12 +24,16 @@ use redb::{Database, ReadableDatabase, ReadableTable, Table, TableDefinition};
 use tokio::sync::{mpsc, oneshot};
 
 use super::codec::{put_entry, put_log_id, put_vote, read_entry, read_log_id, read_vote};
+use super::history::sealing::is_sealed;
 use super::log_memory::{READ_MAX_BYTES, approximate_size};
 use super::{Entry, LogId, Types, Vote};
 use crate::wire::{Malformed, Reader};
+use writer::{Done, Job, Writer};
 
 const ENTRIES: TableDefinition<u64, &[u8]> = TableDefinition::new("entries");
 const METADATA: TableDefinition<&str, &[u8]> = TableDefinition::new("marks");
+/// The key of the journal's generation. It is absent if the redb file has the whole log.
+const JOURNAL: &str = "journal";
 /// Maximum number of queued write jobs, and of jobs in one transaction.
 const JOBS_MAX: usize = 1024;
 /// Size of the in-memory cache of recent entries, which serves followers that are nearly up to
@@ -32,8 +41,6 @@ const JOBS_MAX: usize = 1024;
 const TAIL_MAX_BYTES: usize = 16 * 1024 * 1024;
 /// Size of redb's page cache. With its default of 1 GiB, the whole log would stay in memory.
 const PAGE_CACHE_BYTES: usize = 16 * 1024 * 1024;
-/// Approximate size of the purged entries that one transaction deletes.
-const PURGE_STEP_BYTES: usize = 128 * 1024;
 
 /// A failure to open the Raft log.
 #[derive(Debug, thiserror::Error)]
@@ -61,11 +68,13 @@ struct Shared {
 
 #[derive(Default)]
 struct Memory {
-    /// The most recent entries, including all that are not flushed yet.
+    /// The most recent entries, including all that are not in the redb file yet.
     tail: std::collections::BTreeMap<u64, Entry>,
     tail_bytes: usize,
     /// Index of the last entry flushed to disk.
     flushed: u64,
+    /// Index of the last entry in the redb file. Later ones may be in the journal.
+    in_database: u64,
     last: Option<LogId>,
     purged: Option<LogId>,
     vote: Option<Vote>,
@@ -83,18 +92,8 @@ impl FlushProgress {
     }
 }
 
-enum Job {
-    Append(Vec<(u64, Vec<u8>)>, IOFlushed<Types>),
-    /// Deletes the entries from this index on.
-    Truncate(u64, Done),
-    /// Deletes the entries up to and including this one in a single transaction.
-    Purge(LogId, Done),
-    /// Deletes the entries up to and including this one over as many transactions as needed.
-    PurgeGradually(LogId),
-    SetMetadata(&'static str, Vec<u8>, Option<Done>),
-}
-
-type Done = oneshot::Sender<io::Result<()>>;
+/// An entry's index and bytes.
+type EncodedEntry = (u64, Vec<u8>);
 
 impl RedbLog {
     /// Opens the log file, creating it if necessary.
@@ -107,12 +106,10 @@ impl RedbLog {
         let database = Arc::new(database);
         let memory = Arc::new(Mutex::new(memory));
         let (jobs, job_receiver) = mpsc::channel(JOBS_MAX);
-        let file = database.clone();
-        let kept = memory.clone();
-        let named = path.to_owned();
+        let writer = Writer::new(database.clone(), memory.clone(), path.to_owned());
         let writer = std::thread::Builder::new()
             .name("raft-log".to_owned())
-            .spawn(move || run_writer(&file, &kept, &named, job_receiver))
+            .spawn(move || writer.run(job_receiver))
             .map_err(|error| fail(error.to_string()))?;
         let jobs = Mutex::new(Some(jobs));
         let writer = Mutex::new(Some(writer));
@@ -244,13 +241,13 @@ impl RaftLogStorage<Types> for RedbLog {
     async fn save_vote(&mut self, vote: &Vote) -> Result<(), io::Error> {
         let mut bytes = Vec::new();
         put_vote(&mut bytes, vote);
-        self.submit_and_wait(|done| Job::SetMetadata("vote", bytes, Some(done)))
+        self.submit_and_wait(|done| Job::SetVote(bytes, done))
             .await?;
         self.shared.memory.lock().vote = Some(*vote);
         Ok(())
     }
 
-    /// Records the commit index, which is written with the next transaction. A stale value only
+    /// Records the commit index, which is written with the next sync. A stale value only
     /// causes some repeated work at startup.
     async fn save_committed(&mut self, committed: Option<LogId>) -> Result<(), io::Error> {
         let Some(committed) = committed else {
@@ -269,7 +266,8 @@ impl RaftLogStorage<Types> for RedbLog {
         I: IntoIterator<Item = Entry> + OptionalSend,
         I::IntoIter: OptionalSend,
     {
-        let encoded = {
+        let mut are_sealed = true;
+        let entries = {
             let mut memory = self.shared.memory.lock();
             let mut encoded = Vec::new();
             for entry in entries {
@@ -277,13 +275,19 @@ impl RaftLogStorage<Types> for RedbLog {
                 put_entry(&mut bytes, &entry);
                 encoded.push((entry.log_id.index, bytes));
                 memory.last = Some(entry.log_id);
+                are_sealed &= is_sealed(&entry);
                 memory.tail_bytes += approximate_size(&entry);
                 memory.tail.insert(entry.log_id.index, entry);
             }
-            memory.evict_flushed();
+            memory.evict_stored();
             encoded
         };
-        self.submit(Job::Append(encoded, callback)).await
+        let job = Job::Append {
+            are_sealed: are_sealed && !entries.is_empty(),
+            entries,
+            callback,
+        };
+        self.submit(job).await
     }
 
     async fn truncate_after(&mut self, last: Option<LogId>) -> Result<(), io::Error> {
@@ -318,13 +322,20 @@ impl RaftLogStorage<Types> for RedbLog {
 }
 
 impl Memory {
-    fn evict_flushed(&mut self) {
+    fn evict_stored(&mut self) {
         while self.tail_bytes > TAIL_MAX_BYTES
             && let Some(oldest) = self.tail.first_entry()
-            && *oldest.key() <= self.flushed
+            && *oldest.key() <= self.in_database
         {
             self.tail_bytes -= approximate_size(&oldest.remove());
         }
+    }
+
+    /// Returns the commit index to store with a log that ends at `last`. An entry committed by other
+    /// nodes may not be on this disk yet, but startup reads every entry up to the stored index.
+    fn committed_up_to(&self, last: Option<u64>) -> Option<LogId> {
+        self.committed
+            .filter(|committed| Some(committed.index) <= last)
     }
 }
 
@@ -354,6 +365,7 @@ fn open_file(path: &Path) -> Result<(Database, Memory), redb::Error> {
     let database = Database::builder()
         .set_cache_size(PAGE_CACHE_BYTES)
         .create(path)?;
+    take_over_journal(&database, &journal::path_of(path))?;
     let memory = read_state(&database)?;
     Ok((database, memory))
 }
@@ -369,6 +381,48 @@ fn evict_from_page_cache(path: &Path) -> io::Result<()> {
     // This is only advice, and some file systems reject it.
     #[cfg(target_os = "linux")]
     let _ = rustix::fs::fadvise(&file, 0, None, rustix::fs::Advice::DontNeed);
+    Ok(())
+}
+
+/// Moves the entries that a crash has left in the journal to the redb file.
+fn take_over_journal(database: &Database, path: &Path) -> Result<(), redb::Error> {
+    let transaction = database.begin_write()?;
+    let mut marks = transaction.open_table(METADATA)?;
+    let generation = marks.remove(JOURNAL)?.map(|mark| mark.value().try_into());
+    let Some(generation) = generation else {
+        return Ok(());
+    };
+    let generation = generation.map_err(|_| redb::Error::Corrupted(Malformed.to_string()))?;
+    let recovered = journal::recover(path, u64::from_be_bytes(generation))?;
+    let mut entries = transaction.open_table(ENTRIES)?;
+    let purged = marks.get("purged")?;
+    let purged = purged.map(|mark| decode(mark.value(), read_log_id));
+    let last = entries.last()?.map(|(index, _)| index.value());
+    let last = last.max(purged.transpose()?.map(|id| id.index));
+    let index_of = |bytes: &[u8]| decode(bytes, read_entry).map(|entry| entry.log_id.index);
+    // Otherwise a development build without the journal has continued the log since.
+    if let Some(first) = recovered.entries.first()
+        && Some(index_of(first)?) > last
+    {
+        for bytes in &recovered.entries {
+            entries.insert(index_of(bytes)?, &bytes[..])?;
+        }
+        put_committed(&mut marks, recovered.committed)?;
+    }
+    drop((entries, marks));
+    transaction.commit()?;
+    Ok(std::fs::remove_file(path)?)
+}
+
+fn put_committed(
+    marks: &mut Table<'_, &'static str, &'static [u8]>,
+    committed: Option<LogId>,
+) -> Result<(), redb::Error> {
+    if let Some(committed) = committed {
+        let mut mark = Vec::new();
+        put_log_id(&mut mark, committed);
+        marks.insert("committed", mark.as_slice())?;
+    }
     Ok(())
 }
 
@@ -388,7 +442,7 @@ fn read_state(database: &Database) -> Result<Memory, redb::Error> {
         }
         let entries = transaction.open_table(ENTRIES)?;
         if let Some((index, last)) = entries.last()? {
-            memory.flushed = index.value();
+            (memory.flushed, memory.in_database) = (index.value(), index.value());
             memory.last = Some(decode(last.value(), read_entry)?.log_id);
         }
     }
@@ -402,134 +456,6 @@ fn decode<T>(
 ) -> Result<T, redb::Error> {
     let mut reader = Reader::new(Bytes::copy_from_slice(bytes));
     read(&mut reader).map_err(|error| redb::Error::Corrupted(error.to_string()))
-}
-
-/// Runs the writer thread: waits for one job, takes all others that are ready, and writes them in
-/// one transaction. During a gradual purge it does not wait.
-fn run_writer(
-    database: &Database,
-    memory: &Mutex<Memory>,
-    path: &Path,
-    mut job_receiver: mpsc::Receiver<Job>,
-) {
-    let mut jobs = Vec::new();
-    let mut purging = None;
-    loop {
-        // Closing the log abandons a gradual purge. The next purge includes its entries.
-        if purging.is_none() || job_receiver.is_closed() {
-            let Some(job) = job_receiver.blocking_recv() else {
-                return;
-            };
-            jobs.push(job);
-        }
-        while jobs.len() < JOBS_MAX
-            && let Ok(job) = job_receiver.try_recv()
-        {
-            jobs.push(job);
-        }
-        let committed = memory.lock().committed;
-        let result = write(database, &jobs, committed, &mut purging)
-            .map_err(|error| format!("{}: {error}", path.display()));
-        if let Err(error) = &result {
-            tracing::error!(%error, "failed to write the Raft log");
-            purging = None;
-        }
-        for job in jobs.drain(..) {
-            if let (Job::Append(entries, _), Ok(())) = (&job, &result)
-                && let Some((last, _)) = entries.last()
-            {
-                let mut memory = memory.lock();
-                memory.flushed = *last;
-                memory.evict_flushed();
-            }
-            let result = result.clone().map_err(io::Error::other);
-            match job {
-                Job::Append(_, callback) => callback.io_completed(result),
-                Job::Truncate(_, done)
-                | Job::Purge(_, done)
-                | Job::SetMetadata(_, _, Some(done)) => {
-                    // The requester may have been stopped.
-                    let _ = done.send(result);
-                }
-                Job::SetMetadata(_, _, None) | Job::PurgeGradually(_) => {}
-            }
-        }
-    }
-}
-
-/// Writes one transaction. `purging` is the last entry of the gradual purge in progress.
-fn write(
-    database: &Database,
-    jobs: &[Job],
-    committed: Option<LogId>,
-    purging: &mut Option<LogId>,
-) -> Result<(), redb::Error> {
-    let transaction = database.begin_write()?;
-    {
-        let mut entries = transaction.open_table(ENTRIES)?;
-        let mut marks = transaction.open_table(METADATA)?;
-        for job in jobs {
-            match job {
-                Job::Append(new, _) => {
-                    for (index, bytes) in new {
-                        entries.insert(index, bytes.as_slice())?;
-                    }
-                }
-                Job::Truncate(from, _) => entries.retain_in(*from.., |_, _| false)?,
-                Job::Purge(upto, _) => {
-                    *purging = None;
-                    purge(&mut entries, &mut marks, *upto)?;
-                }
-                Job::PurgeGradually(upto) => *purging = Some(*upto),
-                Job::SetMetadata(name, bytes, _) => drop(marks.insert(name, bytes.as_slice())?),
-            }
-        }
-        if let Some(upto) = *purging {
-            let step = end_of_purge_step(&entries, upto)?;
-            purge(&mut entries, &mut marks, step)?;
-            *purging = Some(upto).filter(|_| step != upto);
-        }
-        // An entry committed by other nodes may not be on this disk yet. Do not store a commit
-        // index beyond the local log, because startup reads every entry up to it.
-        let last = entries.last()?.map(|(index, _)| index.value());
-        if let Some(committed) =
-            committed.filter(|committed| last.is_some_and(|last| committed.index <= last))
-        {
-            let mut mark = Vec::new();
-            put_log_id(&mut mark, committed);
-            marks.insert("committed", mark.as_slice())?;
-        }
-    }
-    transaction.commit()?;
-    Ok(())
-}
-
-/// Returns the last entry that one transaction deletes of those up to `upto`.
-fn end_of_purge_step(
-    entries: &Table<'_, u64, &'static [u8]>,
-    upto: LogId,
-) -> Result<LogId, redb::Error> {
-    let mut bytes = 0;
-    for found in entries.range(..upto.index)? {
-        let value = found?.1;
-        bytes += value.value().len();
-        if bytes >= PURGE_STEP_BYTES {
-            return Ok(decode(value.value(), read_entry)?.log_id);
-        }
-    }
-    Ok(upto)
-}
-
-fn purge(
-    entries: &mut Table<'_, u64, &'static [u8]>,
-    marks: &mut Table<'_, &'static str, &'static [u8]>,
-    upto: LogId,
-) -> Result<(), redb::Error> {
-    let mut mark = Vec::new();
-    put_log_id(&mut mark, upto);
-    entries.retain_in(..=upto.index, |_, _| false)?;
-    marks.insert("purged", mark.as_slice())?;
-    Ok(())
 }
 
 fn closed() -> io::Error {
