@@ -228,6 +228,11 @@ pub trait Cluster: Send + Sync {
         jid: &'a Jid,
         session: SessionId,
     ) -> Fut<'a, Result<Option<SessionId>, ClusterError>>;
+    /// Waits until the local table includes every change that was committed before this call. It adds
+    /// nothing to the log, and needs cluster version 4.
+    fn catch_up(&self) -> Fut<'_, Result<(), ClusterError>> {
+        Box::pin(std::future::ready(Ok(())))
+    }
     /// Returns all sessions of the account, in any presence state. Reads local memory only.
     fn find(&self, account: &BareJid) -> AccountSessions;
     /// Like `find`, but if the account has no `Willing` session, also watches it for a minute,

@@ -6,7 +6,7 @@ use bytes::Bytes;
 
 use super::{Inner, leader_duties, upgrade};
 use crate::envelope::{self, IncomingRequest, LeaderReply, LeaderRequest};
-use crate::raft::{HistoryGuard, SenderRole};
+use crate::raft::{HistoryGuard, Leadership, Presented, SenderRole};
 use crate::transport::Answers;
 use crate::{Batch, Command, Fut, Malformed, NodeAddress, NodeId};
 
@@ -40,13 +40,16 @@ impl Inner {
         {
             return Ok(rejection);
         }
-        let reply = self.handle_leader_request(from, request).await;
+        let last_leader = presented.and_then(Presented::last_leader);
+        let reply = self.handle_leader_request(from, last_leader, request).await;
         Ok(reply.encode(self.table.version()))
     }
 
+    /// `last_leader` is that of the last entry in the sender's log, if the request has reported it.
     pub(super) async fn handle_leader_request(
         &self,
         from: NodeId,
+        last_leader: Option<Leadership>,
         request: LeaderRequest,
     ) -> LeaderReply {
         // A leaving node retries until its removal is complete. Marking its id as removed is only
@@ -77,6 +80,11 @@ impl Inner {
             LeaderRequest::Upgrade { version } => upgrade::raise(self, version).await,
             LeaderRequest::Append(record) => self.append_record(&record).await,
             LeaderRequest::ReadIndex => {
+                if let Some(last) = last_leader
+                    && let Some(index) = self.raft.read_index_for(from, last).await
+                {
+                    return LeaderReply::Index(index);
+                }
                 let index = self.raft.read_index().await;
                 index.map_or(LeaderReply::RetryLater, LeaderReply::Index)
             }

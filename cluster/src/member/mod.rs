@@ -486,6 +486,25 @@ impl Cluster for Member {
         }))
     }
 
+    fn catch_up(&self) -> Fut<'_, Result<(), ClusterError>> {
+        let log = RecordLog(self.inner.clone());
+        let observer = &self.inner.log_observer;
+        let applied = async move {
+            let committed = log.read_index().await?;
+            let before = committed.saturating_sub(1);
+            Some(observer.until_applied_after(before).await)
+        };
+        Box::pin(async {
+            match tokio::time::timeout(self.inner.settings.quorum_wait, applied).await {
+                Ok(Some(_)) => Ok(()),
+                _ if observer.is_removed() || self.inner.raft.status().is_dead => {
+                    Err(ClusterError::Stopped)
+                }
+                _ => Err(ClusterError::NoQuorum),
+            }
+        })
+    }
+
     fn find(&self, account: &BareJid) -> AccountSessions {
         self.inner.table.find(account)
     }
@@ -584,7 +603,7 @@ impl Inner {
             if node == self.id {
                 return tokio::time::timeout(
                     LIMIT,
-                    self.handle_leader_request(self.id, request.clone()),
+                    self.handle_leader_request(self.id, None, request.clone()),
                 )
                 .await
                 .ok();

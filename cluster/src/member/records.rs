@@ -131,7 +131,7 @@ impl RecordLog {
         let leader = inner.raft.leader().ok_or(AppendError::NoLeader)?;
         let asking = async {
             if leader == inner.id {
-                return Ok(inner.handle_leader_request(inner.id, request).await);
+                return Ok(inner.handle_leader_request(inner.id, None, request).await);
             }
             let request = request.encode(inner.table.version());
             let reply = inner

@@ -19,6 +19,7 @@ use super::log_redb::{FlushProgress, find_damage};
 use super::machine::{ApplyObserver, StateMachine};
 use super::message::Request;
 use super::network::RaftNetwork;
+use super::read_index::{Leadership, confirms};
 use super::records::{ReadError, RecordPage};
 use super::serve::{SnapshotReceiver, serve};
 use super::snapshots::SnapshotStore;
@@ -215,6 +216,21 @@ impl RaftNode {
     pub async fn read_index(&self) -> Option<u64> {
         let linearizer = self.raft.get_read_linearizer(ReadPolicy::ReadIndex).await;
         Some(linearizer.ok()?.read_log_id().index())
+    }
+
+    /// Like [`RaftNode::read_index`], but sends nothing. Returns `None` unless the follower's request
+    /// confirms this leader.
+    pub async fn read_index_for(&self, follower: NodeId, last_leader: Leadership) -> Option<u64> {
+        use openraft::async_runtime::watch::WatchReceiver;
+        let linearizer = self.raft.get_read_linearizer(ReadPolicy::LeaseRead).await;
+        let read = *linearizer.ok()?.read_log_id().log_id();
+        let watched = self.raft.server_metrics();
+        let metrics = watched.borrow_watched();
+        let is_settled = metrics.vote.leader_id == read.leader_id
+            && metrics.committed_membership_config == metrics.membership_config;
+        let voters = metrics.membership_config.membership().get_joint_config();
+        let own = (read.leader_id.term, read.leader_id.node_id);
+        (is_settled && confirms(follower, last_leader, own, voters)).then_some(read.index)
     }
 
     /// Reads the next records after `after`, up to the committed entry `last`.

@@ -4,11 +4,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use cluster::{Member, NodeId, ReadError, RecordLog, Role, Settings};
+use cluster::{Cluster, ClusterError, Member, NodeId, ReadError, RecordLog, Role, Settings};
 use parking_lot::Mutex;
 use tokio::time::{sleep, timeout};
 
-use super::sim::{FaultLevel, Sim, for_seeds_with_records};
+use super::sim::{FaultLevel, Sim, bind, for_seeds, for_seeds_with_records, jid};
 
 /// A value of `keep_bytes` that no test reaches.
 const KEEP_ALL: u64 = 1 << 30;
@@ -62,6 +62,53 @@ fn confirmed_records_are_read_everywhere_and_precede_later_read_indexes() {
             let is_covered = earlier.iter().all(|index| *index <= bound);
             assert!(is_covered, "read index {bound} after {earlier:?}");
         }
+        sim
+    });
+}
+
+#[test]
+fn follower_of_three_gets_a_read_index_in_one_round_trip() {
+    for_seeds_with_records(Settings::default(), KEEP_ALL, 1, 3, |sim| async move {
+        let leader = sim.leader_of(&sim.ids()).unwrap();
+        let log = sim.member(leader % 3 + 1).records();
+        log.append(Bytes::from_static(b"record")).await.unwrap();
+        let committed = sim.member(leader).records().committed();
+        // Each message takes a millisecond.
+        let index = timeout(Duration::from_millis(3), log.read_index()).await;
+        assert!(index.unwrap() >= Some(committed));
+        sim
+    });
+}
+
+#[test]
+fn leader_and_one_follower_of_five_are_no_quorum_for_a_read_index() {
+    for_seeds_with_records(Settings::default(), KEEP_ALL, 1, 5, |sim| async move {
+        let leader = sim.leader_of(&sim.ids()).unwrap();
+        let pair = [leader, leader % 5 + 1];
+        let others: Vec<u32> = (1..=5).filter(|id| !pair.contains(id)).collect();
+        sim.partition(&pair, &others);
+        assert_eq!(sim.member(pair[1]).records().read_index().await, None);
+        sim.network.heal();
+        sim
+    });
+}
+
+#[test]
+fn table_includes_every_earlier_bind_after_a_catch_up_that_writes_nothing() {
+    for_seeds(3, 3, |sim| async move {
+        let leader = sim.leader_of(&sim.ids()).unwrap();
+        let (lagging, other) = (leader % 3 + 1, (leader + 1) % 3 + 1);
+        let (member, juliet) = (sim.member(lagging), jid("juliet@example.com/balcony"));
+        sim.partition(&[lagging], &[leader, other]);
+        bind(&sim.member(other), &juliet).await.unwrap();
+        assert_eq!(member.catch_up().await, Err(ClusterError::NoQuorum));
+        assert!(member.find(&juliet.bare()).is_empty());
+
+        sim.network.heal();
+        let last_log = sim.member(leader).status().last_log;
+        assert_eq!(member.catch_up().await, Ok(()));
+        assert_eq!(member.find(&juliet.bare()).len(), 1);
+        assert_eq!(sim.member(leader).status().last_log, last_log);
         sim
     });
 }

@@ -17,6 +17,7 @@ use tokio::time::Instant;
 use super::{LogHistory, LogMark, QuorumRank, SharedHistory, sealing};
 use crate::NodeId;
 use crate::raft::message::Request;
+use crate::raft::read_index::Leadership;
 use crate::transport::{Transport, TransportError};
 use crate::wire::{HASHED, Malformed, Reader, put_bytes};
 
@@ -52,6 +53,13 @@ pub(crate) enum SenderRole {
 pub(crate) struct Presented {
     history: Arc<LogHistory>,
     is_complete: bool,
+}
+
+impl Presented {
+    /// Returns the leader of the last entry that the sender's log had when it sent the request.
+    pub fn last_leader(&self) -> Option<Leadership> {
+        self.history.epochs.last().map(|epoch| epoch.leader)
+    }
 }
 
 pub(crate) struct HistoryGuard {

@@ -2,8 +2,8 @@
 //! that another node has already bound. A sender that selects nodes by a lookup therefore repeats
 //! the lookup after a barrier.
 //!
-//! The barrier is a Raft command without effect. Once this node has applied it, it has also applied
-//! every command that was committed before.
+//! The barrier is the leader's commit index, or a Raft command without effect. Once this node has
+//! reached it, it has applied every command that was committed before.
 
 use std::time::Duration;
 
@@ -15,8 +15,7 @@ use super::Peers;
 
 /// The first cluster version in which messages go only to the nodes concerned.
 const TARGETING_VERSION: u8 = 4;
-/// Delay before each barrier. All callers share one, so a node adds at most two entries a second to
-/// the Raft log.
+/// Delay before each barrier. All callers share one, so a node asks the leader at most twice a second.
 const INTERVAL: Duration = Duration::from_millis(500);
 
 /// The time at which the last completed barrier was submitted. The lock is held while a barrier is
@@ -38,7 +37,12 @@ impl Peers<'_> {
         while *completed <= Some(time) {
             sleep(INTERVAL).await;
             let submitted = Instant::now();
-            match self.pass_table_barrier().await {
+            let passed = if self.supports_targeting() {
+                self.router.cluster.catch_up().await
+            } else {
+                self.pass_table_barrier().await
+            };
+            match passed {
                 Ok(()) => *completed = Some(submitted),
                 Err(ClusterError::Stopped) => return,
                 Err(_) => {}
@@ -46,7 +50,7 @@ impl Peers<'_> {
         }
     }
 
-    /// Submits a barrier at once, and waits until this node has applied it.
+    /// Submits a command at once, after this node's earlier ones, and waits until it is applied here.
     pub(crate) async fn pass_table_barrier(self) -> Result<(), ClusterError> {
         let cluster = &self.router.cluster;
         let (jid, unused) = (CANDIDATES.jid(), cluster.next_session());
