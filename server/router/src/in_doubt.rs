@@ -40,13 +40,15 @@ pub fn is_in_doubt(error: &StanzaError) -> bool {
 /// that clients add to a retry, and the IDs that rooms add to the original.
 pub fn retry_fingerprint(stanza: &Stanza) -> Option<u64> {
     let mut hasher = HASHER.build_hasher();
-    let origin = stanza.payload.get("origin-id", ns::STANZA_ID);
-    let id = match &origin {
-        Some(origin) => origin.attribute("id")?,
+    let payload = &stanza.payload;
+    let origin = payload.attribute_of("origin-id", ns::STANZA_ID, "id");
+    let id = match origin.as_deref() {
+        Some(origin) => origin,
+        None if payload.has("origin-id", ns::STANZA_ID) => return None,
         None => stanza.id.as_deref().filter(|id| is_uuid(id))?,
     };
     (id, stanza.to.as_ref().map(|to| to.as_str()), stanza.type_).hash(&mut hasher);
-    for child in stanza.payload.children() {
+    for child in payload.children() {
         match (child.ns, child.name) {
             (ns::DELAY | ns::OCCUPANT_ID, _) | (ns::STANZA_ID, "stanza-id") => {}
             // Conversations encrypts an OMEMO message again for its retry.

@@ -1,11 +1,13 @@
 //! The children of a stanza: canonical bytes, with the offset of each first-level element.
 
+use std::borrow::Cow;
 use std::sync::{Arc, LazyLock};
 
 use bytes::Bytes;
 use smallvec::SmallVec;
 
 use crate::ns;
+use crate::xml::attribute_of;
 use crate::xml::element::Element;
 
 /// The children of a stanza, as canonical bytes. They are valid without change in a client stream,
@@ -162,6 +164,16 @@ impl Payload {
         builder.finish()
     }
 
+    /// Creates a payload with one child, given as for [`Payload::push_raw`].
+    pub fn from_raw(xml: Vec<u8>) -> Payload {
+        let mut builder = Builder {
+            bytes: xml,
+            children: SmallVec::new(),
+        };
+        builder.index_child(0);
+        builder.finish()
+    }
+
     /// Creates a payload from the output of `xml/canonical.rs` and its index.
     pub(crate) fn from_canonical(bytes: &[u8], children: SmallVec<[Child; 6]>) -> Payload {
         Payload::from_shared(Bytes::copy_from_slice(bytes), children)
@@ -240,11 +252,12 @@ impl Payload {
 
     /// Parses only the first child with this name and namespace.
     pub fn get(&self, name: &str, ns: &str) -> Option<Element> {
-        let child = self
-            .index()
-            .iter()
-            .find(|child| child.is(self.bytes(), name, ns))?;
-        parse(child.raw(self.bytes()))
+        parse(self.raw_child(name, ns)?)
+    }
+
+    /// Returns an attribute of the first child with this name and namespace, without building a tree.
+    pub fn attribute_of(&self, name: &str, ns: &str, attribute: &str) -> Option<Cow<'_, str>> {
+        attribute_of(str::from_utf8(self.raw_child(name, ns)?).ok()?, attribute)
     }
 
     /// Returns the text directly inside the first child with this name and namespace.
@@ -291,6 +304,12 @@ impl Payload {
         }
         builder.copy(bytes.get(at..).unwrap_or_default());
         *self = builder.finish();
+    }
+
+    fn raw_child(&self, name: &str, ns: &str) -> Option<&[u8]> {
+        let bytes = self.bytes();
+        let mut children = self.index().iter();
+        Some(children.find(|child| child.is(bytes, name, ns))?.raw(bytes))
     }
 
     pub(super) fn index(&self) -> &[Child] {
@@ -372,8 +391,8 @@ impl Builder {
     }
 
     fn finish(self) -> Payload {
-        // Payloads can be queued for long, so spare capacity is worth a copy.
-        if self.bytes.len() < self.bytes.capacity() {
+        // Payloads can be queued for long, so much spare capacity is worth a copy.
+        if self.bytes.capacity() - self.bytes.len() > self.bytes.len() / 8 {
             return Payload::from_canonical(&self.bytes, self.children);
         }
         Payload::from_shared(Bytes::from(self.bytes), self.children)
@@ -393,6 +412,15 @@ mod tests {
         Stanza::read(format!("<message>{children}</message>").as_bytes())
             .unwrap()
             .payload
+    }
+
+    #[test]
+    fn attribute_of_a_child_is_unescaped_and_not_taken_from_its_content() {
+        let payload =
+            payload("<a xmlns='x' p:id='1' xmlns:p='y' id='&lt;&apos;>'/><b><c id='2'/></b>");
+        assert_eq!(payload.attribute_of("a", "x", "id").unwrap(), "<'>");
+        assert_eq!(payload.attribute_of("a", "y", "id"), None);
+        assert_eq!(payload.attribute_of("b", ns::CLIENT, "id"), None);
     }
 
     fn text(payload: &Payload) -> &str {

@@ -161,8 +161,9 @@ pub fn check_declaration(declaration: &str) -> Result<(), StreamError> {
     let malformed = || StreamError::not_well_formed("a malformed XML declaration");
     let inside = declaration
         .strip_prefix("<?xml")
-        .and_then(|rest| rest.strip_suffix("?>"));
-    let mut tag = TagReader::new(inside.unwrap_or_default());
+        .and_then(|rest| rest.strip_suffix("?>"))
+        .unwrap_or_default();
+    let mut tag = TagReader::new(inside);
     let version = tag.attribute()?.filter(|(name, _)| name.is("version"));
     if version.is_none_or(|(_, value)| value.text != "1.0") {
         return Err(malformed());
@@ -177,6 +178,9 @@ pub fn check_declaration(declaration: &str) -> Result<(), StreamError> {
             Some("standalone") if matches!(&*value.text, "yes" | "no") => {}
             _ => return Err(malformed()),
         }
+    }
+    if tag.position() < inside.len() {
+        return Err(malformed());
     }
     Ok(())
 }

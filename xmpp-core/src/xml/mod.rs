@@ -3,7 +3,7 @@
 //!
 //! - `scan` finds the end of each first-level element, using `input_buffer` and `lexer`.
 //! - `read` turns the element into a frame; `header` parses the stream header.
-//! - `tokens` validates quick-xml's events, using `tag`, `scope` and `chars`.
+//! - `tokens` splits it into validated tokens, using `tag`, `scope` and `chars`.
 //! - `canonical` serializes payloads for forwarding.
 //! - `element` is a small tree for XML that the server inspects or builds.
 //! - `escape` escapes text.
@@ -33,6 +33,7 @@ pub use header::StreamHeader;
 pub use scan::Scanner;
 
 pub(crate) use read::read_stanza;
+pub(crate) use tag::attribute_of;
 
 /// Limits on a peer's input. They are checked as bytes arrive, so they also limit memory use.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -38,9 +38,14 @@ impl Name<'_> {
 }
 
 impl<'a> TagReader<'a> {
-    /// Creates a reader for the text between the angle brackets.
+    /// Creates a reader for the text after `<`. It stops at `>`, at `/`, or at the end of the text.
     pub fn new(tag: &'a str) -> TagReader<'a> {
         TagReader { tag, at: 0 }
+    }
+
+    /// Returns the number of bytes read.
+    pub fn position(&self) -> usize {
+        self.at
     }
 
     /// Returns the next attribute, or `None` at the end. White space is required before each
@@ -48,7 +53,7 @@ impl<'a> TagReader<'a> {
     pub fn attribute(&mut self) -> Result<Option<(Name<'a>, Value<'a>)>, StreamError> {
         let before = self.at;
         self.skip_space();
-        if self.at == self.tag.len() {
+        if matches!(self.peek(), None | Some(b'>' | b'/')) {
             return Ok(None);
         }
         if self.at == before {
@@ -155,6 +160,18 @@ impl<'a> Value<'a> {
             plain: false,
         }
     }
+}
+
+/// Returns an attribute without a prefix from the start tag of a well-formed element.
+pub fn attribute_of<'a>(element: &'a str, wanted: &str) -> Option<Cow<'a, str>> {
+    let mut tag = TagReader::new(element.get(1..)?);
+    tag.name().ok()?;
+    while let Some((name, value)) = tag.attribute().ok()? {
+        if name.is(wanted) {
+            return Some(value.text);
+        }
+    }
+    None
 }
 
 /// Returns the name in a start tag, skipping the check of its first `at_least` bytes.

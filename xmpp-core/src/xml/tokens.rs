@@ -1,11 +1,9 @@
-//! A validating tokenizer. quick-xml finds the markup, and this module enforces the rules of XML,
-//! of namespaces and of RFC 6120 section 11. All returned tokens are well-formed and allowed.
+//! A validating tokenizer. It finds the markup in one pass, and enforces the rules of XML, of
+//! namespaces and of RFC 6120 section 11. All returned tokens are well-formed and allowed.
 
 use std::borrow::Cow;
-use std::io::BufRead;
 
-use quick_xml::Reader;
-use quick_xml::events::Event;
+use memchr::{memchr2, memchr3};
 use smallvec::SmallVec;
 
 use super::Limits;
@@ -16,11 +14,13 @@ use crate::stream_error::{Exceeded, StreamError};
 
 pub struct Tokens<'a> {
     input: &'a str,
-    reader: Reader<&'a [u8]>,
+    /// The number of bytes read.
+    at: usize,
     pub scope: Scope<'a>,
     pub attributes: SmallVec<[Attribute<'a>; 8]>,
     limits: Limits,
-    depth: usize,
+    /// The open elements, each with its name as written and its local name.
+    open: SmallVec<[(&'a str, &'a str); 8]>,
     elements: usize,
     /// Whether the previous token ended an element, whose declarations are still in scope.
     ended: bool,
@@ -74,14 +74,13 @@ impl Attribute<'_> {
 
 impl<'a> Tokens<'a> {
     pub fn new(input: &'a str, scope: Scope<'a>, limits: Limits) -> Tokens<'a> {
-        let reader = Reader::from_str(input);
         Tokens {
             input,
-            reader,
+            at: 0,
             scope,
             attributes: SmallVec::new(),
             limits,
-            depth: 0,
+            open: SmallVec::new(),
             elements: 0,
             ended: false,
             work: 0,
@@ -92,47 +91,17 @@ impl<'a> Tokens<'a> {
     pub fn next(&mut self) -> Result<Option<Token<'a>>, StreamError> {
         if std::mem::take(&mut self.ended) {
             self.scope.leave();
-            self.depth = self.depth.saturating_sub(1);
         }
-        if self.reader.get_ref().first() != Some(&b'<')
-            && let Some(text) = self.plain_text()
-        {
-            return Ok(Some(Token::Text(text)));
-        }
-        let from = self.position();
-        let event = self
-            .reader
-            .read_event()
-            .map_err(|_| StreamError::not_well_formed("markup that is not well-formed"))?;
-        let kind = match event {
-            Event::Start(_) => Kind::Start,
-            Event::Empty(_) => Kind::Empty,
-            Event::End(_) => Kind::End,
-            Event::Text(_) => Kind::Text,
-            Event::CData(_) => Kind::CData,
-            Event::GeneralRef(_) => Kind::Reference,
-            Event::Eof => return Ok(None),
-            Event::Comment(_) => {
-                return Err(StreamError::restricted_xml("comments are not allowed"));
-            }
-            Event::PI(_) | Event::Decl(_) => {
-                return Err(StreamError::restricted_xml(
-                    "processing instructions are not allowed",
-                ));
-            }
-            Event::DocType(_) => return Err(StreamError::restricted_xml("a DTD is not allowed")),
+        let rest = self.input.get(self.at..).unwrap_or_default();
+        let token = match rest.as_bytes() {
+            [] => return Ok(None),
+            [b'<', b'/', ..] => self.end(&rest[2..]),
+            [b'<', b'!' | b'?', ..] => self.cdata(rest),
+            [b'<', ..] => self.start(&rest[1..]),
+            [b'&', ..] => self.character(&rest[1..]),
+            _ => self.text(rest),
         };
-        let raw = self.input.get(from..self.position()).unwrap_or_default();
-        match kind {
-            Kind::Start => self.start(inside(raw, 1, 1), false).map(Some),
-            Kind::Empty => self.start(inside(raw, 1, 2), true).map(Some),
-            Kind::End => Ok(Some(self.end(inside(raw, 2, 1)))),
-            Kind::Text => text(raw, true).map(|text| Some(Token::Text(text))),
-            Kind::CData => text(inside(raw, 9, 3), false).map(|text| Some(Token::Text(text))),
-            Kind::Reference => {
-                reference(inside(raw, 1, 1)).map(|character| Some(Token::Character(character)))
-            }
-        }
+        token.map(Some)
     }
 
     /// Returns the number of bytes read plus the comparisons made.
@@ -142,38 +111,71 @@ impl<'a> Tokens<'a> {
 
     /// Returns the number of bytes read.
     pub fn position(&self) -> usize {
-        self.reader.buffer_position() as usize
+        self.at
     }
 
-    /// Reads text that is plain up to the next markup or reference. One pass both validates it and
-    /// finds its end, where quick-xml would add a search and a second UTF-8 validation.
-    fn plain_text(&mut self) -> Option<Text<'a>> {
-        let rest = self.input.get(self.position()..)?;
-        let text = rest.get(..chars::plain_text(rest))?;
-        let is_whole = matches!(self.reader.get_ref().get(text.len()), Some(b'<' | b'&'));
-        // Outside an element, quick-xml may still have to look for a byte order mark.
-        if !is_whole || text.is_empty() || self.depth == 0 {
-            return None;
+    /// Reads up to the next markup or reference. For plain text, one pass both validates it and
+    /// finds its end.
+    fn text(&mut self, rest: &'a str) -> Result<Token<'a>, StreamError> {
+        let plain = chars::plain_text(rest);
+        let after = &rest.as_bytes()[plain..];
+        if matches!(after, [] | [b'<' | b'&', ..]) {
+            self.at += plain;
+            return Ok(Token::Text(Text {
+                text: Cow::Borrowed(&rest[..plain]),
+                plain: true,
+            }));
         }
-        self.reader.stream().consume(text.len());
-        Some(Text {
-            text: Cow::Borrowed(text),
-            plain: true,
+        let end = plain + memchr2(b'<', b'&', after).unwrap_or(after.len());
+        self.at += end;
+        text(&rest[..end], true).map(Token::Text)
+    }
+
+    /// Reads a reference, after its `&`.
+    fn character(&mut self, rest: &'a str) -> Result<Token<'a>, StreamError> {
+        let end = memchr3(b';', b'&', b'<', rest.as_bytes());
+        let end = end.filter(|end| rest.as_bytes()[*end] == b';');
+        let end = end.ok_or_else(invalid_markup)?;
+        self.at += end + "&;".len();
+        reference(&rest[..end]).map(Token::Character)
+    }
+
+    /// Reads markup that starts with `<!` or `<?`, of which only CDATA is allowed.
+    #[cold]
+    fn cdata(&mut self, rest: &'a str) -> Result<Token<'a>, StreamError> {
+        if let Some(content) = rest.strip_prefix("<![CDATA[") {
+            let (content, _) = content.split_once("]]>").ok_or_else(invalid_markup)?;
+            self.at += content.len() + "<![CDATA[]]>".len();
+            return text(content, false).map(Token::Text);
+        }
+        Err(match rest.as_bytes() {
+            [_, b'?', ..] => StreamError::restricted_xml("processing instructions are not allowed"),
+            [_, _, b'-', b'-', ..] => StreamError::restricted_xml("comments are not allowed"),
+            [_, _, b'D' | b'd', ..] => StreamError::restricted_xml("a DTD is not allowed"),
+            _ => invalid_markup(),
         })
     }
 
-    fn start(&mut self, tag: &'a str, empty: bool) -> Result<Token<'a>, StreamError> {
+    /// Reads a start tag, after its `<`.
+    fn start(&mut self, rest: &'a str) -> Result<Token<'a>, StreamError> {
         self.elements += 1;
         if self.elements > self.limits.elements {
             return Err(StreamError::exceeded(Exceeded::Elements));
         }
-        if self.depth >= self.limits.depth.min(super::DEPTH_MAX) {
+        if self.open.len() >= self.limits.depth.min(super::DEPTH_MAX) {
             return Err(StreamError::exceeded(Exceeded::Depth));
         }
-        let mut tag = TagReader::new(tag);
+        let mut tag = TagReader::new(rest);
         let name = tag.name()?;
+        let written = &rest[..tag.position()];
         self.scope.enter();
         self.read_attributes(&mut tag)?;
+        let empty = match rest.as_bytes()[tag.position()..] {
+            [b'>', ..] => false,
+            [b'/', b'>', ..] => true,
+            _ => return Err(invalid_markup()),
+        };
+        self.at += tag.position() + "<>".len() + usize::from(empty);
         // The element's own declarations are in force for its own name.
         let namespace = match name.prefix {
             "" => self.scope.default_namespace(),
@@ -184,7 +186,9 @@ impl<'a> Tokens<'a> {
             }
             prefix => self.scope.resolve(prefix)?,
         };
-        self.depth += 1;
+        if !empty {
+            self.open.push((written, name.local));
+        }
         self.ended = empty;
         Ok(Token::Start(Start {
             name: name.local,
@@ -193,13 +197,19 @@ impl<'a> Tokens<'a> {
         }))
     }
 
-    /// quick-xml has compared the name with the start tag's.
-    fn end(&mut self, tag: &'a str) -> Token<'a> {
+    /// Reads an end tag, after its `</`.
+    fn end(&mut self, rest: &'a str) -> Result<Token<'a>, StreamError> {
+        let (written, local) = self.open.pop().ok_or_else(invalid_markup)?;
+        let after = rest.as_bytes().strip_prefix(written.as_bytes());
+        let after = after.ok_or_else(invalid_markup)?;
+        let spaces = after.iter().take_while(|byte| chars::is_space(**byte));
+        let spaces = spaces.count();
+        if after.get(spaces) != Some(&b'>') {
+            return Err(invalid_markup());
+        }
+        self.at += written.len() + spaces + "</>".len();
         self.ended = true;
-        let name = tag.trim_end_matches(chars::SPACE);
-        // For a short name, this is much faster than `split_once`.
-        let colon = name.bytes().position(|byte| byte == b':');
-        Token::End(colon.map_or(name, |colon| &name[colon + 1..]))
+        Ok(Token::End(local))
     }
 
     /// Separates declarations from attributes, and resolves prefixes once all declarations are
@@ -247,14 +257,9 @@ impl<'a> Tokens<'a> {
     }
 }
 
-/// The kind of a quick-xml event, without the event's borrow.
-enum Kind {
-    Start,
-    Empty,
-    End,
-    Text,
-    CData,
-    Reference,
+#[cold]
+fn invalid_markup() -> StreamError {
+    StreamError::not_well_formed("markup that is not well-formed")
 }
 
 /// Returns whether two attributes have the same local name and namespace, which Namespaces in XML
@@ -266,14 +271,6 @@ fn same_attribute(scope: &Scope, left: &Attribute, right: &Attribute) -> bool {
             (Some(left), Some(right)) => scope.same(left, right),
             _ => false,
         }
-}
-
-/// Strips the given numbers of bytes from the start and the end.
-fn inside(raw: &str, before: usize, after: usize) -> &str {
-    raw.len()
-        .checked_sub(after)
-        .and_then(|end| raw.get(before..end))
-        .unwrap_or_default()
 }
 
 /// Checks text and normalises its line ends (XML 1.0 section 2.11). `]]>` is not allowed outside of

@@ -134,11 +134,11 @@ impl Message {
     pub fn read(saved: &StoredMessage, room: AccountNumber, router: &Router) -> Option<Message> {
         let mut stanza = Stanza::read(&saved.stanza).ok()?;
         let sender = sender_of(&stanza)?;
-        let request = stanza.payload.get("request", STORED)?;
-        let (node, number) = request.attribute("id")?.split_once('-')?;
+        let request = stanza.payload.attribute_of("request", STORED, "id")?;
+        let (node, number) = request.split_once('-')?;
+        let request = (node.parse().ok()?, number.parse().ok()?);
         strip(&mut stanza, false);
         let stanza = router.with_stanza_id(&stanza, &stanza.from.as_ref()?.bare(), room, saved.id);
-        let request = (node.parse().ok()?, number.parse().ok()?);
         Some(Message {
             mark: Mark::of(saved.id),
             request,

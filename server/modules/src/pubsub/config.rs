@@ -8,6 +8,7 @@ use meerkat_config::words;
 use meerkat_config::words::Word;
 use serde::{Deserialize, Serialize};
 use xmpp_core::forms::{self, Submitted};
+use xmpp_core::xml::element::Node;
 use xmpp_core::{Condition, Element, Jid, StanzaError, ns};
 
 use super::access::{AccessModel, PublishModel};
@@ -18,6 +19,7 @@ const VALUE_BYTES: usize = 4_096;
 const MAX: &str = "max";
 pub const NEVER: &str = "never";
 pub const ON_PRESENCE: &str = "on_sub_and_presence";
+const PUBLISH_OPTIONS: &str = "http://jabber.org/protocol/pubsub#publish-options";
 
 words! {
     /// A configuration field, named without the `pubsub#` prefix.
@@ -241,6 +243,32 @@ impl NodeConfig {
             .iter()
             .copied()
             .find(|field| self.text(*field) != other.text(*field))
+    }
+
+    /// Returns true if the form inside `parent` only repeats current values, as clients do with every
+    /// item. Any form that is not in the usual shape is left to [`NodeConfig::with_form`].
+    pub fn is_restated_by(&self, parent: &Element) -> bool {
+        let is_current = |element: &Element| {
+            let [Node::Element(value)] = element.nodes() else {
+                return None;
+            };
+            let ("value", [Node::Text(text)]) = (value.name(), value.nodes()) else {
+                return None;
+            };
+            let var = element.attribute("var")?;
+            if var == "FORM_TYPE" {
+                return Some(text == PUBLISH_OPTIONS);
+            }
+            let field: Field = var.strip_prefix("pubsub#")?.parse().ok()?;
+            Some(match field.definition().0 {
+                Syntax::Boolean => forms::parse_boolean(text)? == self.is_set(field),
+                _ => text == self.text(field),
+            })
+        };
+        Submitted::within(parent).is_some_and(|form| {
+            let mut fields = form.0.elements();
+            fields.all(|field| is_current(field) == Some(true))
+        })
     }
 
     /// Applies the form inside `parent`. An unknown field is rejected, because it may have been

@@ -49,12 +49,10 @@ impl ReadProgress {
     pub fn of(message: &Stanza) -> Option<ReadProgress> {
         match Topic::of(message) {
             Some(topic) if topic.priority() > Priority::Silent => Some(ReadProgress::All),
-            _ => Some(ReadProgress::UpTo(hash(
-                message
-                    .payload
-                    .get("displayed", ns::CHAT_MARKERS)?
-                    .attribute("id")?,
-            ))),
+            _ => message
+                .payload
+                .attribute_of("displayed", ns::CHAT_MARKERS, "id")
+                .map(|id| ReadProgress::UpTo(hash(&id))),
         }
     }
 

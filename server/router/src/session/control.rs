@@ -222,7 +222,7 @@ impl SessionControl {
         self.until(|| self.is_finished()).await;
     }
 
-    async fn until(&self, done: impl Fn() -> bool) {
+    pub(super) async fn until(&self, done: impl Fn() -> bool) {
         loop {
             let changed = self.changed.notified();
             tokio::pin!(changed);

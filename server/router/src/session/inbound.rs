@@ -80,13 +80,11 @@ impl Inbound {
     /// Records that the session made progress at `now`, with the JID hashes of the account's other
     /// sessions.
     pub fn set_checkpoint(&self, now: Millis, siblings: Vec<u64>) {
-        if self
-            .siblings
-            .load()
-            .as_deref()
-            .map_or(&[][..], Vec::as_slice)
-            != siblings
-        {
+        let is_changed = match &*self.siblings.load() {
+            Some(known) => **known != siblings,
+            None => !siblings.is_empty(),
+        };
+        if is_changed {
             self.siblings
                 .store((!siblings.is_empty()).then(|| Arc::new(siblings)));
         }

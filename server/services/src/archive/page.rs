@@ -289,9 +289,7 @@ fn wrapped(namespace: &str, query: &Query, id: &str, time: u64, stanza: &Stanza)
     xml.extend_from_slice(b"/>");
     stanza.write_in(ns::CLIENT, &mut xml);
     xml.extend_from_slice(b"</forwarded></result>");
-    let mut payload = Payload::empty();
-    payload.push_raw(&xml);
-    payload
+    Payload::from_raw(xml)
 }
 
 /// Builds the `<fin/>` element (section 4.3.1).

@@ -88,13 +88,14 @@ pub fn is_tombstone(stanza: &Stanza) -> bool {
 /// Returns the `id` and the origin id of a message. Clients refer to it by either (XEP-0359
 /// section 2.2).
 pub fn sender_ids(stanza: &Stanza) -> Vec<String> {
-    let origin = stanza.payload.get("origin-id", ns::STANZA_ID);
-    let origin = origin.as_ref().and_then(|origin| origin.attribute("id"));
+    let origin = stanza
+        .payload
+        .attribute_of("origin-id", ns::STANZA_ID, "id");
     stanza
         .id
         .as_deref()
         .into_iter()
-        .chain(origin)
+        .chain(origin.as_deref())
         .map(str::to_owned)
         .collect()
 }

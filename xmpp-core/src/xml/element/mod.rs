@@ -3,6 +3,8 @@
 
 use std::sync::Arc;
 
+use compact_str::CompactString;
+
 use super::Limits;
 use super::escape;
 use super::scope::Scope;
@@ -14,7 +16,7 @@ use crate::stream_error::StreamError;
 /// An XML element with its namespace, attributes and content.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Element {
-    name: Box<str>,
+    name: CompactString,
     namespace: Arc<str>,
     attributes: Vec<Attribute>,
     nodes: Vec<Node>,
@@ -24,8 +26,8 @@ pub struct Element {
 struct Attribute {
     /// Namespace and prefix of an attribute that has them.
     namespace: Option<(Arc<str>, Box<str>)>,
-    name: Box<str>,
-    value: Box<str>,
+    name: CompactString,
+    value: CompactString,
 }
 
 /// A child node of an element.
@@ -83,7 +85,7 @@ impl Element {
 
     /// Sets or replaces an attribute: one without prefix, or `xml:lang`.
     pub fn set_attribute(&mut self, name: &str, value: impl AsRef<str>) {
-        let value: Box<str> = value.as_ref().into();
+        let value = CompactString::new(value);
         let (namespace, name) = match name.strip_prefix("xml:") {
             Some(local) => (Some((ns::XML.into(), "xml".into())), local),
             None => (None, name),

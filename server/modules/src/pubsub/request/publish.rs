@@ -46,7 +46,7 @@ impl Request {
         if !rights.may_publish() {
             return Err(StanzaError::forbidden().with_text("you may not publish to this node"));
         }
-        if options.is_some() {
+        if options.is_some_and(|options| !node.config.is_restated_by(options)) {
             self.apply_options(&mut node, options)?;
         }
         let item = self.item_in(publish, &node)?;

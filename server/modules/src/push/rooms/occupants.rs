@@ -330,8 +330,10 @@ fn classify<'a>(deliveries: &'a [Arc<Delivery>], senders: &[&'a Jid]) -> Vec<Rel
             continue;
         };
         notable_so_far += u64::from(matches!(read, ReadProgress::All));
-        let occupant_id = stanza.payload.get("occupant-id", ns::OCCUPANT_ID);
-        let occupant_id = occupant_id.and_then(|id| id.attribute("id").map(str::to_owned));
+        let occupant_id = stanza
+            .payload
+            .attribute_of("occupant-id", ns::OCCUPANT_ID, "id");
+        let occupant_id = occupant_id.map(String::from);
         relevant.push(Relevant {
             index,
             from,

@@ -77,13 +77,8 @@ impl Session {
 
     /// Waits until no response is pending, or the session has ended.
     pub async fn until_responded(&self) {
-        loop {
-            let changed = self.control.changed.notified();
-            if !self.is_responding() || self.ended().is_some() {
-                return;
-            }
-            changed.await;
-        }
+        let is_done = || !self.is_responding() || self.ended().is_some();
+        self.control.until(is_done).await;
     }
 
     /// Records that the end of the client's stream has been read, so no response may wait for an
