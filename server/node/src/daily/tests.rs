@@ -6,10 +6,11 @@ use bytes::Bytes;
 use meerkat_base::task::Task;
 use meerkat_base::time::{Clock, DAY};
 use meerkat_services::accounts::AccountError;
+use meerkat_services::archive::{ArchiveQueries, ArchiveSource, RoomView};
 use meerkat_storage::memory::MemoryStore;
 use meerkat_storage::{Leases, NewMessage, Owner, Role, Store};
 use tempfile::TempDir;
-use xmpp_core::BareJid;
+use xmpp_core::{BareJid, Element, ns};
 
 use super::*;
 use crate::ClusterParts;
@@ -123,6 +124,43 @@ async fn the_next_holder_continues_at_the_cursor() {
         "{:?}",
         began.elapsed()
     );
+}
+
+#[tokio::test(start_paused = true)]
+async fn expiry_drops_the_cached_page_of_a_room() {
+    let (store, directory) = (slow_store().await, TempDir::new().expect("a directory"));
+    let node = node(&store, &directory).await;
+    let (config, router) = (node.config(), &node.router);
+    let jid = BareJid::parse("user000@localhost").expect("an address");
+    let account = router.store().account(&jid).await.expect("reads");
+    let source = ArchiveSource {
+        number: account.expect("an account").number,
+        jid: jid.clone(),
+        room: Some(RoomView {
+            pages: node.rooms.pages.clone(),
+            reader: jid.clone(),
+            sees_real_jids: true,
+            strip: |_, _| {},
+            is_hidden: Box::new(|_| false),
+        }),
+    };
+    let last = Element::new("set", ns::RSM).child(Element::new("before", ns::RSM));
+    let (query, reader) = (Element::new("query", ns::MAM).child(last), jid.jid());
+    let newest_messages = async || {
+        let queries = ArchiveQueries::default();
+        let answer = queries.answer(&source, &query, true, &reader, &config.modules.mam, router);
+        answer.await.expect("a page").0.len()
+    };
+    assert_eq!(newest_messages().await, 1);
+    store.delay_reads(Duration::from_secs(1));
+    let began = Instant::now();
+    assert_eq!(newest_messages().await, 1);
+    assert!(began.elapsed().is_zero(), "the page is not cached");
+    store.delay_reads(Duration::ZERO);
+
+    Task::isolated("test").spawn(node.clone().daily(Job::Retention));
+    until_messages_left(&store, 0).await;
+    assert_eq!(newest_messages().await, 0);
 }
 
 #[tokio::test(start_paused = true)]
