@@ -11,6 +11,7 @@
  *   "cluster/transfer-leader": string,
  *   "domain/details": Domain,
  *   "events/status": EventsStatus,
+ *   "group/details": Group & {members: string[]},
  *   "invite/create": NewInvitation,
  *   "muc/getRoomConfig": {config: Record<string, string>},
  *   "muc_light/createRoom": {jid: string},
@@ -25,7 +26,8 @@
  *
  * @typedef {"account/banUser" | "account/changeUserPassword" | "account/removeUser" | "account/unbanUser"
  *   | "certificate/renew" | "cluster/drain" | "device/revoke" | "domain/add" | "domain/disable" | "domain/enable"
- *   | "domain/remove" | "invite/revoke" | "s2s/close" | "token/revoke"} Change
+ *   | "domain/remove" | "group/addMember" | "group/create" | "group/delete" | "group/removeMember"
+ *   | "invite/revoke" | "s2s/close" | "token/revoke"} Change
  * @typedef {"account/registerUser" | "muc/createInstantRoom"} Creation
  * @typedef {"muc/changeRoomConfiguration" | "muc/deleteRoom" | "muc/kickUser" | "muc/setUserAffiliation"
  *   | "muc_light/deleteRoom" | "muc_light/kickUser" | "roster/deleteContact" | "upload/remove"} UnusedResult
@@ -40,6 +42,7 @@
  *   "cluster/list": ClusterNode,
  *   "device/list": Device,
  *   "domain/list": Domain,
+ *   "group/list": Group,
  *   "invite/list": Invitation,
  *   "muc/listRoomAffiliations": RoomUser,
  *   "muc/listRoomUsers": RoomUser,
@@ -108,6 +111,11 @@
  * @typedef {{bytes: number, maxBytes: number, whenFull: string, dropped: number, sinks: Sink[]}} EventsStatus
  *
  * @typedef {{check: string, level: "ok" | "warning" | "failed", seen: string, advice?: string}} Finding
+ *
+ * @typedef {{
+ *   name: string, domain: string, everyone: boolean, size: number, shownTo: string[], room: string | null,
+ *   pending: boolean,
+ * }} Group
  *
  * @typedef {{
  *   id: string, domain: string, inviter: string | null, username: string | null, registers: boolean, expires: string,

@@ -8,6 +8,7 @@ import { commandPage } from "./command.js";
 import { commandsPage } from "./commands.js";
 import { domainsPage } from "./domains.js";
 import { federationPage, remoteDomainPage } from "./federation.js";
+import { groupPage, groupsPage } from "./groups.js";
 import { invitationsPage } from "./invitations.js";
 import { jobsPage } from "./jobs.js";
 import { overviewPage } from "./overview.js";
@@ -41,6 +42,7 @@ export const SECTIONS = [
     pages: [
       { name: "accounts", title: "Accounts", icon: "accounts", needs: "account/listUserDetails", render: accountsPage,
         detail: accountPage },
+      { name: "groups", title: "Groups", icon: "groups", needs: "group/list", render: groupsPage, detail: groupPage },
       { name: "invitations", title: "Invitations", icon: "invitations", needs: "invite/list", render: invitationsPage },
       { name: "rooms", title: "Rooms", icon: "rooms", needs: "muc/listRooms", render: roomsPage, detail: roomPage },
       { name: "reports", title: "Spam reports", icon: "reports", needs: "report/list", render: reportsPage },

@@ -48,6 +48,7 @@ export function createInvitation(domains, domain) {
     fields: [
       selectField("domain", "Domain", domains, { value: domain }),
       textField("username", "Reserved username", { isOptional: true, hint: "Leave it empty to let the recipient choose." }),
+      textField("group", "Group", { isOptional: true, hint: "The name of a group that the new accounts join." }),
       textField("uses", "Number of accounts", {
         value: "1",
         attributes: { type: "number", min: 1 },
@@ -58,7 +59,8 @@ export function createInvitation(domains, domain) {
     async run(value) {
       const [username, uses] = [value("username").trim() || null, Number(value("uses"))];
       if (username && uses > 1) throw new Error("An invitation with a reserved username can create only one account.");
-      const created = await call("invite/create", { domain: value("domain"), username, uses: username ? null : uses, qr: true });
+      const group = [value("group").trim()].filter(Boolean);
+      const created = await call("invite/create", { domain: value("domain"), username, uses: username ? null : uses, group, qr: true });
       return () => showInvitation(created, uses);
     },
   });

@@ -44,6 +44,7 @@ const FILES: &[(&str, &str)] = files![
     "pages/commands.js",
     "pages/domains.js",
     "pages/federation.js",
+    "pages/groups.js",
     "pages/health.js",
     "pages/index.js",
     "pages/invitations.js",

@@ -44,6 +44,8 @@ settings! {
         section web_client: WebClient = WebClient::default();
         /// Invitations to create an account or to become a contact (XEP-0401, XEP-0445, XEP-0379).
         section invites: Invites = Invites::default();
+        /// Groups of accounts that get each other as contacts. See docs/features/groups.md.
+        section groups: Groups = Groups::default();
         /// External Service Discovery (XEP-0215): the STUN and TURN servers that clients use for
         /// calls.
         section external_services: ExternalServices = ExternalServices::default();
@@ -118,6 +120,15 @@ settings! {
         /// affiliations and subscriptions that were granted to it, and the next holder of a deleted
         /// name can edit the former one's messages and PubSub items. This is insecure.
         now inherit_rights: bool = false;
+    }
+}
+
+settings! {
+    /// Groups of accounts that get each other as contacts.
+    pub struct Groups {
+        /// The maximum number of contacts that groups give to one account. Roster items and
+        /// presence traffic grow with the square of a group's size.
+        now contacts: u32 = 500, in 0..=10_000;
     }
 }
 

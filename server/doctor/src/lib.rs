@@ -17,6 +17,7 @@ mod credentials;
 mod dns;
 mod features;
 mod filter;
+mod groups;
 mod listeners;
 mod machine;
 mod probe_client;
@@ -43,6 +44,9 @@ pub use waiting::{WaitingServer, check_waiting_server};
 
 /// Overall timeout for checking one service, in addition to the service's own timeouts.
 const SERVICE_TIMEOUT: Duration = Duration::from_secs(30);
+
+/// The timeout of a check that only reads the store.
+const STORE_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The installation that is checked.
 struct Subject<'a> {
@@ -95,6 +99,7 @@ pub fn check_running_server<'a>(
         findings.extend(directories);
         findings.extend(copies::diagnose(node).await);
         findings.extend(push::diagnose(node));
+        findings.extend(within_timeout(groups::diagnose(node)).await);
         findings
     })
 }
@@ -201,6 +206,12 @@ async fn diagnose(subject: &Subject<'_>) -> Vec<Finding> {
     findings.extend(machine::diagnose(config, data_dir, is_server));
     findings.extend(node.and_then(machine::memory_budget));
     findings
+}
+
+/// Runs a check that reads the store. The `store` check reports a store that does not respond.
+async fn within_timeout(check: impl Future<Output = Vec<Finding>>) -> Vec<Finding> {
+    let findings = tokio::time::timeout(STORE_TIMEOUT, Box::pin(check)).await;
+    findings.unwrap_or_default()
 }
 
 /// Loads the configuration as a server started here would.

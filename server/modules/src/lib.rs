@@ -25,6 +25,7 @@ mod external_accounts;
 mod external_services;
 mod federated_presence;
 pub mod filter;
+pub mod groups;
 mod inbox;
 mod invites;
 mod last_activity;
@@ -64,6 +65,7 @@ use meerkat_services::accounts::AccountManager;
 use meerkat_services::bytestreams::Proxy;
 use meerkat_services::devices::Devices;
 use meerkat_services::events::BestEffortEvents;
+use meerkat_services::groups::Groups;
 use meerkat_services::invites::Invites;
 use meerkat_services::uploads::Uploads;
 use meerkat_storage::Store;
@@ -71,6 +73,7 @@ use meerkat_storage::Store;
 pub use blocking::read_privacy_rule;
 pub use external_services::service_elements;
 use filter::MessageFilter;
+use groups::GroupSync;
 pub use inbox::flush_bin;
 use muc::Rooms;
 pub use private_xml::{COLLECTION as PRIVATE_XML_COLLECTION, key_of as private_xml_key};
@@ -110,6 +113,10 @@ pub struct ModuleDependencies {
     pub devices: Arc<Devices>,
     /// Creates and redeems invitations (XEP-0401).
     pub invites: Arc<Invites>,
+    /// The groups of accounts.
+    pub groups: Arc<Groups>,
+    /// Applies the groups to accounts.
+    pub group_sync: Arc<GroupSync>,
     /// Sends push notifications (XEP-0357).
     pub push: Arc<Push>,
     /// The message filter. `None` if none is configured.
@@ -258,6 +265,7 @@ pub fn install(parts: &ModuleDependencies) -> Result<ModuleRegistry, Vec<ModuleC
             parts.directory.clone(),
             parts.access.clone(),
             parts.invites.clone(),
+            parts.groups.clone(),
         )),
     );
     add(
@@ -309,13 +317,22 @@ pub fn install(parts: &ModuleDependencies) -> Result<ModuleRegistry, Vec<ModuleC
 
     // Rosters and presence. These consume a client's broadcast presence in their sent hooks, so
     // modules that need to see it must be added earlier.
-    add(true, Arc::new(roster::RosterModule { live: live() }));
+    add(true, parts.group_sync.clone());
+    let groups = || parts.groups.clone();
+    add(
+        true,
+        Arc::new(roster::RosterModule {
+            live: live(),
+            groups: groups(),
+        }),
+    );
     let invites = on.invites.enabled.then(|| parts.invites.clone());
     add(
         true,
         Arc::new(subscription::SubscriptionModule {
             live: live(),
             invites,
+            groups: groups(),
         }),
     );
     add(true, Arc::new(presence::PresenceModule { live: live() }));

@@ -10,6 +10,7 @@ use meerkat_base::time::Clock;
 use meerkat_config::Config;
 use meerkat_modules::ModuleDependencies;
 use meerkat_modules::filter::MessageFilter;
+use meerkat_modules::groups::GroupSync;
 use meerkat_modules::muc::{OccupantIds, Rooms};
 use meerkat_modules::pubsub::Pubsub;
 use meerkat_net::tls::{Tls, TrustStore};
@@ -20,6 +21,7 @@ use meerkat_services::accounts::AccountManager;
 use meerkat_services::acme::{Acme, SealKeys};
 use meerkat_services::bytestreams::Proxy;
 use meerkat_services::events::Events;
+use meerkat_services::groups::Groups;
 use meerkat_services::invites::Invites;
 use meerkat_services::uploads::Uploads;
 use meerkat_storage::cold_archive::TieredStore;
@@ -138,6 +140,8 @@ impl<'a> Assembly<'a> {
             access: modules.access,
             devices: modules.devices,
             invites: modules.invites,
+            groups: modules.groups,
+            group_sync: modules.group_sync,
             rooms: modules.rooms,
             pubsub: modules.pubsub,
             push: modules.push,
@@ -175,6 +179,9 @@ impl<'a> Assembly<'a> {
         node.read_domains().await?;
         node.acme.load().await?;
         node.invites.list().await?;
+        if !node.groups.load().await?.is_empty() {
+            node.groups.changed.notify_one();
+        }
         // Start this after the last read. If the cluster rejects this node's database, further
         // reads fail, and the node would exit instead of reporting why it is not ready.
         node.follow_failovers(generation);
@@ -277,6 +284,10 @@ impl<'a> Assembly<'a> {
         let (directory, membership) = (&services.directory, &cluster.membership);
         let devices = wiring::devices(router, directory, live, membership, self.data_dir).await?;
         let invites = Arc::new(Invites::new(router, live.clone(), services.uploads.clone()));
+        let groups = Arc::new(Groups::new(router, live.clone()));
+        let rooms = Rooms::start(router, live.clone(), occupant_ids);
+        let pubsub = Pubsub::start(router, live.clone());
+        let pep = self.config.modules.pep.enabled.then(|| pubsub.clone());
         let modules = ModuleDependencies {
             access: Access::start(
                 router,
@@ -286,8 +297,10 @@ impl<'a> Assembly<'a> {
                 services.uploads.clone(),
                 live.clone(),
             ),
-            rooms: Rooms::start(router, live.clone(), occupant_ids),
-            pubsub: Pubsub::start(router, live.clone()),
+            group_sync: GroupSync::start(router, groups.clone(), rooms.clone(), pep),
+            groups,
+            rooms,
+            pubsub,
             devices,
             invites,
             push: wiring::push(router, live).await?,

@@ -22,6 +22,11 @@ impl CommandHandler for Node {
                 NodeCommand::CloseStreams(domain) => json!(self.s2s.close(&domain).await),
                 NodeCommand::ReadDomains => json!(self.read_domains().await.is_ok()),
                 NodeCommand::ReadInvites => json!(self.invites.list().await.is_ok()),
+                NodeCommand::ReadGroups(domain) => json!(self.groups.reload(&domain).await.is_ok()),
+                NodeCommand::ApplyGroups(account) => {
+                    let applied = Box::pin(self.group_sync.apply_new(&account, &self.router));
+                    json!(applied.await.is_ok())
+                }
                 NodeCommand::ReadCertificates => json!(self.acme.load().await.is_ok()),
                 NodeCommand::ReportCounters => json!(self.counters()),
                 NodeCommand::FindStatus { sessions, status } => {

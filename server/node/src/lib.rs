@@ -15,6 +15,7 @@ mod daily;
 mod departure;
 mod draining;
 mod failover;
+pub mod group_status;
 mod jobs;
 mod legacy_addresses;
 pub mod listener_text;
@@ -40,6 +41,7 @@ use meerkat_base::task::Task;
 use meerkat_base::time::Clock;
 use meerkat_config::{Config, NodeName};
 use meerkat_membership::{Membership, MembershipParts, Plan};
+use meerkat_modules::groups::GroupSync;
 use meerkat_modules::muc::Rooms;
 use meerkat_modules::pubsub::Pubsub;
 use meerkat_modules::push::Push;
@@ -53,6 +55,7 @@ use meerkat_services::accounts::AccountManager;
 use meerkat_services::acme::Acme;
 use meerkat_services::devices::Devices;
 use meerkat_services::events::Events;
+use meerkat_services::groups::Groups;
 use meerkat_services::invites::Invites;
 use meerkat_services::uploads::{PublicUrl, Uploads};
 use meerkat_storage::Store;
@@ -101,6 +104,9 @@ pub struct Node {
     pub devices: Arc<Devices>,
     /// The invitations to register.
     pub invites: Arc<Invites>,
+    /// The groups of accounts.
+    pub groups: Arc<Groups>,
+    group_sync: Arc<GroupSync>,
     /// The MUC rooms (XEP-0045).
     pub rooms: Arc<Rooms>,
     /// The PubSub (XEP-0060) and PEP (XEP-0163) service.

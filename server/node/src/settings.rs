@@ -62,7 +62,9 @@ impl Node {
         let mut sources = self.sources.lock();
         let changes = meerkat_config::diff(&sources.configured, &new);
         sources.configured = Arc::new(meerkat_config::reloaded(&sources.configured, &new));
-        (changes, self.apply(&sources))
+        let refused = self.apply(&sources);
+        self.groups.changed.notify_one();
+        (changes, refused)
     }
 
     /// Reads the domains from the store, and applies any changes.
@@ -220,6 +222,9 @@ impl Node {
                     && router.cluster().hears_leader()
                     && !router.is_served(name)
             };
+            if is_mine() {
+                self.groups.remove_domain(name).await.map_err(failed)?;
+            }
             let mut accounts = AccountPager::new(router.store(), name);
             while is_mine() {
                 let Some(account) = accounts.next().await.map_err(failed)? else {

@@ -14,6 +14,7 @@ pub mod bytestreams;
 pub mod devices;
 pub mod domains;
 pub mod events;
+pub mod groups;
 pub mod invites;
 pub mod last_logout;
 pub mod offline_retention;

@@ -1,5 +1,7 @@
 //! The stored form of an invitation (XEP-0401).
 
+use std::collections::BTreeMap;
+
 use meerkat_base::percent;
 use meerkat_base::time::Millis;
 use serde::{Deserialize, Serialize};
@@ -27,6 +29,9 @@ pub struct Invite {
     pub registers: bool,
     /// True if the invitee and the inviter become contacts.
     pub subscribes: bool,
+    /// The groups that the new account joins, each with its ID.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub groups: BTreeMap<String, u64>,
     /// The expiry time.
     pub expires: Millis,
     /// The number of remaining uses.

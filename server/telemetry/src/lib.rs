@@ -12,6 +12,7 @@ pub mod cluster;
 pub mod events;
 pub mod federation;
 pub mod filter;
+pub mod groups;
 pub mod health;
 pub mod http;
 mod instruments;

@@ -67,6 +67,7 @@ words! {
         MaxBytes = "max_bytes",
         // modules
         RegistrationsPerAddress = "registrations_per_address",
+        Contacts = "contacts",
         PendingQueries = "pending_queries",
         QueriesPerMinute = "queries_per_minute",
         SearchesPerMinute = "searches_per_minute",

@@ -7,7 +7,7 @@ use meerkat_tests::xml::Node;
 use serde_json::json;
 use tokio::time::sleep;
 
-use crate::access::cast::{Affiliation, Device, Name, Room, VERONA};
+use crate::access::cast::{Affiliation, Device, GROUP, HOME, Name, Room, VERONA};
 use crate::access::events::Event;
 use crate::access::model::Verdict;
 use crate::access::stream::{Credential, Outcome, Stream, descendants};
@@ -20,6 +20,7 @@ impl World {
     pub async fn perform(&mut self, event: Event, node: usize) -> Outcome<bool> {
         use Event::*;
         let user = |name: Name| json!({"user": name.jid()});
+        let member = |name: Name| json!({"domain": HOME, "name": GROUP, "user": [name.jid()]});
         let (command, arguments) = match event {
             ResetPassword(name) => (
                 "account/changeUserPassword",
@@ -51,6 +52,8 @@ impl World {
                 "muc/kickUser",
                 json!({"room": room.jid(), "nick": name.local()}),
             ),
+            JoinGroup(name) => ("group/addMember", member(name)),
+            LeaveGroup(name) => ("group/removeMember", member(name)),
             AddDomain => ("domain/add", json!({"domain": VERONA})),
             DisableDomain => ("domain/disable", json!({"domain": VERONA})),
             EnableDomain => ("domain/enable", json!({"domain": VERONA})),

@@ -4,6 +4,8 @@
 pub const HOME: &str = "localhost";
 /// The domain that is added and removed at run time.
 pub const VERONA: &str = "verona.localhost";
+/// The group at [`HOME`].
+pub const GROUP: &str = "Montagues";
 
 /// An account's name. Over time it may belong to several people, or to none.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

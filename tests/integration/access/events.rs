@@ -53,6 +53,10 @@ pub enum Event {
     Approve(Name, Name),
     Cancel(Name, Name),
 
+    // The operator changes the group of the first domain, whose members are contacts.
+    JoinGroup(Name),
+    LeaveGroup(Name),
+
     /// Joins with the room's password. A missing room is created, and made persistent.
     Join(Device, Room),
     JoinWithoutPassword(Device, Room),
@@ -92,6 +96,8 @@ impl Event {
                 | JoinWithoutPassword(..)
                 | Leave(..)
                 | Kick(..)
+                | JoinGroup(_)
+                | LeaveGroup(_)
                 | SetPassword(..)
         )
     }
@@ -180,6 +186,7 @@ impl Generator {
                 (AddToCoven(name), 0.6),
                 (RegisterNick(name, self.room), 0.3),
                 (Invite(name), 0.4),
+                (JoinGroup(name), 0.3),
                 (Approve(other, name), 0.8),
                 (Subscribe(name, other), 0.8),
             ]);
@@ -327,6 +334,9 @@ impl Generator {
                 Approve(name, other),
                 Approve(name, other),
                 Cancel(name, other),
+                JoinGroup(name),
+                JoinGroup(other),
+                LeaveGroup(name),
                 Affiliate(by, room, name, Member),
                 AddToCoven(other),
             ],

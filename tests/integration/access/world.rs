@@ -13,7 +13,7 @@ use serde_json::Value;
 use tokio::time::sleep;
 
 use crate::access::Failure;
-use crate::access::cast::{Device, HOME, Name, Room};
+use crate::access::cast::{Device, GROUP, HOME, Name, Room};
 use crate::access::events::Step;
 use crate::access::model::{Model, Note, Verdict};
 use crate::access::stream::{Outcome, Resumption, Stream};
@@ -83,6 +83,9 @@ impl World {
         }
         let account = "steward@localhost".parse().expect("a JID");
         server.create_account(&account).await?;
+        let group = serde_json::json!({"domain": HOME, "name": GROUP});
+        let created = server.command(0, "group/create", group).await;
+        created.map_err(|refusal| refusal.to_string())?;
         let mut steward = open(&server, 0, HOME, is_traced.then(|| "steward".into())).await?;
         let is_in =
             steward.authenticate("steward", PASSWORD).await? && steward.bind("desk").await?;

@@ -1,7 +1,9 @@
 //! `meerkatctl invite ...`
 
+use std::collections::BTreeMap;
 use std::fmt;
 
+use meerkat_services::groups::GroupError;
 use meerkat_storage::invites::Invite;
 use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
@@ -11,7 +13,7 @@ use super::qr_code::QrCode;
 use super::text::{attributes, display_message, field, flag};
 use crate::rule::Effect::{Change, Read};
 use crate::rule::Rule;
-use crate::rule::Target::{Invitee, Scope};
+use crate::rule::Target::{Invitee, Recorded, Scope};
 use crate::{Admin, Code, Dispatcher, ItemSender, Refusal};
 
 /// The commands of `meerkatctl invite`.
@@ -29,6 +31,10 @@ pub enum InviteCommand {
         /// The number of accounts that the invitation can create
         #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..), conflicts_with = "username")]
         uses: u32,
+        /// A group that the new accounts join; may be repeated
+        #[arg(long)]
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        group: Vec<String>,
         /// Also return the link as a QR code
         #[arg(long)]
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -57,10 +63,13 @@ pub(super) const RULES: &[Rule] = &[
     Rule::manage(
         "invite/create",
         Change,
-        &[Invitee {
-            username: "username",
-            domain: "domain",
-        }],
+        &[
+            Invitee {
+                username: "username",
+                domain: "domain",
+            },
+            Recorded("group"),
+        ],
     ),
     Rule::manage("invite/list", Read, &[Scope("domain")]),
     Rule::manage("invite/revoke", Change, &[Scope("domain")]),
@@ -99,6 +108,9 @@ pub struct InviteEntry {
     subscribes: bool,
     expires: String,
     uses: u32,
+    /// The groups that the new accounts join.
+    #[serde(default)]
+    groups: Vec<String>,
 }
 
 impl fmt::Display for InviteEntry {
@@ -106,6 +118,7 @@ impl fmt::Display for InviteEntry {
         let attributes = attributes([
             field("domain", &self.domain),
             field("expires", &self.expires),
+            field("groups", &self.groups.join(" and ")),
             field("inviter", self.inviter.as_deref().unwrap_or_default()),
             flag("registers", self.registers),
             flag("subscribes", self.subscribes),
@@ -132,8 +145,9 @@ impl InviteCommand {
                 domain,
                 username,
                 uses,
+                group,
                 qr,
-            } => to.single(move |admin| create(admin, domain, username, uses, qr)),
+            } => to.single(move |admin| create(admin, domain, username, uses, group, qr)),
             Self::List { domain } => to.list(|admin, items| list(admin, domain, items)),
             Self::Revoke { id, domain } => to.single(|admin| revoke(admin, id, domain)),
         }
@@ -145,10 +159,13 @@ async fn create(
     domain: String,
     username: Option<String>,
     uses: u32,
+    groups: Vec<String>,
     with_qr: bool,
 ) -> Result<NewInvite, Refusal> {
+    let domain = args::domain(&domain)?;
     let invite = Invite {
-        domain: args::domain(&domain)?,
+        groups: group_ids(admin, &domain, groups).await?,
+        domain,
         username,
         uses,
         registers: true,
@@ -175,6 +192,27 @@ async fn create(
     })
 }
 
+/// Returns the named groups with their IDs, except those that every account joins anyway.
+async fn group_ids(
+    admin: &Admin,
+    domain: &str,
+    names: Vec<String>,
+) -> Result<BTreeMap<String, u64>, Refusal> {
+    let mut ids = BTreeMap::new();
+    if names.is_empty() {
+        return Ok(ids);
+    }
+    let all = admin.node.groups.read(domain).await?.groups;
+    for name in names {
+        match all.get(&name) {
+            None => return Err(GroupError::Missing(name).into()),
+            Some(group) if group.everyone => {}
+            Some(group) => _ = ids.insert(name, group.id),
+        }
+    }
+    Ok(ids)
+}
+
 async fn list(
     admin: &Admin,
     domain: Option<String>,
@@ -193,6 +231,7 @@ async fn list(
             subscribes: invite.subscribes,
             expires: format_utc(invite.expires),
             uses: invite.uses,
+            groups: invite.groups.into_keys().collect(),
         };
         items.send(entry).await?;
     }

@@ -21,6 +21,7 @@ mod domain_password;
 mod events;
 pub mod export;
 mod external_services;
+pub mod group;
 pub mod history;
 mod host_types;
 mod http_upload;
@@ -82,6 +83,9 @@ pub enum AdminCommand {
     /// Account invitations: create, list, revoke
     #[command(subcommand)]
     Invite(invite::InviteCommand),
+    /// Groups of contacts: create, delete, list, add and remove members
+    #[command(subcommand)]
+    Group(group::GroupCommand),
     /// Spam and abuse reports from users: list, delete
     #[command(subcommand)]
     Report(report::ReportCommand),
@@ -179,6 +183,7 @@ pub fn rules() -> impl Iterator<Item = &'static Rule> {
         domain::RULES,
         events::RULES,
         external_services::RULES,
+        group::RULES,
         http_upload::RULES,
         inbox::RULES,
         invite::RULES,
@@ -214,6 +219,7 @@ impl AdminCommand {
             AdminCommand::Session(command) => command.dispatch(to),
             AdminCommand::Device(command) => command.dispatch(to),
             AdminCommand::Invite(command) => command.dispatch(to),
+            AdminCommand::Group(command) => command.dispatch(to),
             AdminCommand::Report(command) => command.dispatch(to),
             AdminCommand::Roster(command) => command.dispatch(to),
             AdminCommand::Last(command) => command.dispatch(to),

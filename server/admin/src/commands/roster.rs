@@ -341,7 +341,18 @@ pub(super) async fn put(
 
 pub(super) async fn delete(admin: &Admin, user: &str, contact: &str) -> Result<String, Refusal> {
     let contact = args::contact(contact)?;
-    let owner = owner(admin, user).await?.jid;
+    let Account {
+        jid: owner, number, ..
+    } = owner(admin, user).await?;
+    if admin
+        .node
+        .groups
+        .provides((&owner, number), &contact)
+        .await?
+    {
+        let why = format!("{contact} comes from a group, and cannot be removed from the roster");
+        return Err(Refusal::new(Code::NotAllowed, why));
+    }
     let message = format!("{contact} is no longer in the roster of {owner}");
     let contact_is_local = admin.node.router.is_served(contact.domain());
     let accounts = [owner.clone(), contact.clone()];

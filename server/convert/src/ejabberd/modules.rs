@@ -78,7 +78,7 @@ fn convert_options(host: &Host<'_>, draft: &mut Draft) {
     );
     draft.note(
         host.module("mod_shared_roster"),
-        "changed: the import turns shared groups into ordinary contacts",
+        "changed: the import creates the groups; manage them with `meerkatctl group`",
     );
     draft.note(
         host.module("mod_announce"),

@@ -4,7 +4,9 @@ use std::io::{self, IsTerminal};
 
 use meerkat_admin::AdminCommand;
 use meerkat_admin::commands::account::{AccountCheck, AccountCommand, User};
+use meerkat_admin::commands::group::{CreateGroup, GroupCommand};
 use meerkat_admin::commands::invite::{InviteCommand, InviteEntry, NewInvite};
+use meerkat_config::HostedService;
 use meerkat_installation::setup::Plan;
 use qrcode::render::unicode::Dense1x2;
 use qrcode::{EcLevel, QrCode};
@@ -14,10 +16,13 @@ use super::Console;
 use super::server::LocalServer;
 use crate::failure::Failure;
 
+const FIRST_GROUP: &str = "Everyone";
+
 /// Returns the invitation as `invite create` does; `None` if none is needed.
 pub(super) fn invite(
     server: &LocalServer,
     plan: &Plan,
+    with_group: bool,
     shows_it: bool,
     console: &mut Console,
 ) -> Result<Option<NewInvite>, Failure> {
@@ -35,6 +40,9 @@ pub(super) fn invite(
         return Ok(None);
     }
     let domain = plan.domain.to_string();
+    if with_group {
+        create_first_group(server, plan, console)?;
+    }
     let username = admin.local().unwrap_or_default().to_owned();
     // The server stores only a hash of each token, so an earlier invitation cannot be shown again.
     for earlier in
@@ -52,6 +60,7 @@ pub(super) fn invite(
         domain,
         username: Some(username),
         uses: 1,
+        group: Vec::new(),
         qr: false,
     }))?;
     if shows_it {
@@ -65,6 +74,36 @@ pub(super) fn invite(
         console.write(&qr_code(link, io::stdout().is_terminal()))?;
     }
     Ok(Some(invitation))
+}
+
+/// Creates a group of all accounts, if the domain has neither accounts nor groups yet.
+fn create_first_group(
+    server: &LocalServer,
+    plan: &Plan,
+    console: &mut Console,
+) -> Result<(), Failure> {
+    let (config, domain) = (&plan.config, plan.domain.to_string());
+    let list = AdminCommand::Group(GroupCommand::List {
+        domain: domain.clone(),
+    });
+    let is_public = config.modules.register.enabled && config.modules.register.open;
+    if is_public || !server.is_unused(&plan.domain) || !server.list::<IgnoredAny>(&list)?.is_empty()
+    {
+        return Ok(());
+    }
+    let service = config.service_domain(HostedService::Muc, &domain);
+    let create = CreateGroup {
+        domain,
+        name: FIRST_GROUP.to_owned(),
+        everyone: true,
+        shown_to: Vec::new(),
+        no_contacts: false,
+        room: (config.is_enabled(HostedService::Muc)).then(|| format!("everyone@{service}")),
+    };
+    server.request::<IgnoredAny>(&AdminCommand::Group(GroupCommand::Create(create)))?;
+    console.print_line(&format!(
+        "Created the group {FIRST_GROUP}: all users get each other as contacts, and a common room"
+    ))
 }
 
 /// Light modules are drawn as blocks. A terminal gets explicit colours, so that the code scans with

@@ -75,7 +75,7 @@ pub fn run(
     let reachability = await_dns(problems, probe, deadline, &mut console)?;
     let certificate =
         await_certificate(&server, &plan, reachability, probe, deadline, &mut console)?;
-    let invitation = invitation::invite(&server, &plan, !as_json, &mut console)?;
+    let invitation = invitation::invite(&server, &plan, !options.no_group, !as_json, &mut console)?;
     console.print_line("\n`meerkatctl doctor` checks the whole installation, and `meerkatctl invite create` invites more users.")?;
 
     if as_json {

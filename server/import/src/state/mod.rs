@@ -1,6 +1,7 @@
 //! The data that changes while the old server runs, and that only the final pass writes.
 
 mod bookmarks;
+mod groups;
 mod inbox;
 mod private_xml;
 mod pubsub;

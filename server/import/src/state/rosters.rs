@@ -102,6 +102,7 @@ impl Rosters {
 
     fn expand_groups(&mut self, pass: &mut Pass<'_>) -> Result<(), ImportError> {
         let mut groups = std::mem::take(&mut self.groups);
+        let mut members = super::groups::convert(pass, &mut groups)?;
         for group in &mut groups {
             list_members(group, &pass.owners);
         }
@@ -118,11 +119,17 @@ impl Rosters {
             // A remote or deleted member is a contact of the others, but has no roster here.
             if pass.domains.is_served(member.domain()) {
                 match pass.account(member) {
-                    Ok(_) => self.add_group_contacts(pass, member, &groups)?,
+                    Ok(_) => {
+                        self.add_group_contacts(pass, member, &groups)?;
+                        members.insert(member.clone());
+                    }
                     Err(Rejection::Fatal(error)) => return Err(error),
                     Err(Rejection::Unselected | Rejection::Lost(_)) => {}
                 }
             }
+        }
+        for member in &members {
+            pass.report.count(member, DataKind::SharedGroupMembers, 1);
         }
         Ok(())
     }
@@ -168,7 +175,6 @@ impl Rosters {
                 add_item(pass, owner, item)?;
             }
         }
-        pass.report.count(owner, DataKind::SharedGroupMembers, 1);
         Ok(())
     }
 }

@@ -32,6 +32,9 @@ pub struct Options {
     /// The user name of the first administrator [default: admin]
     #[arg(long, value_name = "NAME")]
     pub admin: Option<String>,
+    /// Do not create the group in which all users are each other's contacts, as for a public server
+    #[arg(long)]
+    pub no_group: bool,
     /// The contact email address for the CA
     #[arg(long, value_name = "ADDRESS")]
     pub email: Option<String>,

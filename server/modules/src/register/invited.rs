@@ -5,7 +5,8 @@ use std::sync::Arc;
 use meerkat_base::task::Task;
 use meerkat_router::hooks::{IqResult, Registrant};
 use meerkat_router::{Router, stanza_error};
-use meerkat_services::invites::is_from_operator;
+use meerkat_services::groups::{GroupError, Groups};
+use meerkat_services::invites::{Invites, is_from_operator};
 use meerkat_storage::invites::Invite;
 use meerkat_storage::subscription::SubscriptionType;
 use xmpp_core::{BareJid, StanzaError};
@@ -59,7 +60,8 @@ impl Register {
         let is_assigned = invite.reserves(jid) && is_from_operator(invite, &self.live.load());
         let invites = self.invites.clone();
         let directory = self.directory.clone();
-        let token = token.clone();
+        let (groups, router) = (self.groups.clone(), router.clone());
+        let (token, invite) = (token.clone(), invite.clone());
         let own = jid.clone();
         let password = password.to_owned();
         // Use a separate task, because the stream may close midway.
@@ -76,21 +78,42 @@ impl Register {
             } else {
                 directory.register(&own, &password).await
             };
-            if created.is_err() {
+            if let Err(error) = created {
                 let _ = invites.change_uses(&token, 1).await;
+                return Err(refusal(&error));
             }
-            created.map_err(|error| refusal(&error))
+            befriend_inviter(&own, &invite, &invites, &router).await;
+            join_groups(&own, &invite, &groups, &router).await;
+            Ok(())
         });
         created
             .await
-            .map_err(|_| StanzaError::internal_server_error())??;
-        if let Some(inviter) = invite.inviter.as_ref().filter(|_| invite.subscribes) {
-            // Pre-approve both directions, so that neither user is prompted.
-            for verb in [SubscriptionType::Subscribed, SubscriptionType::Subscribe] {
-                self.invites.subscribe(verb, inviter, jid, router).await;
-                self.invites.subscribe(verb, jid, inviter, router).await;
-            }
+            .map_err(|_| StanzaError::internal_server_error())?
+    }
+}
+
+async fn befriend_inviter(jid: &BareJid, invite: &Invite, invites: &Invites, router: &Arc<Router>) {
+    if let Some(inviter) = invite.inviter.as_ref().filter(|_| invite.subscribes) {
+        // Pre-approve both directions, so that neither user is prompted.
+        for verb in [SubscriptionType::Subscribed, SubscriptionType::Subscribe] {
+            invites.subscribe(verb, inviter, jid, router).await;
+            invites.subscribe(verb, jid, inviter, router).await;
         }
-        Ok(())
+    }
+}
+
+/// The account exists in any case, so a group that is full or was deleted is only logged.
+async fn join_groups(jid: &BareJid, invite: &Invite, groups: &Groups, router: &Router) {
+    for (name, id) in &invite.groups {
+        let joined = async {
+            let account = router.store().account(jid).await?;
+            let group = (name.as_str(), Some(*id));
+            groups
+                .add_members(jid.domain(), group, account.as_slice())
+                .await
+        };
+        if let Err::<(), GroupError>(error) = joined.await {
+            tracing::warn!(%jid, group = name, %error, "failed to add an invited account to a group");
+        }
     }
 }

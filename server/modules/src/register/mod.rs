@@ -23,6 +23,7 @@ use meerkat_router::session::Delivery;
 use meerkat_router::{Router, retry_later_error, stanza_error};
 use meerkat_services::access::Access;
 use meerkat_services::accounts::{AccountError, AccountManager};
+use meerkat_services::groups::Groups;
 use meerkat_services::invites::Invites;
 use meerkat_telemetry::limit::LimitKind;
 use parking_lot::Mutex;
@@ -39,6 +40,7 @@ pub struct Register {
     directory: Arc<AccountManager>,
     access: Arc<Access>,
     invites: Arc<Invites>,
+    groups: Arc<Groups>,
     /// A synchronous lock: nothing is awaited under it.
     counts: Mutex<LruCache<IpAddr, RegistrationCount, RandomState>>,
 }
@@ -66,6 +68,7 @@ impl Register {
         directory: Arc<AccountManager>,
         access: Arc<Access>,
         invites: Arc<Invites>,
+        groups: Arc<Groups>,
     ) -> Register {
         let counts = Mutex::new(LruCache::with_hasher(ADDRESSES, RandomState::new()));
         Register {
@@ -73,6 +76,7 @@ impl Register {
             directory,
             access,
             invites,
+            groups,
             counts,
         }
     }

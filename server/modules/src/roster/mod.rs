@@ -13,6 +13,7 @@ use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
 use meerkat_router::hooks::{AnswerIq, Iq, IqResult, MaybeReady, OnSession, Target};
 use meerkat_router::session::{PutResult, Session, Wants};
 use meerkat_router::{Router, stanza_error};
+use meerkat_services::groups::Groups;
 use meerkat_storage::subscription::Effect;
 use meerkat_storage::{
     AccountNumber, Roster, RosterChange, RosterItem, RosterVersion, StoreError, Subscription, Write,
@@ -23,6 +24,7 @@ use xmpp_core::{BareJid, Element, Jid, StanzaError, ns};
 
 pub struct RosterModule {
     pub live: Arc<ArcSwap<Config>>,
+    pub groups: Arc<Groups>,
 }
 
 impl Module for RosterModule {
@@ -262,6 +264,11 @@ impl RosterModule {
                 }
             }
             Change::Remove(contact) => {
+                let is_provided = self.groups.provides((&own, account.number), &contact).await;
+                if is_provided.map_err(|error| stanza_error(&error))? {
+                    let text = "this contact comes from a group; you can block it instead";
+                    return Err(StanzaError::not_allowed().with_text(text));
+                }
                 let contact_is_local = router.is_served(contact.domain());
                 let accounts = [own.clone(), contact.clone()];
                 let write = Write::RemoveRosterItem {

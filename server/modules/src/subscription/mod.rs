@@ -11,6 +11,7 @@ use meerkat_router::hooks::registry::{Module, RegistryBuilder};
 use meerkat_router::hooks::{MaybeReady, OnReceived, OnSent, OnSession, RoutedStanza, Verdict};
 use meerkat_router::session::{Delivery, PutResult, Session};
 use meerkat_router::{Router, retry_later_error, stanza_error};
+use meerkat_services::groups::Groups;
 use meerkat_services::invites::Invites;
 use meerkat_storage::subscription::SubscriptionType;
 use meerkat_storage::{RosterLimits, StoreError, Write};
@@ -24,6 +25,7 @@ const REQUEST_MAX_BYTES: usize = 16 * 1024;
 pub struct SubscriptionModule {
     pub live: Arc<ArcSwap<Config>>,
     pub invites: Option<Arc<Invites>>,
+    pub groups: Arc<Groups>,
 }
 
 impl Module for SubscriptionModule {
@@ -141,6 +143,13 @@ impl SubscriptionModule {
             verb,
             SubscriptionType::Unsubscribe | SubscriptionType::Unsubscribed
         );
+        if is_cancellation && to_is_served {
+            match Box::pin(self.groups.reassert(&sender, &recipient)).await {
+                Ok(false) => {}
+                Ok(true) => return Verdict::Done,
+                Err(error) => return Verdict::Refuse(stanza_error(&error)),
+            }
+        }
         let to_is_local = to_is_served
             && match router.accounts().find(&recipient).get().await {
                 Ok(account) => {

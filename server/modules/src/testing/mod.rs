@@ -21,6 +21,7 @@ use meerkat_services::accounts::AccountManager;
 use meerkat_services::accounts::hashing::HashingPool;
 use meerkat_services::bytestreams::Proxy;
 use meerkat_services::devices::{Devices, TokenKey};
+use meerkat_services::groups::Groups;
 use meerkat_services::invites::Invites;
 use meerkat_services::uploads::{BlobStores, Uploads};
 use meerkat_storage::disk::Disk;
@@ -151,7 +152,17 @@ impl TestServer {
             uploads.clone(),
             live.clone(),
         );
+        let groups = Arc::new(Groups::new(&router, live.clone()));
+        let occupant_ids = crate::muc::OccupantIds::new(&[7; 32]);
+        let rooms = crate::muc::Rooms::start(&router, live.clone(), occupant_ids);
         let parts = ModuleDependencies {
+            group_sync: crate::groups::GroupSync::start(
+                &router,
+                groups.clone(),
+                rooms.clone(),
+                None,
+            ),
+            groups,
             access: access.clone(),
             devices,
             invites,
@@ -162,11 +173,7 @@ impl TestServer {
             store: store.clone(),
             directory: directory.clone(),
             uploads,
-            rooms: crate::muc::Rooms::start(
-                &router,
-                live.clone(),
-                crate::muc::OccupantIds::new(&[7; 32]),
-            ),
+            rooms,
             pubsub: crate::pubsub::Pubsub::start(&router, live.clone()),
             events: None,
             filter: None,

@@ -1,4 +1,4 @@
-//! The hook for the removal of an account.
+//! The hooks for the creation and removal of an account.
 
 use std::sync::Arc;
 
@@ -6,6 +6,12 @@ use meerkat_storage::StoreFut;
 use xmpp_core::BareJid;
 
 use crate::Router;
+
+/// Learns of new accounts, however they are created.
+pub trait OnAccountCreation: Send + Sync {
+    /// Called on the node that has created the account.
+    fn on_account_created(&self, account: &BareJid);
+}
 
 /// Deletes data held outside an account's own rows, so that a new account with the same name does
 /// not inherit it.

@@ -14,7 +14,7 @@ mod rooms;
 mod routing;
 mod session;
 
-pub use account::OnAccountRemoval;
+pub use account::{OnAccountCreation, OnAccountRemoval};
 pub use client_features::ClientFeatures;
 pub use delivery::{
     Delivered, DeliveredSession, OnDelivered, OnOffline, RecipientSide, SenderSide,

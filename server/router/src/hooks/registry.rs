@@ -9,8 +9,8 @@ use xmpp_core::{Element, Kind, ns};
 
 use crate::hooks::ad_hoc::Commands;
 use crate::hooks::{
-    AnswerIq, OnAccountRemoval, OnAvatar, OnDelivered, OnOffline, OnPubsub, OnReceived, OnRemote,
-    OnRooms, OnSent, OnSession, RegisterAccount,
+    AnswerIq, OnAccountCreation, OnAccountRemoval, OnAvatar, OnDelivered, OnOffline, OnPubsub,
+    OnReceived, OnRemote, OnRooms, OnSent, OnSession, RegisterAccount,
 };
 
 /// The entities to which an IQ handler, a feature or an identity applies.
@@ -83,6 +83,8 @@ pub struct ModuleRegistry {
     pub session: Vec<(&'static str, Arc<dyn OnSession>)>,
     /// Hooks for events of remote servers and components.
     pub remote: Vec<(&'static str, Arc<dyn OnRemote>)>,
+    /// Hooks for the creation of accounts.
+    pub account_creation: Vec<Arc<dyn OnAccountCreation>>,
     /// Hooks for the removal of accounts.
     pub account_removal: Vec<Arc<dyn OnAccountRemoval>>,
     /// The MUC service, if enabled.
@@ -202,6 +204,11 @@ impl RegistryBuilder {
     /// Registers a hook for events of remote servers and components.
     pub fn on_remote(&mut self, hook: Arc<dyn OnRemote>) {
         self.registry.remote.push((self.module, hook));
+    }
+
+    /// Registers a hook for the creation of accounts.
+    pub fn on_account_creation(&mut self, hook: Arc<dyn OnAccountCreation>) {
+        self.registry.account_creation.push(hook);
     }
 
     /// Registers a hook for the removal of accounts.

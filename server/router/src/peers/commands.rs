@@ -26,6 +26,10 @@ pub enum NodeCommand {
     ReadDomains,
     /// Reload the invitations from the store.
     ReadInvites,
+    /// Reload the groups of this domain from the store.
+    ReadGroups(String),
+    /// Apply its groups to an account that is logging in for the first time.
+    ApplyGroups(BareJid),
     /// Reload the ACME certificates from the store.
     ReadCertificates,
     /// Report the node's main counters and gauges.

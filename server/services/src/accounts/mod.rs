@@ -406,6 +406,9 @@ impl AccountManager {
             error => AccountError::Store(error),
         })?;
         router.metrics().accounts_created.add(1);
+        for hook in &router.modules().account_creation {
+            hook.on_account_created(jid);
+        }
         tracing::info!(%jid, "an account was created");
         Ok(())
     }

@@ -48,6 +48,8 @@ impl GroupReader {
             *key = format!("{key}@{domain}");
         }
         let group = SharedGroup {
+            id: name.to_owned(),
+            domain: domain.to_owned(),
             name: label
                 .filter(|label| !label.is_empty())
                 .unwrap_or_else(|| name.to_owned()),

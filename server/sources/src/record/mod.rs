@@ -59,6 +59,10 @@ pub struct Domain {
 /// A shared roster group.
 #[derive(Debug, Clone)]
 pub struct SharedGroup {
+    /// The identifier, which is unique within the domain.
+    pub id: String,
+    /// The domain that has the group.
+    pub domain: String,
     /// The name that clients display.
     pub name: String,
     /// The listed members.

@@ -22,6 +22,7 @@ use crate::cluster::ClusterMetrics;
 use crate::events::EventMetrics;
 use crate::federation::RemoteMetrics;
 use crate::filter::FilterMetrics;
+use crate::groups::GroupMetrics;
 use crate::instruments::{Counter, Gauge, Histogram, Per};
 use crate::labels::{LoginResult, Mechanism, Queue, SessionState, StoreFailure};
 use crate::limit::LimitKind;
@@ -106,6 +107,8 @@ pub struct Metrics {
     pub push: PushMetrics,
     /// Metrics of the message filter.
     pub filter: FilterMetrics,
+    /// Metrics of groups.
+    pub groups: GroupMetrics,
     /// Trace spans that the collector accepted.
     pub spans_exported: Counter,
     /// Trace spans that were dropped or rejected.
@@ -157,6 +160,7 @@ impl Default for Metrics {
             pubsub: PubsubMetrics::default(),
             push: PushMetrics::default(),
             filter: FilterMetrics::default(),
+            groups: GroupMetrics::default(),
             spans_exported: Counter::default(),
             spans_lost: Counter::default(),
             acme_failures: Gauge::default(),

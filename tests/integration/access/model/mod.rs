@@ -44,6 +44,8 @@ pub struct Model {
     invitations: BTreeMap<Name, Verdict>,
     /// By subscriber and contact.
     subscriptions: BTreeMap<(Name, Name), Subscription>,
+    /// The members of the group. It overrides their subscriptions, which return when one leaves.
+    group: BTreeSet<Name>,
     rooms: BTreeMap<Room, RoomRights>,
     /// The names that may re-create each destroyed MUC room.
     destroyed: BTreeMap<Room, BTreeMap<Name, Verdict>>,
@@ -176,6 +178,8 @@ impl Model {
             DisableDomain => (self.serves(VERONA), Yes),
             EnableDomain => (self.is_second_domain_disabled, Yes),
             RemoveDomain => (self.has_second_domain, Yes),
+            JoinGroup(name) => (self.exists(name), (name.domain() == HOME).into()),
+            LeaveGroup(name) => (true, self.group.contains(&name).into()),
             Block(name, other) => (may_address(name, other) && !self.blocks(name, other), Yes),
             Unblock(name, other) => (self.may_log_in(name) && self.blocks(name, other), Yes),
             Subscribe(name, other) => (
@@ -298,6 +302,13 @@ impl Model {
             }
             Block(name, other) => drop(self.account(name).blocks.insert(other)),
             Unblock(name, other) => drop(self.account(name).blocks.remove(&other)),
+            JoinGroup(name) => self.join_group(name),
+            LeaveGroup(name) => drop(self.group.remove(&name)),
+            Subscribe(name, other)
+            | Approve(name, other)
+            | Cancel(name, other)
+            | Unsubscribe(name, other)
+                if self.share_group(name, other) => {}
             Subscribe(name, other) => self.subscription(name, other).is_requested = true,
             Approve(name, other) => {
                 let subscription = self.subscription(other, name);
@@ -308,6 +319,22 @@ impl Model {
             Unsubscribe(name, other) => self.subscription(name, other).end_request(),
             _ => self.apply_in_room(event),
         }
+    }
+
+    /// The group settles the requests and pre-approvals among its members.
+    fn join_group(&mut self, name: Name) {
+        self.group.insert(name);
+        self.subscriptions.retain(|(one, other), subscription| {
+            if !(self.group.contains(one) && self.group.contains(other)) {
+                return true;
+            }
+            subscription.is_pre_approved = false;
+            subscription.is_requested && subscription.approved != No
+        });
+    }
+
+    fn share_group(&self, name: Name, other: Name) -> bool {
+        self.group.contains(&name) && self.group.contains(&other)
     }
 
     fn create(&mut self, name: Name) {
@@ -331,6 +358,7 @@ impl Model {
         self.end_credentials(name);
         self.end_rights_in_rooms(name, Either);
         self.accounts.remove(&name);
+        self.group.remove(&name);
         // A pre-approval is like one for a name that never had an account.
         self.subscriptions.retain(|pair, subscription| {
             if pair.0 == name {

@@ -82,6 +82,9 @@ impl Model {
         match note.place {
             Place::Chat(to) => (to == name && self.exists(name) && !is_apart).into(),
             Place::Status if note.author == Some(name) => Yes,
+            Place::Status if note.author.is_some_and(|by| self.share_group(name, by)) => {
+                (!is_apart).into()
+            }
             Place::Status => {
                 let subscription = note
                     .author

@@ -80,6 +80,11 @@ def test_shared_groups_are_contacts_of_those_who_saw_them(move):
     assert roster(move.juliet) == {ROMEO: ("both", ["Монтекки"]), BENVOLIO: ("both", ["Монтекки"])}
 
 
+def test_shared_groups_become_groups(move):
+    groups = move.target.ctl("group", "list", "--domain", DOMAIN).replace(", pending", "")
+    assert groups.splitlines() == ["Capulets  2 members, shown to Монтекки", "Монтекки  2 members, shown to Capulets and Монтекки"]
+
+
 def test_ban_keeps_its_reason(move):
     banned = move.target.ctl("blocklist", "listBlockedUsers", "--domain", DOMAIN)
     assert TYBALT in banned and "duelling--twice" in banned

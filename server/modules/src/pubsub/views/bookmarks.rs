@@ -41,6 +41,37 @@ impl Request {
         self.write_bookmarks(list).await
     }
 
+    /// Returns whether the account has a bookmark for a room.
+    pub async fn has_bookmark(&mut self, room: &BareJid) -> Result<bool, StanzaError> {
+        Ok(lists(&self.bookmarks().await?, room))
+    }
+
+    /// Adds a bookmark with `autojoin` (XEP-0402 section 3.3), unless the room has one.
+    pub async fn add_bookmark(&mut self, room: &BareJid, name: &str) -> Result<(), StanzaError> {
+        let list = self.bookmarks().await?;
+        if lists(&list, room) {
+            return Ok(());
+        }
+        let entry = Element::new("conference", ns::BOOKMARKS_LEGACY)
+            .attr("jid", room.as_str())
+            .attr("name", name)
+            .attr("autojoin", "true");
+        self.write_bookmarks(&list.child(entry)).await
+    }
+
+    /// Retracts the bookmark for a room, which makes clients leave it (XEP-0402 section 3.5).
+    pub async fn remove_bookmark(&mut self, room: &BareJid) -> Result<(), StanzaError> {
+        let retract = Element::new("retract", ns::PUBSUB)
+            .attr("node", ns::BOOKMARKS)
+            .attr("notify", "true")
+            .child(Element::new("item", ns::PUBSUB).attr("id", room.as_str()));
+        let query = Element::new("pubsub", ns::PUBSUB).child(retract);
+        match self.answer(&query, true).await {
+            Err(error) if error.condition != Condition::ItemNotFound => Err(error),
+            _ => Ok(()),
+        }
+    }
+
     /// Handles a request to `storage:bookmarks`. The view has no configuration of its own, so
     /// publish options never fail.
     pub(super) async fn answer_for_bookmarks(
@@ -260,6 +291,10 @@ impl SeenBySession {
             .find(|child| child.name() == "storage")
             .inspect(|list| self.note_bookmarks(list));
     }
+}
+
+fn lists(list: &Element, room: &BareJid) -> bool {
+    list.elements().filter_map(room_of).any(|it| it == *room)
 }
 
 pub fn has_rooms(list: &Element) -> bool {

@@ -1,0 +1,358 @@
+//! `meerkatctl group ...`
+
+use std::collections::BTreeSet;
+use std::fmt;
+
+use meerkat_config::HostedService;
+use meerkat_modules::muc::operator::StoredRoom;
+use meerkat_services::groups::{Group, GroupError, GroupRoom};
+use serde::{Deserialize, Serialize};
+use xmpp_core::{BareJid, Element, ns};
+
+use super::muc::target::Target;
+use super::text::{attributes, counted, display_message, field, flag, row};
+use super::{account_lookup, args};
+use crate::rule::Effect::{Change, Read};
+use crate::rule::Rule;
+use crate::rule::Target::{Account, Recorded, Scope};
+use crate::{Admin, Code, Dispatcher, ItemSender, Refusal};
+
+/// The most accounts that one command adds.
+const MAX_USERS: usize = 1_000;
+
+/// The commands of `meerkatctl group`.
+#[derive(Serialize, Deserialize, clap::Subcommand)]
+#[serde(rename_all = "camelCase")]
+#[command(rename_all = "camelCase")]
+pub enum GroupCommand {
+    /// Create a group, whose members get each other as contacts
+    Create(CreateGroup),
+    /// Delete a group, and remove the contacts, room memberships and bookmarks that it has added
+    Delete(GroupName),
+    /// List the groups of a domain
+    List {
+        /// A domain that this server hosts
+        #[arg(long)]
+        domain: String,
+    },
+    /// Show a group with its members
+    Details(GroupName),
+    /// Add accounts to a group
+    AddMember(GroupMembers),
+    /// Remove accounts from a group
+    RemoveMember(GroupMembers),
+}
+
+const OF_GROUP: &[crate::rule::Target] = &[Scope("domain"), Recorded("name")];
+const OF_MEMBERS: &[crate::rule::Target] = &[Scope("domain"), Recorded("name"), Account("user")];
+
+pub(super) const RULES: &[Rule] = &[
+    Rule::manage(
+        "group/create",
+        Change,
+        &[Scope("domain"), Recorded("name"), Scope("room")],
+    ),
+    Rule::manage("group/delete", Change, OF_GROUP),
+    Rule::manage("group/list", Read, &[Scope("domain")]),
+    Rule::manage("group/details", Read, OF_GROUP),
+    Rule::manage("group/addMember", Change, OF_MEMBERS),
+    Rule::manage("group/removeMember", Change, OF_MEMBERS),
+];
+
+/// Arguments of `create`.
+#[derive(Serialize, Deserialize, clap::Args)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct CreateGroup {
+    /// A domain that this server hosts
+    #[arg(long)]
+    pub domain: String,
+    /// The name, which clients show in the contact list
+    #[arg(long)]
+    pub name: String,
+    /// Make all present and future accounts of the domain members
+    #[arg(long)]
+    #[serde(default)]
+    pub everyone: bool,
+    /// Show the members to this group instead of to each other; may be repeated
+    #[arg(long, value_name = "GROUP")]
+    #[serde(default)]
+    pub shown_to: Vec<String>,
+    /// Add no contacts
+    #[arg(long, conflicts_with = "shown_to")]
+    #[serde(default)]
+    pub no_contacts: bool,
+    /// A MUC room that the members join. If it does not exist, a private room is created
+    #[arg(long, value_name = "JID")]
+    pub room: Option<String>,
+}
+
+/// The arguments that name a group.
+#[derive(Serialize, Deserialize, clap::Args)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct GroupName {
+    /// The group's domain
+    #[arg(long)]
+    domain: String,
+    /// The group's name
+    #[arg(long)]
+    name: String,
+}
+
+/// Arguments of `addMember` and `removeMember`.
+#[derive(Serialize, Deserialize, clap::Args)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct GroupMembers {
+    /// The group's domain
+    #[arg(long)]
+    domain: String,
+    /// The group's name
+    #[arg(long)]
+    name: String,
+    /// An account of that domain; may be repeated
+    #[arg(long, value_name = "JID", required = true)]
+    user: Vec<String>,
+}
+
+/// A group.
+#[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct GroupEntry {
+    name: String,
+    domain: String,
+    /// Whether all accounts of the domain are members.
+    everyone: bool,
+    /// The number of members.
+    size: u64,
+    /// The groups whose members get this group's members as contacts.
+    shown_to: Vec<String>,
+    room: Option<String>,
+    /// Whether a change to the domain's groups is still being applied to its accounts.
+    pending: bool,
+}
+
+/// The result of `details`.
+#[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct GroupDetails {
+    #[serde(flatten)]
+    group: GroupEntry,
+    /// The listed members. Empty if everyone is a member.
+    members: Vec<String>,
+}
+
+/// The result of a change to a group.
+#[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct GroupChange {
+    message: String,
+}
+
+display_message!(GroupChange);
+
+impl fmt::Display for GroupEntry {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let attributes = attributes([
+            Some(counted(self.size, "member")),
+            flag("everyone", self.everyone),
+            field("shown to", &self.shown_to.join(" and ")),
+            flag("no contacts", self.shown_to.is_empty()),
+            field("room", self.room.as_deref().unwrap_or_default()),
+            flag("pending", self.pending),
+        ]);
+        write!(f, "{}  {attributes}", self.name)
+    }
+}
+
+impl fmt::Display for GroupDetails {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.group.fmt(f)?;
+        let mut members = self.members.iter();
+        members.try_for_each(|member| row(f, "member", member))
+    }
+}
+
+impl GroupCommand {
+    pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
+        match self {
+            Self::Create(arguments) => to.single(|admin| create(admin, arguments)),
+            Self::Delete(group) => to.single(|admin| delete(admin, group)),
+            Self::List { domain } => to.list(|admin, items| list(admin, domain, items)),
+            Self::Details(group) => to.single(|admin| details(admin, group)),
+            Self::AddMember(arguments) => to.single(|admin| add(admin, arguments)),
+            Self::RemoveMember(arguments) => to.single(|admin| remove(admin, arguments)),
+        }
+    }
+}
+
+impl From<GroupError> for Refusal {
+    fn from(error: GroupError) -> Refusal {
+        let code = match error {
+            GroupError::BadName | GroupError::Everyone(_) => Code::BadRequest,
+            GroupError::OtherDomain(_) => Code::BadAddress,
+            GroupError::Exists(_) => Code::Exists,
+            GroupError::Missing(_) | GroupError::NoMember(..) => Code::NotFound,
+            GroupError::TooManyContacts { .. } | GroupError::TooLarge => Code::Limit,
+            GroupError::Upgrading => Code::Unavailable,
+            GroupError::Store(error) => return error.into(),
+        };
+        Refusal::new(code, error.to_string())
+    }
+}
+
+async fn create(admin: &Admin, arguments: CreateGroup) -> Result<GroupChange, Refusal> {
+    let domain = args::served_domain(admin, &arguments.domain)?;
+    if admin.node.config().allows_anonymous(&domain) {
+        let why = format!("the users of {domain} are anonymous, and cannot have contacts");
+        return Err(Refusal::new(Code::NotAllowed, why));
+    }
+    let name = arguments.name;
+    let mut group = Group {
+        everyone: arguments.everyone,
+        shown_to: arguments.shown_to.into_iter().collect(),
+        ..Group::default()
+    };
+    if group.shown_to.is_empty() && !arguments.no_contacts {
+        group.shown_to.insert(name.clone());
+    }
+    let groups = &admin.node.groups;
+    let mut message = format!("The group {name} was created");
+    if let Some(room) = &arguments.room {
+        // An invalid group must leave no room behind.
+        groups.check_new(&domain, &name, &group).await?;
+        let room = find_or_create_room(admin, room, &domain, &name).await?;
+        message += &format!(", with the room {}", room.jid);
+        group.room = Some(room);
+    }
+    groups.create(&domain, &name, &group).await?;
+    Ok(GroupChange { message })
+}
+
+async fn find_or_create_room(
+    admin: &Admin,
+    room: &str,
+    domain: &str,
+    title: &str,
+) -> Result<GroupRoom, Refusal> {
+    let (node, jid) = (&admin.node, args::account(room)?);
+    let config = node.config();
+    let service = config.service_domain(HostedService::Muc, domain);
+    if jid.domain() != service || !node.router.has_service_at(&service, HostedService::Muc) {
+        let why = format!("{jid} is not a room of the MUC service of {domain}, {service}");
+        return Err(Refusal::new(Code::BadAddress, why));
+    }
+    let room = Target { admin, jid };
+    let mut settings = vec![("persistentroom", "1")];
+    if StoredRoom::read(room.store(), &room.jid).await?.is_none() {
+        let mut admins = config.general.admins.iter();
+        let owner = admins.find(|owner| owner.domain() == domain);
+        let created = node
+            .rooms
+            .create(&room.jid, owner.unwrap_or(&room.jid), &node.router);
+        created.await.map_err(Refusal::from_service)?;
+        // Apps encrypt in a room only if it is members-only and shows real JIDs (XEP-0384).
+        settings.extend([
+            ("roomname", title),
+            ("membersonly", "1"),
+            ("whois", "anyone"),
+            ("publicroom", "0"),
+            ("moderatedroom", "0"),
+        ]);
+    }
+    let field =
+        |(name, value)| xmpp_core::forms::text_field(&format!("muc#roomconfig_{name}"), "", value);
+    let form = Element::new("x", ns::DATA_FORMS).attr("type", "submit");
+    let form = form.children(settings.into_iter().map(field));
+    room.set(form, "configured for a group").await?;
+    let number = room.stored().await?.number;
+    let jid = room.jid;
+    Ok(GroupRoom { jid, number })
+}
+
+async fn delete(admin: &Admin, group: GroupName) -> Result<GroupChange, Refusal> {
+    let domain = args::served_domain(admin, &group.domain)?;
+    admin.node.groups.delete(&domain, &group.name).await?;
+    let message = format!("The group {} was deleted", group.name);
+    Ok(GroupChange { message })
+}
+
+async fn list(
+    admin: &Admin,
+    domain: String,
+    mut items: ItemSender<'_, GroupEntry>,
+) -> Result<(), Refusal> {
+    for details in read(admin, &domain).await? {
+        items.send(details.group).await?;
+    }
+    Ok(())
+}
+
+async fn details(admin: &Admin, group: GroupName) -> Result<GroupDetails, Refusal> {
+    let mut all = read(admin, &group.domain).await?.into_iter();
+    let found = all.find(|details| details.group.name == group.name);
+    found.ok_or_else(|| GroupError::Missing(group.name).into())
+}
+
+async fn read(admin: &Admin, domain: &str) -> Result<Vec<GroupDetails>, Refusal> {
+    let (node, domain) = (&admin.node, args::served_domain(admin, domain)?);
+    let all = node.groups.read(&domain).await?;
+    let pending = node.groups.applied().await?.get(&domain) != Some(&node.groups.target(&all));
+    let mut accounts = 0;
+    if all.groups.values().any(|group| group.everyone) {
+        accounts = node.directory.count(&domain).await?;
+    }
+    let describe = |(name, group): (String, Group)| GroupDetails {
+        members: group.members.keys().map(BareJid::to_string).collect(),
+        group: GroupEntry {
+            name,
+            domain: domain.clone(),
+            everyone: group.everyone,
+            size: if group.everyone {
+                accounts
+            } else {
+                group.members.len() as u64
+            },
+            shown_to: group.shown_to.into_iter().collect(),
+            room: group.room.map(|room| room.jid.to_string()),
+            pending,
+        },
+    };
+    Ok(all.groups.into_iter().map(describe).collect())
+}
+
+async fn add(admin: &Admin, arguments: GroupMembers) -> Result<GroupChange, Refusal> {
+    let domain = args::served_domain(admin, &arguments.domain)?;
+    let mut accounts = Vec::new();
+    for jid in users(&arguments)? {
+        if jid.domain() != domain {
+            return Err(GroupError::OtherDomain(jid).into());
+        }
+        account_lookup::provision(admin, &jid.jid()).await?;
+        accounts.push(args::find_account(admin, jid.as_str()).await?);
+    }
+    let name = &arguments.name;
+    let groups = &admin.node.groups;
+    groups.add_members(&domain, (name, None), &accounts).await?;
+    let added = counted(accounts.len() as u64, "account");
+    let message = format!("Added {added} to the group {name}");
+    Ok(GroupChange { message })
+}
+
+async fn remove(admin: &Admin, arguments: GroupMembers) -> Result<GroupChange, Refusal> {
+    let domain = args::served_domain(admin, &arguments.domain)?;
+    let (name, accounts) = (&arguments.name, users(&arguments)?);
+    let groups = &admin.node.groups;
+    groups.remove_members(&domain, name, &accounts).await?;
+    let removed = counted(accounts.len() as u64, "account");
+    let message = format!("Removed {removed} from the group {name}");
+    Ok(GroupChange { message })
+}
+
+fn users(arguments: &GroupMembers) -> Result<BTreeSet<BareJid>, Refusal> {
+    if arguments.user.len() > MAX_USERS {
+        let why = format!("one command can name at most {MAX_USERS} accounts");
+        return Err(Refusal::new(Code::Limit, why));
+    }
+    let users = arguments.user.iter();
+    users.map(|user| args::account(user)).collect()
+}

@@ -1,0 +1,56 @@
+//! Checks the groups of each domain.
+
+use meerkat_base::finding::Finding;
+use meerkat_config::AuthBackend;
+use meerkat_node::Node;
+use meerkat_node::group_status::GroupStatus;
+
+/// Returns no finding for a domain without groups. The `store` check reports a failed read.
+pub(super) async fn diagnose(node: &Node) -> Vec<Finding> {
+    let all = node.group_status().await.unwrap_or_default();
+    all.iter().flat_map(|it| findings(it, node)).collect()
+}
+
+fn findings(status: &GroupStatus, node: &Node) -> Vec<Finding> {
+    let config = node.config();
+    let (domain, limit) = (&status.domain, config.modules.groups.contacts);
+    let check = || format!("groups {domain}");
+    let mut findings = Vec::new();
+    if status.links_everyone && status.most_contacts > limit.into() {
+        findings.push(Finding::warning(
+            check(),
+            format!("the domain has outgrown the limit of {limit} contacts, so a group of everyone adds no new ones"),
+            "raise modules.groups.contacts, or replace that group with smaller ones",
+        ));
+    }
+    let register = &config.modules.register;
+    if status.links_everyone
+        && register.enabled
+        && register.open
+        && config.auth_backend(domain) == AuthBackend::Internal
+    {
+        findings.push(Finding::warning(
+            check(),
+            "anyone can register, and then joins a group of everyone, whose members share their presence",
+            "delete that group with `meerkatctl group delete`, or set modules.register.open = false",
+        ));
+    }
+    for (group, room) in &status.missing_rooms {
+        findings.push(Finding::warning(
+            check(),
+            format!("the room {room} of the group {group} was destroyed"),
+            "delete the group, and create it again with --room",
+        ));
+    }
+    if findings.is_empty() {
+        let (count, most) = (status.groups, status.most_contacts);
+        let progress = if status.is_pending {
+            "changes are being applied"
+        } else {
+            "all changes are applied"
+        };
+        let seen = format!("groups: {count}; most contacts of one account: {most}; {progress}");
+        findings.push(Finding::ok(check(), seen));
+    }
+    findings
+}

@@ -1,0 +1,182 @@
+//! Brings one account's roster in line with its groups.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use meerkat_router::Router;
+use meerkat_services::groups::Members;
+use meerkat_services::groups::grants::{ContactGrant, Grants};
+use meerkat_storage::subscription::Effect;
+use meerkat_storage::{AccountNumber, RosterItem, StoreError, Subscription, Write};
+use xmpp_core::BareJid;
+
+use super::plan::{Plan, WantedContacts};
+
+/// The rows in one commit. Other users' messages wait for that commit.
+const BATCH: usize = 32;
+
+/// The difference between a roster and its owner's groups.
+#[derive(Default)]
+pub struct RosterChanges<'a> {
+    wanted: WantedContacts<'a>,
+    /// The items to store, each with its present subscription.
+    items: Vec<(RosterItem, Subscription)>,
+    /// The contacts to remove once `items` has ended their subscription.
+    removals: Vec<BareJid>,
+}
+
+/// Computes the changes, and adds to `grants` what they will add.
+pub async fn compare<'a>(
+    plan: &'a Plan,
+    owner: &BareJid,
+    number: AccountNumber,
+    grants: &mut Grants,
+    router: &Router,
+) -> Result<RosterChanges<'a>, StoreError> {
+    if grants.contacts.is_empty() && !plan.has_contacts(owner, number) {
+        return Ok(RosterChanges::default());
+    }
+    let roster = router.store().roster(number).await?.items;
+    let listed = roster.iter().filter(|item| item.listed);
+    let roster: BTreeMap<&BareJid, &RosterItem> = listed.map(|it| (&it.contact, it)).collect();
+    // The deletion of an account ends its subscriptions.
+    let is_present = |jid: &BareJid| {
+        let item = roster.get(jid);
+        item.is_some_and(|item| item.subscription == Subscription::Both)
+    };
+    let present = grants.contacts.iter().filter(|(jid, _)| is_present(jid));
+    let present: Members = present.map(|(jid, it)| (jid.clone(), it.account)).collect();
+    let wanted = plan.contacts_of(owner, number, &present);
+
+    for (contact, (account, labels)) in &wanted {
+        let item = roster.get(contact);
+        let grant = grants.contacts.entry(contact.clone());
+        let grant = grant.or_insert_with(|| ContactGrant {
+            account: *account,
+            labels: Vec::new(),
+            before: item.map(|item| item.subscription),
+        });
+        if grant.account != *account {
+            // The earlier subscription was with a former holder of the name.
+            grant.account = *account;
+            grant.before = grant.before.map(|_| Subscription::None);
+        }
+        for label in labels {
+            let own = item.iter().flat_map(|item| &item.groups);
+            if !own.chain(&grant.labels).any(|known| known == label) {
+                grant.labels.push((*label).to_owned());
+            }
+        }
+    }
+
+    let (mut items, mut removals) = (Vec::new(), Vec::new());
+    for (contact, grant) in &grants.contacts {
+        let (stored, labels) = (roster.get(contact).copied(), wanted.get(contact));
+        if stored.is_none() && labels.is_none() {
+            continue;
+        }
+        let mut item = stored.map_or_else(|| RosterItem::new(contact.clone()), RosterItem::clone);
+        let current = item.subscription;
+        item.groups.retain(|name| {
+            !grant.labels.contains(name) || labels.is_some_and(|(_, it)| it.contains(name.as_str()))
+        });
+        if let Some((_, labels)) = labels {
+            for label in labels {
+                if !item.groups.iter().any(|known| known == label) {
+                    item.groups.push((*label).to_owned());
+                }
+            }
+            (item.subscription, item.ask, item.approved) = (Subscription::Both, false, false);
+        } else {
+            // This never grants anything: the contact's account may have been deleted.
+            let before = grant.before.unwrap_or_default();
+            let (to, from) = (before.to() && current.to(), before.from() && current.from());
+            item.subscription = Subscription::new(to, from);
+            removals.extend(grant.before.is_none().then(|| contact.clone()));
+        }
+        if stored != Some(&item) {
+            items.push((item, current));
+        }
+    }
+    Ok(RosterChanges {
+        wanted,
+        items,
+        removals,
+    })
+}
+
+impl RosterChanges<'_> {
+    /// Writes the changes, and removes from `grants` what they have removed.
+    pub async fn write(
+        self,
+        jid: &BareJid,
+        owner: AccountNumber,
+        grants: &mut Grants,
+        router: &Arc<Router>,
+    ) -> Result<(), StoreError> {
+        let rows = &router.metrics().groups.roster_changes;
+        for batch in self.items.chunks(BATCH) {
+            let put = |(item, _): &(RosterItem, _)| Write::PutRosterItem {
+                owner,
+                item: item.clone(),
+                limit: u32::MAX,
+            };
+            let writes = batch.iter().map(put).collect();
+            router.change_one_roster(jid, writes).await?;
+            rows.add(batch.len() as u64);
+            for (item, before) in batch {
+                exchange_presence(jid, item, *before, router).await?;
+            }
+        }
+        for batch in self.removals.chunks(BATCH) {
+            // The pass changes the contact's side on its own.
+            let remove = |contact: &BareJid| Write::RemoveRosterItem {
+                owner: jid.clone(),
+                contact: contact.clone(),
+                contact_is_local: false,
+            };
+            let writes = batch.iter().map(remove).collect();
+            router.change_one_roster(jid, writes).await?;
+            rows.add(batch.len() as u64);
+        }
+        grants.contacts.retain(|contact, grant| {
+            self.wanted.get(contact).is_some_and(|(_, labels)| {
+                grant.labels.retain(|name| labels.contains(name.as_str()));
+                true
+            })
+        });
+        Ok(())
+    }
+}
+
+/// Shows or hides presence after an item was stored (RFC 6121 sections 3.1.5 and 3.2.2). A new pair
+/// gets it with its second item, because clients ignore presence from outside their roster.
+async fn exchange_presence(
+    owner: &BareJid,
+    item: &RosterItem,
+    before: Subscription,
+    router: &Arc<Router>,
+) -> Result<(), StoreError> {
+    let contact = &item.contact;
+    let is_online = |account| !router.cluster().find(account).is_empty();
+    if item.subscription == before || !(is_online(owner) || is_online(contact)) {
+        return Ok(());
+    }
+    let mut effects = Vec::new();
+    if item.subscription == Subscription::Both {
+        let other = router.accounts().find(contact).get().await?;
+        if other.is_some_and(|other| other.shows_presence_to(owner)) {
+            for (from, to) in [(owner, contact), (contact, owner)] {
+                if is_online(to) {
+                    let (from, to) = (from.clone(), to.clone());
+                    effects.push(Effect::SendPresence { from, to });
+                }
+            }
+        }
+    } else if before.from() && !item.subscription.from() {
+        let (from, to) = (owner.clone(), contact.clone());
+        effects.push(Effect::SendUnavailable { from, to });
+    }
+    router.apply_effects(effects).await;
+    Ok(())
+}

@@ -1,0 +1,424 @@
+//! Groups: accounts that get each other as contacts, and a common room (docs/features/groups.md).
+//!
+//! This service stores and caches the groups, as items of an internal account. A change returns
+//! once it is stored. The job in `server/modules/src/groups` then applies it to the accounts.
+
+pub mod grants;
+mod record;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Weak};
+use std::time::Duration;
+
+use arc_swap::ArcSwap;
+use meerkat_config::Config;
+use meerkat_router::Router;
+use meerkat_router::peers::NodeCommand;
+use meerkat_storage::records::Collection;
+use meerkat_storage::schema::ACCESS_RECORDS_SCHEMA;
+use meerkat_storage::{Account, AccountNumber, Store, StoreError, Write};
+use meerkat_telemetry::limit::LimitKind;
+use serde::{Deserialize, Serialize};
+use tokio::sync::Notify;
+use xmpp_core::BareJid;
+
+use grants::GrantStore;
+pub use record::{ContactSource, DomainGroups, Group, GroupRoom, Members};
+
+/// The collection of the [`DomainGroups`], by domain.
+pub const COLLECTION: &str = "domain groups";
+/// The collection of each domain's [`AppliedGroups`].
+const APPLIED: &str = "applied groups";
+const MAX_GROUPS: usize = 1_000;
+const MAX_MEMBERS: usize = 20_000;
+const NAME_BYTES: usize = 256;
+/// The timeout for announcing a change. A node that misses it reads the groups within a minute.
+const ANNOUNCE_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// The groups of all domains.
+pub struct Groups {
+    router: Weak<Router>,
+    store: Arc<dyn Store>,
+    config: Arc<ArcSwap<Config>>,
+    /// The groups as of this node's last read, by domain.
+    cached: ArcSwap<BTreeMap<String, Arc<DomainGroups>>>,
+    /// Serializes the reads, so that the cache never goes back.
+    reading: tokio::sync::Mutex<()>,
+    /// Notified when the job may have work.
+    pub changed: Arc<Notify>,
+}
+
+/// The inputs of a completed pass over a domain's accounts.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AppliedGroups {
+    /// The revision of the groups.
+    pub revision: u64,
+    /// The value of `modules.groups.contacts`.
+    pub contacts: u32,
+}
+
+/// The reason why groups could not be changed. The `Display` output is meant for the operator.
+#[derive(Debug, thiserror::Error)]
+pub enum GroupError {
+    /// The name is not usable as a roster group.
+    #[error(
+        "a group name must have 1 to {NAME_BYTES} bytes, no control characters, and no spaces at its ends"
+    )]
+    BadName,
+    /// The domain has a group with this name.
+    #[error("the group {0} exists already")]
+    Exists(String),
+    /// The domain has no group with this name.
+    #[error("there is no group {0}")]
+    Missing(String),
+    /// The group's members cannot be changed.
+    #[error("all accounts of its domain are members of the group {0}")]
+    Everyone(String),
+    /// The account is not in the group.
+    #[error("{0} is not a member of the group {1}")]
+    NoMember(BareJid, String),
+    /// The account belongs to another domain than the group.
+    #[error("{0} is not an account of the group's domain")]
+    OtherDomain(BareJid),
+    /// The change would exceed `modules.groups.contacts`.
+    #[error(
+        "groups would give an account {count} contacts, but modules.groups.contacts is {limit}; \
+         use smaller groups, or one with --no-contacts"
+    )]
+    TooManyContacts {
+        /// The largest number of contacts that an account would get.
+        count: u64,
+        /// The configured limit.
+        limit: u32,
+    },
+    /// The change would exceed a fixed limit.
+    #[error("a domain may have {MAX_GROUPS} groups, each with {MAX_MEMBERS} listed members")]
+    TooLarge,
+    /// Nodes of an earlier release would let users remove the contacts.
+    #[error("groups are unavailable until the upgrade is finished; see `meerkatctl db status`")]
+    Upgrading,
+    /// The store failed.
+    #[error(transparent)]
+    Store(#[from] StoreError),
+}
+
+impl Groups {
+    /// Creates the service. Call [`Groups::load`] before the first login.
+    pub fn new(router: &Arc<Router>, config: Arc<ArcSwap<Config>>) -> Groups {
+        Groups {
+            router: Arc::downgrade(router),
+            store: router.shared_store(),
+            config,
+            cached: Default::default(),
+            reading: Default::default(),
+            changed: Default::default(),
+        }
+    }
+
+    /// Reads the groups of all domains into the cache, and returns them.
+    pub async fn load(&self) -> Result<Arc<BTreeMap<String, Arc<DomainGroups>>>, StoreError> {
+        let _turn = self.reading.lock().await;
+        let all = match self.collection(COLLECTION).await? {
+            Some(collection) => collection.read_all().await?,
+            None => Vec::new(),
+        };
+        let all = all.into_iter().map(|(name, it)| (name, Arc::new(it)));
+        self.cached.store(Arc::new(all.collect()));
+        Ok(self.cached.load_full())
+    }
+
+    /// Updates the cache after a change in one domain, and wakes the job.
+    pub async fn reload(&self, domain: &str) -> Result<(), StoreError> {
+        let _turn = self.reading.lock().await;
+        let read = self.read(domain).await;
+        self.changed.notify_one();
+        let mut all = BTreeMap::clone(&self.cached.load());
+        all.insert(domain.to_owned(), Arc::new(read?));
+        self.cached.store(Arc::new(all));
+        Ok(())
+    }
+
+    /// Returns a domain's groups as of this node's last read, or `None` if it never had any.
+    pub fn cached(&self, domain: &str) -> Option<Arc<DomainGroups>> {
+        self.cached.load().get(domain).cloned()
+    }
+
+    /// Reads a domain's groups from the store.
+    pub async fn read(&self, domain: &str) -> Result<DomainGroups, StoreError> {
+        match self.collection(COLLECTION).await? {
+            Some(collection) => Ok(collection.read(domain).await?.unwrap_or_default()),
+            None => Ok(DomainGroups::default()),
+        }
+    }
+
+    /// Checks that [`Groups::create`] would succeed now.
+    pub async fn check_new(
+        &self,
+        domain: &str,
+        name: &str,
+        group: &Group,
+    ) -> Result<(), GroupError> {
+        if self.store.schema().await?.version < ACCESS_RECORDS_SCHEMA {
+            return Err(GroupError::Upgrading);
+        }
+        let accounts = self.store.count_accounts(domain).await?;
+        self.insert(&mut self.read(domain).await?, name, group, accounts)
+    }
+
+    /// Creates a group. Its `id` is overwritten.
+    pub async fn create(&self, domain: &str, name: &str, group: &Group) -> Result<(), GroupError> {
+        self.check_new(domain, name, group).await?;
+        let accounts = self.store.count_accounts(domain).await?;
+        self.change(domain, |all| self.insert(all, name, group, accounts))
+            .await
+    }
+
+    /// Deletes a group. Its room stays.
+    pub async fn delete(&self, domain: &str, name: &str) -> Result<(), GroupError> {
+        self.change(domain, |all| {
+            let missing = || GroupError::Missing(name.to_owned());
+            all.groups.remove(name).ok_or_else(missing)?;
+            for group in all.groups.values_mut() {
+                group.shown_to.remove(name);
+            }
+            Ok(())
+        })
+        .await
+    }
+
+    /// Adds accounts to a group, all or none. With `id`, the group must be that very one.
+    pub async fn add_members(
+        &self,
+        domain: &str,
+        (name, id): (&str, Option<u64>),
+        accounts: &[Account],
+    ) -> Result<(), GroupError> {
+        if let Some(other) = accounts.iter().find(|it| it.jid.domain() != domain) {
+            return Err(GroupError::OtherDomain(other.jid.clone()));
+        }
+        let in_domain = self.store.count_accounts(domain).await?;
+        self.change(domain, |all| {
+            let before = all.most_contacts(in_domain);
+            let group = listed_group(all, name)?;
+            if id.is_some_and(|id| id != group.id) {
+                return Err(GroupError::Missing(name.to_owned()));
+            }
+            let members = accounts.iter().map(|it| (it.jid.clone(), it.number));
+            group.members.extend(members);
+            if group.members.len() > MAX_MEMBERS {
+                return Err(GroupError::TooLarge);
+            }
+            self.check_contacts(before, all.most_contacts(in_domain))
+        })
+        .await
+    }
+
+    /// Removes accounts from a group, all or none.
+    pub async fn remove_members(
+        &self,
+        domain: &str,
+        name: &str,
+        accounts: &BTreeSet<BareJid>,
+    ) -> Result<(), GroupError> {
+        self.change(domain, |all| {
+            let group = listed_group(all, name)?;
+            for account in accounts {
+                let missing = || GroupError::NoMember(account.clone(), name.to_owned());
+                group.members.remove(account).ok_or_else(missing)?;
+            }
+            Ok(())
+        })
+        .await
+    }
+
+    /// Removes an account that is being deleted from all groups.
+    pub async fn remove_account(&self, account: &BareJid) -> Result<(), StoreError> {
+        let lists = |group: &Group| group.members.contains_key(account);
+        let domain = account.domain();
+        if !self.read(domain).await?.groups.values().any(lists) {
+            return Ok(());
+        }
+        self.change(domain, |all| {
+            for group in all.groups.values_mut() {
+                group.members.remove(account);
+            }
+            Ok(())
+        })
+        .await
+    }
+
+    /// Starts a new revision, because the domain has gained or lost an account.
+    pub async fn renew(&self, domain: &str) -> Result<(), StoreError> {
+        self.change(domain, |_| Ok(())).await
+    }
+
+    /// Deletes the groups of a domain that is being removed.
+    pub async fn remove_domain(&self, domain: &str) -> Result<(), StoreError> {
+        for name in [COLLECTION, APPLIED] {
+            if let Some(collection) = self.collection(name).await? {
+                collection.remove(domain).await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the inputs of the last completed pass of each domain.
+    pub async fn applied(&self) -> Result<BTreeMap<String, AppliedGroups>, StoreError> {
+        match self.collection(APPLIED).await? {
+            Some(collection) => Ok(collection.read_all().await?.into_iter().collect()),
+            None => Ok(BTreeMap::new()),
+        }
+    }
+
+    /// Returns the inputs that a pass over these groups would have now.
+    pub fn target(&self, groups: &DomainGroups) -> AppliedGroups {
+        AppliedGroups {
+            revision: groups.revision,
+            contacts: self.config.load().modules.groups.contacts,
+        }
+    }
+
+    /// Records a completed pass.
+    pub async fn set_applied(&self, domain: &str, pass: AppliedGroups) -> Result<(), StoreError> {
+        match self.collection(APPLIED).await? {
+            Some(collection) => collection.update(domain, |it| *it = Some(pass)).await,
+            None => Ok(()),
+        }
+    }
+
+    /// Returns whether a group provides this contact, which its user then cannot remove.
+    pub async fn provides(
+        &self,
+        (owner, number): (&BareJid, AccountNumber),
+        contact: &BareJid,
+    ) -> Result<bool, StoreError> {
+        if owner.domain() != contact.domain() || self.cached(owner.domain()).is_none() {
+            return Ok(false);
+        }
+        let grants = GrantStore::of(&*self.store, number).read().await?;
+        Ok(grants.contacts.contains_key(contact))
+    }
+
+    /// If a group provides this contact, pushes its roster item again and returns true. A client
+    /// that has cancelled the subscription thus learns that nothing has changed.
+    pub async fn reassert(&self, owner: &BareJid, contact: &BareJid) -> Result<bool, StoreError> {
+        let router = self.router()?;
+        if owner.domain() != contact.domain() {
+            return Ok(false);
+        }
+        let Some(account) = router.accounts().find(owner).get().await? else {
+            return Ok(false);
+        };
+        if !self.provides((owner, account.number), contact).await? {
+            return Ok(false);
+        }
+        let roster = self.store.roster(account.number).await?;
+        let mut listed = roster.items.into_iter().filter(|item| item.listed);
+        if let Some(item) = listed.find(|item| item.contact == *contact) {
+            let write = Write::SetRosterItem {
+                owner: account.number,
+                contact: item.contact,
+                name: item.name,
+                groups: item.groups,
+                limit: u32::MAX,
+            };
+            Box::pin(router.change_rosters(std::slice::from_ref(owner), write)).await?;
+        }
+        Ok(true)
+    }
+
+    fn insert(
+        &self,
+        all: &mut DomainGroups,
+        name: &str,
+        group: &Group,
+        accounts: u64,
+    ) -> Result<(), GroupError> {
+        if !is_group_name(name) {
+            return Err(GroupError::BadName);
+        }
+        if all.groups.contains_key(name) {
+            return Err(GroupError::Exists(name.to_owned()));
+        }
+        if all.groups.len() >= MAX_GROUPS {
+            return Err(GroupError::TooLarge);
+        }
+        let is_unknown = |other: &&String| *other != name && !all.groups.contains_key(*other);
+        if let Some(unknown) = group.shown_to.iter().find(is_unknown) {
+            return Err(GroupError::Missing(unknown.clone()));
+        }
+        let before = all.most_contacts(accounts);
+        let group = Group {
+            id: all.revision,
+            ..group.clone()
+        };
+        all.groups.insert(name.to_owned(), group);
+        self.check_contacts(before, all.most_contacts(accounts))
+    }
+
+    /// A change that makes nothing worse succeeds even if the limit has been lowered since.
+    fn check_contacts(&self, before: u64, count: u64) -> Result<(), GroupError> {
+        let limit = self.config.load().modules.groups.contacts;
+        if count <= before.max(limit.into()) {
+            return Ok(());
+        }
+        self.router()?.metrics().limit_reached(LimitKind::Contacts);
+        Err(GroupError::TooManyContacts { count, limit })
+    }
+
+    /// Changes a domain's groups atomically, under a new revision, and notifies all nodes.
+    async fn change<E: From<StoreError>>(
+        &self,
+        domain: &str,
+        change: impl Fn(&mut DomainGroups) -> Result<(), E>,
+    ) -> Result<(), E> {
+        let router = self.router()?;
+        let collection = Collection {
+            store: &*self.store,
+            owner: router.reserved_account(&account()).await?,
+            name: COLLECTION,
+        };
+        let update = |stored: &mut Option<DomainGroups>| {
+            let mut all = stored.clone().unwrap_or_default();
+            // The time keeps IDs distinct from those of a removed domain with the same name.
+            all.revision = (all.revision + 1).max(router.now());
+            change(&mut all).map(|()| *stored = Some(all))
+        };
+        collection.update(domain, update).await??;
+        let command = NodeCommand::ReadGroups(domain.to_owned());
+        router.peers().command_all(&command, ANNOUNCE_TIMEOUT).await;
+        Ok(())
+    }
+
+    async fn collection(&self, name: &'static str) -> Result<Option<Collection<'_>>, StoreError> {
+        Ok(self.store.account(&account()).await?.map(|own| Collection {
+            store: &*self.store,
+            owner: own.number,
+            name,
+        }))
+    }
+
+    fn router(&self) -> Result<Arc<Router>, StoreError> {
+        self.router.upgrade().ok_or_else(StoreError::server_stopped)
+    }
+}
+
+/// Returns whether a group can have this name, which is also its roster group.
+pub fn is_group_name(name: &str) -> bool {
+    // XML forbids these two noncharacters, like most control characters.
+    let is_forbidden = |c: char| c.is_control() || matches!(c, '\u{fffe}' | '\u{ffff}');
+    (1..=NAME_BYTES).contains(&name.len()) && name == name.trim() && !name.contains(is_forbidden)
+}
+
+/// Returns the internal account that owns the groups' items.
+pub fn account() -> BareJid {
+    BareJid::new(Some("groups"), cluster::RESERVED_DOMAIN).expect("the constant JID is valid")
+}
+
+fn listed_group<'a>(all: &'a mut DomainGroups, name: &str) -> Result<&'a mut Group, GroupError> {
+    match all.groups.get_mut(name) {
+        None => Err(GroupError::Missing(name.to_owned())),
+        Some(group) if group.everyone => Err(GroupError::Everyone(name.to_owned())),
+        Some(group) => Ok(group),
+    }
+}

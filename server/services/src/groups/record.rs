@@ -1,0 +1,171 @@
+//! The stored form of a domain's groups, and the contacts that follow from them.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use meerkat_storage::AccountNumber;
+use serde::{Deserialize, Serialize};
+use xmpp_core::BareJid;
+
+/// Accounts with their numbers. A later holder of a name has another number, and is no member.
+pub type Members = BTreeMap<BareJid, AccountNumber>;
+
+/// All groups of a domain. They are one item, so that a change can check them together.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+pub struct DomainGroups {
+    /// Increases with each change of the groups or of their members.
+    pub revision: u64,
+    /// The groups, by name.
+    pub groups: BTreeMap<String, Group>,
+}
+
+/// A set of accounts of one domain.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Group {
+    /// The revision that created the group. A later group with the same name has another.
+    pub id: u64,
+    /// True if all accounts of the domain are members. `members` is then empty.
+    pub everyone: bool,
+    /// The listed members.
+    pub members: Members,
+    /// The groups whose members get this group's members as contacts. Usually only itself.
+    pub shown_to: BTreeSet<String>,
+    /// The room that the members join.
+    pub room: Option<GroupRoom>,
+}
+
+/// The MUC room of a group.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub struct GroupRoom {
+    /// The room's JID.
+    pub jid: BareJid,
+    /// The room's number. Anyone may create a room with the JID of a destroyed one.
+    pub number: AccountNumber,
+}
+
+/// A group whose members an account gets as contacts.
+pub struct ContactSource<'a> {
+    /// The group.
+    pub group: &'a Group,
+    /// The roster group for these contacts. `None` if the account is only shown to them: presence
+    /// needs a roster item on both sides.
+    pub label: Option<&'a str>,
+}
+
+impl Group {
+    /// Returns whether an account of the group's domain is a member.
+    pub fn has_member(&self, jid: &BareJid, number: AccountNumber) -> bool {
+        self.everyone || self.members.get(jid) == Some(&number)
+    }
+}
+
+impl DomainGroups {
+    /// Returns the groups of an account of this domain, with their names.
+    pub fn of_member(
+        &self,
+        jid: &BareJid,
+        number: AccountNumber,
+    ) -> impl Iterator<Item = (&str, &Group)> {
+        let all = self.groups.iter();
+        all.filter(move |(_, group)| group.has_member(jid, number))
+            .map(|(name, group)| (name.as_str(), group))
+    }
+
+    /// Returns the groups from which a member of the groups `own` gets contacts.
+    pub fn contact_sources(&self, own: &BTreeSet<&str>) -> Vec<ContactSource<'_>> {
+        let mut sources = Vec::new();
+        for (name, group) in &self.groups {
+            if group.shown_to.iter().any(|to| own.contains(to.as_str())) {
+                let label = Some(name.as_str());
+                sources.push(ContactSource { group, label });
+            }
+            if own.contains(name.as_str()) {
+                let others = group.shown_to.iter().filter(|viewer| *viewer != name);
+                let viewers = others.filter_map(|viewer| self.groups.get(viewer));
+                sources.extend(viewers.map(|group| ContactSource { group, label: None }));
+            }
+        }
+        sources
+    }
+
+    /// Returns whether some account gets all accounts of the domain as contacts.
+    pub fn links_everyone(&self) -> bool {
+        let is_everyone = |name| self.groups.get(name).is_some_and(|group| group.everyone);
+        self.groups.values().any(|group| {
+            let mut viewers = group.shown_to.iter();
+            viewers.any(|viewer| group.everyone || is_everyone(viewer))
+        })
+    }
+
+    /// Returns the largest number of contacts that one account gets, in a domain with this many
+    /// accounts.
+    pub fn most_contacts(&self, accounts: u64) -> u64 {
+        let everyone = self.groups.iter().filter(|(_, group)| group.everyone);
+        let everyone: BTreeSet<&str> = everyone.map(|(name, _)| name.as_str()).collect();
+        let mut memberships: BTreeMap<&BareJid, BTreeSet<&str>> = BTreeMap::new();
+        for (name, group) in &self.groups {
+            for member in group.members.keys() {
+                let own = memberships.entry(member);
+                own.or_insert_with(|| everyone.clone()).insert(name);
+            }
+        }
+        // Accounts with the same groups get the same contacts, so one of each is enough.
+        let distinct: BTreeMap<_, _> = memberships.iter().map(|(jid, own)| (own, *jid)).collect();
+        let count = |own: &BTreeSet<&str>, account: Option<&BareJid>| {
+            let sources = self.contact_sources(own);
+            if sources.iter().any(|source| source.group.everyone) {
+                return accounts.saturating_sub(1);
+            }
+            let members = sources.iter().flat_map(|it| it.group.members.keys());
+            let others = members.filter(|member| Some(*member) != account);
+            others.collect::<BTreeSet<_>>().len() as u64
+        };
+        let listed = distinct.into_iter().map(|(own, jid)| count(own, Some(jid)));
+        let unlisted = (accounts > memberships.len() as u64).then(|| count(&everyone, None));
+        listed.chain(unlisted).max().unwrap_or_default()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Each group is a name, its members (`*` for everyone) and the groups to which it is shown.
+    fn groups(all: &[(&str, &'static str, &str)]) -> DomainGroups {
+        let member = |name| {
+            let jid = BareJid::new(Some(name), "example.com").unwrap();
+            (jid, AccountNumber(1))
+        };
+        let group = |&(name, members, shown_to): &(&str, &'static str, &str)| {
+            let listed = members.split_whitespace().filter(|name| *name != "*");
+            let group = Group {
+                everyone: members == "*",
+                members: listed.map(member).collect(),
+                shown_to: shown_to.split_whitespace().map(str::to_owned).collect(),
+                ..Group::default()
+            };
+            (name.to_owned(), group)
+        };
+        DomainGroups {
+            revision: 1,
+            groups: all.iter().map(group).collect(),
+        }
+    }
+
+    #[test]
+    fn contacts_are_counted_once_over_all_groups_of_an_account() {
+        for (all, most) in [
+            (&[("x", "a b c", "x")][..], 2),
+            (&[("x", "a b c", "")], 0),
+            (&[("x", "a b c", "x"), ("y", "c d e", "y")], 4),
+            (&[("x", "a b c", "x"), ("y", "a b d", "y")], 3),
+            (&[("x", "a", "y"), ("y", "b c d", "")], 3),
+            (&[("x", "*", "x")], 99),
+            (&[("x", "*", ""), ("y", "a b", "x")], 99),
+            (&[("x", "*", ""), ("y", "a b", "y")], 1),
+        ] {
+            assert_eq!(groups(all).most_contacts(100), most, "{all:?}");
+            assert_eq!(groups(all).links_everyone(), most == 99, "{all:?}");
+        }
+    }
+}
