@@ -5,7 +5,7 @@
  * @typedef {Record<Change, {message: string}> & Record<Creation, {jid: string, message: string}> & {
  *   "account/countOnlineUsers": number,
  *   "account/getUserDetails": Account,
- *   "account/recover": {message: string, review: string[], notEnded: string[]},
+ *   "account/recover": {message: string, review: string[], notEnded: string[], resetLink?: NewInvitation},
  *   "cluster/status": ClusterStatus,
  *   "cluster/remove": string,
  *   "cluster/transfer-leader": string,
@@ -13,6 +13,7 @@
  *   "events/status": EventsStatus,
  *   "group/details": Group & {members: string[]},
  *   "invite/create": NewInvitation,
+ *   "invite/resetPassword": NewInvitation,
  *   "muc/getRoomConfig": {config: Record<string, string>},
  *   "muc_light/createRoom": {jid: string},
  *   "muc_light/getRoomConfig": {name: string, participants: RoomUser[], options: {key: string, value: string}[]},
@@ -119,7 +120,7 @@
  *
  * @typedef {{
  *   id: string, domain: string, inviter: string | null, username: string | null, registers: boolean, expires: string,
- *   uses: number,
+ *   uses: number, groups: string[], resetsPassword: boolean,
  * }} Invitation
  *
  * @typedef {{

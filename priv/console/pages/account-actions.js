@@ -5,7 +5,8 @@ import { splitJid } from "../lib/domains.js";
 import { h } from "../lib/dom.js";
 import { href, navigate } from "../lib/router.js";
 import { ask, show } from "../ui/dialog.js";
-import { newPasswordField, selectField, textField } from "../ui/fields.js";
+import { checkbox, newPasswordField, selectField, textField } from "../ui/fields.js";
+import { linkDetails } from "./invitations.js";
 
 /**
  * @param {string[]} domains
@@ -41,6 +42,19 @@ export function changePassword(user) {
 }
 
 /** @param {string} user */
+export function createResetLink(user) {
+  ask({
+    title: "Password reset link",
+    description: `With this link, ${user} chooses a new password. The present one works until then.`,
+    submit: "Create link",
+    async run() {
+      const link = await call("invite/resetPassword", { user, qr: true });
+      return () => show("Send this link to the user", ...linkDetails(link, "Valid once,"));
+    },
+  });
+}
+
+/** @param {string} user */
 export function recover(user) {
   const password = newPasswordField("password", "New password", {
     isOptional: true,
@@ -52,12 +66,13 @@ export function recover(user) {
     title: "Recover account",
     description: `${user} loses all sessions, tokens, devices, push registrations, invitations and upload slots. `
       + "Its contacts, rooms and data are kept.",
-    fields: password,
+    fields: [password, checkbox("resetLink", "Let the user choose the password", { hint: "You get a link to pass on." })],
     submit: "Recover account",
     isDestructive: true,
     async run(value) {
-      const { message, review, notEnded } = await call("account/recover", { user, password: value("password") || null });
-      return () => show("Account recovered", h("p", {}, message),
+      const choice = value("resetLink") ? { resetLink: true } : { password: value("password") || null };
+      const { message, review, notEnded, resetLink } = await call("account/recover", { user, ...choice });
+      return () => show("Account recovered", h("p", {}, message), ...(resetLink ? linkDetails(resetLink, "Valid once,") : []),
         ...section("Review", review), ...section("Not ended", notEnded));
     },
   });

@@ -11,7 +11,7 @@ import { accountLink } from "../ui/links.js";
 import { emptyLine, emptyState, loader } from "../ui/loader.js";
 import { avatar, badge, button, card, muted, notice, pageHeader, time, twoLines } from "../ui/parts.js";
 import { table } from "../ui/table.js";
-import { ban, changePassword, deleteAccount, recover, unban } from "./account-actions.js";
+import { ban, changePassword, createResetLink, deleteAccount, recover, unban } from "./account-actions.js";
 import { accountStatus } from "./accounts.js";
 
 /** @import { Account, Session } from "../lib/types.js" */
@@ -34,7 +34,8 @@ export function accountPage({ subject: user }) {
     fill(description, summary(account));
     banButton.hidden = account.banned;
     if (!details.hasChildNodes()) {
-      fill(actions, button("Change password", () => changePassword(user)), button("Recover", () => recover(user)),
+      fill(actions, button("Change password", () => changePassword(user)), button("Reset link", () => createResetLink(user)),
+        button("Recover", () => recover(user)),
         banButton, button("Delete", () => deleteAccount(user), { kind: "danger" }));
       fill(details, sessions(user), devices(user), contacts(user), files(user));
     }

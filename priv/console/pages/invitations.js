@@ -70,18 +70,29 @@ export function createInvitation(domains, domain) {
  * @param {NewInvitation} invitation
  * @param {number} uses
  */
-function showInvitation({ qr, page, uri, expires }, uses) {
-  show("Share this invitation",
+function showInvitation(invitation, uses) {
+  show("Share this invitation", ...linkDetails(invitation, `Valid for ${counted(uses, "account")}`));
+}
+
+/**
+ * @param {NewInvitation} link An invitation or a password reset link.
+ * @param {string} validity
+ */
+export function linkDetails({ qr, page, uri, expires }, validity) {
+  return [
     qr && qrCode(qr, "QR code of the invitation"),
-    h("p", {}, `Valid for ${counted(uses, "account")} until ${absoluteTime(expires)}. It cannot be shown again.`),
+    h("p", {}, `${validity} until ${absoluteTime(expires)}. It cannot be shown again.`),
     page && copyField("Link", page),
-    copyField("Address for XMPP apps", uri));
+    copyField("Address for XMPP apps", uri),
+  ];
 }
 
 /** @param {Invitation} invitation */
-function purpose({ registers, username, domain }) {
+function purpose({ registers, resetsPassword, username, domain, groups }) {
+  if (resetsPassword) return `Password reset for ${username}@${domain}`;
   if (!registers) return `Contact request in ${domain}`;
-  return username ? `${username}@${domain}` : `Any username in ${domain}`;
+  const name = username ? `${username}@${domain}` : `Any username in ${domain}`;
+  return groups.length > 0 ? `${name}, joins ${groups.join(" and ")}` : name;
 }
 
 /** @param {Invitation} invitation */

@@ -233,6 +233,9 @@ settings! {
         now files_per_day: u64 = 1_000, in 1..=1_000_000;
         /// The maximum total size of the upload slots that an account may request in 24 hours.
         now bytes_per_day: u64 = 1 << 30, in 1..=1 << 50;
+        /// The maximum total size of all files, or "none". A cluster can exceed it by the slots
+        /// that other nodes have granted and that are not stored yet, or only within the last minute.
+        now total_bytes: Limit = Limit::None, in 1..=1 << 60;
         /// The time within which an upload must start after its slot was requested.
         now slot_seconds: u32 = 300, in 10..=86_400;
         /// The time after which an uploaded file is deleted, or "none". A change applies only to

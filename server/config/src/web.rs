@@ -69,6 +69,8 @@ settings! {
         now who: Inviters = Inviters::Admins;
         /// The lifetime of an invitation.
         now days: u32 = 7, in 1..=3_650;
+        /// The lifetime of a password reset link.
+        now reset_hours: u32 = 24, in 1..=8_760;
         /// The maximum number of open invitations per account, except for administrators.
         now per_account: u32 = 20, in 0..=10_000;
         /// Let an invitation create an account only while its creator could still create that

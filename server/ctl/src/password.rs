@@ -21,7 +21,7 @@ pub fn fill(command: &mut AdminCommand) -> Result<(), UsageError> {
             AccountCommand::ChangeUserPassword(it) => {
                 (&mut it.new_password, it.password_stdin, true)
             }
-            AccountCommand::Recover(it) if !it.external => {
+            AccountCommand::Recover(it) if !it.external && !it.reset_link => {
                 (&mut it.password, it.password_stdin, true)
             }
             AccountCommand::CheckPassword(it) => (&mut it.password, it.password_stdin, false),

@@ -25,6 +25,7 @@ mod push;
 mod s2s;
 mod settings;
 mod tracing;
+mod upload_total;
 mod waiting;
 mod webhooks;
 
@@ -99,7 +100,11 @@ pub fn check_running_server<'a>(
         findings.extend(directories);
         findings.extend(copies::diagnose(node).await);
         findings.extend(push::diagnose(node));
-        findings.extend(within_timeout(groups::diagnose(node)).await);
+        let (groups, uploads) = tokio::join!(
+            within_timeout(groups::diagnose(node)),
+            within_timeout(upload_total::diagnose(node))
+        );
+        findings.extend([groups, uploads].concat());
         findings
     })
 }

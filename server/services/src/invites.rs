@@ -1,5 +1,5 @@
-//! Invitations (XEP-0401). Each is stored as an item of an internal account, keyed by a hash of its
-//! token.
+//! Invitations (XEP-0401) and password reset links. Each is stored as an item of an internal
+//! account, keyed by a hash of its token.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Weak};
@@ -11,10 +11,11 @@ use meerkat_base::time::{DAY, Millis};
 use meerkat_config::{AuthBackend, Config, Inviters};
 use meerkat_router::peers::NodeCommand;
 use meerkat_router::{Router, stanza_error};
-use meerkat_storage::invites::Invite;
+use meerkat_storage::invites::{Invite, PasswordReset};
 use meerkat_storage::records::Collection;
+use meerkat_storage::schema::ACCESS_RECORDS_SCHEMA;
 use meerkat_storage::subscription::SubscriptionType;
-use meerkat_storage::{RosterLimits, Store, StoreError, Write};
+use meerkat_storage::{Account, RosterLimits, Store, StoreError, Write};
 use sha2::{Digest, Sha256};
 use xmpp_core::{BareJid, Stanza, StanzaError, Type, ns};
 
@@ -75,11 +76,95 @@ impl Invites {
         let router = self.router().map_err(failed)?;
         let config = self.config.load_full();
         self.check(&mut invite, &config, &router).await?;
+        invite.expires = router.now() + Millis::from(config.modules.invites.days) * DAY;
+        self.insert(invite, &router).await
+    }
+
+    /// Checks that an account of this domain can get a password reset link.
+    pub async fn check_reset(&self, domain: &str) -> Result<(), StanzaError> {
+        let config = self.config.load_full();
+        let schema = self.store.schema().await;
+        let reason = if !config.modules.invites.enabled {
+            "modules.invites is not enabled".to_owned()
+        } else if config.auth_backend(domain) != AuthBackend::Internal {
+            format!("the passwords of {domain} are managed by an external backend")
+        } else if schema.map_err(|error| stanza_error(&error))?.version < ACCESS_RECORDS_SCHEMA {
+            "reset links are unavailable until the upgrade is finished".to_owned()
+        } else {
+            return Ok(());
+        };
+        Err(StanzaError::not_allowed().with_text(reason))
+    }
+
+    /// Creates a password reset link, which replaces the account's earlier one. `creator` is the
+    /// administrator who has requested it from a client.
+    pub async fn create_reset(
+        &self,
+        account: &Account,
+        creator: Option<BareJid>,
+    ) -> Result<InviteLink, StanzaError> {
+        let failed = |error: StoreError| stanza_error(&error);
+        let (router, jid) = (self.router().map_err(failed)?, &account.jid);
+        self.check_reset(jid.domain()).await?;
+        let config = self.config.load_full();
+        let reset = PasswordReset {
+            account: account.number,
+            salts: self.salts_of(jid).await.map_err(failed)?,
+            is_admin: config.general.admins.contains(jid),
+        };
+        let link = Invite {
+            domain: jid.domain().to_owned(),
+            username: jid.local().map(str::to_owned),
+            needs_admin: creator.is_some(),
+            inviter: creator,
+            resets: Some(reset),
+            expires: router.now() + Millis::from(config.modules.invites.reset_hours) * 3_600_000,
+            uses: 1,
+            ..Invite::default()
+        };
+        let removed = self.remove(|_, other| other.resets_password_of(jid)).await;
+        removed.map_err(failed)?;
+        self.insert(link, &router).await
+    }
+
+    async fn salts_of(&self, jid: &BareJid) -> Result<Vec<String>, StoreError> {
+        let secrets = self.store.secrets(jid).await?;
+        let all = secrets.iter().flat_map(|secrets| &secrets.by_hash);
+        Ok(all.map(|secret| hex::encode(&secret.salt)).collect())
+    }
+
+    /// Returns whether the account of a reset link is as it was, and may log in.
+    async fn is_reset_valid(
+        &self,
+        link: &Invite,
+        reset: &PasswordReset,
+    ) -> Result<bool, StoreError> {
+        let Ok(jid) = BareJid::new(link.username.as_deref(), &link.domain) else {
+            return Ok(false);
+        };
+        let account = self.store.account(&jid).await?;
+        let salts = self.salts_of(&jid).await?;
+        let config = self.config.load();
+        let admins = &config.general.admins;
+        // A login can add credentials for the same password.
+        let has_same_password =
+            salts == reset.salts || salts.iter().any(|it| reset.salts.contains(it));
+        Ok(has_same_password
+            && account.is_some_and(|it| it.number == reset.account && it.banned.is_none())
+            && (reset.is_admin || !admins.contains(&jid))
+            && link.inviter.as_ref().is_none_or(|it| admins.contains(it)))
+    }
+
+    async fn insert(
+        &self,
+        mut invite: Invite,
+        router: &Arc<Router>,
+    ) -> Result<InviteLink, StanzaError> {
+        let failed = |error: StoreError| stanza_error(&error);
         if let Some(inviter) = &invite.inviter {
             let inviter = self.store.account(inviter).await.map_err(failed)?;
             invite.inviter_number = inviter.map(|inviter| inviter.number);
         }
-        invite.expires = router.now() + Millis::from(config.modules.invites.days) * DAY;
         let token = random_id();
         let owner = router.reserved_account(&account()).await.map_err(failed)?;
         Collection {
@@ -90,7 +175,7 @@ impl Invites {
         .update(&id_of(&token), |stored| *stored = Some(invite.clone()))
         .await
         .map_err(failed)?;
-        if invite.registers {
+        if invite.permits_registration() {
             router
                 .peers()
                 .command_all(&NodeCommand::ReadInvites, ANNOUNCE_TIMEOUT)
@@ -182,6 +267,11 @@ impl Invites {
         let Some(mut invite) = invite.filter(|invite| router.is_served(&invite.domain)) else {
             return Ok(None);
         };
+        if let Some(reset) = &invite.resets
+            && !self.is_reset_valid(&invite, reset).await?
+        {
+            return Ok(None);
+        }
         let Some(inviter) = &invite.inviter else {
             return Ok(Some(invite));
         };
@@ -197,7 +287,7 @@ impl Invites {
         if settings.recheck_creator && !config.general.admins.contains(inviter) {
             invite.registers &= settings.who == Inviters::Everybody && !invite.needs_admin;
         }
-        Ok((is_active && (invite.registers || invite.subscribes)).then_some(invite))
+        Ok((is_active && (invite.permits_registration() || invite.subscribes)).then_some(invite))
     }
 
     /// Atomically consumes a use (`by` is -1) or restores one (`by` is 1). Returns false if no use
@@ -236,7 +326,7 @@ impl Invites {
         open.retain(|(_, invite)| invite.is_open(now));
         let ends = open
             .iter()
-            .filter(|(_, invite)| invite.registers)
+            .filter(|(_, invite)| invite.permits_registration())
             .map(|(_, invite)| invite.expires);
         self.open_until
             .store(ends.max().unwrap_or_default(), Ordering::Relaxed);

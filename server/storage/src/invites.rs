@@ -9,7 +9,7 @@ use xmpp_core::BareJid;
 
 use crate::AccountNumber;
 
-/// An invitation to register an account, to become a contact, or both.
+/// An invitation to register an account, to become a contact, or both; or a password reset link.
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub struct Invite {
     /// The domain on which the invitation is valid.
@@ -32,13 +32,37 @@ pub struct Invite {
     /// The groups that the new account joins, each with its ID.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub groups: BTreeMap<String, u64>,
+    /// Set for a link that resets the password of the account `username`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub resets: Option<PasswordReset>,
     /// The expiry time.
     pub expires: Millis,
     /// The number of remaining uses.
     pub uses: u32,
 }
 
+/// The state of an account when its password reset link was created. A change voids the link.
+#[derive(Clone, Serialize, Deserialize)]
+pub struct PasswordReset {
+    /// The account's number.
+    pub account: AccountNumber,
+    /// The salts of its SCRAM credentials, in hexadecimal.
+    pub salts: Vec<String>,
+    /// True if the account was in `general.admins`, so that the link needed the role `admin`.
+    pub is_admin: bool,
+}
+
 impl Invite {
+    /// Returns true if the token lets a client send a registration request.
+    pub fn permits_registration(&self) -> bool {
+        self.registers || self.resets.is_some()
+    }
+
+    /// Returns true if this is a password reset link for the account.
+    pub fn resets_password_of(&self, jid: &BareJid) -> bool {
+        self.resets.is_some() && self.reserves(jid)
+    }
+
     /// Returns true if the invitation is neither used up nor expired.
     pub fn is_open(&self, now: Millis) -> bool {
         self.uses > 0 && self.expires > now

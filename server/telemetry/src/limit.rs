@@ -74,6 +74,7 @@ words! {
         MaxFileBytes = "max_file_bytes",
         FilesPerDay = "files_per_day",
         BytesPerDay = "bytes_per_day",
+        TotalBytes = "total_bytes",
         RoomsPerDay = "rooms_per_day",
         RoomsPerSession = "rooms_per_session",
         Occupants = "occupants",

@@ -106,6 +106,19 @@ impl World {
             }
             RegisterReserved(name) => self.register_reserved(name, node).await,
             Invite(name) => self.invite(name, node).await,
+            IssueResetLink(name) => {
+                let arguments = json!({"user": name.jid()});
+                let created = self.command(node, "invite/resetPassword", arguments).await;
+                let token = created.and_then(|created| token_in(created["uri"].as_str()?));
+                self.reset_links.extend(token.clone().map(|it| (name, it)));
+                Ok(token.is_some())
+            }
+            UseResetLink(name) => {
+                let mut stream = self.connect(node, name, "forgetful").await?;
+                let presented = preauth(&self.reset_links[&name]);
+                Ok(stream.set(name.domain(), &presented).await?
+                    && self.register(name, stream).await?)
+            }
             RegisterInvited(name, inviter) => {
                 let (_, stream) = self.invitations.remove(&inviter).expect("an invitation");
                 self.register(name, stream).await

@@ -23,10 +23,13 @@ pub enum Event {
     EnablePush(Device),
     ChangePassword(Device),
     Unregister(Name),
+    /// Presents the name's latest reset link on a new stream, and sets a password.
+    UseResetLink(Name),
 
     // The operator acts on an account or on the second domain.
     ResetPassword(Name),
     Recover(Name),
+    IssueResetLink(Name),
     Ban(Name),
     Unban(Name),
     RevokePhone(Name),
@@ -187,6 +190,7 @@ impl Generator {
                 (RegisterNick(name, self.room), 0.3),
                 (Invite(name), 0.4),
                 (JoinGroup(name), 0.3),
+                (IssueResetLink(name), 0.5),
                 (Approve(other, name), 0.8),
                 (Subscribe(name, other), 0.8),
             ]);
@@ -270,6 +274,8 @@ impl Generator {
                 ChangePassword(device),
                 ResetPassword(name),
                 Recover(name),
+                IssueResetLink(name),
+                UseResetLink(name),
                 Ban(name),
                 Unban(name),
                 Unban(name),
@@ -301,6 +307,7 @@ impl Generator {
                 Bind(device),
                 Delete(name),
                 Unregister(name),
+                UseResetLink(name),
                 Create(name),
                 Register(name),
                 Register(name),

@@ -62,6 +62,8 @@ pub struct World {
     pub tokens: BTreeMap<Name, (String, String)>,
     /// Each inviter's latest token, and the stream that has presented it.
     pub invitations: BTreeMap<Name, (String, Stream)>,
+    /// The token of each name's latest password reset link.
+    pub reset_links: BTreeMap<Name, String>,
     /// Everything that was written. A note's text contains its index.
     pub notes: Vec<Note>,
 }
@@ -103,6 +105,7 @@ impl World {
             room_passwords: BTreeMap::new(),
             tokens: BTreeMap::new(),
             invitations: BTreeMap::new(),
+            reset_links: BTreeMap::new(),
             notes: Vec::new(),
         })
     }

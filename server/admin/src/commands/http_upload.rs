@@ -149,6 +149,10 @@ fn refusal(error: SlotError) -> Refusal {
         SlotError::Quota { .. } => {
             Refusal::new(Code::Busy, "the daily upload quota has been reached")
         }
+        SlotError::Total => Refusal::new(
+            Code::Limit,
+            "the file would exceed the total size of all uploads (modules.upload.total_bytes)",
+        ),
         SlotError::Store(error) => error.into(),
     }
 }

@@ -4,8 +4,10 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use meerkat_services::groups::GroupError;
+use meerkat_services::invites::InviteLink;
 use meerkat_storage::invites::Invite;
 use serde::{Deserialize, Serialize};
+use xmpp_core::BareJid;
 use xmpp_core::date::format_utc;
 
 use super::args;
@@ -13,12 +15,13 @@ use super::qr_code::QrCode;
 use super::text::{attributes, display_message, field, flag};
 use crate::rule::Effect::{Change, Read};
 use crate::rule::Rule;
-use crate::rule::Target::{Invitee, Recorded, Scope};
+use crate::rule::Target::{Account, Invitee, Recorded, Scope};
 use crate::{Admin, Code, Dispatcher, ItemSender, Refusal};
 
 /// The commands of `meerkatctl invite`.
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "camelCase")]
+#[command(rename_all = "camelCase")]
 pub enum InviteCommand {
     /// Create an invitation link with which users register an account and choose their password
     Create {
@@ -40,7 +43,17 @@ pub enum InviteCommand {
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         qr: bool,
     },
-    /// List the open invitations
+    /// Create a link with which a user chooses a new password. It can be used once
+    ResetPassword {
+        /// The account's JID
+        #[arg(long, value_name = "JID")]
+        user: String,
+        /// Also return the link as a QR code
+        #[arg(long)]
+        #[serde(default)]
+        qr: bool,
+    },
+    /// List the open invitations and password reset links
     List {
         /// Only the invitations to this domain
         #[arg(long)]
@@ -71,11 +84,12 @@ pub(super) const RULES: &[Rule] = &[
             Recorded("group"),
         ],
     ),
+    Rule::manage("invite/resetPassword", Change, &[Account("user")]),
     Rule::manage("invite/list", Read, &[Scope("domain")]),
     Rule::manage("invite/revoke", Change, &[Scope("domain")]),
 ];
 
-/// The result of `invite create`. Its message has the links, one per line.
+/// A new invitation or password reset link. Its message has the links, one per line.
 #[derive(Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct NewInvite {
@@ -111,6 +125,9 @@ pub struct InviteEntry {
     /// The groups that the new accounts join.
     #[serde(default)]
     groups: Vec<String>,
+    /// Whether this is a password reset link for the account `username`.
+    #[serde(default, rename = "resetsPassword")]
+    resets_password: bool,
 }
 
 impl fmt::Display for InviteEntry {
@@ -121,6 +138,7 @@ impl fmt::Display for InviteEntry {
             field("groups", &self.groups.join(" and ")),
             field("inviter", self.inviter.as_deref().unwrap_or_default()),
             flag("registers", self.registers),
+            flag("resets password", self.resets_password),
             flag("subscribes", self.subscribes),
             field("username", self.username.as_deref().unwrap_or_default()),
             field("uses", &self.uses.to_string()),
@@ -148,6 +166,9 @@ impl InviteCommand {
                 group,
                 qr,
             } => to.single(move |admin| create(admin, domain, username, uses, group, qr)),
+            Self::ResetPassword { user, qr } => {
+                to.single(move |admin| async move { reset_password(admin, &user, qr).await })
+            }
             Self::List { domain } => to.list(|admin, items| list(admin, domain, items)),
             Self::Revoke { id, domain } => to.single(|admin| revoke(admin, id, domain)),
         }
@@ -173,23 +194,48 @@ async fn create(
         needs_admin: admin.administrator.is_some(),
         ..Invite::default()
     };
+    let link = admin.node.invites.create(invite).await;
+    Ok(describe(link.map_err(Refusal::from_service)?, with_qr))
+}
+
+/// Fails if the account cannot get a password reset link.
+pub(super) async fn check_reset(admin: &Admin, account: &BareJid) -> Result<(), Refusal> {
+    let domain = args::served_domain(admin, account.domain())?;
+    let checked = admin.node.invites.check_reset(&domain).await;
+    checked.map_err(|error| match Refusal::from_service(error) {
+        refusal if refusal.is_temporary() => refusal,
+        refusal => Refusal::new(Code::NotAllowed, refusal.message),
+    })
+}
+
+pub(super) async fn reset_password(
+    admin: &Admin,
+    user: &str,
+    with_qr: bool,
+) -> Result<NewInvite, Refusal> {
+    check_reset(admin, &args::account(user)?).await?;
+    let account = args::find_account(admin, user).await?;
     let invites = &admin.node.invites;
-    let link = invites
-        .create(invite)
-        .await
-        .map_err(Refusal::from_service)?;
+    let link = invites.create_reset(&account, admin.administrator.clone());
+    Ok(describe(
+        link.await.map_err(Refusal::from_service)?,
+        with_qr,
+    ))
+}
+
+fn describe(link: InviteLink, with_qr: bool) -> NewInvite {
     let message = match &link.page {
         Some(page) => format!("{page}\n{}", link.uri),
         None => link.uri.clone(),
     };
     let qr = with_qr.then(|| QrCode::encode(link.page.as_ref().unwrap_or(&link.uri)));
-    Ok(NewInvite {
+    NewInvite {
         qr: qr.flatten(),
         uri: link.uri,
         page: link.page,
         expires: format_utc(link.expires),
         message,
-    })
+    }
 }
 
 /// Returns the named groups with their IDs, except those that every account joins anyway.
@@ -232,6 +278,7 @@ async fn list(
             expires: format_utc(invite.expires),
             uses: invite.uses,
             groups: invite.groups.into_keys().collect(),
+            resets_password: invite.resets.is_some(),
         };
         items.send(entry).await?;
     }

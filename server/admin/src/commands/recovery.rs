@@ -2,11 +2,13 @@
 
 use std::fmt;
 
+use meerkat_base::random::random_id;
 use meerkat_modules::muc::record::rooms_of;
 use meerkat_services::access::Recovery;
 use meerkat_services::accounts::AccountError;
 use serde::{Deserialize, Serialize};
 
+use super::invite::{self, NewInvite};
 use super::text::counted;
 use super::{account_lookup, args};
 use crate::password::{Password, required};
@@ -31,6 +33,10 @@ pub struct Recover {
     #[arg(long, conflicts_with_all = ["password", "password_stdin"])]
     #[serde(default)]
     pub external: bool,
+    /// Set a random password that is not shown, and return a link with which the user chooses one
+    #[arg(long, conflicts_with_all = ["password", "password_stdin", "external"])]
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub reset_link: bool,
 }
 
 /// The result of `recover`.
@@ -45,6 +51,9 @@ pub(super) struct RecoveredAccount {
     review: Vec<String>,
     /// The access that the server cannot end.
     not_ended: Vec<String>,
+    /// The password reset link, if it was requested.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    reset_link: Option<NewInvite>,
 }
 
 /// The numbers of what a recovery has ended.
@@ -67,7 +76,14 @@ impl fmt::Display for RecoveredAccount {
             write!(f, "\n{title}:")?;
             lines.iter().try_for_each(|line| write!(f, "\n  {line}"))?;
         }
-        Ok(())
+        match &self.reset_link {
+            Some(link) => write!(
+                f,
+                "\nSend the user this link, which is valid until {}:\n{link}",
+                link.expires
+            ),
+            None => Ok(()),
+        }
     }
 }
 
@@ -92,7 +108,12 @@ pub(super) async fn recover(
     let jid = args::account(&arguments.user)?;
     let domain = args::served_domain(admin, jid.domain())?;
     let is_external = admin.node.directory.is_external(&domain);
+    let random = random_id();
     let password = match (is_external, &arguments.password) {
+        _ if arguments.reset_link => {
+            invite::check_reset(admin, &jid).await?;
+            Some(random.as_str())
+        }
         (true, None) => None,
         (true, Some(_)) => {
             let why = format!(
@@ -124,7 +145,18 @@ pub(super) async fn recover(
     } else {
         " and has a new password"
     };
+    let mut reset_link = None;
+    if arguments.reset_link {
+        let link = invite::reset_password(admin, jid.as_str(), false).await;
+        reset_link = Some(link.map_err(|refusal| {
+            let why = format!(
+                "{jid} was recovered, but has no link; run `invite resetPassword`: {refusal}"
+            );
+            Refusal::new(refusal.code, why)
+        })?);
+    }
     Ok(RecoveredAccount {
+        reset_link,
         jid: jid.to_string(),
         message: format!("The account {jid} was recovered{password}. Ended: {ended}"),
         ended,

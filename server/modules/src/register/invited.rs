@@ -27,7 +27,7 @@ impl Register {
             .await
             .map_err(|error| stanza_error(&error))?;
         let invite = invite.filter(|invite| {
-            invite.registers
+            invite.permits_registration()
                 && invite.domain == registrant.domain
                 && self.live.load().modules.invites.enabled
         });

@@ -4,6 +4,7 @@
 mod captcha;
 mod form;
 mod invited;
+mod reset;
 
 use std::net::IpAddr;
 use std::num::NonZeroUsize;
@@ -157,6 +158,9 @@ impl Register {
             .map_err(|error| refusal(&error))?;
         self.check_length(&password)?;
         let invitation = registrant.state.invitation.as_ref();
+        if let Some((token, _)) = invitation.filter(|(_, invite)| invite.resets.is_some()) {
+            return self.reset_password(&jid, &password, token, router).await;
+        }
         if !invitation.is_some_and(|(_, invite)| invite.reserves(&jid))
             && self
                 .invites

@@ -214,6 +214,11 @@ fn refusal(error: &SlotError, router: &Router) -> StanzaError {
                     .with_extra(Element::new("retry", ns::UPLOAD).attr("stamp", format_utc(*time))),
             }
         }
+        SlotError::Total => {
+            router.metrics().limit_reached(LimitKind::TotalBytes);
+            StanzaError::resource_constraint_wait()
+                .with_text("Quota reached. The server has no space for further uploads")
+        }
         SlotError::Store(error) => stanza_error(error),
     }
 }

@@ -81,7 +81,7 @@ impl Access {
         let push_registrations = self.unregister_push(account, kept).await?;
         let invitations = self
             .invites
-            .remove(|_, invite| invite.inviter.as_ref() == Some(jid));
+            .remove(|_, it| it.inviter.as_ref() == Some(jid) || it.resets_password_of(jid));
         Ok(Ended {
             sessions: ClosedSessions::default(),
             push_registrations,

@@ -107,8 +107,9 @@ impl Access {
         .await
     }
 
-    /// Bans an account: refuses its logins, closes its sessions and cancels its upload slots. Its
-    /// push registrations and invitations have no effect while the ban lasts.
+    /// Bans an account: refuses its logins, closes its sessions, and cancels its upload slots and
+    /// its password reset link. Its push registrations and invitations have no effect while the ban
+    /// lasts.
     pub async fn ban(self: &Arc<Self>, jid: &BareJid, reason: &str) -> Result<(), AccountError> {
         let (access, jid, reason) = (self.clone(), jid.clone(), reason.to_owned());
         uninterrupted(async move {
@@ -116,6 +117,8 @@ impl Access {
             let router = access.router().map_err(AccountError::Store)?;
             router.end_access(&jid, Denial::Banned, &|_| true).await;
             let account = access.existing(&jid).await?;
+            let links = access.invites.remove(|_, it| it.resets_password_of(&jid));
+            links.await.map_err(AccountError::Store)?;
             let cancelled = access.uploads.cancel_slots(account.number).await;
             cancelled.map(drop).map_err(AccountError::Store)
         })

@@ -22,6 +22,7 @@ mod probe_token;
 mod profile;
 mod public_url;
 mod request;
+mod total;
 
 use std::collections::HashSet;
 use std::ops::Range;
@@ -73,6 +74,8 @@ pub struct Uploads {
     finalize_locks: [tokio::sync::Mutex<()>; FINALIZE_LOCKS],
     /// Notified when an account is deleted, which may make files due before the next cleanup pass.
     due: Arc<Notify>,
+    /// Held while the total is read, so that concurrent requests share that read.
+    total: tokio::sync::Mutex<total::TotalEstimate>,
 }
 
 /// A granted upload slot.
@@ -180,6 +183,7 @@ impl Uploads {
             empty: Default::default(),
             finalize_locks: Default::default(),
             due,
+            total: Default::default(),
         }
     }
 
@@ -246,12 +250,18 @@ impl Uploads {
             files: terms.files_per_day,
             bytes: terms.bytes_per_day,
         };
-        let size = file.size;
-        match self.store.write(Write::GrantFile { file, quota }).await {
-            Ok(_) => Ok(slot),
-            Err(StoreError::Full(_)) => Err(self.quota_error(owner, quota, size).await),
-            Err(error) => Err(SlotError::Store(error)),
-        }
+        let grant = async {
+            let file = file.clone();
+            let size = file.size;
+            match self.store.write(Write::GrantFile { file, quota }).await {
+                Ok(_) => Ok(()),
+                Err(StoreError::Full(_)) => Err(self.quota_error(owner, quota, size).await),
+                Err(error) => Err(SlotError::Store(error)),
+            }
+        };
+        self.within_total(&file, Box::pin(grant))
+            .await
+            .map(|()| slot)
     }
 
     /// Validates a PUT request and locks its slot against other uploads.

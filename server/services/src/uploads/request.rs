@@ -53,6 +53,8 @@ pub enum SlotError {
         /// The time at which the request can succeed, or `None` if it never can.
         retry: Option<Millis>,
     },
+    /// The file would exceed the total size of all uploads.
+    Total,
     /// The store or the blob backend failed.
     Store(StoreError),
 }

@@ -112,6 +112,12 @@ impl Metrics {
             None,
             created,
         )?;
+        page.counter(
+            "meerkat_password_resets",
+            "Passwords that users have set through a reset link.",
+            None,
+            self.password_resets.value(),
+        )?;
         let help = "Time from reading a stanza until it is queued for its recipients, saved, answered or rejected.";
         page.histogram(
             "meerkat_route_duration",

@@ -55,6 +55,8 @@ pub struct Metrics {
     pub logins: Per<(Mechanism, LoginResult), Counter>,
     /// Accounts created by clients and operators.
     pub accounts_created: Counter,
+    /// Passwords that users have set through a reset link.
+    pub password_resets: Counter,
     /// The time from reading a client's stanza until it is handled.
     pub route_duration: Histogram,
     /// Writes per database transaction.
@@ -134,6 +136,7 @@ impl Default for Metrics {
             bytes_sent: Counter::default(),
             logins: Per::default(),
             accounts_created: Counter::default(),
+            password_resets: Counter::default(),
             route_duration: Histogram::new(DURATIONS),
             store_batch_writes: Histogram::new(BATCH_SIZES),
             store_batch_duration: Histogram::new(DURATIONS),

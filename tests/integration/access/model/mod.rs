@@ -42,6 +42,8 @@ pub struct Model {
     devices: BTreeMap<Device, Holdings>,
     /// The validity of each name's latest invitation.
     invitations: BTreeMap<Name, Verdict>,
+    /// The validity of each name's latest password reset link.
+    reset_links: BTreeMap<Name, Verdict>,
     /// By subscriber and contact.
     subscriptions: BTreeMap<(Name, Name), Subscription>,
     /// The members of the group. It overrides their subscriptions, which return when one leaves.
@@ -164,6 +166,11 @@ impl Model {
             Unregister(name) | Invite(name) | Ban(name) => (self.may_log_in(name), Yes),
             Unban(name) => (self.exists(name) && !self.may_log_in(name), Yes),
             ResetPassword(name) | Recover(name) | Delete(name) => (self.exists(name), Yes),
+            IssueResetLink(name) => (self.exists(name), Yes),
+            UseResetLink(name) => (
+                is_served(name),
+                Verdict::from(self.may_log_in(name)).min(*self.reset_links.get(&name)?),
+            ),
             RevokePhone(name) => (
                 is_served(name) && self.holdings(Device::Phone(name)).token == Some(Yes),
                 Yes,
@@ -253,8 +260,10 @@ impl Model {
                 after.has_push = before.has_enabled_push;
                 after.has_enabled_push = before.has_enabled_push;
             }
-            ResetPassword(name) | Recover(name) => self.end_credentials(name),
+            ResetPassword(name) | Recover(name) | UseResetLink(name) => self.end_credentials(name),
+            IssueResetLink(name) => drop(self.reset_links.insert(name, Yes)),
             Ban(name) => {
+                self.reset_links.entry(name).and_modify(|valid| *valid = No);
                 self.account(name).is_banned = true;
                 for device in name.devices() {
                     self.change(device).end_streams(Either);
@@ -377,6 +386,7 @@ impl Model {
             holdings.has_push = false;
         }
         self.invitations.entry(name).and_modify(|valid| *valid = No);
+        self.reset_links.entry(name).and_modify(|valid| *valid = No);
     }
 
     fn blocks(&self, name: Name, other: Name) -> bool {
