@@ -28,7 +28,7 @@
  * @typedef {"account/banUser" | "account/changeUserPassword" | "account/removeUser" | "account/unbanUser"
  *   | "certificate/renew" | "cluster/drain" | "device/revoke" | "domain/add" | "domain/disable" | "domain/enable"
  *   | "domain/remove" | "group/addMember" | "group/create" | "group/delete" | "group/removeMember"
- *   | "invite/revoke" | "s2s/close" | "token/revoke"} Change
+ *   | "invite/revoke" | "s2s/close" | "spam/allow" | "spam/block" | "spam/unblock" | "token/revoke"} Change
  * @typedef {"account/registerUser" | "muc/createInstantRoom"} Creation
  * @typedef {"muc/changeRoomConfiguration" | "muc/deleteRoom" | "muc/kickUser" | "muc/setUserAffiliation"
  *   | "muc_light/deleteRoom" | "muc_light/kickUser" | "roster/deleteContact" | "upload/remove"} UnusedResult
@@ -56,6 +56,8 @@
  *   "server/counters": {node: string, counters: Counters | null},
  *   "server/jobs": Job,
  *   "session/listUserSessions": Session,
+ *   "spam/list": {jid: string, allowed: boolean, added: string},
+ *   "spam/status": {name: string, entries: number, read: string | null, error: string | null},
  *   "token/list": Token,
  *   "upload/list": Upload,
  * }} Lists

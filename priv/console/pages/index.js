@@ -15,6 +15,7 @@ import { overviewPage } from "./overview.js";
 import { reportsPage } from "./reports.js";
 import { roomPage } from "./room.js";
 import { roomsPage } from "./rooms.js";
+import { spamPage } from "./spam.js";
 import { tokensPage } from "./tokens.js";
 import { webhooksPage } from "./webhooks.js";
 
@@ -46,6 +47,7 @@ export const SECTIONS = [
       { name: "invitations", title: "Invitations", icon: "invitations", needs: "invite/list", render: invitationsPage },
       { name: "rooms", title: "Rooms", icon: "rooms", needs: "muc/listRooms", render: roomsPage, detail: roomPage },
       { name: "reports", title: "Spam reports", icon: "reports", needs: "report/list", render: reportsPage },
+      { name: "spam", title: "Block lists", icon: "spam", needs: "spam/list", render: spamPage },
     ],
   },
   {

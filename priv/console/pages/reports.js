@@ -4,12 +4,14 @@ import { call, fallback, list } from "../lib/api.js";
 import { h } from "../lib/dom.js";
 import { domainNames, inAllDomains, splitJid } from "../lib/domains.js";
 import { counted, number, sum } from "../lib/format.js";
+import { caller } from "../lib/session.js";
 import { ask } from "../ui/dialog.js";
 import { accountLink } from "../ui/links.js";
 import { emptyState, loader } from "../ui/loader.js";
 import { badge, button, card, muted, notice, pageHeader, time, twoLines } from "../ui/parts.js";
 import { table } from "../ui/table.js";
 import { ban } from "./account-actions.js";
+import { addEntry } from "./spam.js";
 
 /** @import { Report } from "../lib/types.js" */
 
@@ -71,7 +73,9 @@ function reasonBadge(reason) {
 function actions(jid, domains) {
   const { local, domain } = splitJid(jid);
   const isAccount = local !== "" && domains.includes(domain);
+  const mayBlock = !domains.includes(domain) && caller().commands.includes("spam/block");
   return [
+    mayBlock && button("Block", () => addEntry(local ? `${local}@${domain}` : domain), { kind: "quiet", about: jid }),
     isAccount && button("Ban", () => ban(`${local}@${domain}`, "Reported by users"), { kind: "quiet", about: jid }),
     button("Dismiss", () => dismiss(jid, local === ""), { kind: "quiet", about: jid }),
   ];

@@ -55,6 +55,7 @@ const FILES: &[(&str, &str)] = files![
     "pages/room.js",
     "pages/rooms.js",
     "pages/sign-in.js",
+    "pages/spam.js",
     "pages/tokens.js",
     "pages/webhooks.js",
     "ui/chart.js",

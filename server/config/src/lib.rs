@@ -43,6 +43,7 @@ mod scalar;
 mod sections;
 mod service_domains;
 mod source;
+mod spam;
 mod storage;
 #[cfg(test)]
 mod tests;
@@ -84,6 +85,7 @@ pub use s3::*;
 pub use schema::Applies;
 pub use sections::*;
 pub use service_domains::{HostedService, ServiceDomain, ServiceDomains};
+pub use spam::*;
 pub use storage::*;
 pub use tracing::Tracing;
 pub use url_path::UrlPath;

@@ -2,8 +2,8 @@
 
 use crate::{
     Bosh, ColdArchive, Devices, ExternalServices, Filter, HostedService, Inbox, Invites, Limit,
-    Muc, MucLight, Pep, Proxy, Pubsub, Push, ServiceDomain, Uri, UrlPath, WebClient, Websocket,
-    words,
+    Muc, MucLight, Pep, Proxy, Pubsub, Push, ServiceDomain, Spam, Uri, UrlPath, WebClient,
+    Websocket, words,
 };
 
 settings! {
@@ -59,6 +59,8 @@ settings! {
         /// Block lists (XEP-0191), privacy lists (XEP-0016) and spam reports (XEP-0377). See
         /// docs/features/blocking.md.
         section blocking: Blocking = Blocking::default();
+        /// The defense against spam from other servers. See docs/features/spam.md.
+        section spam: Spam = Spam::default();
         /// The message filter: an HTTP service that allows, rejects or rewrites clients' messages
         /// before they are stored or delivered. See docs/integrate/message-filter.md.
         section filter: Filter = Filter::default();

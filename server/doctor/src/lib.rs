@@ -24,6 +24,7 @@ mod probe_client;
 mod push;
 mod s2s;
 mod settings;
+mod spam;
 mod tracing;
 mod upload_total;
 mod waiting;
@@ -100,11 +101,12 @@ pub fn check_running_server<'a>(
         findings.extend(directories);
         findings.extend(copies::diagnose(node).await);
         findings.extend(push::diagnose(node));
-        let (groups, uploads) = tokio::join!(
+        let (groups, lists, uploads) = tokio::join!(
             within_timeout(groups::diagnose(node)),
+            within_timeout(spam::diagnose(node)),
             within_timeout(upload_total::diagnose(node))
         );
-        findings.extend([groups, uploads].concat());
+        findings.extend([groups, lists, uploads].concat());
         findings
     })
 }

@@ -41,6 +41,7 @@ pub mod pubsub;
 pub mod push;
 mod register;
 mod roster;
+pub mod spam;
 mod stanza_id;
 mod stream_management;
 mod subscription;
@@ -79,6 +80,7 @@ use muc::Rooms;
 pub use private_xml::{COLLECTION as PRIVATE_XML_COLLECTION, key_of as private_xml_key};
 use pubsub::Pubsub;
 use push::Push;
+use spam::SpamFilter;
 pub use vcard::{COLLECTION as VCARD_COLLECTION, KEY as VCARD_KEY};
 
 /// Builds the stored form of messages and inbox entries from another server.
@@ -121,6 +123,8 @@ pub struct ModuleDependencies {
     pub push: Arc<Push>,
     /// The message filter. `None` if none is configured.
     pub filter: Option<Arc<MessageFilter>>,
+    /// The defense against spam from other servers.
+    pub spam: Arc<SpamFilter>,
     /// The SOCKS5 proxy for file transfers (XEP-0065).
     pub proxy: Arc<Proxy>,
     /// The MUC rooms (XEP-0045).
@@ -152,6 +156,7 @@ pub fn install(parts: &ModuleDependencies) -> Result<ModuleRegistry, Vec<ModuleC
     };
 
     // Guards.
+    add(true, parts.spam.clone());
     add(
         parts.config.uses_auth_backend(AuthBackend::Anonymous),
         Arc::new(anonymous::AnonymousUsers { live: live() }),

@@ -13,6 +13,7 @@ use meerkat_modules::filter::MessageFilter;
 use meerkat_modules::groups::GroupSync;
 use meerkat_modules::muc::{OccupantIds, Rooms};
 use meerkat_modules::pubsub::Pubsub;
+use meerkat_modules::spam::SpamFilter;
 use meerkat_net::tls::{Tls, TrustStore};
 use meerkat_router::account_cache::Accounts;
 use meerkat_router::{Router, RouterParts, StanzaIds};
@@ -23,6 +24,7 @@ use meerkat_services::bytestreams::Proxy;
 use meerkat_services::events::Events;
 use meerkat_services::groups::Groups;
 use meerkat_services::invites::Invites;
+use meerkat_services::spam::SpamLists;
 use meerkat_services::uploads::Uploads;
 use meerkat_storage::cold_archive::TieredStore;
 use meerkat_storage::jobs::expiry_clock::ExpiryClock;
@@ -142,6 +144,7 @@ impl<'a> Assembly<'a> {
             invites: modules.invites,
             groups: modules.groups,
             group_sync: modules.group_sync,
+            spam: modules.spam,
             rooms: modules.rooms,
             pubsub: modules.pubsub,
             push: modules.push,
@@ -179,6 +182,7 @@ impl<'a> Assembly<'a> {
         node.read_domains().await?;
         node.acme.load().await?;
         node.invites.list().await?;
+        node.spam.load(&node.router).await?;
         if !node.groups.load().await?.is_empty() {
             node.groups.changed.notify_one();
         }
@@ -285,7 +289,8 @@ impl<'a> Assembly<'a> {
         let devices = wiring::devices(router, directory, live, membership, self.data_dir).await?;
         let invites = Arc::new(Invites::new(router, live.clone(), services.uploads.clone()));
         let groups = Arc::new(Groups::new(router, live.clone()));
-        let rooms = Rooms::start(router, live.clone(), occupant_ids);
+        let spam_lists = Arc::new(SpamLists::new(live.clone()));
+        let rooms = Rooms::start(router, live.clone(), occupant_ids, spam_lists.clone());
         let pubsub = Pubsub::start(router, live.clone());
         let pep = self.config.modules.pep.enabled.then(|| pubsub.clone());
         let modules = ModuleDependencies {
@@ -299,6 +304,7 @@ impl<'a> Assembly<'a> {
             ),
             group_sync: GroupSync::start(router, groups.clone(), rooms.clone(), pep),
             groups,
+            spam: Arc::new(SpamFilter::new(spam_lists, live.clone(), rooms.clone())),
             rooms,
             pubsub,
             devices,

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use cluster::NodeId;
 use meerkat_base::future::Fut;
+use meerkat_modules::spam::has_joined_here;
 use meerkat_router::peers::{CommandHandler, NodeCommand};
 use serde::de::DeserializeOwned;
 use serde_json::json;
@@ -26,6 +27,10 @@ impl CommandHandler for Node {
                 NodeCommand::ApplyGroups(account) => {
                     let applied = Box::pin(self.group_sync.apply_new(&account, &self.router));
                     json!(applied.await.is_ok())
+                }
+                NodeCommand::ReadSpamLists => json!(self.spam.load(&self.router).await.is_ok()),
+                NodeCommand::HasJoined { account, room } => {
+                    json!(has_joined_here(&account, &room, &self.router))
                 }
                 NodeCommand::ReadCertificates => json!(self.acme.load().await.is_ok()),
                 NodeCommand::ReportCounters => json!(self.counters()),

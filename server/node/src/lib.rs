@@ -46,6 +46,7 @@ use meerkat_modules::muc::Rooms;
 use meerkat_modules::pubsub::Pubsub;
 use meerkat_modules::push::Push;
 use meerkat_modules::push::health::{PushService, ServiceFailure};
+use meerkat_modules::spam::SpamFilter;
 use meerkat_net::tls::Tls;
 use meerkat_router::Router;
 pub use meerkat_router::peers::NodeCommand;
@@ -107,6 +108,8 @@ pub struct Node {
     /// The groups of accounts.
     pub groups: Arc<Groups>,
     group_sync: Arc<GroupSync>,
+    /// The defense against spam from other servers.
+    pub spam: Arc<SpamFilter>,
     /// The MUC rooms (XEP-0045).
     pub rooms: Arc<Rooms>,
     /// The PubSub (XEP-0060) and PEP (XEP-0163) service.

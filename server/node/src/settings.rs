@@ -64,6 +64,7 @@ impl Node {
         sources.configured = Arc::new(meerkat_config::reloaded(&sources.configured, &new));
         let refused = self.apply(&sources);
         self.groups.changed.notify_one();
+        self.spam.reconfigure();
         (changes, refused)
     }
 

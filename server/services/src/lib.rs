@@ -20,4 +20,5 @@ pub mod last_logout;
 pub mod offline_retention;
 mod sealed;
 pub mod size_limited_lru;
+pub mod spam;
 pub mod uploads;

@@ -28,6 +28,7 @@ mod pubsub;
 pub mod push;
 pub mod replica;
 mod rooms;
+pub mod spam;
 #[cfg(test)]
 mod tests;
 pub mod traces;

@@ -68,6 +68,7 @@ words! {
         // modules
         RegistrationsPerAddress = "registrations_per_address",
         Contacts = "contacts",
+        FirstContactsPerHour = "first_contacts_per_hour",
         PendingQueries = "pending_queries",
         QueriesPerMinute = "queries_per_minute",
         SearchesPerMinute = "searches_per_minute",

@@ -48,6 +48,7 @@ mod roster;
 mod s2s;
 pub mod server;
 pub mod session;
+mod spam;
 pub(crate) mod stanza;
 mod stat;
 mod submission;
@@ -89,6 +90,9 @@ pub enum AdminCommand {
     /// Spam and abuse reports from users: list, delete
     #[command(subcommand)]
     Report(report::ReportCommand),
+    /// Block lists against spam from other servers: block, unblock, allow, list, check, status
+    #[command(subcommand)]
+    Spam(spam::SpamCommand),
     /// Rosters: list, add and delete contacts, change subscriptions
     #[command(subcommand)]
     Roster(roster::RosterCommand),
@@ -199,6 +203,7 @@ pub fn rules() -> impl Iterator<Item = &'static Rule> {
         s2s::RULES,
         server::RULES,
         session::RULES,
+        spam::RULES,
         stanza::RULES,
         stat::RULES,
         system_info::RULES,
@@ -221,6 +226,7 @@ impl AdminCommand {
             AdminCommand::Invite(command) => command.dispatch(to),
             AdminCommand::Group(command) => command.dispatch(to),
             AdminCommand::Report(command) => command.dispatch(to),
+            AdminCommand::Spam(command) => command.dispatch(to),
             AdminCommand::Roster(command) => command.dispatch(to),
             AdminCommand::Last(command) => command.dispatch(to),
             AdminCommand::Inbox(command) => command.dispatch(to),

@@ -7,6 +7,7 @@ mod filter;
 mod names;
 mod s3;
 mod service_logins;
+mod spam;
 mod webhooks;
 
 use std::net::IpAddr;
@@ -34,6 +35,7 @@ pub(crate) fn check(config: &Config, tree: &Node) -> Vec<ConfigError> {
     check.auth(config);
     check.clients(config);
     check.filter(config);
+    check.spam(config);
     check.limits(config);
     check.storage(config);
     check.kafka(config);

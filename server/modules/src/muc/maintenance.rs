@@ -194,6 +194,13 @@ impl Rooms {
         self.signal_cluster_change();
     }
 
+    /// Has this node's rooms apply a changed policy of the server to their occupants.
+    pub fn review_occupants(&self) {
+        self.reviews.fetch_add(1, Ordering::Relaxed);
+        let owned = self.owned.lock();
+        owned.values().for_each(|inbox| inbox.wake.notify_one());
+    }
+
     /// Stops all room and replica tasks.
     pub fn stop(&self) {
         self.is_stopped.store(true, Ordering::Relaxed);

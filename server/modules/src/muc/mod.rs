@@ -47,6 +47,7 @@ use meerkat_config::{Config, HostedService, ServiceDomains};
 use meerkat_router::federation::WIRE_VERSION;
 use meerkat_router::{Router, retry_later_error};
 use meerkat_services::archive::{ArchiveQueries, RoomPages};
+use meerkat_services::spam::SpamLists;
 use parking_lot::Mutex;
 use tokio::sync::{Notify, Semaphore, oneshot};
 use tokio::time::Instant;
@@ -107,6 +108,9 @@ pub struct Rooms {
     is_stopped: AtomicBool,
     /// Number of times that all rooms had to be reloaded from the store.
     reloads: AtomicU64,
+    spam: Arc<SpamLists>,
+    /// Number of times that all rooms had to review their occupants.
+    reviews: AtomicU64,
 }
 
 impl Rooms {
@@ -115,6 +119,7 @@ impl Rooms {
         router: &Arc<Router>,
         config: Arc<ArcSwap<Config>>,
         occupant_ids: OccupantIds,
+        spam: Arc<SpamLists>,
     ) -> Arc<Rooms> {
         let service_domains = ServiceDomains::new(&config.load());
         let rooms = Arc::new_cyclic(|this| Rooms {
@@ -138,6 +143,8 @@ impl Rooms {
             is_partitioned: AtomicBool::new(false),
             is_stopped: AtomicBool::new(false),
             reloads: AtomicU64::new(0),
+            spam,
+            reviews: AtomicU64::new(0),
         });
         Task::job("room placement").spawn(maintenance::watch_cluster(
             Arc::downgrade(&rooms),
@@ -179,6 +186,10 @@ impl Rooms {
 
     fn reloads(&self) -> u64 {
         self.reloads.load(Ordering::Relaxed)
+    }
+
+    fn reviews(&self) -> u64 {
+        self.reviews.load(Ordering::Relaxed)
     }
 
     /// Returns whether changes to rooms are recorded as events.

@@ -23,6 +23,7 @@ use meerkat_services::bytestreams::Proxy;
 use meerkat_services::devices::{Devices, TokenKey};
 use meerkat_services::groups::Groups;
 use meerkat_services::invites::Invites;
+use meerkat_services::spam::SpamLists;
 use meerkat_services::uploads::{BlobStores, Uploads};
 use meerkat_storage::disk::Disk;
 use meerkat_storage::jobs::expiry_clock::ExpiryClock;
@@ -154,7 +155,8 @@ impl TestServer {
         );
         let groups = Arc::new(Groups::new(&router, live.clone()));
         let occupant_ids = crate::muc::OccupantIds::new(&[7; 32]);
-        let rooms = crate::muc::Rooms::start(&router, live.clone(), occupant_ids);
+        let lists = Arc::new(SpamLists::new(live.clone()));
+        let rooms = crate::muc::Rooms::start(&router, live.clone(), occupant_ids, lists.clone());
         let parts = ModuleDependencies {
             group_sync: crate::groups::GroupSync::start(
                 &router,
@@ -163,6 +165,11 @@ impl TestServer {
                 None,
             ),
             groups,
+            spam: Arc::new(crate::spam::SpamFilter::new(
+                lists,
+                live.clone(),
+                rooms.clone(),
+            )),
             access: access.clone(),
             devices,
             invites,

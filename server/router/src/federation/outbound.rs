@@ -87,11 +87,21 @@ impl Federation<'_> {
                 .as_ref()
                 .is_some_and(|to| self.router.is_ours(to.domain()))
         };
-        if !(stanza.kind == Kind::Iq && is_for_us() && self.router.take_answer(&stanza)) {
-            self.router
-                .receive(self.router.begin(stanza, Sender::Remote(receipt)))
-                .await;
+        if stanza.kind == Kind::Iq && is_for_us() && self.router.take_answer(&stanza) {
+            return;
         }
+        let mut routed = self.router.begin(stanza, Sender::Remote(receipt));
+        for hook in &self.router.modules().incoming {
+            match hook.on_received(&mut routed, self.router).get().await {
+                Verdict::Pass => {}
+                Verdict::Done | Verdict::Drop => return,
+                Verdict::Refuse(error) => {
+                    self.router.refuse(&routed, &error);
+                    return;
+                }
+            }
+        }
+        self.router.receive(routed).await;
     }
 
     /// Routes a stanza to a domain that is neither served nor a service.
@@ -235,6 +245,14 @@ impl Federation<'_> {
                 .find(&address.bare())
                 .iter()
                 .any(|claim| claim.presence != Presence::Willing)
+        })
+    }
+
+    /// Returns whether the route has a stream, so that a stanza would open no connection.
+    pub fn is_route_open(self, from: &str, to: &str) -> bool {
+        self.find_route(from, to).is_ok_and(|address| {
+            let claims = self.router.cluster.find(&address.bare());
+            claims.iter().any(|it| it.presence == Presence::Willing)
         })
     }
 

@@ -73,6 +73,8 @@ pub struct ModuleRegistry {
     /// Called after `sent`, for messages of type `normal` only, so that they cost a chat message
     /// nothing.
     pub sent_normal: Vec<Arc<dyn OnSent>>,
+    /// Hooks for stanzas from other servers and components, before their recipient is looked up.
+    pub incoming: Vec<Arc<dyn OnReceived>>,
     /// Hooks for stanzas to served domains.
     pub received: Vec<(&'static str, Arc<dyn OnReceived>)>,
     /// Hooks for delivered messages.
@@ -179,6 +181,11 @@ impl RegistryBuilder {
     /// Registers a hook that observes sent messages of type `normal`. Its verdict is ignored.
     pub fn on_sent_normal(&mut self, hook: Arc<dyn OnSent>) {
         self.registry.sent_normal.push(hook);
+    }
+
+    /// Registers a hook for every stanza from another server or a component, whatever its address.
+    pub fn on_incoming(&mut self, hook: Arc<dyn OnReceived>) {
+        self.registry.incoming.push(hook);
     }
 
     /// Registers a hook for stanzas to served domains.

@@ -30,6 +30,15 @@ pub enum NodeCommand {
     ReadGroups(String),
     /// Apply its groups to an account that is logging in for the first time.
     ApplyGroups(BareJid),
+    /// Reload the block lists against spam.
+    ReadSpamLists,
+    /// Report whether one of the node's sessions of an account has directed presence to a room.
+    HasJoined {
+        /// The local account.
+        account: BareJid,
+        /// The room on another server.
+        room: BareJid,
+    },
     /// Reload the ACME certificates from the store.
     ReadCertificates,
     /// Report the node's main counters and gauges.

@@ -31,6 +31,7 @@ use crate::pubsub::PubsubMetrics;
 use crate::push::PushMetrics;
 use crate::replica::ReplicaMetrics;
 use crate::rooms::RoomMetrics;
+use crate::spam::SpamMetrics;
 use buckets::{BATCH_SIZES, DURATIONS};
 
 /// All metrics of the server. Frequent events, such as stanzas, have methods; rare ones update the
@@ -111,6 +112,8 @@ pub struct Metrics {
     pub filter: FilterMetrics,
     /// Metrics of groups.
     pub groups: GroupMetrics,
+    /// Metrics of the spam defense.
+    pub spam: SpamMetrics,
     /// Trace spans that the collector accepted.
     pub spans_exported: Counter,
     /// Trace spans that were dropped or rejected.
@@ -164,6 +167,7 @@ impl Default for Metrics {
             push: PushMetrics::default(),
             filter: FilterMetrics::default(),
             groups: GroupMetrics::default(),
+            spam: SpamMetrics::default(),
             spans_exported: Counter::default(),
             spans_lost: Counter::default(),
             acme_failures: Gauge::default(),

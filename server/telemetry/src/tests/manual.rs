@@ -48,7 +48,10 @@ const HEADINGS: [(&str, &[&str]); 14] = [
             "meerkat_database_",
         ],
     ),
-    ("Federation and components", &["meerkat_s2s_"]),
+    (
+        "Federation and components",
+        &["meerkat_s2s_", "meerkat_spam_"],
+    ),
     ("Uploads", &["meerkat_upload"]),
     ("Message filter", &["meerkat_filter_"]),
     ("Push notifications", &["meerkat_push_"]),

@@ -403,13 +403,14 @@ impl Room {
                     ..note
                 },
             ),
-            Affiliation::None if config.members_only => self.remove_sessions(
-                occupant,
-                PresenceDetails {
-                    codes: vec![321],
-                    ..note
-                },
-            ),
+            Affiliation::None if config.members_only || self.is_listed(&occupant.account()) => self
+                .remove_sessions(
+                    occupant,
+                    PresenceDetails {
+                        codes: vec![321],
+                        ..note
+                    },
+                ),
             _ => self.put_occupant(
                 Occupant {
                     is_visible: self.should_broadcast_presence(occupant.role, occupant.is_visible),

@@ -205,6 +205,9 @@ impl Room {
             Affiliation::Outcast => {
                 return Err(StanzaError::forbidden().with_text("you are banned from the room"));
             }
+            Affiliation::None if self.is_listed(account) => {
+                return Err(StanzaError::forbidden().with_text("your address is on a block list"));
+            }
             Affiliation::None if self.record.config.members_only => {
                 return Err(
                     StanzaError::registration_required().with_text("the room is for members only")

@@ -26,6 +26,7 @@ mod register;
 mod removal;
 mod replicas;
 mod retract;
+mod review;
 mod stored;
 mod targets;
 mod task;
@@ -76,6 +77,8 @@ struct Room {
     boot: Option<Boot>,
     /// The value of [`Rooms::reloads`] when the task started.
     reloads: u64,
+    /// The value of [`Rooms::reviews`] when the occupants were last reviewed.
+    reviews: u64,
     /// `None` if the room does not exist in the store.
     fence: Option<Fence>,
     record: RoomRecord,

@@ -33,6 +33,7 @@ pub fn spawn(rooms: Arc<Rooms>, router: Arc<Router>, jid: BareJid) -> Arc<RoomIn
     let room = Room {
         boot: boot_of(router.node(), &router),
         reloads: rooms.reloads(),
+        reviews: rooms.reviews(),
         is_light: rooms.is_light(&jid),
         rooms,
         router,
@@ -102,7 +103,13 @@ impl Room {
                 Box::pin(self.claim_or_refuse()).await;
             }
             let were_remote_occupants_stored = self.changed_remote_occupants.is_empty();
-            while self.tenure == Tenure::Held && !self.requests.is_empty() {
+            while self.tenure == Tenure::Held {
+                if self.reviews != self.rooms.reviews() {
+                    self.review_occupants();
+                }
+                if self.requests.is_empty() {
+                    break;
+                }
                 self.decide_next().await;
             }
             if self.tenure == Tenure::Held && self.unconfirmed.is_some() {

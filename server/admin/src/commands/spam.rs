@@ -1,0 +1,227 @@
+//! `meerkatctl spam ...`
+
+use std::fmt;
+
+use meerkat_services::spam::Standing;
+use meerkat_services::spam::entries::MAX_ENTRIES;
+use meerkat_services::spam::stored::{OwnEntry, StoredLists};
+use meerkat_storage::schema::ACCESS_RECORDS_SCHEMA;
+use serde::{Deserialize, Serialize};
+use xmpp_core::date::format_utc;
+
+use super::args;
+use super::text::{attributes, display_message, field, one_line};
+use crate::rule::Effect::{Change, Read};
+use crate::rule::Rule;
+use crate::rule::Target::Recorded;
+use crate::{Admin, Code, Dispatcher, ItemSender, Refusal};
+
+/// The commands of `meerkatctl spam`.
+#[derive(Serialize, Deserialize, clap::Subcommand)]
+#[serde(rename_all = "camelCase")]
+pub enum SpamCommand {
+    /// Block a user or a domain of another server, for all accounts and rooms
+    Block(SpamSender),
+    /// Remove a block or an exception
+    Unblock(SpamSender),
+    /// Exempt a user or a domain from all block lists and from the rules for strangers
+    Allow(SpamSender),
+    /// List the blocks and exceptions that these commands have added
+    List {},
+    /// Show whether a sender is blocked, and by which list
+    Check(SpamSender),
+    /// Show the size and the age of each configured block list
+    Status {},
+}
+
+pub(super) const RULES: &[Rule] = &[
+    Rule::manage("spam/block", Change, &[Recorded("jid")]),
+    Rule::manage("spam/unblock", Change, &[Recorded("jid")]),
+    Rule::manage("spam/allow", Change, &[Recorded("jid")]),
+    Rule::manage("spam/list", Read, &[]),
+    Rule::manage("spam/check", Read, &[Recorded("jid")]),
+    Rule::manage("spam/status", Read, &[]),
+];
+
+/// The argument that names a sender.
+#[derive(Serialize, Deserialize, clap::Args)]
+#[serde(deny_unknown_fields)]
+pub struct SpamSender {
+    /// A bare JID or a domain
+    #[arg(value_name = "JID")]
+    jid: String,
+}
+
+/// The result of a change to the operator's list.
+#[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct SpamChange {
+    message: String,
+}
+
+display_message!(SpamChange);
+
+/// An entry of `spam list`.
+#[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct SpamEntry {
+    jid: String,
+    /// True for an exception, false for a block.
+    allowed: bool,
+    added: String,
+}
+
+/// The result of `spam check`.
+#[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct SpamStanding {
+    blocked: bool,
+    /// The list that blocks the sender: `operator`, a file, or `SERVICE/NODE`.
+    list: Option<String>,
+    message: String,
+}
+
+display_message!(SpamStanding);
+
+/// An entry of `spam status`.
+#[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct SpamListStatus {
+    name: String,
+    entries: usize,
+    /// The time of the last complete read.
+    read: Option<String>,
+    /// The error of the last attempt.
+    error: Option<String>,
+}
+
+impl fmt::Display for SpamEntry {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let action = if self.allowed { "allowed" } else { "blocked" };
+        write!(f, "{}  {action}, added {}", self.jid, self.added)
+    }
+}
+
+impl fmt::Display for SpamListStatus {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let attributes = attributes([
+            field("entries", &self.entries.to_string()),
+            field("read", self.read.as_deref().unwrap_or("never")),
+            self.error.as_deref().map(one_line),
+        ]);
+        write!(f, "{}  {attributes}", self.name)
+    }
+}
+
+impl SpamCommand {
+    pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
+        match self {
+            Self::Block(sender) => to.single(|admin| change(admin, sender, Some(false))),
+            Self::Unblock(sender) => to.single(|admin| change(admin, sender, None)),
+            Self::Allow(sender) => to.single(|admin| change(admin, sender, Some(true))),
+            Self::List {} => to.list(list),
+            Self::Check(sender) => to.single(|admin| check(admin, sender)),
+            Self::Status {} => to.list(status),
+        }
+    }
+}
+
+/// Adds an exception or a block, or with `None` removes either.
+async fn change(
+    admin: &Admin,
+    sender: SpamSender,
+    allow: Option<bool>,
+) -> Result<SpamChange, Refusal> {
+    let (spam, router) = (&admin.node.spam, &admin.node.router);
+    let jid = args::address(&sender.jid)?.bare();
+    if allow.is_some() {
+        if router.is_ours(jid.domain()) {
+            let why =
+                format!("{jid} belongs to this server; ban an account with `account banUser`");
+            return Err(Refusal::new(Code::BadAddress, why));
+        }
+        if router.store().schema().await?.version < ACCESS_RECORDS_SCHEMA {
+            let why = "this list is unavailable until the upgrade is finished; see `db status`";
+            return Err(Refusal::new(Code::Unavailable, why));
+        }
+        let own = &spam.lists.snapshot().own;
+        if own.len() >= MAX_ENTRIES && !own.contains_key(&jid) {
+            let why = format!("the list may have at most {MAX_ENTRIES} entries");
+            return Err(Refusal::new(Code::Limit, why));
+        }
+    }
+    let time = router.now();
+    let entry = allow.map(|allow| OwnEntry { allow, time });
+    let earlier = StoredLists::open(router)
+        .await?
+        .set_own(&jid, entry)
+        .await?;
+    spam.announce(router).await;
+    let standing = describe(admin, &jid.jid());
+    if allow.is_none() && earlier.is_none() {
+        let why = format!(
+            "the operator's list has no entry {jid}; {}",
+            standing.message
+        );
+        return Err(Refusal::new(Code::NotFound, why));
+    }
+    let message = standing.message;
+    Ok(SpamChange { message })
+}
+
+async fn list(admin: &Admin, mut items: ItemSender<'_, SpamEntry>) -> Result<(), Refusal> {
+    let spam = &admin.node.spam;
+    spam.load(&admin.node.router).await?;
+    for (jid, entry) in spam.lists.snapshot().own.iter() {
+        let entry = SpamEntry {
+            jid: jid.to_string(),
+            allowed: entry.allow,
+            added: format_utc(entry.time),
+        };
+        items.send(entry).await?;
+    }
+    Ok(())
+}
+
+async fn check(admin: &Admin, sender: SpamSender) -> Result<SpamStanding, Refusal> {
+    let jid = args::address(&sender.jid)?.to_bare();
+    admin.node.spam.load(&admin.node.router).await?;
+    Ok(describe(admin, &jid))
+}
+
+fn describe(admin: &Admin, jid: &xmpp_core::Jid) -> SpamStanding {
+    let (list, message) = match admin.node.spam.lists.standing(jid, &admin.node.router) {
+        Standing::Unlisted => (None, format!("{jid} is on no block list")),
+        Standing::Allowed => (None, format!("{jid} is exempt from the spam defense")),
+        Standing::Listed { list, is_domain } => {
+            let entry = if is_domain && !jid.is_domain() {
+                " with its domain"
+            } else {
+                ""
+            };
+            let by = list.as_deref().unwrap_or("the operator's list");
+            let message = format!("{jid} is blocked{entry} by {by}");
+            (Some(list.unwrap_or_else(|| "operator".to_owned())), message)
+        }
+    };
+    SpamStanding {
+        blocked: list.is_some(),
+        list,
+        message,
+    }
+}
+
+async fn status(admin: &Admin, mut items: ItemSender<'_, SpamListStatus>) -> Result<(), Refusal> {
+    let spam = &admin.node.spam;
+    spam.load(&admin.node.router).await?;
+    for list in &spam.lists.snapshot().lists {
+        let status = SpamListStatus {
+            name: list.name.clone(),
+            entries: list.entries.len(),
+            read: list.head.fetched.map(format_utc),
+            error: list.head.error.clone(),
+        };
+        items.send(status).await?;
+    }
+    Ok(())
+}

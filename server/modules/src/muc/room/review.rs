@@ -1,0 +1,31 @@
+//! Applies the server's policies, which can change at any time, to those who are in the room.
+
+use xmpp_core::BareJid;
+
+use super::Room;
+use crate::muc::affiliation::Affiliation;
+use crate::muc::occupant::{Occupant, PresenceDetails};
+
+impl Room {
+    /// Returns whether a block list keeps a user out. An affiliation overrides it.
+    pub(super) fn is_listed(&self, account: &BareJid) -> bool {
+        self.affiliation_of(account) == Affiliation::None
+            && (self.rooms.spam)
+                .standing(&account.jid(), &self.router)
+                .is_listed()
+    }
+
+    /// Removes the occupants that are on a block list.
+    pub(super) fn review_occupants(&mut self) {
+        self.reviews = self.rooms.reviews();
+        for occupant in self.occupants.values().cloned().collect::<Vec<_>>() {
+            if self.is_listed(&occupant.account()) {
+                let note = PresenceDetails {
+                    reason: Some("on a block list".to_owned()),
+                    ..PresenceDetails::with_code(301)
+                };
+                self.remove_sessions(Occupant::clone(&occupant), note);
+            }
+        }
+    }
+}

@@ -1,0 +1,233 @@
+//! The block lists against spam from other servers (docs/features/spam.md): the operator's own, and
+//! those of PubSub services and files. Every node has all of them in memory.
+
+pub mod entries;
+pub mod stored;
+
+use std::collections::{BTreeMap, HashSet};
+use std::path::Path;
+use std::sync::Arc;
+use std::time::SystemTime;
+
+use arc_swap::ArcSwap;
+use meerkat_base::time::Millis;
+use meerkat_config::{Config, SpamList};
+use meerkat_router::Router;
+use meerkat_storage::StoreError;
+use xmpp_core::{BareJid, Jid};
+
+use entries::{Entry, EntryReader, ListError, entry_of};
+use stored::{ListHead, OWN_KEY, OwnEntry, StoredLists, key_of};
+
+/// This node's copy of the block lists.
+pub struct SpamLists {
+    config: Arc<ArcSwap<Config>>,
+    current: ArcSwap<Snapshot>,
+    /// Serializes the reads, so that the copy never goes back.
+    reading: tokio::sync::Mutex<()>,
+}
+
+/// The lists at one moment.
+#[derive(Default)]
+pub struct Snapshot {
+    /// The operator's list.
+    pub own: Arc<BTreeMap<BareJid, OwnEntry>>,
+    own_head: ListHead,
+    /// The configured lists.
+    pub lists: Vec<Arc<LoadedList>>,
+}
+
+/// A configured list.
+#[derive(Default)]
+pub struct LoadedList {
+    /// The service and node, or the file.
+    pub name: String,
+    /// Whether it is a file.
+    pub is_file: bool,
+    /// Its entries.
+    pub entries: Arc<HashSet<Entry>>,
+    /// The time and the error of its last read.
+    pub head: ListHead,
+    key: String,
+    /// The modification time and size of the file when it was read.
+    file_state: Option<(SystemTime, u64)>,
+}
+
+/// What the lists say about a sender.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Standing {
+    /// No list has the sender.
+    Unlisted,
+    /// The sender belongs to this server, or the operator has made an exception for it.
+    Allowed,
+    /// A list has the sender.
+    Listed {
+        /// The name of the list, or `None` for the operator's.
+        list: Option<String>,
+        /// Whether the entry is the sender's whole domain.
+        is_domain: bool,
+    },
+}
+
+impl Standing {
+    /// Returns whether a list blocks the sender.
+    pub fn is_listed(&self) -> bool {
+        matches!(self, Standing::Listed { .. })
+    }
+}
+
+impl SpamLists {
+    /// Creates empty lists. Call [`SpamLists::load`] before the first stanza.
+    pub fn new(config: Arc<ArcSwap<Config>>) -> SpamLists {
+        SpamLists {
+            config,
+            current: Default::default(),
+            reading: Default::default(),
+        }
+    }
+
+    /// Returns the current lists.
+    pub fn snapshot(&self) -> Arc<Snapshot> {
+        self.current.load_full()
+    }
+
+    /// Looks up a sender. The operator's entries override the lists, and one for a JID overrides
+    /// one for its domain.
+    pub fn standing(&self, sender: &Jid, router: &Router) -> Standing {
+        if router.is_ours(sender.domain()) {
+            return Standing::Allowed;
+        }
+        let current = self.current.load();
+        let (mut of_jid, mut of_domain) = (None, None);
+        if !current.own.is_empty() {
+            let allows = |jid: &BareJid| current.own.get(jid).map(|entry| entry.allow);
+            of_jid = allows(&sender.bare());
+            of_domain = BareJid::new(None, sender.domain())
+                .ok()
+                .and_then(|it| allows(&it));
+        }
+        if let Some(is_allowed) = of_jid.or(of_domain) {
+            let (list, is_domain) = (None, of_domain == Some(false));
+            let listed = Standing::Listed { list, is_domain };
+            return if is_allowed {
+                Standing::Allowed
+            } else {
+                listed
+            };
+        }
+        if current.lists.is_empty() {
+            return Standing::Unlisted;
+        }
+        // Lists of hashes come from servers that may spell a domain with A-labels.
+        let ascii = sender.with_a_labels();
+        let spellings = [sender, &ascii];
+        let spellings = &spellings[..1 + usize::from(*sender != ascii)];
+        let domains = spellings.iter().map(|jid| (jid.domain(), true));
+        for (name, is_domain) in domains.chain(spellings.iter().map(|jid| (jid.bare_str(), false)))
+        {
+            let entry = entry_of(name);
+            if let Some(list) = current.lists.iter().find(|it| it.entries.contains(&entry)) {
+                let list = Some(list.name.clone());
+                return Standing::Listed { list, is_domain };
+            }
+        }
+        Standing::Unlisted
+    }
+
+    /// Reads the lists that have changed. Returns whether there were any.
+    pub async fn load(&self, router: &Router) -> Result<bool, StoreError> {
+        let _turn = self.reading.lock().await;
+        let (config, old) = (self.config.load_full(), self.snapshot());
+        let stored = StoredLists::find(router.store()).await?;
+        let mut heads = match stored {
+            Some(stored) => stored.heads().await?,
+            None => BTreeMap::new(),
+        };
+        let own_head = heads.remove(OWN_KEY).unwrap_or_default();
+        let own = match stored {
+            _ if own_head == old.own_head => old.own.clone(),
+            Some(stored) => Arc::new(stored.own().await?),
+            None => Arc::default(),
+        };
+        let mut lists = Vec::new();
+        for settings in &config.modules.spam.list {
+            let key = key_of(settings);
+            let head = heads.remove(&key).unwrap_or_default();
+            let known = old.lists.iter().find(|list| list.key == key).cloned();
+            lists.push(match (&settings.file, known) {
+                (Some(file), known) => read_file(settings, file, known, router.now()).await,
+                (None, Some(known)) if known.head == head => known,
+                (None, _) => {
+                    let entries = match stored {
+                        Some(stored) => Arc::new(stored.entries(&key).await?),
+                        None => Arc::default(),
+                    };
+                    Arc::new(LoadedList {
+                        entries,
+                        head,
+                        ..LoadedList::empty(settings)
+                    })
+                }
+            });
+        }
+        let is_same = Arc::ptr_eq(&own, &old.own)
+            && (lists.iter().map(Arc::as_ptr)).eq(old.lists.iter().map(Arc::as_ptr));
+        router.metrics().spam.set_lists(lists.iter().map(|list| {
+            let read = list.head.fetched.unwrap_or_default() / 1_000;
+            (list.name.clone(), list.entries.len(), read)
+        }));
+        self.current.store(Arc::new(Snapshot {
+            own,
+            own_head,
+            lists,
+        }));
+        Ok(!is_same)
+    }
+}
+
+impl LoadedList {
+    fn empty(settings: &SpamList) -> LoadedList {
+        LoadedList {
+            name: settings.name(),
+            is_file: settings.file.is_some(),
+            key: key_of(settings),
+            ..LoadedList::default()
+        }
+    }
+}
+
+/// Reads a file if it has changed. After a failure, the `known` entries stay.
+async fn read_file(
+    settings: &SpamList,
+    file: &Path,
+    known: Option<Arc<LoadedList>>,
+    now: Millis,
+) -> Arc<LoadedList> {
+    let metadata = tokio::fs::metadata(file).await.ok();
+    let file_state = metadata.and_then(|it| Some((it.modified().ok()?, it.len())));
+    let known = known.unwrap_or_default();
+    if file_state.is_some() && known.file_state == file_state {
+        return known;
+    }
+    let (reader, path) = (EntryReader::new(settings.format), file.to_owned());
+    let read = tokio::task::spawn_blocking(move || reader.read_file(&path)).await;
+    let mut list = LoadedList::empty(settings);
+    let error = match read.unwrap_or_else(|error| Err(ListError::File(error.into()))) {
+        Ok(read) => {
+            (list.entries, list.head.fetched) = (Arc::new(read.entries), Some(now));
+            list.file_state = file_state;
+            read.invalid
+        }
+        Err(error) => {
+            (list.entries, list.head.fetched) = (known.entries.clone(), known.head.fetched);
+            Some(error)
+        }
+    };
+    list.head.error = error.map(|error| error.to_string());
+    if let Some(error) = &list.head.error
+        && known.head.error != list.head.error
+    {
+        tracing::warn!(list = list.name, %error, "failed to read a block list");
+    }
+    Arc::new(list)
+}

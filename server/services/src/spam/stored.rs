@@ -1,0 +1,176 @@
+//! The stored form of block lists, as items of an internal account. A node starts from them, so a
+//! list applies while its service is down.
+
+use std::collections::{BTreeMap, BTreeSet, HashSet};
+
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use meerkat_base::time::Millis;
+use meerkat_config::SpamList;
+use meerkat_router::Router;
+use meerkat_storage::records::Collection;
+use meerkat_storage::{AccountNumber, Store, StoreError};
+use serde::{Deserialize, Serialize};
+use xmpp_core::BareJid;
+
+use super::entries::{Entry, ListError, MAX_ENTRIES, entry_of};
+
+/// The operator's [`OwnEntry`] items, by JID.
+const OWN: &str = "own spam entry";
+/// The entries of the services' lists, by `KEY SHARD`: big-endian numbers in base64.
+const SHARDS: &str = "spam list";
+/// The [`ListHead`] of each list, by its key.
+const HEADS: &str = "spam list head";
+/// The key of the operator's list.
+pub const OWN_KEY: &str = "own";
+/// One event rewrites one shard of a list.
+const SHARD_COUNT: Entry = 16;
+
+/// An entry of the operator's list.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OwnEntry {
+    /// True for an exception, false for a block.
+    pub allow: bool,
+    /// The time at which it was added.
+    pub time: Millis,
+}
+
+/// The state of a stored list.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+pub struct ListHead {
+    /// Changes after the entries have, so that a node reads them only then.
+    pub version: u64,
+    /// The time of the last complete fetch.
+    pub fetched: Option<Millis>,
+    /// The error of the last fetch.
+    pub error: Option<String>,
+}
+
+/// Access to the stored lists.
+#[derive(Clone, Copy)]
+pub struct StoredLists<'a> {
+    store: &'a dyn Store,
+    owner: AccountNumber,
+}
+
+impl<'a> StoredLists<'a> {
+    /// Returns `None` if nothing was ever stored.
+    pub async fn find(store: &'a dyn Store) -> Result<Option<StoredLists<'a>>, StoreError> {
+        let owner = store.account(&account()).await?.map(|own| own.number);
+        Ok(owner.map(|owner| StoredLists { store, owner }))
+    }
+
+    /// Creates the internal account if necessary.
+    pub async fn open(router: &'a Router) -> Result<StoredLists<'a>, StoreError> {
+        let owner = router.reserved_account(&account()).await?;
+        let store = router.store();
+        Ok(StoredLists { store, owner })
+    }
+
+    /// Returns the heads of all lists, by key.
+    pub async fn heads(self) -> Result<BTreeMap<String, ListHead>, StoreError> {
+        let heads = self.collection(HEADS).read_all().await?;
+        Ok(heads.into_iter().collect())
+    }
+
+    /// Changes a list's head, and gives it a new version.
+    pub async fn renew(self, key: &str, change: impl Fn(&mut ListHead)) -> Result<(), StoreError> {
+        let renew = |stored: &mut Option<ListHead>| {
+            let head = stored.get_or_insert_default();
+            change(head);
+            // A counter would repeat after a restore.
+            head.version = rand::random::<u32>().into();
+        };
+        self.collection(HEADS).update(key, renew).await
+    }
+
+    /// Returns the operator's list.
+    pub async fn own(self) -> Result<BTreeMap<BareJid, OwnEntry>, StoreError> {
+        let all = self.collection(OWN).read_all().await?.into_iter();
+        let parse = |(jid, entry): (String, _)| Some((BareJid::parse_stored(&jid).ok()?, entry));
+        Ok(all.filter_map(parse).collect())
+    }
+
+    /// Sets or removes an entry of the operator's list, and returns the earlier one.
+    pub async fn set_own(
+        self,
+        jid: &BareJid,
+        entry: Option<OwnEntry>,
+    ) -> Result<Option<OwnEntry>, StoreError> {
+        let replace = |stored: &mut Option<OwnEntry>| std::mem::replace(stored, entry);
+        let earlier = self.collection(OWN).update(jid.as_str(), replace).await?;
+        self.renew(OWN_KEY, |_| {}).await?;
+        Ok(earlier)
+    }
+
+    /// Returns the entries of a service's list.
+    pub async fn entries(self, key: &str) -> Result<HashSet<Entry>, StoreError> {
+        let mut entries = HashSet::new();
+        for shard in 0..SHARD_COUNT {
+            let name = format!("{key} {shard}");
+            entries.extend(decode(&self.collection(SHARDS).read(&name).await?));
+        }
+        Ok(entries)
+    }
+
+    /// Adds and removes entries. Others stay, such as those that another node adds meanwhile. The
+    /// caller must then [`renew`](StoredLists::renew) the list.
+    pub async fn change(
+        self,
+        key: &str,
+        added: &HashSet<Entry>,
+        removed: &HashSet<Entry>,
+    ) -> Result<(), ListError> {
+        // Hashes are spread evenly, so this limits the list without reading all of it.
+        const SHARD_ENTRIES: usize = MAX_ENTRIES / SHARD_COUNT as usize * 11 / 10;
+        let shards: BTreeSet<Entry> = added.union(removed).map(|it| it % SHARD_COUNT).collect();
+        for shard in shards {
+            let change = |stored: &mut Option<String>| {
+                let mut entries = decode(stored);
+                entries.retain(|entry| !removed.contains(entry));
+                entries.extend(added.iter().filter(|entry| *entry % SHARD_COUNT == shard));
+                if entries.len() > SHARD_ENTRIES {
+                    return Err(ListError::TooLarge);
+                }
+                let bytes: Vec<u8> = entries.into_iter().flat_map(Entry::to_be_bytes).collect();
+                *stored = (!bytes.is_empty()).then(|| STANDARD.encode(bytes));
+                Ok(())
+            };
+            let name = format!("{key} {shard}");
+            self.collection(SHARDS).update(&name, change).await??;
+        }
+        Ok(())
+    }
+
+    /// Deletes a service's list.
+    pub async fn remove(self, key: &str) -> Result<(), StoreError> {
+        for shard in 0..SHARD_COUNT {
+            let name = format!("{key} {shard}");
+            self.collection(SHARDS).remove(&name).await?;
+        }
+        self.collection(HEADS).remove(key).await
+    }
+
+    fn collection(self, name: &'static str) -> Collection<'a> {
+        let StoredLists { store, owner } = self;
+        Collection { store, owner, name }
+    }
+}
+
+/// Returns the key under which a list is stored. It changes with every setting of the list.
+pub fn key_of(list: &SpamList) -> String {
+    let format = list.format.map_or("", |format| format.as_str());
+    format!("{:032x}", entry_of(&format!("{format} {}", list.name())))
+}
+
+/// Returns the internal account that owns the lists.
+pub fn account() -> BareJid {
+    BareJid::new(Some("spam"), cluster::RESERVED_DOMAIN).expect("the constant JID is valid")
+}
+
+fn decode(shard: &Option<String>) -> BTreeSet<Entry> {
+    let bytes = shard.as_ref().and_then(|text| STANDARD.decode(text).ok());
+    let bytes = bytes.unwrap_or_default();
+    let entries = bytes.as_chunks().0.iter();
+    entries.map(|entry| Entry::from_be_bytes(*entry)).collect()
+}
