@@ -48,6 +48,7 @@ mod storage;
 #[cfg(test)]
 mod tests;
 mod tracing;
+mod turn;
 mod url_path;
 mod values;
 mod web;
@@ -88,6 +89,7 @@ pub use service_domains::{HostedService, ServiceDomain, ServiceDomains};
 pub use spam::*;
 pub use storage::*;
 pub use tracing::Tracing;
+pub use turn::*;
 pub use url_path::UrlPath;
 pub use values::*;
 pub use web::*;

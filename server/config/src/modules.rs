@@ -2,7 +2,7 @@
 
 use crate::{
     Bosh, ColdArchive, Devices, ExternalServices, Filter, HostedService, Inbox, Invites, Limit,
-    Muc, MucLight, Pep, Proxy, Pubsub, Push, ServiceDomain, Spam, Uri, UrlPath, WebClient,
+    Muc, MucLight, Pep, Proxy, Pubsub, Push, ServiceDomain, Spam, Turn, Uri, UrlPath, WebClient,
     Websocket, words,
 };
 
@@ -49,6 +49,8 @@ settings! {
         /// External Service Discovery (XEP-0215): the STUN and TURN servers that clients use for
         /// calls.
         section external_services: ExternalServices = ExternalServices::default();
+        /// The built-in STUN and TURN server for calls. See docs/features/calls.md.
+        section turn: Turn = Turn::default();
         /// A SOCKS5 Bytestreams proxy (XEP-0065) for file transfers between
         /// clients that cannot connect directly.
         section proxy: Proxy = Proxy::default();

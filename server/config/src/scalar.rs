@@ -16,6 +16,7 @@ use crate::s2s::DomainPattern;
 use crate::schema::{Key, Setting, SettingView, Toml};
 use crate::service_domains::ServiceDomain;
 use crate::source::{Content, Node, parse_value};
+use crate::turn::PortRange;
 use crate::url_path::UrlPath;
 use crate::values::{Domain, Limit, LogFilter, Network, Secret, Uri};
 use crate::webhook::WebhookUrl;
@@ -443,6 +444,7 @@ from_text! {
     IpAddr: "an IP address",
     SocketAddr: "an IP address with a port, such as \"192.0.2.53:53\"",
     Network: "an IP address, or a network such as \"10.0.0.0/8\"",
+    PortRange: "a range of ports, such as \"50000-50099\"",
     Domain: "a domain name",
     ServiceDomain: "a domain name, or a pattern such as \"muc.@HOST@\"",
     UrlPath: "a URL path (letters, digits, '/', '.', '_', '-', '~'), such as \"/xmpp\"",

@@ -92,7 +92,9 @@ settings! {
     pub struct ExternalServices {
         /// The lifetime of the temporary credentials. Clients request them only at login.
         now hours: u32 = 168, in 1..=8_760;
-        /// The STUN and TURN servers to advertise.
+        /// Give TURN credentials to anonymous users too. Anyone can then use the relays.
+        now anonymous: bool = false;
+        /// The external STUN and TURN servers to advertise.
         restart services: Tables<ExternalService> = Tables::default();
     }
 }

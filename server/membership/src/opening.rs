@@ -330,7 +330,7 @@ impl NodeLinks {
             version: table.watch_version(),
             listen,
             proof: proof(&part.proof)?,
-            raft: thread.handle.clone(),
+            raft: thread.handle().clone(),
             messages: Handle::current(),
             bounds: links::Bounds::default(),
             only_private_peers: part.is_cookie_well_known,

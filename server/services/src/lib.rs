@@ -21,4 +21,5 @@ pub mod offline_retention;
 mod sealed;
 pub mod size_limited_lru;
 pub mod spam;
+pub mod turn;
 pub mod uploads;

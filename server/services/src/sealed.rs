@@ -1,4 +1,4 @@
-//! Private keys in the database, encrypted with a secret that the database does not have.
+//! Data that is encrypted with a secret, such as the private keys in the database.
 
 use aws_lc_rs::aead::{AES_256_GCM, Aad, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
 use base64::Engine;
@@ -10,7 +10,7 @@ use sha2::{Digest, Sha256};
 /// The nonce and the ciphertext of AES-256-GCM, in base64.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(transparent)]
-pub struct Sealed(String);
+pub struct Sealed(pub(crate) String);
 
 impl Sealed {
     pub fn new(plaintext: &[u8], secret: &Secret) -> Option<Sealed> {

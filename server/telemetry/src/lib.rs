@@ -32,4 +32,5 @@ pub mod spam;
 #[cfg(test)]
 mod tests;
 pub mod traces;
+pub mod turn;
 pub mod webhooks;

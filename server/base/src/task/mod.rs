@@ -8,6 +8,7 @@
 
 pub mod job;
 mod panics;
+mod runtime_thread;
 #[cfg(test)]
 mod tests;
 
@@ -20,6 +21,7 @@ use panics::Supervised;
 pub use panics::{
     Catch, Panicked, fatal_panic, panic_on_request, supervise_threads, until_fatal_panic,
 };
+pub use runtime_thread::RuntimeThread;
 
 /// The name and the panic policy of a task that is about to be spawned. Every panic is logged with
 /// the name, and reaches the task's `JoinHandle`. A task that returns has not failed.

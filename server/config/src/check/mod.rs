@@ -8,6 +8,7 @@ mod names;
 mod s3;
 mod service_logins;
 mod spam;
+mod turn;
 mod webhooks;
 
 use std::net::IpAddr;
@@ -36,6 +37,7 @@ pub(crate) fn check(config: &Config, tree: &Node) -> Vec<ConfigError> {
     check.clients(config);
     check.filter(config);
     check.spam(config);
+    check.turn(config);
     check.limits(config);
     check.storage(config);
     check.kafka(config);
@@ -227,6 +229,11 @@ impl Check<'_> {
             .filter(|_| listen.admin != default.admin)
             .enumerate();
         let proxy = &config.modules.proxy;
+        let turn = &config.modules.turn;
+        let turn_ports = [("port", Some(turn.port)), ("tls_port", turn.tls_port())];
+        let turn_ports = turn_ports.into_iter().filter(|_| turn.enabled);
+        let turn_ports = turn_ports
+            .filter_map(|(key, port)| Some((format!("modules.turn.{key}"), (turn.ip, port?))));
         let all = c2s
             .map(|(index, socket)| (format!("listen.c2s[{index}].port"), socket))
             .chain(s2s.map(|(index, at)| (format!("listen.s2s[{index}].port"), (at.ip, at.port))))
@@ -245,6 +252,7 @@ impl Check<'_> {
                     .enabled
                     .then(|| ("modules.proxy.port".to_owned(), (proxy.ip, proxy.port))),
             )
+            .chain(turn_ports)
             .chain(config.cluster.is_enabled().then(|| {
                 let listen = config.cluster.listen;
                 ("cluster.listen".to_owned(), (listen.ip(), listen.port()))

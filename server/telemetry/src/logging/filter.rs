@@ -34,6 +34,8 @@ impl TargetFilter {
             ("openraft::raft::", LevelFilter::OFF),
             // It logs a malformed token in full; the AWS backend reports its failures instead.
             ("aws_config", LevelFilter::OFF),
+            // It warns about every malformed packet, which anyone can send.
+            ("stun_types", LevelFilter::OFF),
         ];
         let own = OWN.iter().map(|name| (*name, level));
         let configured = filters

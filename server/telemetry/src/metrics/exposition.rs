@@ -44,6 +44,7 @@ impl Collector for Metrics {
         self.filter.write_metrics(&mut page)?;
         self.groups.write_metrics(&mut page)?;
         self.spam.write_metrics(&mut page)?;
+        self.turn.write_metrics(&mut page)?;
         self.store(&mut page)?;
         self.cold_archive(&mut page)?;
         self.events.write_metrics(&mut page)?;

@@ -32,6 +32,7 @@ use crate::push::PushMetrics;
 use crate::replica::ReplicaMetrics;
 use crate::rooms::RoomMetrics;
 use crate::spam::SpamMetrics;
+use crate::turn::TurnMetrics;
 use buckets::{BATCH_SIZES, DURATIONS};
 
 /// All metrics of the server. Frequent events, such as stanzas, have methods; rare ones update the
@@ -114,6 +115,8 @@ pub struct Metrics {
     pub groups: GroupMetrics,
     /// Metrics of the spam defense.
     pub spam: SpamMetrics,
+    /// Metrics of the TURN server.
+    pub turn: TurnMetrics,
     /// Trace spans that the collector accepted.
     pub spans_exported: Counter,
     /// Trace spans that were dropped or rejected.
@@ -168,6 +171,7 @@ impl Default for Metrics {
             filter: FilterMetrics::default(),
             groups: GroupMetrics::default(),
             spam: SpamMetrics::default(),
+            turn: TurnMetrics::default(),
             spans_exported: Counter::default(),
             spans_lost: Counter::default(),
             acme_failures: Gauge::default(),

@@ -16,7 +16,7 @@ const NAMED_VALUES: usize = 8;
 
 /// The sections of the page in reverse order, with the name prefixes of their metrics. The last
 /// entry takes all remaining metrics.
-const HEADINGS: [(&str, &[&str]); 14] = [
+const HEADINGS: [(&str, &[&str]); 15] = [
     (
         "Process, certificates and tracing",
         &[
@@ -52,6 +52,7 @@ const HEADINGS: [(&str, &[&str]); 14] = [
         "Federation and components",
         &["meerkat_s2s_", "meerkat_spam_"],
     ),
+    ("Calls", &["meerkat_turn_"]),
     ("Uploads", &["meerkat_upload"]),
     ("Message filter", &["meerkat_filter_"]),
     ("Push notifications", &["meerkat_push_"]),
