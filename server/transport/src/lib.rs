@@ -1,4 +1,5 @@
-//! Listeners and connections: clients (`c2s`), federation (`s2s`), components, HTTP and SOCKS5.
+//! Listeners and connections: clients (`c2s`), federation (`s2s`), components, HTTP, SOCKS5 and
+//! TURN.
 //!
 //! This crate turns bytes into stanzas for the router, and the router's stanzas into bytes. It does
 //! not depend on the modules.
@@ -14,3 +15,4 @@ pub mod listener;
 mod overload;
 pub mod s2s;
 pub mod socks5;
+pub mod turn;

@@ -67,6 +67,22 @@ impl Tls {
             .unwrap_or(Err(AcceptError::TimedOut))
     }
 
+    /// Performs the handshake with a TURN client. No application protocol is negotiated.
+    pub async fn accept_turn(
+        &self,
+        socket: TcpStream,
+        within: Duration,
+    ) -> Result<TlsStream<TcpStream>, AcceptError> {
+        let run_handshake = async {
+            let start = LazyConfigAcceptor::new(Acceptor::default(), socket).await?;
+            let (_, identity) = self.identity(&start.client_hello(), None);
+            Ok(start.into_stream(identity.starttls.clone()).await?)
+        };
+        timeout(within, Box::pin(run_handshake))
+            .await
+            .unwrap_or(Err(AcceptError::TimedOut))
+    }
+
     /// Returns the client's SNI name and the identity to present.
     fn identity(
         &self,

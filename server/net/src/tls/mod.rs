@@ -234,6 +234,14 @@ impl Tls {
         self.watched.lock().has_own_certificate(name)
     }
 
+    /// Returns whether any certificate in use is valid for a name.
+    pub fn covers(&self, name: &str) -> bool {
+        let entries = self.watched.lock().entries();
+        entries
+            .iter()
+            .any(|entry| entry.identity.certificate.covers(name))
+    }
+
     /// Runs `check_files` on a blocking thread, since file I/O can be slow.
     async fn spawn_check_files(self: &Arc<Self>, on_invalid: OnInvalidPair) -> bool {
         let tls = self.clone();

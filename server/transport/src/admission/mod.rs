@@ -78,7 +78,7 @@ pub struct Permit {
 
 /// An IP address as a key for limits.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-enum Source {
+pub(crate) enum Source {
     V4(u32),
     /// The /64 prefix.
     V6(u64),
@@ -288,7 +288,7 @@ impl Drop for Permit {
 }
 
 impl Source {
-    fn of(address: IpAddr) -> Source {
+    pub(crate) fn of(address: IpAddr) -> Source {
         match address.to_canonical() {
             IpAddr::V4(address) => Source::V4(address.to_bits()),
             IpAddr::V6(address) => Source::V6((address.to_bits() >> 64) as u64),

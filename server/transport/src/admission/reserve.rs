@@ -14,7 +14,6 @@ use meerkat_net::open_files::{Budget, Limits};
 use meerkat_telemetry::limit::LimitKind;
 use meerkat_telemetry::metrics::Metrics;
 use parking_lot::Mutex;
-use tokio::net::TcpStream;
 
 const LOG_EVERY: Duration = Duration::from_secs(60);
 /// An operator can raise the limit of a running server with prlimit(1).
@@ -41,9 +40,9 @@ impl Reserve {
         }
     }
 
-    /// Returns whether a newly accepted connection may stay open. A refusal is counted and logged.
-    pub fn admits(&self, stream: &TcpStream, port: u16) -> bool {
-        let descriptor = u64::from(stream.as_raw_fd().unsigned_abs());
+    /// Returns whether a new socket may stay open. A refusal is counted and logged.
+    pub fn admits(&self, socket: &impl AsRawFd, port: u16) -> bool {
+        let descriptor = u64::from(socket.as_raw_fd().unsigned_abs());
         if descriptor < self.budget.ceiling(self.limit.load(Ordering::Relaxed)) {
             return true;
         }
