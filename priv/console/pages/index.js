@@ -3,6 +3,7 @@
 import { accountPage } from "./account.js";
 import { accountsPage } from "./accounts.js";
 import { auditPage } from "./audit.js";
+import { callsPage } from "./calls.js";
 import { clusterPage } from "./cluster.js";
 import { commandPage } from "./command.js";
 import { commandsPage } from "./commands.js";
@@ -56,6 +57,7 @@ export const SECTIONS = [
       { name: "domains", title: "Domains", icon: "domains", needs: "domain/details", render: domainsPage },
       { name: "federation", title: "Federation", icon: "federation", needs: "s2s/list", render: federationPage,
         detail: remoteDomainPage },
+      { name: "calls", title: "Calls", icon: "calls", needs: "turn/status", render: callsPage },
       { name: "cluster", title: "Cluster", icon: "cluster", needs: "cluster/list", render: clusterPage },
       { name: "webhooks", title: "Webhooks", icon: "webhooks", needs: "events/status", render: webhooksPage },
       { name: "jobs", title: "Jobs", icon: "jobs", needs: "server/jobs", render: jobsPage },

@@ -12,6 +12,7 @@ const PATHS = {
   invitations: "M4 4h6v6H4zM14 4h6v6h-6zM4 14h6v6H4zM14 14h2.5v2.5H14zM20 14v1M14 20h1M18.5 20H20v-1.5",
   rooms: "M10 4 8 20M16 4l-2 16M4.5 9H20M4 15h15.5",
   reports: "M5 21V4h13l-2.5 4.5L18 13H5",
+  calls: "M5 4h4l2 5-2.5 1.5a11 11 0 0 0 5 5L15 13l5 2v4a2 2 0 0 1-2 2A16 16 0 0 1 3 6a2 2 0 0 1 2-2",
   spam: `${CIRCLE}M5.7 5.7l12.6 12.6`,
   domains: `${CIRCLE}M3 12h18M12 3c5 5 5 13 0 18M12 3c-5 5-5 13 0 18`,
   federation: "M4 8h15M15 4l4 4-4 4M20 16H5M9 12l-4 4 4 4",

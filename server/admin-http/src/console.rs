@@ -56,6 +56,7 @@ const FILES: &[(&str, &str)] = files![
     "pages/rooms.js",
     "pages/sign-in.js",
     "pages/spam.js",
+    "pages/calls.js",
     "pages/tokens.js",
     "pages/webhooks.js",
     "ui/chart.js",

@@ -26,6 +26,7 @@ mod s2s;
 mod settings;
 mod spam;
 mod tracing;
+mod turn;
 mod upload_total;
 mod waiting;
 mod webhooks;
@@ -101,6 +102,7 @@ pub fn check_running_server<'a>(
         findings.extend(directories);
         findings.extend(copies::diagnose(node).await);
         findings.extend(push::diagnose(node));
+        findings.extend(turn::diagnose(node).await);
         let (groups, lists, uploads) = tokio::join!(
             within_timeout(groups::diagnose(node)),
             within_timeout(spam::diagnose(node)),

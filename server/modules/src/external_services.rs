@@ -1,5 +1,5 @@
-//! External Service Discovery (XEP-0215): STUN and TURN servers for calls, with temporary passwords
-//! that coturn verifies with a shared secret.
+//! External Service Discovery (XEP-0215): STUN and TURN servers for calls, with temporary
+//! credentials. It lists the built-in server, and those that verify them with a shared secret.
 
 use std::sync::Arc;
 
@@ -9,14 +9,30 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use meerkat_base::random::random_id;
 use meerkat_base::time::Millis;
-use meerkat_config::{Config, ExternalService};
+use meerkat_config::{Config, ExternalService, ServiceKind, Transport};
 use meerkat_router::Router;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
 use meerkat_router::hooks::{AnswerIq, Iq, IqResult, MaybeReady};
+use meerkat_services::turn::{Credentials, Holder, RelayReport, Turn};
 use xmpp_core::{Element, StanzaError, date};
 
 pub struct ExternalServices {
     pub live: Arc<ArcSwap<Config>>,
+    pub turn: Option<Arc<Turn>>,
+}
+
+/// The input of a list of services.
+pub struct ServiceList<'a> {
+    /// The configuration, with the external servers.
+    pub config: &'a Config,
+    /// The built-in server, if it is enabled.
+    pub turn: Option<&'a Turn>,
+    /// The receiver of the credentials. `None` lists only the services that need none.
+    pub holder: Option<Holder>,
+    /// The namespace of the elements.
+    pub namespace: &'a str,
+    /// The current time.
+    pub now: Millis,
 }
 
 impl Module for ExternalServices {
@@ -41,18 +57,23 @@ impl AnswerIq for ExternalServices {
 impl ExternalServices {
     fn list(&self, iq: &Iq<'_>, router: &Router) -> IqResult {
         iq.require_get()?;
-        iq.account().ok_or_else(|| {
-            StanzaError::forbidden().with_text("this service is available only to local accounts")
-        })?;
         let config = self.live.load();
         let name = iq.query.name();
         let namespace = iq.query.ns();
-        let wanted = match (name, iq.query.find("service", namespace)) {
-            ("services", _) => &iq.query,
-            ("credentials", Some(service)) => service,
+        let list = ServiceList {
+            config: &config,
+            turn: self.turn.as_deref(),
+            holder: self.holder(iq, &config)?,
+            namespace,
+            now: router.now(),
+        };
+        let (wanted, all) = match (name, iq.query.find("service", namespace)) {
+            ("services", _) => (&iq.query, list.elements()),
+            ("credentials", Some(service)) => {
+                (service, list.elements_for(service.attribute("host")))
+            }
             _ => return Err(StanzaError::bad_request()),
         };
-        let all = service_elements(&config, namespace, router.now());
         let fits = |service: &Element| {
             ["type", "host", "port"].iter().all(|key| {
                 wanted
@@ -62,49 +83,107 @@ impl ExternalServices {
         };
         let answer = Element::new(name, namespace)
             .attr_opt("type", iq.query.attribute("type"))
-            .children(all.filter(fits));
+            .children(all.into_iter().filter(fits));
         if name == "credentials" && answer.nodes().is_empty() {
             Err(StanzaError::item_not_found())
         } else {
             Ok(Some(answer))
         }
     }
+
+    fn holder(&self, iq: &Iq<'_>, config: &Config) -> Result<Option<Holder>, StanzaError> {
+        match (iq.account(), iq.session) {
+            (Some(account), _) => Ok(Some(Holder::account(&account))),
+            (None, Some(_)) if config.modules.external_services.anonymous => Ok(
+                Holder::without_account(iq.from.domain(), iq.from.local().unwrap_or_default()),
+            ),
+            (None, Some(_)) if self.turn.is_some() => Ok(None),
+            (None, _) => Err(StanzaError::forbidden()
+                .with_text("this service is available only to local accounts")),
+        }
+    }
 }
 
-/// Returns a `<service/>` element for each configured service, with new credentials.
-pub fn service_elements(
-    config: &Config,
-    namespace: &str,
-    now: Millis,
-) -> impl Iterator<Item = Element> {
-    let settings = &config.modules.external_services;
-    let expires_seconds = now / 1000 + u64::from(settings.hours) * 3_600;
-    let services = settings.services.iter();
-    services.map(move |service| element(service, namespace, expires_seconds))
-}
+impl ServiceList<'_> {
+    /// Returns a `<service/>` element for each service, with new credentials.
+    pub fn elements(&self) -> Vec<Element> {
+        self.elements_for(None)
+    }
 
-/// Builds a `<service/>` element. The username is random, because TURN sends it in cleartext.
-fn element(service: &ExternalService, namespace: &str, expires_seconds: u64) -> Element {
-    let (port, transport) = service.endpoint();
-    let element = Element::new("service", namespace)
-        .attr("type", service.kind.as_str())
-        .attr("host", &service.host)
-        .attr("port", port.to_string())
-        .attr("transport", transport.as_str());
-    let Some(secret) = &service.secret else {
-        return element;
-    };
-    let user = format!("{expires_seconds}:{}", random_id());
-    let password = hmac::sign(
-        &hmac::Key::new(
+    /// If `host` is another node, lists its server instead of this node's: a client may keep the
+    /// list while its session moves.
+    fn elements_for(&self, host: Option<&str>) -> Vec<Element> {
+        let settings = &self.config.modules.external_services;
+        let expires_seconds = self.now / 1000 + u64::from(settings.hours) * 3_600;
+        let mut elements = Vec::new();
+        if let Some(turn) = self.turn {
+            let (own, others) = (turn.report(), turn.other_nodes.load());
+            let mut nodes = std::iter::once(&own).chain(others.values());
+            let node = nodes.find(|node| Some(&*node.host) == host).unwrap_or(&own);
+            let holder = self.holder.as_ref();
+            let credentials = holder.and_then(|holder| turn.key.issue(holder, expires_seconds));
+            elements = self.built_in(node, credentials.as_ref());
+        }
+        let external = settings.services.iter();
+        let external = external.filter(|it| self.holder.is_some() || it.secret.is_none());
+        elements.extend(external.map(|service| self.external(service, expires_seconds)));
+        elements
+    }
+
+    fn built_in(&self, node: &RelayReport, credentials: Option<&Credentials>) -> Vec<Element> {
+        let element = |kind, endpoint| self.element(kind, &node.host, endpoint);
+        let mut elements = vec![element(ServiceKind::Stun, (node.port, Transport::Udp))];
+        if let Some(credentials) = credentials {
+            let plain = [Transport::Udp, Transport::Tcp];
+            let plain = plain.map(|transport| element(ServiceKind::Turn, (node.port, transport)));
+            let tls =
+                (node.tls_port).map(|port| element(ServiceKind::Turns, (port, Transport::Tcp)));
+            let relays = plain.into_iter().chain(tls);
+            elements.extend(relays.map(|relay| restricted(relay, credentials)));
+        }
+        elements
+    }
+
+    /// The username is random, because TURN sends it in cleartext.
+    fn external(&self, service: &ExternalService, expires_seconds: u64) -> Element {
+        let element = self.element(service.kind, &service.host, service.endpoint());
+        let Some(secret) = &service.secret else {
+            return element;
+        };
+        let username = format!("{expires_seconds}:{}", random_id());
+        let key = hmac::Key::new(
             hmac::HMAC_SHA1_FOR_LEGACY_USE_ONLY,
             secret.reveal().as_bytes(),
-        ),
-        user.as_bytes(),
-    );
-    element
+        );
+        let credentials = Credentials {
+            password: STANDARD.encode(hmac::sign(&key, username.as_bytes())),
+            username,
+            expires_seconds,
+        };
+        restricted(element, &credentials)
+    }
+
+    fn element(
+        &self,
+        kind: ServiceKind,
+        host: &str,
+        (port, transport): (u16, Transport),
+    ) -> Element {
+        Element::new("service", self.namespace)
+            .attr("type", kind.as_str())
+            .attr("host", host)
+            .attr("port", port.to_string())
+            .attr("transport", transport.as_str())
+    }
+}
+
+fn restricted(service: Element, credentials: &Credentials) -> Element {
+    service
         .attr("restricted", "true")
-        .attr("username", user)
-        .attr("password", STANDARD.encode(password))
-        .attr("expires", date::format_utc(expires_seconds * 1000))
+        .attr("username", &credentials.username)
+        .attr("password", &credentials.password)
+        .attr(
+            "expires",
+            date::format_utc(credentials.expires_seconds * 1000),
+        )
 }

@@ -68,11 +68,12 @@ use meerkat_services::devices::Devices;
 use meerkat_services::events::BestEffortEvents;
 use meerkat_services::groups::Groups;
 use meerkat_services::invites::Invites;
+use meerkat_services::turn::Turn;
 use meerkat_services::uploads::Uploads;
 use meerkat_storage::Store;
 
 pub use blocking::read_privacy_rule;
-pub use external_services::service_elements;
+pub use external_services::ServiceList;
 use filter::MessageFilter;
 use groups::GroupSync;
 pub use inbox::flush_bin;
@@ -127,6 +128,8 @@ pub struct ModuleDependencies {
     pub spam: Arc<SpamFilter>,
     /// The SOCKS5 proxy for file transfers (XEP-0065).
     pub proxy: Arc<Proxy>,
+    /// The built-in TURN server. `None` if it is disabled.
+    pub turn: Option<Arc<Turn>>,
     /// The MUC rooms (XEP-0045).
     pub rooms: Arc<Rooms>,
     /// The PubSub engine (XEP-0060), which also serves PEP.
@@ -289,8 +292,11 @@ pub fn install(parts: &ModuleDependencies) -> Result<ModuleRegistry, Vec<ModuleC
         }),
     );
     add(
-        !on.external_services.services.is_empty(),
-        Arc::new(external_services::ExternalServices { live: live() }),
+        on.turn.enabled || !on.external_services.services.is_empty(),
+        Arc::new(external_services::ExternalServices {
+            live: live(),
+            turn: parts.turn.clone(),
+        }),
     );
     add(
         on.proxy.enabled,

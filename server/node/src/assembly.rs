@@ -25,6 +25,7 @@ use meerkat_services::events::Events;
 use meerkat_services::groups::Groups;
 use meerkat_services::invites::Invites;
 use meerkat_services::spam::SpamLists;
+use meerkat_services::turn::Turn;
 use meerkat_services::uploads::Uploads;
 use meerkat_storage::cold_archive::TieredStore;
 use meerkat_storage::jobs::expiry_clock::ExpiryClock;
@@ -145,6 +146,8 @@ impl<'a> Assembly<'a> {
             groups: modules.groups,
             group_sync: modules.group_sync,
             spam: modules.spam,
+            turn: modules.turn,
+            relay: Default::default(),
             rooms: modules.rooms,
             pubsub: modules.pubsub,
             push: modules.push,
@@ -293,7 +296,17 @@ impl<'a> Assembly<'a> {
         let rooms = Rooms::start(router, live.clone(), occupant_ids, spam_lists.clone());
         let pubsub = Pubsub::start(router, live.clone());
         let pep = self.config.modules.pep.enabled.then(|| pubsub.clone());
+        let mut turn = None;
+        if self.config.modules.turn.enabled {
+            let key = shared_key(router.store(), "turn.credentials").await?;
+            turn = Some(Arc::new(Turn::new(
+                &key,
+                live.clone(),
+                self.metrics.clone(),
+            )));
+        }
         let modules = ModuleDependencies {
+            turn,
             access: Access::start(
                 router,
                 services.directory.clone(),

@@ -32,6 +32,7 @@ impl CommandHandler for Node {
                 NodeCommand::HasJoined { account, room } => {
                     json!(has_joined_here(&account, &room, &self.router))
                 }
+                NodeCommand::ReportRelay => json!(self.turn.as_ref().map(|turn| turn.report())),
                 NodeCommand::ReadCertificates => json!(self.acme.load().await.is_ok()),
                 NodeCommand::ReportCounters => json!(self.counters()),
                 NodeCommand::FindStatus { sessions, status } => {

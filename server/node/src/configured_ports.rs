@@ -110,6 +110,13 @@ pub fn of(config: &Config, data_dir: &Path) -> Vec<ConfiguredPort> {
             SocketAddr::new(proxy.ip, proxy.port),
         ));
     }
+    let turn = &config.modules.turn;
+    if turn.enabled {
+        let address = |port| SocketAddr::new(turn.ip, port);
+        ports.push(required("turn", "modules.turn.port", address(turn.port)));
+        let tls = turn.tls_port().map(address);
+        ports.extend(tls.map(|address| required("turn", "modules.turn.tls_port", address)));
+    }
     let cluster = cluster_port(config, data_dir);
     ports.extend(cluster.map(|address| required("cluster port", "cluster.listen", address)));
     ports

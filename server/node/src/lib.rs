@@ -27,6 +27,7 @@ mod settings;
 pub mod shared_directories;
 mod start_error;
 mod token_key;
+mod turn;
 mod wiring;
 
 use std::path::{Path, PathBuf};
@@ -58,6 +59,7 @@ use meerkat_services::devices::Devices;
 use meerkat_services::events::Events;
 use meerkat_services::groups::Groups;
 use meerkat_services::invites::Invites;
+use meerkat_services::turn::Turn;
 use meerkat_services::uploads::{PublicUrl, Uploads};
 use meerkat_storage::Store;
 use meerkat_storage::cold_archive::TieredStore;
@@ -70,6 +72,7 @@ use meerkat_transport::component::Components;
 use meerkat_transport::http::Http;
 use meerkat_transport::s2s::S2s;
 use meerkat_transport::socks5::Socks5;
+use meerkat_transport::turn::Relay;
 use tokio::sync::{oneshot, watch};
 use tokio::time::Instant;
 
@@ -116,6 +119,10 @@ pub struct Node {
     pub pubsub: Arc<Pubsub>,
     push: Arc<Push>,
     socks5: Arc<Socks5>,
+    /// The built-in TURN server. `None` if it is disabled.
+    pub turn: Option<Arc<Turn>>,
+    /// Set when that server listens.
+    relay: std::sync::OnceLock<Arc<Relay>>,
     /// HTTP File Upload (XEP-0363).
     pub uploads: Arc<Uploads>,
     /// The cold archive, which wraps the store. `None` if it is not configured and has no files.

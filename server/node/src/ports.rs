@@ -6,16 +6,18 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use meerkat_base::rate_limit::token_bucket::Rate;
-use meerkat_base::task::Task;
+use meerkat_base::task::{RuntimeThread, Task};
 use meerkat_config::{
     AdminListener, Config, HttpListener, HttpTls, Limit, Listen, Network, S2sTls, TlsMode,
 };
 use meerkat_net::open_files::Budget;
+use meerkat_services::turn::{Listening as TurnListening, Turn};
 use meerkat_transport::admission::pacing::AcceptPacing;
 use meerkat_transport::admission::reserve::Reserve;
 use meerkat_transport::c2s::ListenerRate;
 use meerkat_transport::listener::{AcceptedConnection, Listener};
 use meerkat_transport::socks5;
+use meerkat_transport::turn::{self, Relay};
 use parking_lot::Mutex;
 
 use super::{Node, StartError};
@@ -76,6 +78,9 @@ impl Node {
         if config.modules.proxy.enabled {
             ports.open_socks5()?;
         }
+        if let Some(turn) = &self.turn {
+            ports.open_turn(turn)?;
+        }
         Ok(Listening {
             c2s,
             s2s,
@@ -90,7 +95,7 @@ impl Node {
 
 /// Opens the listeners that share the reserve of file descriptors.
 struct Ports<'a> {
-    node: &'a Node,
+    node: &'a Arc<Node>,
     config: &'a Config,
     reserve: Arc<Reserve>,
 }
@@ -273,6 +278,43 @@ impl Ports<'_> {
             Limit::None,
             move |connection| socks5.clone().serve(connection),
         );
+        Ok(())
+    }
+
+    fn open_turn(&self, turn: &Arc<Turn>) -> Result<(), StartError> {
+        let (at, node) = (&self.config.modules.turn, self.node);
+        let bind = |key: &str, port| {
+            let address = SocketAddr::new(at.ip, port);
+            self.bind(key.to_owned(), address, BACKLOG, turn::CONNECTIONS, &[])
+        };
+        let key = "modules.turn.port";
+        let tcp = bind(key, at.port)?;
+        let address = tcp.address;
+        let udp = turn::bind_udp(address).map_err(|source| StartError::Listen {
+            address,
+            key: key.to_owned(),
+            source,
+        })?;
+        let tls = at
+            .tls_port()
+            .map(|port| bind("modules.turn.tls_port", port));
+        let tls = tls.transpose()?;
+        let _ = turn.listening.set(TurnListening {
+            address,
+            tls: tls.as_ref().map(|listener| listener.address),
+        });
+
+        let thread = RuntimeThread::start("turn").map_err(StartError::TurnThread)?;
+        let (router, reserve) = (node.router.clone(), self.reserve.clone());
+        let relay = Relay::start((udp, address), &thread, turn.clone(), router, reserve);
+        let tls = tls.map(|listener| (listener, Some(node.tls.clone())));
+        for (listener, tls) in [(tcp, None)].into_iter().chain(tls) {
+            let relay = relay.clone();
+            let serve = move |connection| relay.clone().serve(connection, tls.clone());
+            self.spawn("TURN listener", listener, Limit::None, serve);
+        }
+        let _ = node.relay.set(relay.clone());
+        Task::job("TURN").spawn(node.clone().run_turn(turn.clone(), relay, thread));
         Ok(())
     }
 

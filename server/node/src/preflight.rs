@@ -115,6 +115,9 @@ fn held_ports(node: &Node, data_dir: &Path, listening: &Listening) -> Vec<Socket
     held.extend(listening.bound_http().iter().map(|(address, _)| *address));
     held.extend(listening.admin.iter().map(|(address, _)| *address));
     held.extend(node.socks5.proxy.address.get());
+    if let Some(turn) = node.turn.as_ref().and_then(|turn| turn.listening.get()) {
+        held.extend([turn.address].into_iter().chain(turn.tls));
+    }
     held.extend(configured_ports::cluster_port(&node.configured(), data_dir));
     held
 }

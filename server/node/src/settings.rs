@@ -169,6 +169,9 @@ impl Node {
         self.http.reload(&config);
         self.components.admission.reload(&config);
         self.socks5.admission.reload(&config);
+        if let Some(relay) = self.relay.get() {
+            relay.reload(&config);
+        }
         self.s2s.reload();
         self.c2s.reload(config);
         refused

@@ -28,6 +28,9 @@ pub enum StartError {
     /// The modules conflict with each other.
     #[error("{}", lines(.0))]
     Modules(Vec<ModuleConflict>),
+    /// The thread of the TURN server could not be started.
+    #[error("failed to start the TURN server's thread: {0}")]
+    TurnThread(std::io::Error),
     /// The event stream could not be opened.
     #[error(transparent)]
     Events(EventStreamError),

@@ -82,6 +82,16 @@ pub fn welcome(node: &Node, listening: &Listening, socket: &Path) -> String {
             let _ = writeln!(text, "  browsers  {url}");
         }
     }
+    if let Some(turn) = node.turn.as_ref().and_then(|turn| turn.listening.get()) {
+        let (place, ports) = (
+            describe_address(&turn.address),
+            config.modules.turn.relay_ports,
+        );
+        let _ = writeln!(
+            text,
+            "  calls     {place} (STUN and TURN; relay ports {ports})"
+        );
+    }
     for (address, listener) in &listening.admin {
         let _ = writeln!(
             text,

@@ -3,6 +3,9 @@
 
 use std::fmt;
 
+use meerkat_base::random::random_id;
+use meerkat_modules::ServiceList;
+use meerkat_services::turn::Holder;
 use serde::{Deserialize, Serialize};
 use xmpp_core::Element;
 use xmpp_core::date::{format_utc, parse_utc};
@@ -87,13 +90,19 @@ async fn list(
     GetServices { domain, type_ }: GetServices,
     mut items: ItemSender<'_, ExternalService>,
 ) -> Result<(), Refusal> {
-    let needs = "an entry in modules.external_services.services";
+    let needs = "modules.turn.enabled, or an entry in modules.external_services.services";
     require_feature(admin, EXTERNAL_SERVICES, needs)?;
-    args::served_domain(admin, &domain)?;
+    let domain = args::served_domain(admin, &domain)?;
     let config = admin.node.config();
-    let now = admin.node.router.now();
-    let elements = meerkat_modules::service_elements(&config, EXTERNAL_SERVICES, now);
-    let services: Vec<_> = elements.map(|element| describe(&element)).collect();
+    let list = ServiceList {
+        config: &config,
+        turn: admin.node.turn.as_deref(),
+        // The backend passes them on to one of its users, who gets a quota of their own.
+        holder: Holder::without_account(&domain, &random_id()),
+        namespace: EXTERNAL_SERVICES,
+        now: admin.node.router.now(),
+    };
+    let services: Vec<_> = list.elements().iter().map(describe).collect();
     for service in services {
         if type_.as_ref().is_none_or(|wanted| *wanted == service.type_) {
             items.send(service).await?;

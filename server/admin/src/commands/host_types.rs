@@ -75,7 +75,7 @@ fn enabled_modules(config: &Config) -> Vec<EnabledModule> {
         ("mod_event_pusher_push", modules.push.enabled),
         (
             "mod_extdisco",
-            !modules.external_services.services.is_empty(),
+            modules.turn.enabled || !modules.external_services.services.is_empty(),
         ),
         ("mod_http_upload", modules.upload.enabled),
         ("mod_inbox", modules.inbox.enabled),

@@ -56,6 +56,7 @@ mod subscriptions;
 mod system_info;
 mod text;
 mod token;
+pub mod turn;
 mod upload;
 mod vcard;
 
@@ -93,6 +94,9 @@ pub enum AdminCommand {
     /// Block lists against spam from other servers: block, unblock, allow, list, check, status
     #[command(subcommand)]
     Spam(spam::SpamCommand),
+    /// The built-in STUN and TURN server for calls: status
+    #[command(subcommand)]
+    Turn(turn::TurnCommand),
     /// Rosters: list, add and delete contacts, change subscriptions
     #[command(subcommand)]
     Roster(roster::RosterCommand),
@@ -204,6 +208,7 @@ pub fn rules() -> impl Iterator<Item = &'static Rule> {
         server::RULES,
         session::RULES,
         spam::RULES,
+        turn::RULES,
         stanza::RULES,
         stat::RULES,
         system_info::RULES,
@@ -227,6 +232,7 @@ impl AdminCommand {
             AdminCommand::Group(command) => command.dispatch(to),
             AdminCommand::Report(command) => command.dispatch(to),
             AdminCommand::Spam(command) => command.dispatch(to),
+            AdminCommand::Turn(command) => command.dispatch(to),
             AdminCommand::Roster(command) => command.dispatch(to),
             AdminCommand::Last(command) => command.dispatch(to),
             AdminCommand::Inbox(command) => command.dispatch(to),

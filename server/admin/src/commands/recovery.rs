@@ -241,6 +241,12 @@ fn not_ended(admin: &Admin, recovery: &Recovery, is_external: bool) -> Vec<Strin
             counted(relays.hours.into(), "hour")
         ));
     }
+    if config.modules.turn.enabled {
+        lines.push(format!(
+            "Credentials for the built-in TURN server, for up to {}, unless you ban the account",
+            counted(relays.hours.into(), "hour")
+        ));
+    }
     lines.push("Messages, files and download links that were already copied".to_owned());
     lines.push("Rights that were given to other accounts, also on other servers".to_owned());
     lines

@@ -38,7 +38,8 @@ pub fn run(
     let mut errors = io::stderr();
     let mut console = Console(if as_json { &mut errors } else { &mut *out });
     let server = LocalServer::find(socket)?;
-    let plan = Plan::new(options, server.config_file(options), |domain| {
+    let with_turn = !options.no_turn && (server.runs_turn() || !setup::is_turn_port_taken());
+    let plan = Plan::new(options, server.config_file(options), with_turn, |domain| {
         server.is_unused(domain)
     })?;
     let network = Network::new(&plan)?;
@@ -47,6 +48,12 @@ pub fn run(
         accept_terms(options, &plan, &network, &mut console)?;
         plan.write(options)?;
         console.print_line(&format!("Wrote {}", plan.file.display()))?;
+        if !with_turn && !options.no_turn {
+            console.print_line(
+                "Warning: another program has the TURN port, so the relay for calls stays off. Announce \
+                 that program in [[modules.external_services.services]], or enable [modules.turn].",
+            )?;
+        }
     } else {
         console.print_line(&format!(
             "{} is already set up for {}",
@@ -87,6 +94,7 @@ pub fn run(
             "configFile": plan.file.display().to_string(),
             "records": records.collect::<Vec<_>>(),
             "ports": setup::ports(&plan).iter().map(|(port, _)| *port).collect::<Vec<_>>(),
+            "udpPorts": setup::udp_ports(&plan).iter().map(|(ports, _)| ports).collect::<Vec<_>>(),
             "certificate": certificate,
             "admin": plan.admin,
             "invitation": invitation,
@@ -185,6 +193,11 @@ fn instructions(
             .iter()
             .map(|(port, purpose)| format!("  {port:<5} {purpose}")),
     );
+    let udp = setup::udp_ports(plan);
+    if !udp.is_empty() {
+        lines.push("\nOpen these UDP ports:\n".to_owned());
+        lines.extend((udp.iter()).map(|(ports, purpose)| format!("  {ports:<11} {purpose}")));
+    }
     let challenges = plan
         .config
         .listen

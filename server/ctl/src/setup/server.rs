@@ -10,13 +10,14 @@ use std::time::{Duration, Instant};
 use meerkat_admin::commands::account::{AccountCommand, DomainArgs};
 use meerkat_admin::commands::certificate::{CertificateCommand, CertificateReport, Renew};
 use meerkat_admin::commands::server::{ReloadResult, ServerCommand, Status};
+use meerkat_admin::commands::turn::TurnCommand;
 use meerkat_admin::socket::protocol::Line;
 use meerkat_admin::{AdminCommand, Refusal};
 use meerkat_base::path_status::may_exist;
 use meerkat_installation::container;
 use meerkat_installation::setup::{Options, Plan, SetupError};
 use meerkat_services::acme::OrderStatus;
-use serde::de::DeserializeOwned;
+use serde::de::{DeserializeOwned, IgnoredAny};
 
 use super::Console;
 use crate::connection::{Connection, decode};
@@ -101,6 +102,12 @@ impl<'a> LocalServer<'a> {
 
     pub fn pid(&self) -> Option<u32> {
         self.running.as_ref().map(|status| status.pid)
+    }
+
+    /// Returns whether the running server has the built-in TURN server enabled.
+    pub fn runs_turn(&self) -> bool {
+        let relays = self.list::<IgnoredAny>(&AdminCommand::Turn(TurnCommand::Status {}));
+        relays.is_ok_and(|relays| !relays.is_empty())
     }
 
     /// Returns whether a domain is known to have no accounts, which only a running server can tell.

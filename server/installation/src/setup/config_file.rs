@@ -41,7 +41,7 @@ pub fn with_checksum(settings: &str) -> String {
 }
 
 /// Renders the configuration. `host` is in ASCII, and `None` if it equals the domain.
-pub fn render(options: &Options, admin: &BareJid, host: Option<&str>) -> String {
+pub fn render(options: &Options, admin: &BareJid, host: Option<&str>, with_turn: bool) -> String {
     let line = |key: &str, value: Option<&str>| {
         value
             .map(|value| format!("{key} = {}\n", quoted(value)))
@@ -80,6 +80,11 @@ pub fn render(options: &Options, admin: &BareJid, host: Option<&str>) -> String 
     );
     text += "\n# Users cannot register the name of a deleted account, or choose a short password.\n\
              [modules.register]\nkeep_deleted_days = 365\nmin_password_length = 8\n";
+    if with_turn {
+        text += "\n# The relay for calls between devices that cannot reach each other.\n\
+                 [modules.turn]\nenabled = true\n";
+        text += &line("host", host);
+    }
     if !crate::container::is_inside() {
         text += "\n# Metrics and health checks have no authentication.\n[[listen.metrics]]\nip = \"127.0.0.1\"\n";
     }

@@ -17,9 +17,9 @@ use crate::paths::ConfigArgs;
 pub use addresses::Addresses;
 pub use error::SetupError;
 pub use network::Network;
-pub use plan::Plan;
+pub use plan::{Plan, is_turn_port_taken};
 pub use reachability::Reachability;
-pub use records::{Record, ports, records};
+pub use records::{Record, ports, records, udp_ports};
 
 #[derive(clap::Args)]
 pub struct Options {
@@ -35,6 +35,9 @@ pub struct Options {
     /// Do not create the group in which all users are each other's contacts, as for a public server
     #[arg(long)]
     pub no_group: bool,
+    /// Do not enable the built-in STUN and TURN server for calls
+    #[arg(long)]
+    pub no_turn: bool,
     /// The contact email address for the CA
     #[arg(long, value_name = "ADDRESS")]
     pub email: Option<String>,

@@ -2,10 +2,10 @@
 
 use std::fs::Metadata;
 use std::io;
-use std::net::{Ipv4Addr, TcpListener};
+use std::net::{Ipv4Addr, TcpListener, UdpSocket};
 use std::path::{Path, PathBuf};
 
-use meerkat_config::{Config, Domain, Secret};
+use meerkat_config::{Config, Domain, Secret, Turn};
 use meerkat_net::tls::{ascii, is_public_name};
 use xmpp_core::BareJid;
 
@@ -34,6 +34,7 @@ impl Plan {
     pub fn new(
         options: &Options,
         file: PathBuf,
+        with_turn: bool,
         is_unused: impl Fn(&Domain) -> bool,
     ) -> Result<Plan, SetupError> {
         let domain = public_domain(&options.domain)?;
@@ -51,7 +52,7 @@ impl Plan {
             }
             read => read.ok(),
         };
-        let text = config_file::render(options, &admin, other_host);
+        let text = config_file::render(options, &admin, other_host, with_turn);
         let environment = meerkat_config::environment();
         // Also validates the options.
         let generated = meerkat_config::parse(
@@ -136,6 +137,10 @@ impl Plan {
             (
                 "--admin",
                 options.admin.is_some() && plan.admin != Some(admin),
+            ),
+            (
+                "--no-turn",
+                options.no_turn && plan.config.modules.turn.enabled,
             ),
             (
                 "--email",
@@ -269,6 +274,26 @@ impl Plan {
         let file = self.file.clone();
         restored.map_err(|error| SetupError::File { file, error })
     }
+}
+
+/// Returns whether a program has the TURN port, as coturn does beside a former XMPP server.
+pub fn is_turn_port_taken() -> bool {
+    let defaults = meerkat_config::parse("", Path::new("defaults"), &meerkat_config::environment());
+    let turn = defaults.map_or_else(|_| Turn::default(), |config| config.modules.turn);
+    let any = Ipv4Addr::UNSPECIFIED.into();
+    let address = (
+        if turn.ip.is_unspecified() {
+            any
+        } else {
+            turn.ip
+        },
+        turn.port,
+    );
+    let errors = [
+        UdpSocket::bind(address).err(),
+        TcpListener::bind(address).err(),
+    ];
+    (errors.iter().flatten()).any(|error| error.kind() == io::ErrorKind::AddrInUse)
 }
 
 /// Returns whether process `pid` may bind `port`. Setup may run as root while the server lacks

@@ -84,8 +84,25 @@ pub fn ports(plan: &Plan) -> Vec<(u16, &'static str)> {
             .is_none()
             .then_some((CHALLENGE_PORT, "certificates (ACME)")),
     );
+    let turn = &plan.config.modules.turn;
+    if turn.enabled {
+        ports.push((turn.port, "calls (TURN)"));
+        ports.extend(turn.tls_port().map(|port| (port, "calls (TURN over TLS)")));
+    }
     ports.sort_unstable();
     ports
+}
+
+/// Returns the public UDP ports and port ranges, each with its purpose.
+pub fn udp_ports(plan: &Plan) -> Vec<(String, &'static str)> {
+    let turn = &plan.config.modules.turn;
+    if !turn.enabled {
+        return Vec::new();
+    }
+    vec![
+        (turn.port.to_string(), "calls (STUN and TURN)"),
+        (turn.relay_ports.to_string(), "calls (relayed media)"),
+    ]
 }
 
 /// Returns the name, port and purpose of each SRV service (RFC 6120 section 3.2.1, XEP-0368).

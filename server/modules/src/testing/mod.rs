@@ -182,6 +182,7 @@ impl TestServer {
             uploads,
             rooms,
             pubsub: crate::pubsub::Pubsub::start(&router, live.clone()),
+            turn: None,
             events: None,
             filter: None,
         };

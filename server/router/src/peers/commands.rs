@@ -39,6 +39,8 @@ pub enum NodeCommand {
         /// The room on another server.
         room: BareJid,
     },
+    /// Describe the node's TURN server.
+    ReportRelay,
     /// Reload the ACME certificates from the store.
     ReadCertificates,
     /// Report the node's main counters and gauges.
