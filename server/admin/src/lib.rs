@@ -116,6 +116,8 @@ impl Admin {
             .modules()
             .operator_commands
             .set(Arc::new(ad_hoc::OperatorCommands(Arc::downgrade(&admin))));
+        let audit = Arc::new(audit::ModuleAudit(Arc::downgrade(&admin)));
+        let _ = admin.node.router.modules().audit.set(audit);
         admin
     }
 

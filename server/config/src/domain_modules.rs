@@ -1,5 +1,7 @@
 //! `[domain.modules]`: the module settings that one served domain can override.
 
+use xmpp_core::BareJid;
+
 use crate::{Limit, ServiceDomain};
 
 settings! {
@@ -35,6 +37,9 @@ settings! {
     pub struct DomainMuc {
         /// Overrides `modules.muc.domain`.
         restart domain: Option<ServiceDomain> = None, like "\"rooms.example.com\"";
+        /// The local accounts, or whole served domains, that may create rooms here besides
+        /// `general.admins`. Overrides `modules.muc.creators`.
+        now creators: Option<Vec<BareJid>> = None, like "[\"juliet@example.com\"]";
     }
 }
 

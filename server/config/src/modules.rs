@@ -2,8 +2,8 @@
 
 use crate::{
     Bosh, ColdArchive, Devices, ExternalServices, Filter, HostedService, Inbox, Invites, Limit,
-    Muc, MucLight, Pep, Proxy, Pubsub, Push, ServiceDomain, Spam, Turn, Uri, UrlPath, WebClient,
-    Websocket, words,
+    Muc, MucLight, Network, Pep, Proxy, Pubsub, Push, ServiceDomain, Spam, Turn, Uri, UrlPath,
+    WebClient, Websocket, words,
 };
 
 settings! {
@@ -95,6 +95,8 @@ settings! {
         /// With `enabled`, let anyone register. If false, registration requires an invitation.
         /// Invited users can always register.
         new open: bool = true;
+        /// The networks from which users without an invitation may register. If empty, all may.
+        now networks: Vec<Network> = vec![];
         /// Require users without an invitation to solve an image CAPTCHA (XEP-0158).
         now captcha: bool = false;
         /// The maximum number of accounts that one IP address may create within the window, or
@@ -108,6 +110,8 @@ settings! {
         /// A welcome message from the server, queued for each account created by in-band
         /// registration. If empty, none is sent.
         now welcome_message: String = String::new();
+        /// Send `general.admins` a message about each account that a user registers.
+        now notify_admins: bool = false;
         /// Let users register a name in `general.admins` only with an invitation that an operator
         /// reserved for it.
         now protect_admins: bool = true;
@@ -223,6 +227,8 @@ settings! {
         /// The domain of the service. In "PREFIX.@HOST@", @HOST@ stands for each served domain. A
         /// full name applies only to the first of `general.hosts`.
         restart domain: ServiceDomain = HostedService::Upload.default_domain();
+        /// The name under which clients show the service.
+        now name: String = "HTTP File Upload".to_owned();
         /// The storage for new uploads: "disk" (`storage.disk`) or "s3" (`storage.s3`). Existing
         /// files are served from the storage that they were uploaded to.
         restart store: UploadStore = UploadStore::Disk;

@@ -2,7 +2,7 @@
 
 use xmpp_core::BareJid;
 
-use crate::{General, HostedService, Limit, ServiceDomain, words};
+use crate::{Config, General, HostedService, Limit, ServiceDomain, words};
 
 settings! {
     /// Multi-User Chat (MUC, XEP-0045).
@@ -13,6 +13,8 @@ settings! {
         /// The domain of the service. In "PREFIX.@HOST@", @HOST@ stands for each served domain. A
         /// full name applies only to the first of `general.hosts`.
         restart domain: ServiceDomain = HostedService::Muc.default_domain();
+        /// The name under which clients show the service.
+        now name: String = "Rooms".to_owned();
         /// Archive the messages of new rooms. Requires `modules.mam`.
         now archive: bool = true;
         /// Make new rooms persistent, so that they remain after the last occupant leaves. A room
@@ -21,12 +23,32 @@ settings! {
         now persistent: bool = false;
         /// List new rooms in service discovery.
         now public: bool = true;
+        /// Let only members join new rooms.
+        now members_only: bool = false;
+        /// Let only members and users with voice write in new rooms.
+        now moderated: bool = false;
+        /// Show the real JIDs in new rooms to all occupants, not only to moderators.
+        now non_anonymous: bool = false;
+        /// Let the members of new members-only rooms invite others.
+        now members_invite: bool = false;
+        /// Let the participants of new rooms change the subject.
+        now participants_change_subject: bool = false;
+        /// The occupants of new rooms who may send private messages: "anyone", "participants",
+        /// "moderators" or "none".
+        now private_messages: PrivateMessages = PrivateMessages::Anyone;
+        /// The occupant limit of new rooms, which their owners can change, or "none".
+        now default_occupants: Limit = Limit::None, in 1..=20_000;
+        /// The language of new rooms, such as "de".
+        now language: String = String::new();
         /// Lock a new room until its owner configures it, sends a message to it or invites a user,
         /// for at most five minutes.
         now lock_new_rooms: bool = true;
         /// The local accounts that may create rooms: "everybody" or "admins" (`general.admins`).
         /// This key does not apply to MUC Light.
         now creators: Creators = Creators::Everybody;
+        /// Let `general.admins` act as owners of every MUC room from their clients. The audit log
+        /// records what they do there.
+        now admins_manage_rooms: bool = false;
         /// The maximum number of rooms that an account may create per day, counted on each node.
         /// With 0, only the operator can create rooms.
         now rooms_per_day: u32 = 1_000, in 0..=10_000_000;
@@ -72,6 +94,29 @@ words! {
     }
 }
 
+words! {
+    /// The occupants who may send private messages.
+    pub enum PrivateMessages {
+        Anyone = "anyone",
+        Participants = "participants",
+        Moderators = "moderators",
+        None = "none",
+    }
+}
+
+impl Config {
+    /// Returns whether a local account may create a room on the MUC service at `service`.
+    pub fn may_create_room(&self, account: &BareJid, service: &str) -> bool {
+        let mut domains = self.domain.iter();
+        let own = domains.find(|own| self.service_domain(HostedService::Muc, &own.name) == service);
+        let Some(listed) = own.and_then(|own| own.modules.muc.creators.as_ref()) else {
+            return self.modules.muc.creators.includes(account, &self.general);
+        };
+        let names = |entry: &BareJid| entry == account || entry.as_str() == account.domain();
+        listed.iter().any(names) || self.general.admins.contains(account)
+    }
+}
+
 impl Creators {
     /// Whether a local account is among them.
     pub fn includes(self, account: &BareJid, general: &General) -> bool {
@@ -87,6 +132,8 @@ settings! {
         /// The domain of the service. In "PREFIX.@HOST@", @HOST@ stands for each served domain. A
         /// full name applies only to the first of `general.hosts`.
         restart domain: ServiceDomain = HostedService::MucLight.default_domain();
+        /// The name under which clients show the service.
+        now name: String = "MUC Light".to_owned();
         /// Let all members add other users.
         now all_can_invite: bool = false;
         /// Let all members change the room configuration, not only the subject.

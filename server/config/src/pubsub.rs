@@ -21,6 +21,8 @@ settings! {
         /// The domain of the service. In "PREFIX.@HOST@", @HOST@ stands for each served domain. A
         /// full name applies only to the first of `general.hosts`.
         restart domain: ServiceDomain = HostedService::Pubsub.default_domain();
+        /// The name under which clients show the service.
+        now name: String = "PubSub".to_owned();
         /// The local accounts that may create nodes on the service: "everybody" or "admins"
         /// (`general.admins`). This key does not apply to PEP.
         now creators: Creators = Creators::Everybody;

@@ -12,6 +12,8 @@ settings! {
         /// The domain of the service. In "PREFIX.@HOST@", @HOST@ stands for each served domain. A
         /// full name applies only to the first of `general.hosts`.
         restart domain: ServiceDomain = HostedService::Push.default_domain();
+        /// The name under which clients show the service.
+        now name: String = "Push".to_owned();
         /// Further names at which apps written for MongoosePush enable push notifications, as in
         /// MongooseIM's `virtual_pubsub_hosts`. The served domain and the domains of its push and
         /// PubSub services are always accepted.

@@ -112,6 +112,18 @@ impl Config {
         service.settings(&self.modules).0
     }
 
+    /// Returns the name under which clients show a service.
+    pub fn service_name(&self, service: HostedService) -> &str {
+        match service {
+            HostedService::Muc => &self.modules.muc.name,
+            HostedService::MucLight => &self.modules.muc_light.name,
+            HostedService::Pubsub => &self.modules.pubsub.name,
+            HostedService::Push => &self.modules.push.name,
+            HostedService::Upload => &self.modules.upload.name,
+            HostedService::Proxy => &self.modules.proxy.name,
+        }
+    }
+
     /// Returns the domain of a service of the served domain `host`, also if it is disabled.
     pub fn service_domain(&self, service: HostedService, host: &str) -> String {
         let own = self.domain.iter().find(|own| own.name.as_str() == host);

@@ -158,6 +158,8 @@ settings! {
         /// The domain of the service. In "PREFIX.@HOST@", @HOST@ stands for each served domain. A
         /// full name applies only to the first of `general.hosts`.
         restart domain: ServiceDomain = HostedService::Proxy.default_domain();
+        /// The name under which clients show the service.
+        now name: String = "SOCKS5 Bytestreams".to_owned();
         /// The IP address to listen on. "::" means all IPv6 and IPv4 addresses.
         restart ip: IpAddr = ALL_ADDRESSES;
         /// The TCP port. 0 selects a free port.

@@ -13,7 +13,6 @@ use sha1::{Digest, Sha1};
 use xmpp_core::{Element, Jid, StanzaError, ns};
 
 const BYTESTREAMS: &str = "http://jabber.org/protocol/bytestreams";
-const NAME: &str = "SOCKS5 Bytestreams";
 
 pub struct Bytestreams(pub Arc<Proxy>);
 
@@ -29,7 +28,6 @@ impl Module for Bytestreams {
         registry.service(
             HostedService::Proxy,
             Service {
-                name: NAME,
                 iq,
                 ..Service::default()
             },
@@ -39,10 +37,11 @@ impl Module for Bytestreams {
 
 impl AnswerIq for Bytestreams {
     fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> MaybeReady<'a, IqResult> {
+        let name = router.service_name(HostedService::Proxy);
         let identity = Identity {
             category: "proxy",
             type_: "bytestreams",
-            name: Some(NAME),
+            name: Some(&name),
         };
         MaybeReady::Now(match (iq.query.ns(), iq.is_set) {
             (BYTESTREAMS, _) if iq.account().is_none() => Err(StanzaError::forbidden()

@@ -65,6 +65,7 @@ impl Node {
         let refused = self.apply(&sources);
         self.groups.changed.notify_one();
         self.spam.reconfigure();
+        self.rooms.review_occupants();
         (changes, refused)
     }
 

@@ -83,16 +83,21 @@ impl Router {
             .is_some_and(|from| !self.is_served(from.domain()))
     }
 
+    /// Returns the display name of a service.
+    pub fn service_name(&self, service: meerkat_config::HostedService) -> String {
+        self.routes.config().service_name(service).to_owned()
+    }
+
     /// Returns the address and name of each service and component of a served domain.
-    pub fn services(&self, domain: &str) -> Vec<(String, Option<&'static str>)> {
+    pub fn services(&self, domain: &str) -> Vec<(String, Option<String>)> {
         let config = self.routes.config();
         let mut services = Vec::new();
-        for (kind, service) in &self.modules().services {
+        for kind in self.modules().services.keys() {
             let address = config.service_domain(*kind, domain);
             // The address may be that of a served domain, a component or another domain's service.
             let is_own = self.service_domains.find(&address) == Some((*kind, domain));
             if is_own && self.service(&address).is_some() {
-                services.push((address, Some(service.name)));
+                services.push((address, Some(config.service_name(*kind).to_owned())));
             }
         }
         services.extend(

@@ -16,7 +16,7 @@ use tokio::sync::Notify;
 
 pub use self::pages::NumberedRecord;
 pub use self::record::AuditRecord;
-pub(super) use self::record::PendingRecord;
+pub(super) use self::record::{ModuleAudit, PendingRecord};
 
 /// The maximum number of records that wait for the store. Further ones are only logged.
 const MAX_QUEUED: usize = 10_000;

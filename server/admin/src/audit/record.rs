@@ -1,10 +1,12 @@
 //! The contents of an audit record. It never has a password, a token or a message body.
 
 use std::net::IpAddr;
+use std::sync::Weak;
 
+use meerkat_router::hooks::audit::{Audit, AuditedAction};
 use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
-use xmpp_core::{Jid, Kind, Stanza};
+use xmpp_core::{Condition, Jid, Kind, Stanza};
 
 use crate::invocation::Invocation;
 use crate::rule::Effect;
@@ -142,6 +144,32 @@ impl Drop for PendingRecord<'_> {
         if effect != Effect::Send || is_forbidden || request.is_some() {
             self.admin.audit.enqueue(record);
         }
+    }
+}
+
+/// Records what administrators do in their clients, outside of commands.
+pub struct ModuleAudit(pub Weak<Admin>);
+
+impl Audit for ModuleAudit {
+    fn record(&self, action: AuditedAction, error: Option<Condition>) {
+        let Some(admin) = self.0.upgrade() else {
+            return;
+        };
+        let targets = action.targets.into_iter().take(MAX_TARGETS);
+        let record = AuditRecord {
+            time: format_utc(admin.node.router.now()),
+            node: admin.node.membership.name.to_string(),
+            caller: action.caller.to_string(),
+            interface: "xmpp".to_owned(),
+            address: None,
+            command: action.command.to_owned(),
+            targets: targets.map(recorded_form).collect(),
+            outcome: error
+                .map_or("ok", |condition| condition.as_str())
+                .to_owned(),
+        };
+        record.log();
+        admin.audit.enqueue(record);
     }
 }
 

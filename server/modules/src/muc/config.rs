@@ -135,6 +135,23 @@ const ROLE_FIELDS: [Field<Vec<Role>>; 2] = [
 impl RoomConfig {
     pub fn new(settings: &Muc) -> RoomConfig {
         RoomConfig {
+            members_only: settings.members_only,
+            moderated: settings.moderated,
+            non_anonymous: settings.non_anonymous,
+            members_invite: settings.members_invite,
+            participants_change_subject: settings.participants_change_subject,
+            private_messages: (PRIVATE_MESSAGES.iter())
+                .find(|(name, _)| *name == settings.private_messages.as_str())
+                .and_then(|(_, role)| *role),
+            max_occupants: settings.default_occupants.at_most().map(|max| max as u32),
+            language: settings.language.clone(),
+            ..RoomConfig::basic(settings)
+        }
+    }
+
+    /// Leaves out the defaults that decide access, which must not change an imported room.
+    pub fn basic(settings: &Muc) -> RoomConfig {
+        RoomConfig {
             persistent: settings.persistent,
             public: settings.public,
             archived: settings.archive,

@@ -53,7 +53,7 @@ pub async fn answer(
                 &[Identity {
                     category: "conference",
                     type_: "text",
-                    name: Some("Rooms"),
+                    name: Some(&router.service_name(meerkat_config::HostedService::Muc)),
                 }],
                 &features,
             ))

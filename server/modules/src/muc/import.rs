@@ -50,7 +50,7 @@ impl RoomBuilder {
         let mut config = RoomConfig {
             persistent: true,
             public: false,
-            ..RoomConfig::new(settings)
+            ..RoomConfig::basic(settings)
         };
         let protection = var("passwordprotectedroom");
         let password = fields.get(&var("roomsecret"));

@@ -50,10 +50,11 @@ impl Rooms {
             (ns::DISCO_INFO, Type::Get) => {
                 // Pidgin and Movim assume that every `conference/text` service implements XEP-0045.
                 // MUC Light clients check the feature instead.
+                let name = router.service_name(meerkat_config::HostedService::MucLight);
                 let identity = Identity {
                     category: "conference",
                     type_: "muclight",
-                    name: Some("MUC Light"),
+                    name: Some(&name),
                 };
                 let features = [ns::DISCO_INFO, ns::DISCO_ITEMS, ns::RSM, LIGHT];
                 let features = [

@@ -26,15 +26,11 @@ impl Module for Muc {
         registry.on_avatar(self.rooms.clone());
         registry.on_sent_normal(self.rooms.clone());
         registry.on_remote(self.rooms.clone());
-        for (kind, name) in [
-            (HostedService::Muc, "Rooms"),
-            (HostedService::MucLight, "MUC Light"),
-        ] {
+        for kind in [HostedService::Muc, HostedService::MucLight] {
             if self.config.is_enabled(kind) {
                 registry.service(
                     kind,
                     Service {
-                        name,
                         has_rooms: true,
                         ..Service::default()
                     },

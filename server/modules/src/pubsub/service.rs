@@ -42,7 +42,6 @@ impl Module for PubsubService {
             registry.service(
                 HostedService::Pubsub,
                 Service {
-                    name: "PubSub",
                     iq: iq.into_iter().collect(),
                     message: Some(self),
                     ..Service::default()

@@ -15,7 +15,7 @@ use arc_swap::ArcSwap;
 use lru::LruCache;
 use meerkat_base::future::Fut;
 use meerkat_base::time::Millis;
-use meerkat_config::{AuthBackend, Config, Limit};
+use meerkat_config::{AuthBackend, Config, Limit, Network};
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
 use meerkat_router::hooks::{
     AnswerIq, Iq, IqResult, MaybeReady, RegisterAccount, Registrant, Target,
@@ -118,6 +118,12 @@ impl RegisterAccount for Register {
             if !(is_invited || (settings.enabled && settings.open)) {
                 return Err(StanzaError::service_unavailable());
             }
+            let is_allowed = |network: &Network| network.contains(registrant.address);
+            let networks = &settings.networks;
+            if !(is_invited || networks.is_empty() || networks.iter().any(is_allowed)) {
+                return Err(StanzaError::forbidden()
+                    .with_text("registration from your network needs an invitation"));
+            }
             let has_captcha = settings.captcha && !is_invited;
             if !registrant.is_set {
                 return Ok(Some(if has_captcha {
@@ -182,6 +188,7 @@ impl Register {
         }
         tracing::info!(%jid, address = %registrant.address, "registered in band");
         self.welcome(&jid, router).await;
+        self.notify_admins(&jid, registrant, router).await;
         Ok(())
     }
 
@@ -258,22 +265,47 @@ impl Register {
 
     async fn welcome(&self, jid: &BareJid, router: &Arc<Router>) {
         let text = self.live.load().modules.register.welcome_message.clone();
-        if text.is_empty() {
+        if !text.is_empty() {
+            send_from_domain(jid.domain(), Type::None, jid, &text, router).await;
+        }
+    }
+
+    async fn notify_admins(
+        &self,
+        jid: &BareJid,
+        registrant: &Registrant<'_>,
+        router: &Arc<Router>,
+    ) {
+        let config = self.live.load_full();
+        if !config.modules.register.notify_admins {
             return;
         }
-        let Ok(domain) = Jid::new(None, jid.domain(), None) else {
-            return;
+        let invitation = registrant.state.invitation.as_ref();
+        let how = match invitation.map(|(_, invite)| &invite.inviter) {
+            Some(Some(inviter)) => format!(", invited by {inviter}"),
+            Some(None) => ", invited by the operator".to_owned(),
+            None => String::new(),
         };
-        let body = Element::new("body", ns::CLIENT).text(&text);
-        router
-            .send(
-                Stanza::message(Type::None)
-                    .with_from(domain)
-                    .with_to(jid.jid())
-                    .with_child(&body),
-            )
-            .await;
+        let text = format!("{jid} has registered from {}{how}.", registrant.address);
+        for admin in config.general.admins.iter().filter(|admin| *admin != jid) {
+            send_from_domain(jid.domain(), Type::Chat, admin, &text, router).await;
+        }
     }
+}
+
+async fn send_from_domain(
+    domain: &str,
+    type_: Type,
+    to: &BareJid,
+    text: &str,
+    router: &Arc<Router>,
+) {
+    let Ok(domain) = Jid::new(None, domain, None) else {
+        return;
+    };
+    let body = Element::new("body", ns::CLIENT).text(text);
+    let message = Stanza::message(type_).with_from(domain).with_to(to.jid());
+    Box::pin(router.send(message.with_child(&body))).await;
 }
 
 /// Handles requests after authentication, addressed to the user's own domain or account.

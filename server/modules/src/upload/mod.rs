@@ -16,7 +16,6 @@ use meerkat_telemetry::limit::LimitKind;
 use xmpp_core::date::format_utc;
 use xmpp_core::{BareJid, Condition, Element, ErrorType, StanzaError, ns};
 
-const NAME: &str = "HTTP File Upload";
 const PURPOSES: [&str; 3] = [
     "urn:xmpp:http:upload:purpose:0#message",
     "urn:xmpp:http:upload:purpose:0#profile",
@@ -41,7 +40,6 @@ impl Module for Upload {
         registry.service(
             HostedService::Upload,
             Service {
-                name: NAME,
                 iq,
                 ..Service::default()
             },
@@ -71,15 +69,16 @@ impl AnswerIq for Upload {
 impl Upload {
     /// Builds the service's disco#info result (section 3).
     fn info(&self) -> Element {
+        let config = self.live.load();
         let identity = Identity {
             category: "store",
             type_: "file",
-            name: Some(NAME),
+            name: Some(&config.modules.upload.name),
         };
         let features = [ns::DISCO_INFO, ns::DISCO_ITEMS, ns::UPLOAD]
             .into_iter()
             .chain(PURPOSES);
-        let max = self.live.load().modules.upload.max_file_bytes.to_string();
+        let max = config.modules.upload.max_file_bytes.to_string();
         let field = |var: &str, value: &str| {
             let value = Element::new("value", ns::DATA_FORMS).text(value);
             Element::new("field", ns::DATA_FORMS)

@@ -4,6 +4,7 @@
 
 mod account;
 pub mod ad_hoc;
+pub mod audit;
 mod client_features;
 mod delivery;
 mod iq;

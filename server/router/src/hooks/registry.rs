@@ -104,9 +104,9 @@ pub struct ModuleRegistry {
     /// Whether accounts have MAM archives. If so, only archived messages carry a stanza ID.
     pub has_archives: bool,
     /// The disco identities of a domain.
-    pub server_identities: Vec<Identity>,
+    pub server_identities: Vec<Identity<'static>>,
     /// The disco identities of an account.
-    pub account_identities: Vec<Identity>,
+    pub account_identities: Vec<Identity<'static>>,
     /// The disco features of a domain, sorted and without duplicates.
     pub server_features: Vec<&'static str>,
     /// The disco features of an account, sorted and without duplicates.
@@ -116,6 +116,8 @@ pub struct ModuleRegistry {
     /// The operator's ad-hoc commands. Set together with the control socket, after the node is
     /// built.
     pub operator_commands: OnceLock<Arc<dyn Commands>>,
+    /// The audit log, which is set at the same time.
+    pub audit: OnceLock<Arc<dyn super::audit::Audit>>,
     /// The hooks of `sent` and `received` that messages pass through.
     sent_messages: Vec<(&'static str, Arc<dyn OnSent>)>,
     received_messages: Vec<(&'static str, Arc<dyn OnReceived>)>,
@@ -127,20 +129,18 @@ pub struct ModuleRegistry {
 
 /// A disco identity (XEP-0030), with values from the registry of disco categories.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Identity {
+pub struct Identity<'a> {
     /// The category, such as `server`.
     pub category: &'static str,
     /// The type within the category, such as `im`.
     pub type_: &'static str,
     /// The human-readable name, if any.
-    pub name: Option<&'static str>,
+    pub name: Option<&'a str>,
 }
 
 /// A service of each served domain, at its own name. It needs DNS records only for federation.
 #[derive(Default)]
 pub struct Service {
-    /// The name shown in disco.
-    pub name: &'static str,
     /// Whether all stanzas for the service go to [`ModuleRegistry::rooms`].
     pub has_rooms: bool,
     /// IQ handlers by the namespace of the query, including those for disco.
@@ -282,7 +282,7 @@ impl RegistryBuilder {
     }
 
     /// Adds a disco identity to the domain, to each account, or to both.
-    pub fn identity(&mut self, identity: Identity, scope: Scope) {
+    pub fn identity(&mut self, identity: Identity<'static>, scope: Scope) {
         if scope != Scope::Account {
             self.registry.server_identities.push(identity);
         }
@@ -421,7 +421,7 @@ impl ModuleRegistry {
 }
 
 /// Builds a disco#info `<query/>` from identities and features.
-pub fn info(identities: &[Identity], features: &[&str]) -> Element {
+pub fn info(identities: &[Identity<'_>], features: &[&str]) -> Element {
     let identities = identities.iter().map(|identity| {
         Element::new("identity", ns::DISCO_INFO)
             .attr("category", identity.category)

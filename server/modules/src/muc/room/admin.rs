@@ -378,8 +378,8 @@ impl Room {
         Ok(())
     }
 
-    fn apply_affiliation(&mut self, mut occupant: Occupant, note: PresenceDetails) {
-        let affiliation = self.affiliation_of(&occupant.account());
+    pub(super) fn apply_affiliation(&mut self, mut occupant: Occupant, note: PresenceDetails) {
+        let affiliation = self.acting_affiliation(&occupant.account());
         let config = &self.record.config;
         // A moderator who becomes a member keeps the moderator role.
         let min = if affiliation >= occupant.affiliation {

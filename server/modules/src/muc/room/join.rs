@@ -196,7 +196,7 @@ impl Room {
 
     /// Checks the conditions that apply on joining and for as long as the user stays in the room.
     fn check_entry(&self, account: &BareJid, address: &Jid) -> Result<(), StanzaError> {
-        match self.affiliation_of(account) {
+        match self.acting_affiliation(account) {
             Affiliation::Owner => {}
             _ if self.record.locked_until > 0 => {
                 return Err(StanzaError::item_not_found()
@@ -264,7 +264,7 @@ impl Room {
     ) -> Result<(), StanzaError> {
         let wanted = self.record.config.max_occupants.unwrap_or(u32::MAX);
         let max = self.config().modules.muc.occupants.min(wanted) as usize;
-        let beyond = if self.affiliation_of(account) >= Affiliation::Admin {
+        let beyond = if self.acting_affiliation(account) >= Affiliation::Admin {
             EXTRA_ADMIN_OCCUPANTS
         } else {
             0

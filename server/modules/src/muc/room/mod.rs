@@ -27,6 +27,7 @@ mod removal;
 mod replicas;
 mod retract;
 mod review;
+mod server_admins;
 mod stored;
 mod targets;
 mod task;
@@ -174,7 +175,12 @@ impl Room {
                 return self.handle_light_stanza(&actor, stanza, request).await;
             }
             Action::Stanza(stanza) | Action::Command(stanza) => {
-                return self.stanza(&actor, stanza, request).await;
+                let audited = self.audited_action(&actor, stanza);
+                let outcome = self.stanza(&actor, stanza, request).await;
+                if let (Some(action), Some(log)) = (audited, self.router.modules().audit.get()) {
+                    log.record(action, outcome.as_ref().err().map(|error| error.condition));
+                }
+                return outcome;
             }
             Action::Resume => return self.resume(from),
             Action::Create => self.create_for_operator(&from.jid.bare()).await?,
@@ -314,7 +320,11 @@ impl Room {
         let (affiliation, role) = match &occupant {
             _ if is_operator => (Affiliation::Owner, Role::Moderator),
             Some(occupant) => (occupant.affiliation, occupant.role),
-            None => (self.affiliation_of(&jid.bare()), Role::None),
+            // A component can send with an administrator's JID, but has no session.
+            None if request.from.session().is_none() => {
+                (self.affiliation_of(&jid.bare()), Role::None)
+            }
+            None => (self.acting_affiliation(&jid.bare()), Role::None),
         };
         Actor {
             jid,

@@ -42,7 +42,7 @@ impl Room {
 
     /// Returns a new occupant that has no session yet.
     pub(super) fn new_occupant(&self, address: Jid, account: &BareJid, id: &str) -> Occupant {
-        let affiliation = self.affiliation_of(account);
+        let affiliation = self.acting_affiliation(account);
         let role = match self.voices.get(account) {
             Some(Voice::Revoked) => Role::Visitor,
             Some(Voice::Granted(holder)) if holder == id => Role::Participant,

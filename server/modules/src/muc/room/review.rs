@@ -15,11 +15,14 @@ impl Room {
                 .is_listed()
     }
 
-    /// Removes the occupants that are on a block list.
+    /// Removes the occupants that are on a block list, and updates the server's administrators.
     pub(super) fn review_occupants(&mut self) {
         self.reviews = self.rooms.reviews();
         for occupant in self.occupants.values().cloned().collect::<Vec<_>>() {
-            if self.is_listed(&occupant.account()) {
+            let is_owner = self.acting_affiliation(&occupant.account()) == Affiliation::Owner;
+            if is_owner != (occupant.affiliation == Affiliation::Owner) {
+                self.apply_affiliation(Occupant::clone(&occupant), PresenceDetails::default());
+            } else if self.is_listed(&occupant.account()) {
                 let note = PresenceDetails {
                     reason: Some("on a block list".to_owned()),
                     ..PresenceDetails::with_code(301)

@@ -30,6 +30,9 @@ pub const FEATURES: &[&str] = features! {
 
 impl Request {
     pub(super) async fn discover(&mut self, query: &Element) -> Result<Element, StanzaError> {
+        let service_name = self
+            .router
+            .service_name(meerkat_config::HostedService::Pubsub);
         let identity = |type_, name| {
             [Identity {
                 category: "pubsub",
@@ -40,7 +43,7 @@ impl Request {
         let Ok(name) = name_in(query) else {
             return match query.ns() {
                 ns::DISCO_INFO => Ok(info(
-                    &identity("service", Some("PubSub")),
+                    &identity("service", Some(service_name.as_str())),
                     &[&[ns::DISCO_INFO, ns::DISCO_ITEMS], FEATURES].concat(),
                 )),
                 _ => self.list_nodes(Page::parse(query, ENTRIES)?).await,

@@ -16,7 +16,6 @@ use xmpp_core::{Element, StanzaError, ns};
 
 use super::{PushModule, check_size};
 
-const NAME: &str = "Push";
 const WEB: &str = "register-push-web";
 const APNS: &str = "register-push-apns";
 const FCM: &str = "register-push-fcm";
@@ -30,7 +29,6 @@ pub fn service(module: PushModule) -> Service {
         .map(|namespace| (namespace, service.clone()))
         .into();
     Service {
-        name: NAME,
         iq,
         ..Service::default()
     }
@@ -56,10 +54,11 @@ impl AnswerIq for GatewayService {
                     "",
                     &self.0.push.gateway.web.public_key,
                 ));
+                let name = router.service_name(meerkat_config::HostedService::Push);
                 let identity = Identity {
                     category: "pubsub",
                     type_: "push",
-                    name: Some(NAME),
+                    name: Some(&name),
                 };
                 iq.require_get().map(|()| {
                     Some(

@@ -1,0 +1,74 @@
+//! `modules.muc.admins_manage_rooms`: the server's administrators act as owners of every room. The
+//! right is never stored, so it ends with the setting. Its use is audited.
+
+use meerkat_router::hooks::audit::AuditedAction;
+use xmpp_core::{BareJid, Kind, Stanza, Type, ns};
+
+use super::{Actor, FASTENING, Room};
+use crate::muc::affiliation::Affiliation;
+
+impl Room {
+    /// Returns the affiliation with which an account acts in the room.
+    pub(super) fn acting_affiliation(&self, account: &BareJid) -> Affiliation {
+        if self.is_server_admin(account) {
+            Affiliation::Owner
+        } else {
+            self.affiliation_of(account)
+        }
+    }
+
+    fn is_server_admin(&self, account: &BareJid) -> bool {
+        let config = self.rooms.config.load();
+        config.modules.muc.admins_manage_rooms
+            && !self.is_light
+            && config.general.admins.contains(account)
+            && self.router.is_served(account.domain())
+    }
+
+    /// Describes a request for the audit log, if it relies on that right.
+    pub(super) fn audited_action(&self, actor: &Actor, stanza: &Stanza) -> Option<AuditedAction> {
+        if actor.is_operator || actor.affiliation != Affiliation::Owner || !self.exists() {
+            return None;
+        }
+        let caller = actor.jid.bare();
+        let own = self.affiliation_of(&caller);
+        if own == Affiliation::Owner {
+            return None;
+        }
+        // Apps repeat these two at every connection, so they count only in a closed room.
+        let is_excluded = !self.admits(own, self.members.get(&caller));
+        let query = stanza.payload.first().map(|query| query.element());
+        let namespace = query.as_ref().map_or("", |query| query.ns());
+        let command = match (stanza.kind, stanza.type_, namespace) {
+            (Kind::Presence, Type::None, _) if is_excluded && actor.occupant.is_none() => {
+                "room/join"
+            }
+            (Kind::Iq, _, ns::MAM | meerkat_services::archive::MAM_1) if is_excluded => {
+                "room/readArchive"
+            }
+            (Kind::Iq, Type::Get, ns::MUC_OWNER) => "room/readConfiguration",
+            (Kind::Iq, Type::Get, ns::MUC_ADMIN) if is_excluded => "room/readMembers",
+            (Kind::Iq, Type::Set, ns::MUC_OWNER) if has_destroy(query.as_ref()) => "room/destroy",
+            (Kind::Iq, Type::Set, ns::MUC_OWNER | ns::VCARD | ns::COMMANDS) => "room/configure",
+            (Kind::Iq, Type::Set, ns::MUC_ADMIN) => "room/changeMembers",
+            (Kind::Iq, Type::Set, ns::MODERATION | FASTENING) => "room/moderate",
+            (Kind::Message, ..) if super::message::is_subject(stanza) => "room/changeSubject",
+            (Kind::Message, Type::None | Type::Normal, _) if stanza.to.as_ref()?.is_bare() => {
+                "room/admit"
+            }
+            _ => return None,
+        };
+        let items = query.iter().flat_map(|query| query.elements());
+        let named = items.filter_map(|item| item.attribute("jid").or(item.attribute("nick")));
+        let targets = [self.jid.as_str()].into_iter().chain(named);
+        Some(AuditedAction {
+            caller,
+            command,
+            targets: targets.map(str::to_owned).collect(),
+        })
+    }
+}
+
+fn has_destroy(query: Option<&xmpp_core::Element>) -> bool {
+    query.is_some_and(|query| super::child_named(query, "destroy").is_some())
+}
