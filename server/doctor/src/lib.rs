@@ -18,6 +18,7 @@ mod dns;
 mod features;
 mod filter;
 mod groups;
+mod invitation_logo;
 mod listeners;
 mod machine;
 mod probe_client;
@@ -103,6 +104,7 @@ pub fn check_running_server<'a>(
         findings.extend(copies::diagnose(node).await);
         findings.extend(push::diagnose(node));
         findings.extend(turn::diagnose(node).await);
+        findings.extend(invitation_logo::diagnose(config));
         let (groups, lists, uploads) = tokio::join!(
             within_timeout(groups::diagnose(node)),
             within_timeout(spam::diagnose(node)),

@@ -181,15 +181,18 @@ impl Invites {
                 .command_all(&NodeCommand::ReadInvites, ANNOUNCE_TIMEOUT)
                 .await;
         }
-        let page = self
-            .uploads
-            .http_url(&invite.domain)
-            .map(|base| format!("{base}/invite/#{token}"));
+        let page = self.page_url(&invite.domain, &token);
         Ok(InviteLink {
             uri: invite.uri(&token),
             page,
             expires: invite.expires,
         })
+    }
+
+    /// Returns the URL of an invitation's web page, if the server has an HTTP listener.
+    pub fn page_url(&self, domain: &str, token: &str) -> Option<String> {
+        let base = self.uploads.http_url(domain)?;
+        Some(format!("{base}/invite/#{token}"))
     }
 
     /// Validates an invitation and normalizes its username.

@@ -18,6 +18,7 @@ pub mod groups;
 pub mod invites;
 pub mod last_logout;
 pub mod offline_retention;
+pub mod qr_code;
 mod sealed;
 pub mod size_limited_lru;
 pub mod spam;

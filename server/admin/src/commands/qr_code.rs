@@ -1,8 +1,7 @@
-//! A QR code as data, so that a front end can draw it without an encoder of its own.
+//! A QR code in the result of a command.
 
 use std::fmt::{self, Write};
 
-use qrcode::{Color, EcLevel};
 use serde::{Deserialize, Serialize};
 
 /// The width of the light border in the text form, in modules.
@@ -16,13 +15,7 @@ pub(super) struct QrCode(Vec<String>);
 impl QrCode {
     /// Returns `None` if the text is too long for a QR code.
     pub fn encode(text: &str) -> Option<QrCode> {
-        let code = qrcode::QrCode::with_error_correction_level(text, EcLevel::L).ok()?;
-        let digit = |module: &Color| if *module == Color::Dark { '1' } else { '0' };
-        let modules = code.to_colors();
-        let rows = modules.chunks(code.width());
-        Some(QrCode(
-            rows.map(|row| row.iter().map(digit).collect()).collect(),
-        ))
+        meerkat_services::qr_code::rows(text).map(QrCode)
     }
 
     /// The coordinates include the quiet zone.

@@ -1,54 +1,189 @@
-// Shows the invitation whose token is in the URL fragment, and registers with it like any client (XEP-0445).
-const find = (selector) => document.querySelector(selector);
-const showStatus = (text) => (find("#status").textContent = text);
-const escape = (text) => text.replace(/[<>&']/g, (character) => `&#${character.charCodeAt()};`);
-const token = location.hash.slice(1);
+// Shows the invitation or reset link whose token is in the URL fragment, and uses it like any client (XEP-0445).
 
-function register({ websocket, domain, webClient }, username, password) {
-  const socket = new WebSocket(new URL(`..${websocket}`, location).href.replace(/^http/, "ws"), "xmpp");
-  const set = (id, query) => socket.send(`<iq xmlns='jabber:client' type='set' id='${id}'>${query}</iq>`);
-  const end = (text) => {
-    showStatus(text);
-    socket.onclose = null;
-    socket.close();
+/**
+ * @typedef {{uri: string, domain: string, site: string, inviter: string | null, username: string | null,
+ *   resetsPassword: boolean, minPasswordLength: number, expires: string, websocket: string | null,
+ *   webClient: boolean, qrCode: string[] | null}} Invitation
+ * @typedef {{step: string, condition: string, text: string}} Failure
+ */
+
+const TIMEOUT_MS = 30_000;
+const QUIET_ZONE = 4;
+/** The first pattern that matches the user agent selects the app. A download without a name is the app's own site. */
+const APPS = [
+  { name: "Conversations", systems: "Android", agent: /Android/, site: "https://conversations.im", downloads: {
+    "Google Play": "https://play.google.com/store/apps/details?id=eu.siacs.conversations",
+    "F-Droid": "https://f-droid.org/packages/eu.siacs.conversations/" } },
+  { name: "Monal", systems: "iPhone, iPad, Mac", agent: /iPhone|iPad|Macintosh/, site: "https://monal-im.org", downloads: {
+    "App Store": /Macintosh/.test(navigator.userAgent) && navigator.maxTouchPoints < 2
+      ? "https://apps.apple.com/app/id1637078500" : "https://apps.apple.com/app/id317711500" } },
+  { name: "Gajim", systems: "Windows, Linux", agent: /./, site: "https://gajim.org", downloads: { "": "https://gajim.org/download/" } },
+];
+
+/** @type {Record<string, string>} */
+const texts = JSON.parse(document.documentElement.dataset.texts ?? "{}");
+const token = location.hash.slice(1);
+// An iPad reports itself as a Mac.
+const isMobile = /Android|iPhone|iPad/.test(navigator.userAgent) || (/Macintosh/.test(navigator.userAgent) && navigator.maxTouchPoints > 1);
+
+/** @type {(selector: string) => HTMLElement} */
+const find = (selector) => /** @type {HTMLElement} */ (document.querySelector(selector));
+/** @type {(name: string) => HTMLInputElement} */
+const input = (name) => /** @type {HTMLInputElement} */ (find(`#${name}`));
+/** @type {(key: string, value?: string | number) => string} No text has more than one placeholder. */
+const text = (key, value) => texts[key].replace(/\{\w+\}/, () => String(value));
+/** @type {(tag: string, properties: object, ...children: (Node | string)[]) => HTMLElement} */
+const element = (tag, properties, ...children) => {
+  const created = Object.assign(document.createElement(tag), properties);
+  created.append(...children);
+  return created;
+};
+/** @type {(text: string) => string} */
+const escape = (text) => text.replace(/[<>&']/g, (character) => `&#${character.charCodeAt(0)};`);
+
+/** @type {(heading: string, key: string, address?: string) => void} */
+function showHeader(heading, key, address = "") {
+  const [before, after] = texts[key].split("{address}");
+  find("h1").textContent = heading;
+  find("h1").removeAttribute("aria-busy");
+  find("#status").replaceChildren(before, ...(after === undefined ? [] : [element("strong", {}, address), after]));
+}
+
+/** @param {Invitation} invitation */
+function show(invitation) {
+  const { domain, site, inviter, username, resetsPassword, qrCode } = invitation;
+  if (resetsPassword) showHeader(text("resetTitle"), "resetIntro", `${username}@${domain}`);
+  else if (inviter) showHeader(text("title"), "invitedBy", inviter);
+  else showHeader(text("invitedTo", site), "invitedIntro");
+  document.title = find("#site").textContent = site;
+  const format = new Intl.DateTimeFormat(document.documentElement.lang, { dateStyle: "long", timeStyle: "short" });
+  find("#expiry").textContent = text("expires", format.format(new Date(invitation.expires)));
+
+  // On a phone, the app creates the account and is then logged in.
+  const isAppFirst = !invitation.websocket || (isMobile && !resetsPassword);
+  if (isAppFirst) find("main").prepend(find("#app"));
+  find("#app h2").textContent = text(isAppFirst ? "appHeading" : "appAlternative");
+  find("#open").setAttribute("href", invitation.uri);
+  find("#open").classList.toggle("primary", isAppFirst);
+  showApps();
+  if (invitation.websocket) showForm(invitation, isAppFirst);
+  if (qrCode && !isMobile) showCode(qrCode);
+  find("main").hidden = false;
+}
+
+function showApps() {
+  const own = APPS.find(({ agent }) => agent.test(navigator.userAgent)) ?? APPS[0];
+  /** @type {(href: string, label: string, className?: string) => HTMLElement} The invitation stays open in its tab. */
+  const link = (href, label, className = "") => element("a", { href, className, target: "_blank", rel: "noreferrer" }, label);
+  find("#recommended strong").textContent = own.name;
+  find("#recommended .muted").textContent = text("recommended");
+  find(".actions").append(...Object.entries(own.downloads).map(([store, url]) => link(url, store || text("download"), "button")));
+  find("details ul").append(...APPS.filter((app) => app !== own).map(({ name, site, systems }) =>
+    element("li", {}, link(site, name), element("span", { className: "muted" }, systems))));
+}
+
+/** @param {string[]} rows `1` is a dark module. */
+function showCode(rows) {
+  const size = rows.length + 2 * QUIET_ZONE;
+  const runs = rows.flatMap((row, y) => [...row.matchAll(/1+/g)].map((run) => `M${run.index} ${y}h${run[0].length}v1H${run.index}z`));
+  find("#phone svg").setAttribute("viewBox", `${-QUIET_ZONE} ${-QUIET_ZONE} ${size} ${size}`);
+  find("#phone path").setAttribute("d", runs.join(""));
+  find("#phone").hidden = false;
+  document.body.classList.add("with-code");
+}
+
+/** @type {(invitation: Invitation, isAlternative: boolean) => void} */
+function showForm(invitation, isAlternative) {
+  const { username, resetsPassword, minPasswordLength: minLength } = invitation;
+  find("#account h2").textContent = text(resetsPassword ? "resetHeading" : isAlternative ? "formAlternative" : "formHeading");
+  find("#submit").textContent = text(resetsPassword ? "resetSubmit" : "submit");
+  find("#submit").classList.toggle("primary", !isAlternative);
+  find("#domain").textContent = `@${invitation.domain}`;
+  Object.assign(input("username"), { value: username ?? "", readOnly: Boolean(username) });
+  find(".field").classList.toggle("fixed", Boolean(username));
+  if (minLength > 1) Object.assign(input("password"), { minLength, placeholder: text("passwordHint", minLength) });
+  find("#reveal").onclick = () => {
+    const reveals = input("password").type === "password";
+    input("password").type = reveals ? "text" : "password";
+    find("#reveal").textContent = text(reveals ? "hide" : "show");
   };
-  socket.onclose = () => showStatus("The server cannot be reached; try again.");
+  for (const name of ["username", "password"]) input(name).oninput = () => showError(name, "");
+  find("form").onsubmit = async (event) => {
+    event.preventDefault();
+    input("submit").disabled = true;
+    await submit(invitation);
+    input("submit").disabled = false;
+  };
+  find("#account").hidden = false;
+}
+
+/** @type {(field: string, message: string) => void} An empty message clears the error. */
+function showError(field, message) {
+  find(`#${field}-error`).textContent = message;
+  if (field === "form") return;
+  input(field).setAttribute("aria-invalid", String(Boolean(message)));
+  input(field).parentElement?.classList.toggle("invalid", Boolean(message));
+  if (message) input(field).focus();
+}
+
+/** @param {Invitation} invitation */
+async function submit(invitation) {
+  const { domain, minPasswordLength, resetsPassword } = invitation;
+  // A password manager may enter the whole address.
+  const username = input("username").value.trim().toLowerCase().replace(`@${domain}`, "");
+  const password = input("password").value;
+  const isShort = [...password].length < minPasswordLength;
+  showError("form", "");
+  showError("password", !password ? text("passwordMissing") : isShort ? text("passwordShort", minPasswordLength) : "");
+  showError("username", username ? "" : text("usernameMissing"));
+  if (!username || !password || isShort) return;
+
+  const failure = await register(invitation, username, password);
+  if (failure) return showError(...explain(failure));
+  showHeader(text(resetsPassword ? "resetDone" : "done"), "address", `${username}@${domain}`);
+  for (const part of ["#account", "#phone", "#opening", "#expiry"]) find(part).hidden = true;
+  document.body.classList.remove("with-code");
+  find("#app h2").textContent = text("logIn");
+  find("#web").hidden = !invitation.webClient;
+  find("h1").focus();
+}
+
+/** @type {(failure: Failure) => [field: string, message: string]} */
+function explain({ step, condition, text: reason }) {
+  if (condition === "conflict") return ["username", text("usernameTaken")];
+  if (condition === "not-acceptable" && step === "account") {
+    return /^(the|a) password/.test(reason) ? ["password", text("passwordInvalid")] : ["username", text("usernameInvalid")];
+  }
+  if (["item-not-found", "not-allowed"].includes(condition)) return ["form", text("invalid")];
+  return ["form", text("unreachable")];
+}
+
+/** @type {(invitation: Invitation, username: string, password: string) => Promise<Failure | null>} */
+function register({ websocket, domain }, username, password) {
+  const socket = new WebSocket(new URL(`..${websocket}`, location.href).href.replace(/^http/, "ws"), "xmpp");
+  /** @type {(id: string, query: string) => void} */
+  const set = (id, query) => socket.send(`<iq xmlns='jabber:client' type='set' id='${id}'>${query}</iq>`);
   socket.onopen = () => {
     socket.send(`<open xmlns='urn:ietf:params:xml:ns:xmpp-framing' to='${escape(domain)}' version='1.0'/>`);
     set("token", `<preauth xmlns='urn:xmpp:pars:0' token='${escape(token)}'/>`);
   };
-  socket.onmessage = ({ data }) => {
-    const answer = new DOMParser().parseFromString(data, "text/xml");
-    const [error, id] = [answer.querySelector("error"), answer.documentElement.id];
-    if (error) {
-      end(error.querySelector("conflict") ? "That name is taken." : error.textContent || error.firstChild.localName);
-    } else if (id === "token") {
-      set("account", `<query xmlns='jabber:iq:register'><username>${escape(username)}</username><password>${escape(password)}</password></query>`);
-    } else if (id === "account") {
-      end(`Your address is ${username}@${domain}. Log in with it and your password, in any XMPP app.`);
-      find("main").hidden = true;
-      find("#web").hidden = !webClient;
-    }
-  };
+  return new Promise((resolve) => {
+    socket.onclose = () => resolve({ step: "", condition: "", text: "" });
+    setTimeout(() => resolve({ step: "", condition: "", text: "" }), TIMEOUT_MS);
+    socket.onmessage = ({ data }) => {
+      const answer = new DOMParser().parseFromString(data, "text/xml");
+      const [error, step] = [answer.querySelector("error"), answer.documentElement.id];
+      if (error) resolve({ step, condition: error.firstElementChild?.localName ?? "", text: error.textContent ?? "" });
+      else if (step === "account") resolve(null);
+      else if (step === "token") {
+        set("account", `<query xmlns='jabber:iq:register'><username>${escape(username)}</username><password>${escape(password)}</password></query>`);
+      }
+    };
+  }).finally(() => socket.close());
 }
 
-function show(invite) {
-  const greeting = invite.inviter ? `${invite.inviter} invites you` : `You are invited to ${invite.domain}`;
-  showStatus(`${greeting}. The invitation expires on ${new Date(invite.expires).toLocaleString()}.`);
-  find("#open").href = invite.uri;
-  find("main").hidden = false;
-  const form = find("form");
-  form.hidden = !invite.websocket;
-  Object.assign(form.username, { value: invite.username ?? "", readOnly: Boolean(invite.username) });
-  if (invite.minPasswordLength > 1) {
-    Object.assign(form.password, { minLength: invite.minPasswordLength, placeholder: `At least ${invite.minPasswordLength} characters` });
-  }
-  form.onsubmit = (event) => {
-    event.preventDefault();
-    register(invite, form.username.value.trim(), form.password.value);
-  };
-}
-
-const answer = await fetch("details", { method: "POST", body: token });
-if (answer.ok) show(await answer.json());
-else showStatus(await answer.text());
+addEventListener("hashchange", () => location.reload());
+const answer = await fetch("details", { method: "POST", body: token }).catch(() => null);
+if (answer?.ok) show(await answer.json());
+else if (answer && answer.status < 500) showHeader(text("invalidTitle"), "invalid");
+else showHeader(text("unreachableTitle"), "unreachable");

@@ -1,18 +1,20 @@
 //! Web pages: Converse.js, configured for this server, and the landing page for invitations
 //! (XEP-0379 section 3.3).
 
+mod invitation;
+mod translations;
+
 use std::path::PathBuf;
 use std::sync::Arc;
 
 use axum::body::Body;
-use axum::extract::{DefaultBodyLimit, Path, State};
+use axum::extract::{Path, State};
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
-use axum::routing::{get, post};
+use axum::routing::get;
 use axum::{Extension, Router};
 use meerkat_config::{Config, HostedService};
 use serde_json::json;
-use xmpp_core::date::format_utc;
 
 use super::caller::Caller;
 use super::response::{plain_text, set, text};
@@ -25,7 +27,6 @@ const POLICY: &str = "default-src 'self'; script-src 'self' 'wasm-unsafe-eval'; 
 const HTML: &str = "text/html; charset=utf-8";
 const SCRIPT: &str = "text/javascript; charset=utf-8";
 const JSON: &str = "application/json";
-const TOKEN_BYTES: usize = 256;
 
 pub fn router(config: &Config) -> Router<Arc<Site>> {
     let mut router = Router::new();
@@ -35,26 +36,17 @@ pub fn router(config: &Config) -> Router<Arc<Site>> {
             .route("/", get(index))
             .route(
                 "/web-client.js",
-                fixed(SCRIPT, include_str!("pages/web-client.js")),
+                fixed(SCRIPT, include_str!("web-client.js")),
             )
             .route(
                 "/push-worker.js",
-                fixed(SCRIPT, include_str!("pages/push-worker.js")),
+                fixed(SCRIPT, include_str!("push-worker.js")),
             )
             .route("/web-client.json", get(settings))
             .route("/web-client/{*file}", get(file));
     }
     if config.modules.invites.enabled {
-        router = router
-            .route("/invite/", fixed(HTML, include_str!("pages/invite.html")))
-            .route(
-                "/invite/invite.js",
-                fixed(SCRIPT, include_str!("pages/invite.js")),
-            )
-            .route(
-                "/invite/details",
-                post(invitation).layer(DefaultBodyLimit::max(TOKEN_BYTES)),
-            );
+        router = router.merge(invitation::router());
     }
     router
 }
@@ -84,7 +76,7 @@ pub fn web_client_dir(config: &Config) -> Option<PathBuf> {
 
 async fn index(State(site): State<Arc<Site>>) -> Response {
     match web_client_dir(&site.config.load()) {
-        Some(_) => page(HTML, include_str!("pages/index.html")),
+        Some(_) => page(HTML, include_str!("index.html")),
         None => plain_text(
             StatusCode::NOT_FOUND,
             "The web client is not installed. In a checkout, run docker/fetch-web-client to download it",
@@ -140,38 +132,6 @@ async fn file(
     plain_text(StatusCode::NOT_FOUND, "File not found")
 }
 
-/// Returns the details of an invitation. The token is in the page's URL fragment and is sent in a
-/// POST body, so that it appears in no log.
-async fn invitation(State(site): State<Arc<Site>>, token: String) -> Response {
-    let invite = match site.c2s.invites.find(&token).await {
-        Ok(Some(invite)) => invite,
-        Ok(None) => {
-            return plain_text(
-                StatusCode::NOT_FOUND,
-                "This invitation is invalid, expired or used up.",
-            );
-        }
-        Err(_) => {
-            return plain_text(
-                StatusCode::SERVICE_UNAVAILABLE,
-                "The invitation could not be loaded; try again.",
-            );
-        }
-    };
-    let config = site.config.load();
-    let details = json!({
-        "uri": invite.uri(&token),
-        "domain": invite.domain,
-        "inviter": invite.inviter.filter(|_| invite.subscribes),
-        "username": invite.username,
-        "minPasswordLength": config.modules.register.min_password_length,
-        "expires": format_utc(invite.expires),
-        "websocket": (invite.registers && config.modules.websocket.enabled).then_some(websocket::PATH),
-        "webClient": web_client_dir(&config).is_some(),
-    });
-    page(JSON, details.to_string())
-}
-
 fn page(media_type: &'static str, content: impl Into<Body>) -> Response {
     let headers = [
         (header::CONTENT_TYPE, media_type),
@@ -191,6 +151,8 @@ fn media_type(name: &str) -> &'static str {
         Some("wasm") => "application/wasm",
         Some("svg") => "image/svg+xml",
         Some("png") => "image/png",
+        Some("jpg" | "jpeg") => "image/jpeg",
+        Some("webp") => "image/webp",
         Some("mp3") => "audio/mpeg",
         Some("ogg") => "audio/ogg",
         Some(_) => "application/octet-stream",
