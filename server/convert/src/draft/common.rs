@@ -187,6 +187,24 @@ impl Draft {
         }
     }
 
+    /// Subscribes to a real-time block list.
+    pub fn block_list(&mut self, service: &str, node: &str) {
+        let entry = Entry::default().with("service", service).with("node", node);
+        self.push("modules.spam.list", entry);
+    }
+
+    /// Converts a module that blocks strangers, if it is enabled.
+    pub fn refuse_strangers(&mut self, module: &Node) {
+        if module.is_set() {
+            self.restrict("modules.spam.strangers", "refuse");
+            self.note(
+                module,
+                "changed: only strangers on other servers are refused, on all domains; \
+                 local accounts can write to each other, and subscription requests pass",
+            );
+        }
+    }
+
     /// Checks a default of new rooms that keeps strangers out.
     pub fn closed_room_default(&mut self, node: &Node) {
         if node.flag() {

@@ -73,7 +73,9 @@ impl Draft {
         values.dedup();
         if values.len() > 1 && is_listed(MUST_AGREE, key) {
             self.refuse_difference(key);
-        } else if values.len() > 1 && !is_listed("tls.certificates *_paths *.aliases", key) {
+        } else if values.len() > 1
+            && !is_listed("tls.certificates *_paths *.aliases modules.spam.list", key)
+        {
             let preferred = Some(preferred_value(key)).filter(|value| values.contains(value));
             let highest = values
                 .iter()

@@ -24,7 +24,7 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
             "ejabberd_http" => convert_http(host, listener, draft),
             "ejabberd_stun" => draft.note(
                 listener,
-                "lost: Meerkat has no STUN or TURN server; use coturn for calls",
+                "lost: not converted; enable `modules.turn` for calls",
             ),
             module => draft.note(listener, &format!("lost: {module} is not supported")),
         }

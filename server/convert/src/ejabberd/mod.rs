@@ -7,6 +7,7 @@ mod modules;
 mod preprocess;
 mod rules;
 mod services;
+mod spam;
 mod yaml;
 
 use std::path::Path;
@@ -23,7 +24,7 @@ const UNREAD: UnreadKeys = UnreadKeys {
         queue_dir max_fsm_queue oom_* net_ticktime rpc_timeout log_rotate_* log_burst_* sql_* *_sql_schema redis_* *dhfile \
         *ciphers *protocol_options iqdisc language versioning store_current_id assume_mam_usage resend_on_timeout \
         custom_headers file_mode dir_mode oauth_access",
-    restrictive: "ldap_dn_filter jwt_auth_only_rule mod_filter mod_muc_rtbl mod_antispam mod_spam_filter regexp_room_id",
+    restrictive: "ldap_dn_filter jwt_auth_only_rule mod_filter mod_spam_filter regexp_room_id",
 };
 
 /// The copies of the public CAs in ejabberd's two container images.
@@ -133,6 +134,7 @@ impl<'a> Host<'a> {
         self.convert_federation(&mut draft);
         modules::convert(self, &mut draft);
         services::convert(self, &mut draft);
+        spam::convert(self, &mut draft);
         self.explain_replaced_rules(&mut draft);
         // A definition has an effect only through the keys that refer to it.
         for scope in [self.root, self.own, self.appended] {

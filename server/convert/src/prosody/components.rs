@@ -96,6 +96,19 @@ fn convert_muc(host: &Host<'_>, muc: &Host<'_>, draft: &mut Draft) {
             _ => {}
         }
     }
+    if muc.has("muc_rtbl") {
+        let node = muc
+            .option("muc_rtbl_node")
+            .text()
+            .unwrap_or("muc_bans_sha256");
+        match muc.option("muc_rtbl_jid").text() {
+            Some(service) => draft.block_list(service, node),
+            None => draft.refuse(
+                muc.module_entry("muc_rtbl"),
+                "this module needs muc_rtbl_jid",
+            ),
+        }
+    }
     muc.has_any(&["vcard", "vcard_muc", "muc_moderation"]);
     draft.closed_room_default(muc.option("muc_room_default_members_only"));
     draft.closed_room_default(muc.option("muc_room_default_moderated"));

@@ -24,7 +24,7 @@ const UNREAD: UnreadKeys = UnreadKeys {
         statistics* require_encryption s2s_require_encryption access_control_allow_methods access_control_allow_headers \
         access_control_allow_credentials access_control_max_age",
     restrictive: "*_blocklist *_denylist *captcha* register_dnsbl* limit_auth require_* e2e_policy muc_access_control \
-        deny_* host_guard* muc_rtbl* remove_permissions s2s_auth_fingerprint",
+        deny_* host_guard* remove_permissions s2s_auth_fingerprint",
 };
 
 pub fn convert(text: &str, file: &Path) -> Result<Draft, ConvertError> {

@@ -78,6 +78,9 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
              but deleting an account creates none",
         );
     }
+    if host.has("block_strangers") {
+        draft.refuse_strangers(host.module_entry("block_strangers"));
+    }
     convert_archive(host, draft);
     convert_web(host, draft);
     for module in ["turn_external", "turncredentials"] {

@@ -40,6 +40,23 @@ modules:
 }
 
 #[test]
+fn spam_modules_become_lists_and_a_rule_for_strangers() {
+    let result = convert(&with(
+        "modules:
+  mod_muc_rtbl: {}
+  mod_block_strangers: {drop: true}
+  mod_antispam:
+    rtbl_services: [one.example, {two.example: {spam_source_domains_node: domains}}]",
+    ))
+    .unwrap();
+    result.assert_sets(
+        "modules.spam.strangers = 'refuse'
+         modules.spam.list = [{service = 'xmppbl.org'}, {service = 'one.example', node = 'spam_source_domains'}, {node = 'domains'}]",
+    );
+    result.assert_notes("only strangers on other servers");
+}
+
+#[test]
 fn json_is_recognized() {
     let result = convert(
         r#"{"loglevel": "info", "hosts": ["a.example"], "listen": [{"module": "ejabberd_c2s", "port": 5222}]}"#,
@@ -109,12 +126,8 @@ fn restrictions_without_a_counterpart_are_errors() {
             "ip_access",
         ),
         (
-            "modules: {mod_muc_rtbl: {}}",
-            "mod_muc_rtbl: Meerkat cannot",
-        ),
-        (
-            "modules: {mod_antispam: {}}",
-            "mod_antispam: Meerkat cannot",
+            "modules: {mod_antispam: {spam_urls_file: /urls}}",
+            "spam_urls_file: Meerkat cannot",
         ),
         (
             "modules: {mod_muc: {default_room_options: {captcha_protected: true}}}",
@@ -124,7 +137,6 @@ fn restrictions_without_a_counterpart_are_errors() {
             "ca_file: /a.pem\nhost_config: {b.example: {s2s_cafile: /b.pem}}",
             "s2s.ca: differs",
         ),
-        ("modules: {mod_block_strangers: {}}", "mod_block_strangers"),
         (
             "auth_method: ldap\nldap_encrypt: TLS",
             "ldap_encrypt: the value is not valid",

@@ -12,6 +12,17 @@ fn with(more: &str) -> String {
 }
 
 #[test]
+fn spam_modules_become_a_list_and_a_rule_for_strangers() {
+    let result = convert(&with(
+        "modules_enabled = {'block_strangers'}
+         Component 'c.a.example' 'muc' modules_enabled = {'muc_rtbl'} muc_rtbl_jid = 'bans.example'",
+    ));
+    result
+        .unwrap()
+        .assert_sets("modules.spam = {strangers = 'refuse', list = [{service = 'bans.example'}]}");
+}
+
+#[test]
 fn expressions_components_and_old_defaults_are_resolved() {
     let result = convert(&with(
         r#"Component("rooms." .. domain) "muc"
@@ -185,11 +196,7 @@ fn code_and_restrictions_are_errors() {
         ("modules_enabled = {'host_guard'}", "guard: Meerkat cannot"),
         (
             "Component 'c.a.example' 'muc' {modules_enabled = {'muc_rtbl'}}",
-            "muc_rtbl: Meerkat cannot",
-        ),
-        (
-            "muc_rtbl_jid = 'bans.example'",
-            "muc_rtbl_jid: Meerkat cannot",
+            "needs muc_rtbl_jid",
         ),
         (
             "deny_user_invites_by_roles = {'prosody:registered'}",
