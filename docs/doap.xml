@@ -331,7 +331,7 @@
         <xmpp:xep rdf:resource="https://xmpp.org/extensions/xep-0215.html"/>
         <dc:title>External Service Discovery</dc:title>
         <xmpp:version>1.0.0</xmpp:version>
-        <xmpp:note xml:lang="en">If services are configured.</xmpp:note>
+        <xmpp:note xml:lang="en">If the built-in TURN server is enabled, or services are configured.</xmpp:note>
         <meerkat:feature>urn:xmpp:extdisco:1</meerkat:feature>
         <meerkat:feature>urn:xmpp:extdisco:2</meerkat:feature>
       </xmpp:SupportedXep>

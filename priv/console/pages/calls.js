@@ -14,7 +14,7 @@ export function callsPage() {
       ? emptyState("calls", "The relay is off", "Set modules.turn.enabled in the configuration file, and restart.")
       : table(relays, [
         { name: "Node", kind: "wide", cell: ({ node, error }) => twoLines(node, error) },
-        { name: "State", cell: ({ addresses }) => (addresses.length > 0 ? badge("Relaying", "ok") : badge("No address", "failed")) },
+        { name: "State", cell: ({ addresses }) => (addresses[0] ? badge("Relaying", "ok") : badge("No address", "failed")) },
         { name: "Server", cell: ({ host, port }) => host && `${host}:${port}` },
         { name: "Relay addresses", cell: ({ addresses }) => addresses.join(", ") },
         { name: "Ports in use", kind: "number", cell: (row) => `${number(row.allocations)} of ${number(row.capacity)}` },

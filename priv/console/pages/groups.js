@@ -35,7 +35,8 @@ export function groupsPage({ query }) {
       return emptyState("groups", "No groups", "The members of a group find each other, and their room, at their first login.");
     }
     return table(groups, [
-      { name: "Group", cell: (row) => twoLines(h("a", { href: href("groups", `${domain}/${row.name}`) }, row.name), contacts(row)) },
+      { name: "Group",
+        cell: (row) => twoLines(h("a", { href: href("groups", `${domain}/${row.name}`) }, row.name), contacts(row)) },
       { name: "Members", kind: "number", cell: ({ size }) => number(size) },
       { name: "Room", cell: roomLink },
       { name: "State", cell: ({ pending }) => (pending ? badge("Applying", "warning") : badge("Applied", "ok")) },

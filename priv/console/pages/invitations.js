@@ -60,7 +60,8 @@ export function createInvitation(domains, domain) {
       const [username, uses] = [value("username").trim() || null, Number(value("uses"))];
       if (username && uses > 1) throw new Error("An invitation with a reserved username can create only one account.");
       const group = [value("group").trim()].filter(Boolean);
-      const created = await call("invite/create", { domain: value("domain"), username, uses: username ? null : uses, group, qr: true });
+      const link = { domain: value("domain"), username, uses: username ? null : uses, group, qr: true };
+      const created = await call("invite/create", link);
       return () => showInvitation(created, uses);
     },
   });

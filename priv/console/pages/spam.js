@@ -22,7 +22,8 @@ export function spamPage() {
           { name: "Address or domain", cell: ({ jid }) => jid },
           { name: "Effect", cell: ({ allowed }) => (allowed ? badge("Allowed", "ok") : badge("Blocked", "failed")) },
           { name: "Added", cell: ({ added }) => time(added) },
-          { name: "Actions", kind: "actions", cell: ({ jid }) => button("Remove", () => remove(jid), { kind: "quiet", about: jid }) },
+          { name: "Actions", kind: "actions",
+            cell: ({ jid }) => button("Remove", () => remove(jid), { kind: "quiet", about: jid }) },
         ])),
       lists.length > 0 && card({ title: "Shared lists" }, table(lists, [
         { name: "List", kind: "wide", cell: ({ name, error }) => twoLines(name, error) },

@@ -88,9 +88,9 @@ def spawn(command, log, **options):
 class Script:
     """A program of scripts/. It is given its settings as JSON, and tells what happens, a JSON object a line."""
 
-    def __init__(self, name, **settings):
+    def __init__(self, name, prefix=(), **settings):
         self.log, self._taken = Path(tempfile.mkdtemp(prefix=name, dir=FOLDER)) / "log", set()
-        self.process = spawn(["node", SCRIPTS / f"{name}.mjs", json.dumps(settings, default=str)], self.log,
+        self.process = spawn([*prefix, "node", SCRIPTS / f"{name}.mjs", json.dumps(settings, default=str)], self.log,
                              env=os.environ | {"NODE_EXTRA_CA_CERTS": str(CA), "HOME": str(self.log.parent), "TMPDIR": str(FOLDER)})
 
     def told(self, **wanted):

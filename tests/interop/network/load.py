@@ -1,5 +1,5 @@
 """Two servers of one kind on one core under the load tool; the memory of idle streams and of occupants;
-the take-over of rooms; a room with push; PubSub."""
+the take-over of rooms; a room with push; PubSub; the TURN relay; a large group."""
 import asyncio
 import ctypes
 import json
@@ -8,14 +8,18 @@ import re
 import signal
 import statistics
 import time
+import types
 from datetime import datetime
 from pathlib import Path
 
 import lab
+from checks.calls import credentials, enable_turn, uclient
+from checks.groups import create_accounts, until_applied
 from checks.pubsub import NICK
 from checks.rooms import owner_nodes
 from clients import client
 from devices import form
+from namespaces import Namespace
 from servers import BINARY, Ejabberd, Meerkat, Prosody, meerkats
 from wire import JOIN, SM, Scripted, Wire, chat
 
@@ -291,7 +295,53 @@ async def pairs():
         await compare(name, make)
 
 
+async def relayed_packets():
+    """Ten calls of coturn's client to an echo server, in turns through Meerkat and coturn."""
+    peer, server = await Namespace().start(), Meerkat()
+    lab.spawn([*peer.prefix, "turnutils_peer", f"-L{peer.address}"], server.folder / "peer.log")
+    await enable_turn(server, ", allocations_per_account = 99")
+    coturn = types.SimpleNamespace(address=lab.new_host("turn")[1])
+    options = f"-n -L {coturn.address} -E {coturn.address} -a -u user:secret -r lab --no-cli --no-tls --no-dtls --db=turn.db --pidfile=turn.pid"
+    coturn.process = lab.spawn(["turnserver", *options.split(), "--log-file=stdout"], server.folder / "coturn.log")
+    await lab.listens(coturn.address, 3478)
+    logins = {"Meerkat": (server, await credentials(await client(server))), "coturn": (coturn, ("user", "secret"))}
+    for mode, option in (("UDP, channels", ""), ("UDP, indications", "-s"), ("TCP, channels", "-t")):
+        results = {name: [] for name in logins}
+        for name, (relay, login) in list(logins.items()) * 3:
+            began = processor_time(relay)
+            output = await uclient(relay.address, login, f"{option} -c -m 10 -n 2000 -l 1000 -z 2 -e {peer.address}")
+            sent, received = map(int, re.findall(r"tot_send_msgs=(\d+), tot_recv_msgs=(\d+)", output)[-1])
+            results[name].append(f"{(processor_time(relay) - began) / (sent + received):.1f} us ({sent - received} lost)")
+        print(f"{mode}: {results}", flush=True)
+
+
+async def large_group():
+    """The time to give 500 accounts each other as contacts, and the latency of another chat before and meanwhile."""
+    server = await Meerkat().start()
+    members, romeo, juliet = await create_accounts(server, 500), await Wire.to_server(server), await Wire.to_server(server)
+    await asyncio.gather(romeo.log_in("romeo"), juliet.log_in("juliet"))
+
+    async def chat_during(work):
+        times, work = [], asyncio.ensure_future(work)
+        while not work.done():
+            began = time.monotonic()
+            romeo.send(chat(f"juliet@{server.domain}/r", "hello"))
+            await juliet.expect("</message>")
+            times.append((time.monotonic() - began) * 1000)
+            await asyncio.sleep(0.02)
+        await work
+        return f"median {statistics.median(times):.2f} ms, p99 {statistics.quantiles(times, n=100)[-1]:.2f} ms"
+
+    async def add_all():
+        await server.ctl(f"group addMember --domain {server.domain} --name All {' '.join(f'--user {member}' for member in members)}")
+        await until_applied(server, "All", 600)
+    await server.ctl(f"group create --domain {server.domain} --name All --room all@conference.{server.domain}")
+    idle, began = await chat_during(asyncio.sleep(10)), time.monotonic()
+    busy = await chat_during(add_all())
+    print(f"group of 500: {time.monotonic() - began:.1f} s; chat before: {idle}; meanwhile: {busy}", flush=True)
+
+
 async def main(names):
-    for measure in (idle_streams, pairs, occupants, take_over, sleeping_members, many_nodes, last_items):
+    for measure in (idle_streams, pairs, occupants, take_over, sleeping_members, many_nodes, last_items, relayed_packets, large_group):
         if not names or measure.__name__ in names:
             await measure()

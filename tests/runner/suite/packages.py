@@ -11,7 +11,8 @@ OF_PARTS = {
     "lint": ["python3-venv"],
     "unit": ["postgresql-15", "postgresql-client-15", "pgbouncer", "redis-server", "unbound", "curl", "openssl"],
     "interop": ["python3-venv", "openssl", "telnet", "go-sendxmpp", "tmux", "curl", "poezio", "python3-nbxmpp"],
-    "federation": ["python3-venv", "openssl", "curl", "iproute2", "unbound", "prosody", "lua-unbound", "ejabberd"],
+    "federation": ["python3-venv", "openssl", "curl", "iproute2", "unbound", "prosody", "prosody-modules", "lua-unbound",
+                   "ejabberd", "postgresql-15"],
     "migration": ["python3-venv", "postgresql-15", "prosody", "prosody-modules", "lua-unbound", "ejabberd"],
     "postgres": ["python3-venv", "postgresql-15", "postgresql-client-15", "pgbouncer", "openssl"],
     "kill": ["postgresql-15"],
@@ -35,7 +36,7 @@ OF_LONG_PARTS = {
     "migration": ["mariadb-server", "lua-dbi-sqlite3", "lua-dbi-postgresql", "lua-dbi-mysql", "erlang-p1-sqlite3",
                   "erlang-p1-pgsql", "erlang-p1-mysql"],
     "docker": ["slirp4netns", "unbound", "openssl"],
-    "federation": ["postgresql-15", "iptables", "biboumi", "ngircd", "ldnsutils", "slapd", "coturn", "nginx-light", "chromium",
+    "federation": ["procps", "iptables", "biboumi", "ngircd", "ldnsutils", "slapd", "coturn", "nginx-light", "chromium",
                    "firefox-esr", "libmagic1", "dino-im", "xvfb", "xdotool", "dbus-daemon", "libglib2.0-bin"],
 }
 # Where there are newer ones from elsewhere, Debian's would take their place.

@@ -61,9 +61,9 @@ enabled = true
 #[test]
 fn a_key_that_resembles_none_gets_no_suggestion() {
     assert_eq!(
-        error_lines("[general]\nlanguage = \"en\"\n[shaper]\n", &[]),
+        error_lines("[general]\ndialect = \"en\"\n[shaper]\n", &[]),
         [
-            "m.toml:2: general.language: unknown key",
+            "m.toml:2: general.dialect: unknown key",
             "m.toml:3: shaper: unknown key"
         ]
     );

@@ -17,7 +17,7 @@ let problems;
 const control = (role, name) => page.locator(`::-p-aria([name=${JSON.stringify(name)}]${role ? `[role="${role}"]` : ""})`);
 
 const METHODS = {
-  async open(width, height, scheme) {
+  async open(width, height, scheme, agent, language) {
     await page?.close();
     // A new tab has its own sessionStorage.
     page = await browser.newPage();
@@ -27,6 +27,8 @@ const METHODS = {
     // Violations of the Content Security Policy and failed requests are console errors.
     page.on("console", (line) => line.type() === "error" && problems.push(`${line.text()} ${line.location().url}`));
     await page.setViewport({ width, height });
+    if (agent) await page.setUserAgent(agent);
+    if (language) await page.setExtraHTTPHeaders({ "Accept-Language": language });
     await page.emulateMediaFeatures([
       { name: "prefers-color-scheme", value: scheme },
       { name: "prefers-reduced-motion", value: "reduce" },

@@ -74,7 +74,7 @@ def test_domain_token_sees_only_its_domain(site, browser, log_in):
         site.call("muc/createInstantRoom", room=f"{unique('hall')}@conference.{domain}", owner=account.jid)
         report(log_in(account), "paris@example.org", f"reported in {domain}")
     browser.sign_in(site, site.create_token("manage", OTHER_DOMAIN))
-    text = visit_all(browser, ["Overview", "Accounts", "Invitations", "Rooms", "Spam reports", "Domains", "Commands"])
+    text = visit_all(browser, ["Overview", "Accounts", "Groups", "Invitations", "Rooms", "Spam reports", "Domains", "Commands"])
     assert DOMAIN not in text
     assert account.jid in text and f"reported in {OTHER_DOMAIN}" in text and f"@conference.{OTHER_DOMAIN}" in text
     assert "Failed to load" not in browser.visit(f"accounts/{account.jid}")

@@ -231,3 +231,28 @@ def test_account_is_banned_by_keyboard_alone(site, console):
     console.run("type", "duelling\n")
     console.sees("was banned", within="[role=status]#toasts")
     assert site.call("account/getUserDetails", user=tybalt.jid)["banReason"] == "duelling"
+
+
+def test_group_is_created_filled_and_deleted(site, console):
+    name, members = unique("Capulets"), [site.account().jid for _ in range(2)]
+    console.visit(f"groups?domain={DOMAIN}")
+    console.click("New group")
+    console.submit("Create group", {"Name": name})
+    console.click(name, role="link")
+    console.click("Add members")
+    console.submit("Add members", {"Accounts": ", ".join(members)})
+    assert sorted(site.call("group/details", domain=DOMAIN, name=name)["members"]) == sorted(members)
+    console.click("Delete group")
+    console.submit("Delete group")
+    assert site.post("group/details", {"domain": DOMAIN, "name": name}).status == 404
+
+
+def test_sender_is_blocked_and_reset_link_is_created(site, console):
+    console.visit("spam")
+    console.click("New entry")
+    console.submit("Add entry", {"Address or domain": "offers.example"})
+    assert site.call("spam/check", jid="bot@offers.example")["blocked"]
+    console.visit(f"accounts/{site.account().jid}")
+    console.click("Reset link")
+    console.click("Create link")
+    console.sees("Valid once", within="dialog")

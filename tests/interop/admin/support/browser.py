@@ -25,9 +25,9 @@ class Browser:
         assert "error" not in answer, f"{method}{arguments}: {answer['error']}"
         return answer.get("result")
 
-    def open(self, url, size=DESKTOP, scheme="light"):
+    def open(self, url, size=DESKTOP, scheme="light", agent=None, language=None):
         """Opens a URL in a new tab."""
-        self.run("open", *size, scheme)
+        self.run("open", *size, scheme, agent, language)
         self.run("goto", url)
         self.wait_until_loaded()
 

@@ -5,9 +5,9 @@ from xml.sax.saxutils import escape, quoteattr
 from meerkat_tests import http
 
 PAGES = {
-    "": "Overview", "accounts": "Accounts", "invitations": "Invitations", "rooms": "Rooms", "reports": "Spam reports",
-    "domains": "Domains", "federation": "Federation", "cluster": "Cluster", "webhooks": "Webhooks", "jobs": "Jobs",
-    "tokens": "API tokens", "audit": "Audit log", "commands": "Commands",
+    "": "Overview", "accounts": "Accounts", "groups": "Groups", "invitations": "Invitations", "rooms": "Rooms",
+    "reports": "Spam reports", "spam": "Block lists", "domains": "Domains", "federation": "Federation", "calls": "Calls",
+    "cluster": "Cluster", "webhooks": "Webhooks", "jobs": "Jobs", "tokens": "API tokens", "audit": "Audit log", "commands": "Commands",
 }
 
 

@@ -12,15 +12,17 @@ WINDOW = ("xdotool", "search", "--onlyvisible", "--name", "^Dino$")
 
 
 class Dino:
-    def __init__(self, jid):
+    def __init__(self, jid, display=7):
         self.jid, self.home = jid, Path(tempfile.mkdtemp(prefix="dino", dir=lab.FOLDER))
-        self.environment = {"PATH": os.environ["PATH"], "HOME": str(self.home), "DISPLAY": ":7", "GSK_RENDERER": "cairo",
+        self.environment = {"PATH": os.environ["PATH"], "HOME": str(self.home), "DISPLAY": f":{display}", "GSK_RENDERER": "cairo",
                             "GTK_A11Y": "none", "DBUS_SESSION_BUS_ADDRESS": f"unix:path={self.home}/bus", "LANG": "C.UTF-8"}
+        # The lab has no default route, so Dino would go offline whenever another check adds an address.
+        self.environment["GIO_USE_NETWORK_MONITOR"] = "base"
 
     async def start(self):
         # Only the abstract socket, which belongs to the lab's network namespace. Without -noreset, the display
         # refuses connections for a moment whenever its last client has left.
-        self._spawn("Xvfb", ":7", "-screen", "0", "1000x700x24", "-nolock", "-noreset", "-nolisten", "unix")
+        self._spawn("Xvfb", self.environment["DISPLAY"], "-screen", "0", "1000x700x24", "-nolock", "-noreset", "-nolisten", "unix")
         self._spawn("dbus-daemon", "--session", "--address", self.environment["DBUS_SESSION_BUS_ADDRESS"])
         await lab.until(lambda: self._run("xdotool", "getdisplaygeometry"), "the display")
         # The first run creates the database, to which the account is then added.

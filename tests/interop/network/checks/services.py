@@ -133,7 +133,7 @@ async def coturn(settings, relay6):
 @long
 async def the_manuals_coturn_relays_only_to_public_addresses():
     guide = Guide(Path(__file__).resolve().parents[4] / "docs/features/calls.md")
-    [turn], [services] = (guide.take("STUN and TURN", language) for language in ("ini", "toml"))
+    [turn], [services] = (guide.take("An external server", language) for language in ("ini", "toml"))
     # Every peer is an address of this network namespace, with an echo server of this check.
     relay6, public = "2001:db8:70::1", [lab.new_host("peer")[1], "2001:db8:70::2"]
     private = ["10.70.0.1", "100.70.0.1", "169.254.70.1", "172.31.70.1", "192.0.0.70", "192.168.70.1", "198.19.70.1", "240.70.0.1",

@@ -29,7 +29,7 @@ class Machine:
         listeners = ("C2S__0", "C2S__1", "S2S__0", "S2S__1", "COMPONENT__0", "HTTP__0", "HTTP__1", "METRICS__0")
         self.environment = os.environ | {f"MEERKAT__LISTEN__{listener}__IP": self.address for listener in listeners} | {
             "MEERKAT_DATA": str(self.folder), "MEERKAT__TLS__ACME__DIRECTORY": pebble.directory,
-            "MEERKAT__TLS__ACME__CA": str(lab.CA)}
+            "MEERKAT__TLS__ACME__CA": str(lab.CA), "MEERKAT__MODULES__TURN__IP": self.address}
         lab.CLEANUP.get().callback(self._run, "stop")
 
     def _run(self, *words):

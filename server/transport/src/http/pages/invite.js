@@ -9,29 +9,31 @@
 
 const TIMEOUT_MS = 30_000;
 const QUIET_ZONE = 4;
-/** The first pattern that matches the user agent selects the app. A download without a name is the app's own site. */
+// An iPad reports itself as a Mac.
+const isMac = /Macintosh/.test(navigator.userAgent) && navigator.maxTouchPoints < 2;
+const isMobile = /Android|iPhone|iPad|Macintosh/.test(navigator.userAgent) && !isMac;
+/** A download without a name is the app's own site. */
+const DESKTOP_APP = { name: "Gajim", systems: "Windows, Linux", agent: /Windows/, site: "https://gajim.org", downloads: {
+  "": "https://gajim.org/download/" } };
 const APPS = [
   { name: "Conversations", systems: "Android", agent: /Android/, site: "https://conversations.im", downloads: {
     "Google Play": "https://play.google.com/store/apps/details?id=eu.siacs.conversations",
     "F-Droid": "https://f-droid.org/packages/eu.siacs.conversations/" } },
   { name: "Monal", systems: "iPhone, iPad, Mac", agent: /iPhone|iPad|Macintosh/, site: "https://monal-im.org", downloads: {
-    "App Store": /Macintosh/.test(navigator.userAgent) && navigator.maxTouchPoints < 2
-      ? "https://apps.apple.com/app/id1637078500" : "https://apps.apple.com/app/id317711500" } },
-  { name: "Gajim", systems: "Windows, Linux", agent: /./, site: "https://gajim.org", downloads: { "": "https://gajim.org/download/" } },
+    "App Store": `https://apps.apple.com/app/${isMac ? "id1637078500" : "id317711500"}` } },
+  DESKTOP_APP,
 ];
 
 /** @type {Record<string, string>} */
 const texts = JSON.parse(document.documentElement.dataset.texts ?? "{}");
 const token = location.hash.slice(1);
-// An iPad reports itself as a Mac.
-const isMobile = /Android|iPhone|iPad/.test(navigator.userAgent) || (/Macintosh/.test(navigator.userAgent) && navigator.maxTouchPoints > 1);
 
 /** @type {(selector: string) => HTMLElement} */
 const find = (selector) => /** @type {HTMLElement} */ (document.querySelector(selector));
 /** @type {(name: string) => HTMLInputElement} */
 const input = (name) => /** @type {HTMLInputElement} */ (find(`#${name}`));
 /** @type {(key: string, value?: string | number) => string} No text has more than one placeholder. */
-const text = (key, value) => texts[key].replace(/\{\w+\}/, () => String(value));
+const text = (key, value) => (texts[key] ?? key).replace(/\{\w+\}/, () => String(value));
 /** @type {(tag: string, properties: object, ...children: (Node | string)[]) => HTMLElement} */
 const element = (tag, properties, ...children) => {
   const created = Object.assign(document.createElement(tag), properties);
@@ -39,11 +41,11 @@ const element = (tag, properties, ...children) => {
   return created;
 };
 /** @type {(text: string) => string} */
-const escape = (text) => text.replace(/[<>&']/g, (character) => `&#${character.charCodeAt(0)};`);
+const escape = (raw) => raw.replace(/[<>&']/g, (character) => `&#${character.charCodeAt(0)};`);
 
 /** @type {(heading: string, key: string, address?: string) => void} */
 function showHeader(heading, key, address = "") {
-  const [before, after] = texts[key].split("{address}");
+  const [before = "", after] = (texts[key] ?? key).split("{address}");
   find("h1").textContent = heading;
   find("h1").removeAttribute("aria-busy");
   find("#status").replaceChildren(before, ...(after === undefined ? [] : [element("strong", {}, address), after]));
@@ -72,7 +74,7 @@ function show(invitation) {
 }
 
 function showApps() {
-  const own = APPS.find(({ agent }) => agent.test(navigator.userAgent)) ?? APPS[0];
+  const own = APPS.find(({ agent }) => agent.test(navigator.userAgent)) ?? DESKTOP_APP;
   /** @type {(href: string, label: string, className?: string) => HTMLElement} The invitation stays open in its tab. */
   const link = (href, label, className = "") => element("a", { href, className, target: "_blank", rel: "noreferrer" }, label);
   find("#recommended strong").textContent = own.name;
@@ -85,7 +87,8 @@ function showApps() {
 /** @param {string[]} rows `1` is a dark module. */
 function showCode(rows) {
   const size = rows.length + 2 * QUIET_ZONE;
-  const runs = rows.flatMap((row, y) => [...row.matchAll(/1+/g)].map((run) => `M${run.index} ${y}h${run[0].length}v1H${run.index}z`));
+  const runs = rows.flatMap((row, y) =>
+    [...row.matchAll(/1+/g)].map((run) => `M${run.index} ${y}h${run[0].length}v1H${run.index}z`));
   find("#phone svg").setAttribute("viewBox", `${-QUIET_ZONE} ${-QUIET_ZONE} ${size} ${size}`);
   find("#phone path").setAttribute("d", runs.join(""));
   find("#phone").hidden = false;
@@ -176,7 +179,8 @@ function register({ websocket, domain }, username, password) {
       if (error) resolve({ step, condition: error.firstElementChild?.localName ?? "", text: error.textContent ?? "" });
       else if (step === "account") resolve(null);
       else if (step === "token") {
-        set("account", `<query xmlns='jabber:iq:register'><username>${escape(username)}</username><password>${escape(password)}</password></query>`);
+        const fields = `<username>${escape(username)}</username><password>${escape(password)}</password>`;
+        set("account", `<query xmlns='jabber:iq:register'>${fields}</query>`);
       }
     };
   }).finally(() => socket.close());
@@ -187,3 +191,5 @@ const answer = await fetch("details", { method: "POST", body: token }).catch(() 
 if (answer?.ok) show(await answer.json());
 else if (answer && answer.status < 500) showHeader(text("invalidTitle"), "invalid");
 else showHeader(text("unreachableTitle"), "unreachable");
+
+export {};

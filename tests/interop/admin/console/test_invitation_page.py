@@ -1,0 +1,62 @@
+"""The page of invitations and password reset links, in Chromium."""
+import pytest
+from meerkat_tests import http
+from meerkat_tests.server import DOMAIN, unique
+from support.browser import DESKTOP, PHONE
+
+ANDROID = "Mozilla/5.0 (Linux; Android 14; K) AppleWebKit/537.36 Chrome/126.0.0.0 Mobile Safari/537.36"
+IPHONE = "Mozilla/5.0 (iPhone; CPU iPhone OS 17_5 like Mac OS X) AppleWebKit/605.1.15 Version/17.5 Mobile/15E148 Safari/604.1"
+
+
+def page_of(server, link):
+    return f"http://127.0.0.1:{server.http_port}/invite/#{link['uri'].partition('preauth=')[2]}"
+
+
+def test_page_has_the_operators_name_and_logo_and_the_visitors_language(start_server, tmp_path):
+    (logo := tmp_path / "Logo.SVG").write_text("<svg xmlns='http://www.w3.org/2000/svg'/>")
+    server = start_server({"modules": {"invites": {"site_name": "<b>Verona", "logo": str(logo)}}})
+    for accepted, title in (("it", "An invitation"), ("de-AT,en;q=0.5", "Maschinell"), ("fr", "automatique"), ("es", "automática")):
+        page = http.request(server.http_port, "GET", "/invite/", None, {"Accept-Language": accepted}).body.decode()
+        assert title in page and "&#60;b&#62;Verona" in page and "<b>" not in page
+    served = http.request(server.http_port, "GET", "/invite/logo")
+    assert served.body == logo.read_bytes() and "sandbox" in served.headers["content-security-policy"]
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("agent, size, app, first", [(ANDROID, PHONE, "Conversations", "app"), (IPHONE, PHONE, "Monal", "app"),
+                                                     (None, DESKTOP, "Gajim", "account")])
+def test_visitors_platform_comes_first(site, browser, agent, size, app, first):
+    browser.open(page_of(site, site.call("invite/create", domain=DOMAIN)), size=size, agent=agent)
+    assert browser.text("#recommended strong") == app
+    assert browser.evaluate("document.querySelector('section').id") == first
+    assert browser.evaluate("document.querySelector('#phone svg').checkVisibility()") == (size == DESKTOP)
+    assert browser.evaluate("document.documentElement.scrollWidth") <= size[0]
+    assert browser.problems() == []
+
+
+@pytest.mark.long
+def test_errors_stand_beside_their_field(site, browser):
+    browser.open(page_of(site, site.call("invite/create", domain=DOMAIN)), language="de")
+    browser.click("Konto erstellen")
+    browser.sees("Gib ein Passwort ein", within="#password-error")
+    for name, error in ((site.account().jid, "schon vergeben"), ("a b", "ohne Leerzeichen")):
+        browser.fill({"Name": name, "Passwort": "a <long> & 'secret'"})
+        browser.click("Konto erstellen")
+        browser.sees(error, within="#username-error")
+    browser.fill({"Name": (name := unique("paris")).upper()})
+    browser.click("Konto erstellen")
+    browser.sees(f"Deine Adresse ist {name}@{DOMAIN}")
+    assert site.call("account/checkPassword", user=f"{name}@{DOMAIN}", password="a <long> & 'secret'")["correct"]
+
+
+@pytest.mark.long
+def test_reset_link_sets_a_password_once(site, browser):
+    jid = site.account().jid
+    browser.open(page_of(site, site.call("invite/resetPassword", user=jid)), size=PHONE, agent=ANDROID)
+    browser.sees(jid, within="#status")
+    browser.fill({"Password": "remembered"})
+    browser.click("Set password")
+    browser.sees("Your password is changed")
+    assert site.call("account/checkPassword", user=jid, password="remembered")["correct"]
+    browser.run("reload")
+    browser.sees("This link no longer works")
