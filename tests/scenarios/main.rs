@@ -23,7 +23,9 @@ use meerkat_tests::scenario::{notice_panics, run_file};
 ///   consensus.
 /// - If three clients resume concurrently on two nodes, two may find no session to resume
 ///   (`tests/integration/nodes/mod.rs`).
-const ALONE: [&str; 4] = [
+/// - The unused upload slots of another node do not count against the total.
+const ALONE: [&str; 5] = [
+    "upload/total",
     "sasl/failed_logins_of_an_address",
     "sm/resume_count_too_high",
     "sm/all_in_a_hurry",

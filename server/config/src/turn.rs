@@ -26,7 +26,7 @@ settings! {
         /// The addresses at which peers reach the relay ports, one per IP version. Default: the
         /// addresses of `host` in DNS, which are looked up every minute.
         now public_addresses: Vec<IpAddr> = vec![];
-        /// The UDP ports of the relay. Each allocation takes one, and a device makes two to six
+        /// The UDP ports of the relay. Each allocation takes one, and a device creates two to six
         /// allocations while a call is set up.
         restart relay_ports: PortRange = PortRange { first: 50_000, last: 50_099 };
         /// The maximum number of allocations of one account on each node.
@@ -36,6 +36,9 @@ settings! {
         /// Networks to which users may relay although they are not public. Every user can then
         /// reach all UDP services in them.
         now private_peers: Vec<Network> = vec![];
+        /// Networks to which users may not relay although they are public, such as your own other
+        /// IPv6 networks. This overrides `private_peers`.
+        now denied_peers: Vec<Network> = vec![];
     }
 }
 

@@ -97,7 +97,7 @@ words! {
 settings! {
     /// External Service Discovery (XEP-0215): the STUN and TURN servers that clients use for calls.
     pub struct ExternalServices {
-        /// The lifetime of the temporary credentials. Clients request them only at login.
+        /// The lifetime of the temporary credentials. Some clients request them only at login.
         now hours: u32 = 168, in 1..=8_760;
         /// Give TURN credentials to anonymous users too. Anyone can then use the relays.
         now anonymous: bool = false;

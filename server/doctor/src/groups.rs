@@ -24,14 +24,14 @@ fn findings(status: &GroupStatus, node: &Node) -> Vec<Finding> {
         ));
     }
     let register = &config.modules.register;
-    if status.links_everyone
+    if (status.links_everyone || status.admits_everyone)
         && register.enabled
         && register.open
         && config.auth_backend(domain) == AuthBackend::Internal
     {
         findings.push(Finding::warning(
             check(),
-            "anyone can register, and then joins a group of everyone, whose members share their presence",
+            "anyone can register, and then joins a group of everyone, whose members share their presence or a room",
             "delete that group with `meerkatctl group delete`, or set modules.register.open = false",
         ));
     }

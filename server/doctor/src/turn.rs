@@ -1,4 +1,4 @@
-//! Checks the built-in TURN server by making an allocation.
+//! Checks the built-in TURN server by creating an allocation.
 
 use std::net::SocketAddr;
 use std::time::Duration;
@@ -8,7 +8,9 @@ use meerkat_net::dns::is_public;
 use meerkat_net::tls::is_public_name;
 use meerkat_node::Node;
 use meerkat_services::turn::{Holder, RelayReport, Turn};
+use meerkat_transport::turn::is_local;
 use meerkat_transport::turn::probe::{self, ProbeError};
+use tokio::time::timeout;
 
 use super::listeners::local_address;
 
@@ -20,7 +22,7 @@ const BUSY_PERCENT: usize = 80;
 const INSUFFICIENT_CAPACITY: u16 = 508;
 const MORE_PORTS: &str = "widen modules.turn.relay_ports, open them in the firewall, and restart";
 const OWN_ADDRESS: &str =
-    "give modules.turn.host a public address in DNS, or set modules.turn.public_addresses";
+    "set modules.turn.host to a name or address that leads to this node from the internet";
 
 pub(super) async fn diagnose(node: &Node) -> Option<Finding> {
     let turn = node.turn.as_deref()?;
@@ -35,10 +37,18 @@ pub(super) async fn diagnose(node: &Node) -> Option<Finding> {
     let holder = Holder::without_account(node.config().general.hosts.first()?, "doctor")?;
     let credentials = turn.key.issue(&holder, node.router.now() / 1000 + 60)?;
     let server = local_address(turn.listening.get()?.address);
-    let allocated = tokio::time::timeout(TIMEOUT, probe::allocate(server, &credentials)).await;
+    let allocated = timeout(TIMEOUT, probe::allocate(server, &credentials)).await;
     let firewall = format!("allow UDP port {} in this machine's firewall", report.port);
     Some(match allocated {
-        Ok(Ok(relayed)) => assess(node, turn, &report, relayed),
+        Ok(Ok(relayed)) => {
+            let public = SocketAddr::new(relayed.ip(), report.port);
+            let is_reachable = is_local(public.ip()).unwrap_or(false)
+                || matches!(
+                    timeout(TIMEOUT, probe::allocate(public, &credentials)).await,
+                    Ok(Ok(_))
+                );
+            assess(node, turn, &report, relayed, is_reachable)
+        }
         Ok(Err(ProbeError::Refused(INSUFFICIENT_CAPACITY))) => Finding::failed(
             CHECK,
             "no relay port is free, or the node is out of memory or file descriptors",
@@ -52,7 +62,13 @@ pub(super) async fn diagnose(node: &Node) -> Option<Finding> {
     })
 }
 
-fn assess(node: &Node, turn: &Turn, report: &RelayReport, relayed: SocketAddr) -> Finding {
+fn assess(
+    node: &Node,
+    turn: &Turn,
+    report: &RelayReport,
+    relayed: SocketAddr,
+    is_reachable: bool,
+) -> Finding {
     let (host, used, ports) = (&report.host, report.allocations, report.relay_ports.len());
     let seen = format!(
         "{host} relays at {}; {used} of {ports} ports in use",
@@ -75,6 +91,14 @@ fn assess(node: &Node, turn: &Turn, report: &RelayReport, relayed: SocketAddr) -
             CHECK,
             format!("{seen}; that address is not public"),
             OWN_ADDRESS,
+        )
+    } else if !is_reachable {
+        let advice = "check that modules.turn.host leads to this node, and that its UDP ports are \
+                      forwarded; some routers cannot reach their own public address from inside";
+        Finding::warning(
+            CHECK,
+            format!("{seen}; that address did not respond"),
+            advice,
         )
     } else if used * 100 >= ports * BUSY_PERCENT {
         Finding::warning(CHECK, seen, MORE_PORTS)

@@ -15,7 +15,7 @@ pub(super) async fn diagnose(node: &Node) -> Vec<Finding> {
         return Vec::new();
     };
     let percent = usage.bytes.saturating_mul(100) / limit;
-    let seen = format!("uploads use {percent}% of {limit} bytes");
+    let seen = format!("stored uploads use {percent}% of {limit} bytes");
     let advice = "raise modules.upload.total_bytes, lower modules.upload.expire_after_days, or run `meerkatctl upload remove`";
     vec![match percent {
         0..WARNING_PERCENT => Finding::ok(CHECK, seen),

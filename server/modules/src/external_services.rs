@@ -94,9 +94,9 @@ impl ExternalServices {
     fn holder(&self, iq: &Iq<'_>, config: &Config) -> Result<Option<Holder>, StanzaError> {
         match (iq.account(), iq.session) {
             (Some(account), _) => Ok(Some(Holder::account(&account))),
-            (None, Some(_)) if config.modules.external_services.anonymous => Ok(
-                Holder::without_account(iq.from.domain(), iq.from.local().unwrap_or_default()),
-            ),
+            (None, Some(_)) if config.modules.external_services.anonymous => {
+                Ok(Some(Holder::anonymous(iq.from.bare())))
+            }
             (None, Some(_)) if self.turn.is_some() => Ok(None),
             (None, _) => Err(StanzaError::forbidden()
                 .with_text("this service is available only to local accounts")),
@@ -119,7 +119,9 @@ impl ServiceList<'_> {
         if let Some(turn) = self.turn {
             let (own, others) = (turn.report(), turn.other_nodes.load());
             let mut nodes = std::iter::once(&own).chain(others.values());
-            let node = nodes.find(|node| Some(&*node.host) == host).unwrap_or(&own);
+            let node = nodes
+                .find(|node| Some(&*node.host) == host && !node.host.is_empty())
+                .unwrap_or(&own);
             let holder = self.holder.as_ref();
             let credentials = holder.and_then(|holder| turn.key.issue(holder, expires_seconds));
             elements = self.built_in(node, credentials.as_ref());

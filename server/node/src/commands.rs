@@ -5,7 +5,6 @@ use std::time::Duration;
 
 use cluster::NodeId;
 use meerkat_base::future::Fut;
-use meerkat_modules::spam::has_joined_here;
 use meerkat_router::peers::{CommandHandler, NodeCommand};
 use serde::de::DeserializeOwned;
 use serde_json::json;
@@ -29,8 +28,8 @@ impl CommandHandler for Node {
                     json!(applied.await.is_ok())
                 }
                 NodeCommand::ReadSpamLists => json!(self.spam.load(&self.router).await.is_ok()),
-                NodeCommand::HasJoined { account, room } => {
-                    json!(has_joined_here(&account, &room, &self.router))
+                NodeCommand::HasApproached { account, peer } => {
+                    json!(self.spam.has_approached_here(&account, &peer, &self.router))
                 }
                 NodeCommand::ReportRelay => json!(self.turn.as_ref().map(|turn| turn.report())),
                 NodeCommand::ReadCertificates => json!(self.acme.load().await.is_ok()),

@@ -34,13 +34,23 @@ impl Node {
             let peers = self.router.peers();
             let answers = peers.command_all(&NodeCommand::ReportRelay, REPORT_TIMEOUT);
             let reports = answers.await.into_iter().filter_map(|(node, answer)| {
-                Some((node, serde_json::from_str::<RelayReport>(&answer?).ok()?))
+                Some((
+                    node,
+                    serde_json::from_str::<Option<RelayReport>>(&answer?).ok()?,
+                ))
             });
             // A node that is down keeps its address, and its other services may still run.
             let mut known = BTreeMap::clone(&turn.other_nodes.load());
             let members = self.membership.names();
             known.retain(|node, _| members.iter().any(|(member, _)| member == node));
-            known.extend(reports.filter(|(node, _)| *node != self.router.node()));
+            for (node, report) in reports.filter(|(node, _)| *node != self.router.node()) {
+                if let Some(report) = report {
+                    known.insert(node, report);
+                } else if let Some(disabled) = known.get_mut(&node) {
+                    disabled.host.clear();
+                    disabled.addresses.relay.clear();
+                }
+            }
             turn.other_nodes.store(Arc::new(known));
             relay.apply_settings();
             tokio::time::sleep(REPORT_INTERVAL).await;

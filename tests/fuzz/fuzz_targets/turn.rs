@@ -116,6 +116,7 @@ impl Io for Network {
     fn grant(&self, _: &str) -> Option<Grant> {
         Some(Grant {
             holder: 1,
+            is_anonymous: false,
             password: "p".to_owned(),
             is_expired: false,
         })

@@ -36,7 +36,8 @@ class Namespace:
     def add_addresses(self, addresses):
         """Makes it the destination of these addresses."""
         self.shell(" && ".join(f"ip address add {address} dev lo" for address in addresses))
-        lab.shell(" && ".join(f"ip route add {address} via {self.address6 if ':' in address else self.address}" for address in addresses))
+        for address in addresses:
+            lab.shell(f"ip route add {address} via {self.address6 if ':' in address else self.address}")
 
 
 async def behind_nat():

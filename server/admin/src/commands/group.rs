@@ -234,9 +234,12 @@ async fn find_or_create_room(
     domain: &str,
     title: &str,
 ) -> Result<GroupRoom, Refusal> {
-    let (node, jid) = (&admin.node, args::account(room)?);
-    let config = node.config();
+    let (node, config) = (&admin.node, admin.node.config());
     let service = config.service_domain(HostedService::Muc, domain);
+    let jid = args::account(room).map_err(|_| {
+        let why = format!("{room} is not the JID of a room, such as family@{service}");
+        Refusal::new(Code::BadAddress, why)
+    })?;
     if jid.domain() != service || !node.router.has_service_at(&service, HostedService::Muc) {
         let why = format!("{jid} is not a room of the MUC service of {domain}, {service}");
         return Err(Refusal::new(Code::BadAddress, why));

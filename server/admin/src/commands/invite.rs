@@ -184,8 +184,16 @@ async fn create(
     with_qr: bool,
 ) -> Result<NewInvite, Refusal> {
     let domain = args::domain(&domain)?;
+    let groups = group_ids(admin, &domain, groups).await?;
+    if !groups.is_empty() {
+        (admin
+            .node
+            .groups
+            .check_capacity(&domain, groups.keys(), uses))
+        .await?;
+    }
     let invite = Invite {
-        groups: group_ids(admin, &domain, groups).await?,
+        groups,
         domain,
         username,
         uses,
@@ -217,10 +225,11 @@ pub(super) async fn reset_password(
     let account = args::find_account(admin, user).await?;
     let invites = &admin.node.invites;
     let link = invites.create_reset(&account, admin.administrator.clone());
-    Ok(describe(
-        link.await.map_err(Refusal::from_service)?,
-        with_qr,
-    ))
+    let mut link = describe(link.await.map_err(Refusal::from_service)?, with_qr);
+    if account.banned.is_some() {
+        link.message += "\nThe account is banned, so the link works only after `account unbanUser`";
+    }
+    Ok(link)
 }
 
 fn describe(link: InviteLink, with_qr: bool) -> NewInvite {

@@ -5,6 +5,8 @@ mod admin;
 mod clients;
 mod filter;
 mod names;
+mod pages;
+mod rooms;
 mod s3;
 mod service_logins;
 mod spam;
@@ -38,7 +40,8 @@ pub(crate) fn check(config: &Config, tree: &Node) -> Vec<ConfigError> {
     check.filter(config);
     check.spam(config);
     check.turn(config);
-    check.logo(config);
+    check.invitation_page(config);
+    check.rooms(config);
     check.limits(config);
     check.storage(config);
     check.kafka(config);
@@ -498,19 +501,6 @@ impl Check<'_> {
     }
 
     /// A path is appended to `base_url`, so it must not have a query.
-    /// The extension decides the media type.
-    fn logo(&mut self, config: &Config) {
-        let is_image = |file: &std::path::PathBuf| {
-            let extension = file.extension().unwrap_or_default();
-            let known = ["svg", "png", "jpg", "jpeg", "webp"];
-            known.iter().any(|it| extension.eq_ignore_ascii_case(it))
-        };
-        if !config.modules.invites.logo.as_ref().is_none_or(is_image) {
-            let wanted = "a file that ends in .svg, .png, .jpg or .webp";
-            self.malformed("modules.invites.logo", wanted);
-        }
-    }
-
     fn upload(&mut self, config: &Config) {
         let Some(base) = &config.modules.upload.base_url else {
             return;

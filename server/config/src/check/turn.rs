@@ -22,7 +22,10 @@ impl Check<'_> {
         for (index, address) in turn.public_addresses.iter().enumerate() {
             let key = format!("modules.turn.public_addresses[{index}]");
             let mut earlier = turn.public_addresses[..index].iter();
-            if address.is_unspecified() || address.is_multicast() {
+            if address.is_unspecified()
+                || address.is_multicast()
+                || address.to_canonical() != *address
+            {
                 self.malformed(&key, "an address that leads to this node");
             } else if earlier.any(|other| other.is_ipv4() == address.is_ipv4()) {
                 self.malformed(&key, "the only address of its IP version");

@@ -148,7 +148,10 @@ fn errors_name_the_variable() {
 #[test]
 fn variables_without_a_key_are_errors() {
     let unknown = |variable: &str| error_lines("", &[(variable, "x")]).remove(0);
-    assert_eq!(unknown("MEERKAT__FILE"), "MEERKAT__FILE: file: unknown key; the nearest known key is modules.spam.list.file");
+    assert_eq!(
+        unknown("MEERKAT__FILE"),
+        "MEERKAT__FILE: file: unknown key; the nearest known key is modules.spam.list.file"
+    );
     assert_eq!(unknown("MEERKAT__"), "MEERKAT__: unknown key");
     assert_eq!(
         unknown("MEERKAT___FILE"),

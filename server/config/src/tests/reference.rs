@@ -26,12 +26,14 @@ fn uncommented(toml: &str) -> String {
     toml.lines().map(line).collect()
 }
 
-/// Returns the reference with all keys set, except the cluster cookie, which excludes certificates.
+/// Returns the reference with all keys set, except the cluster cookie, which excludes certificates,
+/// and a block list's file, which excludes its service.
 #[cfg(feature = "full")]
 fn all_set() -> String {
     let text = uncommented(&reference());
     assert!(text.contains("cookie = \"...\"\n"));
     text.replace("cookie = \"...\"\n", "")
+        .replace("file = \"/etc/meerkat/spam.txt\"\n", "")
 }
 
 #[test]

@@ -50,8 +50,8 @@ pub fn run(
         console.print_line(&format!("Wrote {}", plan.file.display()))?;
         if !with_turn && !options.no_turn {
             console.print_line(
-                "Warning: another program has the TURN port, so the relay for calls stays off. Announce \
-                 that program in [[modules.external_services.services]], or enable [modules.turn].",
+                "Warning: port 3478 is in use, so the relay for calls is disabled. Announce the other TURN \
+                 server in [[modules.external_services.services]], or stop it and enable [modules.turn].",
             )?;
         }
     } else {

@@ -1,5 +1,5 @@
-//! Refuses spam from other servers before it is routed (docs/features/spam.md). Stanzas from local
-//! senders never reach this module.
+//! Refuses spam from other servers before it is routed (docs/features/spam.md). Stanzas between
+//! local users never reach this module.
 //!
 //! `screening` decides on a stanza, `known` finds out whether an account knows a sender, and
 //! `subscriber` keeps the lists of PubSub services current.
@@ -24,7 +24,7 @@ use tokio::sync::Notify;
 
 use crate::muc::Rooms;
 use first_contacts::FirstContacts;
-pub use known::has_joined_here;
+use known::RecentPeers;
 
 /// The interval at which the lists are read, for files and in case a notification was missed.
 const READ_EVERY: Duration = Duration::from_secs(60);
@@ -37,6 +37,7 @@ pub struct SpamFilter {
     live: Arc<ArcSwap<Config>>,
     rooms: Arc<Rooms>,
     first_contacts: FirstContacts,
+    recent: RecentPeers,
     /// Notified when this node has changed a stored list, or has reloaded its configuration.
     changed: Notify,
     /// Notified when the configured lists may have changed.
@@ -51,6 +52,7 @@ impl SpamFilter {
             live,
             rooms,
             first_contacts: FirstContacts::default(),
+            recent: RecentPeers::default(),
             changed: Notify::new(),
             reconfigured: Notify::new(),
         }
@@ -98,6 +100,7 @@ impl Module for SpamFilter {
     }
 
     fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
+        registry.on_outgoing(self.clone());
         registry.on_incoming(self);
     }
 }

@@ -13,7 +13,6 @@ use meerkat_telemetry::spam::SpamReason;
 use xmpp_core::{BareJid, Element, Jid, Kind, Stanza, StanzaError, Type, ns};
 
 use super::SpamFilter;
-use super::known::{has_joined, knows};
 use crate::muc::affiliation::Affiliation;
 use crate::muc::operator::StoredRoom;
 
@@ -78,7 +77,7 @@ impl OnReceived for SpamFilter {
 }
 
 impl SpamFilter {
-    fn guards_strangers(&self) -> bool {
+    pub(super) fn guards_strangers(&self) -> bool {
         let settings = &self.live.load().modules.spam;
         settings.strangers == Strangers::Refuse || settings.first_contacts_per_hour != Limit::None
     }
@@ -109,8 +108,14 @@ impl SpamFilter {
             self.decide_for_room(stanza, from, standing, is_silent, router)
                 .await?
         } else if to.local().is_some() && router.is_served(to.domain()) {
+            // A headline is neither stored nor bounced.
+            if stanza.type_ == Type::Headline && is_plain_event(stanza) {
+                return Ok(Verdict::Pass);
+            }
             let invitations = invitations(stanza);
-            let inviter = invitations.first().and_then(|it| it.attribute("from"));
+            let is_from_room = from.is_bare() && stanza.type_ != Type::Chat;
+            let invitation = invitations.first().filter(|_| is_from_room);
+            let inviter = invitation.and_then(|it| it.attribute("from"));
             let attempt = Attempt {
                 sender: from,
                 standing,
@@ -128,7 +133,7 @@ impl SpamFilter {
             Decision::Pass => return Ok(Verdict::Pass),
             Decision::Strip => {
                 let payload = &mut routed.stanza.payload;
-                payload.retain(|child| !matches!(child.name, "status" | "body"));
+                payload.retain(|child| !matches!(child.name, "status" | "body" | "nick"));
                 return Ok(Verdict::Pass);
             }
             Decision::Refuse(reason) => reason,
@@ -158,12 +163,13 @@ impl SpamFilter {
         let inviter = attempt.inviter.as_ref();
         if let Some(inviter) = inviter
             && self.lists.standing(inviter, router).is_listed()
-            && !knows(recipient, &inviter.bare(), router).await?
+            && !self.knows(recipient, &inviter.bare(), router).await?
         {
             return Ok(Decision::Refuse(SpamReason::Listed));
         }
         let is_listed = attempt.standing.is_listed();
-        if !(is_listed || self.guards_strangers()) || knows(recipient, &sender, router).await? {
+        if !(is_listed || self.guards_strangers()) || self.knows(recipient, &sender, router).await?
+        {
             return Ok(Decision::Pass);
         }
         // A room can name any inviter, so that excuses no listed room, and a local inviter must
@@ -171,12 +177,15 @@ impl SpamFilter {
         if is_listed {
             return Ok(Decision::Refuse(SpamReason::Listed));
         }
-        if let Some(inviter) = inviter.map(Jid::bare)
-            && (knows(recipient, &inviter, router).await?
-                || (router.is_served(inviter.domain())
-                    && has_joined(&inviter, &sender, router).await))
-        {
-            return Ok(Decision::Pass);
+        if let Some(inviter) = inviter.map(Jid::bare) {
+            let is_vouched_for = if router.is_served(inviter.domain()) {
+                self.has_approached(&inviter, &sender, router).await
+            } else {
+                self.knows(recipient, &inviter, router).await?
+            };
+            if is_vouched_for {
+                return Ok(Decision::Pass);
+            }
         }
         let config = self.live.load();
         let settings = &config.modules.spam;
@@ -235,18 +244,22 @@ impl SpamFilter {
     }
 }
 
-/// Returns `None` for a stanza that always passes: an answer, the end of a relationship, or a
-/// PubSub event without a body.
+/// Returns `None` for a stanza that always passes: an answer, or the end of a relationship.
 fn approach(stanza: &Stanza) -> Option<Approach> {
-    let payload = &stanza.payload;
     match (stanza.kind, stanza.type_) {
         (_, Type::Error | Type::Result) => None,
         (_, Type::Unavailable | Type::Unsubscribe | Type::Unsubscribed) => None,
         (_, Type::Subscribe) => Some(Approach::Request),
-        (Kind::Presence | Kind::Iq, _) | (_, Type::Groupchat) => Some(Approach::Other),
-        _ if payload.has("event", ns::PUBSUB_EVENT) && !payload.has("body", ns::CLIENT) => None,
-        _ => Some(Approach::Message),
+        (Kind::Message, _) if !is_plain_event(stanza) => Some(Approach::Message),
+        _ => Some(Approach::Other),
     }
+}
+
+/// Returns whether a message has a PubSub event, and nothing else that an app would show.
+fn is_plain_event(stanza: &Stanza) -> bool {
+    let is_metadata = |name| matches!(name, "headers" | "delay" | "addresses" | "no-store");
+    stanza.payload.has("event", ns::PUBSUB_EVENT)
+        && (stanza.payload.children()).all(|it| it.ns == ns::PUBSUB_EVENT || is_metadata(it.name))
 }
 
 /// Returns the `<invite/>` elements of a message to or from a room.

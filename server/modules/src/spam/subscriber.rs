@@ -20,6 +20,8 @@ use super::SpamFilter;
 
 /// A fetch also finds the events that were lost.
 const FETCH_EVERY: Duration = Duration::from_secs(6 * 3_600);
+/// The events of this server's own PubSub service do not pass the hook for incoming stanzas.
+const FETCH_LOCAL_EVERY: Duration = Duration::from_secs(60);
 const RETRY: Backoff = Backoff::new(Duration::from_secs(10), Duration::from_secs(3_600));
 /// The interval at which a node checks whether it owns the lists.
 const CHECK_EVERY: Duration = Duration::from_secs(5);
@@ -49,7 +51,12 @@ impl SpamFilter {
                     }
                     let pause = if self.refresh(list, &config.general.hosts[0], &router).await {
                         backoff.reset();
-                        FETCH_EVERY
+                        let is_local = list.service.as_ref().is_some_and(|it| router.is_ours(it));
+                        if is_local {
+                            FETCH_LOCAL_EVERY
+                        } else {
+                            FETCH_EVERY
+                        }
                     } else {
                         backoff.next_delay()
                     };
@@ -205,6 +212,7 @@ async fn fetch(
         }
         after = last;
     }
+    let reader = reader.unless_all_invalid()?;
     let (added, removed) = (&reader.entries - &before, &before - &reader.entries);
     stored.change(&key, &added, &removed).await?;
     Ok(reader.invalid)

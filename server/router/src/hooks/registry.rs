@@ -75,6 +75,8 @@ pub struct ModuleRegistry {
     pub sent_normal: Vec<Arc<dyn OnSent>>,
     /// Hooks for stanzas from other servers and components, before their recipient is looked up.
     pub incoming: Vec<Arc<dyn OnReceived>>,
+    /// The hooks that observe stanzas to other servers.
+    pub outgoing: Vec<Arc<dyn OnSent>>,
     /// Hooks for stanzas to served domains.
     pub received: Vec<(&'static str, Arc<dyn OnReceived>)>,
     /// Hooks for delivered messages.
@@ -186,6 +188,11 @@ impl RegistryBuilder {
     /// Registers a hook for every stanza from another server or a component, whatever its address.
     pub fn on_incoming(&mut self, hook: Arc<dyn OnReceived>) {
         self.registry.incoming.push(hook);
+    }
+
+    /// Registers a hook that observes stanzas to other servers. Its verdict is ignored.
+    pub fn on_outgoing(&mut self, hook: Arc<dyn OnSent>) {
+        self.registry.outgoing.push(hook);
     }
 
     /// Registers a hook for stanzas to served domains.

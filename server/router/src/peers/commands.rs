@@ -32,12 +32,12 @@ pub enum NodeCommand {
     ApplyGroups(BareJid),
     /// Reload the block lists against spam.
     ReadSpamLists,
-    /// Report whether one of the node's sessions of an account has directed presence to a room.
-    HasJoined {
+    /// Report whether an account has joined or written to a remote JID through this node.
+    HasApproached {
         /// The local account.
         account: BareJid,
-        /// The room on another server.
-        room: BareJid,
+        /// The user or room on another server.
+        peer: BareJid,
     },
     /// Describe the node's TURN server.
     ReportRelay,

@@ -213,6 +213,30 @@ impl Groups {
         .await
     }
 
+    /// Checks that `count` new accounts could join these groups now.
+    pub async fn check_capacity(
+        &self,
+        domain: &str,
+        names: impl Iterator<Item = &String>,
+        count: u32,
+    ) -> Result<(), GroupError> {
+        let in_domain = self.store.count_accounts(domain).await?;
+        let mut all = self.read(domain).await?;
+        let before = all.most_contacts(in_domain);
+        for name in names {
+            let group = listed_group(&mut all, name)?;
+            if group.members.len() + count as usize > MAX_MEMBERS {
+                return Err(GroupError::TooLarge);
+            }
+            let jid = |number: u32| BareJid::new(Some(&number.to_string()), "invited.invalid").ok();
+            let invited = (0..count).filter_map(jid);
+            group
+                .members
+                .extend(invited.map(|jid| (jid, meerkat_storage::AccountNumber(0))));
+        }
+        self.check_contacts(before, all.most_contacts(in_domain + u64::from(count)))
+    }
+
     /// Removes accounts from a group, all or none.
     pub async fn remove_members(
         &self,

@@ -107,7 +107,15 @@ impl EntryReader {
                 self.add(&entry, Some(index + 1))?;
             }
         }
-        Ok(self)
+        self.unless_all_invalid()
+    }
+
+    /// Fails if there are only invalid entries, as in the error page of a failed download.
+    pub fn unless_all_invalid(mut self) -> Result<Self, ListError> {
+        match self.invalid.take_if(|_| self.entries.is_empty()) {
+            Some(error) => Err(error),
+            None => Ok(self),
+        }
     }
 }
 

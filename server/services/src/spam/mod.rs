@@ -53,7 +53,7 @@ pub struct LoadedList {
     file_state: Option<(SystemTime, u64)>,
 }
 
-/// What the lists say about a sender.
+/// The status of a sender in the lists.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Standing {
     /// No list has the sender.

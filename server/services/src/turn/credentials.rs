@@ -8,6 +8,8 @@
 //!
 //! TURN sends the username in cleartext, so it must not reveal the holder.
 
+use std::sync::Arc;
+
 use aws_lc_rs::hmac;
 use meerkat_config::Secret;
 use meerkat_router::Router;
@@ -18,6 +20,8 @@ use xmpp_core::BareJid;
 
 use crate::sealed::Sealed;
 
+/// Marks the number of a holder without an account. No account has such a high number.
+const WITHOUT_ACCOUNT: u64 = 1 << 63;
 /// Hides the length of the JID.
 const PADDING_BYTES: usize = 64;
 /// Keeps the username below the 509 bytes of RFC 8489 section 14.3.
@@ -28,7 +32,7 @@ const MAX_HOLDER_BYTES: usize = 5 * PADDING_BYTES;
 pub struct Holder {
     /// Identifies the holder for its quota.
     pub number: u64,
-    /// An account, or a served domain for a holder without one.
+    /// An account, an anonymous user, or a served domain.
     pub jid: BareJid,
 }
 
@@ -57,25 +61,48 @@ impl Holder {
         }
     }
 
-    /// Returns a holder without an account, such as an anonymous user. Each name has its own quota.
+    /// Returns the holder that stands for an anonymous user.
+    pub fn anonymous(jid: BareJid) -> Holder {
+        let number = number_without_account(jid.as_str());
+        Holder { number, jid }
+    }
+
+    /// Returns a holder for whom the operator vouches. Each name has its own quota.
     pub fn without_account(domain: &str, name: &str) -> Option<Holder> {
-        let hash = Sha256::digest(format!("{name}@{domain}"));
         Some(Holder {
-            // No account has such a high number.
-            number: u64::from_be_bytes(*hash.first_chunk()?) | 1 << 63,
+            number: number_without_account(name),
             jid: BareJid::new(None, domain).ok()?,
         })
     }
 
+    /// Returns whether this is an anonymous user.
+    pub fn is_anonymous(&self) -> bool {
+        self.number & WITHOUT_ACCOUNT != 0 && self.jid.local().is_some()
+    }
+
     /// Returns whether the holder may still use the relay.
-    pub async fn is_active(&self, router: &Router) -> Result<bool, StoreError> {
+    pub async fn is_active(&self, router: &Arc<Router>) -> Result<bool, StoreError> {
         let is_served = router.is_served(self.jid.domain());
         if !is_served || self.jid.local().is_none() {
             return Ok(is_served);
         }
+        if self.is_anonymous() {
+            let is_allowed = router
+                .federation()
+                .config()
+                .modules
+                .external_services
+                .anonymous;
+            return Ok(is_allowed && !router.cluster().find(&self.jid).is_empty());
+        }
         let account = router.accounts().find(&self.jid).get().await?;
         Ok(account.is_some_and(|account| account.number.0 == self.number && !account.banned))
     }
+}
+
+fn number_without_account(name: &str) -> u64 {
+    let start = Sha256::digest(name).first_chunk().copied();
+    u64::from_be_bytes(start.unwrap_or_default()) | WITHOUT_ACCOUNT
 }
 
 impl CredentialKey {

@@ -62,7 +62,9 @@ pub(crate) fn families(text: &str) -> BTreeMap<String, Family> {
 fn page() -> BTreeMap<String, Family> {
     let metrics = Arc::new(Metrics::default());
     metrics.set_certificates([("/tls.crt".to_owned(), 1_792_224_000..1_800_000_000)]);
-    metrics.spam.set_lists([("spam.txt".to_owned(), 1, 1)].into_iter());
+    metrics
+        .spam
+        .set_lists([("spam.txt".to_owned(), 1, 1)].into_iter());
     metrics.committed(7, std::time::Duration::from_millis(3));
     metrics.committed(9_000, std::time::Duration::from_secs(30));
     for operation in [

@@ -109,7 +109,9 @@ fn everything() -> Arc<Metrics> {
     let metrics = Arc::new(Metrics::default());
     metrics.set_certificates([("/tls.crt".to_owned(), 1_792_224_000..1_800_000_000)]);
     metrics.events.webhooks.register("crm");
-    metrics.spam.set_lists([("spam.txt".to_owned(), 1, 1)].into_iter());
+    metrics
+        .spam
+        .set_lists([("spam.txt".to_owned(), 1, 1)].into_iter());
     metrics.replica.set(Some(ReplicaStatus::default()));
     Operation::ALL
         .iter()

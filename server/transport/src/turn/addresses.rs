@@ -1,5 +1,6 @@
 //! Finds the addresses of this node's relay.
 
+use std::collections::BTreeSet;
 use std::net::IpAddr;
 
 use meerkat_config::Config;
@@ -10,35 +11,50 @@ use super::peers::is_local;
 
 /// Returns the addresses for the current configuration. A failed lookup keeps the `former` ones.
 pub async fn find(config: &Config, former: &Addresses) -> Addresses {
+    let host = host(config);
+    let error = match resolve(config, &host).await {
+        Ok(found) if found.is_empty() => format!("{host} has no address in DNS"),
+        Ok(found) => return select(config, found),
+        Err(cause) => format!("failed to look up {host}: {cause}"),
+    };
+    let keeps_former = config.modules.turn.public_addresses.is_empty() && !former.relay.is_empty();
+    let known = if keeps_former {
+        former.clone()
+    } else {
+        select(config, Vec::new())
+    };
+    Addresses {
+        error: Some(error),
+        ..known
+    }
+}
+
+/// Combines the configured addresses with those of `host`.
+pub fn select(config: &Config, mut resolved: Vec<IpAddr>) -> Addresses {
     let settings = &config.modules.turn;
-    let (mut own, mut error) = (settings.public_addresses.clone(), None);
-    if own.is_empty() {
-        let host = host(config);
-        match resolve(config, &host).await {
-            Ok(found) if found.is_empty() => error = Some(format!("{host} has no address in DNS")),
-            Ok(found) => own = found,
-            Err(cause) => error = Some(format!("failed to look up {host}: {cause}")),
-        }
-    }
-    if error.is_some() && !former.relay.is_empty() {
-        return Addresses {
-            error,
-            ..former.clone()
-        };
-    }
-    own.sort_unstable();
     let listening = Some(settings.ip).filter(|ip| !ip.is_unspecified());
+    resolved.sort_unstable();
     let best = |is_ipv4: bool| {
-        let candidates = own.iter().copied().filter(|it| it.is_ipv4() == is_ipv4);
+        let candidates = resolved
+            .iter()
+            .copied()
+            .filter(|it| it.is_ipv4() == is_ipv4);
         // A name for a whole cluster has the addresses of the other nodes too.
         candidates.min_by_key(|it| (!is_public(*it), !is_local(*it).unwrap_or(false)))
     };
-    let mut relay: Vec<_> = [true, false].into_iter().filter_map(best).collect();
+    let mut relay = settings.public_addresses.clone();
+    if relay.is_empty() {
+        relay.extend([true, false].into_iter().filter_map(best));
+    }
     if relay.is_empty() {
         relay.extend(listening);
     }
-    own.extend(listening);
-    Addresses { relay, own, error }
+    let own = relay.iter().copied().chain(resolved).chain(listening);
+    Addresses {
+        own: BTreeSet::from_iter(own).into_iter().collect(),
+        relay,
+        error: None,
+    }
 }
 
 /// DNS comes first, because /etc/hosts often maps the machine's own name to 127.0.1.1.

@@ -4,6 +4,7 @@
 //! delay chat. Accounts and DNS are queried on the main runtime.
 
 mod addresses;
+mod local_networks;
 mod peers;
 pub mod probe;
 mod protocol;
@@ -21,9 +22,10 @@ use std::time::Duration;
 use meerkat_base::task::{RuntimeThread, Task};
 use meerkat_config::{Config, Limit};
 use meerkat_router::Router;
-use meerkat_services::turn::Turn;
+use meerkat_services::turn::{Addresses, Turn};
 use parking_lot::Mutex;
 use peers::PeerPolicy;
+pub use peers::is_local;
 use protocol::{
     AccountQuery, AccountState, Client, Io, Limits, MAX_MESSAGE_BYTES, Refusal, Seconds, Server,
     Via,
@@ -133,7 +135,8 @@ impl Relay {
         let sockets = &mut self.state.lock().server.io;
         let (config, own) = (self.turn.live.load(), self.turn.report());
         let others = self.turn.other_nodes.load();
-        sockets.policy = PeerPolicy::new(&own, others.values(), &config.modules.turn.private_peers);
+        let (settings, local) = (&config.modules.turn, &sockets.local_networks);
+        sockets.policy = PeerPolicy::new(&own, others.values(), settings, local);
         sockets.limits = limits(&config);
         sockets.relay_addresses = own.addresses.relay;
     }
@@ -142,6 +145,12 @@ impl Relay {
         loop {
             let former = self.turn.addresses.load_full();
             let config = self.turn.live.load_full();
+            let local_networks = local_networks::read().await;
+            self.state.lock().server.io.local_networks = local_networks;
+            // Configured addresses need not wait for a slow name server.
+            if former.relay.is_empty() && !config.modules.turn.public_addresses.is_empty() {
+                self.set_addresses(addresses::select(&config, Vec::new()));
+            }
             let found = Box::pin(addresses::find(&config, &former)).await;
             match &found.error {
                 Some(error) if former.error.is_none() => {
@@ -153,11 +162,15 @@ impl Relay {
                 _ => {}
             }
             let delay = (found.error.as_ref()).map_or(LOOKUP_INTERVAL, |_| LOOKUP_RETRY_DELAY);
-            self.turn.addresses.store(Arc::new(found));
-            self.apply_settings();
-            self.state.lock().server.io.listen_at_relay_addresses();
+            self.set_addresses(found);
             let _ = timeout(delay, self.reloaded.notified()).await;
         }
+    }
+
+    fn set_addresses(&self, addresses: Addresses) {
+        self.state.lock().server.io.listen_at(addresses.own.clone());
+        self.turn.addresses.store(Arc::new(addresses));
+        self.apply_settings();
     }
 
     async fn sweep(&self) {

@@ -5,7 +5,7 @@ use std::io::{self, ErrorKind};
 use std::net::{IpAddr, Ipv6Addr, SocketAddr, UdpSocket};
 use std::ops::RangeInclusive;
 
-use meerkat_config::Network;
+use meerkat_config::{Network, Turn};
 use meerkat_net::dns::is_public;
 use meerkat_services::turn::RelayReport;
 
@@ -16,6 +16,9 @@ use super::protocol::Route;
 pub struct PeerPolicy {
     nodes: Vec<NodeAddress>,
     private: Vec<Network>,
+    denied: Vec<Network>,
+    /// Public networks that count as private.
+    local: Vec<Network>,
     listening_port: u16,
 }
 
@@ -30,7 +33,8 @@ impl PeerPolicy {
     pub fn new<'a>(
         own: &'a RelayReport,
         others: impl Iterator<Item = &'a RelayReport>,
-        private: &[Network],
+        settings: &Turn,
+        local: &[Network],
     ) -> PeerPolicy {
         let others = others.map(|report| (report, Route::Network));
         let reports = std::iter::once((own, Route::Local)).chain(others);
@@ -45,7 +49,9 @@ impl PeerPolicy {
         });
         PeerPolicy {
             nodes: nodes.collect(),
-            private: private.to_vec(),
+            private: settings.private_peers.clone(),
+            denied: settings.denied_peers.clone(),
+            local: local.to_vec(),
             listening_port: own.port,
         }
     }
@@ -57,7 +63,7 @@ impl PeerPolicy {
         if nodes.peek().is_some() {
             return nodes.any(|node| node.relay_ports.is_some());
         }
-        self.is_listed(peer) || is_public_peer(peer) && is_local(peer).is_ok_and(|local| !local)
+        self.is_listed(peer) || self.is_outside(peer) && is_local(peer).is_ok_and(|local| !local)
     }
 
     /// Decides on a packet.
@@ -72,7 +78,7 @@ impl PeerPolicy {
         let is_allowed = if self.is_listed(peer.ip()) {
             peer.port() != self.listening_port
         } else {
-            is_public_peer(peer.ip())
+            self.is_outside(peer.ip())
         };
         if is_allowed && peer.port() != 0 {
             Route::Network
@@ -86,8 +92,16 @@ impl PeerPolicy {
     }
 
     fn is_listed(&self, peer: IpAddr) -> bool {
-        is_unicast(peer) && self.private.iter().any(|network| network.contains(peer))
+        is_unicast(peer) && contains(&self.private, peer) && !contains(&self.denied, peer)
     }
+
+    fn is_outside(&self, peer: IpAddr) -> bool {
+        is_public_peer(peer) && !contains(&self.local, peer) && !contains(&self.denied, peer)
+    }
+}
+
+fn contains(networks: &[Network], peer: IpAddr) -> bool {
+    networks.iter().any(|network| network.contains(peer))
 }
 
 /// Returns whether an address belongs to this machine. Nothing is sent.
@@ -152,7 +166,12 @@ mod tests {
             report("198.51.100.1", "10.0.0.3", 60_000..=60_099),
         ];
         let private = Vec::from_iter(private.iter().map(|it| it.parse().expect("a network")));
-        let policy = PeerPolicy::new(&own, others.iter(), &private);
+        let settings = Turn {
+            private_peers: private,
+            denied_peers: vec!["203.0.113.66".parse().expect("a network")],
+            ..Turn::default()
+        };
+        let policy = PeerPolicy::new(&own, others.iter(), &settings, &[]);
         let route = |peer: &str| policy.route(peer.parse().expect("an address"));
         peers.split_whitespace().map(route).collect()
     }
@@ -173,8 +192,8 @@ mod tests {
     fn nodes_are_peers_only_at_their_relay_ports() {
         let everything = ["0.0.0.0/0", "::/0"];
         let closed = "198.51.100.1:3478 198.51.100.1:50100 198.51.100.2:53 10.0.0.1:50000
-            [2001:db8::2]:50000 0.0.0.0:53 [::ffff:198.51.100.1]:53";
-        assert_eq!(routes(&everything, closed), [Route::Forbidden; 7]);
+            [2001:db8::2]:50000 0.0.0.0:53 [::ffff:198.51.100.1]:53 203.0.113.66:53";
+        assert_eq!(routes(&everything, closed), [Route::Forbidden; 8]);
         assert_eq!(
             routes(
                 &[],

@@ -1,4 +1,4 @@
-//! A minimal TURN client, with which `doctor` makes an allocation.
+//! A minimal TURN client, with which `doctor` creates an allocation.
 
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
@@ -14,7 +14,7 @@ use tokio::net::UdpSocket;
 use turn_types::attribute::{Lifetime, RequestedTransport, XorRelayedAddress};
 use turn_types::message::{ALLOCATE, REFRESH};
 
-/// The reason why no allocation was made.
+/// The reason why no allocation was created.
 #[derive(Debug, thiserror::Error)]
 pub enum ProbeError {
     /// The socket has failed, or the port is closed.
@@ -36,7 +36,7 @@ pub(super) struct Signature<'a> {
     pub nonce: Nonce,
 }
 
-/// Makes an allocation over UDP, deletes it, and returns its address. The caller sets the timeout.
+/// Creates an allocation over UDP, deletes it, and returns its address. The caller sets the timeout.
 pub async fn allocate(
     server: SocketAddr,
     credentials: &Credentials,

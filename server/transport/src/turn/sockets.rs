@@ -9,6 +9,7 @@ use ahash::HashMap;
 use aws_lc_rs::hmac;
 use meerkat_base::rate_limit::window::RateLimit;
 use meerkat_base::task::Task;
+use meerkat_config::Network;
 use meerkat_router::Router;
 use meerkat_services::turn::Turn;
 use meerkat_telemetry::turn::TurnRefusal;
@@ -34,8 +35,9 @@ pub struct Sockets {
     pub limits: Limits,
     pub policy: PeerPolicy,
     pub relay_addresses: Vec<IpAddr>,
+    pub local_networks: Vec<Network>,
     pub streams: HashMap<u64, Outbox>,
-    /// The configured listener first, then those of [`Sockets::listen_at_relay_addresses`].
+    /// The configured listener first, then those of [`Sockets::listen_at`].
     listeners: Vec<OpenSocket>,
     relay_ports: HashMap<u16, OpenSocket>,
     requests_per_source: RateLimit,
@@ -99,6 +101,7 @@ impl Sockets {
             limits,
             policy: PeerPolicy::default(),
             relay_addresses: Vec::new(),
+            local_networks: Vec::new(),
             streams: HashMap::default(),
             listeners: Vec::new(),
             relay_ports: HashMap::default(),
@@ -115,14 +118,13 @@ impl Sockets {
         self.listeners.push(listener);
     }
 
-    /// Gives each local relay address a listener of its own. A socket on all addresses responds from
+    /// Gives each local one of these addresses a listener of its own. A socket on all addresses responds from
     /// the machine's primary address, which a client of a floating address would discard.
-    pub fn listen_at_relay_addresses(&mut self) {
+    pub fn listen_at(&mut self, mut wanted: Vec<IpAddr>) {
         let Some(main) = self.listeners.first() else {
             return;
         };
         let (all, shared) = (main.address, main.socket.clone());
-        let mut wanted = self.relay_addresses.clone();
         let is_covered = |ip: &IpAddr| all.ip().is_unspecified() && (all.is_ipv6() || ip.is_ipv4());
         wanted.retain(|ip| is_covered(ip) && is_local(*ip).unwrap_or(false));
         self.listeners
@@ -250,6 +252,7 @@ impl Io for Sockets {
         let (holder, credentials) = self.context.turn.key.open(username)?;
         Some(Grant {
             holder: holder.number,
+            is_anonymous: holder.is_anonymous(),
             password: credentials.password,
             is_expired: credentials.expires_seconds <= self.context.router.now() / 1000,
         })

@@ -81,6 +81,7 @@ impl Io for Recorder {
     fn grant(&self, username: &str) -> Option<Grant> {
         Some(Grant {
             holder: username.parse().ok()?,
+            is_anonymous: username == "0",
             password: "secret".to_owned(),
             is_expired: self.is_expired,
         })
@@ -333,6 +334,14 @@ fn quota_and_ports_limit_allocations_until_one_ends() {
     assert!(test.allocate(client(5)).is_ok());
     test.server.handle_timeout(600);
     assert_eq!(test.server.io.ports.len(), 1);
+}
+
+#[test]
+fn anonymous_users_get_half_of_the_ports() {
+    let mut test = Fixture::new();
+    test.username = "0";
+    assert!(test.allocate(client(1)).is_ok() && test.allocate(client(2)).is_ok());
+    assert_eq!(test.allocate(client(3)), Err(486));
 }
 
 #[test]

@@ -15,7 +15,8 @@ def page_of(server, link):
 def test_page_has_the_operators_name_and_logo_and_the_visitors_language(start_server, tmp_path):
     (logo := tmp_path / "Logo.SVG").write_text("<svg xmlns='http://www.w3.org/2000/svg'/>")
     server = start_server({"modules": {"invites": {"site_name": "<b>Verona", "logo": str(logo)}}})
-    for accepted, title in (("it", "An invitation"), ("de-AT,en;q=0.5", "Maschinell"), ("fr", "automatique"), ("es", "automática")):
+    languages = {"it": "An invitation", "de-AT,en;q=0.5": "Maschinell", "fr": "automatique", "es": "automática"}
+    for accepted, title in languages.items():
         page = http.request(server.http_port, "GET", "/invite/", None, {"Accept-Language": accepted}).body.decode()
         assert title in page and "&#60;b&#62;Verona" in page and "<b>" not in page
     served = http.request(server.http_port, "GET", "/invite/logo")
@@ -40,10 +41,10 @@ def test_errors_stand_beside_their_field(site, browser):
     browser.click("Konto erstellen")
     browser.sees("Gib ein Passwort ein", within="#password-error")
     for name, error in ((site.account().jid, "schon vergeben"), ("a b", "ohne Leerzeichen")):
-        browser.fill({"Name": name, "Passwort": "a <long> & 'secret'"})
+        browser.fill({"Benutzername": name, "Passwort": "a <long> & 'secret'"})
         browser.click("Konto erstellen")
         browser.sees(error, within="#username-error")
-    browser.fill({"Name": (name := unique("paris")).upper()})
+    browser.fill({"Benutzername": (name := unique("paris")).upper()})
     browser.click("Konto erstellen")
     browser.sees(f"Deine Adresse ist {name}@{DOMAIN}")
     assert site.call("account/checkPassword", user=f"{name}@{DOMAIN}", password="a <long> & 'secret'")["correct"]

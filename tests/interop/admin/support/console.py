@@ -7,7 +7,8 @@ from meerkat_tests import http
 PAGES = {
     "": "Overview", "accounts": "Accounts", "groups": "Groups", "invitations": "Invitations", "rooms": "Rooms",
     "reports": "Spam reports", "spam": "Block lists", "domains": "Domains", "federation": "Federation", "calls": "Calls",
-    "cluster": "Cluster", "webhooks": "Webhooks", "jobs": "Jobs", "tokens": "API tokens", "audit": "Audit log", "commands": "Commands",
+    "cluster": "Cluster", "webhooks": "Webhooks", "jobs": "Jobs", "tokens": "API tokens", "audit": "Audit log",
+    "commands": "Commands",
 }
 
 

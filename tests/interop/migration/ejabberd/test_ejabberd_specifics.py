@@ -82,7 +82,8 @@ def test_shared_groups_are_contacts_of_those_who_saw_them(move):
 
 def test_shared_groups_become_groups(move):
     groups = move.target.ctl("group", "list", "--domain", DOMAIN).replace(", pending", "")
-    assert groups.splitlines() == ["Capulets  2 members, shown to Монтекки", "Монтекки  2 members, shown to Capulets and Монтекки"]
+    assert groups.splitlines() == ["Capulets  2 members, shown to Монтекки",
+                                   "Монтекки  2 members, shown to Capulets and Монтекки"]
 
 
 def test_ban_keeps_its_reason(move):

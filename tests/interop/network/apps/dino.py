@@ -22,7 +22,8 @@ class Dino:
     async def start(self):
         # Only the abstract socket, which belongs to the lab's network namespace. Without -noreset, the display
         # refuses connections for a moment whenever its last client has left.
-        self._spawn("Xvfb", self.environment["DISPLAY"], "-screen", "0", "1000x700x24", "-nolock", "-noreset", "-nolisten", "unix")
+        self._spawn("Xvfb", self.environment["DISPLAY"], "-screen", "0", "1000x700x24", "-nolock", "-noreset",
+                    "-nolisten", "unix")
         self._spawn("dbus-daemon", "--session", "--address", self.environment["DBUS_SESSION_BUS_ADDRESS"])
         await lab.until(lambda: self._run("xdotool", "getdisplaygeometry"), "the display")
         # The first run creates the database, to which the account is then added.

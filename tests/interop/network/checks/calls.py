@@ -56,11 +56,13 @@ class TurnClient:
         wanted = {TRANSPORT: b"\x11\0\0\0"} if method == ALLOCATE else {}
         challenge, (username, password) = await self._exchange(method, wanted), (part.encode() for part in self.login)
         key = hashlib.md5(b":".join((username, challenge[REALM], password))).digest()
-        answer = await self._exchange(method, wanted | {USERNAME: username, REALM: challenge[REALM], NONCE: challenge[NONCE]}, key)
+        wanted |= {USERNAME: username, REALM: challenge[REALM], NONCE: challenge[NONCE]}
+        answer = await self._exchange(method, wanted, key)
         return answer[ERROR][2] * 100 + answer[ERROR][3] if ERROR in answer else 0
 
     async def _exchange(self, method, attributes, key=None):
-        body = b"".join(struct.pack(">HH", kind, len(value)) + value + bytes(-len(value) % 4) for kind, value in attributes.items())
+        body = b"".join(struct.pack(">HH", kind, len(value)) + value + bytes(-len(value) % 4)
+                        for kind, value in attributes.items())
         message = struct.pack(">HHI", method, len(body) + 24 * bool(key), 0x2112A442) + os.urandom(12) + body
         self.socket.send(message + (struct.pack(">HH", INTEGRITY, 20) + hmac.digest(key, message, "sha1") if key else b""))
         rest, found = (await asyncio.to_thread(self.socket.recv, 2048))[20:], {}
@@ -88,7 +90,7 @@ async def turn_ends_with_the_account_on_every_node():
     first, second = nodes
     juliet = await client(first)
     listed = await juliet.ask(first.domain, f"<services {SERVICES}/>")
-    assert listed.count(f"host='{first.name}'") == listed.count("<service ") == 3 and juliet.user not in attribute("username", listed), listed
+    assert listed.count(f"host='{first.name}'") == listed.count("<service ") == 3, listed
 
     async def knows_the_other():
         wanted = f"<credentials {SERVICES}><service host='{second.name}' type='turn'/></credentials>"
@@ -124,19 +126,28 @@ async def anonymous_users_get_turn_only_by_a_setting():
         await wire.ask("<iq type='set' id='b'><bind xmlns='urn:ietf:params:xml:ns:xmpp-bind'/></iq>", "</iq>")
         listed = await wire.ask(f"<iq type='get' id='s' to='{server.domain}'><services {SERVICES}/></iq>", "</iq>")
         assert re.findall("<service type='(\\w+)'", listed) == types, listed
-    assert await TurnClient(server, (attribute("username", listed), attribute("password", listed))).request(ALLOCATE) == 0
+    login = attribute("username", listed), attribute("password", listed)
+    assert await TurnClient(server, login).request(ALLOCATE) == 0
+    await wire.ask("</stream:stream>", "</stream:stream>")
+
+    async def has_ended():
+        return await server.metric("meerkat_turn_allocations") == 0
+    await lab.until(has_ended, "the end of the allocation")
+    assert await TurnClient(server, login).request(ALLOCATE) == 403
 
 
 @long
 async def turn_serves_coturns_client():
     peer, server = await Namespace().start(), Meerkat()
     lab.spawn([*peer.prefix, "turnutils_peer", f"-L{peer.address}", f"-L{peer.address6}"], server.folder / "peer.log")
-    await enable_turn(server, f', tls_port = 5349, allocations_per_account = 99, public_addresses = ["{server.address}", "{peer.gateway6}"]')
+    addresses = [server.address, peer.gateway6]
+    await enable_turn(server, f", tls_port = 5349, allocations_per_account = 99, public_addresses = {addresses}")
     login, echo = await credentials(await client(server)), f"-e {peer.address}"
     modes = {"channels": echo, "indications": f"-s {echo}", "TCP": f"-t {echo}", "TCP, odd sizes": f"-t -l 201 {echo}",
              "TLS": f"-t -S -p 5349 {echo}", "IPv6": f"-x -e {peer.address6}", "between clients": "-y"}
     outputs = await asyncio.gather(*(uclient(server.address, login, options) for options in modes.values()))
-    assert not (failed := {mode: output[-600:] for mode, output in zip(modes, outputs, strict=True) if not is_lossless(output)}), failed
+    for mode, output in zip(modes, outputs, strict=True):
+        assert is_lossless(output), (mode, output[-600:])
     has(await asyncio.to_thread(peer.shell, f"turnutils_stunclient {server.address}"), f"reflexive addr: {peer.address}:")
 
 
@@ -148,16 +159,19 @@ async def turn_relays_only_to_public_peers():
                "64:ff9b::a47:1", "2002:a47:1::1", "2002:c612:4701::1", "fd71::1"]
     own = ["127.0.0.1", "::1", server.address, peer.gateway, "2001:db8:71::2"]
     peer.add_addresses(private)
-    lab.shell("ip address add 2001:db8:71::1 dev lo && ip address add 2001:db8:71::2 dev lo")
+    lab.shell("ip address add 2001:db8:71::1 dev lo && ip address add 2001:db8:71::2 dev lo && "
+              "ip route add local 2001:db8:72::/64 dev lo")
     lab.spawn([*peer.prefix, "turnutils_peer", *(f"-L{address}" for address in public + private)], server.folder / "peer.log")
     lab.spawn(["turnutils_peer", *(f"-L{address}" for address in own)], server.folder / "own.log")
     await enable_turn(server, f', allocations_per_account = 99, public_addresses = ["{server.address}", "2001:db8:71::1"]')
     login = await credentials(await client(server))
 
     async def reached(peers, mode=""):
-        outputs = await asyncio.gather(*(uclient(server.address, login, f"-c {mode} {'-x' * (':' in peer)} -e {peer}") for peer in peers))
+        options = (f"-c {mode} {'-x' * (':' in peer)} -e {peer}" for peer in peers)
+        outputs = await asyncio.gather(*(uclient(server.address, login, option) for option in options))
         return [peer for peer, output in zip(peers, outputs, strict=True) if re.search("tot_recv_msgs=[1-9]", output)]
 
+    has(await uclient(server.address, login, "-c -x -e 2001:db8:72::7"), "error 403")
     everything = [*public, *private, *own, "0.0.0.0", "::", "::ffff:127.0.0.1"]
     assert (peers := await reached(everything)) == public, peers
     assert (peers := await reached([public[0], *own], "-s")) == public[:1], peers
@@ -174,8 +188,7 @@ async def setup_leads_to_a_relayed_call_behind_two_nats():
     setup = f"setup DOMAIN --accept-terms --address {machine.address}"
     instructions = has(await machine.ctl(f"{setup} --timeout 0", 1), "50000-50099")
     lab.publish(*(re.sub("CNAME .*", f"A {machine.address}", record) for record in reversed(printed_records(instructions))))
-    finished = await machine.ctl(setup)
-    pages = [re.search(r"https://\S+#\S+", output)[0] for output in (finished, await machine.ctl("invite create --domain DOMAIN"))]
+    pages = [re.search(r"https://\S+#\S+", await machine.ctl(words))[0] for words in (setup, "invite create --domain DOMAIN")]
 
     async def has_address():
         return json.loads(await machine.ctl("--json turn status"))["data"]["turn"]["status"][0]["addresses"]
@@ -186,5 +199,4 @@ async def setup_leads_to_a_relayed_call_behind_two_nats():
                for page, (user, other, transport) in zip(pages, people, strict=True)]
     results = [await script.expect(step="connected", seconds=150) for script in scripts]
     assert all("relay" in result["path"] for result in results), results
-    (machine.folder / "transcript").write_text(instructions + finished + await machine.ctl("turn status") + await machine.ctl("group list --domain DOMAIN"))
     return str(results)

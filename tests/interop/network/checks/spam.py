@@ -61,7 +61,8 @@ async def spam_lists_of_prosody():
     rooms = {f"hall@conference.{owner.server.domain}": owner for owner in (juliet, await client(judge))}
     for room, owner in rooms.items():
         assert await join(owner, room)
-        membership = f"<query xmlns='http://jabber.org/protocol/muc#admin'><item affiliation='member' jid='{member.jid}'/></query>"
+        entry = f"<item affiliation='member' jid='{member.jid}'/>"
+        membership = f"<query xmlns='http://jabber.org/protocol/muc#admin'>{entry}</query>"
         await owner.ask(room, membership, "type='result'", type="set")
         assert [await join(party, room) for party in (spammer, member, honest)] == [False, True, True], room
 
@@ -114,6 +115,32 @@ async def strangers_are_refused_until_they_are_known():
 
 
 @short
+async def a_stranger_cannot_pass_for_a_known_sender():
+    server, remote = await Meerkat('modules.spam.strangers = "refuse"').start(), await Scripted().start()
+    juliet, nurse = await client(server), await client(server)
+    await befriend(juliet, nurse)
+    juliet.send(f"<message to='{remote.jid}' type='chat'><received xmlns='urn:xmpp:receipts' id='1'/></message>")
+    answers = await remote.stream()
+    await answers.expect("received")
+    invitation = f"<x xmlns='http://jabber.org/protocol/muc#user'><invite from='{nurse.jid}'/></x>"
+    event = "<event xmlns='http://jabber.org/protocol/pubsub#event'/>"
+    attempts = [("chat", "<body>offer</body>"), ("groupchat", "<body>offer</body>"), ("normal", invitation),
+                ("normal", f"{event}<x xmlns='jabber:x:conference' jid='offer@b.example'/>")]
+    wire = await remote.call(server)
+    for number, (kind, payload) in enumerate(attempts):
+        wire.send(f"<message type='{kind}' id='try{number}' from='{remote.jid}' to='{juliet.full}'>{payload}</message>")
+        has(await answers.expect("</error>"), f"try{number}", "service-unavailable")
+
+    # The reply to a message passes although no archive has that message.
+    await juliet.ask(None, "<prefs xmlns='urn:xmpp:mam:2' default='never'/>", "type='result'", type="set")
+    juliet.send(chat(remote.jid, "question"))
+    await answers.expect("question")
+    wire.send(chat(juliet.jid, "answer", remote.jid))
+    await juliet.expect("answer")
+    assert not juliet.find("id='try")
+
+
+@short
 async def first_contacts_are_limited():
     server, remote = await Meerkat("modules.spam.first_contacts_per_hour = 2").start(), await Scripted().start()
     users, wire = [await client(server) for _ in range(3)], await remote.call(server)
@@ -137,12 +164,15 @@ async def a_flood_from_a_listed_domain_leaves_no_trace():
     def stanzas(sender):
         return (chat(phone.jid, "offer", sender) + chat(f"nobody@{server.domain}", "offer", sender)
                 + f"<presence type='subscribe' from='{sender}' to='{phone.jid}'/>"
-                + f"<message from='{sender}' to='{phone.jid}'><x xmlns='jabber:x:conference' jid='a@b.example'/></message>"
+                + f"<message from='{sender}' to='{phone.jid}'><x xmlns='jabber:x:conference' jid='a@b.example'/>"
+                + "<event xmlns='http://jabber.org/protocol/pubsub#event'/></message>"
                 + f"<iq type='get' id='v' from='{sender}' to='{phone.jid}'><vCard xmlns='vcard-temp'/></iq>")
     (await flooder.call(server)).send("".join(stanzas(f"bot{number}@{flooder.domain}/r") for number in range(2000)))
-    rooms = await Wire.secured(server.address, 5269, header("server", to=f"conference.{server.domain}", from_=flooder.domain), server.domain, flooder.pem)
+    head = header("server", to=f"conference.{server.domain}", from_=flooder.domain)
+    rooms = await Wire.secured(server.address, 5269, head, server.domain, flooder.pem)
     await rooms.authenticate("EXTERNAL")
-    rooms.send("".join(f"<presence from='bot{number}@{flooder.domain}/r' to='{room}/n{number}'>{JOIN}</presence>" for number in range(500)))
+    rooms.send("".join(f"<presence from='bot{number}@{flooder.domain}/r' to='{room}/n{number}'>{JOIN}</presence>"
+                       for number in range(500)))
 
     async def has_refused_all():
         return await server.metric('meerkat_spam_refused_total{reason="listed"}') >= 10_500

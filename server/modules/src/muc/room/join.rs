@@ -240,7 +240,8 @@ impl Room {
         address: &Jid,
         x: &Element,
     ) -> Result<(), StanzaError> {
-        if !self.record.config.password.is_empty() && !self.has_password(x) {
+        let is_open = self.record.config.password.is_empty() || self.has_password(x);
+        if !is_open && !self.is_server_admin(account) {
             return Err(
                 StanzaError::not_authorized().with_text("the room's password is missing or wrong")
             );

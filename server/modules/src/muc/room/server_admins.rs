@@ -17,7 +17,7 @@ impl Room {
         }
     }
 
-    fn is_server_admin(&self, account: &BareJid) -> bool {
+    pub(super) fn is_server_admin(&self, account: &BareJid) -> bool {
         let config = self.rooms.config.load();
         config.modules.muc.admins_manage_rooms
             && !self.is_light
@@ -35,19 +35,21 @@ impl Room {
         if own == Affiliation::Owner {
             return None;
         }
-        // Apps repeat these two at every connection, so they count only in a closed room.
         let is_excluded = !self.admits(own, self.members.get(&caller));
+        // Apps join and read at every connection. That counts only in a closed room, or if the
+        // occupants cannot see that an owner is present.
+        let is_covert = is_excluded || actor.occupant.is_none();
         let query = stanza.payload.first().map(|query| query.element());
         let namespace = query.as_ref().map_or("", |query| query.ns());
         let command = match (stanza.kind, stanza.type_, namespace) {
             (Kind::Presence, Type::None, _) if is_excluded && actor.occupant.is_none() => {
                 "room/join"
             }
-            (Kind::Iq, _, ns::MAM | meerkat_services::archive::MAM_1) if is_excluded => {
+            (Kind::Iq, _, ns::MAM | meerkat_services::archive::MAM_1) if is_covert => {
                 "room/readArchive"
             }
             (Kind::Iq, Type::Get, ns::MUC_OWNER) => "room/readConfiguration",
-            (Kind::Iq, Type::Get, ns::MUC_ADMIN) if is_excluded => "room/readMembers",
+            (Kind::Iq, Type::Get, ns::MUC_ADMIN) if is_covert => "room/readMembers",
             (Kind::Iq, Type::Set, ns::MUC_OWNER) if has_destroy(query.as_ref()) => "room/destroy",
             (Kind::Iq, Type::Set, ns::MUC_OWNER | ns::VCARD | ns::COMMANDS) => "room/configure",
             (Kind::Iq, Type::Set, ns::MUC_ADMIN) => "room/changeMembers",

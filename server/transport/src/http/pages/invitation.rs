@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use axum::extract::{DefaultBodyLimit, State};
 use axum::http::{HeaderMap, StatusCode, header};
-use axum::response::Response;
+use axum::response::{Redirect, Response};
 use axum::routing::{get, post};
 use axum::{Extension, Router};
 use meerkat_config::MAX_LOGO_BYTES;
@@ -26,6 +26,8 @@ pub fn router() -> Router<Arc<Site>> {
     let fixed = |kind, text: &'static str| get(move || async move { page(kind, text) });
     Router::new()
         .route("/invite/", get(index))
+        // Relative, because a reverse proxy may add a prefix.
+        .route("/invite", get(Redirect::permanent("invite/")))
         .route(
             "/invite/invite.js",
             fixed(SCRIPT, include_str!("invite.js")),
@@ -126,6 +128,7 @@ async fn details(State(site): State<Arc<Site>>, token: String) -> Response {
         "site": config.modules.invites.site_name.as_ref().unwrap_or(&invite.domain),
         "inviter": invite.inviter.filter(|_| invite.subscribes),
         "username": invite.username,
+        "registers": invite.registers,
         "resetsPassword": invite.resets.is_some(),
         "minPasswordLength": config.modules.register.min_password_length,
         "expires": format_utc(invite.expires),

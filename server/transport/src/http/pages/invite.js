@@ -2,7 +2,7 @@
 
 /**
  * @typedef {{uri: string, domain: string, site: string, inviter: string | null, username: string | null,
- *   resetsPassword: boolean, minPasswordLength: number, expires: string, websocket: string | null,
+ *   registers: boolean, resetsPassword: boolean, minPasswordLength: number, expires: string, websocket: string | null,
  *   webClient: boolean, qrCode: string[] | null}} Invitation
  * @typedef {{step: string, condition: string, text: string}} Failure
  */
@@ -23,10 +23,12 @@ const APPS = [
     "App Store": `https://apps.apple.com/app/${isMac ? "id1637078500" : "id317711500"}` } },
   DESKTOP_APP,
 ];
+const ownApp = APPS.find(({ agent }) => agent.test(navigator.userAgent)) ?? DESKTOP_APP;
 
 /** @type {Record<string, string>} */
 const texts = JSON.parse(document.documentElement.dataset.texts ?? "{}");
-const token = location.hash.slice(1);
+// A chat app may take the end of a sentence for a part of the link.
+const token = location.hash.slice(1).replace(/[.,;:!?)]+$/, "");
 
 /** @type {(selector: string) => HTMLElement} */
 const find = (selector) => /** @type {HTMLElement} */ (document.querySelector(selector));
@@ -55,7 +57,7 @@ function showHeader(heading, key, address = "") {
 function show(invitation) {
   const { domain, site, inviter, username, resetsPassword, qrCode } = invitation;
   if (resetsPassword) showHeader(text("resetTitle"), "resetIntro", `${username}@${domain}`);
-  else if (inviter) showHeader(text("title"), "invitedBy", inviter);
+  else if (inviter) showHeader(text("title"), invitation.registers ? "invitedBy" : "contactRequest", inviter);
   else showHeader(text("invitedTo", site), "invitedIntro");
   document.title = find("#site").textContent = site;
   const format = new Intl.DateTimeFormat(document.documentElement.lang, { dateStyle: "long", timeStyle: "short" });
@@ -64,7 +66,10 @@ function show(invitation) {
   // On a phone, the app creates the account and is then logged in.
   const isAppFirst = !invitation.websocket || (isMobile && !resetsPassword);
   if (isAppFirst) find("main").prepend(find("#app"));
-  find("#app h2").textContent = text(isAppFirst ? "appHeading" : "appAlternative");
+  // Gajim cannot use a token (XEP-0445), so the form comes before it.
+  const needsForm = ownApp === DESKTOP_APP && Boolean(invitation.websocket);
+  find("#opening").hidden = needsForm;
+  find("#app h2").textContent = text(isAppFirst ? "appHeading" : needsForm ? "appAfterwards" : "appAlternative");
   find("#open").setAttribute("href", invitation.uri);
   find("#open").classList.toggle("primary", isAppFirst);
   showApps();
@@ -74,13 +79,13 @@ function show(invitation) {
 }
 
 function showApps() {
-  const own = APPS.find(({ agent }) => agent.test(navigator.userAgent)) ?? DESKTOP_APP;
   /** @type {(href: string, label: string, className?: string) => HTMLElement} The invitation stays open in its tab. */
   const link = (href, label, className = "") => element("a", { href, className, target: "_blank", rel: "noreferrer" }, label);
-  find("#recommended strong").textContent = own.name;
+  find("#recommended strong").textContent = ownApp.name;
   find("#recommended .muted").textContent = text("recommended");
-  find(".actions").append(...Object.entries(own.downloads).map(([store, url]) => link(url, store || text("download"), "button")));
-  find("details ul").append(...APPS.filter((app) => app !== own).map(({ name, site, systems }) =>
+  find(".actions").append(...Object.entries(ownApp.downloads).map(([store, url]) =>
+    link(url, store || text("download"), "button")));
+  find("details ul").append(...APPS.filter((app) => app !== ownApp).map(({ name, site, systems }) =>
     element("li", {}, link(site, name), element("span", { className: "muted" }, systems))));
 }
 
@@ -133,7 +138,8 @@ function showError(field, message) {
 async function submit(invitation) {
   const { domain, minPasswordLength, resetsPassword } = invitation;
   // A password manager may enter the whole address.
-  const username = input("username").value.trim().toLowerCase().replace(`@${domain}`, "");
+  const entered = input("username").value.trim().normalize("NFKC").toLowerCase();
+  const username = invitation.username ?? (entered.endsWith(`@${domain}`) ? entered.slice(0, -domain.length - 1) : entered);
   const password = input("password").value;
   const isShort = [...password].length < minPasswordLength;
   showError("form", "");
@@ -158,7 +164,7 @@ function explain({ step, condition, text: reason }) {
     return /^(the|a) password/.test(reason) ? ["password", text("passwordInvalid")] : ["username", text("usernameInvalid")];
   }
   if (["item-not-found", "not-allowed"].includes(condition)) return ["form", text("invalid")];
-  return ["form", text("unreachable")];
+  return ["form", text(condition ? "refused" : "unreachable")];
 }
 
 /** @type {(invitation: Invitation, username: string, password: string) => Promise<Failure | null>} */

@@ -20,6 +20,7 @@ pub struct Allocation {
     pub client: Client,
     pub relayed: SocketAddr,
     pub holder: u64,
+    pub is_anonymous: bool,
     pub username: String,
     /// The Allocate request, which the client may retransmit.
     pub transaction: TransactionId,

@@ -93,6 +93,8 @@ pub enum Refusal {
 pub struct Grant {
     /// Identifies the holder for its quota.
     pub holder: u64,
+    /// Anonymous holders together get at most half of the ports, since anyone can become one.
+    pub is_anonymous: bool,
     pub password: String,
     pub is_expired: bool,
 }

@@ -137,6 +137,7 @@ impl<I: Io> Server<I> {
             client,
             relayed,
             holder: grant.holder,
+            is_anonymous: grant.is_anonymous,
             username: request.sender.username.clone(),
             transaction,
             token,
@@ -169,7 +170,11 @@ impl<I: Io> Server<I> {
         let allocated = self.allocations.values().map(|it| it.holder);
         let held = allocated.chain(self.reservations.values().map(|it| it.holder));
         let held = held.filter(|other| *other == holder).count() + usize::from(reserves);
-        if held >= self.io.limits().allocations_per_holder {
+        let limits = self.io.limits();
+        let anonymous = self.allocations.values().filter(|it| it.is_anonymous);
+        let exceeds_share = request.sender.grant.is_anonymous
+            && anonymous.count() + self.reservations.len() >= limits.relay_ports.len() / 2;
+        if held >= limits.allocations_per_holder || exceeds_share {
             return self.refuse(Refusal::Quota, ErrorCode::ALLOCATION_QUOTA_REACHED);
         }
         let Some(port) = self.open_free_port(address, even.is_some(), reserves) else {
