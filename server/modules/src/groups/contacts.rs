@@ -23,6 +23,8 @@ pub struct RosterChanges<'a> {
     items: Vec<(RosterItem, Subscription)>,
     /// The contacts to remove once `items` has ended their subscription.
     removals: Vec<BareJid>,
+    /// The items that keep an earlier subscription, each with the account that it was with.
+    restored: Vec<(RosterItem, AccountNumber)>,
 }
 
 /// Computes the changes, and adds to `grants` what they will add.
@@ -69,7 +71,7 @@ pub async fn compare<'a>(
         }
     }
 
-    let (mut items, mut removals) = (Vec::new(), Vec::new());
+    let (mut items, mut removals, mut restored) = (Vec::new(), Vec::new(), Vec::new());
     for (contact, grant) in &grants.contacts {
         let (stored, labels) = (roster.get(contact).copied(), wanted.get(contact));
         if stored.is_none() && labels.is_none() {
@@ -88,11 +90,11 @@ pub async fn compare<'a>(
             }
             (item.subscription, item.ask, item.approved) = (Subscription::Both, false, false);
         } else {
-            // This never grants anything: the contact's account may have been deleted.
             let before = grant.before.unwrap_or_default();
             let (to, from) = (before.to() && current.to(), before.from() && current.from());
             item.subscription = Subscription::new(to, from);
             removals.extend(grant.before.is_none().then(|| contact.clone()));
+            restored.extend((to || from).then(|| (item.clone(), grant.account)));
         }
         if stored != Some(&item) {
             items.push((item, current));
@@ -102,6 +104,7 @@ pub async fn compare<'a>(
         wanted,
         items,
         removals,
+        restored,
     })
 }
 
@@ -126,6 +129,20 @@ impl RosterChanges<'_> {
             rows.add(batch.len() as u64);
             for (item, before) in batch {
                 exchange_presence(jid, item, *before, router).await?;
+            }
+        }
+        // The writes above may have undone the cancellation by a concurrent deletion, and the next
+        // holder of the name would inherit the subscription. A later deletion cancels it itself.
+        for (mut item, account) in self.restored {
+            if !super::exists(&item.contact, account, router).await? {
+                let before = std::mem::replace(&mut item.subscription, Subscription::None);
+                let write = Write::PutRosterItem {
+                    owner,
+                    item: item.clone(),
+                    limit: u32::MAX,
+                };
+                router.change_one_roster(jid, vec![write]).await?;
+                exchange_presence(jid, &item, before, router).await?;
             }
         }
         for batch in self.removals.chunks(BATCH) {

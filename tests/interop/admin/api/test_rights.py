@@ -55,7 +55,7 @@ def value(command, name, schema, domain, account):
         return {"user": {"jid": jid}, "contacts": contacts, "ids": [1], "items": [], "vcard": {}}[name]
     if "enum" in schema:
         return schema["enum"][0]
-    return by_name.get(name) or {"string": jid, "integer": 1, "boolean": False}[schema["type"]]
+    return by_name.get(name) or {"string": jid, "array": [jid], "integer": 1, "boolean": False}[schema["type"]]
 
 
 def arguments(command, subject=None, domain=DOMAIN, account="missing"):

@@ -144,7 +144,10 @@ async def a_stranger_cannot_pass_for_a_known_sender():
 async def first_contacts_are_limited():
     server, remote = await Meerkat("modules.spam.first_contacts_per_hour = 2").start(), await Scripted().start()
     users, wire = [await client(server) for _ in range(3)], await remote.call(server)
-    wire.send("".join(chat(users[index].jid, f"m{number}", remote.jid) for number, index in enumerate((0, 1, 2, 0))))
+    for user in users[:2]:
+        wire.send(chat(user.jid, "m1", remote.jid))
+        await user.expect("m1")
+    wire.send(chat(users[2].jid, "m2", remote.jid) + chat(users[0].jid, "m3", remote.jid))
     has(await (await remote.stream()).expect("</message>"), "id='m2'", "policy-violation")
     await users[0].expect("m3")
     await server.ctl(f"spam allow {remote.domain}")
