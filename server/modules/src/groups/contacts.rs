@@ -12,8 +12,9 @@ use xmpp_core::BareJid;
 
 use super::plan::{Plan, WantedContacts};
 
-/// The rows in one commit. Other users' messages wait for that commit.
-const BATCH: usize = 32;
+/// The rows in one commit. Other users' messages wait for that commit: 32 rows nearly tripled
+/// their latency.
+const BATCH: usize = 12;
 
 /// The difference between a roster and its owner's groups.
 #[derive(Default)]
