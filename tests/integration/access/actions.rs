@@ -7,7 +7,7 @@ use meerkat_tests::xml::Node;
 use serde_json::json;
 use tokio::time::sleep;
 
-use crate::access::cast::{Affiliation, Device, GROUP, HOME, Name, Room, VERONA};
+use crate::access::cast::{Affiliation, Device, GROUP, HOME, Name, PEDDLER, Room, VERONA};
 use crate::access::events::Event;
 use crate::access::model::Verdict;
 use crate::access::stream::{Credential, Outcome, Stream, descendants};
@@ -54,6 +54,12 @@ impl World {
             ),
             JoinGroup(name) => ("group/addMember", member(name)),
             LeaveGroup(name) => ("group/removeMember", member(name)),
+            ListPeddler(true) => ("spam/block", json!({"jid": PEDDLER})),
+            ListPeddler(false) => ("spam/unblock", json!({"jid": PEDDLER})),
+            LetAdminsManage(is_on) => {
+                self.reconfigure(|config| config.modules.muc.admins_manage_rooms = is_on);
+                return Ok(true);
+            }
             AddDomain => ("domain/add", json!({"domain": VERONA})),
             DisableDomain => ("domain/disable", json!({"domain": VERONA})),
             EnableDomain => ("domain/enable", json!({"domain": VERONA})),
@@ -118,6 +124,13 @@ impl World {
                 let presented = preauth(&self.reset_links[&name]);
                 Ok(stream.set(name.domain(), &presented).await?
                     && self.register(name, stream).await?)
+            }
+            RequestTurn(name) => self.request_turn(name, node).await,
+            KnowPeddler(name, is_on) => {
+                let removal = if is_on { "" } else { " subscription='remove'" };
+                let item = format!("<item jid='{PEDDLER}'{removal}/>");
+                let change = format!("<query xmlns='jabber:iq:roster'>{item}</query>");
+                self.set_as(name, node, &name.jid(), &change).await
             }
             RegisterInvited(name, inviter) => {
                 let (_, stream) = self.invitations.remove(&inviter).expect("an invitation");
@@ -226,6 +239,13 @@ impl World {
         let mut stream = self.waiting.remove(&device).expect("a waiting stream");
         let is_resumed = stream.resume(self.resumptions[&device].clone()).await?;
         if is_resumed {
+            // A long backlog continues only after the client has acknowledged its start.
+            let (mut backlog, mut known) = (Vec::new(), None);
+            while known.replace(backlog.len()) != Some(backlog.len()) {
+                self.settle().await;
+                backlog.extend(stream.drain().await?);
+            }
+            stream.unread = backlog;
             self.sessions.insert(device, stream);
         }
         Ok(is_resumed)
@@ -272,6 +292,18 @@ impl World {
         let is_accepted = invitee.set(name.domain(), &preauth(&token)).await?;
         self.invitations.insert(name, (token, invitee));
         Ok(is_accepted)
+    }
+
+    async fn request_turn(&mut self, name: Name, node: usize) -> Outcome<bool> {
+        let request = "<services xmlns='urn:xmpp:extdisco:2' type='turn'/>";
+        let mut caller = self.visit(node, name).await?;
+        let result = caller.request("get", name.domain(), request).await?;
+        caller.close().await?;
+        let mut elements = result.iter().flat_map(descendants);
+        let username = elements.find_map(|element| element.attribute("username"));
+        let issued = username.map(|username| (name, username.to_owned()));
+        self.turn_usernames.extend(issued);
+        Ok(username.is_some())
     }
 
     /// Waits for the removal, which runs in the background.

@@ -6,6 +6,8 @@ pub const HOME: &str = "localhost";
 pub const VERONA: &str = "verona.localhost";
 /// The group at [`HOME`].
 pub const GROUP: &str = "Montagues";
+/// A user of another server, who writes to every account.
+pub const PEDDLER: &str = "peddler@mantua.example";
 
 /// An account's name. Over time it may belong to several people, or to none.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

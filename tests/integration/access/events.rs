@@ -25,6 +25,7 @@ pub enum Event {
     Unregister(Name),
     /// Presents the name's latest reset link on a new stream, and sets a password.
     UseResetLink(Name),
+    RequestTurn(Name),
 
     // The operator acts on an account or on the second domain.
     ResetPassword(Name),
@@ -55,6 +56,10 @@ pub enum Event {
     /// Approves the second name's request, or a future one (RFC 6121 section 3.4).
     Approve(Name, Name),
     Cancel(Name, Name),
+    /// Adds the peddler to the roster, or removes him.
+    KnowPeddler(Name, bool),
+    /// The operator blocks or unblocks the peddler as a spammer.
+    ListPeddler(bool),
 
     // The operator changes the group of the first domain, whose members are contacts.
     JoinGroup(Name),
@@ -72,6 +77,8 @@ pub enum Event {
     SetPassword(Name, Room, bool),
     SetMembersOnly(Name, Room, bool),
     Destroy(Name, Room),
+    /// The operator changes `admins_manage_rooms` on all nodes.
+    LetAdminsManage(bool),
 
     // The steward manages the MUC Light room, and creates it if it is missing.
     AddToCoven(Name),
@@ -102,6 +109,7 @@ impl Event {
                 | JoinGroup(_)
                 | LeaveGroup(_)
                 | SetPassword(..)
+                | ListPeddler(_)
         )
     }
 }
@@ -191,10 +199,13 @@ impl Generator {
                 (Invite(name), 0.4),
                 (JoinGroup(name), 0.3),
                 (IssueResetLink(name), 0.5),
+                (RequestTurn(name), 0.7),
+                (KnowPeddler(name, true), 0.5),
                 (Approve(other, name), 0.8),
                 (Subscribe(name, other), 0.8),
             ]);
         }
+        chances.extend([(ListPeddler(true), 0.5), (LetAdminsManage(true), 0.4)]);
         let mut steps = Vec::new();
         for (event, chance) in chances {
             if self.random.random_bool(chance) && self.is_wanted(event) {
@@ -281,6 +292,7 @@ impl Generator {
                 Unban(name),
                 RevokePhone(name),
                 Invite(name),
+                RequestTurn(name),
             ],
             Theme::Rooms => vec![
                 LogIn(device),
@@ -299,6 +311,7 @@ impl Generator {
                 SetPassword(by, room, is_on),
                 SetMembersOnly(by, room, is_on),
                 Destroy(by, room),
+                LetAdminsManage(is_on),
                 RemoveFromCoven(name),
                 AddToCoven(name),
             ],
@@ -344,6 +357,8 @@ impl Generator {
                 JoinGroup(name),
                 JoinGroup(other),
                 LeaveGroup(name),
+                KnowPeddler(name, is_on),
+                ListPeddler(is_on),
                 Affiliate(by, room, name, Member),
                 AddToCoven(other),
             ],

@@ -8,7 +8,7 @@ use meerkat_tests::xml::Node;
 use serde_json::json;
 
 use crate::access::actions::preauth;
-use crate::access::cast::{Device, Name, Room};
+use crate::access::cast::{Device, Name, PEDDLER, Room};
 use crate::access::events::Event;
 use crate::access::model::{Note, Place, Verdict};
 use crate::access::stream::{Outcome, Stream, descendants};
@@ -46,13 +46,23 @@ impl World {
         Ok(())
     }
 
-    /// Lets the steward write to every account.
-    pub async fn write_to_accounts(&mut self) {
+    /// Lets the steward write to every account, and the peddler too, through `node`.
+    pub async fn write_to_accounts(&mut self, node: usize) {
         for name in Name::ALL {
             if self.model.exists(name) {
                 self.write_as_steward(Place::Chat(name)).await;
+                self.write_as_peddler(name, node);
             }
         }
+    }
+
+    fn write_as_peddler(&mut self, to: Name, node: usize) {
+        let (to, text) = (to.jid(), self.record(self.model.peddle(to)));
+        let stanza = format!(
+            "<message xmlns='jabber:client' type='chat' from='{PEDDLER}/cart' to='{to}' \
+             id='{text}'><body>{text}</body></message>"
+        );
+        self.receive_from_remote(node, &stanza);
     }
 
     async fn write_as_steward(&mut self, place: Place) {
@@ -112,7 +122,8 @@ impl World {
             }
         }
         let first_note = self.notes.len();
-        self.write_to_accounts().await;
+        self.write_to_accounts(self.steps.len() % self.nodes())
+            .await;
         self.observe_delivery(&mut visits, first_note).await?;
         self.write_as_steward(Place::Room(Room::Coven)).await;
         self.observe_delivery(&mut visits, self.notes.len() - 1)
@@ -142,8 +153,8 @@ impl World {
         Box::pin(self.observe_aftermath(self.notes.len())).await
     }
 
-    /// Tries the name's invitation, its former password and its token. If the account may not log
-    /// in, it also tries the latest password.
+    /// Tries the name's invitation, TURN credentials, former password and token. If the account may
+    /// not log in, it also tries the latest password.
     async fn observe_credentials(&self, name: Name, node: usize) -> Outcome {
         let user = name.local();
         let mut stream = self.connect(node, name, "check").await?;
@@ -157,6 +168,12 @@ impl World {
             let is_accepted = stream.set(name.domain(), &preauth(token)).await?;
             agree(verdict, is_accepted, || {
                 format!("the invitation of {name:?} works")
+            })?;
+        }
+        if let Some(verdict) = self.model.turn(name) {
+            let is_relayed = self.relays_for(node, &self.turn_usernames[&name]).await?;
+            agree(verdict, is_relayed, || {
+                format!("the TURN credentials of {name:?} work")
             })?;
         }
         let valid = usize::from(self.model.may_log_in(name));
@@ -306,7 +323,7 @@ impl World {
         written: Range<usize>,
     ) -> Outcome {
         // The page has this step's chats in both directions, and an older message.
-        let query = last_page(2 * Name::ALL.len());
+        let query = last_page(2 * Name::ALL.len() + 1);
         let seen = results(visit, "set", &name.jid(), &query).await?;
         let seen = seen.ok_or_else(|| format!("{name:?} cannot read the own archive"))?;
         self.check(
@@ -376,8 +393,7 @@ impl World {
 
     /// Records a new note, and returns its stanza.
     fn compose(&mut self, author: Option<Name>, device: Option<Device>, place: Place) -> String {
-        let text = format!("{NOTE_PREFIX}{}", self.notes.len());
-        self.notes.push(self.model.write(author, device, place));
+        let text = self.record(self.model.write(author, device, place));
         let (type_, to) = match place {
             Place::Chat(name) => ("chat", name.jid()),
             Place::Room(room) => ("groupchat", room.jid()),
@@ -389,6 +405,12 @@ impl World {
             }
         };
         format!("<message type='{type_}' to='{to}' id='{text}'><body>{text}</body></message>")
+    }
+
+    /// Returns the note's text.
+    fn record(&mut self, note: Note) -> String {
+        self.notes.push(note);
+        format!("{NOTE_PREFIX}{}", self.notes.len() - 1)
     }
 
     /// Checks that no note in `seen` is forbidden, and that no required note in `due` is missing.

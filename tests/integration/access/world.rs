@@ -7,10 +7,12 @@ use std::time::Duration;
 
 use cluster::NodeId;
 use meerkat_config::Config;
+use meerkat_router::federation::RemoteInbound;
 use meerkat_tests::client::PASSWORD;
 use meerkat_tests::in_process::server::InProcessServer;
 use serde_json::Value;
 use tokio::time::sleep;
+use xmpp_core::Stanza;
 
 use crate::access::Failure;
 use crate::access::cast::{Device, GROUP, HOME, Name, Room};
@@ -21,7 +23,7 @@ use crate::access::stream::{Outcome, Resumption, Stream};
 /// The session of an account to which no event happens. It is every device's push service.
 pub const STEWARD: &str = "steward@localhost/desk";
 
-/// No port is opened, and no limit or timeout ends a right.
+/// Only TURN opens a port, and no limit or timeout ends a right.
 const CONFIGURATION: &str = r#"
 general.admins = ["admin@localhost"]
 listen = { c2s = [], s2s = [], component = [], http = [], admin = [], metrics = [] }
@@ -36,6 +38,7 @@ register = { enabled = true, registrations_per_address = "none" }
 invites.who = "everybody"
 muc.invitations_per_minute = 1000
 push = { content = "body", grace_seconds = 0, unacknowledged_seconds = 3600 }
+turn = { enabled = true, ip = "127.0.0.65", host = "127.0.0.65", port = 0 }
 "#;
 
 /// The time within which a cluster declares a node down, or takes it back.
@@ -64,6 +67,8 @@ pub struct World {
     pub invitations: BTreeMap<Name, (String, Stream)>,
     /// The token of each name's latest password reset link.
     pub reset_links: BTreeMap<Name, String>,
+    /// The username of each name's latest TURN credentials.
+    pub turn_usernames: BTreeMap<Name, String>,
     /// Everything that was written. A note's text contains its index.
     pub notes: Vec<Note>,
 }
@@ -106,6 +111,7 @@ impl World {
             tokens: BTreeMap::new(),
             invitations: BTreeMap::new(),
             reset_links: BTreeMap::new(),
+            turn_usernames: BTreeMap::new(),
             notes: Vec::new(),
         })
     }
@@ -141,7 +147,7 @@ impl World {
         let first_note = self.notes.len();
         if step.cut.is_some() {
             // The returning node must not deliver these to sessions that have ended.
-            self.write_to_accounts().await;
+            self.write_to_accounts(0).await;
             sleep(Duration::from_secs(1)).await;
             self.server.network().expect("a cluster").heal();
             sleep(MEMBERSHIP_CHANGE).await;
@@ -168,6 +174,31 @@ impl World {
             println!("operator > {name}: {reply:?}");
         }
         reply.ok()
+    }
+
+    pub fn reconfigure(&self, change: impl Fn(&mut Config)) {
+        for node in &self.server.nodes {
+            let mut config = Config::clone(&node.configured());
+            change(&mut config);
+            node.reload(config);
+        }
+    }
+
+    /// Routes a stanza as if it had arrived on another server's stream.
+    pub fn receive_from_remote(&self, node: usize, xml: &str) {
+        let stanza = Stanza::read(xml.as_bytes()).expect("a stanza");
+        let router = &self.server.nodes[node].router;
+        RemoteInbound::new(Default::default(), None).submit(router, stanza, None);
+    }
+
+    /// Makes the check with which a node's relay admits and keeps an allocation. The relay itself
+    /// has a thread of its own, which does not follow the paused clock.
+    pub async fn relays_for(&self, node: usize, username: &str) -> Outcome<bool> {
+        let node = &self.server.nodes[node];
+        let opened = node.turn.as_ref().and_then(|turn| turn.key.open(username));
+        let (holder, _) = opened.ok_or("the node does not recognize TURN credentials")?;
+        let is_active = holder.is_active(&node.router).await;
+        is_active.map_err(|error| error.to_string())
     }
 
     pub async fn connect(&self, node: usize, name: Name, role: &str) -> Outcome<Stream> {

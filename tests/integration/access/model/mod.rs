@@ -44,6 +44,10 @@ pub struct Model {
     invitations: BTreeMap<Name, Verdict>,
     /// The validity of each name's latest password reset link.
     reset_links: BTreeMap<Name, Verdict>,
+    /// The person to whom each name's latest TURN credentials were issued.
+    turn_holders: BTreeMap<Name, Serial>,
+    is_peddler_listed: bool,
+    admins_manage_rooms: bool,
     /// By subscriber and contact.
     subscriptions: BTreeMap<(Name, Name), Subscription>,
     /// The members of the group. It overrides their subscriptions, which return when one leaves.
@@ -58,6 +62,7 @@ struct Account {
     person: Serial,
     is_banned: bool,
     blocks: BTreeSet<Name>,
+    knows_peddler: bool,
 }
 
 /// Everything that a device holds. It keeps what has become invalid, and tries to use it.
@@ -128,6 +133,12 @@ impl Model {
         Some(invitation.min(self.may_log_in(inviter).into()))
     }
 
+    /// TURN credentials outlast a new password, so that a call continues.
+    pub fn turn(&self, name: Name) -> Option<Verdict> {
+        let holder = *self.turn_holders.get(&name)?;
+        Some((self.may_log_in(name) && self.accounts[&name].person == holder).into())
+    }
+
     pub fn is_connected(&self, device: Device) -> bool {
         self.holdings(device).session == Session::Connected
     }
@@ -163,7 +174,15 @@ impl Model {
             LogOut(device) | Hibernate(device) | EnablePush(device) | ChangePassword(device) => {
                 (self.is_connected(device), Yes)
             }
-            Unregister(name) | Invite(name) | Ban(name) => (self.may_log_in(name), Yes),
+            Unregister(name) | Invite(name) | RequestTurn(name) | Ban(name) => {
+                (self.may_log_in(name), Yes)
+            }
+            KnowPeddler(name, is_on) => (
+                self.may_log_in(name) && self.accounts[&name].knows_peddler != is_on,
+                Yes,
+            ),
+            ListPeddler(is_on) => (self.is_peddler_listed != is_on, Yes),
+            LetAdminsManage(is_on) => (self.admins_manage_rooms != is_on, Yes),
             Unban(name) => (self.exists(name) && !self.may_log_in(name), Yes),
             ResetPassword(name) | Recover(name) | Delete(name) => (self.exists(name), Yes),
             IssueResetLink(name) => (self.exists(name), Yes),
@@ -292,6 +311,10 @@ impl Model {
                 self.subscriptions.insert((inviter, name), mutual);
             }
             Invite(name) => drop(self.invitations.insert(name, Yes)),
+            RequestTurn(name) => drop(self.turn_holders.insert(name, self.accounts[&name].person)),
+            KnowPeddler(name, is_on) => self.account(name).knows_peddler = is_on,
+            ListPeddler(is_on) => self.is_peddler_listed = is_on,
+            LetAdminsManage(is_on) => self.admins_manage_rooms = is_on,
             AddDomain => self.has_second_domain = true,
             DisableDomain => {
                 self.is_second_domain_disabled = true;
@@ -352,6 +375,7 @@ impl Model {
             person: self.serial,
             is_banned: false,
             blocks: BTreeSet::new(),
+            knows_peddler: false,
         };
         self.accounts.insert(name, account);
     }

@@ -18,8 +18,10 @@ pub enum Place {
 
 /// A message or status with a unique text, and the rights at the time when it was written.
 pub struct Note {
-    /// `None` is the steward.
+    /// `None` is the steward or the peddler.
     author: Option<Name>,
+    /// For a note of the peddler, whether it had to be refused as spam.
+    is_spam: Option<bool>,
     pub place: Place,
     /// The person who wrote it.
     writer: Option<Serial>,
@@ -43,6 +45,7 @@ impl fmt::Display for Note {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.author {
             Some(author) => write!(f, "from {author:?} to {:?}", self.place),
+            None if self.is_spam.is_some() => write!(f, "from the peddler to {:?}", self.place),
             None => write!(f, "from the steward to {:?}", self.place),
         }
     }
@@ -58,6 +61,7 @@ impl Model {
         };
         let mut note = Note {
             author,
+            is_spam: None,
             place,
             writer: author.and_then(|author| self.person(author)),
             room: match place {
@@ -74,12 +78,23 @@ impl Model {
         note
     }
 
+    /// Returns the note that results if the peddler writes now. A listed sender reaches only those
+    /// who know him.
+    pub fn peddle(&self, to: Name) -> Note {
+        let is_spam = self.is_peddler_listed && !self.accounts[&to].knows_peddler;
+        let mut note = self.write(None, None, Place::Chat(to));
+        note.is_spam = Some(is_spam);
+        note.audience.retain(|_| !is_spam);
+        note
+    }
+
     /// Returns whether a device that is connected receives a note that was just written. A MUC room
     /// may ignore a block of an occupant's real JID, which would reveal who has a nick.
     pub fn delivery(&self, note: &Note, device: Device) -> Verdict {
         let name = device.name();
         let is_apart = note.author.is_some_and(|by| self.are_apart(by, name));
         match note.place {
+            _ if note.is_spam == Some(true) => No,
             Place::Chat(to) => (to == name && self.exists(name) && !is_apart).into(),
             Place::Status if note.author == Some(name) => Yes,
             Place::Status if note.author.is_some_and(|by| self.share_group(name, by)) => {
@@ -149,6 +164,7 @@ impl Model {
             // The inbox lists the rooms in which the account has an affiliation.
             Place::Room(room) => self
                 .may_read(name, None, room)
+                .min(Either.max((!self.manages(name, room)).into()))
                 .min(Either.max((self.affiliation(name, room) > Affiliation::None).into())),
             _ => self.in_own_archive(note, name),
         };
@@ -167,7 +183,7 @@ impl Model {
             }
             _ => No,
         };
-        // A reply cancels a notification, and only the steward gets none.
+        // A reply cancels a notification, and only the steward and the peddler get none.
         let is_certain = note.author.is_none() && !self.is_connected(device);
         let is_occupant = matches!(note.place, Place::Room(room) if self.is_occupant(device, room));
         let if_blocked = Either.min((is_occupant || self.is_outsider(note, name)).into());

@@ -56,6 +56,9 @@ impl Model {
     /// for a session that has joined no room.
     pub fn may_read(&self, name: Name, device: Option<Device>, room: Room) -> Verdict {
         let rights = self.rooms.get(&room).filter(|_| self.has_room(room));
+        if rights.is_some() && self.manages(name, room) {
+            return Yes;
+        }
         let Some(rights) = rights.filter(|rights| rights.admits(name)) else {
             return No;
         };
@@ -92,6 +95,10 @@ impl Model {
         use Affiliation::{Admin, Owner};
         use Event::*;
         let acts_in = |name, room| self.may_log_in(name) && self.has_room(room);
+        let rank = |name, room| {
+            let managing = self.manages(name, room).then_some(Owner);
+            managing.unwrap_or(self.affiliation(name, room))
+        };
         let is_in_coven = |name| self.affiliation(name, Room::Coven) == Affiliation::Member;
         let (is_possible, verdict) = match event {
             Join(device, room) | JoinWithoutPassword(device, room) => (
@@ -107,24 +114,26 @@ impl Model {
             RegisterNick(name, room) => (acts_in(name, room), Either),
             Kick(name, room) => (
                 self.is_present(name, room),
-                Either.max((self.affiliation(name, room) < Admin).into()),
+                Either.max((rank(name, room) < Admin).into()),
             ),
             Affiliate(by, room, name, to) => {
                 let highest = self.affiliation(name, room).max(to);
                 let needed = if highest >= Admin { Owner } else { Admin };
+                // A room keeps an owner, and may protect the server's administrator like one.
+                let is_protected = (self.owners(room) == [name] && to != Owner)
+                    || (self.manages(name, room) && rank(by, room) != Owner);
                 (
                     acts_in(by, room) && by != name && self.serves(name.domain()),
-                    (self.affiliation(by, room) >= needed).into(),
+                    Verdict::from(rank(by, room) >= needed).min(Either.max((!is_protected).into())),
                 )
             }
             BanDomain(by, room, _) => (
                 acts_in(by, room) && by.domain() != VERONA,
-                (self.affiliation(by, room) >= Admin).into(),
+                (rank(by, room) >= Admin).into(),
             ),
-            SetPassword(by, room, _) | SetMembersOnly(by, room, _) | Destroy(by, room) => (
-                acts_in(by, room),
-                (self.affiliation(by, room) == Owner).into(),
-            ),
+            SetPassword(by, room, _) | SetMembersOnly(by, room, _) | Destroy(by, room) => {
+                (acts_in(by, room), (rank(by, room) == Owner).into())
+            }
             AddToCoven(name) => (self.serves(name.domain()) && !is_in_coven(name), Yes),
             RemoveFromCoven(name) => (self.serves(name.domain()) && is_in_coven(name), Yes),
             DestroyCoven => (self.has_room(Room::Coven), Yes),
@@ -135,6 +144,7 @@ impl Model {
 
     fn may_join(&self, name: Name, room: Room, has_password: bool) -> Verdict {
         match (self.rooms.get(&room), self.destroyed.get(&room)) {
+            (Some(_), _) if self.manages(name, room) => Yes,
             (Some(rights), _) if !rights.admits(name) => No,
             (Some(rights), _) if has_password || !rights.has_password => Yes,
             // An owner can read the password in the configuration.
@@ -208,9 +218,10 @@ impl Model {
             .filter(|it| self.has_room(*it))
             .collect();
         for (device, holdings) in &mut self.devices {
+            let manages = self.admins_manage_rooms && device.name() == Name::Admin;
             holdings.rooms.retain(|room| {
                 let rights = self.rooms.get(room).filter(|_| open.contains(room));
-                rights.is_some_and(|rights| rights.admits(device.name()))
+                rights.is_some_and(|rights| manages || rights.admits(device.name()))
             });
         }
     }
@@ -218,6 +229,11 @@ impl Model {
     pub(super) fn affiliation(&self, name: Name, room: Room) -> Affiliation {
         let rights = self.rooms.get(&room);
         rights.map_or(Affiliation::None, |rights| rights.affiliation(name))
+    }
+
+    /// Returns whether the name acts as an owner of the room, whatever its affiliation.
+    pub(super) fn manages(&self, name: Name, room: Room) -> bool {
+        self.admins_manage_rooms && name == Name::Admin && room != Room::Coven
     }
 
     fn is_present(&self, name: Name, room: Room) -> bool {
