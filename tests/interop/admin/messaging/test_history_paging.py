@@ -17,7 +17,9 @@ def check_paging(send, read):
         ids, before = [], None
         while page := read(limit, before).value["stanzas"]:
             ids += [message["stanza_id"] for message in page]
-            before = (datetime.fromisoformat(page[0]["timestamp"]) - timedelta(microseconds=1)).isoformat()
+            # By default, Python leaves out a fraction of zero, which would include the whole millisecond again.
+            earlier = datetime.fromisoformat(page[0]["timestamp"]) - timedelta(microseconds=1)
+            before = earlier.isoformat(timespec="microseconds")
             assert len(ids) <= COUNT
         assert len(set(ids)) == COUNT, limit
 

@@ -57,7 +57,8 @@ def test_subscription_sees_each_message_once(nodes, log_in):
             eventually(lambda node=node: observers(node, juliet.jid), "the session table")
         for to, type in ((juliet.jid, "chat"), (juliet.jid, "headline"), (room, "groupchat")):
             send(romeo, to, f"<body>{type}</body>", type)
-            assert stream.body() == type
+            item = stream.next()["item"]
+            assert item["body"] == type, item["stanza"]
         session = log_in(juliet, server=nodes[2])
         session.hears("chat")
         for body in ("Online", "Last"):
