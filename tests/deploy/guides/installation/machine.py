@@ -102,8 +102,8 @@ class Machine:
         return self
 
     def open_only(self, ports):
-        """A firewall that admits nothing but these TCP ports."""
-        rules = ["-i lo", "-m conntrack --ctstate ESTABLISHED,RELATED", *(f"-p tcp --dport {port}" for port in ports)]
+        """A firewall that admits nothing but these ports. Each is a pair such as ("udp", "50000:50099")."""
+        rules = ["-i lo", "-m conntrack --ctstate ESTABLISHED,RELATED", *(f"-p {kind} --dport {port}" for kind, port in ports)]
         self._network(" && ".join([*(f"iptables -A INPUT {rule} -j ACCEPT" for rule in rules), "iptables -A INPUT -j DROP"]))
 
     def start(self, script):

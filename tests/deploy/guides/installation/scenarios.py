@@ -35,14 +35,14 @@ class World:
     machine: Machine
     zone: internet.Zone
     prosody: Prosody
-    ports: list[str] = field(default_factory=list)
+    ports: list[tuple[str, str]] = field(default_factory=list)
 
     async def run(self, section):
         """Runs the shell blocks of a section. Returns the output of each."""
         return [await self.machine.run(block.script) for block in GUIDE.take(section, "sh")]
 
     async def install(self, without_port=None):
-        self.ports = [port for port in firewall_ports() if port != without_port]
+        self.ports = [port for port in firewall_ports() if port != ("tcp", without_port)]
         self.machine.open_only(self.ports)
         (output,) = await self.run(INSTALL)
         assert "meerkatctl setup" in output, output
@@ -55,7 +55,7 @@ class World:
         await terminal.expect("Waiting for DNS")
         printed = records_in(terminal.text)
         assert sorted(printed) == sorted(documented_records), f"the guide shows other records than\n{terminal.text}"
-        assert re.findall(r"(?m)^  (\d+) ", terminal.text) == self.ports, f"the guide opens other ports than\n{terminal.text}"
+        assert printed_ports(terminal.text) == self.ports, f"the guide opens other ports than\n{terminal.text}"
         assert not INVITATION.search(terminal.text)
         self.zone.add(printed)
         return await terminal.finish()
@@ -104,7 +104,12 @@ class World:
 
 def firewall_ports():
     (block,) = GUIDE.take(PORTS, "sh")
-    return re.findall(r"\d+", block.script)
+    return [(kind, port) for ports, kind in re.findall(r"(\S+)/(tcp|udp)", block.script) for port in ports.split(",")]
+
+
+def printed_ports(output):
+    sections = zip(("tcp", "udp"), output.split("Open these UDP ports"), strict=True)
+    return [(kind, port.replace("-", ":")) for kind, text in sections for port in re.findall(r"(?m)^  ([\d-]+) ", text)]
 
 
 def documented_records(section):
