@@ -26,6 +26,12 @@ const OWN_ADDRESS: &str =
 
 pub(super) async fn diagnose(node: &Node) -> Option<Finding> {
     let turn = node.turn.as_deref()?;
+    // The operator may have created the DNS record since the last lookup.
+    if turn.report().addresses.error.is_some()
+        && let Some(relay) = node.relay.get()
+    {
+        let _ = timeout(TIMEOUT, Box::pin(relay.find_addresses())).await;
+    }
     let report = turn.report();
     if let Some(error) = &report.addresses.error {
         return Some(if report.addresses.relay.is_empty() {

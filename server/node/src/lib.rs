@@ -122,7 +122,7 @@ pub struct Node {
     /// The built-in TURN server. `None` if it is disabled.
     pub turn: Option<Arc<Turn>>,
     /// Set when that server listens.
-    relay: std::sync::OnceLock<Arc<Relay>>,
+    pub relay: std::sync::OnceLock<Arc<Relay>>,
     /// HTTP File Upload (XEP-0363).
     pub uploads: Arc<Uploads>,
     /// The cold archive, which wraps the store. `None` if it is not configured and has no files.

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::net::IpAddr;
 
 use meerkat_config::Config;
-use meerkat_net::dns::{Dns, DnsError, is_public};
+use meerkat_net::dns::{Dns, DnsError, Zone, is_public};
 use meerkat_services::turn::{Addresses, host};
 
 use super::peers::is_local;
@@ -61,6 +61,11 @@ pub fn select(config: &Config, mut resolved: Vec<IpAddr>) -> Addresses {
 async fn resolve(config: &Config, host: &str) -> Result<Vec<IpAddr>, DnsError> {
     if let Ok(address) = host.parse() {
         return Ok(vec![address]);
+    }
+    // `setup` starts the server before its records exist. A recursive resolver would cache their
+    // absence, often for an hour. With ACME, the name is in a public zone.
+    if config.tls.acme.enabled {
+        return Zone::new(config).addresses(host).await;
     }
     let found = Dns::without_hosts_file(config)?.addresses(host).await;
     if found.as_ref().is_ok_and(|found| !found.is_empty()) {

@@ -143,28 +143,38 @@ impl Relay {
 
     async fn follow_addresses(&self) {
         loop {
-            let former = self.turn.addresses.load_full();
-            let config = self.turn.live.load_full();
-            let local_networks = local_networks::read().await;
-            self.state.lock().server.io.local_networks = local_networks;
-            // Configured addresses need not wait for a slow name server.
-            if former.relay.is_empty() && !config.modules.turn.public_addresses.is_empty() {
-                self.set_addresses(addresses::select(&config, Vec::new()));
-            }
-            let found = Box::pin(addresses::find(&config, &former)).await;
-            match &found.error {
-                Some(error) if former.error.is_none() => {
-                    tracing::warn!(%error, "failed to find the address of the TURN relay");
-                }
-                _ if found.relay != former.relay => {
-                    tracing::info!(addresses = ?found.relay, "found the address of the TURN relay");
-                }
-                _ => {}
-            }
-            let delay = (found.error.as_ref()).map_or(LOOKUP_INTERVAL, |_| LOOKUP_RETRY_DELAY);
-            self.set_addresses(found);
+            self.find_addresses().await;
+            let has_failed = self.turn.addresses.load().error.is_some();
+            let delay = if has_failed {
+                LOOKUP_RETRY_DELAY
+            } else {
+                LOOKUP_INTERVAL
+            };
             let _ = timeout(delay, self.reloaded.notified()).await;
         }
+    }
+
+    /// Looks up this node's addresses, and applies them.
+    pub async fn find_addresses(&self) {
+        let former = self.turn.addresses.load_full();
+        let config = self.turn.live.load_full();
+        let local_networks = local_networks::read().await;
+        self.state.lock().server.io.local_networks = local_networks;
+        // Configured addresses need not wait for a slow name server.
+        if former.relay.is_empty() && !config.modules.turn.public_addresses.is_empty() {
+            self.set_addresses(addresses::select(&config, Vec::new()));
+        }
+        let found = Box::pin(addresses::find(&config, &former)).await;
+        match &found.error {
+            Some(error) if former.error.is_none() => {
+                tracing::warn!(%error, "failed to find the address of the TURN relay");
+            }
+            _ if found.relay != former.relay => {
+                tracing::info!(addresses = ?found.relay, "found the address of the TURN relay");
+            }
+            _ => {}
+        }
+        self.set_addresses(found);
     }
 
     fn set_addresses(&self, addresses: Addresses) {
