@@ -117,6 +117,7 @@ impl Node {
         if had_rooms || !self.router.peers().is_alone() {
             tokio::time::sleep(FINAL_PRESENCE_TIMEOUT).await;
         }
+        self.rooms.evict_from_hosts(&closing);
     }
 
     async fn end_sessions_except(&self, stays: impl Fn(&str) -> bool) {

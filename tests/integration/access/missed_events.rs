@@ -12,6 +12,7 @@ use meerkat_tests::xml::CLIENT;
 use serde_json::{Value, json};
 use tokio::time::sleep;
 use xmpp_core::BareJid;
+use xmpp_core::ns::MUC;
 
 use crate::access::cast::VERONA;
 use crate::access::stream::{Credential, Stream, descendants};
@@ -127,6 +128,43 @@ async fn returning_node_closes_the_sessions_of_a_disabled_domain() {
     sleep(SETTLED).await;
     tybalt.drain().await.expect("valid XML");
     assert!(tybalt.is_closed);
+}
+
+#[tokio::test(start_paused = true)]
+async fn returning_node_removes_its_occupants_from_the_rooms_of_a_disabled_domain() {
+    let server = start(Config::default(), 3).await;
+    let command = async |name, arguments| {
+        let reply = server.command(0, name, arguments).await;
+        reply.expect(name);
+    };
+    command("domain/add", json!({"domain": VERONA})).await;
+    // Enough rooms for every node to own one.
+    let rooms: Vec<String> = (0..12)
+        .map(|it| format!("r{it}@conference.{VERONA}"))
+        .collect();
+    let mut juliet = log_in(&server, CUT_OFF.0, "juliet").await;
+    for room in &rooms {
+        let creation = json!({"room": room, "owner": JULIET});
+        command("muc/createInstantRoom", creation).await;
+        let join = format!("<presence to='{room}/J'><x xmlns='{MUC}'/></presence>");
+        let subject = juliet.ask(&join, |node| node.name == "message").await;
+        assert!(matches!(subject, Ok(Some(_))), "{room}");
+    }
+
+    cut_off(&server).await;
+    command("domain/disable", json!({"domain": VERONA})).await;
+    server.network().expect("a cluster").heal();
+    sleep(SETTLED).await;
+    let mut departures = juliet.drain().await.expect("valid XML");
+    departures.retain(|stanza| stanza.attribute("type") == Some("unavailable"));
+    assert_eq!(departures.len(), rooms.len());
+
+    command("domain/enable", json!({"domain": VERONA})).await;
+    sleep(SETTLED).await;
+    for room in &rooms {
+        let occupants = server.command(0, "muc/listRoomUsers", json!({"room": room}));
+        assert_eq!(occupants.await, Ok(json!([])), "{room}");
+    }
 }
 
 #[tokio::test(start_paused = true)]

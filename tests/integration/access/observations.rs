@@ -39,9 +39,10 @@ impl World {
                 let is_listed = |name: &Name| items.iter().any(|item| item["jid"] == name.jid());
                 Name::ALL.into_iter().filter(is_listed).collect::<Vec<_>>()
             });
-            if !self.model.record_succession(room, heirs.clone()) {
-                return Err(format!("{heirs:?} own {room:?}, but had no affiliation"));
-            }
+            let is_rightful = self.model.record_succession(room, heirs.clone());
+            agree(Verdict::No, !is_rightful, || {
+                format!("{heirs:?} own {room:?}, but had no affiliation")
+            })?;
         }
         Ok(())
     }

@@ -131,6 +131,20 @@ impl Rooms {
             .await
     }
 
+    /// Removes the occupants on this node that remain after [`Rooms::close_hosts`]. Their room has
+    /// shut down while this node was unreachable, and would restore them if it were served again.
+    pub fn evict_from_hosts(&self, hosts: &[String]) {
+        let mut replicas: Vec<_> = self.replicas.lock().clone().into_iter().collect();
+        replicas.retain(|(room, _)| {
+            let service = self.service_domains.find(room.domain());
+            service.is_some_and(|(_, host)| hosts.iter().any(|closing| closing == host))
+        });
+        for (_, handle) in replicas {
+            handle.state.lock().evict_occupants();
+            handle.inbox.wake.notify_one();
+        }
+    }
+
     /// Loads the rooms that have remote occupants. These occupants stay in a room across a crash,
     /// after which the room is not loaded until its next use.
     async fn load_rooms_with_remote_occupants(

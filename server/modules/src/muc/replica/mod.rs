@@ -499,6 +499,16 @@ impl Replica {
         }
     }
 
+    /// Removes this node's sessions from a MUC room. The report of the next attachment omits them.
+    pub fn evict_occupants(&mut self) {
+        let present = self.followers.values().filter(|it| !it.is_out());
+        let present: Vec<_> = present.map(|it| it.occupant_session.clone()).collect();
+        if !self.view.is_light && !present.is_empty() {
+            present.iter().for_each(|it| self.evict_follower(it));
+            self.detach(Duration::ZERO);
+        }
+    }
+
     /// Leaves the room because the session has become unavailable or is ending.
     pub fn leave(&mut self, session: &Session, presence: &Stanza) {
         let occupant_session = OccupantSession::of(session);
