@@ -297,6 +297,8 @@ struct Report {
     owner: Option<AccountNumber>,
     saved: BTreeSet<String>,
     refused: BTreeSet<String>,
+    /// The errors of the refused messages.
+    reasons: BTreeSet<String>,
     /// Accounts reported as created, which must exist afterwards.
     accounts: BTreeSet<String>,
 }
@@ -344,6 +346,7 @@ impl Load {
         for report in self.senders.join_all().await {
             all.saved.extend(report.saved);
             all.refused.extend(report.refused);
+            all.reasons.extend(report.reasons);
             all.accounts.extend(report.accounts);
         }
         all
@@ -368,7 +371,10 @@ async fn send(
                 saved.fetch_add(1, Ordering::SeqCst);
                 report.saved.insert(body)
             }
-            Err(StoreError::Unavailable(_)) => report.refused.insert(body),
+            Err(StoreError::Unavailable(reason)) => {
+                report.reasons.insert(reason);
+                report.refused.insert(body)
+            }
             Err(StoreError::InDoubt(doubt)) => match doubt.outcome().await {
                 Outcome::Committed(_) => report.saved.insert(body),
                 Outcome::Aborted => report.refused.insert(body),
@@ -427,7 +433,8 @@ impl std::fmt::Display for Report {
         let accounts = self.accounts.len();
         write!(
             f,
-            "{saved} messages saved, {refused} refused, {accounts} accounts created"
+            "{saved} messages saved, {refused} refused {:?}, {accounts} accounts created",
+            self.reasons
         )
     }
 }

@@ -21,6 +21,7 @@ mod partitions;
 mod passwords;
 mod plans;
 mod pooler;
+mod reconnects;
 mod relays;
 mod rollback;
 mod schema;

@@ -1,6 +1,7 @@
 //! A TCP proxy on loopback that injects network faults: it drops a reply, truncates or delays a
 //! request, or stops responding.
 
+use std::collections::VecDeque;
 use std::io;
 use std::net::Ipv4Addr;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -64,6 +65,8 @@ enum Stage {
 
 struct Shared {
     route: watch::Sender<Route>,
+    /// These override `route`, for one new connection each.
+    next_routes: Mutex<VecDeque<Route>>,
     armed: Mutex<Option<Armed>>,
     /// Unless empty, these ports replace that of `Route::To`.
     redirects: Mutex<Vec<u16>>,
@@ -88,6 +91,7 @@ impl Proxy {
         let port = listener.local_addr().expect("the listener is bound").port();
         let shared = Arc::new(Shared {
             route: watch::Sender::new(Route::To(target)),
+            next_routes: Mutex::default(),
             armed: Mutex::default(),
             redirects: Mutex::default(),
             forwarded: AtomicUsize::new(0),
@@ -109,6 +113,12 @@ impl Proxy {
 
     pub fn route(&self, route: Route) {
         self.shared.route.send_replace(route);
+    }
+
+    /// Uses each of these routes for one of the next connections. Open connections keep working.
+    pub fn route_next(&self, routes: &[Route]) {
+        let mut next = self.shared.next_routes.lock().expect("not poisoned");
+        next.extend(routes);
     }
 
     /// Forwards new connections to these ports in turn. Open connections keep working, as they do
@@ -203,7 +213,8 @@ async fn accept(listener: std::net::TcpListener, shared: Arc<Shared>) {
 
 async fn serve(mut client: TcpStream, shared: Arc<Shared>) -> io::Result<()> {
     let mut route = shared.route.subscribe();
-    let target = *route.borrow_and_update();
+    let next = shared.next_routes.lock().expect("not poisoned").pop_front();
+    let target = next.unwrap_or(*route.borrow_and_update());
     let mut server = match target {
         Route::To(port) => {
             TcpStream::connect((Ipv4Addr::LOCALHOST, shared.next_port(port))).await?

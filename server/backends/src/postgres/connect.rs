@@ -11,7 +11,7 @@ use sqlx::postgres::PgConnection;
 use sqlx::{AssertSqlSafe, Connection};
 use tokio::time::{Instant, timeout, timeout_at};
 
-use super::failure::{ErrorClass, ErrorContext, classify, postgres};
+use super::failure::{ErrorClass, ErrorContext, classify, is_interruption, postgres};
 use super::{Options, pooler};
 
 /// The oldest supported version of PostgreSQL.
@@ -52,6 +52,8 @@ pub struct Server {
 pub enum OpenError {
     /// The database is unreachable, starting, or not yet the writable primary. A retry may succeed.
     Unavailable(StoreError),
+    /// The connection ended during its handshake, as it does when its backend is terminated.
+    Interrupted(StoreError),
     /// A pooler has accepted the login, and queued the connection for its whole time limit.
     /// PgBouncer keeps such a client until it is served, so each further attempt uses up one of its
     /// places for clients. A database that hangs after the login looks the same.
@@ -65,6 +67,7 @@ impl OpenError {
     pub fn error(self) -> StoreError {
         match self {
             OpenError::Unavailable(error)
+            | OpenError::Interrupted(error)
             | OpenError::NoBackend(error)
             | OpenError::Busy(error)
             | OpenError::Permanent(error) => error,
@@ -73,14 +76,18 @@ impl OpenError {
 
     /// Returns whether the host may be down.
     pub fn is_unavailable(&self) -> bool {
-        matches!(self, OpenError::Unavailable(_) | OpenError::NoBackend(_))
+        matches!(
+            self,
+            OpenError::Unavailable(_) | OpenError::Interrupted(_) | OpenError::NoBackend(_)
+        )
     }
 
     pub fn of(error: sqlx::Error, named: &ErrorContext) -> OpenError {
         let said = named.error(&error);
         match postgres(&error) {
+            _ if is_interruption(&error) => OpenError::Interrupted(said),
             // Starting, stopping, or a replica.
-            Some(error) if matches!(error.code(), "57P01" | "57P02" | "57P03" | "25006") => {
+            Some(error) if matches!(error.code(), "57P02" | "57P03" | "25006") => {
                 OpenError::Unavailable(said)
             }
             // PgBouncer's max_client_conn.

@@ -67,7 +67,7 @@ fn unreachable(opening: OpenError) -> Finding {
         OpenError::NoBackend(_) => {
             "raise the pooler's pool size, or lower storage.postgres.connections: each node needs that many and three more"
         }
-        OpenError::Unavailable(_) => {
+        OpenError::Unavailable(_) | OpenError::Interrupted(_) => {
             "start the database, or correct storage.postgres.url; a starting server waits for it"
         }
         OpenError::Busy(_) => "raise that limit, or lower storage.postgres.connections",

@@ -87,6 +87,18 @@ pub fn classify(error: &sqlx::Error) -> ErrorClass {
     }
 }
 
+/// Returns whether the other side ended an established connection. Unlike a refusal or a timeout,
+/// that does not show that the host is down.
+pub fn is_interruption(error: &sqlx::Error) -> bool {
+    use std::io::ErrorKind::{BrokenPipe, ConnectionReset, UnexpectedEof};
+    match error {
+        sqlx::Error::Io(error) => {
+            matches!(error.kind(), BrokenPipe | ConnectionReset | UnexpectedEof)
+        }
+        _ => postgres(error).is_some_and(|error| error.code() == ADMIN_SHUTDOWN),
+    }
+}
+
 pub fn postgres(error: &sqlx::Error) -> Option<&PgDatabaseError> {
     match error {
         sqlx::Error::Database(error) => error.try_downcast_ref::<PgDatabaseError>(),
@@ -256,4 +268,5 @@ const READ_ONLY: &str = "25006";
 const DISK_FULL: &str = "53100";
 const OUT_OF_MEMORY: &str = "53200";
 const STATEMENT_TIMEOUT: &str = "57014";
+const ADMIN_SHUTDOWN: &str = "57P01";
 const LOCK_TIMEOUT: &str = "55P03";

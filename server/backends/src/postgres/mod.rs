@@ -131,6 +131,7 @@ impl Postgres {
             match Box::pin(Postgres::open_now(options.clone(), Purpose::Serve)).await {
                 Err(
                     OpenError::Unavailable(error)
+                    | OpenError::Interrupted(error)
                     | OpenError::NoBackend(error)
                     | OpenError::Busy(error),
                 ) => {

@@ -11,7 +11,7 @@ use tokio::time::{sleep, timeout};
 use super::selection::{Observation, Rejection};
 use super::{ATTEMPTS, Primary};
 use crate::postgres::connect::{self, OpenError, Session};
-use crate::postgres::failure::{ErrorClass, classify};
+use crate::postgres::failure::{ErrorClass, classify, is_interruption};
 
 /// The poll interval while there is a target.
 const POLL_EVERY: Duration = Duration::from_secs(1);
@@ -90,8 +90,12 @@ async fn check(
                     }
                     _ => true,
                 };
-                let selected = primary.select(&mut session, observation).await;
-                return (selected.is_ok() && is_reusable).then_some(session);
+                match primary.select(&mut session, observation).await {
+                    Err(error) if is_interruption(&error) => {
+                        failure = Some(primary.options.context.error(&error));
+                    }
+                    selected => return (selected.is_ok() && is_reusable).then_some(session),
+                }
             }
             Polled::Answered(_, Err(error)) => {
                 primary.options.pooler_checks[host].invalidate();
@@ -155,7 +159,7 @@ async fn poll(primary: &Primary, host: usize, session: Option<Box<Session>>) -> 
 /// unresponsive host hangs, while its name or address may point to a new primary at any moment.
 async fn connect_eagerly(primary: &Primary, host: usize) -> Result<Box<Session>, OpenError> {
     let mut attempts = FuturesUnordered::new();
-    let mut retries = if primary.is_target(host) {
+    let mut retries = if primary.is_target(host) || primary.is_switching() {
         ATTEMPTS - 1
     } else {
         1
@@ -163,7 +167,8 @@ async fn connect_eagerly(primary: &Primary, host: usize) -> Result<Box<Session>,
     loop {
         attempts.push(connect::open(&primary.options, host));
         match timeout(SILENCE, attempts.next()).await {
-            // A backend may be terminated during its handshake.
+            // On a busy host, a handshake may be terminated while a slow one is still running.
+            Ok(Some(Err(OpenError::Interrupted(_)))) if retries > 0 => retries -= 1,
             Ok(Some(Err(failure)))
                 if failure.is_unavailable() && attempts.is_empty() && retries > 0 =>
             {

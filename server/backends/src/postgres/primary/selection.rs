@@ -7,7 +7,7 @@ use tokio::time::Instant;
 use super::history::{self, Inspection, LastCommits};
 use super::{Primary, Target, TargetState};
 use crate::postgres::connect::{self, OpenError, Server, Session};
-use crate::postgres::failure::{ErrorClass, classify};
+use crate::postgres::failure::{ErrorClass, classify, is_interruption};
 use crate::postgres::pooler::TransactionPooling;
 
 /// The result of one poll.
@@ -117,7 +117,7 @@ impl Primary {
     }
 
     /// Keeps, selects or rejects the observed host as the target. After an error, the session's
-    /// connection is unusable.
+    /// connection is unusable. An interrupted switch stays open, for the caller to repeat.
     pub(super) async fn select(
         &self,
         session: &mut Session,
@@ -161,6 +161,7 @@ impl Primary {
                 self.record_rejection(&mut rejections, host, Rejection::Refused(mismatch));
                 Ok(())
             }
+            Err(error) if is_interruption(&error) => Err(error),
             Err(error) => {
                 let rejection = Rejection::Unreachable(self.options.context.error(&error));
                 self.record_rejection(&mut rejections, host, rejection);
