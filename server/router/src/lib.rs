@@ -489,7 +489,7 @@ impl Router {
                 if let Some(reply) = stanza.error_reply(error) {
                     self.metrics.stanza_error(error.condition);
                     let delivery = Arc::new(Delivery::new(reply, self.now()));
-                    session.put(delivery.clone());
+                    session.put_rejection(delivery.clone(), error);
                     self.copy_error(session, &delivery);
                 }
             }

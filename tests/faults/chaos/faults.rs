@@ -27,6 +27,8 @@ pub enum Fault {
     Paused,
     PausedLeader,
     FullDisk,
+    /// The nodes store the same data, so disks of one size fill up together.
+    AllDisksFull,
     DatabaseAway,
     /// The database accepts connections but does not respond.
     DatabaseFrozen,
@@ -40,7 +42,7 @@ pub enum Fault {
 
 impl Fault {
     /// All faults that need only the current server binary.
-    pub const ALL: [Fault; 15] = [
+    pub const ALL: [Fault; 16] = [
         Fault::KillLeader,
         Fault::KillFollower,
         Fault::KillLearner,
@@ -53,6 +55,7 @@ impl Fault {
         Fault::Paused,
         Fault::PausedLeader,
         Fault::FullDisk,
+        Fault::AllDisksFull,
         Fault::DatabaseAway,
         Fault::DatabaseFrozen,
         Fault::RollingRestart,
@@ -72,6 +75,7 @@ impl Fault {
             Fault::Paused => "paused",
             Fault::PausedLeader => "paused-leader",
             Fault::FullDisk => "full-disk",
+            Fault::AllDisksFull => "all-disks-full",
             Fault::DatabaseAway => "database-away",
             Fault::DatabaseFrozen => "database-frozen",
             Fault::RollingRestart => "rolling-restart",
@@ -207,7 +211,8 @@ pub async fn happen(fault: Fault, nodes: &mut Nodes, lasts: Duration) -> Seen {
             sleep(lasts).await;
             nodes.pause(node, true);
         }
-        Fault::FullDisk => full_disk(nodes, follower, lasts, &mut seen).await,
+        Fault::FullDisk => full_disks(nodes, &[follower], lasts, &mut seen).await,
+        Fault::AllDisksFull => full_disks(nodes, &all, lasts, &mut seen).await,
         Fault::DatabaseAway => {
             nodes.set_database(false);
             sleep(lasts).await;
@@ -274,20 +279,24 @@ async fn refuses_binds(nodes: &Nodes, node: usize, seen: &mut Seen) {
     }
 }
 
-/// Fills the disk that holds one node's Raft log.
-async fn full_disk(nodes: &Nodes, node: usize, lasts: Duration, seen: &mut Seen) {
-    let ballast = nodes.data(node).join("ballast");
-    let filled = std::process::Command::new("dd")
-        .args(["if=/dev/zero", "bs=64k", "count=32768"])
-        .arg(format!("of={}", ballast.display()))
-        .stderr(std::process::Stdio::null())
-        .status();
-    if filled.is_ok_and(|status| status.success()) {
-        seen.notes
-            .push("invalid run: the disk did not fill up".into());
+/// Fills the disks that hold these nodes' Raft logs.
+async fn full_disks(nodes: &Nodes, full: &[usize], lasts: Duration, seen: &mut Seen) {
+    let ballast = Vec::from_iter(full.iter().map(|node| nodes.data(*node).join("ballast")));
+    for file in &ballast {
+        let filled = std::process::Command::new("dd")
+            .args(["if=/dev/zero", "bs=64k", "count=32768"])
+            .arg(format!("of={}", file.display()))
+            .stderr(std::process::Stdio::null())
+            .status();
+        if filled.is_ok_and(|status| status.success()) {
+            seen.notes
+                .push("invalid run: the disk did not fill up".into());
+        }
     }
-    let others: Vec<usize> = (0..nodes.count).filter(|other| *other != node).collect();
+    let others = Vec::from_iter((0..nodes.count).filter(|other| !full.contains(other)));
     bind_again(nodes, &others, seen).await;
     sleep(lasts).await;
-    let _ = std::fs::remove_file(ballast);
+    for file in ballast {
+        let _ = std::fs::remove_file(file);
+    }
 }

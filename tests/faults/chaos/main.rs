@@ -9,12 +9,13 @@
 mod account;
 mod clients;
 mod differing;
+mod disk;
 mod faults;
 mod net;
 mod nodes;
 mod upgrade;
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
@@ -60,7 +61,7 @@ async fn main() {
     // With SQLite, a node's disk also holds the database, and its writes in the Raft log.
     let disk_megabytes = if arguments.on_postgres { 96 } else { 1024 };
     for node in 0..nodes.count {
-        small_disk(&nodes.data(node), disk_megabytes);
+        disk::create(&nodes.data(node), disk_megabytes);
         nodes.start(node);
     }
     match nodes.agree(Duration::from_secs(60)).await {
@@ -77,6 +78,12 @@ async fn main() {
     println!("{HEAD}");
     let mut bad = 0;
     for (fault, number) in arguments.faults.into_iter().zip(0..) {
+        if !arguments.on_postgres {
+            // The archives grow with each fault, by an amount that depends on the machine's speed.
+            for node in 0..nodes.count {
+                disk::grow_with_database(&nodes.data(node), disk_megabytes);
+            }
+        }
         bad += u32::from(
             !act(
                 number,
@@ -214,21 +221,6 @@ async fn until_all_arrived(ledgers: &[Arc<Ledger>]) {
         }
         sleep(Duration::from_millis(200)).await;
     }
-}
-
-fn small_disk(folder: &Path, megabytes: u32) {
-    std::fs::create_dir_all(folder).expect("failed to create a directory");
-    let size = format!("size={megabytes}m");
-    let mount = ["-t", "tmpfs", "-o", size.as_str(), "tmpfs"];
-    let status = std::process::Command::new("mount")
-        .args(mount)
-        .arg(folder)
-        .status();
-    assert!(
-        status.is_ok_and(|status| status.success()),
-        "failed to mount a tmpfs at {}",
-        folder.display()
-    );
 }
 
 fn arguments() -> Arguments {

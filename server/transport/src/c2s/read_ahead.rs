@@ -153,7 +153,7 @@ impl Reader {
         {
             metrics.stanza_error(error.condition);
             self.session
-                .put(Arc::new(Delivery::new(reply, self.router.now())));
+                .put_rejection(Arc::new(Delivery::new(reply, self.router.now())), &error);
         }
         self.session.inbound.handled_now();
         Ok(())

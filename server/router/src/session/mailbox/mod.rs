@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use meerkat_storage::MessageId;
-use xmpp_core::{Kind, Type};
+use xmpp_core::{ErrorType, Kind, StanzaError, Type};
 
 use self::responses::Closing;
 use super::{
@@ -68,6 +68,16 @@ impl Session {
         match self.put_during_transfer(&mut state, delivery) {
             Ok(put) => put,
             Err(delivery) => self.put_now(&mut state, delivery),
+        }
+    }
+
+    /// Puts the error for one of the client's own stanzas, before `h` counts that stanza. If a
+    /// temporary error can no longer be sent, counting stops: the stream's last `<a/>` would
+    /// confirm the stanza, whereas the client resends an uncounted one (delivery: saved-first).
+    pub fn put_rejection(&self, reply: Arc<Delivery>, error: &StanzaError) {
+        let is_dropped = self.put(reply) != PutResult::Accepted;
+        if is_dropped && error.type_ == ErrorType::Wait && self.inbound.is_managed() {
+            self.inbound.abandon_connection();
         }
     }
 

@@ -27,6 +27,19 @@ async fn a_full_mailbox_ends_the_session_and_takes_nothing_more() {
     assert_eq!(std::iter::from_fn(|| session.take()).count(), 4096);
 }
 
+#[tokio::test]
+async fn a_rejected_stanza_is_counted_only_if_its_error_is_queued() {
+    let ended = filled(0);
+    ended.end(End::Shutdown);
+    for (session, counted) in [(filled(0), 1), (filled(4096), 0), (ended, 0)] {
+        session.inbound.start_counting();
+        session.inbound.begin(0);
+        session.put_rejection(message(), &crate::retry_later_error());
+        session.finish_stanza(0);
+        assert_eq!(session.inbound.handled(), counted);
+    }
+}
+
 #[tokio::test(start_paused = true)]
 async fn waiting_put_completes_when_half_is_free_or_the_session_ends() {
     for ends in [false, true] {
