@@ -9,8 +9,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use cluster::Presence;
-use futures_util::future::join_all;
 use meerkat_base::task::Task;
+use meerkat_storage::roster_batch::RosterBatch;
 use meerkat_storage::subscription::{Effect, RosterDelta, SubscriptionType};
 use meerkat_storage::{
     AccountNumber, InDoubtCommit, RosterItem, RosterVersion, StoreError, Write, WriteResult,
@@ -89,48 +89,28 @@ impl Router {
         Ok(written)
     }
 
-    /// Stores several changes to one roster, which can share a commit, and pushes them. They must
-    /// affect no other roster, and cause no stanza other than the pushes. After an error, any of
-    /// them may have been stored.
-    pub async fn change_one_roster(
-        self: &Arc<Self>,
-        owner: &BareJid,
-        writes: Vec<Write>,
-    ) -> Result<(), StoreError> {
-        let accounts = std::slice::from_ref(owner);
+    /// Stores many changes to one roster, and pushes them. After an error, any of them may have
+    /// been stored.
+    pub async fn change_one_roster(self: &Arc<Self>, batch: RosterBatch) -> Result<(), StoreError> {
+        let owner = batch.jid.clone();
+        let accounts = std::slice::from_ref(&owner);
         let _turn = self.lock_accounts(accounts).await;
         let change = self.accounts.begin(accounts).await;
-        let results = join_all(writes.into_iter().map(|write| self.store.write(write))).await;
-        let errors = || results.iter().filter_map(|result| result.as_ref().err());
+        let written = self.store.write_roster_batch(batch).await;
         // Only a write that may still be committed needs more than an invalidation.
-        let unsettled = errors()
-            .find(|error| matches!(error, StoreError::InDoubt(_) | StoreError::Unavailable(_)));
-        let outcome = unsettled.cloned().map_or(Ok(WriteResult::Done), Err);
-        change.end(&outcome, &[]).await;
-        self.refresh_sessions(owner).await;
-        let mut pushes = Vec::new();
-        for written in results.iter().flatten() {
-            match written {
-                WriteResult::Item(item, version) => pushes.push((*version, item_element(item))),
-                WriteResult::Effects(effects, _) => {
-                    if let Some(Effect::PushRemoved {
-                        contact, version, ..
-                    }) = effects.first()
-                    {
-                        pushes.push((*version, removed_element(contact)));
-                    }
-                }
-                _ => {}
+        let outcome = match &written {
+            Err(error @ (StoreError::InDoubt(_) | StoreError::Unavailable(_))) => {
+                Err(error.clone())
             }
+            _ => Ok(WriteResult::Done),
+        };
+        change.end(&outcome, &[]).await;
+        self.apply(accounts, written.as_deref().unwrap_or_default())
+            .await;
+        if written.is_err() {
+            self.peers().push_later(&owner);
         }
-        pushes.sort_by_key(|(version, _)| version.counter);
-        for (version, item) in pushes {
-            self.push(owner, &item, version);
-        }
-        if unsettled.is_some() {
-            self.peers().push_later(owner);
-        }
-        errors().next().cloned().map_or(Ok(()), Err)
+        written.map(drop)
     }
 
     /// Returns the nodes that must confirm a roster change. A node without the accounts' sessions

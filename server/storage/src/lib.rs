@@ -42,6 +42,7 @@ pub mod replica;
 pub mod replicated_blobs;
 pub mod rooms;
 pub mod roster;
+pub mod roster_batch;
 pub mod routing;
 pub mod schema;
 pub mod small_tables;

@@ -10,6 +10,8 @@ use xmpp_core::BareJid;
 use crate::outbox::{OutboxGate, ShardedOutbox};
 use crate::push::{PushCandidates, PushScan};
 use crate::replica::Replica;
+use crate::roster_batch::{RosterBatch, RosterBatchWriter};
+use crate::subscription::Effect;
 use crate::*;
 
 /// All persistent state.
@@ -137,6 +139,14 @@ pub trait Store:
             None => Box::pin(push::candidates_one_by_one(self, after)),
         }
     }
+    /// Applies many changes to one roster, and returns their pushes in the order of their versions.
+    /// After an error, any of them may have been stored.
+    fn write_roster_batch(&self, batch: RosterBatch) -> StoreFut<'_, Vec<Effect>> {
+        match self.parts().roster_batches {
+            Some(writer) => writer.write_batch(batch),
+            None => Box::pin(roster_batch::write_one_by_one(self, batch)),
+        }
+    }
 }
 
 /// The parts and properties of a store. A wrapper takes those of its inner store, and replaces some.
@@ -161,6 +171,8 @@ pub struct StoreParts<'a> {
     pub outbox_gate: Option<&'a OutboxGate>,
     /// A faster way to find [`Store::push_candidates`] than account by account.
     pub push_scan: Option<&'a dyn PushScan>,
+    /// A faster way to [`Store::write_roster_batch`] than with a write for each item.
+    pub roster_batches: Option<&'a dyn RosterBatchWriter>,
 }
 
 /// The condition under which messages are saved.

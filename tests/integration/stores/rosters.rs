@@ -2,9 +2,11 @@
 
 use bytes::Bytes;
 use meerkat_storage::roster::REMEMBERED_REMOVALS;
+use meerkat_storage::roster_batch::{RosterBatch, RosterEdits};
+use meerkat_storage::subscription::{Effect, SubscriptionType};
 use meerkat_storage::{
-    AccountNumber, RosterChange, RosterItem, RosterVersion, StoreError, Subscription, Write,
-    WriteResult,
+    AccountNumber, RosterChange, RosterItem, RosterLimits, RosterVersion, StoreError, Subscription,
+    Write, WriteResult,
 };
 
 use crate::stores::fixture::{Fixture, bare};
@@ -18,6 +20,8 @@ crate::on_every_store![
     re_added_item_is_not_reported_as_removed,
     an_unknown_item_cannot_be_removed,
     put_item_is_normalized_to_a_valid_state,
+    a_batch_has_the_result_of_single_writes,
+    a_batch_of_removals_skips_unlisted_contacts,
 ];
 
 fn set(owner: AccountNumber, contact: &str, name: &str, groups: &[&str]) -> Write {
@@ -266,5 +270,101 @@ async fn put_item_is_normalized_to_a_valid_state(fixture: Fixture) {
     assert_eq!(
         fixture.store.roster(romeo).await.expect("reads").items,
         [put]
+    );
+}
+
+fn request(from: &str, to: &str) -> Write {
+    Write::Subscribe {
+        from: bare(from),
+        to: bare(to),
+        verb: SubscriptionType::Subscribe,
+        from_is_local: false,
+        to_is_local: true,
+        stanza: Bytes::from_static(b"<presence/>"),
+        limits: RosterLimits::NONE,
+    }
+}
+
+/// Changes Romeo's roster, and returns the pushes in the form of [`since`].
+async fn write_batch(fixture: &Fixture, owner: AccountNumber, edits: RosterEdits) -> Vec<String> {
+    let jid = bare("romeo@example.com");
+    let pushes = fixture
+        .store
+        .write_roster_batch(RosterBatch { owner, jid, edits });
+    let line = |push: &Effect| match push {
+        Effect::Push { item, version, .. } => {
+            format!("{} {:?} #{}", item.contact, item.name, version.counter)
+        }
+        Effect::PushRemoved {
+            contact, version, ..
+        } => format!("{contact} removed #{}", version.counter),
+        other => panic!("not a push: {other:?}"),
+    };
+    pushes.await.expect("writes").iter().map(line).collect()
+}
+
+async fn a_batch_has_the_result_of_single_writes(fixture: Fixture) {
+    let romeo = fixture.create("romeo@example.com").await;
+    let twin = fixture.create("twin@example.com").await;
+    for (owner, jid) in [(romeo, "romeo@example.com"), (twin, "twin@example.com")] {
+        // The batch keeps the first request, and grants the second.
+        fixture.done(request("c0@example.net", jid)).await;
+        fixture.done(request("c1@example.net", jid)).await;
+        fixture
+            .done(set(owner, "c2@example.net", "Old", &["Old"]))
+            .await;
+        fixture.done(set(owner, "c3@example.net", "", &[])).await;
+        fixture.done(remove(jid, "c3@example.net")).await;
+    }
+    let groups = ["Zoë 👪", "a \"b\", {c} \\ 'd'", "NULL"].map(String::from);
+    let items = Vec::from_iter((0..70).map(|number| RosterItem {
+        name: format!("Name {number}"),
+        groups: groups[..number % 4].to_vec(),
+        subscription: Subscription::new(number % 3 == 1, number % 2 == 1),
+        ask: number % 5 == 0,
+        approved: number % 7 == 2,
+        ..RosterItem::new(bare(&format!("c{number}@example.net")))
+    }));
+    for item in items.clone() {
+        let (owner, limit) = (twin, u32::MAX);
+        fixture
+            .done(Write::PutRosterItem { owner, item, limit })
+            .await;
+    }
+    let pushes = write_batch(&fixture, romeo, RosterEdits::Put(items)).await;
+
+    let fixture = fixture.restarted().await;
+    assert_eq!(pushes.len(), 70);
+    assert_eq!(since(&fixture, romeo, 0).await, Some(pushes));
+    let batched = fixture.store.roster(romeo).await.expect("reads");
+    let single = fixture.store.roster(twin).await.expect("reads");
+    assert_eq!(
+        (batched.version, batched.items),
+        (single.version, single.items)
+    );
+}
+
+async fn a_batch_of_removals_skips_unlisted_contacts(fixture: Fixture) {
+    let romeo = fixture.create("romeo@example.com").await;
+    let count = REMEMBERED_REMOVALS as u64 + 1;
+    let mut contacts = Vec::from_iter((0..count).map(|it| bare(&format!("c{it}@example.net"))));
+    let items = contacts.iter().cloned().map(RosterItem::new).collect();
+    write_batch(&fixture, romeo, RosterEdits::Put(items)).await;
+    fixture
+        .done(request("asks@example.net", "romeo@example.com"))
+        .await;
+    contacts.splice(1..1, ["asks@example.net", "unknown@example.net"].map(bare));
+    let pushes = write_batch(&fixture, romeo, RosterEdits::Remove(contacts)).await;
+
+    assert_eq!(since(&fixture, romeo, count).await, None);
+    assert_eq!(
+        since(&fixture, romeo, count + 1).await.expect("known"),
+        pushes[1..]
+    );
+    let roster = fixture.store.roster(romeo).await.expect("reads");
+    let left = Vec::from_iter(roster.items.iter().map(|item| item.contact.as_str()));
+    assert_eq!(
+        (roster.version.counter, left),
+        (2 * count, vec!["asks@example.net"])
     );
 }

@@ -14,7 +14,7 @@ from pathlib import Path
 
 import lab
 from checks.calls import credentials, enable_turn, uclient
-from checks.groups import create_accounts, until_applied
+from checks.groups import create_accounts
 from checks.pubsub import NICK
 from checks.rooms import owner_nodes
 from clients import client
@@ -316,32 +316,46 @@ async def relayed_packets():
 
 
 async def large_group():
-    """The time to give 500 accounts each other as contacts, and the latency of another chat before and meanwhile."""
-    server = await Meerkat().start()
+    await time_large_group("SQLite", [await Meerkat().start()])
+
+
+async def large_group_on_postgres():
+    await time_large_group("three nodes on PostgreSQL", await meerkats(3))
+
+
+async def large_group_on_replicas():
+    await time_large_group("three nodes on SQLite", await meerkats(3, on_postgres=False))
+
+
+async def time_large_group(label, nodes):
+    """The time to give 500 accounts each other as contacts and to undo that, and the latency of another chat."""
+    server = nodes[0]
     members, romeo, juliet = await create_accounts(server, 500), await Wire.to_server(server), await Wire.to_server(server)
     await asyncio.gather(romeo.log_in("romeo"), juliet.log_in("juliet"))
+    group = f"--domain {server.domain} --name All"
 
-    async def chat_during(work):
-        times, work = [], asyncio.ensure_future(work)
-        while not work.done():
-            began = time.monotonic()
-            romeo.send(chat(f"juliet@{server.domain}/r", "hello"))
-            await juliet.expect("</message>")
-            times.append((time.monotonic() - began) * 1000)
-            await asyncio.sleep(0.02)
-        await work
-        return f"median {statistics.median(times):.2f} ms, p99 {statistics.quantiles(times, n=100)[-1]:.2f} ms"
+    async def chat_during(command, seconds=0):
+        times, start = [], time.monotonic()
+        await server.ctl(command)
+        # No message is in transit during a check, because starting `meerkatctl` blocks this process.
+        while (await server.data(f"group details {group}"))["pending"] or time.monotonic() < start + seconds:
+            for _ in range(50):
+                await asyncio.sleep(0.02)
+                began = time.monotonic()
+                romeo.send(chat(f"juliet@{server.domain}/r", "hello"))
+                await juliet.expect("</message>")
+                times.append((time.monotonic() - began) * 1000)
+        return (f"{time.monotonic() - start:.1f} s, chat median {statistics.median(times):.2f} ms, "
+                f"p99 {statistics.quantiles(times, n=100)[-1]:.2f} ms")
 
-    async def add_all():
-        await server.ctl(f"group addMember --domain {server.domain} --name All {' '.join(f'--user {member}' for member in members)}")
-        await until_applied(server, "All", 600)
-    await server.ctl(f"group create --domain {server.domain} --name All --room all@conference.{server.domain}")
-    idle, began = await chat_during(asyncio.sleep(10)), time.monotonic()
-    busy = await chat_during(add_all())
-    print(f"group of 500: {time.monotonic() - began:.1f} s; chat before: {idle}; meanwhile: {busy}", flush=True)
+    print(f"{label}, idle:", await chat_during(f"group create {group} --room all@conference.{server.domain}", 20), flush=True)
+    users = " ".join(f"--user {member}" for member in members)
+    for command in ("addMember", "removeMember"):
+        print(f"{label}, {command} of 500:", await chat_during(f"group {command} {group} {users}"), flush=True)
 
 
 async def main(names):
-    for measure in (idle_streams, pairs, occupants, take_over, sleeping_members, many_nodes, last_items, relayed_packets, large_group):
+    for measure in (idle_streams, pairs, occupants, take_over, sleeping_members, many_nodes, last_items, relayed_packets,
+                    large_group, large_group_on_postgres, large_group_on_replicas):
         if not names or measure.__name__ in names:
             await measure()

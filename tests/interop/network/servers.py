@@ -133,15 +133,16 @@ class Postgres:
         return lab.spawn([f"{self.programs}/{program}", "-D", "data", *arguments], self.folder / "log", user="postgres")
 
 
-async def meerkats(count, settings="", **certificate):
+async def meerkats(count, settings="", on_postgres=True, **certificate):
     """One server of so many nodes."""
     first = Meerkat(settings, **certificate)
     nodes = [first, *(Meerkat(domain=first.domain, pem=first.pem) for _ in range(count - 1))]
     if count > 1:
-        database, seeds = await Postgres().start(), [f"{node.address}:4369" for node in nodes]
+        database = await Postgres().start() if on_postgres else None
+        storage, seeds = database.settings if database else "", [f"{node.address}:4369" for node in nodes]
         for node in nodes:
             node.database = database
-            node.configure(f'{database.settings}cluster = {{ node = "meerkat@{node.address}", listen = "{node.address}:4369", '
+            node.configure(f'{storage}cluster = {{ node = "meerkat@{node.address}", listen = "{node.address}:4369", '
                            f'seeds = {seeds}, cookie = "the cookie of the lab" }}\n{settings}')
     return await asyncio.gather(*(node.start() for node in nodes))
 

@@ -58,6 +58,7 @@ impl Store for FaultyStore {
             pubsub: self,
             small_tables: self,
             push_scan: None,
+            roster_batches: None,
             ..self.store.parts()
         }
     }

@@ -266,6 +266,7 @@ impl Store for Postgres {
             outbox_shards: Some(self),
             outbox_gate: self.pool.options.outbox.as_deref(),
             push_scan: Some(self),
+            roster_batches: Some(&self.changes),
         }
     }
 

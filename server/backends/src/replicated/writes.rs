@@ -32,6 +32,7 @@ impl Store for ReplicatedStore {
             outbox_shards: None,
             outbox_gate: self.options.outbox.as_deref(),
             push_scan: None,
+            roster_batches: None,
         }
     }
 

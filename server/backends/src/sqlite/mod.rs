@@ -280,6 +280,7 @@ impl Store for Sqlite {
             outbox_shards: None,
             outbox_gate: self.gate.as_deref(),
             push_scan: None,
+            roster_batches: None,
         }
     }
 

@@ -6,15 +6,15 @@ use std::sync::Arc;
 use meerkat_router::Router;
 use meerkat_services::groups::Members;
 use meerkat_services::groups::grants::{ContactGrant, Grants};
+use meerkat_storage::roster_batch::{RosterBatch, RosterEdits};
 use meerkat_storage::subscription::Effect;
-use meerkat_storage::{AccountNumber, RosterItem, StoreError, Subscription, Write};
+use meerkat_storage::{AccountNumber, RosterItem, StoreError, Subscription};
 use xmpp_core::BareJid;
 
 use super::plan::{Plan, WantedContacts};
 
-/// The rows in one commit. Other users' messages wait for that commit: 32 rows nearly tripled
-/// their latency.
-const BATCH: usize = 12;
+/// The changes after which the account is unlocked, reloaded on all nodes, and sent its pushes.
+const BATCH: usize = 128;
 
 /// The difference between a roster and its owner's groups.
 #[derive(Default)]
@@ -119,14 +119,13 @@ impl RosterChanges<'_> {
         router: &Arc<Router>,
     ) -> Result<(), StoreError> {
         let rows = &router.metrics().groups.roster_changes;
+        let write = |edits| {
+            let jid = jid.clone();
+            Box::pin(router.change_one_roster(RosterBatch { owner, jid, edits }))
+        };
         for batch in self.items.chunks(BATCH) {
-            let put = |(item, _): &(RosterItem, _)| Write::PutRosterItem {
-                owner,
-                item: item.clone(),
-                limit: u32::MAX,
-            };
-            let writes = batch.iter().map(put).collect();
-            router.change_one_roster(jid, writes).await?;
+            let items = batch.iter().map(|(item, _)| item.clone());
+            write(RosterEdits::Put(items.collect())).await?;
             rows.add(batch.len() as u64);
             for (item, before) in batch {
                 exchange_presence(jid, item, *before, router).await?;
@@ -137,24 +136,13 @@ impl RosterChanges<'_> {
         for (mut item, account) in self.restored {
             if !super::exists(&item.contact, account, router).await? {
                 let before = std::mem::replace(&mut item.subscription, Subscription::None);
-                let write = Write::PutRosterItem {
-                    owner,
-                    item: item.clone(),
-                    limit: u32::MAX,
-                };
-                router.change_one_roster(jid, vec![write]).await?;
+                write(RosterEdits::Put(vec![item.clone()])).await?;
                 exchange_presence(jid, &item, before, router).await?;
             }
         }
         for batch in self.removals.chunks(BATCH) {
             // The pass changes the contact's side on its own.
-            let remove = |contact: &BareJid| Write::RemoveRosterItem {
-                owner: jid.clone(),
-                contact: contact.clone(),
-                contact_is_local: false,
-            };
-            let writes = batch.iter().map(remove).collect();
-            router.change_one_roster(jid, writes).await?;
+            write(RosterEdits::Remove(batch.to_vec())).await?;
             rows.add(batch.len() as u64);
         }
         grants.contacts.retain(|contact, grant| {

@@ -568,6 +568,7 @@ impl Store for MemoryStore {
             outbox_shards: None,
             outbox_gate: self.gate.as_deref(),
             push_scan: None,
+            roster_batches: None,
         }
     }
 

@@ -31,6 +31,7 @@ impl<'a> Autocommit<'a> {
     pub fn of(change: &'a Change) -> Option<Autocommit<'a>> {
         match change {
             Change::Logouts(batch) => Some(Autocommit::Logouts(batch)),
+            Change::Roster(_) => None,
             Change::Write(write) => match &**write {
                 Write::Pubsub(write) => Publish::of(write).map(Autocommit::Publish),
                 _ => None,

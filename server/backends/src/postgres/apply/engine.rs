@@ -144,7 +144,7 @@ impl Engine for PostgresEngine<'_> {
 }
 
 /// Loads the accounts that meet a condition, each with its row for the expression `contact`.
-async fn load(
+pub(super) async fn load(
     sql: &mut dyn SqlTransaction,
     accounts: &str,
     contact: &str,

@@ -8,13 +8,18 @@ mod autocommit;
 mod engine;
 mod messages;
 mod publish;
+mod roster_batch;
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicI32, Ordering};
 use std::time::Duration;
 
 use meerkat_base::task::Task;
-use meerkat_storage::{InDoubtCommit, Operation, QueueFull, StoreError, Write, WriteResult};
+use meerkat_storage::roster_batch::{RosterBatch, RosterBatchWriter};
+use meerkat_storage::subscription::Effect;
+use meerkat_storage::{
+    InDoubtCommit, Operation, QueueFull, StoreError, StoreFut, Write, WriteResult,
+};
 use parking_lot::Mutex;
 use sqlx::postgres::PgConnection;
 use sqlx::{Connection, Postgres, Transaction};
@@ -50,6 +55,7 @@ pub struct Changes(Arc<Inner>);
 enum Change {
     Write(Box<Write>),
     Logouts(Arc<[Logout]>),
+    Roster(RosterBatch),
 }
 
 struct Inner {
@@ -117,6 +123,17 @@ impl Changes {
     }
 }
 
+impl RosterBatchWriter for Changes {
+    fn write_batch(&self, batch: RosterBatch) -> StoreFut<'_, Vec<Effect>> {
+        Box::pin(async move {
+            match self.run(Change::Roster(batch)).await? {
+                WriteResult::Effects(pushes, _) => Ok(pushes),
+                _ => unreachable!("a roster batch returns its pushes"),
+            }
+        })
+    }
+}
+
 impl Inner {
     fn reserve_queue_slot(&self) -> Result<OwnedSemaphorePermit, StoreError> {
         self.waiting
@@ -130,6 +147,7 @@ impl Inner {
         let (event_rows, writes) = match &change {
             Change::Write(write) => (outbox::rows(write), 1),
             Change::Logouts(logouts) => (Vec::new(), logouts.len()),
+            Change::Roster(_) => (Vec::new(), 1),
         };
         let outcome = self.try_write(change).await;
         let watch = &self.options.context.watch;
@@ -230,13 +248,10 @@ impl Inner {
         {
             return Ok(Ok(written));
         }
-        let Change::Write(write) = change else {
-            unreachable!("logouts always take one statement")
-        };
         let primary = &self.pool.primary;
         let backend = taken.backend;
         let limit = self.options.statement_timeout;
-        let preparing = self.prepare(&mut taken.connection, commit, Write::clone(write));
+        let preparing = self.prepare(&mut taken.connection, commit, change);
         let (written, transaction) = match primary
             .supervise(backend, limit * STATEMENT_TIMEOUTS_PER_WRITE, preparing)
             .await
@@ -343,10 +358,10 @@ impl Inner {
         &self,
         connection: &'c mut PgConnection,
         commit: Commit,
-        write: Write,
+        change: &Change,
     ) -> Result<Result<(WriteResult, Transaction<'c, Postgres>), StoreError>, sqlx::Error> {
         let mut transaction = connection.begin().await?;
-        let failure = match self.fill(&mut transaction, commit, write).await {
+        let failure = match self.fill(&mut transaction, commit, change).await {
             Ok(written) => return Ok(Ok((written, transaction))),
             Err(failure) => failure,
         };
@@ -366,7 +381,7 @@ impl Inner {
         &self,
         connection: &mut PgConnection,
         commit: Commit,
-        mut write: Write,
+        change: &Change,
     ) -> Result<WriteResult, WriteFailure> {
         sqlx::query("SELECT meerkat_note($1, $2, $3, $4, NULL)")
             .bind(commit.boot)
@@ -375,6 +390,14 @@ impl Inner {
             .bind(commit.number)
             .execute(&mut *connection)
             .await?;
+        let mut write = match change {
+            Change::Write(write) => Write::clone(write),
+            Change::Roster(batch) => {
+                let pushes = Box::pin(roster_batch::write(connection, batch)).await?;
+                return Ok(WriteResult::Effects(pushes, Vec::new()));
+            }
+            Change::Logouts(_) => unreachable!("logouts always take one statement"),
+        };
         while let Write::WithLease {
             lease,
             write: inner,

@@ -195,8 +195,7 @@ async fn counts(engine: &mut dyn Engine, owner: AccountNumber) -> Result<(u32, u
     Ok((narrow(row.number()?), narrow(row.number()?)))
 }
 
-/// Deletes a roster item. If the removal was pushed, it is recorded with that version counter. Only
-/// the newest records are kept; `roster_forgotten` holds the version of the last one discarded.
+/// Deletes a roster item. If the removal was pushed, it is recorded with that version counter.
 pub async fn delete_item(
     sql: &mut dyn SqlTransaction,
     owner: AccountNumber,
@@ -209,6 +208,15 @@ pub async fn delete_item(
     let record = "INSERT INTO roster_removed (owner, changed, contact) VALUES ($1, $2, $3)";
     sql.run(record, &[Number(owner.0), Number(counter), text(contact)])
         .await?;
+    forget_old_removals(sql, owner).await
+}
+
+/// Keeps only the newest records of removals. `roster_forgotten` holds the version of the last one
+/// discarded.
+pub async fn forget_old_removals(
+    sql: &mut dyn SqlTransaction,
+    owner: AccountNumber,
+) -> Result<(), Failure> {
     let surplus = "SELECT changed FROM roster_removed WHERE owner = $1
         ORDER BY changed DESC LIMIT 1 OFFSET $2";
     let values = [owner.0, REMEMBERED_REMOVALS as u64].map(Number);

@@ -10,7 +10,6 @@ use super::messages;
 use super::working_set::RosterWorkingSet;
 use crate::sql::engine::{Engine, RosterRow};
 use crate::sql::executor::{Failure, SqlTransaction, Statements};
-use crate::sql::value::SqlValue::Number;
 use crate::sqlite::connection::Connection;
 use crate::sqlite::failure::{ErrorContext, SqliteError};
 
@@ -33,10 +32,9 @@ impl Engine for SqliteEngine<'_> {
         contact: &'a BareJid,
     ) -> Statements<'a, RosterRow> {
         Box::pin(async move {
-            let find = "SELECT jid FROM account WHERE number = $1";
-            let row = self.connection.rows(find, &[Number(owner.0)]).await?.pop();
-            let jid = row.ok_or_else(|| StoreError::no_owner(owner))?.bare_jid()?;
-            self.prepare_pairs(&[[&jid, contact]]).await?;
+            let jid = self
+                .rosters
+                .load_own(self.connection, self.context, owner, contact)?;
             let row = self.rosters.row(&jid, contact)?;
             Ok(row.ok_or_else(|| StoreError::no_account(&jid))?)
         })

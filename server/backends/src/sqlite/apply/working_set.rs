@@ -13,21 +13,16 @@ use xmpp_core::BareJid;
 use crate::sql::engine::RosterRow;
 use crate::sql::executor::Failure;
 use crate::sql::rosters::{self, ITEM};
+use crate::sql::value::SqlValue::Number;
 use crate::sql::value::{InvalidRow, SqlRow};
 use crate::sqlite::connection::Connection;
 use crate::sqlite::executor::run_now;
 use crate::sqlite::failure::{ErrorContext, SqliteError, WriteFailure};
 
 /// Selects the account ?1 with its row for the contact ?2.
-pub static SELECT_ROW: LazyLock<String> = LazyLock::new(|| {
-    format!(
-        "SELECT number, roster_epoch, roster_counter,
-             EXISTS (SELECT 1 FROM roster_removed WHERE roster_removed.owner = number),
-             changed, {ITEM}
-         FROM account LEFT JOIN roster ON roster.owner = number AND roster.contact = ?2
-         WHERE account.jid = ?1"
-    )
-});
+pub static SELECT_ROW: LazyLock<String> = LazyLock::new(|| select_row("", "jid"));
+/// The same for an account's number. The first column is its JID.
+pub static SELECT_OWN_ROW: LazyLock<String> = LazyLock::new(|| select_row("jid, ", "number"));
 const SET_COUNTER: &str = "UPDATE account SET roster_counter = ? WHERE number = ?";
 const PUT: &str = "INSERT INTO roster
     (owner, contact, name, groups, subscription, ask, approved, request, listed, changed)
@@ -83,6 +78,23 @@ impl RosterWorkingSet {
             }
         }
         Ok(set)
+    }
+
+    /// Loads one account's row for a contact, and returns the account's JID.
+    pub fn load_own(
+        &mut self,
+        connection: &Connection,
+        named: &ErrorContext,
+        owner: AccountNumber,
+        contact: &BareJid,
+    ) -> Result<BareJid, Failure> {
+        let row = connection.optional(&SELECT_OWN_ROW, params![Number(owner.0), contact.as_str()]);
+        let row: Option<SqlRow> = row.map_err(Failure::driver)?;
+        let mut row = row.ok_or_else(|| StoreError::no_owner(owner))?;
+        let jid = row.bare_jid()?;
+        let added = self.add(&jid, contact, row, named);
+        added.map_err(|row| Failure::driver(SqliteError::decode(row)))?;
+        Ok(jid)
     }
 
     fn add(
@@ -188,6 +200,16 @@ impl RosterWorkingSet {
         }
         Ok(())
     }
+}
+
+fn select_row(first_columns: &str, key: &str) -> String {
+    format!(
+        "SELECT {first_columns}number, roster_epoch, roster_counter,
+             EXISTS (SELECT 1 FROM roster_removed WHERE roster_removed.owner = number),
+             changed, {ITEM}
+         FROM account LEFT JOIN roster ON roster.owner = number AND roster.contact = ?2
+         WHERE account.{key} = ?1"
+    )
 }
 
 fn write_item(

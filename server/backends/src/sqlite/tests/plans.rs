@@ -6,7 +6,7 @@ use meerkat_storage::routing::WithRoster;
 use super::*;
 use crate::sql::cold::{select_files, select_parts};
 use crate::sql::rosters::read::{APPROVERS, select_roster};
-use crate::sqlite::apply::working_set::SELECT_ROW;
+use crate::sqlite::apply::working_set::{SELECT_OWN_ROW, SELECT_ROW};
 use crate::sqlite::executor::DIALECT;
 use crate::sqlite::{archive, cold, delete, logouts, outbox, read, text, verify, writer};
 
@@ -112,6 +112,13 @@ fn statements() -> Vec<(&'static str, Vec<&'static str>)> {
         (
             verify::WAITING,
             vec!["SEARCH waiting USING PRIMARY KEY ((owner,id)>(?,?))"],
+        ),
+        (
+            SELECT_OWN_ROW.as_str(),
+            vec![
+                "SEARCH account USING INTEGER PRIMARY KEY",
+                "SEARCH roster USING PRIMARY KEY (owner=? AND contact=?)",
+            ],
         ),
         (
             SELECT_ROW.as_str(),
