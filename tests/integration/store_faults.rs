@@ -302,7 +302,9 @@ fn a_file_that_cannot_be_written_is_refused_with_its_name() {
 
     // Run a copy, because other users may have no access to the build directory.
     let copy = folder.path().join("child");
-    std::fs::copy(CHILD, &copy).expect("copies");
+    // If this process wrote it, another test's child could inherit the descriptor (ETXTBSY).
+    let copied = Command::new("cp").arg(CHILD).arg(&copy).status();
+    assert!(copied.expect("cp starts").success());
     let mut command = Command::new(&copy);
     command.arg(&path).arg("talk");
     if std::fs::metadata("/proc/self")

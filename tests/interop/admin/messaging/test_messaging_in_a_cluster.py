@@ -51,10 +51,12 @@ def test_sessions_presence_and_subscriptions(nodes, log_in):
 
 def test_subscription_sees_each_message_once(nodes, log_in):
     juliet, romeo = nodes[0].account("juliet"), log_in(nodes[0].account("romeo"), server=nodes[1])
-    room = light_room(nodes[1], romeo.account, juliet)
     with MessageStream(nodes[0], juliet.jid) as stream:
         for node in nodes:
             eventually(lambda node=node: observers(node, juliet.jid), "the session table")
+        # The notice is delivered after the command returns, so a later subscription might or might not see it.
+        room = light_room(nodes[1], romeo.account, juliet)
+        assert "#affiliations" in stream.next()["item"]["stanza"]
         for to, type in ((juliet.jid, "chat"), (juliet.jid, "headline"), (room, "groupchat")):
             send(romeo, to, f"<body>{type}</body>", type)
             item = stream.next()["item"]
