@@ -314,7 +314,7 @@ impl Model {
             RequestTurn(name) => drop(self.turn_holders.insert(name, self.accounts[&name].person)),
             KnowPeddler(name, is_on) => self.account(name).knows_peddler = is_on,
             ListPeddler(is_on) => self.is_peddler_listed = is_on,
-            LetAdminsManage(is_on) => self.admins_manage_rooms = is_on,
+            LetAdminsManage(is_on) => self.let_admins_manage(is_on),
             AddDomain => self.has_second_domain = true,
             DisableDomain => {
                 self.is_second_domain_disabled = true;

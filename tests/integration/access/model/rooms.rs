@@ -199,6 +199,20 @@ impl Model {
         }
     }
 
+    /// The end of the right removes the administrator from others' rooms that have a password.
+    pub(super) fn let_admins_manage(&mut self, is_on: bool) {
+        self.admins_manage_rooms = is_on;
+        let needs_password = |rights: &RoomRights| {
+            !is_on && rights.has_password && rights.affiliation(Name::Admin) != Affiliation::Owner
+        };
+        for (device, holdings) in &mut self.devices {
+            if device.name() == Name::Admin {
+                let rooms = &mut holdings.rooms;
+                rooms.retain(|room| !self.rooms.get(room).is_some_and(needs_password));
+            }
+        }
+    }
+
     /// Ends a name's affiliations, except for bans, and limits its right to re-create rooms.
     pub(super) fn end_rights_in_rooms(&mut self, name: Name, may_recreate: Verdict) {
         for rights in self.rooms.values_mut() {

@@ -80,7 +80,10 @@ impl Room {
         self.check_nick(&account, &nick::address(&self.jid, &nick)?)?;
         self.count_invitation(actor)?;
         if self.registers_without_approval(actor) {
-            let affiliation = if self.config().modules.muc.registration_grants_membership {
+            // A stored affiliation would outlast an administrator's right to manage the room.
+            let affiliation = if self.config().modules.muc.registration_grants_membership
+                && !self.is_server_admin(&account)
+            {
                 actor.affiliation.max(Affiliation::Member)
             } else {
                 self.own_affiliation(&account)

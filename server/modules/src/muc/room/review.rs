@@ -20,7 +20,15 @@ impl Room {
         self.reviews = self.rooms.reviews();
         for occupant in self.occupants.values().cloned().collect::<Vec<_>>() {
             let is_owner = self.acting_affiliation(&occupant.account()) == Affiliation::Owner;
-            if is_owner != (occupant.affiliation == Affiliation::Owner) {
+            let was_owner = occupant.affiliation == Affiliation::Owner;
+            if was_owner && !is_owner && !self.record.config.password.is_empty() {
+                // An administrator has joined without a check of the password.
+                let demoted = Occupant {
+                    affiliation: self.affiliation_of(&occupant.account()),
+                    ..Occupant::clone(&occupant)
+                };
+                self.remove_sessions(demoted, PresenceDetails::with_code(321));
+            } else if is_owner != was_owner {
                 self.apply_affiliation(Occupant::clone(&occupant), PresenceDetails::default());
             } else if self.is_listed(&occupant.account()) {
                 let note = PresenceDetails {

@@ -55,14 +55,16 @@ impl Room {
             (Kind::Iq, Type::Set, ns::MUC_ADMIN) => "room/changeMembers",
             (Kind::Iq, Type::Set, ns::MODERATION | FASTENING) => "room/moderate",
             (Kind::Message, ..) if super::message::is_subject(stanza) => "room/changeSubject",
-            (Kind::Message, Type::None | Type::Normal, _) if stanza.to.as_ref()?.is_bare() => {
-                "room/admit"
-            }
+            (Kind::Message, Type::Groupchat | Type::Error, _) => return None,
+            (Kind::Message, ..) if stanza.to.as_ref()?.is_bare() => "room/admit",
             _ => return None,
         };
         let items = query.iter().flat_map(|query| query.elements());
         let named = items.filter_map(|item| item.attribute("jid").or(item.attribute("nick")));
-        let targets = [self.jid.as_str()].into_iter().chain(named);
+        let user = stanza.payload.get("x", ns::MUC_USER);
+        let invitations = user.iter().flat_map(|x| x.elements());
+        let invitees = invitations.filter_map(|invite| invite.attribute("to"));
+        let targets = [self.jid.as_str()].into_iter().chain(named).chain(invitees);
         Some(AuditedAction {
             caller,
             command,
