@@ -30,7 +30,7 @@ pub(super) async fn diagnose(node: &Node) -> Option<Finding> {
     if turn.report().addresses.error.is_some()
         && let Some(relay) = node.relay.get()
     {
-        let _ = timeout(TIMEOUT, Box::pin(relay.find_addresses())).await;
+        let _ = timeout(TIMEOUT, relay.refresh_addresses()).await;
     }
     let report = turn.report();
     if let Some(error) = &report.addresses.error {

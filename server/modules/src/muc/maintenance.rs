@@ -20,6 +20,7 @@ use super::link::boot_of;
 use super::log::STORED;
 use super::occupant::OccupantSession;
 use super::record::{Member, RoomCursor};
+use super::replica::Replica;
 use super::wire::Action;
 use super::{IDLE_TIMEOUT, Rooms};
 
@@ -111,7 +112,8 @@ impl Rooms {
 
     /// Notifies all occupants that the last node is shutting down (XEP-0045 section 11.2).
     pub async fn shut_down(&self, router: &Arc<Router>) {
-        self.shut_down_where(|_| true, router).await;
+        let is_served = |room: &BareJid| self.service_domains.find(room.domain()).is_some();
+        self.shut_down_where(is_served, router).await;
     }
 
     /// Shuts down the rooms of domains that are no longer served. Returns whether this node had a
@@ -127,22 +129,21 @@ impl Rooms {
         {
             tracing::warn!(%error, "failed to load all rooms of a disabled domain; remote occupants may not be notified");
         }
-        self.shut_down_where(|host| hosts.iter().any(|closing| closing == host), router)
+        self.shut_down_where(|room| self.is_of_hosts(room, hosts), router)
             .await
     }
 
     /// Removes the occupants on this node that remain after [`Rooms::close_hosts`]. Their room has
     /// shut down while this node was unreachable, and would restore them if it were served again.
     pub fn evict_from_hosts(&self, hosts: &[String]) {
-        let mut replicas: Vec<_> = self.replicas.lock().clone().into_iter().collect();
-        replicas.retain(|(room, _)| {
-            let service = self.service_domains.find(room.domain());
-            service.is_some_and(|(_, host)| hosts.iter().any(|closing| closing == host))
-        });
-        for (_, handle) in replicas {
-            handle.state.lock().evict_occupants();
-            handle.inbox.wake.notify_one();
-        }
+        let mut rooms: Vec<BareJid> = self.replicas.lock().keys().cloned().collect();
+        rooms.retain(|room| self.is_of_hosts(room, hosts));
+        self.each_replica_of(rooms, Replica::evict_occupants);
+    }
+
+    fn is_of_hosts(&self, room: &BareJid, hosts: &[String]) -> bool {
+        let service = self.service_domains.find(room.domain());
+        service.is_some_and(|(_, host)| hosts.iter().any(|listed| listed == host))
     }
 
     /// Loads the rooms that have remote occupants. These occupants stay in a room across a crash,
@@ -182,13 +183,13 @@ impl Rooms {
 
     /// Removes all occupants, with status 332, from this node's rooms of the matching served
     /// domains. Returns whether there was such a room.
-    async fn shut_down_where(&self, is_host: impl Fn(&str) -> bool, router: &Arc<Router>) -> bool {
+    async fn shut_down_where(
+        &self,
+        is_closing: impl Fn(&BareJid) -> bool,
+        router: &Arc<Router>,
+    ) -> bool {
         let mut rooms: Vec<BareJid> = self.owned.lock().keys().cloned().collect();
-        rooms.retain(|room| {
-            self.service_domains
-                .find(room.domain())
-                .is_some_and(|(_, host)| is_host(host))
-        });
+        rooms.retain(is_closing);
         let requests = rooms.iter().map(|room| {
             self.send_request(
                 room,

@@ -141,7 +141,7 @@ impl Rooms {
         self.each_replica_of(rooms.unwrap_or_default(), act);
     }
 
-    fn each_replica_of(
+    pub(super) fn each_replica_of(
         &self,
         rooms: impl IntoIterator<Item = BareJid>,
         mut act: impl FnMut(&mut Replica),

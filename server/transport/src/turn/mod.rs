@@ -63,7 +63,9 @@ pub struct Relay {
     main_runtime: Handle,
     relay_runtime: Handle,
     account_queries: Arc<Semaphore>,
-    reloaded: Notify,
+    /// Starts an address lookup.
+    lookup_wanted: Notify,
+    lookup_ended: Notify,
 }
 
 struct State {
@@ -111,7 +113,8 @@ impl Relay {
                 main_runtime: Handle::current(),
                 relay_runtime: thread.handle.clone(),
                 account_queries: Arc::new(Semaphore::new(ACCOUNT_QUERIES)),
-                reloaded: Notify::new(),
+                lookup_wanted: Notify::new(),
+                lookup_ended: Notify::new(),
             }
         });
         relay.state.lock().server.io.listen(socket, address);
@@ -127,7 +130,7 @@ impl Relay {
     pub fn reload(&self, config: &Config) {
         self.admission.reload(config);
         self.apply_settings();
-        self.reloaded.notify_one();
+        self.lookup_wanted.notify_one();
     }
 
     /// Applies the current limits, and the known addresses of all nodes.
@@ -141,21 +144,29 @@ impl Relay {
         sockets.relay_addresses = own.addresses.relay;
     }
 
+    /// Starts an address lookup, and waits until it or a running one has ended.
+    pub async fn refresh_addresses(&self) {
+        let ended = self.lookup_ended.notified();
+        self.lookup_wanted.notify_one();
+        ended.await;
+    }
+
     async fn follow_addresses(&self) {
         loop {
             self.find_addresses().await;
+            self.lookup_ended.notify_waiters();
             let has_failed = self.turn.addresses.load().error.is_some();
             let delay = if has_failed {
                 LOOKUP_RETRY_DELAY
             } else {
                 LOOKUP_INTERVAL
             };
-            let _ = timeout(delay, self.reloaded.notified()).await;
+            let _ = timeout(delay, self.lookup_wanted.notified()).await;
         }
     }
 
     /// Looks up this node's addresses, and applies them.
-    pub async fn find_addresses(&self) {
+    async fn find_addresses(&self) {
         let former = self.turn.addresses.load_full();
         let config = self.turn.live.load_full();
         let local_networks = local_networks::read().await;
