@@ -75,7 +75,7 @@ function actions(jid, domains) {
   const isAccount = local !== "" && domains.includes(domain);
   const mayBlock = !domains.includes(domain) && caller().commands.includes("spam/block");
   return [
-    mayBlock && button("Block", () => addEntry(local ? `${local}@${domain}` : domain), { kind: "quiet", about: jid }),
+    mayBlock && button("Block", () => addEntry(jid), { kind: "quiet", about: jid }),
     isAccount && button("Ban", () => ban(`${local}@${domain}`, "Reported by users"), { kind: "quiet", about: jid }),
     button("Dismiss", () => dismiss(jid, local === ""), { kind: "quiet", about: jid }),
   ];

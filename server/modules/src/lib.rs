@@ -344,6 +344,7 @@ pub fn install(parts: &ModuleDependencies) -> Result<ModuleRegistry, Vec<ModuleC
             live: live(),
             invites,
             groups: groups(),
+            spam: parts.spam.lists.clone(),
         }),
     );
     add(true, Arc::new(presence::PresenceModule { live: live() }));

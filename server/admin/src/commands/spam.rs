@@ -7,6 +7,7 @@ use meerkat_services::spam::entries::MAX_ENTRIES;
 use meerkat_services::spam::stored::{OwnEntry, StoredLists};
 use meerkat_storage::schema::ACCESS_RECORDS_SCHEMA;
 use serde::{Deserialize, Serialize};
+use xmpp_core::Jid;
 use xmpp_core::date::format_utc;
 
 use super::args;
@@ -133,8 +134,10 @@ async fn change(
     allow: Option<bool>,
 ) -> Result<SpamChange, Refusal> {
     let (spam, router) = (&admin.node.spam, &admin.node.router);
-    let jid = args::address(&sender.jid)?.bare();
+    let address = args::address(&sender.jid)?;
+    let jid = address.bare();
     if allow.is_some() {
+        check_entry(&address)?;
         if router.is_ours(jid.domain()) {
             let why =
                 format!("{jid} belongs to this server; ban an account with `account banUser`");
@@ -169,6 +172,19 @@ async fn change(
     Ok(SpamChange { message })
 }
 
+/// Refuses an entry that would not match the senders that the operator means.
+fn check_entry(address: &Jid) -> Result<(), Refusal> {
+    let why = if address.is_full() {
+        let bare = address.bare_str();
+        format!("{address} has a resource or a nick; name {bare} for the whole account or room")
+    } else if address.local() == Some("*") || address.domain().contains('*') {
+        format!("{address} has a wildcard; name a domain for all of its senders")
+    } else {
+        return Ok(());
+    };
+    Err(Refusal::new(Code::BadAddress, why))
+}
+
 async fn list(admin: &Admin, mut items: ItemSender<'_, SpamEntry>) -> Result<(), Refusal> {
     let spam = &admin.node.spam;
     spam.load(&admin.node.router).await?;
@@ -189,7 +205,7 @@ async fn check(admin: &Admin, sender: SpamSender) -> Result<SpamStanding, Refusa
     Ok(describe(admin, &jid))
 }
 
-fn describe(admin: &Admin, jid: &xmpp_core::Jid) -> SpamStanding {
+fn describe(admin: &Admin, jid: &Jid) -> SpamStanding {
     let (list, message) = match admin.node.spam.lists.standing(jid, &admin.node.router) {
         Standing::Unlisted => (None, format!("{jid} is on no block list")),
         Standing::Allowed => (None, format!("{jid} is exempt from the spam defense")),

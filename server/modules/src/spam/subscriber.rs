@@ -46,7 +46,7 @@ impl SpamFilter {
                 schedule.retain(|key, _| keys.contains(key));
                 for (list, key) in lists.iter().zip(keys) {
                     let (due, backoff) = schedule.entry(key).or_insert((Instant::now(), RETRY));
-                    if *due > Instant::now() {
+                    if *due > Instant::now() && !self.was_deleted(list) {
                         continue;
                     }
                     let pause = if self.refresh(list, &config.general.hosts[0], &router).await {
@@ -70,14 +70,34 @@ impl SpamFilter {
             } else {
                 CHECK_EVERY
             };
-            has_pruned &= timeout(pause, self.reconfigured.notified()).await.is_err();
+            if timeout(pause, self.reconfigured.notified()).await.is_ok() {
+                let now = self.live.load_full();
+                let kept = Vec::from_iter(now.modules.spam.list.iter().map(key_of));
+                for list in lists {
+                    let key = key_of(list);
+                    if schedule.remove(&key).is_some() && !kept.contains(&key) {
+                        // After a failure, the service's events are ignored.
+                        let own = &config.general.hosts[0];
+                        let _ = change_subscription("unsubscribe", list, own, &router).await;
+                    }
+                }
+                has_pruned = false;
+            }
         }
+    }
+
+    fn was_deleted(&self, list: &SpamList) -> bool {
+        let (loaded, name) = (self.lists.snapshot(), list.name());
+        loaded
+            .lists
+            .iter()
+            .any(|it| it.head.deleted && it.name == name)
     }
 
     /// Fetches a list and records the outcome. Returns false if it should be retried soon.
     async fn refresh(&self, list: &SpamList, own: &Domain, router: &Arc<Router>) -> bool {
         job::record_run();
-        let subscribed = subscribe(list, own, router).await;
+        let subscribed = change_subscription("subscribe", list, own, router).await;
         let fetched = fetch(list, own, router).await;
         let (time, is_done) = (
             fetched.is_ok().then(|| router.now()),
@@ -89,6 +109,7 @@ impl SpamFilter {
             tracing::warn!(list = list.name(), %error, "failed to read a block list");
         }
         let record = |head: &mut ListHead| {
+            head.deleted = false;
             head.fetched = time.or(head.fetched);
             head.error = error.as_ref().map(ListError::to_string);
         };
@@ -125,7 +146,8 @@ impl SpamFilter {
         Some((list.clone(), change.clone()))
     }
 
-    /// Applies a publish, retract or purge event (XEP-0060 sections 7.1.2, 7.2.2 and 8.5.2).
+    /// Applies a publish, retract, delete or purge event (XEP-0060 sections 7.1.2, 7.2.2, 8.4.2
+    /// and 8.5.2).
     pub(super) async fn apply_event(
         &self,
         list: SpamList,
@@ -142,6 +164,7 @@ impl SpamFilter {
             let (added, removed) = match event.name() {
                 "items" => (named("item"), named("retract")),
                 "purge" => (HashSet::new(), stored.entries(&key).await?),
+                "delete" => return Ok(stored.renew(&key, |head| head.deleted = true).await?),
                 _ => return Ok(()),
             };
             stored.change(&key, &added, &removed).await?;
@@ -161,14 +184,19 @@ impl SpamFilter {
     }
 }
 
-/// XEP-0060 section 6.1.
-async fn subscribe(list: &SpamList, own: &Domain, router: &Arc<Router>) -> Result<(), ListError> {
-    let subscribe = Element::new("subscribe", ns::PUBSUB)
+/// XEP-0060 sections 6.1 and 6.2.
+async fn change_subscription(
+    action: &'static str,
+    list: &SpamList,
+    own: &Domain,
+    router: &Arc<Router>,
+) -> Result<(), ListError> {
+    let change = Element::new(action, ns::PUBSUB)
         .attr("node", &list.node)
         .attr("jid", own.as_str());
-    let query = Element::new("pubsub", ns::PUBSUB).child(subscribe);
+    let query = Element::new("pubsub", ns::PUBSUB).child(change);
     let iq = Stanza::iq(Type::Set, "").with_child(&query);
-    request(iq, "subscribe", list, own, router).await.map(drop)
+    request(iq, action, list, own, router).await.map(drop)
 }
 
 /// Replaces the stored entries with the node's items (XEP-0060 section 6.5, XEP-0059). Returns the

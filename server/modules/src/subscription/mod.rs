@@ -13,6 +13,7 @@ use meerkat_router::session::{Delivery, PutResult, Session};
 use meerkat_router::{Router, retry_later_error, stanza_error};
 use meerkat_services::groups::Groups;
 use meerkat_services::invites::Invites;
+use meerkat_services::spam::SpamLists;
 use meerkat_storage::subscription::SubscriptionType;
 use meerkat_storage::{RosterLimits, StoreError, Write};
 use meerkat_telemetry::limit::LimitKind;
@@ -26,6 +27,7 @@ pub struct SubscriptionModule {
     pub live: Arc<ArcSwap<Config>>,
     pub invites: Option<Arc<Invites>>,
     pub groups: Arc<Groups>,
+    pub spam: Arc<SpamLists>,
 }
 
 impl Module for SubscriptionModule {
@@ -86,7 +88,7 @@ impl OnSession for SubscriptionModule {
     ) -> MaybeReady<'a, ()> {
         let info = session.info.load();
         if info.as_deref().is_some_and(|info| info.requests > 0) {
-            MaybeReady::later(deliver_pending_requests(session, router))
+            MaybeReady::later(deliver_pending_requests(session, &self.spam, router))
         } else {
             MaybeReady::Now(())
         }
@@ -186,7 +188,7 @@ impl SubscriptionModule {
     }
 }
 
-async fn deliver_pending_requests(session: &Session, router: &Router) {
+async fn deliver_pending_requests(session: &Session, spam: &SpamLists, router: &Router) {
     let requests = match router.store().subscription_requests(session.account).await {
         Ok(requests) => requests,
         Err(error) => {
@@ -201,6 +203,13 @@ async fn deliver_pending_requests(session: &Session, router: &Router) {
             .as_deref()
             .is_some_and(|info| info.denies(session.jid.resource(), Traffic::Other, &from.jid()))
         {
+            continue;
+        }
+        // A spammer is usually listed only after its requests were stored.
+        let is_contact = info
+            .as_deref()
+            .is_some_and(|info| info.contact(&from).is_some());
+        if !is_contact && spam.standing(&from.jid(), router).is_listed() {
             continue;
         }
         match Stanza::read(&request) {

@@ -23,9 +23,6 @@ pub enum ListError {
     /// The file is unreadable.
     #[error("failed to read the file: {0}")]
     File(#[from] std::io::Error),
-    /// The file has an unknown encoding.
-    #[error("line {0} is not UTF-8")]
-    Encoding(usize),
     /// The list exceeds a limit.
     #[error("the list has more than {MAX_ENTRIES} entries, or more than {MAX_FILE_BYTES} bytes")]
     TooLarge,
@@ -90,21 +87,22 @@ impl EntryReader {
         Ok(())
     }
 
-    /// Reads a file with one entry per line. A word that starts with `#` begins a comment.
+    /// Reads a file with one entry per line.
     pub fn read_file(mut self, path: &Path) -> Result<EntryReader, ListError> {
         let mut bytes = Vec::new();
         let file = std::fs::File::open(path)?;
         if file.take(MAX_FILE_BYTES + 1).read_to_end(&mut bytes)? as u64 > MAX_FILE_BYTES {
             return Err(ListError::TooLarge);
         }
-        let text = text_encoding::decode(&bytes).map_err(ListError::Encoding)?;
+        // A comment in a legacy encoding must not disable the list.
+        let text = text_encoding::decode(&bytes).unwrap_or_else(|_| {
+            let text = String::from_utf8_lossy(&bytes);
+            text.trim_start_matches('\u{feff}').to_owned()
+        });
         for (index, line) in text.replace("\r\n", "\n").split(['\n', '\r']).enumerate() {
-            let words = line
-                .split_whitespace()
-                .take_while(|it| !it.starts_with('#'));
-            let entry = words.collect::<Vec<_>>().join(" ");
+            let entry = without_comment(line);
             if !entry.is_empty() {
-                self.add(&entry, Some(index + 1))?;
+                self.add(entry, Some(index + 1))?;
             }
         }
         self.unless_all_invalid()
@@ -134,12 +132,24 @@ pub fn parse(text: &str, format: Option<SpamListFormat>) -> Option<Entry> {
             Entry::from_str_radix(&text[..32], 16).ok()
         }
         Some(SpamListFormat::Sha256) => None,
-        _ if is_hash || text.contains([' ', '*']) => None,
+        _ if is_hash || text.contains([' ', '\t', '*', char::REPLACEMENT_CHARACTER]) => None,
         _ => {
             let jid = Jid::parse(text).ok().filter(Jid::is_bare)?;
             Some(entry_of(jid.as_str()))
         }
     }
+}
+
+/// `#` begins a comment, except inside the local part of a JID.
+fn without_comment(line: &str) -> &str {
+    let line = line.trim();
+    let word = line
+        .split_whitespace()
+        .next()
+        .filter(|word| !word.starts_with('#'));
+    let local_bytes = word.and_then(|word| word.find('@')).unwrap_or(0);
+    let comment = line[local_bytes..].find('#');
+    comment.map_or(line, |start| line[..local_bytes + start].trim_end())
 }
 
 #[cfg(test)]
@@ -161,6 +171,13 @@ mod tests {
     }
 
     #[test]
+    fn comments_need_no_space() {
+        assert_eq!(without_comment("spam.example#by a@b"), "spam.example");
+        assert_eq!(without_comment("c#@spam.example#note"), "c#@spam.example");
+        assert_eq!(without_comment(" #ads@spam.example"), "");
+    }
+
+    #[test]
     fn files_are_read_in_every_common_encoding() {
         let text = "# Sources\r\n\r\n  spam.example  # since May\r\ntwo words\r\nads@other.example";
         let utf16 = text.encode_utf16().flat_map(u16::to_le_bytes);
@@ -168,6 +185,7 @@ mod tests {
             text.as_bytes().to_vec(),
             text.replace("\r\n", "\r").into_bytes(),
             [b"\xef\xbb\xbf", text.as_bytes()].concat(),
+            [b"# Gr\xf6\xdfe ", text.as_bytes()].concat(),
             [0xff, 0xfe].into_iter().chain(utf16).collect(),
         ] {
             let file = tempfile::NamedTempFile::new().unwrap();

@@ -11,7 +11,7 @@ use std::time::SystemTime;
 
 use arc_swap::ArcSwap;
 use meerkat_base::time::Millis;
-use meerkat_config::{Config, SpamList};
+use meerkat_config::{Config, SpamList, SpamListFormat};
 use meerkat_router::Router;
 use meerkat_storage::StoreError;
 use xmpp_core::{BareJid, Jid};
@@ -49,6 +49,7 @@ pub struct LoadedList {
     /// The time and the error of its last read.
     pub head: ListHead,
     key: String,
+    format: Option<SpamListFormat>,
     /// The modification time and size of the file when it was read.
     file_state: Option<(SystemTime, u64)>,
 }
@@ -191,6 +192,7 @@ impl LoadedList {
             name: settings.name(),
             is_file: settings.file.is_some(),
             key: key_of(settings),
+            format: settings.format,
             ..LoadedList::default()
         }
     }
@@ -206,7 +208,7 @@ async fn read_file(
     let metadata = tokio::fs::metadata(file).await.ok();
     let file_state = metadata.and_then(|it| Some((it.modified().ok()?, it.len())));
     let known = known.unwrap_or_default();
-    if file_state.is_some() && known.file_state == file_state {
+    if file_state.is_some() && known.file_state == file_state && known.format == settings.format {
         return known;
     }
     let (reader, path) = (EntryReader::new(settings.format), file.to_owned());

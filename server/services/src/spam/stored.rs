@@ -44,6 +44,9 @@ pub struct ListHead {
     pub fetched: Option<Millis>,
     /// The error of the last fetch.
     pub error: Option<String>,
+    /// True from the deletion of the PubSub node, which ends the subscription, to the next fetch.
+    #[serde(default)]
+    pub deleted: bool,
 }
 
 /// Access to the stored lists.
@@ -157,10 +160,9 @@ impl<'a> StoredLists<'a> {
     }
 }
 
-/// Returns the key under which a list is stored. It changes with every setting of the list.
+/// Returns the key under which a list is stored.
 pub fn key_of(list: &SpamList) -> String {
-    let format = list.format.map_or("", |format| format.as_str());
-    format!("{:032x}", entry_of(&format!("{format} {}", list.name())))
+    format!("{:032x}", entry_of(&list.name()))
 }
 
 /// Returns the internal account that owns the lists.

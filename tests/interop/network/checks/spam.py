@@ -87,6 +87,62 @@ async def spam_lists_of_prosody():
     assert await nodes[1].metric("meerkat_spam_list_entries") == 2
 
 
+@long
+async def a_list_outlasts_changes_to_its_node_and_settings():
+    source = Prosody()
+    service = f"pubsub.{source.domain}"
+    await extend(source, f'Component "{service}" "pubsub"\nadmins = {{ "curator@{source.domain}" }}\n').start()
+    await (await Wire.to_server(source)).register("curator")
+    curator, server = await client(source, "curator"), await Meerkat().start()
+
+    async def as_owner(request, type):
+        return await curator.ask(service, pubsub(request).replace("pubsub'", "pubsub#owner'"), "type='result'", type=type)
+
+    async def create_with(entry):
+        for request in (f"<create node='{NODE}'/>", f"<publish node='{NODE}'>{item(entry)}</publish>"):
+            await curator.ask(service, pubsub(request), "type='result'", type="set")
+
+    async def reload(lists):
+        server.configure(f"modules.spam.list = [{lists}]")
+        await server.ctl("server reload")
+
+    async def is_listed(entry):
+        return (await server.data(f"spam check {entry}"))["blocked"]
+
+    async def is_unsubscribed():
+        return server.domain not in await as_owner(f"<subscriptions node='{NODE}'/>", "get")
+
+    await create_with("old.example")
+    await reload(f'{{ service = "{service}" }}')
+    await lab.until(lambda: is_listed("old.example"), "the list")
+    await as_owner(f"<delete node='{NODE}'/>", "set")
+    await create_with("new.example")
+    await lab.until(lambda: is_listed("new.example"), "the list of the new PubSub node", 90)
+    assert not await is_listed("old.example") and not await is_unsubscribed()
+    await reload("")
+    await lab.until(is_unsubscribed, "the end of the subscription")
+    await reload(f'{{ service = "{service}" }}')
+    await lab.until(lambda: is_listed("new.example"), "the list")
+    await source.stop()
+    await reload(f'{{ service = "{service}", format = "sha256" }}')
+    assert await is_listed("new.example")
+
+
+@short
+async def a_block_withholds_stored_requests():
+    server, remote = await Meerkat().start(), await Scripted().start()
+    juliet, wire = await client(server), await remote.call(server)
+    for name in ("bot", "romeo"):
+        wire.send(f"<presence type='subscribe' from='{name}@{remote.domain}' to='{juliet.jid}'/>")
+        await juliet.expect(f"{name}@{remote.domain}")
+    has(await server.ctl(f"spam block *@{remote.domain}", code=1), "wildcard")
+    has(await server.ctl(f"spam block hall@{remote.domain}/bot", code=1), "whole account or room")
+    await server.ctl(f"spam block bot@{remote.domain}")
+    again = await client(server, juliet.user)
+    await again.expect(f"romeo@{remote.domain}")
+    assert not again.find(f"bot@{remote.domain}")
+
+
 @short
 async def strangers_are_refused_until_they_are_known():
     server, remote = await asyncio.gather(Meerkat('modules.spam.strangers = "refuse"').start(), Prosody().start())
