@@ -21,6 +21,9 @@ def test_page_has_the_operators_name_and_logo_and_the_visitors_language(start_se
         assert title in page and "&#60;b&#62;Verona" in page and "<b>" not in page
     served = http.request(server.http_port, "GET", "/invite/logo")
     assert served.body == logo.read_bytes() and "sandbox" in served.headers["content-security-policy"]
+    logo.unlink()
+    [found] = [one for one in server.call("server/doctor")["findings"] if one["check"] == "invitation logo"]
+    assert "cannot be read" in found["seen"]
 
 
 @pytest.mark.long
@@ -55,6 +58,7 @@ def test_reset_link_sets_a_password_once(site, browser):
     jid = site.account().jid
     browser.open(page_of(site, site.call("invite/resetPassword", user=jid)), size=PHONE, agent=ANDROID)
     browser.sees(jid, within="#status")
+    browser.sees("Then log in with an app")
     browser.fill({"Password": "remembered"})
     browser.click("Set password")
     browser.sees("Your password is changed")

@@ -66,8 +66,8 @@ function show(invitation) {
   // On a phone, the app creates the account and is then logged in.
   const isAppFirst = !invitation.websocket || (isMobile && !resetsPassword);
   if (isAppFirst) find("main").prepend(find("#app"));
-  // Gajim cannot use a token (XEP-0445), so the form comes before it.
-  const needsForm = ownApp === DESKTOP_APP && Boolean(invitation.websocket);
+  // Gajim cannot use a token (XEP-0445), and Conversations refuses a link for an account that it already has.
+  const needsForm = (ownApp === DESKTOP_APP || Boolean(resetsPassword)) && Boolean(invitation.websocket);
   find("#opening").hidden = needsForm;
   find("#app h2").textContent = text(isAppFirst ? "appHeading" : needsForm ? "appAfterwards" : "appAlternative");
   find("#open").setAttribute("href", invitation.uri);
