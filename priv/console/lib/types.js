@@ -27,7 +27,7 @@
  *
  * @typedef {"account/banUser" | "account/changeUserPassword" | "account/removeUser" | "account/unbanUser"
  *   | "certificate/renew" | "cluster/drain" | "device/revoke" | "domain/add" | "domain/disable" | "domain/enable"
- *   | "domain/remove" | "group/addMember" | "group/create" | "group/delete" | "group/removeMember"
+ *   | "domain/remove" | "group/addMember" | "group/create" | "group/delete" | "group/removeMember" | "group/setRoom"
  *   | "invite/revoke" | "s2s/close" | "spam/allow" | "spam/block" | "spam/unblock" | "token/revoke"} Change
  * @typedef {"account/registerUser" | "muc/createInstantRoom"} Creation
  * @typedef {"muc/changeRoomConfiguration" | "muc/deleteRoom" | "muc/kickUser" | "muc/setUserAffiliation"

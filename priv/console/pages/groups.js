@@ -52,6 +52,7 @@ export function groupPage({ subject }) {
   return loader(() => call("group/details", key), (group) => {
     const actions = h("div", { class: "actions" },
       !group.everyone && button("Add members", () => addMembers(key), { kind: "primary", icon: "add" }),
+      button("Change room", () => changeRoom(group)),
       button("Delete group", () => deleteGroup(key)));
     const back = /** @type {[string, string]} */ (["Groups", href("groups", "", { domain })]);
     const description = `${counted(group.size, "member")} in ${domain}. ${contacts(group)}.`;
@@ -119,6 +120,17 @@ function addMembers(key) {
       const user = names.map((name) => (splitJid(name).local ? name : `${name}@${key.domain}`));
       return call("group/addMember", { ...key, user });
     },
+  });
+}
+
+/** @param {Group} group */
+function changeRoom({ domain, name, room }) {
+  ask({
+    title: "Change room",
+    description: "The members lose the membership that the group gave them in its earlier room.",
+    fields: textField("room", "Room", { value: room ?? "", isOptional: true, hint: "A missing room is created." }),
+    submit: "Save room",
+    run: (value) => call("group/setRoom", { domain, name, room: value("room").trim() || null }),
   });
 }
 

@@ -39,7 +39,7 @@ fn findings(status: &GroupStatus, node: &Node) -> Vec<Finding> {
         findings.push(Finding::warning(
             check(),
             format!("the room {room} of the group {group} was destroyed"),
-            "delete the group, and create it again with --room",
+            "give the group a new room, or none, with `meerkatctl group setRoom`",
         ));
     }
     if findings.is_empty() {

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::fmt;
 
 use meerkat_config::HostedService;
+use meerkat_modules::muc::affiliation::Affiliation;
 use meerkat_modules::muc::operator::StoredRoom;
 use meerkat_services::groups::{Group, GroupError, GroupRoom};
 use serde::{Deserialize, Serialize};
@@ -41,22 +42,22 @@ pub enum GroupCommand {
     AddMember(GroupMembers),
     /// Remove accounts from a group
     RemoveMember(GroupMembers),
+    /// Give a group another room, or none
+    SetRoom(SetGroupRoom),
 }
 
 const OF_GROUP: &[crate::rule::Target] = &[Scope("domain"), Recorded("name")];
+const WITH_ROOM: &[crate::rule::Target] = &[Scope("domain"), Recorded("name"), Scope("room")];
 const OF_MEMBERS: &[crate::rule::Target] = &[Scope("domain"), Recorded("name"), Account("user")];
 
 pub(super) const RULES: &[Rule] = &[
-    Rule::manage(
-        "group/create",
-        Change,
-        &[Scope("domain"), Recorded("name"), Scope("room")],
-    ),
+    Rule::manage("group/create", Change, WITH_ROOM),
     Rule::manage("group/delete", Change, OF_GROUP),
     Rule::manage("group/list", Read, &[Scope("domain")]),
     Rule::manage("group/details", Read, OF_GROUP),
     Rule::manage("group/addMember", Change, OF_MEMBERS),
     Rule::manage("group/removeMember", Change, OF_MEMBERS),
+    Rule::manage("group/setRoom", Change, WITH_ROOM),
 ];
 
 /// Arguments of `create`.
@@ -111,6 +112,21 @@ pub struct GroupMembers {
     /// An account of that domain; may be repeated
     #[arg(long, value_name = "JID", required = true)]
     user: Vec<String>,
+}
+
+/// Arguments of `setRoom`.
+#[derive(Serialize, Deserialize, clap::Args)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct SetGroupRoom {
+    /// The group's domain
+    #[arg(long)]
+    domain: String,
+    /// The group's name
+    #[arg(long)]
+    name: String,
+    /// A MUC room that the members join. If it does not exist, a private room is created. Default: no room
+    #[arg(long, value_name = "JID")]
+    room: Option<String>,
 }
 
 /// A group.
@@ -181,6 +197,7 @@ impl GroupCommand {
             Self::Details(group) => to.single(|admin| details(admin, group)),
             Self::AddMember(arguments) => to.single(|admin| add(admin, arguments)),
             Self::RemoveMember(arguments) => to.single(|admin| remove(admin, arguments)),
+            Self::SetRoom(arguments) => to.single(|admin| set_room(admin, arguments)),
         }
     }
 }
@@ -220,20 +237,39 @@ async fn create(admin: &Admin, arguments: CreateGroup) -> Result<GroupChange, Re
     if let Some(room) = &arguments.room {
         // An invalid group must leave no room behind.
         groups.check_new(&domain, &name, &group).await?;
-        let room = find_or_create_room(admin, room, &domain, &name).await?;
-        message += &format!(", with the room {}", room.jid);
+        let (room, description) = find_or_create_room(admin, room, &domain, &name).await?;
+        message += &format!(", with {description}");
         group.room = Some(room);
     }
     groups.create(&domain, &name, &group).await?;
     Ok(GroupChange { message })
 }
 
+async fn set_room(admin: &Admin, arguments: SetGroupRoom) -> Result<GroupChange, Refusal> {
+    let domain = args::served_domain(admin, &arguments.domain)?;
+    let (groups, name) = (&admin.node.groups, arguments.name);
+    // A wrong name must leave no room behind.
+    if !groups.read(&domain).await?.groups.contains_key(&name) {
+        return Err(GroupError::Missing(name).into());
+    }
+    let (room, description) = match &arguments.room {
+        Some(room) => Some(find_or_create_room(admin, room, &domain, &name).await?),
+        None => None,
+    }
+    .unzip();
+    groups.set_room(&domain, &name, room).await?;
+    let description = description.as_deref().unwrap_or("no room");
+    let message = format!("The group {name} has {description}");
+    Ok(GroupChange { message })
+}
+
+/// Also returns the words for the room in the command's result.
 async fn find_or_create_room(
     admin: &Admin,
     room: &str,
     domain: &str,
     title: &str,
-) -> Result<GroupRoom, Refusal> {
+) -> Result<(GroupRoom, String), Refusal> {
     let (node, config) = (&admin.node, admin.node.config());
     let service = config.service_domain(HostedService::Muc, domain);
     let jid = args::account(room).map_err(|_| {
@@ -246,7 +282,9 @@ async fn find_or_create_room(
     }
     let room = Target { admin, jid };
     let mut settings = vec![("persistentroom", "1")];
-    if StoredRoom::read(room.store(), &room.jid).await?.is_none() {
+    let description = if let Some(stored) = StoredRoom::read(room.store(), &room.jid).await? {
+        check_existing_room(&room, &stored).await?
+    } else {
         let mut admins = config.general.admins.iter();
         let owner = admins.find(|owner| owner.domain() == domain);
         let created = node
@@ -260,16 +298,41 @@ async fn find_or_create_room(
             ("whois", "anyone"),
             ("publicroom", "0"),
             ("moderatedroom", "0"),
+            ("maxusers", "none"),
         ]);
-    }
+        format!("the room {}", room.jid)
+    };
     let field =
         |(name, value)| xmpp_core::forms::text_field(&format!("muc#roomconfig_{name}"), "", value);
     let form = Element::new("x", ns::DATA_FORMS).attr("type", "submit");
     let form = form.children(settings.into_iter().map(field));
     room.set(form, "configured for a group").await?;
-    let number = room.stored().await?.number;
-    let jid = room.jid;
-    Ok(GroupRoom { jid, number })
+    let room = GroupRoom {
+        number: room.stored().await?.number,
+        jid: room.jid,
+        destroyed: false,
+    };
+    Ok((room, description))
+}
+
+/// Describes who else can read the room, which any user may have created.
+async fn check_existing_room(room: &Target<'_>, stored: &StoredRoom) -> Result<String, Refusal> {
+    let (jid, config) = (&room.jid, &stored.record.config);
+    if !config.password.is_empty() {
+        let why = format!(
+            "{jid} has a password, so the members could not join; make it members-only instead"
+        );
+        return Err(Refusal::new(Code::NotAllowed, why));
+    }
+    let mut owners = stored.members(room.store()).await?;
+    owners.retain(|(_, affiliation)| *affiliation == Affiliation::Owner);
+    let owners = Vec::from_iter(owners.into_iter().map(|(owner, _)| owner));
+    let facts = attributes([
+        flag("members-only", config.members_only),
+        flag("open to anyone", !config.members_only),
+        field("owned by", &owners.join(" and ")),
+    ]);
+    Ok(format!("the existing room {jid} ({facts})"))
 }
 
 async fn delete(admin: &Admin, group: GroupName) -> Result<GroupChange, Refusal> {

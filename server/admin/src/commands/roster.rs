@@ -320,6 +320,14 @@ pub(super) async fn put(
         },
         Some(state) => {
             let subscription = state.into();
+            let (groups, own) = (&admin.node.groups, (&account.jid, owner));
+            if subscription != Subscription::Both && groups.provides(own, &item.contact).await? {
+                let why = format!(
+                    "{} comes from a group, and keeps its subscription",
+                    item.contact
+                );
+                return Err(Refusal::new(Code::NotAllowed, why));
+            }
             let item = RosterItem {
                 subscription,
                 ..item

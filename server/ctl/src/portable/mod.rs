@@ -19,7 +19,7 @@ use super::failure::{Failure, ResponseError};
 use super::json::{self, ResultPath};
 use super::progress_bar::Bar;
 
-const NEVER_EXPORTED: &str = "The format also has no place for login tokens, invitations, last activity, spam reports and MUC Light block lists.";
+const NEVER_EXPORTED: &str = "The format also has no place for login tokens, invitations, groups, last activity, spam reports, the entries of `spam list` and MUC Light block lists.";
 
 /// Arguments of `export`.
 #[derive(clap::Args)]

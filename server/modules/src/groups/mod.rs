@@ -101,6 +101,12 @@ impl GroupSync {
         if all.is_empty() {
             return Ok(false);
         }
+        for domain in all.keys() {
+            if router.is_served(domain) && is_owner(domain, router) {
+                // A change wakes this job again.
+                Box::pin(self.groups.mark_destroyed_rooms(domain)).await?;
+            }
+        }
         let applied = self.groups.applied().await?;
         let mut pending = Vec::from_iter(all.iter().filter(|(domain, groups)| {
             router.is_served(domain) && applied.get(*domain) != Some(&self.groups.target(groups))

@@ -81,7 +81,7 @@ impl Plan {
         let all = self.groups.groups.iter();
         let own = all.filter(|(_, group)| group.has_member(jid, number));
         own.filter_map(|(name, group)| {
-            let room = group.room.as_ref()?;
+            let room = group.room.as_ref().filter(|room| !room.destroyed)?;
             Some((&room.jid, (room.number, name.as_str())))
         })
         .collect()

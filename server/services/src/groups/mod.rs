@@ -186,6 +186,46 @@ impl Groups {
         .await
     }
 
+    /// Replaces or removes a group's room. The earlier room stays.
+    pub async fn set_room(
+        &self,
+        domain: &str,
+        name: &str,
+        room: Option<GroupRoom>,
+    ) -> Result<(), GroupError> {
+        self.change(domain, |all| {
+            let missing = || GroupError::Missing(name.to_owned());
+            all.groups.get_mut(name).ok_or_else(missing)?.room = room.clone();
+            Ok(())
+        })
+        .await
+    }
+
+    /// Marks the rooms of a domain's groups that no longer exist.
+    pub async fn mark_destroyed_rooms(&self, domain: &str) -> Result<(), StoreError> {
+        let (known, mut gone) = (self.cached(domain).unwrap_or_default(), Vec::new());
+        for group in known.groups.values() {
+            if let Some(room) = group.room.as_ref().filter(|room| !room.destroyed) {
+                let stored = self.store.account(&room.jid).await?;
+                gone.extend(
+                    stored
+                        .is_none_or(|it| it.number != room.number)
+                        .then_some(room.number),
+                );
+            }
+        }
+        if gone.is_empty() {
+            return Ok(());
+        }
+        self.change(domain, |all| {
+            for room in all.groups.values_mut().filter_map(|it| it.room.as_mut()) {
+                room.destroyed |= gone.contains(&room.number);
+            }
+            Ok(())
+        })
+        .await
+    }
+
     /// Adds accounts to a group, all or none. With `id`, the group must be that very one.
     pub async fn add_members(
         &self,

@@ -41,6 +41,10 @@ pub struct GroupRoom {
     pub jid: BareJid,
     /// The room's number. Anyone may create a room with the JID of a destroyed one.
     pub number: AccountNumber,
+    /// True once the room is known to be destroyed. Its bookmarks are then removed, because the
+    /// next join would create a public room.
+    #[serde(default)]
+    pub destroyed: bool,
 }
 
 /// A group whose members an account gets as contacts.

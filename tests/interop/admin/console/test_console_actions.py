@@ -242,6 +242,9 @@ def test_group_is_created_filled_and_deleted(site, console):
     console.click("Add members")
     console.submit("Add members", {"Accounts": ", ".join(members)})
     assert sorted(site.call("group/details", domain=DOMAIN, name=name)["members"]) == sorted(members)
+    console.click("Change room")
+    console.submit("Save room", {"Room": (room := f"{name.lower()}@conference.{DOMAIN}")})
+    assert site.call("group/details", domain=DOMAIN, name=name)["room"] == room
     console.click("Delete group")
     console.submit("Delete group")
     assert site.post("group/details", {"domain": DOMAIN, "name": name}).status == 404
