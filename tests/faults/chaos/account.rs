@@ -4,12 +4,14 @@
 use std::collections::HashMap;
 use std::path::Path;
 use std::sync::Arc;
+use std::time::Duration;
 
 use meerkat_backends::postgres::{Options, Postgres};
 use meerkat_backends::sqlite::{self, Sqlite};
 use meerkat_storage::Store;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_tests::client::PASSWORD;
+use meerkat_tests::wait_until;
 use sqlx::sqlite::SqliteConnectOptions;
 use sqlx::{ConnectOptions, Connection};
 use tempfile::TempDir;
@@ -67,6 +69,12 @@ pub async fn account(nodes: &Nodes, node: usize, ledgers: &[Arc<Ledger>]) -> Acc
             Arc::new(opened.expect("failed to open the database"))
         }
         None => {
+            // Unlike a read through the node, a copy does not wait for the replica to catch up.
+            wait_until!(
+                Duration::from_secs(120),
+                nodes.control(node, &["mam", "count", "--user", "prober@localhost"]),
+                "the replica stays behind"
+            );
             let copy = folder.path().join("meerkat.db");
             let copied = Box::pin(copy_replica(&nodes.data(node).join("meerkat.db"), &copy)).await;
             copied.expect("failed to copy the replica");
