@@ -40,7 +40,10 @@ export function addEntry(jid) {
     title: jid ? "Block sender" : "New entry",
     description: "A blocked sender reaches only users who know it, and rooms of which it is a member.",
     fields: [
-      textField("jid", "Address or domain", { value: jid }),
+      textField("jid", "Address or domain", {
+        value: jid,
+        hint: jid?.includes("/") ? "Remove the part from / on. For an occupant, that blocks the whole room." : "",
+      }),
       !jid && selectField("effect", "Effect", [["block", "Block"], ["allow", "Allow, whatever the lists say"]]),
     ],
     submit: jid ? "Block sender" : "Add entry",

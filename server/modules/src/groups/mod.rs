@@ -101,10 +101,13 @@ impl GroupSync {
         if all.is_empty() {
             return Ok(false);
         }
+        // One domain's failure must not hold up the others.
+        let mut failure = None;
         for domain in all.keys() {
             if router.is_served(domain) && is_owner(domain, router) {
                 // A change wakes this job again.
-                Box::pin(self.groups.mark_destroyed_rooms(domain)).await?;
+                let marked = Box::pin(self.groups.mark_destroyed_rooms(domain)).await;
+                failure = marked.err().or(failure);
             }
         }
         let applied = self.groups.applied().await?;
@@ -113,10 +116,8 @@ impl GroupSync {
         }));
         let gauge = &router.metrics().groups.pending_domains;
         gauge.set(pending.len() as i64);
-        let mut failure = None;
         for (domain, _) in pending.extract_if(.., |(domain, _)| is_owner(domain, router)) {
             job::record_run();
-            // One domain's failure must not hold up the others.
             match self.pass(domain, router).await {
                 Ok(()) => gauge.add(-1),
                 Err(error) => failure = Some(error),

@@ -97,6 +97,8 @@ impl SpamFilter {
     /// Fetches a list and records the outcome. Returns false if it should be retried soon.
     async fn refresh(&self, list: &SpamList, own: &Domain, router: &Arc<Router>) -> bool {
         job::record_run();
+        // A deletion during this fetch needs another.
+        let follows_deletion = self.was_deleted(list);
         let subscribed = change_subscription("subscribe", list, own, router).await;
         let fetched = fetch(list, own, router).await;
         let (time, is_done) = (
@@ -109,7 +111,7 @@ impl SpamFilter {
             tracing::warn!(list = list.name(), %error, "failed to read a block list");
         }
         let record = |head: &mut ListHead| {
-            head.deleted = false;
+            head.deleted &= !follows_deletion;
             head.fetched = time.or(head.fetched);
             head.error = error.as_ref().map(ListError::to_string);
         };
