@@ -240,7 +240,10 @@ impl Rooms {
             _ => None,
         };
         match (answer, routed.session()) {
-            (Some(answer), Some(session)) => _ = session.put(delivery(answer)),
+            (Some(answer), Some(session)) => match answer.error() {
+                Some(error) => session.put_rejection(delivery(answer), &error),
+                None => _ = session.put(delivery(answer)),
+            },
             (Some(answer), None) => router
                 .federation()
                 .answer(routed.instance(), answer.with_to(occupant_session.jid)),

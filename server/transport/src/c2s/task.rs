@@ -344,8 +344,14 @@ impl SessionTask {
             };
             self.encode(delivery, out, &mut batch.messages);
         }
-        // An `<a/>` that overtakes a withheld error would confirm the rejected stanza.
-        if (was_withheld || self.session.is_withheld()) && self.has_unsent_rejection() {
+        // An `<a/>` that overtakes a queued error would confirm the rejected stanza.
+        if answers_due > 0
+            && (was_withheld
+                || self.session.is_withheld()
+                || self.is_blocked()
+                || out.len() >= WRITE_BYTES)
+            && self.has_unsent_rejection()
+        {
             self.answers_due = answers_due;
         } else {
             answers.for_each(|handled| sm::write_a(handled, out));
