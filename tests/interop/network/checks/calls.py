@@ -163,7 +163,9 @@ async def turn_relays_only_to_public_peers():
               "ip route add local 2001:db8:72::/64 dev lo")
     lab.spawn([*peer.prefix, "turnutils_peer", *(f"-L{address}" for address in public + private)], server.folder / "peer.log")
     lab.spawn(["turnutils_peer", *(f"-L{address}" for address in own)], server.folder / "own.log")
-    await enable_turn(server, f', allocations_per_account = 99, public_addresses = ["{server.address}", "2001:db8:71::1"]')
+    # A refused client leaves its allocations behind, most of them on even ports.
+    limits = 'allocations_per_account = 99, relay_ports = "51000-51999"'
+    await enable_turn(server, f', {limits}, public_addresses = ["{server.address}", "2001:db8:71::1"]')
     login = await credentials(await client(server))
 
     async def reached(peers, mode=""):
