@@ -27,6 +27,15 @@ def extend(prosody, text):
     return prosody
 
 
+async def list_service():
+    """Returns a Prosody, its PubSub service, and a client that may change the lists there."""
+    source = Prosody()
+    service = f"pubsub.{source.domain}"
+    await extend(source, f'Component "{service}" "pubsub"\nadmins = {{ "curator@{source.domain}" }}\n').start()
+    await (await Wire.to_server(source)).register("curator")
+    return source, service, await client(source, "curator")
+
+
 async def join(party, room):
     """Returns whether the room has admitted it."""
     party.send(f"<presence to='{room}/{party.user}'>{JOIN}</presence>")
@@ -35,11 +44,8 @@ async def join(party, room):
 
 @short
 async def spam_lists_of_prosody():
-    source = Prosody()
-    service = f"pubsub.{source.domain}"
-    await extend(source, f'Component "{service}" "pubsub"\nadmins = {{ "curator@{source.domain}" }}\n').start()
-    await (await Wire.to_server(source)).register("curator")
-    curator, spammer, member, honest = await client(source, "curator"), *[await client(source) for _ in range(3)]
+    source, service, curator = await list_service()
+    spammer, member, honest = [await client(source) for _ in range(3)]
 
     async def change(request):
         await curator.ask(service, pubsub(request), "type='result'", type="set")
@@ -89,11 +95,8 @@ async def spam_lists_of_prosody():
 
 @long
 async def a_list_outlasts_changes_to_its_node_and_settings():
-    source = Prosody()
-    service = f"pubsub.{source.domain}"
-    await extend(source, f'Component "{service}" "pubsub"\nadmins = {{ "curator@{source.domain}" }}\n').start()
-    await (await Wire.to_server(source)).register("curator")
-    curator, server = await client(source, "curator"), await Meerkat().start()
+    source, service, curator = await list_service()
+    server = await Meerkat().start()
 
     async def as_owner(request, type):
         return await curator.ask(service, pubsub(request).replace("pubsub'", "pubsub#owner'"), "type='result'", type=type)
