@@ -339,6 +339,7 @@ async def time_large_group(label, nodes):
         await server.ctl(command)
         # No message is in transit during a check, because starting `meerkatctl` blocks this process.
         while (await server.data(f"group details {group}"))["pending"] or time.monotonic() < start + seconds:
+            assert time.monotonic() < start + 600, "not within 600 s: the contacts of the group"
             for _ in range(50):
                 await asyncio.sleep(0.02)
                 began = time.monotonic()
