@@ -27,8 +27,8 @@ async def play(check, turns):
             lab.CLEANUP.set(cleanup)
             try:
                 said = await asyncio.wait_for(check(), SECONDS_EACH)
-            except Exception:
-                print(f"FAIL {check.__name__}: {traceback.format_exc(-3)}", flush=True)
+            except Exception as error:
+                print(f"FAIL {check.__name__}: {error!r:.200}\n{traceback.format_exc()}", flush=True)
                 return False
         print(f"PASS {check.__name__} ({time.monotonic() - began:.0f} s){f': {said}' if said else ''}", flush=True)
         return True

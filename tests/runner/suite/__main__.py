@@ -16,6 +16,7 @@ from build import C, ENVIRONMENT, BuildFailed
 from schedule import Schedule
 
 SLOWEST = 10
+NAMED_FAILURES = 15
 
 
 def main():
@@ -85,6 +86,9 @@ def report(done, seconds, logs):
         print(f"{one.job.name:28}{one.seconds:8.0f}{one.busy:8.0f}{one.passed:8}{one.failed:8}")
     passed, failed = sum(one.passed for one in done), sum(one.failed for one in done)
     print(f"\n{seconds:.0f} seconds in all; what each part printed is in {logs}\n")
+    # CI services often keep only the end of the output.
+    for test in [test for one in done for test in one.failed_tests()][:NAMED_FAILURES]:
+        print(f"FAILED {test}")
     print(f"{passed} passed, {failed} failed", flush=True)
     return int(failed > 0 or passed == 0)
 

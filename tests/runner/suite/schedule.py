@@ -12,6 +12,9 @@ from ports import split_range
 
 # A test as Rust's runner and the scenarios' tell it.
 TEST = re.compile(r"^test (.+?) \.\.\. (ok|FAILED)(?: <([0-9.]+)s>)?$", re.M)
+# The line with which each of the test runners names a failed test.
+FAILED_TEST = re.compile(r"^(?:test (.+?) \.\.\. FAILED|FAIL(?:ED)?:? +(\w.*)|ERROR:? (\S*test_.*))", re.M)
+PASSED_TEST = re.compile(r"(?:PASS|ok) ")
 CLOSING = re.compile(r"\b(\d+) passed[;,] (\d+) failed")
 
 
@@ -48,6 +51,14 @@ class Done:
     tests: list
     told: list
     log: Path
+
+    def failed_tests(self) -> list[str]:
+        """Returns a line for each failed test, or the job's last line if it names none."""
+        if not self.failed:
+            return []
+        text = self.log.read_text(errors="replace")
+        names = ["".join(groups) for groups in FAILED_TEST.findall(text)] or [text.rstrip().rpartition("\n")[2]]
+        return [f"{self.job.name}: {name:.300}" for name in names]
 
 
 class Schedule:
@@ -136,5 +147,5 @@ def _say(done):
 def _reason(text):
     """Of a failed program what it says of its failures; else its end."""
     _, marked, failures = text.partition("\nfailures:\n")
-    lines = (failures if marked else text).splitlines()
+    lines = [line for line in (failures if marked else text).splitlines() if not PASSED_TEST.match(line)]
     return ["    " + line for line in (lines[:150] if marked else lines[-100:])]
