@@ -59,13 +59,17 @@ impl TokenKey {
         let (key, file) = self.generated.as_ref()?;
         // The lock covers the write, so that the file ends up with the oldest of concurrent keys.
         let mut key = key.lock().await;
-        if let Some(older) = other.filter(|other| *other < *key) {
-            if let Err(error) = store(file.clone(), older.clone()).await {
-                tracing::warn!(file = %file.display(), %error, "failed to store the cluster's token key");
-            }
-            *key = older;
+        let older = other.filter(|other| *other < *key);
+        if let Some(older) = &older {
+            *key = older.clone();
         }
+        // Logins must not fail while a slow disk stores the key.
         self.combined.store(combine(&self.stored, &key.secret));
+        if let Some(older) = older
+            && let Err(error) = store(file.clone(), older).await
+        {
+            tracing::warn!(file = %file.display(), %error, "failed to store the cluster's token key");
+        }
         Some(key.clone())
     }
 
@@ -91,6 +95,8 @@ async fn store(file: PathBuf, key: GeneratedKey) -> io::Result<()> {
 
 #[cfg(test)]
 mod tests {
+    use futures_util::FutureExt;
+
     use super::*;
 
     const STORED: &[u8] = b"stored";
@@ -115,6 +121,14 @@ mod tests {
         let restarted = TokenKey::generated(STORED, &file, None).unwrap();
         assert!(uses(&restarted, "older"));
         assert!(restarted.share(None).await == key(2_000, "older"));
+    }
+
+    #[tokio::test]
+    async fn adopted_key_is_used_before_it_is_stored() {
+        let directory = tempfile::tempdir().unwrap();
+        let own = TokenKey::generated(STORED, &directory.path().join("fast.key"), None).unwrap();
+        own.share(key(2_000, "older")).now_or_never();
+        assert!(uses(&own, "older"));
     }
 
     #[tokio::test]

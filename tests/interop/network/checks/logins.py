@@ -349,7 +349,6 @@ async def tokens_of_the_well_known_cookie_end_with_the_upgrade():
 
     await nodes[0].ctl(f"db migrate --finish --config {nodes[0].command[2]}")
     await lab.until(lambda: have_one_key(*nodes), "one token key")
-    # A node stores an adopted key just before it uses it.
     for node in nodes:
         async def is_refused(node=node):
             return EXPIRED in await phones[0].by_token(node=node)
