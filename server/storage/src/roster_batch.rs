@@ -41,7 +41,6 @@ pub(crate) async fn write_one_by_one(
     store: &(impl Store + ?Sized),
     RosterBatch { owner, jid, edits }: RosterBatch,
 ) -> Result<Vec<Effect>, StoreError> {
-    let removes = matches!(edits, RosterEdits::Remove(_));
     let put = |item| Write::PutRosterItem {
         owner,
         item,
@@ -60,10 +59,20 @@ pub(crate) async fn write_one_by_one(
         Some(_) => WRITES_PER_REPLICATED_COMMIT,
         None => WRITES_PER_COMMIT,
     };
+    let apply = |write: Write| async move {
+        let unlisted = match &write {
+            Write::RemoveRosterItem { contact, .. } => Some(StoreError::no_item(contact)),
+            _ => None,
+        };
+        match store.write(write).await {
+            Err(error) if unlisted.as_ref() == Some(&error) => Ok(WriteResult::Done),
+            result => result,
+        }
+    };
     let (mut pushes, mut errors) = (Vec::new(), Vec::new());
     while errors.is_empty() && !writes.is_empty() {
         let commit = writes.drain(..per_commit.min(writes.len()));
-        for result in join_all(commit.map(|write| store.write(write))).await {
+        for result in join_all(commit.map(apply)).await {
             match result {
                 Ok(WriteResult::Item(item, version)) => pushes.push(Effect::Push {
                     owner: jid.clone(),
@@ -73,7 +82,6 @@ pub(crate) async fn write_one_by_one(
                 // The other effects would cancel the contact's side.
                 Ok(WriteResult::Effects(effects, _)) => pushes.extend(effects.into_iter().next()),
                 Ok(_) => {}
-                Err(StoreError::Conflict(_)) if removes => {}
                 Err(error) => errors.push(error),
             }
         }

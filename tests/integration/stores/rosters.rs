@@ -22,6 +22,7 @@ crate::on_every_store![
     put_item_is_normalized_to_a_valid_state,
     a_batch_has_the_result_of_single_writes,
     a_batch_of_removals_skips_unlisted_contacts,
+    a_batch_for_a_removed_account_fails,
 ];
 
 fn set(owner: AccountNumber, contact: &str, name: &str, groups: &[&str]) -> Write {
@@ -367,4 +368,20 @@ async fn a_batch_of_removals_skips_unlisted_contacts(fixture: Fixture) {
         (roster.version.counter, left),
         (2 * count, vec!["asks@example.net"])
     );
+}
+
+async fn a_batch_for_a_removed_account_fails(fixture: Fixture) {
+    let owner = fixture.create("romeo@example.com").await;
+    fixture.remove("romeo@example.com").await;
+    let contact = bare("juliet@example.net");
+    let put = RosterEdits::Put(vec![RosterItem::new(contact.clone())]);
+    for edits in [put, RosterEdits::Remove(vec![contact])] {
+        let jid = bare("romeo@example.com");
+        let batch = RosterBatch { owner, jid, edits };
+        let written = fixture.store.write_roster_batch(batch).await;
+        assert!(
+            matches!(written, Err(StoreError::Conflict(_))),
+            "{written:?}"
+        );
+    }
 }
