@@ -16,6 +16,9 @@ use meerkat_router::hooks::{AnswerIq, Iq, IqResult, MaybeReady};
 use meerkat_services::turn::{Credentials, Holder, RelayReport, Turn};
 use xmpp_core::{Element, StanzaError, date};
 
+/// The attributes by which a request selects services.
+const ENDPOINT: [&str; 3] = ["type", "host", "port"];
+
 pub struct ExternalServices {
     pub live: Arc<ArcSwap<Config>>,
     pub turn: Option<Arc<Turn>>,
@@ -75,15 +78,19 @@ impl ExternalServices {
             _ => return Err(StanzaError::bad_request()),
         };
         let fits = |service: &Element| {
-            ["type", "host", "port"].iter().all(|key| {
+            ENDPOINT.iter().all(|key| {
                 wanted
                     .attribute(key)
                     .is_none_or(|value| service.attribute(key) == Some(value))
             })
         };
+        let mut services = Vec::from_iter(all.into_iter().filter(fits));
+        if name == "credentials" {
+            services.splice(..0, for_any_transport(&services));
+        }
         let answer = Element::new(name, namespace)
             .attr_opt("type", iq.query.attribute("type"))
-            .children(all.into_iter().filter(fits));
+            .children(services);
         if name == "credentials" && answer.nodes().is_empty() {
             Err(StanzaError::item_not_found())
         } else {
@@ -177,6 +184,23 @@ impl ServiceList<'_> {
             .attr("port", port.to_string())
             .attr("transport", transport.as_str())
     }
+}
+
+/// Returns the first service without its transport, if its port has several. Monal requests
+/// credentials for each listed service, and overwrites its attributes with those of the first
+/// result. It would otherwise never use TCP.
+fn for_any_transport(services: &[Element]) -> Option<Element> {
+    let (first, others) = services.split_first()?;
+    let shares_port = |other: &Element| {
+        ENDPOINT
+            .iter()
+            .all(|key| other.attribute(key) == first.attribute(key))
+    };
+    others.iter().any(shares_port).then(|| {
+        let mut service = first.clone();
+        service.remove_attribute("transport");
+        service
+    })
 }
 
 fn restricted(service: Element, credentials: &Credentials) -> Element {

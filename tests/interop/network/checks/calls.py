@@ -83,8 +83,8 @@ def is_lossless(output):
 
 
 @short
-async def turn_ends_with_the_account_on_every_node():
-    nodes = await meerkats(2)
+async def turn_ends_with_the_account_on_every_node(on_postgres=True):
+    nodes = await meerkats(2, on_postgres=on_postgres)
     for node in nodes:
         await enable_turn(node)
     first, second = nodes
@@ -115,6 +115,26 @@ async def turn_ends_with_the_account_on_every_node():
     await first.ctl(f"account removeUser --user {juliet.jid}")
     await first.ctl(f"account registerUser --domain {first.domain} --username {juliet.user} --password secret")
     assert await call.request(REFRESH) == 403
+
+
+@short
+async def monal_keeps_both_transports():
+    """MLVoIPProcessor.m merges the first result of a request for credentials into each listed service."""
+    def services(xml):
+        return [dict(re.findall(r"(\w+)='(.*?)'", service)) for service in re.findall("<service [^>]*", xml)]
+
+    server = await enable_turn(Meerkat())
+    juliet, merged = await client(server), []
+    for service in services(await juliet.ask(server.domain, f"<services {SERVICES} type='turn'/>")):
+        wanted = "<service type='{type}' host='{host}' port='{port}'/>".format(**service)
+        merged.append(service | services(await juliet.ask(server.domain, f"<credentials {SERVICES}>{wanted}</credentials>"))[0])
+    assert [service["transport"] for service in merged] == ["udp", "tcp"], merged
+    assert await TurnClient(server, (merged[0]["username"], merged[0]["password"])).request(ALLOCATE) == 0
+
+
+@long
+async def turn_ends_with_the_account_on_a_sqlite_cluster():
+    await turn_ends_with_the_account_on_every_node(on_postgres=False)
 
 
 @short
