@@ -43,7 +43,7 @@ async def join(party, room):
 
 
 @short
-async def spam_lists_of_prosody():
+async def spam_lists_of_prosody(on_postgres=True):
     source, service, curator = await list_service()
     spammer, member, honest = [await client(source) for _ in range(3)]
 
@@ -53,7 +53,8 @@ async def spam_lists_of_prosody():
     for party in (spammer, member):
         await change(f"<publish node='{NODE}'>{item(party.jid)}</publish>")
 
-    nodes = await meerkats(2, f'modules.spam.list = [{{ service = "{service}" }}]\nmodules.muc.lock_new_rooms = false')
+    settings = f'modules.spam.list = [{{ service = "{service}" }}]\nmodules.muc.lock_new_rooms = false'
+    nodes = await meerkats(2, settings, on_postgres)
     judge = await extend(Prosody(), f'modules_enabled = {{ "muc_rtbl" }}\nmuc_rtbl_jid = "{service}"\n').start()
 
     async def until_listed(jid, is_listed=True):
@@ -91,6 +92,11 @@ async def spam_lists_of_prosody():
     await nodes[1].start()
     await until_listed(honest.jid)
     assert await nodes[1].metric("meerkat_spam_list_entries") == 2
+
+
+@long
+async def spam_lists_of_prosody_on_a_sqlite_cluster():
+    await spam_lists_of_prosody(on_postgres=False)
 
 
 @long
