@@ -44,7 +44,7 @@ async def main(options):
     chosen += [check for check in BY_NAME if check.__name__ in options.checks]
     assert chosen, f"the checks are: {' '.join(check.__name__ for check, _ in ALL)}"
     turns = asyncio.Semaphore(AT_A_TIME)
-    results = await asyncio.gather(*(play(check, turns) for check in chosen))
+    results = await asyncio.gather(*(play(check, turns) for check in chosen * options.repeat))
     print(f"{results.count(True)} passed, {results.count(False)} failed")
     return int(not all(results))
 
@@ -53,6 +53,7 @@ if __name__ == "__main__":
     arguments = argparse.ArgumentParser(description=__doc__)
     for flag in ("--long", "--load", "--keep"):
         arguments.add_argument(flag, action="store_true")
+    arguments.add_argument("--repeat", type=int, default=1, help="run each check this often, to find a rare failure")
     arguments.add_argument("checks", nargs="*")
     wanted = arguments.parse_args()
     logging.disable(logging.CRITICAL)
