@@ -119,7 +119,7 @@
  *
  * @typedef {{
  *   name: string, domain: string, everyone: boolean, size: number, shownTo: string[], room: string | null,
- *   pending: boolean,
+ *   roomDestroyed: boolean, pending: boolean,
  * }} Group
  *
  * @typedef {{

@@ -84,7 +84,8 @@ function contacts({ name, shownTo }) {
 }
 
 /** @param {Group} group */
-function roomLink({ room }) {
+function roomLink({ room, roomDestroyed }) {
+  if (roomDestroyed) return h("span", {}, `${room} `, badge("Destroyed", "warning"));
   return room ? h("a", { href: href("rooms", room) }, room) : muted("None");
 }
 

@@ -3,7 +3,7 @@
 use meerkat_base::finding::Finding;
 use meerkat_config::AuthBackend;
 use meerkat_node::Node;
-use meerkat_node::group_status::GroupStatus;
+use meerkat_node::group_status::{GroupRoomProblem, GroupStatus};
 
 /// Returns no finding for a domain without groups. The `store` check reports a failed read.
 pub(super) async fn diagnose(node: &Node) -> Vec<Finding> {
@@ -35,12 +35,23 @@ fn findings(status: &GroupStatus, node: &Node) -> Vec<Finding> {
             "delete that group with `meerkatctl group delete`, or set modules.register.open = false",
         ));
     }
-    for (group, room) in &status.missing_rooms {
-        findings.push(Finding::warning(
-            check(),
-            format!("the room {room} of the group {group} was destroyed"),
-            "give the group a new room, or none, with `meerkatctl group setRoom`",
-        ));
+    for (group, room, problem) in &status.room_problems {
+        let (state, advice) = match problem {
+            GroupRoomProblem::Destroyed => (
+                "was destroyed".to_owned(),
+                "give the group a new room, or none, with `meerkatctl group setRoom`",
+            ),
+            GroupRoomProblem::Password => (
+                "has a password, so the members cannot join automatically".to_owned(),
+                "remove the password, and make the room members-only",
+            ),
+            GroupRoomProblem::OccupantLimit(limit) => (
+                format!("has an occupant limit of {limit}, which is below the group's size"),
+                "raise the room's maxusers, or modules.muc.occupants",
+            ),
+        };
+        let seen = format!("the room {room} of the group {group} {state}");
+        findings.push(Finding::warning(check(), seen, advice));
     }
     if findings.is_empty() {
         let (count, most) = (status.groups, status.most_contacts);

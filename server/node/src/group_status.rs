@@ -1,6 +1,7 @@
 //! The state of each domain's groups, for `doctor`.
 
 use meerkat_modules::muc::operator::StoredRoom;
+use meerkat_services::groups::GroupRoom;
 use meerkat_storage::StoreError;
 use xmpp_core::BareJid;
 
@@ -20,8 +21,18 @@ pub struct GroupStatus {
     pub admits_everyone: bool,
     /// Whether a change is still being applied.
     pub is_pending: bool,
-    /// The groups whose room was destroyed, each with the room's JID.
-    pub missing_rooms: Vec<(String, BareJid)>,
+    /// The groups whose members cannot all join their room, each with the room's JID.
+    pub room_problems: Vec<(String, BareJid, GroupRoomProblem)>,
+}
+
+/// The reason why the members of a group cannot join its room.
+pub enum GroupRoomProblem {
+    /// The room was destroyed.
+    Destroyed,
+    /// The room has a password, which the bookmarks lack.
+    Password,
+    /// The room admits only this many occupants, and the group is larger.
+    OccupantLimit(u32),
 }
 
 impl Node {
@@ -33,27 +44,45 @@ impl Node {
             if all.groups.is_empty() || !self.router.is_served(domain) {
                 continue;
             }
-            let mut missing_rooms = Vec::new();
+            let accounts = store.count_accounts(domain).await?;
+            let mut room_problems = Vec::new();
             for (name, group) in &all.groups {
                 let Some(room) = &group.room else { continue };
-                let stored = StoredRoom::read(store, &room.jid).await?;
-                if stored.is_none_or(|stored| stored.number != room.number) {
-                    missing_rooms.push((name.clone(), room.jid.clone()));
+                if let Some(problem) = self.room_problem(room, group.size(accounts)).await? {
+                    room_problems.push((name.clone(), room.jid.clone(), problem));
                 }
             }
             statuses.push(GroupStatus {
                 domain: domain.clone(),
                 groups: all.groups.len(),
-                most_contacts: all.most_contacts(store.count_accounts(domain).await?),
+                most_contacts: all.most_contacts(accounts),
                 links_everyone: all.links_everyone(),
                 admits_everyone: all
                     .groups
                     .values()
                     .any(|it| it.everyone && it.room.is_some()),
                 is_pending: applied.get(domain) != Some(&self.groups.target(all)),
-                missing_rooms,
+                room_problems,
             });
         }
         Ok(statuses)
+    }
+
+    async fn room_problem(
+        &self,
+        room: &GroupRoom,
+        members: u64,
+    ) -> Result<Option<GroupRoomProblem>, StoreError> {
+        let stored = StoredRoom::read(self.router.store(), &room.jid).await?;
+        let Some(stored) = stored.filter(|stored| stored.number == room.number) else {
+            return Ok(Some(GroupRoomProblem::Destroyed));
+        };
+        let config = stored.record.config;
+        if !config.password.is_empty() {
+            return Ok(Some(GroupRoomProblem::Password));
+        }
+        let limit = config.max_occupants.unwrap_or(u32::MAX);
+        let limit = limit.min(self.config().modules.muc.occupants);
+        Ok((members > limit.into()).then_some(GroupRoomProblem::OccupantLimit(limit)))
     }
 }

@@ -143,6 +143,8 @@ pub struct GroupEntry {
     /// The groups whose members get this group's members as contacts.
     shown_to: Vec<String>,
     room: Option<String>,
+    /// Whether the room was destroyed. `setRoom` gives the group a new one.
+    room_destroyed: bool,
     /// Whether a change to the domain's groups is still being applied to its accounts.
     pending: bool,
 }
@@ -174,6 +176,7 @@ impl fmt::Display for GroupEntry {
             field("shown to", &self.shown_to.join(" and ")),
             flag("no contacts", self.shown_to.is_empty()),
             field("room", self.room.as_deref().unwrap_or_default()),
+            flag("room destroyed", self.room_destroyed),
             flag("pending", self.pending),
         ]);
         write!(f, "{}  {attributes}", self.name)
@@ -330,6 +333,7 @@ async fn check_existing_room(room: &Target<'_>, stored: &StoredRoom) -> Result<S
     let facts = attributes([
         flag("members-only", config.members_only),
         flag("open to anyone", !config.members_only),
+        (config.max_occupants).map(|max| format!("at most {}", counted(max.into(), "occupant"))),
         field("owned by", &owners.join(" and ")),
     ]);
     Ok(format!("the existing room {jid} ({facts})"))
@@ -361,7 +365,10 @@ async fn details(admin: &Admin, group: GroupName) -> Result<GroupDetails, Refusa
 
 async fn read(admin: &Admin, domain: &str) -> Result<Vec<GroupDetails>, Refusal> {
     let (node, domain) = (&admin.node, args::served_domain(admin, domain)?);
-    let all = node.groups.read(&domain).await?;
+    let mut all = node.groups.read(&domain).await?;
+    for room in all.groups.values_mut().filter_map(|it| it.room.as_mut()) {
+        room.destroyed = room.is_destroyed(node.router.store()).await?;
+    }
     let pending = node.groups.applied().await?.get(&domain) != Some(&node.groups.target(&all));
     let mut accounts = 0;
     if all.groups.values().any(|group| group.everyone) {
@@ -373,12 +380,9 @@ async fn read(admin: &Admin, domain: &str) -> Result<Vec<GroupDetails>, Refusal>
             name,
             domain: domain.clone(),
             everyone: group.everyone,
-            size: if group.everyone {
-                accounts
-            } else {
-                group.members.len() as u64
-            },
+            size: group.size(accounts),
             shown_to: group.shown_to.into_iter().collect(),
+            room_destroyed: group.room.as_ref().is_some_and(|room| room.destroyed),
             room: group.room.map(|room| room.jid.to_string()),
             pending,
         },

@@ -16,7 +16,9 @@ use cluster::NodeId;
 use meerkat_base::task::{Task, job};
 use meerkat_router::Router;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder};
-use meerkat_router::hooks::{MaybeReady, OnAccountCreation, OnAccountRemoval, OnSession};
+use meerkat_router::hooks::{
+    MaybeReady, OnAccountCreation, OnAccountRemoval, OnRoomDestruction, OnSession,
+};
 use meerkat_router::peers::NodeCommand;
 use meerkat_router::session::Session;
 use meerkat_services::groups::grants::{self, GrantStore, Grants};
@@ -105,7 +107,7 @@ impl GroupSync {
         let mut failure = None;
         for domain in all.keys() {
             if router.is_served(domain) && is_owner(domain, router) {
-                // A change wakes this job again.
+                // A node can stop before its hook has marked a room. A change wakes this job again.
                 let marked = Box::pin(self.groups.mark_destroyed_rooms(domain)).await;
                 failure = marked.err().or(failure);
             }
@@ -305,6 +307,7 @@ impl Module for GroupSync {
     fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
         registry.on_session(self.clone());
         registry.on_account_creation(self.clone());
+        registry.on_room_destruction(self.clone());
         registry.on_account_removal(self);
     }
 }
@@ -324,6 +327,25 @@ impl OnSession for GroupSync {
         } else {
             MaybeReady::Now(())
         }
+    }
+}
+
+impl OnRoomDestruction for GroupSync {
+    /// The bookmarks must go at once, because an owner's next join re-creates the room.
+    fn on_room_destroyed(&self, room: &BareJid, router: &Router) {
+        let Some((_, domain)) = router.service_domains().find(room.domain()) else {
+            return;
+        };
+        let cached = self.groups.cached(domain);
+        if !cached.is_some_and(|all| all.rooms().any(|known| known.jid == *room)) {
+            return;
+        }
+        let (groups, domain) = (self.groups.clone(), domain.to_owned());
+        Task::isolated("destroyed group room").spawn(async move {
+            if let Err(error) = groups.mark_destroyed_rooms(&domain).await {
+                tracing::debug!(%error, "failed to mark a group's destroyed room; the job will retry");
+            }
+        });
     }
 }
 

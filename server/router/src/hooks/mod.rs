@@ -24,6 +24,8 @@ pub use iq::{AnswerIq, Iq, IqResult, RegisterAccount, Registrant, RegistrationSt
 pub use meerkat_base::future::MaybeReady;
 pub use pubsub::{OnAvatar, OnPubsub};
 pub use remote::OnRemote;
-pub use rooms::{OnRooms, OwnCopies, RoomBatch, RoomMembers, RoomMessage, RoomReader};
+pub use rooms::{
+    OnRoomDestruction, OnRooms, OwnCopies, RoomBatch, RoomMembers, RoomMessage, RoomReader,
+};
 pub use routing::{OnReceived, OnSent, RoutedStanza, Sender, Verdict};
 pub use session::OnSession;

@@ -10,7 +10,7 @@ use xmpp_core::{Element, Kind, ns};
 use crate::hooks::ad_hoc::Commands;
 use crate::hooks::{
     AnswerIq, OnAccountCreation, OnAccountRemoval, OnAvatar, OnDelivered, OnOffline, OnPubsub,
-    OnReceived, OnRemote, OnRooms, OnSent, OnSession, RegisterAccount,
+    OnReceived, OnRemote, OnRoomDestruction, OnRooms, OnSent, OnSession, RegisterAccount,
 };
 
 /// The entities to which an IQ handler, a feature or an identity applies.
@@ -91,6 +91,8 @@ pub struct ModuleRegistry {
     pub account_creation: Vec<Arc<dyn OnAccountCreation>>,
     /// Hooks for the removal of accounts.
     pub account_removal: Vec<Arc<dyn OnAccountRemoval>>,
+    /// Hooks for the destruction of rooms.
+    pub room_destruction: Vec<Arc<dyn OnRoomDestruction>>,
     /// The MUC service, if enabled.
     pub rooms: Option<Arc<dyn OnRooms>>,
     /// Hooks for avatar changes.
@@ -228,6 +230,11 @@ impl RegistryBuilder {
     /// Registers a hook for the removal of accounts.
     pub fn on_account_removal(&mut self, hook: Arc<dyn OnAccountRemoval>) {
         self.registry.account_removal.push(hook);
+    }
+
+    /// Registers a hook for the destruction of rooms.
+    pub fn on_room_destruction(&mut self, hook: Arc<dyn OnRoomDestruction>) {
+        self.registry.room_destruction.push(hook);
     }
 
     /// Sets the MUC service, replacing any earlier one.

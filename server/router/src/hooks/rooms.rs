@@ -1,4 +1,4 @@
-//! The hook of the MUC services, and a room's messages as other modules see them.
+//! The hooks of the MUC services, and a room's messages as other modules see them.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -17,6 +17,12 @@ pub trait OnRooms: Send + Sync {
     fn on_stanza<'a>(&'a self, routed: RoutedStanza, router: &'a Arc<Router>) -> Fut<'a, Handled>;
     /// Handles a message from another node. Runs on the link's task, and must not block.
     fn on_peer_message(&self, from: NodeId, message: &[u8], router: &Arc<Router>);
+}
+
+/// Learns of destroyed rooms.
+pub trait OnRoomDestruction: Send + Sync {
+    /// Called in the room's task, after the room was deleted from the store.
+    fn on_room_destroyed(&self, room: &BareJid, router: &Router);
 }
 
 /// Consecutive messages of a room, which all its sessions share.

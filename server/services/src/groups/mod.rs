@@ -204,14 +204,9 @@ impl Groups {
     /// Marks the rooms of a domain's groups that no longer exist.
     pub async fn mark_destroyed_rooms(&self, domain: &str) -> Result<(), StoreError> {
         let (known, mut gone) = (self.cached(domain).unwrap_or_default(), Vec::new());
-        for group in known.groups.values() {
-            if let Some(room) = group.room.as_ref().filter(|room| !room.destroyed) {
-                let stored = self.store.account(&room.jid).await?;
-                gone.extend(
-                    stored
-                        .is_none_or(|it| it.number != room.number)
-                        .then_some(room.number),
-                );
+        for room in known.rooms() {
+            if !room.destroyed && room.is_destroyed(&*self.store).await? {
+                gone.push(room.number);
             }
         }
         if gone.is_empty() {

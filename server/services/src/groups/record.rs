@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use meerkat_storage::AccountNumber;
+use meerkat_storage::{AccountNumber, Store, StoreError};
 use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
 
@@ -57,13 +57,38 @@ pub struct ContactSource<'a> {
 }
 
 impl Group {
+    /// Returns the number of members, in a domain with this many accounts.
+    pub fn size(&self, accounts: u64) -> u64 {
+        if self.everyone {
+            accounts
+        } else {
+            self.members.len() as u64
+        }
+    }
+
     /// Returns whether an account of the group's domain is a member.
     pub fn has_member(&self, jid: &BareJid, number: AccountNumber) -> bool {
         self.everyone || self.members.get(jid) == Some(&number)
     }
 }
 
+impl GroupRoom {
+    /// Returns whether the room is destroyed, even if it is not marked yet.
+    pub async fn is_destroyed(&self, store: &dyn Store) -> Result<bool, StoreError> {
+        if self.destroyed {
+            return Ok(true);
+        }
+        let stored = store.account(&self.jid).await?;
+        Ok(stored.is_none_or(|stored| stored.number != self.number))
+    }
+}
+
 impl DomainGroups {
+    /// Returns the rooms of the groups.
+    pub fn rooms(&self) -> impl Iterator<Item = &GroupRoom> {
+        self.groups.values().filter_map(|group| group.room.as_ref())
+    }
+
     /// Returns the groups of an account of this domain, with their names.
     pub fn of_member(
         &self,

@@ -2,8 +2,9 @@
 import lab
 from apps.app import App
 from apps.dino import Dino
-from checks import long
+from checks import long, short
 from checks.replays import INVITED_ONLY
+from devices import has
 from servers import Meerkat, meerkats
 
 
@@ -18,6 +19,21 @@ async def until_applied(server, name, seconds=200):
     async def is_applied():
         return not (await server.data(f"group details --domain {server.domain} --name {name}"))["pending"]
     await lab.until(is_applied, f"the contacts of {name}", seconds)
+
+
+@short
+async def doctor_finds_a_room_that_a_group_cannot_join():
+    server = await Meerkat(INVITED_ONLY).start()
+    owner, _ = await create_accounts(server, 2)
+    room = f"--room family@conference.{server.domain}"
+    await server.ctl(f"muc createInstantRoom {room} --owner {owner} --set maxusers=1")
+    has(await server.ctl(f"group create --domain {server.domain} --name Family --everyone {room}"), "at most 1 occupant")
+    has(*await server.findings("groups"), "warning", "occupant limit of 1")
+    for change, seen in (("changeRoomConfiguration --set maxusers=2", "ok: groups: 1"),
+                         ("changeRoomConfiguration --set passwordprotectedroom=1 --set roomsecret=mask", "has a password"),
+                         ("deleteRoom", "was destroyed")):
+        await server.ctl(f"muc {change} {room}")
+        has(*await server.findings("groups"), seen)
 
 
 @long

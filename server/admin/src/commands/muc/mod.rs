@@ -350,14 +350,7 @@ async fn delete(
 ) -> Result<RoomChange, Refusal> {
     let destroy = reason.append_to(Element::new("destroy", ns::MUC_OWNER));
     let destroy = destroy.attr_opt(NO_TOMBSTONE, release.then_some("true"));
-    let (room, node) = (room.find(admin)?, &admin.node);
-    let change = room.set(destroy, "destroyed").await?;
-    // Without a tombstone, a group's bookmarks would re-create the room at once. After a failure,
-    // the job of the groups finds the room.
-    if release && let Some((_, domain)) = node.router.service_domains().find(room.jid.domain()) {
-        let _ = Box::pin(node.groups.mark_destroyed_rooms(domain)).await;
-    }
-    Ok(change)
+    room.find(admin)?.set(destroy, "destroyed").await
 }
 
 async fn list_occupants(

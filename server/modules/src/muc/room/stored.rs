@@ -232,6 +232,9 @@ impl Room {
                 self.applicants,
                 self.invitations,
             ) = Default::default();
+            for hook in &self.router.modules().room_destruction {
+                hook.on_room_destroyed(&self.jid, &self.router);
+            }
         }
         Ok(())
     }
