@@ -245,6 +245,10 @@ def test_group_is_created_filled_and_deleted(site, console):
     console.click("Change room")
     console.submit("Save room", {"Room": (room := f"{name.lower()}@conference.{DOMAIN}")})
     assert site.call("group/details", domain=DOMAIN, name=name)["room"] == room
+    site.call("muc/deleteRoom", room=room)
+    console.visit(f"groups?domain={DOMAIN}")
+    console.sees("Destroyed")
+    console.click(name, role="link")
     console.click("Delete group")
     console.submit("Delete group")
     assert site.post("group/details", {"domain": DOMAIN, "name": name}).status == 404
