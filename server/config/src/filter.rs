@@ -8,8 +8,11 @@ settings! {
     /// The message filter: an HTTP service that allows, rejects or rewrites clients' messages
     /// before they are stored or delivered. See docs/integrate/message-filter.md.
     pub struct Filter {
-        /// The URL to which each message is posted. If unset, the filter is disabled.
+        /// The URL to which each request is posted. If unset, the filter is disabled.
         restart url: Option<Secret> = None, like "\"https://backend.example.com/filter\"";
+        /// The actions on which the service decides: "message", "remote_message", "subscription",
+        /// "room_create", "room_join", "room_invite" and "register".
+        now checks: Vec<FilterCheck> = vec![FilterCheck::Message];
         /// The format of requests and responses: "meerkat", or "mongooseim" for a GraphQL service
         /// that was written for mod_external_filter.
         now format: FilterFormat = FilterFormat::Meerkat;
@@ -21,14 +24,27 @@ settings! {
         /// The PEM file with the CA certificates to trust for the service. Default: the system's
         /// CAs.
         restart ca: Option<PathBuf> = None, like "\"/etc/meerkat/ca.pem\"";
-        /// The maximum time for which a message waits for the service's decision.
+        /// The maximum time for which an action waits for the service's decision.
         restart timeout_ms: u32 = 1_000, in 10..=30_000;
-        /// The outcome for a message on which the service does not decide: "allow" delivers it
+        /// The outcome for an action on which the service does not decide: "allow" permits it
         /// unchecked, and "reject" returns a temporary error to its sender.
         now on_failure: FilterFallback = FilterFallback::Allow;
-        /// The maximum number of concurrent requests from each node. Further messages wait, within
-        /// `timeout_ms`.
+        /// The maximum number of concurrent requests from each node. Further actions wait, within
+        /// `timeout_ms`. Remote senders and unauthenticated clients can use half of them.
         restart max_requests: u32 = 256, in 1..=10_000;
+    }
+}
+
+words! {
+    /// A kind of action on which the filter service decides.
+    pub enum FilterCheck {
+        Message = "message",
+        RemoteMessage = "remote_message",
+        Subscription = "subscription",
+        RoomCreate = "room_create",
+        RoomJoin = "room_join",
+        RoomInvite = "room_invite",
+        Register = "register",
     }
 }
 
@@ -41,7 +57,7 @@ words! {
 }
 
 words! {
-    /// The outcome for a message on which the filter service does not decide.
+    /// The outcome for an action on which the filter service does not decide.
     pub enum FilterFallback {
         Allow = "allow",
         Reject = "reject",

@@ -11,7 +11,7 @@ use crate::metrics::buckets::DURATIONS;
 use crate::page::Page;
 
 words! {
-    /// The decision of the filter service on a message.
+    /// The decision of the filter service on a check.
     pub enum FilterAction {
         Allow = "allow",
         Replace = "replace",
@@ -27,7 +27,7 @@ label!(
 );
 
 words! {
-    /// The reason why the filter service did not decide on a message.
+    /// The reason why the filter service did not decide on a check.
     pub enum FilterFailure {
         Timeout = "timeout",
         /// Connecting failed, or the connection was lost.
@@ -53,14 +53,16 @@ label!(
 /// The outcomes and the latency of the message filter.
 #[derive(Debug)]
 pub struct FilterMetrics {
-    /// Messages on which the service decided.
+    /// Checks on which the service decided.
     pub decisions: Per<FilterAction, Counter>,
-    /// Messages to which `on_failure` applied.
+    /// Checks on which it did not decide.
     pub failures: Per<FilterFailure, Counter>,
-    /// The time for which messages waited for the service.
+    /// The time for which checks waited for the service.
     pub duration: Histogram,
     /// 1 while the circuit breaker is open.
     pub circuit_open: Gauge,
+    /// 1 while the circuit breaker of remote senders and unauthenticated clients is open.
+    pub external_circuit_open: Gauge,
 }
 
 impl Default for FilterMetrics {
@@ -70,6 +72,7 @@ impl Default for FilterMetrics {
             failures: Per::default(),
             duration: Histogram::new(DURATIONS),
             circuit_open: Gauge::default(),
+            external_circuit_open: Gauge::default(),
         }
     }
 }
@@ -78,17 +81,17 @@ impl FilterMetrics {
     pub(crate) fn write_metrics(&self, page: &mut Page) -> fmt::Result {
         page.counters(
             "meerkat_filter_decisions",
-            "Messages on which the filter service decided, by action.",
+            "Checks on which the filter service decided, by action.",
             &self.decisions,
         )?;
         page.counters(
             "meerkat_filter_failures",
-            "Messages on which the filter service did not decide, so that on_failure applied.",
+            "Checks on which the filter service did not decide, by reason.",
             &self.failures,
         )?;
         page.histogram(
             "meerkat_filter_duration",
-            "Time for which a message waited for the filter service.",
+            "Time for which a check waited for the filter service.",
             Some(Unit::Seconds),
             &self.duration,
         )?;
@@ -97,6 +100,12 @@ impl FilterMetrics {
             "1 while the circuit breaker is open, so that on_failure applies without a request.",
             None,
             self.circuit_open.value(),
+        )?;
+        page.gauge(
+            "meerkat_filter_external_circuit_open",
+            "1 while the circuit breaker of remote senders and unauthenticated clients is open.",
+            None,
+            self.external_circuit_open.value(),
         )
     }
 }

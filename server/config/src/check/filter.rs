@@ -4,11 +4,12 @@ use hyper::Uri;
 use hyper::header::HeaderValue;
 
 use super::Check;
-use crate::{Config, ConfigErrorKind, FilterFallback};
+use crate::{Config, ConfigErrorKind, FilterCheck, FilterFallback, FilterFormat};
 
 impl Check<'_> {
     pub(super) fn filter(&mut self, config: &Config) {
         let filter = &config.modules.filter;
+        let has_other_checks = filter.checks.iter().any(|it| *it != FilterCheck::Message);
         match &filter.url {
             Some(url) if !is_request_url(url.reveal()) => self.malformed(
                 "modules.filter.url",
@@ -21,7 +22,22 @@ impl Check<'_> {
                     by: "modules.filter.on_failure = \"reject\"",
                 },
             ),
+            None if has_other_checks => self.report(
+                "modules.filter.url".into(),
+                ConfigErrorKind::RequiredBy {
+                    by: "modules.filter.checks",
+                },
+            ),
             _ => {}
+        }
+        if filter.checks.is_empty() {
+            self.report("modules.filter.checks".into(), ConfigErrorKind::Empty);
+        }
+        if has_other_checks && filter.format == FilterFormat::Mongooseim {
+            self.malformed(
+                "modules.filter.checks",
+                "[\"message\"] with the format \"mongooseim\"",
+            );
         }
         if let Some(authorization) = &filter.authorization
             && HeaderValue::from_str(authorization.reveal()).is_err()
