@@ -2,7 +2,7 @@
 
 use xmpp_core::BareJid;
 
-use crate::{Limit, ServiceDomain};
+use crate::{DomainReach, Limit, ServiceDomain};
 
 settings! {
     /// Module settings for one domain.
@@ -21,6 +21,8 @@ settings! {
         section upload: DomainUpload = DomainUpload::default();
         /// The proxy service of this domain.
         section proxy: DomainProxy = DomainProxy::default();
+        /// Limits on whom the accounts of this domain can reach.
+        section reach: DomainReach = DomainReach::default();
     }
 }
 

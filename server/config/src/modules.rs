@@ -2,8 +2,8 @@
 
 use crate::{
     Bosh, ColdArchive, Devices, ExternalServices, Filter, HostedService, Inbox, Invites, Limit,
-    Muc, MucLight, Network, Pep, Proxy, Pubsub, Push, ServiceDomain, Spam, Turn, Uri, UrlPath,
-    WebClient, Websocket, words,
+    Muc, MucLight, Network, Pep, Proxy, Pubsub, Push, Reach, ServiceDomain, Spam, Turn, Uri,
+    UrlPath, WebClient, Websocket, words,
 };
 
 settings! {
@@ -46,6 +46,8 @@ settings! {
         section invites: Invites = Invites::default();
         /// Groups of accounts that get each other as contacts. See docs/features/groups.md.
         section groups: Groups = Groups::default();
+        /// Limits on whom accounts can reach, such as tenant isolation. See docs/features/reach.md.
+        section reach: Reach = Reach::default();
         /// External Service Discovery (XEP-0215): the STUN and TURN servers that clients use for
         /// calls.
         section external_services: ExternalServices = ExternalServices::default();

@@ -1,0 +1,37 @@
+//! `[modules.reach]`: the entities with which accounts may exchange stanzas.
+
+use xmpp_core::BareJid;
+
+use crate::words;
+
+settings! {
+    /// The entities with which accounts may exchange stanzas.
+    pub struct Reach {
+        /// The limit for all domains, including those added at run time: "all" (none), "server"
+        /// (no federation), "domain" (the account's own domain), or "contacts" (its domain's
+        /// services, and contacts that a group or an administrator has added).
+        now level: ReachLevel = ReachLevel::All;
+        /// The JIDs and domains that stay reachable at every level.
+        now except: Vec<BareJid> = vec![];
+    }
+}
+
+settings! {
+    /// The reach of one domain.
+    pub struct DomainReach {
+        /// A stricter level than `modules.reach.level`, which also applies.
+        now level: Option<ReachLevel> = None, like "\"domain\"";
+        /// Additions to `modules.reach.except`.
+        now except: Option<Vec<BareJid>> = None, like "[\"support@example.com\"]";
+    }
+}
+
+words! {
+    /// A limit on the entities with which an account exchanges stanzas.
+    pub enum ReachLevel {
+        All = "all",
+        Server = "server",
+        Domain = "domain",
+        Contacts = "contacts",
+    }
+}
