@@ -335,6 +335,14 @@ CREATE TABLE read_position (
     PRIMARY KEY (node, id)
 ) STRICT, WITHOUT ROWID;
 
-UPDATE meerkat_schema SET prepared = 20, knows = 20;
-PRAGMA application_id = 1298875458; PRAGMA user_version = 20;
+-- The idempotency keys of admin commands (server/storage/src/idempotency.rs). Rows are appended, and expire in the
+-- order of their rowids, so only the small index takes random writes.
+CREATE TABLE idempotency_key (
+    hash INTEGER NOT NULL UNIQUE,
+    expires INTEGER NOT NULL,
+    value BLOB NOT NULL
+) STRICT;
+
+UPDATE meerkat_schema SET prepared = 21, knows = 21;
+PRAGMA application_id = 1298875458; PRAGMA user_version = 21;
 COMMIT;

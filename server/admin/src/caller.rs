@@ -7,7 +7,7 @@ use meerkat_base::string_enum;
 use meerkat_config::AdminRole;
 use xmpp_core::BareJid;
 
-use super::HttpLogin;
+use super::{HttpLogin, IdempotencyKey};
 
 /// An authenticated caller. Front ends create it, and [`super::Admin::run`] enforces its rights.
 #[derive(Debug, Clone)]
@@ -30,6 +30,8 @@ pub struct Caller {
     pub session: Option<SessionId>,
     /// The credentials of an HTTP request.
     pub login: Option<HttpLogin>,
+    /// The key of the current request.
+    pub idempotency_key: Option<IdempotencyKey>,
 }
 
 string_enum! {
@@ -63,6 +65,7 @@ impl Caller {
             is_domain_admin: false,
             session: None,
             login: None,
+            idempotency_key: None,
         }
     }
 
@@ -84,6 +87,7 @@ impl Caller {
             is_domain_admin: false,
             session: None,
             login: Some(login),
+            idempotency_key: None,
         }
     }
 

@@ -18,6 +18,7 @@ use serde_json::Value;
 use tokio::sync::OwnedSemaphorePermit;
 
 use super::audit::PendingRecord;
+use super::idempotency::uses_key;
 use super::invocation::Invocation;
 use super::{Admin, AdminCommand, Caller, Code, Refusal};
 
@@ -162,8 +163,12 @@ impl Admin {
             let outcome = match self.admit(caller, &call).await {
                 Ok(_permit) => {
                     record.start();
-                    let running = command.dispatch(Runner)(admin, output);
-                    running.await
+                    match &caller.idempotency_key {
+                        Some(key) if call.rule.is_some_and(uses_key) => {
+                            Box::pin(admin.run_once(caller, key, &call, command, output)).await
+                        }
+                        _ => admin.execute(command, output).await,
+                    }
                 }
                 Err(refusal) => Err(refusal),
             };
@@ -173,6 +178,15 @@ impl Admin {
             }
             outcome
         })
+    }
+
+    /// Calls the handler of a command whose caller has been authorized.
+    pub(super) fn execute<'a>(
+        &'a self,
+        command: AdminCommand,
+        output: &'a mut dyn Output,
+    ) -> RunningCommand<'a> {
+        command.dispatch(Runner)(self, output)
     }
 
     /// Applies a user's limits, and checks the caller's rights.
@@ -252,6 +266,6 @@ impl Dispatcher for Runner {
 }
 
 /// Converts a result to a `Value`, whose keys are sorted whatever the order of the fields.
-fn to_json(result: impl Serialize) -> Result<Value, Refusal> {
+pub(super) fn to_json(result: impl Serialize) -> Result<Value, Refusal> {
     serde_json::to_value(result).map_err(|error| Refusal::new(Code::Unavailable, error.to_string()))
 }

@@ -14,7 +14,7 @@ pub(super) struct Invocation {
     pub name: String,
     /// `None` for a command that only the control socket offers.
     pub rule: Option<&'static Rule>,
-    arguments: Value,
+    pub arguments: Value,
 }
 
 impl Invocation {

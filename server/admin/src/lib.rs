@@ -13,6 +13,7 @@ pub mod catalog;
 pub mod commands;
 mod dispatch;
 pub mod embedded;
+mod idempotency;
 mod invocation;
 mod login;
 pub mod password;
@@ -41,6 +42,8 @@ pub use call::CollectedList;
 pub use caller::{Caller, Interface};
 pub use commands::AdminCommand;
 pub use dispatch::{CheckResult, Completion, Dispatcher, ItemSender, Output, ResultType};
+pub use idempotency::IdempotencyKey;
+use idempotency::{Attempt, RunningKeys};
 pub use login::HttpLogin;
 pub use refusal::{Code, Refusal, Subject};
 use tokens::TokenCache;
@@ -58,6 +61,9 @@ pub struct Admin {
     /// The API tokens that were used recently.
     pub tokens: Arc<TokenCache>,
     user_limits: Arc<UserLimits>,
+    running_keys: Arc<RunningKeys>,
+    /// The current command's use of its idempotency key. Only [`Admin::run`] sets it.
+    attempt: Option<Arc<Attempt>>,
     /// The account whose user runs the current command, or `None` for an operator. Only
     /// [`Admin::run`] sets it. See `user_rules` for what it requires of a handler.
     user: Option<BareJid>,
@@ -99,6 +105,8 @@ impl Admin {
             audit,
             tokens: Arc::default(),
             user_limits: Arc::default(),
+            running_keys: Arc::default(),
+            attempt: None,
             user: None,
             administrator: None,
             is_restricted: false,

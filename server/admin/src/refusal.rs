@@ -43,6 +43,8 @@ pub enum Subject {
     Capacity,
     /// A policy of the server that rejected a stanza, such as a size limit or the message filter.
     Policy,
+    /// A stanza that may have been sent.
+    UnknownOutcome,
 }
 
 /// Error codes, for scripts.
@@ -115,6 +117,7 @@ impl Refusal {
 
     /// Converts the stanza error that a MUC room or PubSub node returned for a command.
     pub(super) fn from_service(error: StanzaError) -> Refusal {
+        let subject = is_in_doubt(&error).then_some(Subject::UnknownOutcome);
         let code = match error.condition {
             _ if error.type_ == ErrorType::Wait => Code::Unavailable,
             Condition::ItemNotFound => Code::NotFound,
@@ -122,12 +125,14 @@ impl Refusal {
             Condition::JidMalformed => Code::BadAddress,
             _ => Code::BadRequest,
         };
-        Refusal::new(
+        let message = error
+            .text
+            .unwrap_or_else(|| error.condition.as_str().to_owned());
+        Refusal {
             code,
-            error
-                .text
-                .unwrap_or_else(|| error.condition.as_str().to_owned()),
-        )
+            message,
+            subject,
+        }
     }
 }
 
@@ -156,6 +161,7 @@ impl From<StoreError> for Refusal {
         match error {
             // These messages are about an account or a contact, and need not mention the store.
             StoreError::Conflict(why) => Refusal::new(Code::NotFound, why),
+            StoreError::KeysUsed(_) => Refusal::new(Code::Busy, error.reason()),
             StoreError::Full(limit) => Refusal::new(Code::Limit, limit.to_string()),
             StoreError::OutOfSpace(space) => {
                 Refusal::new(Code::Limit, space.to_string()).about(Subject::Capacity)
@@ -169,6 +175,7 @@ impl From<StoreError> for Refusal {
 
 impl From<StanzaError> for Refusal {
     fn from(error: StanzaError) -> Refusal {
+        let subject = is_in_doubt(&error).then_some(Subject::UnknownOutcome);
         let (code, outcome) = match error.type_ {
             _ if is_in_doubt(&error) => (Code::Unavailable, "may have been sent"),
             ErrorType::Wait => (Code::Unavailable, "was not sent, and can be retried"),
@@ -178,9 +185,11 @@ impl From<StanzaError> for Refusal {
             .text
             .map(|text| format!(", {text}"))
             .unwrap_or_default();
-        Refusal::new(
+        let message = format!("the stanza {outcome}: {}{text}", error.condition.as_str());
+        Refusal {
             code,
-            format!("the stanza {outcome}: {}{text}", error.condition.as_str()),
-        )
+            message,
+            subject,
+        }
     }
 }

@@ -35,7 +35,7 @@ impl Admin {
         for target in rule.targets {
             for jid in self.addresses(call, target)? {
                 has_scope = true;
-                self.check_domain(caller, &jid)?;
+                self.check_domain(caller.domains.as_deref(), jid.domain())?;
                 self.check_protected(rule, target, &jid)?;
                 if let Target::Invitee { username, .. } = target
                     && call.texts(username).next().is_none()
@@ -112,9 +112,17 @@ impl Admin {
             .collect()
     }
 
-    fn check_domain(&self, caller: &Caller, jid: &Jid) -> Result<(), Refusal> {
-        let domain = jid.domain();
-        match &caller.domains {
+    /// Checks the current caller's rights for an account that the command's arguments do not name.
+    pub(super) fn check_may_act_for(&self, account: &BareJid) -> Result<(), Refusal> {
+        self.check_domain(self.caller_domains.as_deref(), account.domain())?;
+        if self.is_protected(account) {
+            return protected(account);
+        }
+        Ok(())
+    }
+
+    fn check_domain(&self, allowed: Option<&[String]>, domain: &str) -> Result<(), Refusal> {
+        match allowed {
             Some(domains) if !domains.iter().any(|own| self.belongs_to(domain, own)) => {
                 forbidden(format!("the caller has no rights for the domain {domain}"))
             }
@@ -142,9 +150,7 @@ impl Admin {
         }
         let account = jid.bare();
         if self.node.config().general.admins.contains(&account) {
-            return forbidden(format!(
-                "{account} is in general.admins, so this requires the role admin for all domains"
-            ));
+            return protected(&account);
         }
         Ok(())
     }
@@ -172,6 +178,12 @@ impl Admin {
         }
         Ok(())
     }
+}
+
+fn protected(account: &BareJid) -> Result<(), Refusal> {
+    forbidden(format!(
+        "{account} is in general.admins, so this requires the role admin for all domains"
+    ))
 }
 
 fn forbidden(why: String) -> Result<(), Refusal> {

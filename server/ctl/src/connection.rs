@@ -20,12 +20,16 @@ const MAX_ANSWER_BYTES: u64 = 64 << 20;
 pub struct Connection {
     socket: PathBuf,
     stream: BufReader<UnixStream>,
+    /// Sent with the next command.
+    pub idempotency_key: Option<String>,
 }
 
 #[derive(Serialize)]
 struct Request<'a> {
     version: u32,
     command: &'a AdminCommand,
+    #[serde(rename = "idempotencyKey", skip_serializing_if = "Option::is_none")]
+    idempotency_key: Option<String>,
 }
 
 impl Connection {
@@ -38,6 +42,7 @@ impl Connection {
         Ok(Connection {
             socket: socket.to_owned(),
             stream: BufReader::new(stream),
+            idempotency_key: None,
         })
     }
 
@@ -59,7 +64,7 @@ impl Connection {
 
     /// Sends a command. [`Self::next`] reads its response.
     pub fn send(&mut self, command: &AdminCommand) -> Result<(), Failure> {
-        let request = encode(command).ok_or(UsageError::TooLong)?;
+        let request = encode(command, self.idempotency_key.take()).ok_or(UsageError::TooLong)?;
         match self.stream.get_mut().write_all(&request) {
             Ok(()) => Ok(()),
             // The server may have sent an error before closing the connection. The next read
@@ -116,10 +121,11 @@ pub fn decode<R: DeserializeOwned>(result: &Value, name: &'static str) -> Result
 }
 
 /// Encodes a request, with its line break. Returns `None` if it exceeds `MAX_LINE_BYTES`.
-pub fn encode(command: &AdminCommand) -> Option<Vec<u8>> {
+pub fn encode(command: &AdminCommand, idempotency_key: Option<String>) -> Option<Vec<u8>> {
     let mut request = serde_json::to_vec(&Request {
         version: VERSION,
         command,
+        idempotency_key,
     })
     .ok()?;
     request.push(b'\n');

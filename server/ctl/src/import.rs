@@ -52,7 +52,7 @@ pub fn import(
             has_keys,
         };
         let command = AdminCommand::Account(AccountCommand::ImportUsers(arguments));
-        if encode(&command).is_none() {
+        if encode(&command, None).is_none() {
             let message = "this row is too long".to_owned();
             imported.refused.push(RefusedRow {
                 line: first_line,

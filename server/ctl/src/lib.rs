@@ -63,6 +63,15 @@ pub struct Arguments {
     /// Print JSON: {"data":{CATEGORY:{COMMAND:RESULT}}}, or {"errors":[...]}
     #[arg(long, global = true, display_order = 1001)]
     json: bool,
+    /// Return the first result if a command that sends or changes something is repeated with this key
+    #[arg(
+        long = "idempotencyKey",
+        alias = "idempotency-key",
+        global = true,
+        value_name = "KEY",
+        display_order = 1002
+    )]
+    idempotency_key: Option<String>,
     #[command(subcommand)]
     task: Task,
 }
@@ -192,7 +201,13 @@ pub fn main() -> ExitCode {
         .unwrap_or_else(locate::socket);
     let path = arguments.task.path();
     let mut out = io::BufWriter::new(io::stdout().lock());
-    let outcome = perform(arguments.task, &socket, arguments.json, &mut out);
+    let outcome = perform(
+        arguments.task,
+        arguments.idempotency_key,
+        &socket,
+        arguments.json,
+        &mut out,
+    );
     let outcome = outcome.and_then(|code| out.flush().map(|()| code).map_err(Failure::Output));
     match outcome {
         Ok(_) if ignores_answer => ExitCode::SUCCESS,
@@ -216,6 +231,7 @@ fn is_called_as_mongooseimctl() -> bool {
 
 fn perform(
     task: Task,
+    idempotency_key: Option<String>,
     socket: &Path,
     json: bool,
     out: &mut impl Write,
@@ -276,7 +292,7 @@ fn perform(
         Task::Admin(AdminCommand::Cluster(ClusterCommand::Certificate(arguments))) => {
             cluster::certificate(&arguments, json, &path, out)
         }
-        Task::Admin(command) => run_command(command, socket, json, out),
+        Task::Admin(command) => run_with_key(command, idempotency_key, socket, json, out),
         Task::Console => run_command(
             AdminCommand::Server(ServerCommand::Console {}),
             socket,
@@ -334,7 +350,17 @@ fn perform(
 
 /// Sends one command, and prints its response as it arrives.
 fn run_command(
+    command: AdminCommand,
+    socket: &Path,
+    json: bool,
+    out: &mut impl Write,
+) -> Result<ExitCode, Failure> {
+    run_with_key(command, None, socket, json, out)
+}
+
+fn run_with_key(
     mut command: AdminCommand,
+    idempotency_key: Option<String>,
     socket: &Path,
     json: bool,
     out: &mut impl Write,
@@ -345,6 +371,7 @@ fn run_command(
     let path = json::path(&command);
     let is_stream = path.is_stream();
     let watch = JoinWatch::before(&command, socket);
+    connection.idempotency_key = idempotency_key;
     connection.send(&command)?;
     // JSON output is the response itself, so it keeps the fields that only a newer server knows.
     let present = print::presenter(command);

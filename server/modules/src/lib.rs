@@ -56,6 +56,8 @@ mod vcard4;
 mod version;
 mod xmpp_uri;
 
+pub use mam::tombstone_payload;
+
 use std::sync::Arc;
 
 use arc_swap::ArcSwap;

@@ -53,6 +53,7 @@ use meerkat_base::memory_pressure::MemoryPressure;
 use meerkat_base::task::{Task, panic_on_request};
 use meerkat_base::time::{Clock, Millis};
 use meerkat_config::ServiceDomains;
+use meerkat_storage::idempotency::NewKey;
 use meerkat_storage::{Store, StoreError};
 use meerkat_telemetry::metrics::Metrics;
 use meerkat_telemetry::traces::Tracer;
@@ -320,27 +321,55 @@ impl Router {
     /// clients had sent it). Returns when the stanza is saved, forwarded or rejected
     /// (delivery: saved-first).
     pub async fn submit_as_operator(self: &Arc<Self>, stanza: Stanza) -> Result<(), StanzaError> {
-        let outcome = self.submit_from_api(None, stanza).await;
+        let outcome = self.submit_from_api(None, stanza, None).await;
         outcome.map_err(StanzaError::from)
     }
 
     /// Like [`Router::submit_as_operator`], but returns the cause of a rejection. `user` is set if
     /// an account's own user sends the stanza, whose `from` must then be a JID of that account.
+    /// Only a message may have a `key`, and for a service only a room's ordinary groupchat message.
     pub async fn submit_from_api(
         self: &Arc<Self>,
         user: Option<&BareJid>,
         stanza: Stanza,
+        key: Option<Box<NewKey>>,
     ) -> Result<(), Rejection> {
         let from = stanza.from.as_ref().filter(|from| from.local().is_some());
-        let Some(account) = user.cloned().or_else(|| from.map(Jid::bare)) else {
-            return until_handled(|sender| self.receive(self.begin(stanza, sender))).await;
-        };
-        until_handled(|sender| {
-            let mut routed = self.begin(stanza, sender);
+        let account = user.cloned().or_else(|| from.map(Jid::bare));
+        self.route_for_api(stanza, account.as_ref(), |routed| {
             routed.is_from_user_api = user.is_some();
-            self.sent(routed, &account)
+            routed.key = key;
         })
         .await
+    }
+
+    /// Routes the retraction of a message that an operator has already replaced with a tombstone.
+    /// `author` is the message's sender, if that is a local account that still exists.
+    pub async fn send_removal_notice(
+        self: &Arc<Self>,
+        author: Option<&BareJid>,
+        retraction: Stanza,
+    ) -> Result<(), Rejection> {
+        self.route_for_api(retraction, author, |routed| routed.is_removal_notice = true)
+            .await
+    }
+
+    /// Routes a stanza, through the *sent* hooks if it is from an `account`, and waits for the outcome.
+    async fn route_for_api(
+        self: &Arc<Self>,
+        stanza: Stanza,
+        account: Option<&BareJid>,
+        prepare: impl FnOnce(&mut RoutedStanza),
+    ) -> Result<(), Rejection> {
+        let begin = |sender| {
+            let mut routed = self.begin(stanza, sender);
+            prepare(&mut routed);
+            routed
+        };
+        match account {
+            Some(account) => until_handled(|sender| self.sent(begin(sender), account)).await,
+            None => until_handled(|sender| self.receive(begin(sender))).await,
+        }
     }
 
     /// Like [`Router::submit_as_operator`], but skips the *sent* hooks, so the sender's archive
@@ -519,6 +548,7 @@ pub fn stanza_error(error: &StoreError) -> StanzaError {
     match error {
         StoreError::Unavailable(_)
         | StoreError::Corrupt(_)
+        | StoreError::KeysUsed(_)
         | StoreError::Full(_)
         | StoreError::OutOfSpace(_) => retry_later_error(),
         StoreError::Conflict(_) => StanzaError::new(Condition::Conflict),

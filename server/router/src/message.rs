@@ -68,6 +68,7 @@ impl Router {
                 self.copy_undelivered(&routed);
                 return Next::ArchiveForSender(routed, Verdict::Drop);
             }
+            _ if routed.key.is_some() => return Next::Commit(routed),
             Targets::NoSession if routed.owners.is_empty() => {
                 self.bounce_undelivered(&routed);
                 return Next::Done;
@@ -111,6 +112,16 @@ impl Router {
             .owners
             .iter_mut()
             .for_each(|owner| owner.role.waits = false);
+        if routed.key.is_some() {
+            return match verdict {
+                // This may be the retry of a message that the archive already has.
+                Verdict::Refuse(error) => self.refuse(&routed, &error),
+                _ => {
+                    self.commit(PendingStanza::for_sender_only(routed, verdict))
+                        .await
+                }
+            };
+        }
         let again = matches!(&verdict, Verdict::Refuse(error) if error.type_ == ErrorType::Wait);
         if routed.owners.is_empty() || again {
             return self.apply_verdict(&routed, verdict);

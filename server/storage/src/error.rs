@@ -1,6 +1,7 @@
 //! The error of every store operation. `refusal.rs` has constructors for the common cases.
 
 use crate::InDoubtCommit;
+use crate::idempotency::KeyHash;
 use crate::refusal::{MESSAGE_BYTES, MESSAGE_OWNERS};
 
 /// The reason why a store operation failed. Except for `InDoubt`, nothing was written, and the
@@ -30,6 +31,9 @@ pub enum StoreError {
     /// The write may have been committed: the sender gets neither an acknowledgement nor an error.
     #[error("the outcome of the write is unknown: {}", .0.reason())]
     InDoubt(InDoubtCommit),
+    /// Other requests have stored these idempotency keys.
+    #[error("the store refused: {}", self.reason())]
+    KeysUsed(Vec<KeyHash>),
 }
 
 /// The limit that a [`StoreError::Full`] has reached.
@@ -85,6 +89,7 @@ impl StoreError {
             StoreError::Full(limit) => limit.to_string(),
             StoreError::OutOfSpace(space) => space.to_string(),
             StoreError::InDoubt(doubt) => doubt.reason().to_owned(),
+            StoreError::KeysUsed(_) => "another request has the idempotency key".to_owned(),
         }
     }
 }

@@ -21,6 +21,7 @@ mod error;
 pub mod events;
 mod failover;
 mod files;
+pub mod idempotency;
 pub mod import;
 pub mod in_doubt;
 pub mod inbox;

@@ -1,13 +1,16 @@
 //! Tables that need only a few reads and writes, and therefore no module of their own: so far, the
-//! block lists and the former ids of imported messages.
+//! block lists, the former ids of imported messages, and idempotency keys.
 //!
 //! Every store passes [`SmallTables`] and [`SmallTableWrite`] on as a whole, so a new table here
 //! changes no wrapper and no dispatch. See `docs/development/adding-a-table.md`.
 
+use bytes::Bytes;
+use meerkat_base::time::Millis;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use xmpp_core::Jid;
 
+use crate::idempotency::KeyHash;
 use crate::import::FormerIdHash;
 use crate::wrapper::store_trait;
 use crate::{AccountNumber, MessageId, Store, StoreError, StoreFut};
@@ -19,6 +22,9 @@ store_trait! {
         /// Returns the block list (XEP-0191), ordered by JID.
         #[forward(Tables)]
         fn blocked(&self, owner: AccountNumber) -> StoreFut<'_, Vec<Jid>>;
+        /// Returns the value of an idempotency key. A save can store one, so a replica waits for saves.
+        #[forward(Messages)]
+        fn idempotency_key(&self, hash: KeyHash) -> StoreFut<'_, Option<Bytes>>;
         /// Returns the first 16 messages of the owner's archive that were imported with this former id.
         /// A store that supports no import has none.
         #[forward(Tables)]
@@ -51,6 +57,25 @@ pub enum SmallTableWrite {
         owner: AccountNumber,
         /// The JIDs to unblock. If empty, the whole list is cleared.
         jids: Vec<Jid>,
+    },
+    /// Sets or removes an idempotency key by compare-and-swap. Fails with `KeysUsed` if its value is
+    /// not `expected`.
+    SwapKey {
+        /// The key.
+        hash: KeyHash,
+        /// The expected value, or `None` if the key must not exist.
+        expected: Option<Bytes>,
+        /// The new value, or `None` to remove an expected one.
+        value: Option<Bytes>,
+        /// The time at which a new key expires. An existing one keeps its time.
+        expires: Millis,
+    },
+    /// Deletes expired idempotency keys. `WriteResult::Dropped` has their number.
+    ExpireKeys {
+        /// Keys that expire before this time are deleted.
+        before: Millis,
+        /// The maximum number of keys to delete.
+        limit: u32,
     },
 }
 

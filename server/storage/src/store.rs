@@ -7,6 +7,7 @@ use meerkat_base::time::Millis;
 use tokio::time::Instant;
 use xmpp_core::BareJid;
 
+use crate::idempotency::NewKey;
 use crate::outbox::{OutboxGate, ShardedOutbox};
 use crate::push::{PushCandidates, PushScan};
 use crate::replica::Replica;
@@ -39,9 +40,13 @@ pub trait Store:
     /// Saves messages atomically in one commit, which is durable when this returns. The ids
     /// increase in the order of `drafts` and exceed all ids assigned before. Returns `None` only
     /// for a missed [`SaveCondition::Before`].
+    ///
+    /// The same commit stores `keys`, which need at least one draft. If any of them exists or is
+    /// repeated, the save fails with `KeysUsed`.
     fn save_if<'a>(
         &'a self,
         drafts: Vec<NewMessage>,
+        keys: Vec<NewKey>,
         condition: SaveCondition,
     ) -> StoreFut<'a, Option<Vec<MessageId>>>;
     /// Increments the epoch of each of these rooms that exists, and then reads its state.
@@ -70,20 +75,12 @@ pub trait Store:
 
     /// Saves messages with [`SaveCondition::Always`].
     fn save(&self, drafts: Vec<NewMessage>) -> SaveFut<'_> {
-        self.save_if(drafts, SaveCondition::Always)
+        self.save_if(drafts, Vec::new(), SaveCondition::Always)
             .map_ok(Option::unwrap_or_default)
-    }
-    /// Saves messages with [`SaveCondition::Before`].
-    fn save_before(
-        &self,
-        drafts: Vec<NewMessage>,
-        deadline: Instant,
-    ) -> StoreFut<'_, Option<Vec<MessageId>>> {
-        self.save_if(drafts, SaveCondition::Before(deadline))
     }
     /// Saves messages with [`SaveCondition::Fenced`].
     fn save_for_room(&self, fence: Fence, drafts: Vec<NewMessage>) -> SaveFut<'_> {
-        self.save_if(drafts, SaveCondition::Fenced(fence))
+        self.save_if(drafts, Vec::new(), SaveCondition::Fenced(fence))
             .map_ok(Option::unwrap_or_default)
     }
     /// Returns true if several nodes can use the store.

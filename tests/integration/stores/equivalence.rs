@@ -168,6 +168,7 @@ fn kind(error: StoreError) -> &'static str {
         StoreError::Full(_) => "full",
         StoreError::OutOfSpace(_) => "out of space",
         StoreError::Corrupt(_) => "damaged",
+        StoreError::KeysUsed(_) => "keys used",
         StoreError::InDoubt(_) => "in doubt",
     }
 }

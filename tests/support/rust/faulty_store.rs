@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use meerkat_base::future::Fut;
+use meerkat_storage::idempotency::NewKey;
 use meerkat_storage::memory::MemoryStore;
 use meerkat_storage::wrapper::{Access, Call, Wrapper};
 use meerkat_storage::*;
@@ -71,6 +72,7 @@ impl Store for FaultyStore {
     fn save_if<'a>(
         &'a self,
         drafts: Vec<NewMessage>,
+        keys: Vec<NewKey>,
         condition: SaveCondition,
     ) -> StoreFut<'a, Option<Vec<MessageId>>> {
         let begun = Instant::now();
@@ -81,7 +83,7 @@ impl Store for FaultyStore {
                 }
                 other => other,
             };
-            self.store.save_if(drafts, condition).await
+            self.store.save_if(drafts, keys, condition).await
         }))
     }
 

@@ -11,7 +11,7 @@ use axum::http::StatusCode;
 use axum::http::header::ORIGIN;
 use axum::http::request::Parts;
 use meerkat_admin::password::Password;
-use meerkat_admin::{Caller, HttpLogin, Interface, Refusal};
+use meerkat_admin::{Caller, HttpLogin, IdempotencyKey, Interface, Refusal};
 use meerkat_services::admin_tokens;
 use meerkat_transport::http::client_address;
 use sha2::{Digest, Sha256};
@@ -80,6 +80,7 @@ impl AdminSite {
         };
         Ok(Caller {
             address: Some(address),
+            idempotency_key: idempotency_key(request),
             ..caller
         })
     }
@@ -251,4 +252,10 @@ fn peer_address(request: &Parts) -> IpAddr {
     let mut direct = request.clone();
     direct.headers.clear();
     client_address(&direct)
+}
+
+/// Returns the value of the header `Idempotency-Key`.
+pub fn idempotency_key(request: &Parts) -> Option<IdempotencyKey> {
+    let value = request.headers.get("idempotency-key")?;
+    Some(IdempotencyKey::new(value.as_bytes()))
 }

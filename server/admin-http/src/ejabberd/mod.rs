@@ -30,7 +30,7 @@ use self::call::Call;
 use self::error::ApiError;
 use self::rows::Row;
 use super::AdminSite;
-use super::auth::Credentials;
+use super::auth::{Credentials, idempotency_key};
 use super::body::{self, json_response};
 use super::foreign::{self, Commands, bad_request};
 
@@ -70,6 +70,7 @@ async fn authenticate(site: &AdminSite, request: &Parts) -> Result<Caller, ApiEr
         return Ok(Caller {
             address: Some(client_address(request)),
             login: Some(login),
+            idempotency_key: idempotency_key(request),
             ..Caller::unrestricted(account.as_str(), Interface::Ejabberd)
         });
     }

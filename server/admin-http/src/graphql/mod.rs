@@ -40,6 +40,7 @@ use self::error::RequestError;
 use self::execute::Execution;
 use self::request::Parameters;
 use super::AdminSite;
+use super::auth::idempotency_key;
 
 /// Returns the routes of one API.
 pub(super) fn routes(api: &'static Api) -> Router<Arc<AdminSite>> {
@@ -62,7 +63,10 @@ async fn serve(
     if request.method != Method::GET && request.method != Method::POST {
         return Err(RequestError::Method("GET, POST"));
     }
-    let identity = (endpoint.api.authenticate)(&site, &request).await?;
+    let mut identity = (endpoint.api.authenticate)(&site, &request).await?;
+    if let Some(caller) = &mut identity.caller {
+        caller.idempotency_key = idempotency_key(&request);
+    }
     let parameters = match request.method {
         Method::GET => Parameters::from_url(&request.uri)?,
         _ => Parameters::from_body(body).await?,

@@ -362,13 +362,14 @@ impl AccountCommand {
 async fn register(admin: &Admin, arguments: RegisterUser) -> Result<AccountResult, Refusal> {
     let name = arguments
         .username
-        .unwrap_or_else(|| format!("{:016x}", rand::random::<u64>()));
+        .unwrap_or_else(|| admin.generated_name()[..16].to_owned());
     let jid = admin.node.directory.account_jid(&name, &arguments.domain)?;
-    admin
-        .node
-        .directory
-        .create(&jid, required(&arguments.password)?)
-        .await?;
+    let (directory, password) = (&admin.node.directory, required(&arguments.password)?);
+    let is_done = admin.was_created_by_interrupted_attempt(&jid).await?
+        && directory.check_password(&jid, password).await?;
+    if !is_done {
+        directory.create(&jid, password).await?;
+    }
     account_result(&jid, format!("The account {jid} was created"))
 }
 

@@ -2,6 +2,7 @@
 //! their recipient checks the user's rights.
 
 use meerkat_router::Rejection;
+use meerkat_storage::idempotency::NewKey;
 use xmpp_core::{BareJid, Condition, Element, ErrorType, Stanza, StanzaError, Type, ns};
 
 use super::account_data::module_error;
@@ -13,19 +14,23 @@ pub(super) type IqResult = Result<Option<Element>, StanzaError>;
 
 /// Routes a stanza for the command's caller, who is an operator or the user in its `from`.
 pub(super) async fn submit(admin: &Admin, stanza: Stanza) -> Result<(), StanzaError> {
-    let outcome = submit_with_cause(admin, stanza).await;
+    let outcome = submit_with_cause(admin, stanza, None).await;
     outcome.map_err(StanzaError::from)
 }
 
 /// Like [`submit`], but returns the cause of a rejection.
-pub(super) async fn submit_with_cause(admin: &Admin, stanza: Stanza) -> Result<(), Rejection> {
+pub(super) async fn submit_with_cause(
+    admin: &Admin,
+    stanza: Stanza,
+    key: Option<Box<NewKey>>,
+) -> Result<(), Rejection> {
     let user = admin.user.as_ref();
     if let Some(user) = user
         && stanza.from.as_ref().is_none_or(|from| from.bare() != *user)
     {
         return Err(StanzaError::forbidden().into());
     }
-    Box::pin(admin.node.router.submit_from_api(user, stanza)).await
+    Box::pin(admin.node.router.submit_from_api(user, stanza, key)).await
 }
 
 /// Sends an IQ request that has `from` and `to`, and waits for the response.

@@ -245,6 +245,12 @@ async fn start(admin: &Admin, arguments: StartBroadcast) -> Result<BroadcastChan
     stanza::validated(&message.to_stanza(&sender, ""), admin)?;
     let recipients = node.directory.count(&domain).await?;
     let store = BroadcastStore::create(&node.router).await?;
+    if let Some(newest) = store.list(&domain).await?.first()
+        && admin.follows_interrupted_attempt(newest.created)
+        && (&newest.name, &newest.message.body) == (&arguments.name, &message.body)
+    {
+        return Ok(started(newest));
+    }
     let broadcast = Broadcast {
         id: store.allocate_id().await?,
         name: arguments.name,
@@ -254,17 +260,20 @@ async fn start(admin: &Admin, arguments: StartBroadcast) -> Result<BroadcastChan
         recipients,
         progress: node.new_broadcast_progress(),
     };
-    let id = broadcast.id;
     if !store.start(&broadcast).await? {
         let why = format!("{domain} already has a running broadcast; wait for it or abort it");
         return Err(Refusal::new(Code::Exists, why));
     }
     node.broadcasts.wake();
-    let recipients = counted(recipients, "account");
-    Ok(BroadcastChange {
+    Ok(started(&broadcast))
+}
+
+fn started(broadcast: &Broadcast) -> BroadcastChange {
+    let (id, recipients) = (broadcast.id, counted(broadcast.recipients, "account"));
+    BroadcastChange {
         ids: vec![id],
         message: format!("The broadcast {id} to {recipients} was started"),
-    })
+    }
 }
 
 async fn get(admin: &Admin, named: BroadcastId) -> Result<BroadcastEntry, Refusal> {

@@ -31,6 +31,7 @@ mod json_arg;
 mod labeled_domain;
 mod last;
 mod mam;
+mod message_id;
 mod messages;
 pub mod muc;
 mod muc_light;
@@ -51,6 +52,7 @@ pub mod session;
 mod spam;
 pub(crate) mod stanza;
 mod stat;
+pub mod stored_message;
 mod submission;
 mod subscriptions;
 mod system_info;
@@ -127,6 +129,9 @@ pub enum AdminCommand {
     /// Counts of accounts, sessions and federation streams
     #[command(subcommand)]
     Stat(stat::StatCommand),
+    /// Single messages of chats and rooms: get, edit, remove
+    #[command(subcommand)]
+    Message(stored_message::MessageCommand),
     /// Message archives (MAM): verify, count, purge
     #[command(subcommand)]
     Mam(mam::MamCommand),
@@ -197,6 +202,7 @@ pub fn rules() -> impl Iterator<Item = &'static Rule> {
         invite::RULES,
         last::RULES,
         mam::RULES,
+        stored_message::RULES,
         muc::RULES,
         muc_light::RULES,
         offline::RULES,
@@ -244,6 +250,7 @@ impl AdminCommand {
             AdminCommand::ExternalServices(command) => command.dispatch(to),
             AdminCommand::Stat(command) => command.dispatch(to),
             AdminCommand::Mam(command) => command.dispatch(to),
+            AdminCommand::Message(command) => command.dispatch(to),
             AdminCommand::Muc(command) => command.dispatch(to),
             AdminCommand::MucLight(command) => command.dispatch(to),
             AdminCommand::Pubsub(command) => command.dispatch(to),

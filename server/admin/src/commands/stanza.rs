@@ -6,16 +6,17 @@ use std::fmt;
 use clap::ValueEnum;
 use meerkat_services::accounts::AccountError;
 use meerkat_services::accounts::external::IfUnverifiable;
+use meerkat_storage::idempotency::NewKey;
 use meerkat_telemetry::limit::LimitKind;
 use serde::{Deserialize, Serialize};
 use xmpp_core::{Condition, Element, Jid, Kind, Stanza, StreamError, Type, ns};
 
 use super::messages::{self, GetLastMessages, SubscribeForMessages};
-use super::{account_lookup, args, session, submission};
+use super::{account_lookup, args, message_id, session, submission};
 use crate::rule::Effect::{ReadPrivate, Send};
 use crate::rule::Rule;
 use crate::rule::Target::{Account, Recorded, StanzaSender};
-use crate::{Admin, Code, Dispatcher, Refusal};
+use crate::{Admin, Code, Dispatcher, Refusal, Subject};
 
 /// The commands of `meerkatctl stanza`.
 #[derive(Serialize, Deserialize, clap::Subcommand)]
@@ -174,6 +175,16 @@ pub(super) struct SendResult {
     rejected: Option<String>,
 }
 
+impl SendResult {
+    fn of(stanza: &Stanza) -> SendResult {
+        SendResult {
+            id: stanza.id.as_deref().map(str::to_owned),
+            answer: None,
+            rejected: None,
+        }
+    }
+}
+
 impl fmt::Display for SendResult {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if let Some(condition) = &self.rejected {
@@ -269,7 +280,18 @@ pub(super) async fn send(
     stanza: Stanza,
     options: SendOptions,
 ) -> Result<SendResult, Refusal> {
-    let stanza = with_id(stanza, options.bounce || admin.user.is_some());
+    let stanza = with_id(admin, stanza, options.bounce || admin.user.is_some());
+    let key = admin.key_for(&stanza, &SendResult::of(&stanza)).await?;
+    send_with_key(admin, stanza, options, key).await
+}
+
+/// Like [`send`], for a command that has another result, and has called `Admin::key_for` with it.
+pub(super) async fn send_with_key(
+    admin: &Admin,
+    stanza: Stanza,
+    options: SendOptions,
+    key: Option<Box<NewKey>>,
+) -> Result<SendResult, Refusal> {
     let lacks = |name| {
         Refusal::new(
             Code::BadStanza,
@@ -283,15 +305,12 @@ pub(super) async fn send(
         check_account(admin, from, IfUnverifiable::Create).await?;
     }
     let to = stanza.to.clone().ok_or_else(|| lacks("to"))?;
-    let mut result = SendResult {
-        id: stanza.id.as_deref().map(str::to_owned),
-        answer: None,
-        rejected: None,
-    };
+    let mut result = SendResult::of(&stanza);
     // A user must not learn from `check_recipient` which accounts exist.
     if options.bounce || admin.user.is_some() {
         account_lookup::provision(admin, &to).await?;
-        if let Some(error) = submission::submit(admin, &stanza).await? {
+        if let Some(error) = submission::submit(admin, &stanza, key).await? {
+            admin.claim_key().await?;
             admin.node.router.bounce(&stanza, &error).await;
             result.rejected = Some(error.condition.as_str().to_owned());
         }
@@ -300,7 +319,7 @@ pub(super) async fn send(
     check_recipient(admin, from, &to).await?;
     if stanza.kind == Kind::Iq && matches!(stanza.type_, Type::Get | Type::Set) {
         result.answer = Some(Box::pin(send_iq_request(admin, stanza, &to)).await?);
-    } else if let Some(error) = submission::submit(admin, &stanza).await? {
+    } else if let Some(error) = submission::submit(admin, &stanza, key).await? {
         return Err(error.into());
     }
     Ok(result)
@@ -320,7 +339,10 @@ async fn send_iq_request(admin: &Admin, iq: Stanza, to: &Jid) -> Result<String, 
         router.submit_as_operator(iq.with_id(expected.id())).await?;
         expected.with_timeout().await
     };
-    let silent = || Refusal::new(Code::Unavailable, format!("{to} did not respond"));
+    let silent = || {
+        Refusal::new(Code::Unavailable, format!("{to} did not respond"))
+            .about(Subject::UnknownOutcome)
+    };
     Ok(xml(&answer.ok_or_else(silent)?.with_id(&id)))
 }
 
@@ -362,9 +384,9 @@ pub(crate) fn parse(xml: &[u8]) -> Result<Stanza, StreamError> {
 
 /// Adds an `id` to a message that has none, so that it can be identified. Callers of MongooseIM's
 /// APIs expect one for presence too.
-fn with_id(stanza: Stanza, includes_presence: bool) -> Stanza {
+fn with_id(admin: &Admin, stanza: Stanza, includes_presence: bool) -> Stanza {
     match (stanza.kind, &stanza.id) {
-        (Kind::Message, None) => stanza.with_id(&new_id()),
+        (Kind::Message, None) => stanza.with_id(&message_id::generate(admin)),
         (Kind::Presence, None) if includes_presence => stanza.with_id(&new_id()),
         _ => stanza,
     }

@@ -2,6 +2,7 @@
 
 use meerkat_config::HostedService;
 use meerkat_router::{Rejection, is_in_doubt};
+use meerkat_storage::idempotency::NewKey;
 use xmpp_core::{BareJid, Condition, ErrorType, Jid, Kind, Stanza, StanzaError, Type};
 
 use super::as_user;
@@ -9,15 +10,19 @@ use crate::{Admin, Code, Refusal, Subject};
 
 /// Routes a stanza. Returns the error with which its recipient rejected it, if any. Fails if this
 /// server did not accept it, because the caller must then not take it for handled.
-pub(super) async fn submit(admin: &Admin, stanza: &Stanza) -> Result<Option<StanzaError>, Refusal> {
+pub(super) async fn submit(
+    admin: &Admin,
+    stanza: &Stanza,
+    key: Option<Box<NewKey>>,
+) -> Result<Option<StanzaError>, Refusal> {
     check_presence(admin, stanza)?;
     let outcome = match service_message(admin, stanza) {
         Some((from, room)) => {
             let node = &admin.node;
-            let request = (node.rooms).command(&room, from, stanza.clone(), &node.router);
-            Box::pin(request).await.map(drop).map_err(Rejection::from)
+            let request = (node.rooms).post(&room, &from, stanza.clone(), key, &node.router);
+            Box::pin(request).await.map_err(Rejection::from)
         }
-        None => as_user::submit_with_cause(admin, stanza.clone()).await,
+        None => as_user::submit_with_cause(admin, stanza.clone(), key).await,
     };
     let error = match outcome {
         Ok(()) => return Ok(None),

@@ -15,7 +15,9 @@ use tokio::time::timeout;
 use super::StartingServer;
 use super::protocol::{ControlRequest, Line, MAX_LINE_BYTES, VERSION, Versioned};
 use crate::commands::server::ServerCommand;
-use crate::{Admin, AdminCommand, Caller, Code, Completion, Interface, Output, Refusal};
+use crate::{
+    Admin, AdminCommand, Caller, Code, Completion, IdempotencyKey, Interface, Output, Refusal,
+};
 
 /// Timeout for receiving the next complete request.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(60);
@@ -40,7 +42,7 @@ pub async fn serve(admin: Arc<Admin>, stream: UnixStream) -> io::Result<()> {
     let (reading, stream) = stream.into_split();
     let mut reading = BufReader::new(reading);
     let mut output = Responder::new(stream);
-    let caller = Caller::unrestricted("meerkatctl", Interface::Socket);
+    let mut caller = Caller::unrestricted("meerkatctl", Interface::Socket);
     let mut line = Vec::new();
     loop {
         let request = match timeout(REQUEST_TIMEOUT, read_line(&mut reading, &mut line)).await {
@@ -53,7 +55,12 @@ pub async fn serve(admin: Arc<Admin>, stream: UnixStream) -> io::Result<()> {
             Ok(Err(error)) => return Err(error),
         };
         match request {
-            Ok(ControlRequest { command, .. }) => {
+            Ok(ControlRequest {
+                command,
+                idempotency_key,
+                ..
+            }) => {
+                caller.idempotency_key = idempotency_key.map(IdempotencyKey::new);
                 let stops = command.stops_server();
                 let answer = admin.run(&caller, command, &mut output).await;
                 let stops = stops && answer.is_ok();

@@ -38,6 +38,8 @@ pub const COPY_IN_PROGRESS: &str = "a database copy is in progress";
 pub struct ControlRequest {
     pub version: u32,
     pub command: AdminCommand,
+    #[serde(rename = "idempotencyKey", skip_serializing_if = "Option::is_none")]
+    pub idempotency_key: Option<String>,
 }
 
 /// The version field of a request. It is parsed first, because the rest may have another version's

@@ -1,5 +1,6 @@
 //! The messages of one commit, laid out as the array parameters of one statement.
 
+use meerkat_storage::idempotency::NewKey;
 use meerkat_storage::outbox::{PackedRow, Packer};
 use meerkat_storage::{AccountNumber, Fence, NewMessage, Owner};
 use sqlx::postgres::PgConnection;
@@ -22,6 +23,8 @@ pub struct Batch {
     pub fences: Vec<Fence>,
     /// The accounts whose earlier saves, on any node, must end before this commit does.
     pub barriers: Vec<AccountNumber>,
+    /// The idempotency keys of the messages.
+    pub keys: Vec<NewKey>,
 }
 
 /// The result of saving a batch.
@@ -48,15 +51,22 @@ const SAVE: &str = "SELECT first, complete
     FROM meerkat_save_batch($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16)";
 
 /// Saves messages and their events. Outbox positions are assigned while the owners are locked.
-const SAVE_WITH_EVENTS: &str = "WITH saved AS MATERIALIZED (
+macro_rules! save_with_events {
+    () => { "WITH saved AS MATERIALIZED (
         SELECT first, complete
         FROM meerkat_save_batch($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16)
     ), told AS (
         INSERT INTO outbox (first, events, content) SELECT saved.first, e.events, e.content
         FROM saved, unnest($17::integer[], $18::bytea[]) WITH ORDINALITY AS e (events, content, place)
         ORDER BY e.place
-    )
-    SELECT first, complete FROM saved";
+    ) " };
+}
+
+const SAVE_WITH_EVENTS: &str = concat!(save_with_events!(), "SELECT first, complete FROM saved");
+const SAVE_WITH_KEYS: &str = concat!(
+    save_with_events!(),
+    "SELECT meerkat_store_keys(first, $19, $20, $21), complete FROM saved"
+);
 
 impl Batch {
     pub fn new<'a>(drafts: impl Iterator<Item = &'a NewMessage>) -> Batch {
@@ -162,7 +172,10 @@ impl Batch {
         node: &str,
         guard: Guard,
     ) -> Result<SavedBatch, sqlx::Error> {
-        let sql = if self.events.is_empty() {
+        let has_keys = !self.keys.is_empty();
+        let sql = if has_keys {
+            SAVE_WITH_KEYS
+        } else if self.events.is_empty() {
             SAVE
         } else {
             SAVE_WITH_EVENTS
@@ -189,7 +202,7 @@ impl Batch {
             .bind(guard.last_id)
             .bind(self.accounts_to_lock())
             .bind(!self.barriers.is_empty());
-        if !self.events.is_empty() {
+        if has_keys || !self.events.is_empty() {
             let events: Vec<i32> = self.events.iter().map(|row| row.events as i32).collect();
             let contents: Vec<&[u8]> = self
                 .events
@@ -197,6 +210,12 @@ impl Batch {
                 .map(|row| row.content.as_slice())
                 .collect();
             save = save.bind(events).bind(contents);
+        }
+        if has_keys {
+            let (hashes, expiries, values): (Vec<i64>, Vec<i64>, Vec<&[u8]>) = (self.keys.iter())
+                .map(|key| (key.hash.0 as i64, key.expires as i64, &key.value[..]))
+                .collect();
+            save = save.bind(hashes).bind(expiries).bind(values);
         }
         let (first, complete) = save.fetch_one(connection).await?;
         Ok(SavedBatch { first, complete })

@@ -52,6 +52,8 @@ pub static DIALECT: Dialect = Dialect {
         ON CONFLICT (collection, key) DO UPDATE SET value = $3, place = excluded.place",
     // Only the index `account_of_domain` has this order. With `domain = $1`, the generic plan may
     // use the index of JIDs, and read the accounts of all other domains.
+    expire_keys: "DELETE FROM idempotency_key
+        WHERE hash = ANY (ARRAY(SELECT hash FROM idempotency_key WHERE expires < $1 ORDER BY expires LIMIT $2))",
     page_of_domain: "(domain, jid) > ($1, $2) AND domain <= $1 ORDER BY domain, jid",
     roster_epoch: "roster_epoch # (SELECT generation FROM lineage WHERE one)",
     routing: &ROUTING,

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use meerkat_storage::idempotency::KeyHash;
 use meerkat_storage::{AccountNumber, QueueFull, StoreError, StoreObserver};
 use sqlx::postgres::{PgDatabaseError, PgSeverity};
 use tokio::sync::mpsc::Sender;
@@ -213,12 +214,21 @@ fn cause(error: &sqlx::Error) -> String {
 
 /// Returns the rooms whose fencing caused a save to be rejected.
 pub fn fenced_rooms(error: &sqlx::Error) -> Option<Vec<AccountNumber>> {
+    listed_numbers(error, FENCE_PASSED, AccountNumber)
+}
+
+/// Returns the idempotency keys that were already stored, if that is why a save failed.
+pub fn used_keys(error: &sqlx::Error) -> Option<Vec<KeyHash>> {
+    listed_numbers(error, KEYS_USED, KeyHash)
+}
+
+fn listed_numbers<T>(error: &sqlx::Error, code: &str, wrap: fn(u64) -> T) -> Option<Vec<T>> {
     let numbers = postgres(error)
-        .filter(|error| error.code() == FENCE_PASSED)?
+        .filter(|error| error.code() == code)?
         .detail()?;
     numbers
         .split(',')
-        .map(|number| number.parse().ok().map(AccountNumber))
+        .map(|number| number.parse().ok().map(wrap))
         .collect()
 }
 
@@ -261,6 +271,8 @@ const LEASE_LOST: &str = "MK002";
 const FENCE_PASSED: &str = "MK003";
 /// Raised by meerkat_admit.
 const ARRIVED_LATE: &str = "MK004";
+/// Raised by `meerkat_store_keys`.
+const KEYS_USED: &str = "MK006";
 // https://www.postgresql.org/docs/15/errcodes-appendix.html
 const SERIALIZATION_FAILURE: &str = "40001";
 const DEADLOCK_DETECTED: &str = "40P01";

@@ -55,6 +55,7 @@ use std::time::Duration;
 
 use meerkat_base::future::Fut;
 use meerkat_base::task::Task;
+use meerkat_storage::idempotency::NewKey;
 use meerkat_storage::*;
 use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore, mpsc, oneshot};
 use xmpp_core::BareJid;
@@ -302,9 +303,13 @@ impl Store for Postgres {
     fn save_if<'a>(
         &'a self,
         drafts: Vec<NewMessage>,
+        keys: Vec<NewKey>,
         condition: SaveCondition,
     ) -> StoreFut<'a, Option<Vec<MessageId>>> {
-        let mut conditions = SaveConditions::default();
+        let mut conditions = SaveConditions {
+            keys,
+            ..SaveConditions::default()
+        };
         match condition {
             SaveCondition::Before(deadline) => conditions.deadline = Some(deadline),
             _ if drafts.is_empty() && !self.jobs.is_closed() => {

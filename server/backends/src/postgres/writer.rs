@@ -18,6 +18,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use meerkat_base::task::job;
 use meerkat_base::time::Millis;
+use meerkat_storage::idempotency::{KeyHash, NewKey};
 use meerkat_storage::in_doubt::Outcome;
 use meerkat_storage::{
     AccountNumber, BackendKind, Fence, InDoubtCommit, MessageId, NewMessage, Operation, QueueFull,
@@ -29,7 +30,7 @@ use tokio::time::{Instant, sleep, timeout, timeout_at};
 
 use super::batch::{Batch, Guard, SavedBatch};
 use super::connect::{self, OpenError};
-use super::failure::{ErrorClass, classify, fenced_rooms};
+use super::failure::{ErrorClass, classify, fenced_rooms, used_keys};
 use super::in_doubt_commit::{self, Settled};
 use super::maintenance::Maintenance;
 use super::primary::history::Commit;
@@ -75,6 +76,8 @@ pub struct SaveConditions {
     pub deadline: Option<Instant>,
     /// The saves that are in progress for this account, on any node, have ended.
     pub barrier: Option<AccountNumber>,
+    /// These idempotency keys are unused. The commit stores them.
+    pub keys: Vec<NewKey>,
 }
 
 pub struct Writer {
@@ -98,6 +101,7 @@ enum Attempt {
     Saved(SavedBatch),
     /// Other nodes have claimed these rooms.
     Fenced(Vec<AccountNumber>),
+    KeysUsed(Vec<KeyHash>),
     /// Nothing was committed, and another attempt may succeed.
     Retry(StoreError),
     Failed(StoreError),
@@ -261,6 +265,15 @@ impl Writer {
                     let fenced = savings.extract_if(.., is_fenced);
                     fenced.for_each(|saving| saving.finish(Err(StoreError::stale_fence())));
                 }
+                Attempt::KeysUsed(used) => {
+                    let is_retry = |saving: &mut SaveRequest| {
+                        let mut keys = saving.conditions.keys.iter();
+                        keys.any(|key| used.contains(&key.hash))
+                    };
+                    for saving in savings.extract_if(.., is_retry) {
+                        saving.finish(Err(StoreError::KeysUsed(used.clone())));
+                    }
+                }
                 Attempt::Retry(error) if attempts + 1 == ATTEMPTS => break error,
                 Attempt::Retry(_) => {
                     attempts += 1;
@@ -317,6 +330,7 @@ impl Writer {
         };
         for SaveRequest { conditions, .. } in savings {
             batch.fences.extend(conditions.fence);
+            batch.keys.extend_from_slice(&conditions.keys);
             batch.barriers.extend(conditions.barrier);
         }
         batch
@@ -361,6 +375,9 @@ impl Writer {
         self.connection = meaning.keeps_connection().then_some((connection, backend));
         if let Some(rooms) = fenced_rooms(&error) {
             return Attempt::Fenced(rooms);
+        }
+        if let Some(keys) = used_keys(&error) {
+            return Attempt::KeysUsed(keys);
         }
         if meaning != ErrorClass::Permanent {
             primary.report_lost_connection();

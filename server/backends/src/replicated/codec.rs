@@ -4,7 +4,8 @@
 //! batch:   format | node | start | number | time | has events | count x change | count x save
 //!          | count x (owner | id) | CRC-32 of all before (4 bytes)
 //! change:  length | `ReplicatedChange` in postcard's format
-//! save:    option (room | epoch) | count x message
+//! save:    flags | [room | epoch] | [count x key] | count x message
+//! key:     hash | expires | length | value
 //! message: time | count x (account | role | peer) | length | stanza
 //! ```
 //!
@@ -12,13 +13,17 @@
 //! `Write` changes this format. A new variant goes last, and needs a new cluster version.
 
 use bytes::Bytes;
-use cluster::wire::{Malformed, Reader, put_bytes, put_number, put_option};
+use cluster::wire::{Malformed, Reader, put_bytes, put_number};
 use meerkat_base::time::Millis;
+use meerkat_storage::idempotency::{KeyHash, NewKey};
 use meerkat_storage::{AccountNumber, Fence, MessageId, NewMessage, Owner, RemoteJidHash, Role};
 
 use crate::sqlite::replica::entry::{BatchId, FencedSave, ReplicatedChange, WriteBatch};
 
 const FORMAT: u8 = 1;
+/// The flags of a save. The second needs cluster version 6.
+const HAS_FENCE: u8 = 1;
+const HAS_KEYS: u8 = 2;
 
 /// The reason why a record is not a batch.
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
@@ -48,14 +53,25 @@ pub fn encode_change(change: &ReplicatedChange) -> Option<Vec<u8>> {
     Some(out)
 }
 
-pub fn encode_save(fence: Option<Fence>, drafts: &[NewMessage]) -> Vec<u8> {
+pub fn encode_save(fence: Option<Fence>, drafts: &[NewMessage], keys: &[NewKey]) -> Vec<u8> {
     const USUAL_HEADER_BYTES: usize = 40;
     let bytes = |draft: &NewMessage| draft.stanza.len() + USUAL_HEADER_BYTES;
     let mut out = Vec::with_capacity(drafts.iter().map(bytes).sum());
-    put_option(&mut out, fence, |out, fence| {
-        put_number(out, fence.room.0);
-        put_number(out, fence.epoch);
-    });
+    out.push(0);
+    if let Some(fence) = fence {
+        out[0] |= HAS_FENCE;
+        put_number(&mut out, fence.room.0);
+        put_number(&mut out, fence.epoch);
+    }
+    if !keys.is_empty() {
+        out[0] |= HAS_KEYS;
+        put_number(&mut out, keys.len() as u64);
+        for key in keys {
+            put_number(&mut out, key.hash.0);
+            put_number(&mut out, key.expires);
+            put_bytes(&mut out, &key.value);
+        }
+    }
     put_number(&mut out, drafts.len() as u64);
     for draft in drafts {
         put_number(&mut out, draft.time);
@@ -152,12 +168,21 @@ fn read_batch(mut reader: Reader) -> Result<WriteBatch, Malformed> {
 }
 
 fn read_save(reader: &mut Reader) -> Result<FencedSave, Malformed> {
-    let fence = reader.option(|reader| {
-        Ok(Fence {
+    let flags = reader.byte()?;
+    if flags > HAS_FENCE | HAS_KEYS {
+        return Err(Malformed);
+    }
+    let fence = match flags & HAS_FENCE {
+        0 => None,
+        _ => Some(Fence {
             room: AccountNumber(reader.number()?),
             epoch: reader.number()?,
-        })
-    })?;
+        }),
+    };
+    let keys = match flags & HAS_KEYS {
+        0 => Vec::new(),
+        _ => read_list(reader, read_key)?,
+    };
     let drafts = read_list(reader, |reader| {
         Ok(NewMessage {
             time: reader.number()?,
@@ -165,7 +190,19 @@ fn read_save(reader: &mut Reader) -> Result<FencedSave, Malformed> {
             stanza: reader.bytes()?,
         })
     })?;
-    Ok(FencedSave { fence, drafts })
+    Ok(FencedSave {
+        fence,
+        drafts,
+        keys,
+    })
+}
+
+fn read_key(reader: &mut Reader) -> Result<NewKey, Malformed> {
+    Ok(NewKey {
+        hash: KeyHash(reader.number()?),
+        expires: reader.number()?,
+        value: reader.bytes()?,
+    })
 }
 
 fn read_owner(reader: &mut Reader) -> Result<Owner, Malformed> {

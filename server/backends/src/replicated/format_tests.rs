@@ -5,6 +5,7 @@
 //! line for each new variant, with a distinct value in each field.
 
 use bytes::Bytes;
+use meerkat_storage::idempotency::{KeyHash, NewKey};
 use meerkat_storage::{
     AccountNumber, ColdChange, Fence, Job, NewMessage, NodeState, Owner, RemoteJidHash, Role,
     RoomWrite, SmallTableWrite, Write,
@@ -73,7 +74,7 @@ fn fences_roles_and_the_checksum_keep_their_encoding() {
         time: 4,
         has_events: false,
         changes: &[],
-        saves: &[encode_save(Some(fence), &[draft])],
+        saves: &[encode_save(Some(fence), &[draft], &[])],
         acknowledged: &[],
     };
     let record = batch.to_record();
@@ -82,7 +83,17 @@ fn fences_roles_and_the_checksum_keep_their_encoding() {
     assert_eq!(hex::encode(&record), stored.replace(' ', ""));
     let decoded = decode(&record).expect("decodes");
     let save = &decoded.saves[0];
-    assert_eq!(encode_save(save.fence, &save.drafts), batch.saves[0]);
+    assert_eq!(encode_save(save.fence, &save.drafts, &[]), batch.saves[0]);
+
+    let keys = [NewKey {
+        hash: KeyHash(13),
+        expires: 14,
+        value: Bytes::from_static(b"{}"),
+    }];
+    let saves = &[encode_save(Some(fence), &[], &keys)];
+    assert_eq!(hex::encode(&saves[0]), "030506010d0e027b7d00");
+    let record = EncodedBatch { saves, ..batch }.to_record();
+    assert_eq!(decode(&record).expect("decodes").saves[0].keys, keys);
 }
 
 /// Asserts that the samples name each variant of `T`. Serde lists them when it rejects another.

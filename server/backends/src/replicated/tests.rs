@@ -153,6 +153,7 @@ fn random_log(seed: u64) -> Vec<LogEntry> {
         let room = AccountNumber(1);
         let epoch = random.random_range(0..2);
         next.batch.saves.push(FencedSave {
+            keys: Vec::new(),
             fence: random.random_bool(0.1).then_some(Fence { room, epoch }),
             drafts: (0..3).map(|_| message(random, time)).collect(),
         });
@@ -240,6 +241,7 @@ async fn a_note_has_the_same_effect_after_a_restart() {
             stanza: Bytes::from_static(b"<m/>"),
         };
         entry.batch.saves.push(FencedSave {
+            keys: Vec::new(),
             fence: None,
             drafts: vec![draft],
         });
@@ -355,6 +357,7 @@ async fn a_full_disk_applies_nothing_and_the_entry_succeeds_later() {
         stanza: vec![b' '; 1 << 20].into(),
     };
     large.batch.saves.push(FencedSave {
+        keys: Vec::new(),
         fence: None,
         drafts: vec![draft],
     });
@@ -447,6 +450,7 @@ async fn a_damaged_index_on_the_only_copy_rejects_only_the_changes_that_read_it(
     let drafts: Vec<NewMessage> = (0..8).map(|_| message(random, START)).collect();
     let owner = drafts[0].owners[0].account;
     saving.batch.saves.push(FencedSave {
+        keys: Vec::new(),
         fence: None,
         drafts,
     });
@@ -519,7 +523,7 @@ fn sample_record() -> Bytes {
         time: 4,
         has_events: true,
         changes: &changes.map(|change| encode_change(&change).expect("encodes")),
-        saves: &[encode_save(None, &[draft])],
+        saves: &[encode_save(None, &[draft], &[])],
         acknowledged: &[(AccountNumber(10), MessageId(11))],
     };
     batch.to_record()
@@ -547,7 +551,7 @@ fn header_shows_whether_a_record_has_changes() {
         time: batch.time,
         has_events: true,
         changes: &[],
-        saves: &[encode_save(None, &batch.saves[0].drafts)],
+        saves: &[encode_save(None, &batch.saves[0].drafts, &[])],
         acknowledged: &batch.acknowledged,
     };
     assert!(!may_have_changes(&only_messages.to_record()));

@@ -4,6 +4,7 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use meerkat_base::future::Fut;
+use meerkat_storage::idempotency::NewKey;
 use meerkat_storage::*;
 use tokio::time::{Instant, timeout};
 use xmpp_core::BareJid;
@@ -51,6 +52,7 @@ impl Store for ReplicatedStore {
     fn save_if<'a>(
         &'a self,
         drafts: Vec<NewMessage>,
+        keys: Vec<NewKey>,
         condition: SaveCondition,
     ) -> StoreFut<'a, Option<Vec<MessageId>>> {
         let (fence, deadline) = match condition {
@@ -58,7 +60,7 @@ impl Store for ReplicatedStore {
             SaveCondition::Before(deadline) => (None, Some(deadline)),
             SaveCondition::Fenced(fence) => (Some(fence), None),
         };
-        Box::pin(self.save_fenced(fence, drafts, deadline))
+        Box::pin(self.save_fenced(fence, drafts, keys, deadline))
     }
 
     fn claim_rooms<'a>(&'a self, rooms: &'a [BareJid]) -> StoreFut<'a, Vec<ClaimedRoom>> {
@@ -233,6 +235,7 @@ impl ReplicatedStore {
         &self,
         fence: Option<Fence>,
         drafts: Vec<NewMessage>,
+        keys: Vec<NewKey>,
         deadline: Option<Instant>,
     ) -> Result<Option<Vec<MessageId>>, StoreError> {
         drafts.iter().try_for_each(NewMessage::check)?;
@@ -241,7 +244,7 @@ impl ReplicatedStore {
             self.options.watch.failed(&error);
             return Err(error);
         }
-        let save = encode_save(fence, &drafts);
+        let save = encode_save(fence, &drafts, &keys);
         self.propose(|reply| Proposal::Save(save, deadline, reply))
             .await
     }

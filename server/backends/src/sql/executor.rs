@@ -54,6 +54,8 @@ pub struct Dialect {
     pub lock_collection: Option<&'static str>,
     /// Sets the shared item (`$1`, `$2`) to `$3`, and makes it the newest of its collection.
     pub replace_shared_item: &'static str,
+    /// Deletes up to `$2` of the oldest idempotency keys that expired before `$1`.
+    pub expire_keys: &'static str,
     /// The condition and order for the accounts of the domain `$1` after the JID `$2`.
     pub page_of_domain: &'static str,
     /// The expression for the epoch of an account's roster.

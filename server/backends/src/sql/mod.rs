@@ -20,7 +20,7 @@ pub mod pubsub;
 mod rooms;
 pub mod rosters;
 pub mod routing;
-mod small_tables;
+pub mod small_tables;
 pub mod tables;
 mod users;
 pub mod value;

@@ -2,6 +2,9 @@
 
 use std::collections::BTreeSet;
 
+use bytes::Bytes;
+use meerkat_base::time::Millis;
+use meerkat_storage::idempotency::KeyHash;
 use meerkat_storage::import::FormerIdHash;
 use meerkat_storage::refusal::check_key;
 use meerkat_storage::{
@@ -12,7 +15,7 @@ use xmpp_core::Jid;
 use super::accounts::lock;
 use super::executor::{Failure, SqlReads, SqlTransaction};
 use super::tables::{Ownership, Table, Transfer, Type};
-use super::value::SqlValue::Number;
+use super::value::SqlValue::{Blob, Number};
 use super::value::{SqlRow, list};
 
 /// The small tables.
@@ -34,13 +37,33 @@ pub const TABLES: &[Table] = &[
             ("hash", Type::Integer),
         ],
     ),
+    Table::new(
+        "idempotency_key",
+        Ownership::Unowned,
+        Transfer::ByRowid,
+        &[
+            ("hash", Type::Integer),
+            ("expires", Type::Integer),
+            ("value", Type::Blob),
+        ],
+    ),
 ];
 
+/// Stores an idempotency key unless it exists.
+pub const INSERT_KEY: &str =
+    "INSERT INTO idempotency_key (hash, value, expires) VALUES ($1, $2, $3) ON CONFLICT DO NOTHING";
+/// Deletes an idempotency key if it has this value.
+pub const DELETE_KEY: &str = "DELETE FROM idempotency_key WHERE hash = $1 AND value = $2";
 const BLOCKED: &str = "SELECT jid FROM blocked WHERE owner = $1 ORDER BY jid";
 
 impl SmallTables for SqlReads {
     fn blocked(&self, owner: AccountNumber) -> StoreFut<'_, Vec<Jid>> {
         self.all(BLOCKED, [Number(owner.0)], SqlRow::jid)
+    }
+
+    fn idempotency_key(&self, hash: KeyHash) -> StoreFut<'_, Option<Bytes>> {
+        let sql = "SELECT value FROM idempotency_key WHERE hash = $1";
+        self.optional(sql, [Number(hash.0)], SqlRow::blob)
     }
 
     fn former_ids(&self, owner: AccountNumber, hash: FormerIdHash) -> StoreFut<'_, Vec<MessageId>> {
@@ -60,7 +83,41 @@ pub(super) async fn apply(
     match write {
         SmallTableWrite::Block { owner, jids, limit } => block(sql, owner, jids, limit).await,
         SmallTableWrite::Unblock { owner, jids } => unblock(sql, owner, jids).await,
+        SmallTableWrite::SwapKey {
+            hash,
+            expected,
+            value,
+            expires,
+        } => swap_key(sql, hash, expected, value, expires).await,
+        SmallTableWrite::ExpireKeys { before, limit } => {
+            let values = [before, limit.into()].map(Number);
+            let dropped = sql.run(sql.dialect().expire_keys, &values).await?;
+            Ok(WriteResult::Dropped(dropped))
+        }
     }
+}
+
+async fn swap_key(
+    sql: &mut dyn SqlTransaction,
+    hash: KeyHash,
+    expected: Option<Bytes>,
+    value: Option<Bytes>,
+    expires: Millis,
+) -> Result<WriteResult, Failure> {
+    let key = Number(hash.0);
+    let changed = match (expected.map(Blob), value.map(Blob)) {
+        (None, None) => return Ok(WriteResult::Done),
+        (None, Some(value)) => sql.run(INSERT_KEY, &[key, value, Number(expires)]).await?,
+        (Some(expected), None) => sql.run(DELETE_KEY, &[key, expected]).await?,
+        (Some(expected), Some(value)) => {
+            let update = "UPDATE idempotency_key SET value = $1 WHERE hash = $2 AND value = $3";
+            sql.run(update, &[value, key, expected]).await?
+        }
+    };
+    if changed == 0 {
+        return Err(StoreError::KeysUsed(vec![hash]).into());
+    }
+    Ok(WriteResult::Done)
 }
 
 async fn block(

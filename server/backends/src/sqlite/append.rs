@@ -1,11 +1,12 @@
-//! Appends messages and their events, inside a transaction.
+//! Appends messages with their events and idempotency keys, inside a transaction.
 //!
 //! Each row has its own statement. SQLite would keep a statement journal for one that inserts
 //! several, and copy every page that it changes.
 
 use meerkat_base::time::Millis;
+use meerkat_storage::idempotency::NewKey;
 use meerkat_storage::outbox::PackedRow;
-use meerkat_storage::{MessageId, NewMessage, Owner};
+use meerkat_storage::{MessageId, NewMessage, Owner, StoreError};
 use rusqlite::{CachedStatement, params};
 use xmpp_core::date::format_utc;
 
@@ -13,6 +14,7 @@ use super::connection::Connection;
 use super::failure::SqliteError;
 use super::packed::{Owners, Pair, attach_note, pack_owners, pack_pairs};
 use super::unindexed_tail::Row;
+use crate::sql::small_tables::{DELETE_KEY, INSERT_KEY};
 
 const APPEND: &str = "INSERT INTO message (id, time, owners, stanza) VALUES (?, ?, ?, ?)";
 const APPEND_EVENTS: &str =
@@ -84,6 +86,28 @@ impl<'a> Appender<'a> {
             .execute((id.0 as i64, stamp.as_str(), &self.packed_owners, stanza))?;
         Ok(id)
     }
+}
+
+/// Stores all keys of a save. If any is in use, stores none, and returns the save's error.
+pub fn append_keys(
+    connection: &Connection,
+    keys: &[NewKey],
+) -> Result<Option<StoreError>, SqliteError> {
+    let (mut stored, mut used) = (Vec::new(), Vec::new());
+    for key in keys {
+        let row = (key.hash.0 as i64, &key.value[..], key.expires as i64);
+        match connection.prepare(INSERT_KEY)?.execute(row)? {
+            0 => used.push(key.hash),
+            _ => stored.push(key),
+        }
+    }
+    if used.is_empty() {
+        return Ok(None);
+    }
+    for key in stored {
+        connection.execute(DELETE_KEY, params![key.hash.0 as i64, &key.value[..]])?;
+    }
+    Ok(Some(StoreError::KeysUsed(used)))
 }
 
 /// Appends the outbox rows of a commit whose first message is `first`.

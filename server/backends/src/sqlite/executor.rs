@@ -38,6 +38,9 @@ pub static DIALECT: Dialect = Dialect {
     lock_room: None,
     lock_collection: None,
     replace_shared_item: "INSERT OR REPLACE INTO shared_item (collection, key, value) VALUES ($1, $2, $3)",
+    expire_keys:
+        "DELETE FROM idempotency_key
+        WHERE rowid IN (SELECT rowid FROM idempotency_key ORDER BY rowid LIMIT $2) AND expires < $1",
     page_of_domain: "domain = $1 AND jid > $2 ORDER BY jid",
     roster_epoch: "roster_epoch",
     routing: &ROUTING,

@@ -53,6 +53,7 @@ use std::time::Duration;
 
 use meerkat_base::future::Fut;
 use meerkat_base::task::Task;
+use meerkat_storage::idempotency::NewKey;
 use meerkat_storage::leases::LocalLeases;
 use meerkat_storage::nodes::LocalNodes;
 use meerkat_storage::outbox::OutboxGate;
@@ -317,6 +318,7 @@ impl Store for Sqlite {
     fn save_if<'a>(
         &'a self,
         drafts: Vec<NewMessage>,
+        keys: Vec<NewKey>,
         _: SaveCondition,
     ) -> StoreFut<'a, Option<Vec<MessageId>>> {
         Box::pin(async move {
@@ -325,6 +327,8 @@ impl Store for Sqlite {
             let (answer, answered) = oneshot::channel();
             self.enqueue(Job::Save(SaveRequest {
                 drafts,
+                keys,
+                refusal: None,
                 answer,
                 byte_permits: room,
             }))?;

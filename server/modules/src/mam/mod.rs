@@ -24,7 +24,7 @@ use meerkat_storage::archive::RemoteJidHash;
 use xmpp_core::{Jid, Kind, StanzaError, ns};
 
 use resent::Resent;
-pub use retraction::Retractions;
+pub use retraction::{Retractions, tombstone_payload};
 use retries::Retries;
 
 pub struct Mam {

@@ -12,6 +12,7 @@ use meerkat_router::session::Delivery;
 use meerkat_router::{Handled, Router, Undecided};
 use meerkat_services::archive::{self, ArchiveSource, RoomView};
 use meerkat_storage::StoreFut;
+use meerkat_storage::idempotency::NewKey;
 use meerkat_telemetry::limit::LimitKind;
 use xmpp_core::{BareJid, Element, Jid, Kind, Stanza, StanzaError, Type, ns};
 
@@ -155,6 +156,7 @@ impl Rooms {
             );
             let request = Request {
                 is_retry: routed.may_be_retry(),
+                key: routed.key.clone(),
                 ..request
             };
             let lane = cluster::rendezvous(room.as_str(), 0) as u32 | 1;
@@ -406,6 +408,21 @@ impl Rooms {
             )
             .await,
         )
+    }
+
+    /// Like [`Rooms::command`], for a message. An ordinary groupchat message may have a `key`.
+    pub async fn post(
+        &self,
+        room: &BareJid,
+        from: &Jid,
+        message: Stanza,
+        key: Option<Box<NewKey>>,
+        router: &Arc<Router>,
+    ) -> Result<(), StanzaError> {
+        let action = Action::Command(message.with_to(room.jid()));
+        let mut request = Request::new(occupant_session_for_jid(from, router), action, router);
+        request.key = key;
+        self.submit_and_wait(room, request, router).await.map(drop)
     }
 
     /// Creates a persistent room. It has no owner if `owner` is the room itself.

@@ -9,6 +9,7 @@
 //! requests and peer messages to those tasks.
 
 pub mod affiliation;
+pub mod author;
 mod authorship;
 pub(crate) mod blocked;
 mod config;
@@ -230,13 +231,18 @@ impl Rooms {
         action: Action,
         router: &Arc<Router>,
     ) -> Outcome {
+        self.submit_and_wait(room, Request::new(from, action, router), router)
+            .await
+    }
+
+    async fn submit_and_wait(
+        &self,
+        room: &BareJid,
+        request: Request,
+        router: &Arc<Router>,
+    ) -> Outcome {
         let (waiter, outcome) = oneshot::channel();
-        self.submit(
-            room,
-            Request::new(from, action, router),
-            Waiter::Task(waiter),
-            router,
-        );
+        self.submit(room, request, Waiter::Task(waiter), router);
         outcome
             .await
             .unwrap_or_else(|_| Err(temporary_error("the server is shutting down")))

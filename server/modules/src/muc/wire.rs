@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use meerkat_base::time::Millis;
 use meerkat_router::Router;
+use meerkat_storage::idempotency::NewKey;
 use meerkat_storage::{AccountNumber, Fence, MessageId};
 use serde::{Deserialize, Serialize};
 use xmpp_core::{Element, Jid, Kind, Stanza, StanzaError, Type};
@@ -52,6 +53,8 @@ pub enum Item {
     Ping,
     /// The replica no longer needs the room.
     Idle,
+    /// A request with its [`Request::key`]. Requires cluster version 6.
+    KeyedRequest(Box<Request>, Box<NewKey>),
 }
 
 /// An entry from the room to a replica: first a snapshot that ends with `Synced`, then every event,
@@ -154,6 +157,9 @@ pub struct Request {
     /// executed.
     pub is_retry: bool,
     pub action: Action,
+    /// The idempotency key of an ordinary groupchat message from an API (delivery: api-retry).
+    #[serde(skip)]
+    pub key: Option<Box<NewKey>>,
 }
 
 #[derive(Clone, Serialize, Deserialize)]
@@ -210,6 +216,16 @@ impl Request {
             time: router.now(),
             is_retry: false,
             action,
+            key: None,
+        }
+    }
+
+    /// Returns the item that carries the request to its room.
+    pub fn to_item(&self) -> Item {
+        let mut request = Box::new(self.clone());
+        match request.key.take() {
+            None => Item::Request(request),
+            Some(key) => Item::KeyedRequest(request, key),
         }
     }
 
@@ -278,7 +294,7 @@ impl EstimateSize for Item {
         match self {
             Item::Joined(_, occupant) => occupant.bytes(),
             Item::Message(message) => message.stanza.bytes(),
-            Item::Request(request) => request.bytes(),
+            Item::Request(request) | Item::KeyedRequest(request, _) => request.bytes(),
             Item::Reported(..) | Item::Ping | Item::Idle => HEADER_BYTES,
         }
     }

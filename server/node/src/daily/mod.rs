@@ -11,7 +11,7 @@ use meerkat_services::archive::retention;
 use meerkat_services::offline_retention;
 use meerkat_storage::archive::MaintenanceReport;
 use meerkat_storage::jobs::lease::{self, JobLease};
-use meerkat_storage::{AccountNumber, Job, StoreError, Write, WriteResult, jobs};
+use meerkat_storage::{AccountNumber, Job, StoreError, Write, WriteResult, idempotency, jobs};
 use tokio::time::{Instant, timeout};
 
 use super::Node;
@@ -25,18 +25,20 @@ enum Step {
     Devices,
     Invitations,
     DeletedNames,
+    IdempotencyKeys,
     OfflineQueues,
     Archives,
 }
 
 impl Step {
-    const ALL: [Step; 8] = [
+    const ALL: [Step; 9] = [
         Step::Events,
         Step::Rooms,
         Step::PubsubItems,
         Step::Devices,
         Step::Invitations,
         Step::DeletedNames,
+        Step::IdempotencyKeys,
         Step::OfflineQueues,
         Step::Archives,
     ];
@@ -50,6 +52,7 @@ impl Step {
             Step::Devices => "devices",
             Step::Invitations => "invitations",
             Step::DeletedNames => "names",
+            Step::IdempotencyKeys => "keys",
             Step::OfflineQueues => offline_retention::STEP,
             Step::Archives => retention::STEP,
         }
@@ -167,6 +170,11 @@ impl Node {
             }
             Step::DeletedNames => {
                 names::remove_expired_tombstones(self.router.store(), config, now).await?
+            }
+            Step::IdempotencyKeys => {
+                if self.router.cluster().version() >= idempotency::CLUSTER_VERSION {
+                    idempotency::remove_expired(self.router.store(), now).await?
+                }
             }
             Step::OfflineQueues => {
                 let expired = offline_retention::expire_queues(turn, config, now).await?;

@@ -18,12 +18,13 @@ mod pending;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use meerkat_storage::{MessageId, StoreError};
+use meerkat_storage::idempotency::{KeyHash, NewKey};
+use meerkat_storage::{MessageId, SaveCondition, StoreError, StoreFut};
 use meerkat_telemetry::traces::Span;
 use tokio::sync::mpsc;
 use tokio::time::{Instant, timeout};
 
-use crate::{Handled, Router, retry_later_error};
+use crate::{Handled, Router, retry_later_error, stanza_error};
 use batch::{add_ready, fill_batch};
 use deliveries::Deliveries;
 use held::InDoubtBatch;
@@ -44,12 +45,17 @@ const AGREEMENT: Duration = Duration::from_secs(2);
 
 impl Router {
     /// Queues a stanza for the commit task.
-    pub(crate) async fn commit(self: &Arc<Self>, pending: PendingStanza) -> Handled {
+    pub(crate) async fn commit(self: &Arc<Self>, mut pending: PendingStanza) -> Handled {
         if let Some(session) = pending.routed.session() {
             if !session.inbound.is_in_lane(0) {
                 Box::pin(session.inbound.change_lane(0)).await;
             }
             session.inbound.begin(pending.bytes);
+        } else if !pending.needs_save()
+            && let Some(key) = pending.routed.key.take()
+            && let Err(error) = self.store_key(key).await
+        {
+            return self.refuse(&pending.routed, &stanza_error(&error));
         }
         if let Err(mpsc::error::SendError(pending)) = self.commits.send(pending).await {
             // The server is stopping. The stanza was not saved, so its sender gets a temporary
@@ -57,6 +63,11 @@ impl Router {
             self.refuse_pending(pending, retry_later_error());
         }
         Handled::AfterCommit
+    }
+
+    /// Stores the idempotency key of a message that is not saved.
+    fn store_key(&self, key: Box<NewKey>) -> StoreFut<'_, ()> {
+        Box::pin(async move { self.store.write(key.into_write()).await.map(drop) })
     }
 
     /// Commits a batch. Returns the stanzas whose commit is in doubt; all others are being
@@ -109,7 +120,7 @@ impl Router {
     }
 
     async fn save_batch(
-        &self,
+        self: &Arc<Self>,
         batch: &mut Vec<PendingStanza>,
     ) -> Result<Vec<MessageId>, StoreError> {
         let _committing = self.committing.lock().await;
@@ -117,21 +128,43 @@ impl Router {
         loop {
             self.drop_abandoned(batch);
             let mut drafts = Vec::with_capacity(batch.len());
-            drafts.extend(batch.iter_mut().filter_map(PendingStanza::take_draft));
+            let mut keys = Vec::new();
+            for pending in batch.iter_mut() {
+                let Some(draft) = pending.take_draft() else {
+                    continue;
+                };
+                drafts.push(draft);
+                if let Some(key) = &pending.routed.key {
+                    keys.push(NewKey::clone(key));
+                }
+            }
             if drafts.is_empty() {
                 return Ok(Vec::new());
             }
             if !*self.is_database_agreed.borrow() {
                 Box::pin(self.until_database_agreed()).await?;
             }
-            let Some(seconds) = limits.next() else {
-                return self.store.save(drafts).await;
-            };
-            let deadline = Instant::now() + Duration::from_secs(seconds);
-            if let Some(ids) = self.store.save_before(drafts, deadline).await? {
-                return Ok(ids);
+            let condition = limits.next().map_or(SaveCondition::Always, |seconds| {
+                SaveCondition::Before(Instant::now() + Duration::from_secs(seconds))
+            });
+            match self.store.save_if(drafts, keys, condition).await {
+                Ok(Some(ids)) => return Ok(ids),
+                Ok(None) => self.interrupt_stalled(batch),
+                Err(StoreError::KeysUsed(used)) => self.refuse_retries(batch, &used),
+                Err(error) => return Err(error),
             }
-            self.interrupt_stalled(batch);
+        }
+    }
+
+    /// Rejects the stanzas whose idempotency keys are stored. Their callers then read the first
+    /// result (delivery: api-retry).
+    fn refuse_retries(self: &Arc<Self>, batch: &mut Vec<PendingStanza>, used: &[KeyHash]) {
+        let is_retry = |pending: &mut PendingStanza| {
+            let key = pending.routed.key.as_ref();
+            key.is_some_and(|key| used.contains(&key.hash))
+        };
+        for pending in batch.extract_if(.., is_retry) {
+            self.refuse_pending(pending, retry_later_error());
         }
     }
 

@@ -129,7 +129,7 @@ impl Federation<'_> {
                     .await;
             }
         };
-        if !routed.owners.is_empty() || !routed.is_in_order() {
+        if !routed.owners.is_empty() || routed.key.is_some() || !routed.is_in_order() {
             return self
                 .router
                 .commit(PendingStanza::for_route(routed, address))

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use cluster::{NodeId, SessionId};
 use meerkat_base::time::Millis;
+use meerkat_storage::idempotency::NewKey;
 use meerkat_storage::{AccountNumber, MessageId, Owner, RemoteJidHash, Role};
 use meerkat_telemetry::traces::Span;
 use smallvec::SmallVec;
@@ -98,6 +99,11 @@ pub struct RoutedStanza {
     /// The account's user sent the stanza through an API, so the policies for clients apply although
     /// it has no session.
     pub is_from_user_api: bool,
+    /// The idempotency key of an API request, until it is stored. A message that has one passes
+    /// through the commit queue, and is rejected if the key exists (delivery: api-retry).
+    pub key: Option<Box<NewKey>>,
+    /// The stanza announces that an operator has removed a message. Block lists do not stop it.
+    pub is_removal_notice: bool,
     /// A hook found the recipient's offline queue full. The stanza error must not reveal this.
     pub is_offline_queue_full: bool,
     /// The stanza is routed beside earlier ones of its session; see [`RoutedStanza::until_turn`].
@@ -121,6 +127,8 @@ impl RoutedStanza {
             saved: None,
             is_privileged: false,
             is_from_user_api: false,
+            key: None,
+            is_removal_notice: false,
             is_offline_queue_full: false,
             overlaps: false,
             span: Span::default(),

@@ -6,6 +6,7 @@ use xmpp_core::BareJid;
 
 use super::TieredStore;
 use crate::archive::{ArchiveFilter, MaintenanceReport, NewestPage, PageEnd, RetentionPolicy};
+use crate::idempotency::NewKey;
 use crate::wrapper::{Access, Call, Wrapper};
 use crate::*;
 
@@ -277,9 +278,10 @@ impl Store for TieredStore {
     fn save_if<'a>(
         &'a self,
         drafts: Vec<NewMessage>,
+        keys: Vec<NewKey>,
         condition: SaveCondition,
     ) -> StoreFut<'a, Option<Vec<MessageId>>> {
-        self.store.save_if(drafts, condition)
+        self.store.save_if(drafts, keys, condition)
     }
 
     fn claim_rooms<'a>(&'a self, rooms: &'a [BareJid]) -> StoreFut<'a, Vec<ClaimedRoom>> {

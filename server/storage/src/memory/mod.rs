@@ -28,6 +28,7 @@ use parking_lot::Mutex;
 use xmpp_core::BareJid;
 
 use crate::archive::{ArchiveFilter, PageEnd};
+use crate::idempotency::NewKey;
 use crate::leases::LocalLeases;
 use crate::nodes::LocalNodes;
 use crate::outbox::{OutboxGate, WriteEvents};
@@ -595,13 +596,17 @@ impl Store for MemoryStore {
     fn save_if<'a>(
         &'a self,
         drafts: Vec<NewMessage>,
+        keys: Vec<NewKey>,
         condition: SaveCondition,
     ) -> StoreFut<'a, Option<Vec<MessageId>>> {
         let saving = self.commit(move |state| {
             if let SaveCondition::Fenced(fence) = condition {
                 state.fenced(fence)?;
             }
-            self.save_in(state, drafts)
+            state.small_tables.check_unused(&keys)?;
+            let ids = self.save_in(state, drafts)?;
+            state.small_tables.add_keys(keys);
+            Ok(ids)
         });
         Box::pin(saving.map_ok(Some))
     }

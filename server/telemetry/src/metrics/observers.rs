@@ -21,7 +21,7 @@ impl StoreObserver for Metrics {
     fn failed(&self, error: &StoreError) {
         let failure = match error {
             StoreError::Unavailable(_) | StoreError::InDoubt(_) => StoreFailure::Unavailable,
-            StoreError::Conflict(_) => StoreFailure::Conflict,
+            StoreError::Conflict(_) | StoreError::KeysUsed(_) => StoreFailure::Conflict,
             StoreError::Full(_) | StoreError::OutOfSpace(_) => StoreFailure::Full,
             StoreError::Corrupt(_) => StoreFailure::Damaged,
         };

@@ -211,6 +211,7 @@ fn error_line(error: &StoreError) -> String {
         StoreError::Full(_) => "limit",
         StoreError::OutOfSpace(_) => "full",
         StoreError::Corrupt(_) => "damaged",
+        StoreError::KeysUsed(_) => "keys used",
         StoreError::InDoubt(_) => "in doubt",
     };
     format!("error {kind} {error}")

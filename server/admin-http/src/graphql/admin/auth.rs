@@ -72,6 +72,7 @@ async fn by_domain_password(
         account: None,
         is_domain_admin: true,
         session: None,
+        idempotency_key: None,
         login: Some(login),
     })
 }

@@ -51,6 +51,15 @@ struct RoomMessage {
     stanza_id: String,
     /// The message as XML. Its `muc#user` element has the sender's real JID.
     stanza: String,
+    /// The `id` attribute, or empty.
+    #[serde(default)]
+    id: String,
+    /// The text of `<body/>`, if the message has one.
+    body: Option<String>,
+    /// The sender's account, or the room for a system message. A user gets it only if the room shows
+    /// real JIDs.
+    #[serde(rename = "senderAccount")]
+    sender_account: Option<String>,
 }
 
 impl fmt::Display for RoomMessages {
@@ -104,7 +113,11 @@ pub(in crate::commands) async fn read(
         })?;
         let mut xml = Vec::new();
         stanza.write(&mut xml);
+        let account = operator::real_sender(&stanza).filter(|_| sees_real_jids);
         stanzas.push(RoomMessage {
+            id: stanza.id.as_deref().unwrap_or_default().to_owned(),
+            body: stanza.payload.text_of("body", xmpp_core::ns::CLIENT),
+            sender_account: account.map(|jid| jid.bare_str().to_owned()),
             sender: stanza.from.unwrap_or_else(|| room.jid.jid()).to_string(),
             timestamp: timestamp.to_string(),
             stanza_id,

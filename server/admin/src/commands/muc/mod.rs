@@ -8,12 +8,12 @@ pub mod messages;
 pub(super) mod missing;
 mod mongooseim_config;
 mod occupant;
+pub(super) mod posting;
 pub(super) mod target;
 mod user_view;
 
 use std::fmt;
 
-use meerkat_base::random::random_id;
 use meerkat_modules::muc::affiliation::{Affiliation, Role};
 use meerkat_modules::muc::operator::NO_TOMBSTONE;
 use serde::{Deserialize, Serialize};
@@ -21,6 +21,7 @@ use xmpp_core::{BareJid, Element, Stanza, Type, ns};
 
 use self::messages::MessagePage;
 use self::missing::MissingAccounts;
+use self::posting::{Poster, RoomSendResult, groupchat};
 use self::target::Target;
 use super::text::{attributes, display_message, field, one_line};
 use super::{account_lookup, args};
@@ -134,6 +135,14 @@ pub enum MucCommand {
         #[serde(default)]
         as_user: bool,
     },
+    /// Send a message from the room itself
+    SendSystemMessage {
+        #[command(flatten)]
+        room: Room,
+        /// The message body
+        #[arg(long)]
+        body: String,
+    },
     /// Send a private message from one occupant to another
     SendPrivateMessage(occupant::PrivateMessage),
     /// Make a session join a room
@@ -193,6 +202,7 @@ pub(super) const RULES: &[Rule] = &[
         Send,
         &[Scope("room"), Account("from")],
     ),
+    Rule::manage("muc/sendSystemMessage", Send, &[Scope("room")]),
     // These three have only the user's own rights, so the room may be in another domain.
     Rule::manage(
         "muc/sendPrivateMessage",
@@ -326,6 +336,9 @@ impl MucCommand {
                 body,
                 as_user,
             } => to.single(move |admin| send_message(admin, room, from, body, as_user)),
+            Self::SendSystemMessage { room, body } => {
+                to.single(|admin| async move { room.find(admin)?.post_system_message(&body).await })
+            }
             Self::SendPrivateMessage(arguments) => {
                 to.single(|admin| occupant::send_private_message(admin, arguments))
             }
@@ -439,7 +452,7 @@ async fn invite(
     sender: String,
     recipient: String,
     reason: Reason,
-) -> Result<RoomChange, Refusal> {
+) -> Result<RoomSendResult, Refusal> {
     let invite = reason.append_to(Element::new("invite", ns::MUC_USER).attr("to", &recipient));
     let message =
         Stanza::message(Type::None).with_child(&Element::new("x", ns::MUC_USER).child(invite));
@@ -449,7 +462,8 @@ async fn invite(
     if let Ok(recipient) = args::address(&recipient) {
         account_lookup::provision(admin, &recipient).await?;
     }
-    room.send(Some(sender), message, &outcome).await
+    room.post(Poster::Operator(args::address(&sender)?), message, &outcome)
+        .await
 }
 
 async fn send_message(
@@ -458,21 +472,14 @@ async fn send_message(
     from: Option<String>,
     body: String,
     as_user: bool,
-) -> Result<RoomChange, Refusal> {
-    let message = Stanza::message(Type::Groupchat)
-        .with_id(&random_id())
-        .with_child(&Element::new("body", ns::CLIENT).text(&body));
+) -> Result<RoomSendResult, Refusal> {
     let room = room.find(admin)?;
-    match from {
-        Some(from) if as_user => match occupant::find_speaker(&room, &from).await? {
-            occupant::Speaker::Session(session) => {
-                room.send_as(session, room.jid.jid(), message).await?;
-                Ok(room.change("sent"))
-            }
-            occupant::Speaker::AbsentOwner => room.send(Some(from), message, "sent").await,
-        },
-        _ => room.send(from, message, "sent").await,
-    }
+    let poster = match from {
+        Some(from) if as_user => occupant::find_speaker(&room, &from).await?,
+        Some(from) => Poster::Operator(args::address(&from)?),
+        None => Poster::Operator(room.jid.jid()),
+    };
+    room.post(poster, groupchat(&body), "sent").await
 }
 
 impl Room {

@@ -1,6 +1,5 @@
 //! The commands that send a user's own stanza. The room treats it like one from the user's client.
 
-use meerkat_base::random::random_id;
 use meerkat_modules::muc::affiliation::Affiliation;
 use meerkat_modules::muc::nick;
 use meerkat_router::observer::is_observer;
@@ -8,6 +7,7 @@ use meerkat_services::accounts::AccountError;
 use serde::{Deserialize, Serialize};
 use xmpp_core::{BareJid, Element, Jid, Stanza, Type, ns};
 
+use super::posting::{Poster, RoomSendResult};
 use super::target::Target;
 use super::{Reason, Room, RoomChange};
 use crate::commands::{args, stanza};
@@ -66,16 +66,16 @@ pub struct ExitRoom {
 pub(super) async fn send_private_message(
     admin: &Admin,
     arguments: PrivateMessage,
-) -> Result<RoomChange, Refusal> {
+) -> Result<RoomSendResult, Refusal> {
     let room = arguments.room.find(admin)?;
     let from = find_sender(&room, &arguments.from).await?;
     let to = occupant_jid(&room, &arguments.to_nick)?;
     let message = Stanza::message(Type::Chat)
-        .with_id(&random_id())
+        .with_to(to)
         .with_child(&Element::new("body", ns::CLIENT).text(&arguments.body))
         .with_child(&Element::new("x", ns::MUC_USER));
-    room.send_as(from, to, message).await?;
-    Ok(room.change(&format!("sent to {}", arguments.to_nick)))
+    let outcome = format!("sent to {}", arguments.to_nick);
+    room.post(Poster::User(from), message, &outcome).await
 }
 
 pub(super) async fn enter(admin: &Admin, arguments: EnterRoom) -> Result<RoomChange, Refusal> {
@@ -119,7 +119,7 @@ pub(super) async fn invite(
     recipient: String,
     reason: Reason,
     bounce: bool,
-) -> Result<RoomChange, Refusal> {
+) -> Result<RoomSendResult, Refusal> {
     let room = room.find(admin)?;
     let (sender, recipient) = (args::address(&sender)?, args::address(&recipient)?);
     let inviter = admin.user.clone().unwrap_or_else(|| sender.bare());
@@ -128,8 +128,9 @@ pub(super) async fn invite(
         .attr("jid", room.jid.as_str())
         .attr_opt("password", Some(password).filter(|text| !text.is_empty()))
         .attr_opt("reason", reason.reason);
-    let outcome = format!("{recipient} was invited");
+    let result = room.send_result(&format!("{recipient} was invited"));
     let message = Stanza::message(Type::None)
+        .with_id(&result.id)
         .with_from(sender)
         .with_to(recipient)
         .with_child(&invitation);
@@ -138,8 +139,9 @@ pub(super) async fn invite(
         bounce,
         ..Default::default()
     };
-    stanza::send(admin, message, options).await?;
-    Ok(room.change(&outcome))
+    let key = admin.key_for(&message, &result).await?;
+    stanza::send_with_key(admin, message, options, key).await?;
+    Ok(result)
 }
 
 /// Returns the password for an invitation. As in MongooseIM, the sender must have access to the
@@ -169,28 +171,20 @@ async fn password_for(
     Ok(config.password)
 }
 
-/// The sender of a message to all occupants.
-pub(super) enum Speaker {
-    /// A session, whose rights the room checks.
-    Session(Jid),
-    /// An owner that has no session in the room.
-    AbsentOwner,
-}
-
 /// Like [`find_sender`], but an operator may omit the resource too. An owner then need not be in the
 /// room: MongooseIM's REST API creates a room by joining it with the owner's bare JID, and backends
 /// send from that JID afterwards.
-pub(super) async fn find_speaker(room: &Target<'_>, text: &str) -> Result<Speaker, Refusal> {
+pub(super) async fn find_speaker(room: &Target<'_>, text: &str) -> Result<Poster, Refusal> {
     let jid = args::address(text)?;
     if room.admin.user.is_some() || jid.is_full() {
-        return find_sender(room, text).await.map(Speaker::Session);
+        return find_sender(room, text).await.map(Poster::User);
     }
     if let Some(session) = room.session_of(&jid.bare()).await? {
-        return Ok(Speaker::Session(session));
+        return Ok(Poster::User(session));
     }
     let owners = room.list("affiliation", "owner").await?;
     if owners.iter().any(|owner| owner.jid == jid.as_str()) {
-        return Ok(Speaker::AbsentOwner);
+        return Ok(Poster::Operator(jid));
     }
     let why = format!("{jid} is neither an occupant nor an owner of {}", room.jid);
     Err(Refusal::new(Code::NotAllowed, why))

@@ -6,7 +6,7 @@ use meerkat_storage::Store;
 use xmpp_core::{BareJid, Condition, Element, Jid, Stanza, StanzaError, Type, ns};
 
 use super::{RoomChange, RoomUserEntry};
-use crate::commands::{args, as_user, stanza};
+use crate::commands::{as_user, stanza};
 use crate::{Admin, Code, Refusal, Subject};
 
 /// A MUC or MUC Light room whose JID has been validated.
@@ -78,7 +78,7 @@ impl Target<'_> {
     }
 
     /// Converts a room's error. The condition `item-not-found` can mean the room or a user in it.
-    async fn explain(&self, error: StanzaError) -> Refusal {
+    pub(super) async fn explain(&self, error: StanzaError) -> Refusal {
         let refusal = Refusal::from_service(error);
         if refusal.code != Code::NotFound {
             return refusal;
@@ -103,17 +103,7 @@ impl Target<'_> {
         };
         let query = Element::new("query", namespace).child(child);
         let iq = Stanza::iq(Type::Set, "operator").with_child(&query);
-        self.send(None, iq, outcome).await
-    }
-
-    pub(super) async fn send(
-        &self,
-        from: Option<String>,
-        stanza: Stanza,
-        outcome: &str,
-    ) -> Result<RoomChange, Refusal> {
-        let from = from.as_deref().map(args::address).transpose()?;
-        self.request(from, stanza).await?;
+        self.request(None, iq).await?;
         if self.admin.user.is_none() {
             tracing::info!(room = %self.jid, "operator ran a room command: {outcome}");
         }

@@ -2,13 +2,13 @@
 
 use std::fmt;
 
-use meerkat_base::random::random_id;
 use meerkat_modules::muc::affiliation::Affiliation;
 use serde::{Deserialize, Serialize};
-use xmpp_core::{BareJid, Element, Stanza, Type, ns};
+use xmpp_core::{BareJid, Element, Stanza};
 
 use super::{LightRoom, find_user, namespace, provision_user, set_request};
 use crate::commands::muc::RoomChange;
+use crate::commands::muc::posting::{Poster, RoomSendResult, groupchat};
 use crate::commands::muc::target::Target;
 use crate::commands::{account_lookup, args};
 use crate::{Admin, Code, ItemSender, Refusal, Subject};
@@ -137,14 +137,16 @@ pub(super) async fn kick(admin: &Admin, arguments: Kick) -> Result<RoomChange, R
 pub(super) async fn send_message(
     admin: &Admin,
     arguments: RoomMessage,
-) -> Result<RoomChange, Refusal> {
+) -> Result<RoomSendResult, Refusal> {
     let sender = provision_user(admin, &arguments.from).await?.jid;
     let room = arguments.room.find(admin)?;
-    let message = Stanza::message(Type::Groupchat)
-        .with_id(&random_id())
-        .with_child(&Element::new("body", ns::CLIENT).text(&arguments.body));
-    send_as_member(&room, &sender, message).await?;
-    Ok(room.change("sent"))
+    let sent = room.post(
+        Poster::User(sender.jid()),
+        groupchat(&arguments.body),
+        "sent",
+    );
+    sent.await
+        .map_err(|refusal| explain_to_member(refusal, &room, &sender))
 }
 
 /// Sends a member's stanza to the room.
@@ -153,12 +155,15 @@ pub(super) async fn send_as_member(
     member: &BareJid,
     stanza: Stanza,
 ) -> Result<(), Refusal> {
-    match room.send_as(member.jid(), room.jid.jid(), stanza).await {
-        // To other users, the room claims not to exist (MUC Light section 7.1).
-        Err(refusal) if refusal.subject == Some(Subject::Occupant) => {
-            Err(not_a_member(Code::NotAllowed, room, member))
-        }
-        outcome => outcome,
+    let sent = room.send_as(member.jid(), room.jid.jid(), stanza).await;
+    sent.map_err(|refusal| explain_to_member(refusal, room, member))
+}
+
+/// To other users than its members, the room claims not to exist (MUC Light section 7.1).
+fn explain_to_member(refusal: Refusal, room: &Target<'_>, user: &BareJid) -> Refusal {
+    match refusal.subject {
+        Some(Subject::Occupant) => not_a_member(Code::NotAllowed, room, user),
+        _ => refusal,
     }
 }
 

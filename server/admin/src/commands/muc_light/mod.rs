@@ -42,6 +42,14 @@ pub enum MucLightCommand {
     KickUser(members::Kick),
     /// Send a message to a room on behalf of a member
     SendMessageToRoom(members::RoomMessage),
+    /// Send a message from the room itself
+    SendSystemMessage {
+        #[command(flatten)]
+        room: LightRoom,
+        /// The message body
+        #[arg(long)]
+        body: String,
+    },
     /// Print the newest messages of a room's archive
     GetRoomMessages {
         #[command(flatten)]
@@ -99,6 +107,7 @@ pub(super) const RULES: &[Rule] = &[
         Change,
         &[Scope("room"), Recorded("user")],
     ),
+    Rule::manage("muc_light/sendSystemMessage", Send, &[Scope("room")]),
     Rule::manage("muc_light/getRoomMessages", ReadPrivate, &[Scope("room")]),
     Rule::manage("muc_light/listRoomUsers", Read, &[Scope("room")]),
     Rule::manage("muc_light/listUserRooms", Read, &[Account("user")]),
@@ -137,6 +146,9 @@ impl MucLightCommand {
             Self::KickUser(arguments) => to.single(|admin| members::kick(admin, arguments)),
             Self::SendMessageToRoom(arguments) => {
                 to.single(|admin| members::send_message(admin, arguments))
+            }
+            Self::SendSystemMessage { room, body } => {
+                to.single(|admin| async move { room.find(admin)?.post_system_message(&body).await })
             }
             Self::GetRoomMessages { room, page } => {
                 to.single(|admin| async move { messages::read(room.find(admin)?, page).await })

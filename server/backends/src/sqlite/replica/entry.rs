@@ -1,6 +1,7 @@
 //! The content of a log entry, and the result of applying it.
 
 use meerkat_base::time::Millis;
+use meerkat_storage::idempotency::NewKey;
 use meerkat_storage::{
     AccountNumber, ColdChange, Fence, Job, Lease, MessageId, NewMessage, NodeState, StoreError,
     Write, WriteResult,
@@ -43,6 +44,7 @@ pub struct BatchId {
 pub struct FencedSave {
     pub fence: Option<Fence>,
     pub drafts: Vec<NewMessage>,
+    pub keys: Vec<NewKey>,
 }
 
 /// A write other than a save. The order of the variants and of their fields is the log's format.

@@ -9,7 +9,7 @@ use rusqlite::params;
 use xmpp_core::date::format_utc;
 
 use super::{ACK_BATCH_SIZE, SaveRequest, time};
-use crate::sqlite::append::{Appender, append_events};
+use crate::sqlite::append::{Appender, append_events, append_keys};
 use crate::sqlite::apply::{Change, apply};
 use crate::sqlite::connection::Connection;
 use crate::sqlite::delete::{delete_acknowledged, secure_delete_fast, secure_delete_on};
@@ -128,7 +128,7 @@ impl Committer {
     pub(super) fn commit(
         &mut self,
         connection: &mut Connection,
-        savings: &[SaveRequest],
+        savings: &mut [SaveRequest],
         changes: Vec<Change>,
         mut notes: &[Pair],
     ) -> Result<Committed, SqliteError> {
@@ -140,6 +140,13 @@ impl Committer {
             secure_delete_on(connection)?;
         }
         let (first, now) = (self.next, time());
+        let mut transaction = connection.begin()?;
+        for saving in savings.iter_mut().filter(|saving| !saving.keys.is_empty()) {
+            saving.refusal = append_keys(&transaction, &saving.keys)?;
+            if saving.refusal.is_some() {
+                saving.drafts.clear();
+            }
+        }
         let drafts = || savings.iter().flat_map(|saving| &saving.drafts);
         let mut events = Events::of(&self.options);
         for (offset, draft) in drafts().enumerate() {
@@ -151,7 +158,6 @@ impl Committer {
             .iter()
             .any(|change| matches!(change, Change::FinishSchema(_)));
 
-        let mut transaction = connection.begin()?;
         let outcomes = apply(
             &mut transaction,
             &self.context,

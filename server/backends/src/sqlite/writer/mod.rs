@@ -13,6 +13,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use meerkat_base::task::job;
 use meerkat_base::time::Millis;
+use meerkat_storage::idempotency::NewKey;
 use meerkat_storage::{
     BackendKind, MessageId, NewMessage, Operation, QueueFull, StoreError, WriteResult,
 };
@@ -72,6 +73,9 @@ pub enum Job {
 
 pub struct SaveRequest {
     pub drafts: Vec<NewMessage>,
+    pub keys: Vec<NewKey>,
+    /// Set by the commit if it has rejected this save alone.
+    pub refusal: Option<StoreError>,
     pub answer: Reply<Vec<MessageId>>,
     /// Permits for the bytes of the drafts, released when they are committed.
     pub byte_permits: OwnedSemaphorePermit,
@@ -235,7 +239,7 @@ impl Writer {
             answers,
             ..
         } = gathered;
-        let savings = self.admitted(savings);
+        let mut savings = self.admitted(savings);
         let messages = savings.iter().map(|saving| saving.drafts.len()).sum();
         let notes = self.take_notes(messages);
         let rows = messages.max(usize::from(!notes.is_empty()));
@@ -254,7 +258,7 @@ impl Writer {
         // The requests come back, so that all replies together cost one wake-up of the runtime.
         let call = self.committer.call(move |committer| {
             let committed = committer.with_connection(durability, |committer, connection| {
-                committer.commit(connection, &savings, changes, &notes)
+                committer.commit(connection, &mut savings, changes, &notes)
             });
             (committed, savings, notes)
         });
@@ -289,8 +293,11 @@ impl Writer {
         self.record_success();
         let mut ids = (first.0..).map(MessageId);
         for saving in savings {
-            let saved = ids.by_ref().take(saving.drafts.len()).collect();
-            send_reply(saving.answer, Ok(saved));
+            let saved = match saving.refusal {
+                None => Ok(ids.by_ref().take(saving.drafts.len()).collect()),
+                Some(error) => Err(error),
+            };
+            send_reply(saving.answer, saved);
         }
         answers
             .into_iter()

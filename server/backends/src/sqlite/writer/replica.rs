@@ -8,7 +8,7 @@ use rusqlite::params;
 use xmpp_core::date::format_utc;
 
 use super::{Committer, time};
-use crate::sqlite::append::{Appender, append_events};
+use crate::sqlite::append::{Appender, append_events, append_keys};
 use crate::sqlite::connection::Connection;
 use crate::sqlite::delete::{secure_delete_fast, secure_delete_on};
 use crate::sqlite::failure::{ErrorContext, SqliteError, is_caused_by_data, is_damage};
@@ -257,6 +257,10 @@ impl EntryTransaction<'_> {
                 && !is_current(connection, fence)?
             {
                 saves.push(Err(StoreError::stale_fence()));
+                continue;
+            }
+            if let Some(error) = append_keys(connection, &save.keys)? {
+                saves.push(Err(error));
                 continue;
             }
             let mut ids: Vec<MessageId> = Vec::with_capacity(save.drafts.len());

@@ -26,6 +26,7 @@ use tokio::time::{sleep, timeout};
 use xmpp_core::{Element, Kind, StanzaError, Type, date, ns};
 
 use former_holder::FormerHolders;
+pub use search::tombstone_payload;
 use search::{Candidate, MessagePlace, Search};
 
 pub const TOMBSTONES: &str = "urn:xmpp:message-retract:1#tombstone";
@@ -113,6 +114,9 @@ impl Retractions {
     /// Applies a retraction to the messages that this server stores. It changes nothing if its
     /// original is unknown or has another sender. A correction is only checked.
     async fn apply(&self, routed: &RoutedStanza, router: &Router) -> Result<Verdict, StoreError> {
+        if routed.is_removal_notice {
+            return Ok(Verdict::Pass);
+        }
         let edit = &routed.stanza;
         let (Kind::Message, Type::None | Type::Normal | Type::Chat, Some(from)) =
             (edit.kind, edit.type_, &edit.from)

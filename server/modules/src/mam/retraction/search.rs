@@ -242,10 +242,7 @@ impl<'a> Search<'a> {
             Some(_) => return,
         };
         let ids = sender_ids(&stanza);
-        let mut remainder = remainder(&stanza);
-        if self.router.stanza_ids().is_imported(saved.id) {
-            former_ids(&stanza).for_each(|id| remainder.push(&id));
-        }
+        let remainder = tombstone_payload(&stanza, self.router.stanza_ids().is_imported(saved.id));
         if remainder.len_bytes() + ids.iter().map(String::len).sum::<usize>() > TOMBSTONE_MAX_BYTES
         {
             return;
@@ -325,7 +322,7 @@ fn former_ids(stanza: &Stanza) -> impl Iterator<Item = Element> {
 }
 
 /// Returns the payload of a tombstone: only the elements that identify the message (section 4).
-fn remainder(stanza: &Stanza) -> Payload {
+pub fn tombstone_payload(stanza: &Stanza, is_imported: bool) -> Payload {
     let identifying = [
         ("origin-id", ns::STANZA_ID),
         ("replace", CORRECTION),
@@ -339,5 +336,9 @@ fn remainder(stanza: &Stanza) -> Payload {
         .payload
         .has_ns(ns::MUC_USER)
         .then(|| Element::new("x", ns::MUC_USER));
-    Payload::from_elements(&kept.chain(private).collect::<Vec<_>>())
+    let former = is_imported
+        .then(|| former_ids(stanza))
+        .into_iter()
+        .flatten();
+    Payload::from_elements(&kept.chain(private).chain(former).collect::<Vec<_>>())
 }

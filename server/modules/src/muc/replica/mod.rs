@@ -349,7 +349,7 @@ impl Replica {
             request.is_retry |= waiter
                 .session()
                 .is_some_and(|session| self.router.is_superseded(session));
-            link.push(Item::Request(Box::new(request.clone())));
+            link.push(request.to_item());
             request.is_retry = true;
             self.sent += 1;
             self.sent_bytes += request.bytes();

@@ -4,13 +4,16 @@
 use std::sync::Arc;
 
 use meerkat_router::storable::{forbids_storing, is_worth_archiving};
+use meerkat_router::{retry_later_error, stanza_error};
 use meerkat_services::archive::reference::{self, CORRECTION, FASTENING};
-use meerkat_storage::{MessageId, NewMessage};
+use meerkat_storage::idempotency::NewKey;
+use meerkat_storage::{MessageId, NewMessage, SaveCondition, StoreError};
 use xmpp_core::{ChildRef, Jid, Kind, Stanza, StanzaError, Type, ns};
 
 use super::moderate::MODERATION_0;
 use super::{Actor, Origin, Room, Tenure};
 use crate::muc::affiliation::{Affiliation, Role};
+use crate::muc::author::Author;
 use crate::muc::config::{TEXT_BYTES, check_length};
 use crate::muc::log::{self, Mark, Message};
 use crate::muc::wire::{Action, Audience, Entry, Reply, Request};
@@ -58,18 +61,19 @@ impl Room {
                 let checked = Box::pin(self.check_correction(&actor, &replace)).await;
                 outcome = checked.and(outcome);
             }
+            if let (Ok(Some(message)), Some(key)) = (&outcome, &request.key) {
+                let earlier = &batch[..accepted.len()];
+                outcome = Box::pin(self.check_key(key, message, earlier))
+                    .await
+                    .and(outcome);
+            }
             accepted.push(outcome);
         }
         if self.tenure == Tenure::Ended {
             return;
         }
-        let to_save = accepted
-            .iter()
-            .flatten()
-            .flatten()
-            .filter(|message| self.is_saved(&message.stanza));
-        let drafts = to_save.map(|message| self.draft(message)).collect();
-        let mut ids = self.save(drafts).await.map(Vec::into_iter);
+        let saved = self.save_accepted(&batch, &mut accepted).await;
+        let mut ids = saved.map(Vec::into_iter);
         let mut unlocks = false;
         let mut append = |message: Message| -> Result<(), StanzaError> {
             let id = match (self.is_saved(&message.stanza), &mut ids) {
@@ -94,6 +98,54 @@ impl Room {
         }
         if unlocks {
             Box::pin(self.unlock()).await;
+        }
+    }
+
+    /// Rejects a key that an earlier request of the batch has. The key of a message that is not
+    /// saved is stored now (delivery: api-retry).
+    async fn check_key(
+        &self,
+        key: &NewKey,
+        message: &Message,
+        earlier: &[(Origin, Box<Request>)],
+    ) -> Result<(), StanzaError> {
+        let mut earlier = earlier.iter().flat_map(|(_, request)| &request.key);
+        if earlier.any(|other| other.hash == key.hash) {
+            return Err(retry_later_error());
+        }
+        if !self.is_saved(&message.stanza) {
+            self.check_quorum()?;
+            let written = self.router.store().write(key.clone().into_write()).await;
+            written.map_err(|error| stanza_error(&error))?;
+        }
+        Ok(())
+    }
+
+    /// Saves the accepted messages of a batch, and rejects those whose idempotency keys are stored.
+    async fn save_accepted(
+        &mut self,
+        batch: &[(Origin, Box<Request>)],
+        accepted: &mut [Result<Option<Message>, StanzaError>],
+    ) -> Result<Vec<MessageId>, StanzaError> {
+        loop {
+            let (mut drafts, mut keys) = (Vec::with_capacity(batch.len()), Vec::new());
+            for ((_, request), outcome) in batch.iter().zip(&*accepted) {
+                if let Ok(Some(message)) = outcome
+                    && self.is_saved(&message.stanza)
+                {
+                    drafts.push(self.draft(message));
+                    keys.extend(request.key.as_deref().cloned());
+                }
+            }
+            let used = match self.save_with_keys(drafts, keys).await {
+                Err(StoreError::KeysUsed(used)) => used,
+                saved => return saved.map_err(|error| self.handle_store_error(error)),
+            };
+            for ((_, request), outcome) in batch.iter().zip(&mut *accepted) {
+                if request.key.iter().any(|key| used.contains(&key.hash)) {
+                    *outcome = Err(retry_later_error());
+                }
+            }
         }
     }
 
@@ -124,6 +176,15 @@ impl Room {
         &mut self,
         drafts: Vec<NewMessage>,
     ) -> Result<Vec<MessageId>, StanzaError> {
+        let saved = self.save_with_keys(drafts, Vec::new()).await;
+        saved.map_err(|error| self.handle_store_error(error))
+    }
+
+    async fn save_with_keys(
+        &self,
+        drafts: Vec<NewMessage>,
+        keys: Vec<NewKey>,
+    ) -> Result<Vec<MessageId>, StoreError> {
         let Some(fence) = self.fence.filter(|_| !drafts.is_empty()) else {
             return Ok(Vec::new());
         };
@@ -131,12 +192,16 @@ impl Room {
             .iter()
             .map(|it| (it.time, it.stanza.clone()))
             .collect();
-        let saved = self.router.store().save_for_room(fence, drafts).await;
+        let saving = self
+            .router
+            .store()
+            .save_if(drafts, keys, SaveCondition::Fenced(fence));
+        let saved = saving.await.map(Option::unwrap_or_default);
         match &saved {
             Ok(ids) => self.rooms.pages.append(fence.room, ids, &contents),
             Err(_) => self.rooms.pages.forget(fence.room),
         }
-        saved.map_err(|error| self.handle_store_error(error))
+        saved
     }
 
     /// Checks that the sender may speak, and returns the message as the room broadcasts it.
@@ -145,6 +210,14 @@ impl Room {
             return Err(StanzaError::bad_request());
         };
         self.check_exists(actor)?;
+        if actor.is_operator
+            && let Some(author) = Author::requested_by(stanza, &self.jid)
+        {
+            return Ok(new_message(
+                author.sign(self.without_forged(stanza)),
+                request,
+            ));
+        }
         let stanza = self.without_forged(stanza);
         let stanza = match &actor.occupant {
             _ if self.is_light => stanza.with_from(self.light_address(actor)?),

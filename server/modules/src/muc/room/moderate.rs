@@ -5,10 +5,11 @@
 use meerkat_base::random::random_id;
 use meerkat_services::archive::reference::FASTENING;
 use meerkat_storage::StoreError;
-use xmpp_core::{Element, StanzaError, Type, ns};
+use xmpp_core::{Element, Stanza, StanzaError, Type, ns};
 
 use super::message::new_message;
 use super::{Actor, Room, reason_in};
+use crate::muc::author::Author;
 use crate::muc::authorship::account_number;
 use crate::muc::store_unavailable;
 use crate::muc::wire::Request;
@@ -63,8 +64,21 @@ impl Room {
             .child(Element::new("retract", RETRACTION_0))
             .children(reason(MODERATION_0));
         let id = random_id();
+        // MongooseIM has no moderation, so apps for MUC Light know only an author's retraction.
+        let author = Author::of(&original.stanza).filter(|_| self.is_light && actor.is_operator);
+        let sender = original.sender.clone();
         self.replace_with_tombstone(original, element_named("retracted").attr("id", &id))
             .await?;
+        if let Some(author) = author {
+            let retract =
+                Element::new("retract", ns::RETRACTION).attr_opt("id", query.attribute("id"));
+            let retraction = Stanza::message(Type::Groupchat)
+                .with_id(&id)
+                .with_child(&retract);
+            let mut message = new_message(author.sign(retraction), request);
+            message.sender = sender;
+            return self.post_message(message).await;
+        }
         let announcement = self
             .own_message(Type::Groupchat)
             .with_id(&id)

@@ -162,6 +162,10 @@ impl Room {
                         (position, floor, Stage::Reported)
                 }
                 Item::Request(request) => self.requests.push_back((origin, request)),
+                Item::KeyedRequest(mut request, key) => {
+                    request.key = Some(key);
+                    self.requests.push_back((origin, request));
+                }
                 Item::Ping => replica.link.push(Entry::Pong),
                 // A remote occupant may have joined in the meantime. The replica receives it when
                 // it reattaches.

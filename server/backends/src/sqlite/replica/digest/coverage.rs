@@ -27,6 +27,7 @@ const TABLES: &[(&str, Coverage)] = &[
     ("cold_part", Coverage::Whole),
     ("file", Coverage::Whole),
     ("former_id", Coverage::Whole),
+    ("idempotency_key", Coverage::Whole),
     ("item", Coverage::Whole),
     ("meerkat_schema", Coverage::Local),
     ("message", Coverage::Messages),

@@ -1,0 +1,114 @@
+//! `message edit`: sends a correction (XEP-0308) in the name of a message's author.
+
+use meerkat_modules::muc::author::Author;
+use meerkat_services::archive::reference::{CORRECTION, is_retraction, is_tombstone};
+use serde::{Deserialize, Serialize};
+use xmpp_core::{ChildRef, Element, Stanza, ns};
+
+use super::MessageAddress;
+use super::archive::{Archive, MessageHistory};
+use crate::commands::message_id;
+use crate::commands::muc::posting::Poster;
+use crate::commands::stanza::{self, SendOptions};
+use crate::commands::text::display_message;
+use crate::{Admin, Code, Refusal};
+
+/// The result of `edit`.
+#[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub(super) struct EditedMessage {
+    /// The stanza ID of the original.
+    stanza_id: String,
+    /// The `id` of the correction that was sent.
+    id: String,
+    message: String,
+}
+
+display_message!(EditedMessage);
+
+pub(super) async fn edit(
+    admin: &Admin,
+    address: MessageAddress,
+    body: String,
+) -> Result<EditedMessage, Refusal> {
+    if body.is_empty() {
+        let why = "body must not be empty; use `message remove` to remove a message";
+        return Err(Refusal::new(Code::BadRequest, why));
+    }
+    let archive = Archive::open(admin, &address.archive).await?;
+    let message = archive.find(&address).await?;
+    let original = &message.original;
+    admin.check_may_act_for(&original.sender.bare())?;
+    let result = EditedMessage {
+        stanza_id: archive.stanza_id(original),
+        id: message_id::generate(admin),
+        message: format!("The message {} was edited", address.id),
+    };
+    let mut correction = correction(&message, &body)?.with_id(&result.id);
+    if let Some((room, author)) = archive.room().zip(Author::of(&original.stanza)) {
+        let poster = Poster::Operator(original.sender.clone());
+        let correction = room.signed(correction, author)?;
+        room.post_with_result(poster, correction, &result).await?;
+        return Ok(result);
+    }
+    if !admin.node.router.is_served(original.sender.domain()) {
+        let why = format!(
+            "the author {} is not an account of this server",
+            original.sender
+        );
+        return Err(Refusal::new(Code::NotAllowed, why));
+    }
+    correction.to = Some(original.recipient(admin));
+    let correction = stanza::validated(&correction, admin)?;
+    let key = admin.key_for(&correction, &result).await?;
+    stanza::send_with_key(admin, correction, SendOptions::default(), key).await?;
+    Ok(result)
+}
+
+/// A correction replaces the whole payload (XEP-0308 section 4), so it repeats attachments and the
+/// app's own elements.
+fn correction(message: &MessageHistory, body: &str) -> Result<Stanza, Refusal> {
+    let mut stanza = message.latest().stanza.clone();
+    let text = stanza
+        .payload
+        .text_of("body", ns::CLIENT)
+        .unwrap_or_default();
+    let is_encrypted =
+        |child: ChildRef| matches!(child.name, "encrypted" | "encryption" | "openpgp");
+    let obstacle = match message.client_id() {
+        _ if is_tombstone(&message.original.stanza) => "was removed",
+        _ if stanza.payload.children().any(is_encrypted) => "is encrypted",
+        _ if text.is_empty() || is_retraction(&stanza) => "has no text",
+        None => "has no `id` to which a correction could refer",
+        Some(id) => {
+            stanza.payload.retain(is_repeated);
+            return Ok(stanza
+                .with_child(&Element::new("body", ns::CLIENT).text(body))
+                .with_child(&Element::new("replace", CORRECTION).attr("id", id)));
+        }
+    };
+    let why = format!("the message cannot be edited, because it {obstacle}");
+    Err(Refusal::new(Code::BadRequest, why))
+}
+
+/// Returns false for an element that repeats the old text, points into it, or describes the old
+/// stanza's delivery.
+fn is_repeated(child: &ChildRef) -> bool {
+    let depends_on_text = matches!(
+        child.name,
+        "body" | "html" | "markup" | "fallback" | "reference"
+    ) && ["jabber:", "urn:xmpp:", "http://jabber.org/"]
+        .iter()
+        .any(|it| child.ns.starts_with(it));
+    !depends_on_text
+        && !matches!(
+            child.ns,
+            CORRECTION
+                | ns::STANZA_ID
+                | ns::DELAY
+                | ns::RECEIPTS
+                | ns::CHAT_STATES
+                | ns::CHAT_MARKERS
+        )
+}

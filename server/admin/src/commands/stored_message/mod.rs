@@ -1,0 +1,156 @@
+//! `meerkatctl message ...`: reads, edits and removes one message of an account's or a room's MAM
+//! archive.
+
+mod archive;
+mod edit;
+mod remove;
+
+use std::fmt;
+
+use meerkat_modules::muc::operator;
+use meerkat_services::archive::reference::is_tombstone;
+use serde::{Deserialize, Serialize};
+use xmpp_core::date::format_utc;
+use xmpp_core::{Jid, ns};
+
+use self::archive::{Archive, Version};
+use super::stanza;
+use super::text::one_line;
+use crate::rule::Effect::{Change, ReadPrivate};
+use crate::rule::Target::{Account, Recorded};
+use crate::rule::{Rule, Target};
+use crate::{Admin, Dispatcher, Refusal};
+
+/// The commands of `meerkatctl message`.
+#[derive(Serialize, Deserialize, clap::Subcommand)]
+#[serde(rename_all = "camelCase")]
+#[command(rename_all = "camelCase")]
+pub enum MessageCommand {
+    /// Print a message, with its current text
+    Get(MessageAddress),
+    /// Replace a message's text, in its author's name
+    Edit {
+        #[command(flatten)]
+        #[serde(flatten)]
+        message: MessageAddress,
+        /// The new text
+        #[arg(long)]
+        body: String,
+    },
+    /// Erase a message and its edits from the archives, and notify the clients
+    Remove {
+        #[command(flatten)]
+        #[serde(flatten)]
+        message: MessageAddress,
+        /// The reason, which the users can see
+        #[arg(long)]
+        reason: Option<String>,
+    },
+}
+
+const TARGETS: &[Target] = &[Account("archive"), Recorded("id"), Recorded("with")];
+
+pub(super) const RULES: &[Rule] = &[
+    Rule::manage("message/get", ReadPrivate, TARGETS),
+    Rule::manage("message/edit", Change, TARGETS),
+    Rule::manage("message/remove", Change, TARGETS),
+];
+
+/// The arguments that name a message.
+#[derive(Serialize, Deserialize, clap::Args)]
+pub struct MessageAddress {
+    /// The room, or the account that sent or received the message
+    #[arg(long, value_name = "JID")]
+    archive: String,
+    /// The message's stanza ID in that archive, or the `id` that its sender gave it
+    #[arg(long)]
+    id: String,
+    /// The other party of the chat, or the sender in the room; it narrows the search for an `id`
+    #[arg(long, value_name = "JID")]
+    with: Option<String>,
+}
+
+/// A message in a MAM archive.
+#[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+struct MessageDetails {
+    /// The message's ID in this archive (XEP-0359).
+    stanza_id: String,
+    /// The `id` attribute, or empty.
+    id: String,
+    /// The `from` attribute. In a room, it is the sender's JID in that room.
+    from: String,
+    to: String,
+    /// The sender's account, or the room for a system message.
+    sender: String,
+    #[serde(rename = "type")]
+    type_: String,
+    /// The current text. A removed message has none.
+    body: Option<String>,
+    /// The texts that edits have replaced, oldest first.
+    earlier_bodies: Vec<String>,
+    /// The time at which the server received the message, in RFC 3339 format.
+    timestamp: String,
+    /// The message as XML, without its edits.
+    stanza: String,
+    edited: bool,
+    removed: bool,
+}
+
+impl fmt::Display for MessageDetails {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}  {} to {}  ", self.timestamp, self.sender, self.to)?;
+        if self.removed {
+            return f.write_str("(removed)");
+        }
+        let text = one_line(self.body.as_ref().unwrap_or(&self.stanza));
+        write!(f, "{text}{}", if self.edited { "  (edited)" } else { "" })
+    }
+}
+
+impl MessageCommand {
+    pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
+        match self {
+            Self::Get(message) => to.single(|admin| get(admin, message)),
+            Self::Edit { message, body } => to.single(|admin| edit::edit(admin, message, body)),
+            Self::Remove { message, reason } => {
+                to.single(|admin| remove::remove(admin, message, reason))
+            }
+        }
+    }
+}
+
+async fn get(admin: &Admin, address: MessageAddress) -> Result<MessageDetails, Refusal> {
+    let archive = Archive::open(admin, &address.archive).await?;
+    let message = archive.find(&address).await?;
+    let original = &message.original;
+    let text = |version: &Version| version.stanza.payload.text_of("body", ns::CLIENT);
+    let address = |jid: &Option<Jid>| {
+        jid.as_ref()
+            .map_or(archive.jid.as_str(), Jid::as_str)
+            .to_owned()
+    };
+    let published = operator::read_archived(&original.saved, true).ok();
+    let published = published.filter(|_| archive.is_room);
+    let earlier = message.versions().take(message.corrections.len());
+    Ok(MessageDetails {
+        stanza_id: archive.stanza_id(original),
+        id: original.id().to_owned(),
+        from: address(&original.stanza.from),
+        to: address(&original.stanza.to),
+        sender: original.sender.bare_str().to_owned(),
+        type_: original
+            .stanza
+            .type_
+            .as_str()
+            .unwrap_or("normal")
+            .to_owned(),
+        body: text(message.latest()),
+        earlier_bodies: earlier.filter_map(text).collect(),
+        timestamp: format_utc(original.saved.time),
+        stanza: stanza::xml(published.as_ref().unwrap_or(&original.stanza)),
+        edited: !message.corrections.is_empty(),
+        removed: message.versions().all(|it| is_tombstone(&it.stanza)),
+    })
+}

@@ -1,0 +1,210 @@
+//! `message remove`: replaces a message with a tombstone, and then notifies the clients. A repeated
+//! command completes whatever an interrupted one has left.
+
+use std::collections::BTreeMap;
+
+use meerkat_modules::tombstone_payload;
+use meerkat_services::archive::reference::is_tombstone;
+use meerkat_storage::Write;
+use serde::{Deserialize, Serialize};
+use xmpp_core::date::{format_utc, parse_utc};
+use xmpp_core::{BareJid, Element, ErrorType, Stanza, StanzaError, Type, ns};
+
+use super::MessageAddress;
+use super::archive::{Archive, MessageHistory, Version};
+use crate::commands::muc::target::Target;
+use crate::commands::text::display_message;
+use crate::commands::{message_id, stanza};
+use crate::{Admin, Code, Refusal};
+
+/// Fallback Indication (XEP-0428).
+const FALLBACK: &str = "urn:xmpp:fallback:0";
+const FALLBACK_TEXT: &str = "An administrator has removed a previous message";
+
+/// The result of `remove`.
+#[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub(super) struct RemovedMessage {
+    /// The stanza ID of the message.
+    stanza_id: String,
+    /// False if the recipient of a chat message could not be notified; `message` has the reason.
+    notified: bool,
+    message: String,
+}
+
+display_message!(RemovedMessage);
+
+pub(super) async fn remove(
+    admin: &Admin,
+    address: MessageAddress,
+    reason: Option<String>,
+) -> Result<RemovedMessage, Refusal> {
+    let archive = Archive::open(admin, &address.archive).await?;
+    let reason = reason.as_deref().filter(|reason| !reason.is_empty());
+    let mut result = RemovedMessage {
+        stanza_id: address.id.clone(),
+        notified: true,
+        message: format!("The message {} was removed", address.id),
+    };
+    let message = match (archive.find(&address).await, archive.room()) {
+        // A room without an archive still has its recent messages.
+        (Err(refusal), Some(room)) if matches!(refusal.code, Code::NotFound | Code::Disabled) => {
+            return moderate(&room, &address.id, reason).await.map(|()| result);
+        }
+        (found, _) => found?,
+    };
+    result.stanza_id = archive.stanza_id(&message.original);
+    if is_removed(&archive, &message).await? {
+        return Ok(result);
+    }
+    if let Some(room) = archive.room() {
+        moderate(&room, &result.stanza_id, reason).await?;
+        // The room searches fewer messages for corrections, because it does nothing else meanwhile.
+        for correction in &message.corrections {
+            let current = archive.read(correction.saved.id).await?;
+            if current.is_some_and(|current| !is_tombstone(&current.stanza)) {
+                moderate(&room, &archive.stanza_id(correction), reason).await?;
+            }
+        }
+    } else if let Some(error) = Box::pin(retract(&archive, &message, reason)).await? {
+        result.notified = false;
+        let cause = error.text.as_deref().unwrap_or(error.condition.as_str());
+        result.message += &format!(", but its recipient was not notified: {cause}");
+    }
+    Ok(result)
+}
+
+/// Returns whether the message has only tombstones, and its removal was announced.
+async fn is_removed(archive: &Archive<'_>, message: &MessageHistory) -> Result<bool, Refusal> {
+    if !message.versions().all(|it| is_tombstone(&it.stanza)) {
+        return Ok(false);
+    }
+    let stamp =
+        (message.latest().stanza.payload).attribute_of("retracted", ns::RETRACTION, "stamp");
+    let time = stamp.and_then(|stamp| parse_utc(&stamp));
+    archive
+        .has_retraction_of(message, time.unwrap_or_default())
+        .await
+}
+
+/// XEP-0425 section 3.
+async fn moderate(room: &Target<'_>, stanza_id: &str, reason: Option<&str>) -> Result<(), Refusal> {
+    let request = Element::new("moderate", ns::MODERATION)
+        .attr("id", stanza_id)
+        .child(Element::new("retract", ns::RETRACTION))
+        .children(reason.map(|reason| Element::new("reason", ns::MODERATION).text(reason)));
+    let iq = Stanza::iq(Type::Set, "operator").with_child(&request);
+    room.request(None, iq).await.map(drop)
+}
+
+/// Removes a chat message (XEP-0424). Returns the error if the recipient rejects the retraction.
+async fn retract(
+    archive: &Archive<'_>,
+    message: &MessageHistory,
+    reason: Option<&str>,
+) -> Result<Option<StanzaError>, Refusal> {
+    let (admin, original) = (archive.admin, &message.original);
+    let router = &admin.node.router;
+    // A local author's archive has the same stored copy.
+    if router.is_served(original.sender.domain()) {
+        admin.check_may_act_for(&original.sender.bare())?;
+    }
+    let retraction = stanza::validated(&retraction(archive, message, reason), admin)?;
+    write_tombstones(archive, message, &retraction).await?;
+    let author = current_author(admin, original).await?;
+    let sent = router
+        .send_removal_notice(author.as_ref(), retraction)
+        .await;
+    match sent.map_err(StanzaError::from) {
+        Err(error) if error.type_ == ErrorType::Wait => Err(error.into()),
+        sent => Ok(sent.err()),
+    }
+}
+
+fn retraction(archive: &Archive<'_>, message: &MessageHistory, reason: Option<&str>) -> Stanza {
+    let (admin, original) = (archive.admin, &message.original);
+    let target = message
+        .client_id()
+        .unwrap_or_else(|| archive.stanza_id(original));
+    let text = match reason {
+        Some(reason) => format!("{FALLBACK_TEXT}: {reason}"),
+        None => format!("{FALLBACK_TEXT}."),
+    };
+    let mut retraction = Stanza::message(Type::Chat)
+        .with_id(&message_id::generate(admin))
+        .with_from(original.sender.clone())
+        .with_to(original.recipient(admin));
+    retraction.payload = tombstone_payload(&original.stanza, false);
+    (retraction.payload).retain(|child| matches!(child.ns, ns::MUC_USER | ns::OCCUPANT_ID));
+    retraction
+        .with_child(&Element::new("retract", ns::RETRACTION).attr("id", target))
+        .with_child(&Element::new("fallback", FALLBACK).attr("for", ns::RETRACTION))
+        .with_child(&Element::new("body", ns::CLIENT).text(&text))
+        .with_child(&Element::new("store", ns::HINTS))
+}
+
+/// Replaces all versions in both parties' archives. Unlike a client's retraction, this needs neither
+/// a unique `id`, nor an author that exists and is not blocked.
+async fn write_tombstones(
+    archive: &Archive<'_>,
+    message: &MessageHistory,
+    retraction: &Stanza,
+) -> Result<(), Refusal> {
+    let router = &archive.admin.node.router;
+    let peer = archive.peer_of(&message.original);
+    let is_other_account = peer != archive.jid && router.is_served(peer.domain());
+    let mut peers_copy = None;
+    if is_other_account && let Some(account) = router.store().account(&peer).await? {
+        let other = Archive {
+            jid: peer,
+            number: account.number,
+            ..*archive
+        };
+        peers_copy = other
+            .copy_of(&message.original)
+            .await?
+            .zip(Some(other.number));
+    }
+    let mut copies = vec![(message, archive.number)];
+    if let Some((copy, owner)) = &peers_copy {
+        copies.push((copy, *owner));
+    }
+    let mut versions = BTreeMap::new();
+    for (copy, owner) in copies {
+        for version in copy.versions().filter(|it| !is_tombstone(&it.stanza)) {
+            let entry = versions.entry(version.saved.id);
+            entry.or_insert((&version.stanza, Vec::new())).1.push(owner);
+        }
+    }
+    let retracted = Element::new("retracted", ns::RETRACTION)
+        .attr_opt("id", retraction.id.as_deref())
+        .attr("stamp", format_utc(router.now()));
+    for (id, (stanza, owners)) in versions {
+        let payload = tombstone_payload(stanza, router.stanza_ids().is_imported(id));
+        let tombstone = Stanza {
+            payload: payload.with(&retracted),
+            ..stanza.clone()
+        };
+        let tombstone = stanza::xml(&tombstone).into();
+        router
+            .store()
+            .write(Write::Retract {
+                id,
+                tombstone,
+                owners,
+            })
+            .await?;
+    }
+    Ok(())
+}
+
+/// Returns the local account that sent a message, unless it was deleted. A new account with its name
+/// must not learn of the conversation.
+async fn current_author(admin: &Admin, message: &Version) -> Result<Option<BareJid>, Refusal> {
+    let (router, jid) = (&admin.node.router, message.sender.bare());
+    let is_imported = router.stanza_ids().is_imported(message.saved.id);
+    let account = router.store().account(&jid).await?;
+    let is_author = account.is_some_and(|it| is_imported || it.created <= message.saved.time);
+    Ok((is_author && router.is_served(jid.domain())).then_some(jid))
+}
