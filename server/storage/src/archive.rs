@@ -4,6 +4,7 @@
 //! continues after the last id it has seen therefore misses no message.
 
 use std::cell::RefCell;
+use std::collections::BTreeMap;
 use std::num::NonZeroUsize;
 
 use ahash::RandomState;
@@ -149,6 +150,25 @@ impl NewestPage {
     }
 }
 
+/// The oldest and the newest id of several archives.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct ArchiveBounds(BTreeMap<AccountNumber, [MessageId; 2]>);
+
+impl ArchiveBounds {
+    /// Returns the bounds of one archive, or `None` if it is empty.
+    pub fn of(&self, owner: AccountNumber) -> Option<[MessageId; 2]> {
+        self.0.get(&owner).copied()
+    }
+
+    /// Widens the bounds of an archive to include `ids`.
+    pub fn include(&mut self, owner: AccountNumber, ids: impl IntoIterator<Item = MessageId>) {
+        for id in ids {
+            let bounds = self.0.entry(owner).or_insert([id, id]);
+            *bounds = [bounds[0].min(id), bounds[1].max(id)];
+        }
+    }
+}
+
 store_trait! {
     /// Read access to MAM archives, and their maintenance.
     #[wrapper(WrapArchive)]
@@ -181,6 +201,21 @@ store_trait! {
             count_limit: u64,
         ) -> StoreFut<'a, NewestPage> {
             Box::pin(NewestPage::default().complete(self, owner, None, limit, count_limit))
+        };
+        /// Returns the bounds of the archives of existing accounts. They change whenever a message is
+        /// added or expires.
+        #[forward(Messages)]
+        fn archive_bounds<'a>(&'a self, owners: &'a [AccountNumber]) -> StoreFut<'a, ArchiveBounds> {
+            Box::pin(async move {
+                let (mut bounds, all) = (ArchiveBounds::default(), ArchiveFilter::default());
+                for &owner in owners {
+                    for end in [PageEnd::Oldest, PageEnd::Newest] {
+                        let page = self.archived(owner, &all, end, 1).await?;
+                        bounds.include(owner, page.first().map(|message| message.id));
+                    }
+                }
+                Ok(bounds)
+            })
         };
         /// Returns those of `owners` whose oldest entry of this kind is older than `before`, in any
         /// order. The result may include others, and repetitions.

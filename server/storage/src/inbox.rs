@@ -23,7 +23,7 @@ pub struct ConversationSettings {
 }
 
 /// The state of a conversation when the user marked it as read or unread.
-#[derive(Clone, Copy, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReadMark {
     /// The time of the mark. Reading the conversation later overrides an unread mark.
     pub time: Millis,

@@ -1,4 +1,4 @@
-//! `meerkatctl inbox ...`: empties the bins of Inbox (XEP-0430).
+//! `meerkatctl inbox ...`: the commands of Inbox (XEP-0430), and the handlers that empty its bins.
 
 use meerkat_base::time::{DAY, Millis};
 use meerkat_storage::AccountNumber;
@@ -7,8 +7,11 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
 
 use super::account_data::{hosted_account, hosted_domains, module_error, require_feature};
+use super::inbox_conversations::{
+    CountUnread, ListConversations, MarkAsRead, count_unread, list, mark_as_read,
+};
 use super::{args, labeled_domain};
-use crate::rule::Effect::Change;
+use crate::rule::Effect::{Change, Read, ReadPrivate};
 use crate::rule::Rule;
 use crate::rule::Target::{Account, Recorded, Scope};
 use crate::{Admin, Code, Dispatcher, Refusal};
@@ -20,8 +23,13 @@ const PAGE: usize = 500;
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "camelCase")]
 #[command(rename_all = "camelCase")]
-#[expect(clippy::enum_variant_names, reason = "the names are MongooseIM's")]
 pub enum InboxCommand {
+    /// List an account's chats and groups, newest first, with unread counts and last messages
+    ListConversations(ListConversations),
+    /// Count an account's unread messages
+    CountUnread(CountUnread),
+    /// Mark a conversation as read, also on the account's clients
+    MarkAsRead(MarkAsRead),
     /// Delete the conversations in an account's bin, and print their number
     FlushUserBin(FlushUserBin),
     /// Delete the conversations in all bins of a domain, and print their number
@@ -31,6 +39,13 @@ pub enum InboxCommand {
 }
 
 pub(super) const RULES: &[Rule] = &[
+    Rule::manage("inbox/listConversations", ReadPrivate, &[Account("user")]),
+    Rule::manage("inbox/countUnread", Read, &[Account("user")]),
+    Rule::manage(
+        "inbox/markAsRead",
+        Change,
+        &[Account("user"), Recorded("with")],
+    ),
     Rule::manage("inbox/flushUserBin", Change, &[Account("user")]),
     Rule::manage("inbox/flushDomainBin", Change, &[Scope("domain")]),
     Rule::manage("inbox/flushGlobalBin", Change, &[Recorded("hostType")]),
@@ -75,6 +90,11 @@ pub struct FlushGlobalBin {
 impl InboxCommand {
     pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
         match self {
+            Self::ListConversations(arguments) => {
+                to.list(|admin, items| list(admin, arguments, items))
+            }
+            Self::CountUnread(arguments) => to.single(|admin| count_unread(admin, arguments)),
+            Self::MarkAsRead(arguments) => to.single(|admin| mark_as_read(admin, arguments)),
             Self::FlushUserBin(arguments) => to.single(|admin| flush_user(admin, arguments)),
             Self::FlushDomainBin(arguments) => to.single(|admin| flush_domain(admin, arguments)),
             Self::FlushGlobalBin(arguments) => to.single(|admin| flush_global(admin, arguments)),
@@ -148,7 +168,7 @@ fn cutoff(admin: &Admin, days: Option<u32>) -> Millis {
     }
 }
 
-fn require_module(admin: &Admin) -> Result<(), Refusal> {
+pub(super) fn require_module(admin: &Admin) -> Result<(), Refusal> {
     let needs = "modules.inbox.enabled and modules.mam.enabled";
     require_feature(admin, "urn:xmpp:inbox:1", needs)
 }

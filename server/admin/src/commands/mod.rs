@@ -26,6 +26,7 @@ pub mod history;
 mod host_types;
 mod http_upload;
 mod inbox;
+mod inbox_conversations;
 pub mod invite;
 mod json_arg;
 mod labeled_domain;
@@ -105,7 +106,7 @@ pub enum AdminCommand {
     /// Last activity: get, set, count active accounts, list and remove inactive ones
     #[command(subcommand)]
     Last(last::LastCommand),
-    /// Inboxes: empty the bins
+    /// Inboxes: list conversations, mark them as read, and empty the bins
     #[command(subcommand)]
     Inbox(inbox::InboxCommand),
     /// Offline messages: delete old or expired ones

@@ -12,7 +12,8 @@
 
 use meerkat_base::time::Millis;
 use meerkat_storage::archive::{
-    ArchiveFilter, MAX_TIME_SKEW, MaintenanceReport, NewestPage, PageEnd, RetentionPolicy,
+    ArchiveBounds, ArchiveFilter, MAX_TIME_SKEW, MaintenanceReport, NewestPage, PageEnd,
+    RetentionPolicy,
 };
 use meerkat_storage::*;
 use sqlx::AssertSqlSafe;
@@ -149,6 +150,10 @@ impl Archive for Postgres {
         count_limit: u64,
     ) -> StoreFut<'a, NewestPage> {
         Box::pin(self.read_newest_page(owner, limit, count_limit))
+    }
+
+    fn archive_bounds<'a>(&'a self, owners: &'a [AccountNumber]) -> StoreFut<'a, ArchiveBounds> {
+        Box::pin(self.read_archive_bounds(owners))
     }
 
     fn expired_owners<'a>(

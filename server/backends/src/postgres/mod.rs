@@ -11,6 +11,7 @@
 
 mod apply;
 mod archive;
+mod archive_bounds;
 mod batch;
 mod cold;
 mod connect;

@@ -6,7 +6,7 @@
 //! from there on are compared exactly.
 
 use meerkat_base::time::Millis;
-use meerkat_storage::archive::{ArchiveFilter, MAX_TIME_SKEW, NewestPage, PageEnd};
+use meerkat_storage::archive::{ArchiveBounds, ArchiveFilter, MAX_TIME_SKEW, NewestPage, PageEnd};
 use meerkat_storage::*;
 use parking_lot::Mutex;
 use rusqlite::{Row, params};
@@ -223,6 +223,10 @@ impl Archive for Sqlite {
             self.query(owner, &all, PageEnd::Newest, counted, answer)
                 .await
         })
+    }
+
+    fn archive_bounds<'a>(&'a self, owners: &'a [AccountNumber]) -> StoreFut<'a, ArchiveBounds> {
+        Box::pin(self.read_archive_bounds(owners))
     }
 
     fn expired_owners<'a>(

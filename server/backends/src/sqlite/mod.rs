@@ -12,6 +12,7 @@
 mod append;
 mod apply;
 mod archive;
+mod archive_bounds;
 pub(crate) mod backup;
 pub(crate) mod batching;
 mod cold;

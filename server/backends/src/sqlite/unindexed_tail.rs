@@ -184,6 +184,12 @@ impl UnindexedTail {
         (self.indexed, found)
     }
 
+    /// Returns the first and the last of the owner's archived messages in the tail, if it has any.
+    pub fn archive_bounds(&self, owner: AccountNumber) -> impl Iterator<Item = MessageId> {
+        let ids = self.archived.get(&owner).map_or(&[][..], Vec::as_slice);
+        ids.first().into_iter().chain(ids.last()).copied()
+    }
+
     /// Returns the number of archives that have messages in the tail.
     pub fn archives(&self) -> usize {
         self.archived.len()

@@ -26,7 +26,8 @@ use meerkat_services::archive::send_results;
 use xmpp_core::{Element, Stanza, StanzaError, Type, forms, ns};
 
 pub use bin::flush_bin;
-use conversations::{BIN, Conversation, Conversations};
+use conversations::BIN;
+pub use conversations::{Conversation, Conversations, LastMessage};
 
 const INBOX: &str = "urn:xmpp:inbox:1";
 const PAGE: usize = 1_000;
@@ -151,10 +152,10 @@ async fn send(
     let mut results = Vec::new();
     let mut bytes = 0;
     for conversation in page {
-        let Some((id, last)) = conversations.last_message(conversation).await? else {
+        let Some(last) = conversations.last_message(conversation).await? else {
             continue;
         };
-        bytes += last.payload.len_bytes();
+        bytes += last.stanza.payload.len_bytes();
         if bytes > PAGE_BYTES {
             return Err(StanzaError::not_acceptable().with_text(format!(
                 "request pages of at most {} conversations",
@@ -167,8 +168,8 @@ async fn send(
             .with_id(&random_id());
         let message = entry(
             conversation,
-            id,
-            forwarded::with_delay(&last, conversation.time),
+            last.stanza_id,
+            forwarded::with_delay(&last.stanza, conversation.time),
         )
         .iter()
         .fold(message, Stanza::with_child);

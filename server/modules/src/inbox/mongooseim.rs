@@ -138,7 +138,7 @@ async fn show(
     };
     let query = Element::new("query", CONVERSATION).attr("jid", conversation.peer.as_str());
     let query =
-        query.children(last.map(|(_, last)| forwarded::with_delay(&last, conversation.time)));
+        query.children(last.map(|last| forwarded::with_delay(&last.stanza, conversation.time)));
     Ok(Some(query.children(properties(
         CONVERSATION,
         &conversation,
@@ -154,7 +154,6 @@ async fn change(
     conversations: &Conversations<'_>,
     boxes: &[&str],
 ) -> IqResult {
-    let router = conversations.router;
     let now = conversations.router.now();
     iq.query
         .elements()
@@ -177,21 +176,25 @@ async fn change(
         changed.ok_or_else(|| unreadable(property.name()))?;
     }
     conversations.store_settings(&conversation).await?;
+    notify(conversations, &conversation, Some(iq));
+    Ok(None)
+}
+
+/// Sends the properties of a conversation to the account's available sessions. `iq` is the request
+/// that changed them.
+pub fn notify(conversations: &Conversations<'_>, conversation: &Conversation, iq: Option<&Iq<'_>>) {
+    let (router, own) = (conversations.router, &conversations.account.jid);
     let x = Element::new("x", CONVERSATION)
         .attr("jid", conversation.peer.as_str())
-        .attr_opt("queryid", query_id(iq));
-    let own = &conversations.account.jid;
+        .attr_opt("queryid", iq.and_then(query_id))
+        .children(properties(CONVERSATION, conversation, router.now()));
     let push = Stanza {
-        id: iq.stanza.id.clone(),
+        id: iq.and_then(|iq| iq.stanza.id.clone()),
         ..Stanza::message(Type::None)
     }
     .with_from(own.jid())
     .with_to(own.jid());
-    router.to_available(
-        own,
-        push.with_child(&x.children(properties(CONVERSATION, &conversation, now))),
-    );
-    Ok(None)
+    router.to_available(own, push.with_child(&x));
 }
 
 async fn reset(found: Option<Conversation>, conversations: &Conversations<'_>) -> IqResult {

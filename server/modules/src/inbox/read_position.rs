@@ -8,6 +8,7 @@ use meerkat_services::archive::former_ids::IdLookup;
 use meerkat_storage::inbox::ReadMark;
 use meerkat_storage::pubsub::{ItemFilter, NodeFilter};
 use meerkat_storage::{MessageId, Store, StoreError};
+use serde::{Deserialize, Serialize};
 use xmpp_core::{BareJid, Element, ns};
 
 /// Maximum number of items read from the PEP node, newest first.
@@ -17,10 +18,10 @@ const ITEMS: u64 = 10_000;
 pub struct DisplayedMarks(HashMap<String, (String, Millis)>);
 
 /// The read position of one conversation.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReadPosition {
     pub mark: Option<ReadMark>,
-    displayed: MessageId,
+    pub displayed: MessageId,
     displayed_at: Millis,
 }
 

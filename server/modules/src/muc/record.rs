@@ -218,6 +218,8 @@ pub struct ReadableRoom {
     pub since: MessageId,
     /// Whether the account's blocks of real JIDs hide messages of this room.
     pub applies_blocks: bool,
+    /// Whether all occupants see real JIDs.
+    pub is_non_anonymous: bool,
 }
 
 /// Returns those of a local account's rooms that it may currently enter (XEP-0313 section 5.1.2).
@@ -260,6 +262,7 @@ pub async fn readable_rooms_of(
                     jid: room.clone(),
                     since: member.since,
                     applies_blocks: record.applies_blocks_of(member),
+                    is_non_anonymous: record.config.non_anonymous,
                 });
             }
         }

@@ -5,7 +5,9 @@ use meerkat_base::time::Millis;
 use xmpp_core::BareJid;
 
 use super::TieredStore;
-use crate::archive::{ArchiveFilter, MaintenanceReport, NewestPage, PageEnd, RetentionPolicy};
+use crate::archive::{
+    ArchiveBounds, ArchiveFilter, MaintenanceReport, NewestPage, PageEnd, RetentionPolicy,
+};
 use crate::idempotency::NewKey;
 use crate::wrapper::{Access, Call, Wrapper};
 use crate::*;
@@ -102,6 +104,26 @@ impl wrapper::WrapArchive for TieredStore {
         count_limit: u64,
     ) -> StoreFut<'a, NewestPage> {
         Box::pin(NewestPage::default().complete(self, owner, None, limit, count_limit))
+    }
+
+    fn archive_bounds<'a>(&'a self, owners: &'a [AccountNumber]) -> StoreFut<'a, ArchiveBounds> {
+        Box::pin(async move {
+            let mut bounds = self.store.archive_bounds(owners).await?;
+            let (files, none, ever) = (self.files()?, MessageId(0), MessageId(u64::MAX));
+            if files.cold_high_water_mark().await? == none {
+                return Ok(bounds);
+            }
+            for &owner in owners {
+                // The inner store has the newest message, unless it has none.
+                let newest = bounds.of(owner).is_none().then_some(PageEnd::Newest);
+                for end in newest.into_iter().chain([PageEnd::Oldest]) {
+                    for (_, part) in files.cold_parts(owner, none, ever, end, 1).await? {
+                        bounds.include(owner, [part.first, part.last]);
+                    }
+                }
+            }
+            Ok(bounds)
+        })
     }
 
     fn expired_owners<'a>(

@@ -8,9 +8,11 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
 
 use super::{ARCHIVE, BIN, Conversation, DELETED, INBOX};
+use crate::inbox::read_position::ReadPosition;
 use crate::inbox::replay::{Event, EventKind, Replay};
+use crate::muc::record::ReadableRoom;
 
-#[derive(Default, Serialize, Deserialize)]
+#[derive(Clone, Copy, Default, Serialize, Deserialize)]
 pub struct Activity {
     pub last: MessageId,
     pub time: Millis,
@@ -21,6 +23,9 @@ pub struct Activity {
     /// The latest correction of the last message.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub correction: Option<MessageId>,
+    /// A read position and the number of unread messages after it, which spares a [`Replay`].
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub counted: Option<(MessageId, u64)>,
     /// The newest correction that no [`Replay`] has resolved yet.
     #[serde(skip)]
     pub pending: MessageId,
@@ -30,6 +35,14 @@ impl Activity {
     /// Applies the next event. Returns true if it refers to an earlier message, which only a
     /// [`Replay`] can resolve.
     pub fn add(&mut self, event: &Event) -> bool {
+        self.counted = match &event.kind {
+            _ if event.is_own => None,
+            EventKind::Message => self
+                .counted
+                .map(|(position, unread)| (position, unread + 1)),
+            EventKind::Reference(Reference::Correction(_) | Reference::Retraction(_)) => None,
+            _ => self.counted,
+        };
         match &event.kind {
             EventKind::Message | EventKind::Tombstone => {
                 self.last = event.id;
@@ -78,7 +91,8 @@ impl Activity {
         self,
         peer: BareJid,
         archive: AccountNumber,
-        since: MessageId,
+        room: Option<&ReadableRoom>,
+        position: ReadPosition,
         settings: ConversationSettings,
     ) -> Option<Conversation> {
         let Activity {
@@ -107,7 +121,9 @@ impl Activity {
             box_name,
             settings,
             received,
-            since,
+            since: room.map_or(MessageId(0), |room| room.since),
+            shows_real_jids: room.is_none_or(|room| room.is_non_anonymous),
+            position,
         })
     }
 }

@@ -1,30 +1,35 @@
 //! Derives conversations from MAM archives.
 //!
 //! The account's own archive is summarized (`summary`), and a room's archive is read from its end
-//! (`tail`). The user's settings are stored in one item per conversation.
+//! (`tail`) when it has changed (`room_summary`). The user's settings are stored in one item per
+//! conversation.
 
 mod activity;
+mod last_message;
+mod marking;
+mod room_summary;
 mod summary;
 mod tail;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use futures_util::future::try_join3;
 use meerkat_base::future::Fut;
 use meerkat_base::time::Millis;
 use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::{Router, retry_later_error, stanza_error};
 use meerkat_services::archive::former_ids::IdLookup;
-use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::inbox::{CONVERSATION_SETTINGS, ConversationSettings, ReadMark};
 use meerkat_storage::records::{decode, encode};
-use meerkat_storage::{AccountNumber, MessageId, StoreError, StoredMessage, Write};
+use meerkat_storage::{AccountNumber, MessageId, StoreError, Write};
 use serde::Serialize;
-use xmpp_core::{BareJid, Element, Stanza, StanzaError};
+use xmpp_core::{BareJid, StanzaError};
 
-use super::read_position::DisplayedMarks;
-use crate::muc::log::Message;
+use super::read_position::{DisplayedMarks, ReadPosition};
 use crate::muc::record::readable_rooms_of;
+use activity::Activity;
+pub use last_message::LastMessage;
 use summary::Summary;
 
 pub const INBOX: &str = "inbox";
@@ -36,37 +41,51 @@ pub const DELETED: &str = "";
 pub const OTHER_PEERS: &str = "";
 
 pub const COLLECTION_BYTES: u64 = 16 << 20;
-const LIGHT_AFFILIATIONS: &str = "urn:xmpp:muclight:0#affiliations";
+/// The number of times that an operator's request continues an incomplete summary.
+const SUMMARY_ROUNDS: usize = 10;
 
+/// A chat or a room in an account's inbox.
 pub struct Conversation {
+    /// The other party, or the room.
     pub peer: BareJid,
     /// The archive that contains the last message.
     pub archive: AccountNumber,
+    /// The last message.
     pub last: MessageId,
     /// The last message, or its latest correction.
-    pub shown: MessageId,
+    shown: MessageId,
+    /// The time of the last message.
     pub time: Millis,
+    /// The number of unread messages.
     pub unread: u64,
+    /// `inbox`, `archive`, `bin`, or a custom box.
     pub box_name: String,
+    /// The user's settings.
     pub settings: ConversationSettings,
     /// Total number of messages received from the peer.
     received: u64,
     /// In a room, the newest message before the account became a member.
     since: MessageId,
+    /// False in a semi-anonymous room.
+    shows_real_jids: bool,
+    position: ReadPosition,
 }
 
+/// The inbox of one account.
 pub struct Conversations<'a> {
+    /// The owner of the inbox.
     pub account: &'a AccountInfo,
+    /// The router, which provides the store.
     pub router: &'a Arc<Router>,
 }
 
 impl Conversation {
-    pub fn move_to(&mut self, box_name: &str) {
+    pub(super) fn move_to(&mut self, box_name: &str) {
         self.box_name = box_name.to_owned();
         self.settings.moved_to = Some((box_name.to_owned(), self.last));
     }
 
-    pub fn set_read(&mut self, is_read: bool, time: Millis) {
+    pub(super) fn set_read(&mut self, is_read: bool, time: Millis) {
         self.unread = if is_read { 0 } else { self.unread.max(1) };
         self.settings.read = Some(ReadMark {
             time,
@@ -80,41 +99,68 @@ impl Conversation {
 impl Conversations<'_> {
     /// Returns the conversations that the inbox lists. A chat with a blocked JID is omitted, but the
     /// user can still move or reset it.
-    pub async fn list(&self) -> Result<Vec<Conversation>, StanzaError> {
+    pub(super) async fn list(&self) -> Result<Vec<Conversation>, StanzaError> {
         let mut all = self.read(None).await?;
-        all.retain(|conversation| !self.account.hides_author(None, &conversation.peer.jid()));
+        all.retain(|conversation| !self.is_blocked(conversation));
         Ok(all)
     }
 
+    /// Returns the listed conversations outside the bin, for an operator.
+    pub async fn list_active(&self) -> Result<Vec<Conversation>, StanzaError> {
+        let mut all = self.read_within(SUMMARY_ROUNDS, None).await?;
+        all.retain(|conversation| conversation.box_name != BIN && !self.is_blocked(conversation));
+        Ok(all)
+    }
+
+    /// Returns the conversation with `peer`, for an operator.
+    pub async fn find(&self, peer: &BareJid) -> Result<Option<Conversation>, StanzaError> {
+        Ok(self.read_within(SUMMARY_ROUNDS, Some(peer)).await?.pop())
+    }
+
     /// Returns all conversations, or only the one with the given peer.
-    pub fn read<'a>(
+    pub(super) async fn read(
+        &self,
+        only: Option<&BareJid>,
+    ) -> Result<Vec<Conversation>, StanzaError> {
+        self.read_within(1, only).await
+    }
+
+    fn is_blocked(&self, conversation: &Conversation) -> bool {
+        self.account.hides_author(None, &conversation.peer.jid())
+    }
+
+    fn read_within<'a>(
         &'a self,
+        rounds: usize,
         only: Option<&'a BareJid>,
     ) -> Fut<'a, Result<Vec<Conversation>, StanzaError>> {
         Box::pin(async move {
-            let summary = self.summary().await.map_err(|error| stanza_error(&error))?;
-            let summary = summary.ok_or_else(|| {
-                retry_later_error()
-                    .with_text("the inbox is still being built from a large archive; try again")
-            })?;
-            self.with_rooms(summary, |peer| only.is_none_or(|only| only == peer))
-                .await
-                .map_err(|error| stanza_error(&error))
+            let failed = |error| stanza_error(&error);
+            for _ in 0..rounds {
+                if let Some(summary) = self.summary().await.map_err(failed)? {
+                    return self.with_rooms(summary, only).await.map_err(failed);
+                }
+            }
+            Err(retry_later_error()
+                .with_text("the inbox is still being built from a large archive; try again"))
         })
     }
 
     async fn with_rooms(
         &self,
-        summary: Summary,
-        is_wanted: impl Fn(&BareJid) -> bool,
+        mut summary: Summary,
+        only: Option<&BareJid>,
     ) -> Result<Vec<Conversation>, StoreError> {
+        let is_wanted = |peer: &BareJid| only.is_none_or(|only| only == peer);
         let store = self.router.store();
         let own = self.account.number;
-        let settings: BTreeMap<_, _> = store
-            .items(own, CONVERSATION_SETTINGS)
-            .await?
-            .into_iter()
-            .collect();
+        let (settings, synchronized, readable) = try_join3(
+            store.items(own, CONVERSATION_SETTINGS),
+            DisplayedMarks::read(store, &self.account.jid),
+            readable_rooms_of(self.router, &self.account.jid),
+        )
+        .await?;
+        let settings = BTreeMap::from_iter(settings);
         let settings_of = |peer: &BareJid| {
             settings
                 .get(peer.as_str())
@@ -122,31 +168,63 @@ impl Conversations<'_> {
                 .and_then(|value| decode::<ConversationSettings>(value).ok())
                 .unwrap_or_default()
         };
-        let synchronized = DisplayedMarks::read(store, &self.account.jid).await?;
         let mut all = Vec::new();
-        for (peer, mut activity) in summary.peers {
-            if is_wanted(&peer) {
-                let settings = settings_of(&peer);
+        for (peer, activity) in &mut summary.peers {
+            if is_wanted(peer) {
+                let settings = settings_of(peer);
                 let archive = self.lookup(&self.account.jid, own);
-                let position = synchronized.position(&peer, archive, settings.read).await?;
-                activity.unread = self
-                    .unread_in_chat(&peer, &activity, position, summary.through)
+                let position = synchronized.position(peer, archive, settings.read).await?;
+                let unread = self
+                    .unread_in_chat(
+                        peer,
+                        activity,
+                        position,
+                        summary.through,
+                        &mut summary.unsaved,
+                    )
                     .await?;
-                all.extend(activity.into_conversation(peer, own, MessageId(0), settings));
+                let activity = Activity {
+                    unread,
+                    ..*activity
+                };
+                all.extend(activity.into_conversation(peer.clone(), own, None, position, settings));
             }
         }
-        for room in readable_rooms_of(self.router, &self.account.jid).await? {
+        self.store_summary(&summary).await?;
+        let mut rooms = Vec::new();
+        for room in readable {
             if is_wanted(&room.jid) {
-                let settings = settings_of(&room.jid);
                 let archive = self.lookup(&room.jid, room.number);
-                let position = synchronized
-                    .position(&room.jid, archive, settings.read)
-                    .await?;
-                let activity = self.activity_in(&room, position).await?;
-                all.extend(activity.into_conversation(room.jid, room.number, room.since, settings));
+                let mark = settings_of(&room.jid).read;
+                let position = synchronized.position(&room.jid, archive, mark).await?;
+                rooms.push((room, position));
             }
+        }
+        let activities = match (only, rooms.first()) {
+            (None, _) => self.summarize_rooms(&rooms).await?,
+            (Some(_), Some((room, position))) => vec![self.activity_in(room, *position).await?],
+            (Some(_), None) => Vec::new(),
+        };
+        for ((room, position), activity) in rooms.iter().zip(activities) {
+            let (jid, settings) = (room.jid.clone(), settings_of(&room.jid));
+            all.extend(activity.into_conversation(
+                jid,
+                room.number,
+                Some(room),
+                *position,
+                settings,
+            ));
         }
         Ok(all)
+    }
+
+    /// Returns the JID of the archive that contains a conversation.
+    fn archive_jid<'a>(&'a self, conversation: &'a Conversation) -> &'a BareJid {
+        if conversation.archive == self.account.number {
+            &self.account.jid
+        } else {
+            &conversation.peer
+        }
     }
 
     fn lookup<'a>(&'a self, owner: &'a BareJid, number: AccountNumber) -> IdLookup<'a> {
@@ -157,61 +235,10 @@ impl Conversations<'_> {
         }
     }
 
-    /// Returns the stanza ID and the stanza of the message that the inbox shows.
-    pub async fn last_message(
+    pub(super) async fn store_settings(
         &self,
         conversation: &Conversation,
-    ) -> Result<Option<(String, Stanza)>, StanzaError> {
-        let filter = ArchiveFilter {
-            ids: Some(vec![conversation.shown]),
-            ..ArchiveFilter::default()
-        };
-        let Some(saved) = self.oldest(conversation.archive, &filter).await? else {
-            return Ok(None);
-        };
-        let id = |owner| {
-            self.router
-                .stanza_ids()
-                .of(owner, conversation.archive, &saved)
-        };
-        if conversation.archive == self.account.number {
-            let stanza = Stanza::read(&saved.stanza).ok();
-            return Ok(stanza.map(|stanza| (id(&self.account.jid), stanza)));
-        }
-        let Some(message) = Message::read(&saved, conversation.archive, self.router) else {
-            return Ok(None);
-        };
-        let mut stanza = message.stanza.with_to(self.account.jid.jid());
-        if stanza.payload.has("x", LIGHT_AFFILIATIONS) {
-            let filter = ArchiveFilter {
-                after: Some(conversation.since),
-                ..ArchiveFilter::default()
-            };
-            if self
-                .oldest(conversation.archive, &filter)
-                .await?
-                .is_some_and(|first| first.id == saved.id)
-            {
-                keep_own_affiliation(&mut stanza, &self.account.jid);
-            }
-        }
-        Ok(Some((id(&conversation.peer), stanza)))
-    }
-
-    async fn oldest(
-        &self,
-        archive: AccountNumber,
-        filter: &ArchiveFilter,
-    ) -> Result<Option<StoredMessage>, StanzaError> {
-        let page = self
-            .router
-            .store()
-            .archived(archive, filter, PageEnd::Oldest, 1)
-            .await;
-        Ok(page.map_err(|error| stanza_error(&error))?.pop())
-    }
-
-    pub async fn store_settings(&self, conversation: &Conversation) -> Result<(), StanzaError> {
+    ) -> Result<(), StanzaError> {
         self.write(
             CONVERSATION_SETTINGS,
             conversation.peer.as_str(),
@@ -241,23 +268,5 @@ impl Conversations<'_> {
             })
             .await
             .map(drop)
-    }
-}
-
-/// MUC Light archives one notification with all affiliation changes, but sends a new member only
-/// its own. The inbox shows the notification as the member received it.
-fn keep_own_affiliation(stanza: &mut Stanza, account: &BareJid) {
-    let Some(all) = stanza.payload.get("x", LIGHT_AFFILIATIONS) else {
-        return;
-    };
-    let own = all
-        .elements()
-        .filter(|child| child.name() != "user" || child.content() == account.as_str());
-    let own = Element::new("x", LIGHT_AFFILIATIONS).children(own.cloned());
-    if own.find("user", LIGHT_AFFILIATIONS).is_some() {
-        stanza
-            .payload
-            .retain(|child| child.ns != LIGHT_AFFILIATIONS);
-        stanza.payload.push(&own);
     }
 }

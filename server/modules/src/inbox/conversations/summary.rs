@@ -1,5 +1,5 @@
-//! Summarizes the account's own archive in one item, which every read updates. The summary depends
-//! only on the archive, so it does not matter which node writes it last.
+//! Summarizes the account's own archive in one item, which reads update. The summary depends only
+//! on the archive, so it does not matter which node writes it last.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,7 +12,7 @@ use xmpp_core::BareJid;
 use super::Conversations;
 use super::activity::Activity;
 
-const SUMMARY: &str = "inbox";
+pub const SUMMARY: &str = "inbox";
 /// Maximum number of one-to-one conversations in a summary. The oldest are evicted.
 const CONVERSATIONS: usize = 5_000;
 /// Messages per archive page, and the maximum number of pages per request.
@@ -24,11 +24,40 @@ pub struct Summary {
     /// The last message that the summary includes.
     pub through: MessageId,
     pub peers: BTreeMap<BareJid, Activity>,
+    #[serde(skip)]
+    pub unsaved: UnsavedWork,
+}
+
+/// The work that the next request repeats unless a summary is written. Its unit is the cost of
+/// writing one conversation, so that a few new messages do not rewrite a large summary.
+#[derive(Default)]
+pub struct UnsavedWork(usize);
+
+impl UnsavedWork {
+    const MESSAGE: usize = 10;
+    const REPLAY: usize = 250;
+
+    fn add_messages(&mut self, count: usize) {
+        self.0 = self.0.saturating_add(count * Self::MESSAGE);
+    }
+
+    pub fn add_replay(&mut self) {
+        self.0 = self.0.saturating_add(Self::REPLAY);
+    }
+
+    /// Forces the write, so that no trace of a deleted conversation stays in the store.
+    pub fn add_deletion(&mut self) {
+        self.0 = usize::MAX;
+    }
+
+    pub fn justifies_writing(&self, conversations: usize) -> bool {
+        self.0 > conversations
+    }
 }
 
 impl Conversations<'_> {
-    /// Updates and returns the summary. Returns `None` if there are more new messages than one
-    /// request may read.
+    /// Returns the updated summary, for the caller to store. If there are more new messages than one
+    /// request may read, it stores its progress and returns `None`.
     pub(super) async fn summary(&self) -> Result<Option<Summary>, StoreError> {
         let store = self.router.store();
         let own = self.account.number;
@@ -37,7 +66,7 @@ impl Conversations<'_> {
             .await?
             .and_then(|value| decode(&value).ok())
             .unwrap_or_default();
-        let before = (summary.through, summary.peers.len());
+        let before = summary.through;
         let mut is_intact = false;
         let mut with_references = BTreeSet::new();
         for _ in 0..CHUNKS {
@@ -61,6 +90,7 @@ impl Conversations<'_> {
                     with_references.insert(peer);
                 }
             }
+            summary.unsaved.add_messages(page.len());
             is_intact = page.len() < CHUNK;
             if is_intact {
                 break;
@@ -95,18 +125,29 @@ impl Conversations<'_> {
             let (replay, is_complete) = self
                 .replay(self.chat_tail(&peer, summary.through, read_to))
                 .await?;
+            summary.unsaved.add_replay();
             activity.correction = replay.correction;
             activity.pending = MessageId(0);
             if is_complete {
-                activity.resolve(&replay, read_to, before.0);
+                activity.resolve(&replay, read_to, before);
             }
             if activity.newest() < oldest {
                 summary.peers.remove(&peer);
             }
         }
-        if before != (summary.through, summary.peers.len()) {
-            self.write(SUMMARY, "", &summary).await?;
+        if summary.peers.len() < lasts.len() {
+            summary.unsaved.add_deletion();
+        }
+        if !is_intact {
+            self.store_summary(&summary).await?;
         }
         Ok(is_intact.then_some(summary))
+    }
+
+    pub(super) async fn store_summary(&self, summary: &Summary) -> Result<(), StoreError> {
+        if summary.unsaved.justifies_writing(summary.peers.len()) {
+            self.write(SUMMARY, "", summary).await?;
+        }
+        Ok(())
     }
 }

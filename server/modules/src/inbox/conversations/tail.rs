@@ -9,15 +9,20 @@ use xmpp_core::{BareJid, Jid, Stanza, ns};
 
 use super::Conversations;
 use super::activity::Activity;
+use super::summary::UnsavedWork;
 use crate::inbox::read_position::ReadPosition;
 use crate::inbox::replay::{Event, Replay};
 use crate::muc::log::Message;
 use crate::muc::record::ReadableRoom;
 
-/// Page sizes for reading a room's archive. Their sum caps the unread count.
-const ROOM_PAGES: [usize; 2] = [4, 96];
+/// Page sizes for reading a room's archive. Most of its stanzas can be other members' markers.
+const ROOM_PAGES: [usize; 7] = [4, 96, 100, 200, 200, 200, 200];
+/// The count at which a room's archive is not read further.
+const MAX_ROOM_UNREAD: u64 = 100;
+/// The number of a room's stanzas among which the original of a correction is searched.
+const ROOM_REFERENCES: usize = 100;
 /// Page sizes for a one-to-one chat, when a marker or an edit must be matched with its message.
-const CHAT_PAGES: [usize; 6] = [16, 184, 200, 200, 200, 200];
+pub const CHAT_PAGES: [usize; 7] = [4, 16, 180, 200, 200, 200, 200];
 
 /// The end of a conversation in an archive.
 pub struct Tail<'a> {
@@ -117,6 +122,7 @@ impl Conversations<'_> {
         let mut events = Vec::new();
         let mut replay = Replay::default();
         let mut is_complete = false;
+        let mut scanned = 0;
         for &limit in pages {
             let page = self
                 .router
@@ -142,7 +148,11 @@ impl Conversations<'_> {
             filter.before = page.first().map(|oldest| oldest.id);
             let is_past_unread = filter.before <= Some(read_to.max(replay.read_to));
             is_complete = is_intact || (replay.last.is_some() && is_past_unread);
-            if is_complete && !replay.has_unresolved_after(read_to) {
+            scanned += page.len();
+            let is_at_room_limit = archive != self.account.number
+                && scanned >= ROOM_REFERENCES
+                && (is_complete || replay.unread_after(read_to) >= MAX_ROOM_UNREAD);
+            if is_at_room_limit || (is_complete && !replay.has_unresolved_after(read_to)) {
                 break;
             }
         }
@@ -154,9 +164,10 @@ impl Conversations<'_> {
     pub(super) async fn unread_in_chat(
         &self,
         peer: &BareJid,
-        activity: &Activity,
+        activity: &mut Activity,
         position: ReadPosition,
         through: MessageId,
+        unsaved: &mut UnsavedWork,
     ) -> Result<u64, StoreError> {
         let position = position.as_of(activity.seen);
         let counted_to = position.counted_to();
@@ -164,17 +175,22 @@ impl Conversations<'_> {
             0
         } else if activity.unread == 0 || counted_to == MessageId(0) {
             activity.unread
+        } else if let Some((_, unread)) = activity.counted.filter(|(at, _)| *at == counted_to) {
+            unread
         } else {
             let since_mark = activity
                 .received
                 .saturating_sub(position.mark.map_or(0, |mark| mark.received));
-            match self
+            let unread = match self
                 .replay(self.chat_tail(peer, through, counted_to))
                 .await?
             {
                 (replay, true) => replay.unread_after(counted_to),
                 (_, false) => activity.unread.min(since_mark),
-            }
+            };
+            activity.counted = Some((counted_to, unread));
+            unsaved.add_replay();
+            unread
         };
         Ok(position.marked_unread() + unread)
     }
@@ -197,8 +213,8 @@ impl Conversations<'_> {
         };
         let (replay, _) = self.replay(tail).await?;
         let position = position.as_of(replay.seen);
-        let unread =
-            position.marked_unread() + replay.unread_after(since.max(position.counted_to()));
+        let unread = replay.unread_after(since.max(position.counted_to()));
+        let unread = position.marked_unread() + unread.min(MAX_ROOM_UNREAD);
         let (last, time) = replay.last.unwrap_or_default();
         let Replay {
             seen, correction, ..

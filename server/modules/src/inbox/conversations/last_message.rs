@@ -1,0 +1,131 @@
+//! Reads the last message of a conversation. Summaries hold no text, so a retracted message cannot
+//! reappear.
+
+use meerkat_base::future::Fut;
+use meerkat_router::stanza_error;
+use meerkat_storage::archive::{ArchiveFilter, PageEnd};
+use meerkat_storage::{MessageId, StoreError, StoredMessage};
+use xmpp_core::{BareJid, Element, Jid, Stanza, StanzaError};
+
+use super::{Conversation, Conversations};
+use crate::muc::log::Message;
+
+const LIGHT_AFFILIATIONS: &str = "urn:xmpp:muclight:0#affiliations";
+
+/// The message that the inbox shows for a conversation.
+pub struct LastMessage {
+    /// The message, its latest correction or its tombstone.
+    pub stanza: Stanza,
+    /// The stanza ID of `stanza`.
+    pub stanza_id: String,
+    /// The `id` of the message before any correction.
+    pub original_id: Option<String>,
+    /// The stanza ID of the message before any correction.
+    pub original_stanza_id: String,
+    /// The author's bare JID, or the occupant JID if the room hides it from the account.
+    pub sender: Jid,
+}
+
+impl Conversations<'_> {
+    /// Returns the last message, or `None` if it has just expired.
+    pub fn last_message<'a>(
+        &'a self,
+        conversation: &'a Conversation,
+    ) -> Fut<'a, Result<Option<LastMessage>, StanzaError>> {
+        Box::pin(async move {
+            let read = self.read_last(conversation).await;
+            read.map_err(|error| stanza_error(&error))
+        })
+    }
+
+    async fn read_last(
+        &self,
+        conversation: &Conversation,
+    ) -> Result<Option<LastMessage>, StoreError> {
+        let (store, archive) = (self.router.store(), conversation.archive);
+        let mut ids = vec![conversation.last, conversation.shown];
+        ids.dedup();
+        let limit = ids.len();
+        let filter = ArchiveFilter {
+            // The bound spares SQLite a scan of its unindexed tail.
+            after: Some(MessageId(conversation.last.0 - 1)),
+            ids: Some(ids),
+            ..ArchiveFilter::default()
+        };
+        let versions = store
+            .archived(archive, &filter, PageEnd::Oldest, limit)
+            .await?;
+        let Some((original, shown)) = versions.first().zip(versions.last()) else {
+            return Ok(None);
+        };
+        let Some((mut stanza, sender)) = self.as_received(conversation, shown) else {
+            return Ok(None);
+        };
+        if archive != self.account.number && stanza.payload.has("x", LIGHT_AFFILIATIONS) {
+            let filter = ArchiveFilter {
+                after: Some(conversation.since),
+                ..ArchiveFilter::default()
+            };
+            let first = store.archived(archive, &filter, PageEnd::Oldest, 1).await?;
+            if first.first().is_some_and(|first| first.id == shown.id) {
+                keep_own_affiliation(&mut stanza, &self.account.jid);
+            }
+        }
+        let (stanza_ids, by) = (self.router.stanza_ids(), self.archive_jid(conversation));
+        let original_id = if original.id == shown.id {
+            stanza.id.clone()
+        } else {
+            Stanza::read(&original.stanza).ok().and_then(|read| read.id)
+        };
+        Ok(Some(LastMessage {
+            stanza,
+            stanza_id: stanza_ids.of(by, archive, shown),
+            original_id: original_id.as_deref().map(str::to_owned),
+            original_stanza_id: stanza_ids.of(by, archive, original),
+            sender,
+        }))
+    }
+
+    /// Returns an archived message and its sender as the account's clients see them.
+    fn as_received(
+        &self,
+        conversation: &Conversation,
+        saved: &StoredMessage,
+    ) -> Option<(Stanza, Jid)> {
+        let own = &self.account.jid;
+        if conversation.archive == self.account.number {
+            let stanza = Stanza::read(&saved.stanza).ok()?;
+            let sender = stanza.from.as_ref().map_or_else(|| own.jid(), Jid::to_bare);
+            return Some((stanza, sender));
+        }
+        let Message { stanza, sender, .. } =
+            Message::read(saved, conversation.archive, self.router)?;
+        let from = stanza.from.clone()?;
+        let is_visible = conversation.shows_real_jids || sender.bare() == *own;
+        // The author of a notification is the room, and an imported message may lack the real JID.
+        let sender = if is_visible && from.is_full() && from != sender {
+            sender.to_bare()
+        } else {
+            from
+        };
+        Some((stanza.with_to(own.jid()), sender))
+    }
+}
+
+/// MUC Light archives one notification with all affiliation changes, but sends a new member only
+/// its own. The inbox shows the notification as the member received it.
+fn keep_own_affiliation(stanza: &mut Stanza, account: &BareJid) {
+    let Some(all) = stanza.payload.get("x", LIGHT_AFFILIATIONS) else {
+        return;
+    };
+    let own = all
+        .elements()
+        .filter(|child| child.name() != "user" || child.content() == account.as_str());
+    let own = Element::new("x", LIGHT_AFFILIATIONS).children(own.cloned());
+    if own.find("user", LIGHT_AFFILIATIONS).is_some() {
+        stanza
+            .payload
+            .retain(|child| child.ns != LIGHT_AFFILIATIONS);
+        stanza.payload.push(&own);
+    }
+}
