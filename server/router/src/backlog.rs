@@ -128,6 +128,9 @@ impl Router {
         let mut after = MessageId(0);
         let held_elsewhere = self.unacknowledged_elsewhere(&account).await;
         loop {
+            // The client may acknowledge these while the page is read or delivered. The session
+            // then forgets the older ones, which the page still contains (delivery: never-twice).
+            let received = session.unacknowledged_after(after);
             let page = self.read_backlog_page(session.account, after).await?;
             let Some(last) = page.last() else {
                 return Ok(());
@@ -147,7 +150,9 @@ impl Router {
                 // mailbox.
                 let is_left_to_client =
                     session.retrieves_offline() && waiting.time <= session.opened;
-                if held || is_left_to_client || session.was_delivered(waiting.id) {
+                let was_delivered = received.binary_search(&waiting.id).is_ok()
+                    || session.was_delivered(waiting.id);
+                if held || is_left_to_client || was_delivered {
                     continue;
                 }
                 let stanza = match self.queued_stanza(session, &waiting) {

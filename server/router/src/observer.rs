@@ -140,10 +140,8 @@ impl Observer {
             return;
         };
         delivery.acknowledge();
-        if let Some(id) = delivery.saved
-            && self.session.release(id)
-        {
-            self.router.store().acknowledged(self.session.account, id);
+        if let Some(id) = delivery.saved {
+            self.session.acknowledge(id, self.router.store());
         }
     }
 }

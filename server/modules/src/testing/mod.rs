@@ -313,10 +313,8 @@ impl Client {
         while let Some(delivery) = self.session.take() {
             self.session.unqueued(&delivery);
             delivery.acknowledge();
-            if let Some(id) = delivery.saved
-                && self.session.release(id)
-            {
-                self.router.store().acknowledged(self.session.account, id);
+            if let Some(id) = delivery.saved {
+                self.session.acknowledge(id, self.router.store());
             }
             stanzas.push(delivery.stanza.clone());
         }

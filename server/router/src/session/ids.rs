@@ -51,6 +51,11 @@ impl Ids {
         self.0.iter().copied().collect()
     }
 
+    pub fn above(&self, bound: MessageId) -> Vec<MessageId> {
+        let first = self.0.partition_point(|id| *id <= bound);
+        self.0.range(first..).copied().collect()
+    }
+
     /// Returns whether `keep_last(limit)` may have evicted this ID: the set is full, and the ID is
     /// below all its entries.
     pub fn may_have_forgotten(&self, id: MessageId, limit: usize) -> bool {

@@ -7,8 +7,12 @@ use meerkat_storage::MessageId;
 
 use super::{Delivery, MailboxLimit};
 
+/// Allocated with its first stanza, because every idle session has the space for one.
 #[derive(Default)]
-pub struct LiveBuffer {
+pub struct LiveBuffer(Option<Box<Buffered>>);
+
+#[derive(Default)]
+struct Buffered {
     deliveries: Vec<Arc<Delivery>>,
     bytes: usize,
 }
@@ -22,26 +26,28 @@ impl LiveBuffer {
         stanzas: usize,
         bytes: usize,
     ) -> Result<(), MailboxLimit> {
-        let with_it = self.bytes + delivery.bytes as usize;
-        if self.deliveries.len() >= stanzas {
+        let buffered = self.0.get_or_insert_default();
+        let with_it = buffered.bytes + delivery.bytes as usize;
+        if buffered.deliveries.len() >= stanzas {
             return Err(MailboxLimit::Stanzas);
         }
-        if with_it > bytes && !self.deliveries.is_empty() {
+        if with_it > bytes && !buffered.deliveries.is_empty() {
             return Err(MailboxLimit::Bytes);
         }
-        self.bytes = with_it;
-        self.deliveries.push(delivery.clone());
+        buffered.bytes = with_it;
+        buffered.deliveries.push(delivery.clone());
         Ok(())
     }
 
     /// Removes a saved message that is delivered by another path.
     pub fn remove(&mut self, id: MessageId) {
-        if let Some(at) = self
-            .deliveries
-            .iter()
-            .position(|delivery| delivery.saved == Some(id))
+        if let Some(buffered) = &mut self.0
+            && let Some(at) = buffered
+                .deliveries
+                .iter()
+                .position(|delivery| delivery.saved == Some(id))
         {
-            self.bytes -= self.deliveries.remove(at).bytes as usize;
+            buffered.bytes -= buffered.deliveries.remove(at).bytes as usize;
         }
     }
 }
@@ -51,6 +57,7 @@ impl IntoIterator for LiveBuffer {
     type IntoIter = std::vec::IntoIter<Arc<Delivery>>;
 
     fn into_iter(self) -> Self::IntoIter {
-        self.deliveries.into_iter()
+        let deliveries = self.0.map(|buffered| buffered.deliveries);
+        deliveries.unwrap_or_default().into_iter()
     }
 }

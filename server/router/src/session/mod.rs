@@ -224,6 +224,8 @@ struct State {
     /// acknowledged yet.
     delivered_ids: Ids,
     unacknowledged_ids: Ids,
+    /// The newest message that was delivered from the backlog.
+    backlog_through: MessageId,
     backlog: Backlog,
     /// Set during a transfer to or from another node.
     transfer: Option<Box<Transfer>>,
@@ -576,6 +578,11 @@ impl Session {
     /// Returns the saved messages that the session has received but not acknowledged.
     pub fn unacknowledged(&self) -> Vec<MessageId> {
         self.state.lock().unacknowledged_ids.all()
+    }
+
+    /// Like `unacknowledged`, but only the IDs above `after`, in order.
+    pub(crate) fn unacknowledged_after(&self, after: MessageId) -> Vec<MessageId> {
+        self.state.lock().unacknowledged_ids.above(after)
     }
 
     /// Returns whether the session has received this saved message but not acknowledged it.

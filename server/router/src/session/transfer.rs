@@ -198,7 +198,9 @@ impl Session {
         if state.end.is_some() {
             return PutResult::Gone;
         }
-        if delivery.saved.is_some_and(|id| state.was_given(id)) {
+        if delivery.saved.is_some_and(|id| state.was_given(id))
+            || state.is_behind_backlog(&delivery)
+        {
             PutResult::Accepted
         } else {
             self.queue(&mut state, delivery)

@@ -597,10 +597,8 @@ impl SessionTask {
             .trace
             .span("acknowledge")
             .set("xmpp.session", &self.session.jid);
-        if let Some(id) = delivery.saved
-            && self.session.release(id)
-        {
-            self.router.store().acknowledged(self.session.account, id);
+        if let Some(id) = delivery.saved {
+            self.session.acknowledge(id, self.router.store());
         }
     }
 }

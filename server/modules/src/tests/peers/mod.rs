@@ -3,6 +3,7 @@
 
 mod account_cache;
 mod invariants;
+mod long_backlog;
 mod missed_pushes;
 mod node_down;
 mod remote_presence;

@@ -7,7 +7,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use meerkat_storage::MessageId;
+use meerkat_storage::{MessageId, Store};
 use xmpp_core::{ErrorType, Kind, StanzaError, Type};
 
 use self::responses::Closing;
@@ -64,6 +64,9 @@ impl Session {
         let mut state = self.state.lock();
         if state.end.is_some() {
             return PutResult::Gone;
+        }
+        if state.is_behind_backlog(&delivery) {
+            return PutResult::Accepted;
         }
         match self.put_during_transfer(&mut state, delivery) {
             Ok(put) => put,
@@ -159,7 +162,8 @@ impl Session {
             count += 1;
             let is_denied = self.privacy_list_denies(&delivery.stanza)
                 && !super::privacy::is_self_presence(&delivery.stanza);
-            if !is_denied && state.record_delivered(delivery) {
+            if !is_denied && !state.is_behind_backlog(delivery) && state.record_delivered(delivery)
+            {
                 bytes += delivery.bytes as usize;
                 self.push(&mut state, delivery.clone());
             }
@@ -209,6 +213,9 @@ impl Session {
         }
         if !state.record_delivered(&delivery) {
             return PutResult::Accepted;
+        }
+        if let Some(id) = delivery.saved.filter(|_| !delivery.is_requested) {
+            state.backlog_through = state.backlog_through.max(id);
         }
         // Remove it from the live buffer, because its ID may be evicted by the end of a long
         // backlog.
@@ -335,7 +342,16 @@ impl Session {
         self.control.changed.notify_waiters();
     }
 
-    /// Marks a saved message as acknowledged by this session. Returns whether it was
+    /// Removes a message that this session has acknowledged from the offline queue. The lock spans
+    /// both steps, so that a backlog read always sees one of them (delivery: never-twice).
+    pub fn acknowledge(&self, id: MessageId, store: &dyn Store) {
+        let mut state = self.state.lock();
+        if state.unacknowledged_ids.remove(id) {
+            store.acknowledged(self.account, id);
+        }
+    }
+
+    /// Gives up a saved message, which stays in the offline queue. Returns whether it was
     /// unacknowledged.
     pub fn release(&self, id: MessageId) -> bool {
         self.state.lock().unacknowledged_ids.remove(id)
@@ -456,6 +472,17 @@ impl State {
         self.delivered_ids.contains(id) || self.unacknowledged_ids.contains(id)
     }
 
+    /// Returns whether a live message or its carbon is so late that the backlog has passed it, and
+    /// its ID may be forgotten. The backlog is read in commit order, so it has delivered the message
+    /// unless another session had (delivery: never-twice).
+    pub(super) fn is_behind_backlog(&self, delivery: &Delivery) -> bool {
+        delivery.saved.is_some_and(|id| {
+            id <= self.backlog_through
+                && !delivery.is_requested
+                && self.delivered_ids.may_have_forgotten(id, REMEMBERED_IDS)
+        })
+    }
+
     /// Records a delivery. Returns `false` if it is a duplicate that must be dropped.
     fn record_delivered(&mut self, delivery: &Delivery) -> bool {
         let Some(id) = delivery.saved else {
@@ -465,8 +492,7 @@ impl State {
             return delivery.is_requested;
         }
         self.delivered_ids.keep_last(REMEMBERED_IDS);
-        self.unacknowledged_ids.insert(id);
-        true
+        self.unacknowledged_ids.insert(id) || delivery.is_requested
     }
 }
 
