@@ -31,6 +31,10 @@ impl CommandHandler for Node {
                 NodeCommand::HasApproached { account, peer } => {
                     json!(self.spam.has_approached_here(&account, &peer, &self.router))
                 }
+                NodeCommand::ExpectBanEnd(time) => {
+                    self.directory.expect_ban_end(time);
+                    json!(true)
+                }
                 NodeCommand::ReportRelay => json!(self.turn.as_ref().map(|turn| turn.report())),
                 NodeCommand::ReadCertificates => json!(self.acme.load().await.is_ok()),
                 NodeCommand::ReportCounters => json!(self.counters()),

@@ -59,6 +59,7 @@ impl Node {
         Task::job("certificate reload").spawn(self.tls.clone().watch());
         Task::job("ACME").spawn(node().order_certificates());
         Task::job("account recheck").spawn(self.directory.clone().recheck_sessions());
+        Task::job("ban expiry").spawn(self.directory.clone().expire_bans());
         Task::job("node removal").spawn(node().close_sessions_on_removal());
         Task::job("broadcasts").spawn(node().run_broadcasts());
         Task::job("store health").spawn(node().watch_store());

@@ -256,6 +256,7 @@ impl Node {
                     stored::write_admin_secret(router, name, None)
                         .await
                         .map_err(failed)?;
+                    self.directory.remove_bans_of(name).await?;
                     admin_tokens::remove_domain(router, name)
                         .await
                         .map_err(failed)?;

@@ -11,7 +11,7 @@ use xmpp_core::BareJid;
 use super::export::export;
 use super::page::PageArgs;
 use super::text::display_message;
-use super::{account_list, account_lookup, args, as_user, online, portable, recovery};
+use super::{account_list, account_lookup, args, as_user, ban, online, portable, recovery};
 use crate::password::{Password, required};
 use crate::rule::Effect::{Change, Read, ReadPrivate};
 use crate::rule::Rule;
@@ -51,6 +51,8 @@ pub enum AccountCommand {
     BanUser(BanUser),
     /// Lift a ban
     UnbanUser(User),
+    /// Show an account's ban and its end, also if the account was deleted since
+    GetBan(User),
     /// Recover a compromised account: set a new password, and end all its sessions, tokens,
     /// devices, push registrations, invitations and upload slots
     Recover(recovery::Recover),
@@ -86,6 +88,7 @@ pub(super) const RULES: &[Rule] = &[
     Rule::manage("account/announce", Change, &[Scope("domain")]),
     Rule::manage("account/banUser", Change, &[Account("user")]),
     Rule::manage("account/unbanUser", Change, &[Account("user")]),
+    Rule::manage("account/getBan", Read, &[Account("user")]),
     Rule::manage("account/recover", Change, &[Account("user")]),
     Rule::manage("account/exportData", ReadPrivate, &[Account("user")]).ad_hoc(false),
 ];
@@ -148,7 +151,7 @@ pub struct CheckPassword {
     pub password_stdin: bool,
 }
 
-/// Arguments of `removeUser`, `checkUser`, `getUserDetails` and `unbanUser`.
+/// Arguments of `removeUser`, `checkUser`, `getUserDetails`, `getBan` and `unbanUser`.
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct User {
@@ -196,6 +199,10 @@ pub struct BanUser {
     /// The reason for the ban, stored with the account
     #[arg(long)]
     pub reason: String,
+    /// The duration in seconds [default: until it is lifted]
+    #[arg(long)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub seconds: Option<u32>,
 }
 
 /// Arguments of `importUsers`. `meerkatctl` reads the file and sends it in batches of whole rows.
@@ -345,7 +352,8 @@ impl AccountCommand {
                 to.single(|admin| online::count(admin, domain))
             }
             Self::Announce(arguments) => to.single(|admin| online::announce(admin, arguments)),
-            Self::BanUser(arguments) => to.single(|admin| ban(admin, arguments)),
+            Self::BanUser(arguments) => to.single(|admin| ban::ban(admin, arguments)),
+            Self::GetBan(User { user }) => to.single(|admin| ban::show(admin, user)),
             Self::UnbanUser(User { user }) => to.single(|admin| unban(admin, user)),
             Self::Recover(arguments) => to.single(|admin| recovery::recover(admin, arguments)),
             Self::ImportUsers(arguments) => to.single(|admin| import(admin, arguments)),
@@ -445,13 +453,6 @@ async fn check(admin: &Admin, user: String) -> Result<AccountCheck, Refusal> {
 
 async fn count(admin: &Admin, domain: String) -> Result<u64, Refusal> {
     Ok(admin.node.directory.count(&args::domain(&domain)?).await?)
-}
-
-async fn ban(admin: &Admin, arguments: BanUser) -> Result<AccountResult, Refusal> {
-    let jid = args::account(&arguments.user)?;
-    account_lookup::provision(admin, &jid.jid()).await?;
-    admin.node.access.ban(&jid, &arguments.reason).await?;
-    account_result(&jid, format!("The account {jid} was banned"))
 }
 
 async fn unban(admin: &Admin, user: String) -> Result<AccountResult, Refusal> {

@@ -1,11 +1,15 @@
 //! `meerkatctl blocklist ...`: banned accounts, under MongooseIM's names.
 
+use std::collections::BTreeMap;
 use std::fmt;
 
-use meerkat_storage::{Account as StoredAccount, AccountPager};
+use meerkat_services::accounts::AccountBan;
+use meerkat_storage::AccountPager;
 use serde::{Deserialize, Serialize};
+use xmpp_core::date::format_utc;
 
 use super::account::{DomainArgs, User};
+use super::ban::until_text;
 use super::page::{PageArgs, PageSender};
 use super::text::one_line;
 use super::{account_lookup, args};
@@ -69,14 +73,16 @@ pub struct ListBlockedUsers {
 struct BlockedUser {
     jid: String,
     reason: Option<String>,
+    /// The time at which the ban ends. Absent if it is permanent.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    until: Option<String>,
 }
 
 impl fmt::Display for BlockedUser {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match &self.reason {
-            Some(reason) => write!(f, "{}  {}", self.jid, one_line(reason)),
-            None => f.write_str(&self.jid),
-        }
+        write!(f, "{}{}", self.jid, until_text(self.until.as_deref()))?;
+        let mut reason = self.reason.iter();
+        reason.try_for_each(|reason| write!(f, "  {}", one_line(reason)))
     }
 }
 
@@ -105,8 +111,10 @@ async fn add(admin: &Admin, AddUser { user, reason }: AddUser) -> Result<bool, R
 async fn remove(admin: &Admin, user: String) -> Result<bool, Refusal> {
     let jid = args::account(&user)?;
     args::served_domain(admin, jid.domain())?;
-    let account = admin.node.directory.find(&jid).await?;
-    let is_banned = account.is_some_and(|account| account.banned.is_some());
+    let is_banned = match admin.node.directory.find(&jid).await? {
+        Some(account) => account.banned.is_some(),
+        None => admin.node.directory.kept_ban(&jid).await?.is_some(),
+    };
     if is_banned {
         admin.node.directory.unban(&jid).await?;
     }
@@ -117,11 +125,13 @@ async fn remove(admin: &Admin, user: String) -> Result<bool, Refusal> {
 async fn count(admin: &Admin, domain: String) -> Result<u64, Refusal> {
     let domain = args::served_domain(admin, &domain)?;
     let mut accounts = AccountPager::new(admin.node.router.store(), &domain);
+    let mut deleted = admin.node.directory.kept_bans(&domain).await?;
     let mut count = 0;
     while let Some(account) = accounts.next().await? {
+        deleted.remove(account.jid.as_str());
         count += u64::from(account.banned.is_some());
     }
-    Ok(count)
+    Ok(count + deleted.len() as u64)
 }
 
 async fn list(
@@ -134,18 +144,33 @@ async fn list(
     let after = arguments.page.after.as_deref();
     let mut after = after.map(args::account).transpose()?;
     let mut items = PageSender::new(&arguments.page, items).skipping(arguments.index);
+    let directory = &admin.node.directory;
+    let ends = directory.ban_ends().await?;
+    let mut deleted = directory.kept_bans(&domain).await?;
+    deleted.retain(|jid, _| after.as_ref().is_none_or(|it| it.as_str() < jid.as_str()));
     loop {
-        let accounts = admin.node.directory.list(&domain, after.as_ref(), BATCH);
-        let accounts = accounts.await?;
+        let accounts = directory.list(&domain, after.as_ref(), BATCH).await?;
         let is_last = accounts.len() < BATCH;
         after = accounts.last().map(|last| last.jid.clone());
-        for StoredAccount { jid, banned, .. } in accounts {
-            let Some(reason) = banned else { continue };
+        // The deleted accounts that sort into this batch are merged with it.
+        let later = match &after {
+            Some(last) if !is_last => deleted.split_off(last.as_str()),
+            _ => BTreeMap::new(),
+        };
+        let mut bans = std::mem::replace(&mut deleted, later);
+        for account in accounts {
+            if let Some(reason) = account.banned {
+                let until = ends.get(&account.jid).copied();
+                bans.insert(account.jid.to_string(), AccountBan { reason, until });
+            }
+        }
+        for (jid, AccountBan { reason, until }) in bans {
             let blocked = BlockedUser {
-                jid: jid.to_string(),
+                jid: jid.clone(),
                 reason: Some(reason).filter(|reason| !reason.is_empty()),
+                until: until.map(format_utc),
             };
-            if !items.send(jid.to_string(), blocked).await? {
+            if !items.send(jid, blocked).await? {
                 return Ok(());
             }
         }

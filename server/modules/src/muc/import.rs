@@ -142,6 +142,7 @@ pub fn member_item(
         since: MessageId(0),
         offline: None,
         password_version: None,
+        until: None,
     };
     ItemChange::new(AFFILIATION, jid.as_str(), Some(encode(&member)))
 }

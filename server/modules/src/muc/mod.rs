@@ -21,6 +21,7 @@ mod light_service;
 mod link;
 pub(crate) mod log;
 mod maintenance;
+pub mod management;
 pub mod nick;
 mod occupant;
 mod occupant_id;

@@ -18,6 +18,7 @@ use super::config::{RoomConfig, TEXT_BYTES, check_length};
 use super::light_service::BLOCKED;
 pub use super::light_service::LIGHT;
 use super::log;
+use super::management::{Restriction, Restrictions};
 use super::record::{Member, RoomRecord};
 
 /// The attribute of an operator's `<destroy/>` that suppresses the room's tombstone. Nodes of
@@ -58,6 +59,25 @@ impl StoredRoom {
             Some(value) => Ok(decode::<Member>(&value)?.affiliation),
             None => Ok(Affiliation::None),
         }
+    }
+
+    /// Returns the bans, including expired ones that the room has not removed yet.
+    pub async fn bans(&self, store: &dyn Store) -> Result<Restrictions, StoreError> {
+        let mut bans = self.record.banned.clone();
+        for (jid, value) in store.items(self.number, AFFILIATION).await? {
+            let Member {
+                affiliation,
+                until,
+                reason,
+                ..
+            } = decode(&value)?;
+            if affiliation == Affiliation::Outcast
+                && let Ok(jid) = BareJid::parse_stored(&jid)
+            {
+                bans.insert(jid, Restriction { until, reason });
+            }
+        }
+        Ok(bans)
     }
 
     /// Returns the members, admins and owners, ordered by JID.

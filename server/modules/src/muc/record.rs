@@ -13,6 +13,7 @@ use xmpp_core::{BareJid, Jid, Stanza};
 
 use super::affiliation::{Affiliation, Role};
 use super::config::RoomConfig;
+use super::management::Restrictions;
 
 /// Maximum number of rooms listed for one account, including in its inbox.
 pub const ROOMS_PER_ACCOUNT: usize = 5_000;
@@ -48,6 +49,15 @@ pub struct RoomRecord {
     pub hats: BTreeMap<String, Hat>,
     /// The configuration of a MUC Light room.
     pub fields: BTreeMap<String, String>,
+    /// Whether only admins and owners may post.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub frozen: bool,
+    /// The users who may not post.
+    #[serde(skip_serializing_if = "Restrictions::is_empty")]
+    pub muted: Restrictions,
+    /// The users who cannot be added to a MUC Light room. A MUC room has outcasts instead.
+    #[serde(skip_serializing_if = "Restrictions::is_empty")]
+    pub banned: Restrictions,
     /// Set if the room was destroyed and this record is only its tombstone.
     pub destroyed: Option<RoomTombstone>,
 }
@@ -101,6 +111,9 @@ pub struct Member {
         skip_serializing_if = "Option::is_none"
     )]
     pub password_version: Option<u64>,
+    /// The time at which an outcast's ban ends.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub until: Option<Millis>,
 }
 
 /// A stored remote occupant: a session of another server that is in the room.

@@ -455,7 +455,7 @@ fn refusal(error: &AccountError) -> StanzaError {
         }
         AccountError::Missing(_) => StanzaError::registration_required(),
         AccountError::NotServed(_) => StanzaError::service_unavailable(),
-        AccountError::ExternallyManaged(_) => StanzaError::not_allowed(),
+        AccountError::ExternallyManaged(_) | AccountError::Banned(_) => StanzaError::not_allowed(),
         AccountError::Busy => retry_later_error(),
         AccountError::Store(error) => stanza_error(error),
     }

@@ -39,6 +39,8 @@ pub enum NodeCommand {
         /// The user or room on another server.
         peer: BareJid,
     },
+    /// Check the timed bans of accounts at this time.
+    ExpectBanEnd(Millis),
     /// Describe the node's TURN server.
     ReportRelay,
     /// Reload the ACME certificates from the store.

@@ -13,6 +13,7 @@ use std::sync::{Arc, Weak};
 use arc_swap::ArcSwap;
 use cluster::Entry;
 use meerkat_base::task::Task;
+use meerkat_base::time::Millis;
 use meerkat_config::Config;
 use meerkat_router::Router;
 use meerkat_router::access::{ClosedSessions, Credentials, Denial, SaltDigest, Stage};
@@ -111,12 +112,28 @@ impl Access {
     /// its password reset link. Its push registrations and invitations have no effect while the ban
     /// lasts.
     pub async fn ban(self: &Arc<Self>, jid: &BareJid, reason: &str) -> Result<(), AccountError> {
+        self.ban_until(jid, reason, None).await
+    }
+
+    /// Like [`Access::ban`], with an optional end, which needs [`ACCESS_RECORDS_SCHEMA`].
+    pub async fn ban_until(
+        self: &Arc<Self>,
+        jid: &BareJid,
+        reason: &str,
+        until: Option<Millis>,
+    ) -> Result<(), AccountError> {
         let (access, jid, reason) = (self.clone(), jid.clone(), reason.to_owned());
         uninterrupted(async move {
-            access.directory.set_ban(&jid, &reason).await?;
+            access.directory.set_ban(&jid, &reason, until).await?;
             let router = access.router().map_err(AccountError::Store)?;
             router.end_access(&jid, Denial::Banned, &|_| true).await;
-            let account = access.existing(&jid).await?;
+            if let Some(until) = until {
+                access.directory.announce_ban_end(until).await?;
+            }
+            // The ban of a deleted account can be changed too.
+            let Some(account) = access.directory.find(&jid).await? else {
+                return Ok(());
+            };
             let links = access.invites.remove(|_, it| it.resets_password_of(&jid));
             links.await.map_err(AccountError::Store)?;
             let cancelled = access.uploads.cancel_slots(account.number).await;

@@ -92,8 +92,10 @@ impl AccountManager {
         let identified = external
             .request(external.authenticator.verify(user, domain, secret))
             .await?;
-        if let Some(identified) = &identified {
-            self.ensure_row(&identified.account).await?;
+        if let Some(identified) = &identified
+            && !self.ensure_row(&identified.account).await?
+        {
+            return Err(AccountError::Banned(identified.account.clone()));
         }
         Ok(identified)
     }
@@ -126,7 +128,7 @@ impl AccountManager {
             return Ok(());
         }
         if external.exists(jid).await? == Some(true) {
-            return self.ensure_row(jid).await;
+            return self.ensure_row(jid).await.map(drop);
         }
         external.unknown.lock().put(jid.clone(), Instant::now());
         Ok(())
@@ -144,13 +146,11 @@ impl AccountManager {
         };
         let verified = external.exists(jid).await?;
         let exists = verified.unwrap_or(unverifiable == IfUnverifiable::Create);
-        if exists {
-            self.ensure_row(jid).await?;
-        }
-        Ok(exists)
+        Ok(exists && self.ensure_row(jid).await?)
     }
 
-    async fn ensure_row(&self, jid: &BareJid) -> AccountResult {
+    /// Returns false if the account was deleted during a ban that still lasts, and so gets no row.
+    pub(super) async fn ensure_row(&self, jid: &BareJid) -> Result<bool, AccountError> {
         if self
             .router()?
             .accounts()
@@ -160,11 +160,14 @@ impl AccountManager {
             .map_err(AccountError::Store)?
             .is_some()
         {
-            return Ok(());
+            return Ok(true);
+        }
+        if self.kept_ban(jid).await?.is_some() {
+            return Ok(false);
         }
         match self.insert(jid, Vec::new()).await {
-            Err(AccountError::Exists(_)) => Ok(()),
-            result => result,
+            Ok(()) | Err(AccountError::Exists(_)) => Ok(true),
+            Err(error) => Err(error),
         }
     }
 

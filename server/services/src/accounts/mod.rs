@@ -1,6 +1,7 @@
 //! Account management. Operator commands and in-band registration both create and delete accounts
 //! through this module. Password changes and bans go through `access`.
 
+mod bans;
 mod domain_admins;
 pub mod external;
 pub mod hashing;
@@ -13,16 +14,18 @@ mod secrets;
 use std::sync::{Arc, Weak};
 
 use arc_swap::ArcSwap;
+use meerkat_base::time::Millis;
 use meerkat_config::Config;
 use meerkat_router::Router;
 use meerkat_router::access::Denial;
 use meerkat_storage::{Account, StoreError, Write};
 use meerkat_telemetry::limit::LimitKind;
 use rand::RngCore;
-use tokio::sync::Notify;
+use tokio::sync::{Notify, watch};
 use xmpp_core::BareJid;
 use xmpp_core::sasl::{BadPassword, PreparedPassword, ScramSecret};
 
+pub use bans::AccountBan;
 use hashing::{HashingPool, HashingQueueFull};
 use import::ImportThreads;
 pub use import::rows::ListParts;
@@ -41,6 +44,8 @@ pub struct AccountManager {
     config: Arc<ArcSwap<Config>>,
     /// Notified when an account is deleted, so that data it owned can be cleaned up.
     pub removals: Arc<Notify>,
+    /// The earliest end of a timed ban that this node knows.
+    next_ban_check: watch::Sender<Millis>,
 }
 
 /// The reason why an account operation failed. The `Display` output is meant for the operator.
@@ -61,6 +66,9 @@ pub enum AccountError {
     /// The account does not exist.
     #[error("there is no account {0}")]
     Missing(BareJid),
+    /// The account was deleted, and its ban prevents a new one.
+    #[error("the account {0} was deleted and is banned")]
+    Banned(BareJid),
     /// An external authentication backend manages the domain's passwords.
     #[error("the passwords of {0} are managed by an external backend and cannot be set here")]
     ExternallyManaged(String),
@@ -69,7 +77,7 @@ pub enum AccountError {
     Busy,
     /// The store or the authentication backend failed.
     #[error(transparent)]
-    Store(StoreError),
+    Store(#[from] StoreError),
 }
 
 type AccountResult = Result<(), AccountError>;
@@ -90,6 +98,7 @@ impl AccountManager {
             external: Vec::new(),
             config,
             removals: Arc::default(),
+            next_ban_check: watch::Sender::new(Millis::MAX),
         }
     }
 
@@ -270,6 +279,7 @@ impl AccountManager {
         }
         let kept = names::keep_deleted(&router, &self.config.load_full(), jid).await;
         kept.map_err(AccountError::Store)?;
+        let unkept_ban = self.keep_ban(jid).await?;
         let write = Write::RemoveAccount { jid: jid.clone() };
         // The sessions must still exist here, so that contacts receive unavailable presence for
         // each.
@@ -287,35 +297,11 @@ impl AccountManager {
         self.cancel_remaining_approvals(&router, jid).await;
         on_removed();
         router.end_access_in_background(jid, Denial::AccountDeleted);
-        Ok(())
-    }
-
-    /// Stores a ban, which rejects further logins. `Access` closes the sessions.
-    pub(crate) async fn set_ban(&self, jid: &BareJid, reason: &str) -> AccountResult {
-        let router = self.router()?;
-        let write = Write::SetBan {
-            jid: jid.clone(),
-            reason: Some(reason.to_owned()),
-        };
-        self.change(&router, jid, write).await?;
-        tracing::info!(%jid, "an account was banned");
-        Ok(())
-    }
-
-    /// Lifts the ban of an account.
-    pub async fn unban(&self, jid: &BareJid) -> AccountResult {
-        let router = self.router()?;
-        self.change(
-            &router,
-            jid,
-            Write::SetBan {
-                jid: jid.clone(),
-                reason: None,
-            },
-        )
-        .await?;
-        tracing::info!(%jid, "a ban was lifted");
-        Ok(())
+        self.forget_ban_end(&router, jid).await;
+        match unkept_ban {
+            Some(reason) => self.keep_ban_in_row(jid, reason).await,
+            None => Ok(()),
+        }
     }
 
     /// Returns up to `limit` accounts of a domain, ordered by JID and starting after `after`.

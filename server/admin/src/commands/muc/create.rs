@@ -12,6 +12,7 @@ use super::missing::MissingAccounts;
 use super::target::Target;
 use super::{Room, occupant};
 use crate::commands::json_arg::Json;
+use crate::commands::room_management::members::{initial_members, provision};
 use crate::commands::text::display_message;
 use crate::commands::{account_lookup, args, messages, stanza};
 use crate::{Admin, Code, Refusal, Subject};
@@ -38,6 +39,10 @@ pub struct CreateRoom {
     /// The room's subject
     #[arg(long)]
     subject: Option<String>,
+    /// The members' bare JIDs, at most 1,000
+    #[arg(long, value_name = "JID", num_args = 1..)]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    members: Vec<String>,
     /// Further affiliations, such as [{"jid":"juliet@example.com","affiliation":"admin"}]
     #[arg(long, value_name = "JSON")]
     affiliations: Option<Json<Vec<InitialAffiliation>>>,
@@ -97,12 +102,15 @@ pub(super) async fn create(admin: &Admin, arguments: CreateRoom) -> Result<Creat
     let entering = arguments.owner.as_deref().filter(|_| arguments.enter);
     let session = entering.and_then(|owner| occupant::find_session(admin, owner).ok());
     let joiner = session.zip(arguments.nick.clone().filter(|nick| !nick.is_empty()));
+    let members = initial_members(&room, &arguments.members)?;
     let listed = arguments.affiliations.iter().flat_map(|all| &all.0);
     let listed: Vec<BareJid> = listed
         .filter(|user| user.affiliation != Some(Affiliation::None))
         .filter_map(|user| Some(args::address(&user.jid).ok()?.bare()))
+        .chain(members.iter().cloned())
         .collect();
-    let requests = setup_requests(&room, owner.as_ref(), arguments)?;
+    let requests = setup_requests(&room, owner.as_ref(), &members, arguments)?;
+    provision(admin, &members).await?;
     let creator = owner.as_ref().unwrap_or(&room.jid);
     let created = node.rooms.create(&room.jid, creator, &node.router).await;
     created.map_err(|error| Refusal::from_service(error).about(Subject::Room))?;
@@ -175,6 +183,7 @@ async fn create_as_user(
 fn setup_requests(
     room: &Target<'_>,
     owner: Option<&BareJid>,
+    members: &[BareJid],
     arguments: CreateRoom,
 ) -> Result<Vec<Stanza>, Refusal> {
     let iq = |query: Element| Stanza::iq(Type::Set, "operator").with_child(&query);
@@ -186,7 +195,7 @@ fn setup_requests(
         operator::check_new_room_form(settings, &form).map_err(Refusal::from_service)?;
         requests.push(iq(Element::new("query", ns::MUC_OWNER).child(form)));
     }
-    let mut items = Vec::new();
+    let mut items = Vec::from_iter(members.iter().map(|jid| item(jid, Affiliation::Member)));
     for user in arguments.affiliations.into_iter().flat_map(|all| all.0) {
         let affiliation = user.affiliation.unwrap_or(Affiliation::Member);
         items.push(item(&args::address(&user.jid)?.bare(), affiliation));

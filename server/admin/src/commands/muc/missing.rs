@@ -14,7 +14,7 @@ use crate::commands::account_lookup;
 pub struct MissingAccounts {
     /// The local JIDs that got an affiliation but have no account. Absent if there are none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    missing_accounts: Vec<String>,
+    pub missing_accounts: Vec<String>,
 }
 
 impl MissingAccounts {

@@ -23,6 +23,10 @@ use self::messages::MessagePage;
 use self::missing::MissingAccounts;
 use self::posting::{Poster, RoomSendResult, groupchat};
 use self::target::Target;
+use super::room_management::RoomKind::Muc;
+use super::room_management::members::{self as batches, MemberBatch};
+use super::room_management::moderation::Sanction::{Ban, Mute};
+use super::room_management::moderation::{self, RestrictUser, RoomUser};
 use super::text::{attributes, display_message, field, one_line};
 use super::{account_lookup, args};
 use crate::rule::Effect::{Change, Read, ReadPrivate, Send};
@@ -77,6 +81,26 @@ pub enum MucCommand {
         #[arg(long, ignore_case = true)]
         affiliation: Affiliation,
     },
+    /// Add members, and print the result for each. Exit code: 1 if any failed
+    AddMembers(MemberBatch),
+    /// Remove members, and print the result for each. Exit code: 1 if any failed
+    RemoveMembers(MemberBatch),
+    /// Hand a room over to a member, who becomes its only owner
+    TransferOwnership(RoomUser),
+    /// Stop a user from posting to a room, even after leaving and returning
+    MuteMember(RestrictUser),
+    /// Lift a user's mute
+    UnmuteMember(RoomUser),
+    /// Remove a user from a room, and keep the user out
+    BanMember(RestrictUser),
+    /// Lift a user's ban from a room, without restoring the membership
+    UnbanMember(RoomUser),
+    /// Let only a room's owners and admins post
+    FreezeRoom(Room),
+    /// Let the members of a frozen room post again
+    UnfreezeRoom(Room),
+    /// Show whether a room is frozen, and its muted and banned users
+    GetRoomModeration(Room),
     /// Set the role of an occupant
     SetUserRole {
         #[command(flatten)]
@@ -170,8 +194,39 @@ pub(super) const RULES: &[Rule] = &[
             Scope("room"),
             Account("owner"),
             Recorded("affiliations.jid"),
+            Recorded("members"),
         ],
     ),
+    Rule::manage(
+        "muc/addMembers",
+        Change,
+        &[Scope("room"), Recorded("users")],
+    ),
+    Rule::manage(
+        "muc/removeMembers",
+        Change,
+        &[Scope("room"), Recorded("users")],
+    ),
+    Rule::manage(
+        "muc/transferOwnership",
+        Change,
+        &[Scope("room"), Recorded("user")],
+    ),
+    Rule::manage("muc/muteMember", Change, &[Scope("room"), Recorded("user")]),
+    Rule::manage(
+        "muc/unmuteMember",
+        Change,
+        &[Scope("room"), Recorded("user")],
+    ),
+    Rule::manage("muc/banMember", Change, &[Scope("room"), Recorded("user")]),
+    Rule::manage(
+        "muc/unbanMember",
+        Change,
+        &[Scope("room"), Recorded("user")],
+    ),
+    Rule::manage("muc/freezeRoom", Change, &[Scope("room")]),
+    Rule::manage("muc/unfreezeRoom", Change, &[Scope("room")]),
+    Rule::manage("muc/getRoomModeration", Read, &[Scope("room")]),
     Rule::manage("muc/deleteRoom", Change, &[Scope("room")]),
     Rule::manage(
         "muc/listRooms",
@@ -263,7 +318,7 @@ impl fmt::Display for RoomUserEntry {
 /// The result of a command that changes a room or sends to it.
 #[derive(Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
-pub(super) struct RoomChange {
+pub struct RoomChange {
     /// The room.
     jid: String,
     #[serde(flatten)]
@@ -306,6 +361,24 @@ impl MucCommand {
                 user,
                 affiliation,
             } => to.single(move |admin| set_affiliation(admin, room, user, affiliation)),
+            Self::AddMembers(batch) => to.check(|admin| batches::add(admin, Muc, batch)),
+            Self::RemoveMembers(batch) => to.check(|admin| batches::remove(admin, Muc, batch)),
+            Self::TransferOwnership(user) => {
+                to.single(|admin| moderation::transfer_ownership(admin, Muc, user))
+            }
+            Self::MuteMember(user) => {
+                to.single(|admin| moderation::restrict(admin, Muc, Mute, user))
+            }
+            Self::UnmuteMember(user) => to.single(|admin| moderation::lift(admin, Muc, Mute, user)),
+            Self::BanMember(user) => to.single(|admin| moderation::restrict(admin, Muc, Ban, user)),
+            Self::UnbanMember(user) => to.single(|admin| moderation::lift(admin, Muc, Ban, user)),
+            Self::FreezeRoom(room) => to.single(|admin| moderation::freeze(admin, Muc, room.room)),
+            Self::UnfreezeRoom(room) => {
+                to.single(|admin| moderation::unfreeze(admin, Muc, room.room))
+            }
+            Self::GetRoomModeration(room) => {
+                to.single(|admin| moderation::show(admin, Muc, room.room))
+            }
             Self::SetUserRole { room, nick, role } => {
                 to.single(move |admin| set_role(admin, room, nick, role))
             }

@@ -162,7 +162,7 @@ pub fn room_jid(text: &str) -> Result<BareJid, Refusal> {
     })
 }
 
-pub(super) fn check_service(admin: &Admin, domain: &str) -> Result<(), Refusal> {
+pub fn check_service(admin: &Admin, domain: &str) -> Result<(), Refusal> {
     if admin.node.router.has_rooms_at(domain) {
         return Ok(());
     }

@@ -56,7 +56,7 @@ pub struct RoomMessage {
 #[derive(Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub(super) struct RoomMember {
-    jid: String,
+    pub jid: String,
     /// `OWNER` or `MEMBER`.
     affiliation: String,
 }

@@ -17,6 +17,10 @@ use xmpp_core::{Element, Stanza, Type};
 
 use super::muc::messages::{self, MessagePage};
 use super::muc::target::{Target, room_jid};
+use super::room_management::RoomKind::Light;
+use super::room_management::members::{self as batches, MemberBatch};
+use super::room_management::moderation::Sanction::{Ban, Mute};
+use super::room_management::moderation::{self, RestrictUser, RoomUser};
 use super::{account_lookup, args};
 use crate::rule::Effect::{Change, Read, ReadPrivate, Send};
 use crate::rule::Rule;
@@ -28,14 +32,36 @@ use crate::{Admin, Code, Dispatcher, Refusal, Subject};
 #[serde(rename_all = "camelCase")]
 #[command(rename_all = "camelCase")]
 pub enum MucLightCommand {
-    /// Create a room with an owner as its only member
+    /// Create a room with its owner and members
     CreateRoom(room::CreateRoom),
     /// Change a room's name, subject or other fields on behalf of a member
     ChangeRoomConfiguration(room::ChangeConfig),
+    /// Set fields of a room, including custom ones such as orderId
+    SetRoomFields(room::SetFields),
     /// Delete a room and its archive, and notify its members
     DeleteRoom(LightRoom),
     /// Print a room's configuration and members
     GetRoomConfig(LightRoom),
+    /// Add members, and print the result for each. Exit code: 1 if any failed
+    AddMembers(MemberBatch),
+    /// Remove members, and print the result for each. Exit code: 1 if any failed
+    RemoveMembers(MemberBatch),
+    /// Hand a room over to a member, who becomes its only owner
+    TransferOwnership(RoomUser),
+    /// Stop a user from posting to a room, even after leaving and returning
+    MuteMember(RestrictUser),
+    /// Lift a user's mute
+    UnmuteMember(RoomUser),
+    /// Remove a user from a room, and keep the user out
+    BanMember(RestrictUser),
+    /// Lift a user's ban from a room, without restoring the membership
+    UnbanMember(RoomUser),
+    /// Let only a room's owner post
+    FreezeRoom(LightRoom),
+    /// Let the members of a frozen room post again
+    UnfreezeRoom(LightRoom),
+    /// Show whether a room is frozen, and its muted and banned users
+    GetRoomModeration(LightRoom),
     /// Add a user to a room on behalf of a member
     InviteUser(members::Invitation),
     /// Remove a member from a room
@@ -82,13 +108,57 @@ pub(super) const RULES: &[Rule] = &[
     Rule::manage(
         "muc_light/createRoom",
         Change,
-        &[Scope("mucDomain"), Account("owner"), Recorded("id")],
+        &[
+            Scope("mucDomain"),
+            Account("owner"),
+            Recorded("id"),
+            Recorded("members"),
+        ],
     ),
     Rule::manage(
         "muc_light/changeRoomConfiguration",
         Change,
         &[Scope("room"), Account("owner")],
     ),
+    Rule::manage(
+        "muc_light/addMembers",
+        Change,
+        &[Scope("room"), Recorded("users")],
+    ),
+    Rule::manage(
+        "muc_light/removeMembers",
+        Change,
+        &[Scope("room"), Recorded("users")],
+    ),
+    Rule::manage(
+        "muc_light/transferOwnership",
+        Change,
+        &[Scope("room"), Recorded("user")],
+    ),
+    Rule::manage(
+        "muc_light/muteMember",
+        Change,
+        &[Scope("room"), Recorded("user")],
+    ),
+    Rule::manage(
+        "muc_light/unmuteMember",
+        Change,
+        &[Scope("room"), Recorded("user")],
+    ),
+    Rule::manage(
+        "muc_light/banMember",
+        Change,
+        &[Scope("room"), Recorded("user")],
+    ),
+    Rule::manage(
+        "muc_light/unbanMember",
+        Change,
+        &[Scope("room"), Recorded("user")],
+    ),
+    Rule::manage("muc_light/freezeRoom", Change, &[Scope("room")]),
+    Rule::manage("muc_light/unfreezeRoom", Change, &[Scope("room")]),
+    Rule::manage("muc_light/getRoomModeration", Read, &[Scope("room")]),
+    Rule::manage("muc_light/setRoomFields", Change, &[Scope("room")]),
     Rule::manage("muc_light/deleteRoom", Change, &[Scope("room")]),
     Rule::manage("muc_light/getRoomConfig", Read, &[Scope("room")]),
     // These two have only the sender's own rights, so the room may be in another domain.
@@ -140,8 +210,33 @@ impl MucLightCommand {
             Self::ChangeRoomConfiguration(arguments) => {
                 to.single(|admin| room::configure(admin, arguments))
             }
+            Self::SetRoomFields(arguments) => to.single(|admin| room::set_fields(admin, arguments)),
             Self::DeleteRoom(room) => to.single(|admin| room::delete(admin, room)),
             Self::GetRoomConfig(room) => to.single(|admin| room::show(admin, room)),
+            Self::AddMembers(batch) => to.check(|admin| batches::add(admin, Light, batch)),
+            Self::RemoveMembers(batch) => to.check(|admin| batches::remove(admin, Light, batch)),
+            Self::TransferOwnership(user) => {
+                to.single(|admin| moderation::transfer_ownership(admin, Light, user))
+            }
+            Self::MuteMember(user) => {
+                to.single(|admin| moderation::restrict(admin, Light, Mute, user))
+            }
+            Self::UnmuteMember(user) => {
+                to.single(|admin| moderation::lift(admin, Light, Mute, user))
+            }
+            Self::BanMember(user) => {
+                to.single(|admin| moderation::restrict(admin, Light, Ban, user))
+            }
+            Self::UnbanMember(user) => to.single(|admin| moderation::lift(admin, Light, Ban, user)),
+            Self::FreezeRoom(room) => {
+                to.single(|admin| moderation::freeze(admin, Light, room.room))
+            }
+            Self::UnfreezeRoom(room) => {
+                to.single(|admin| moderation::unfreeze(admin, Light, room.room))
+            }
+            Self::GetRoomModeration(room) => {
+                to.single(|admin| moderation::show(admin, Light, room.room))
+            }
             Self::InviteUser(arguments) => to.single(|admin| members::invite(admin, arguments)),
             Self::KickUser(arguments) => to.single(|admin| members::kick(admin, arguments)),
             Self::SendMessageToRoom(arguments) => {
@@ -183,7 +278,7 @@ fn check_enabled(admin: &Admin) -> Result<(), Refusal> {
     Err(Refusal::new(Code::Disabled, why))
 }
 
-fn check_service(admin: &Admin, domain: &str) -> Result<(), Refusal> {
+pub(super) fn check_service(admin: &Admin, domain: &str) -> Result<(), Refusal> {
     check_enabled(admin)?;
     if admin
         .node

@@ -1,9 +1,10 @@
 //! Creates, configures, shows and deletes a MUC Light room.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use meerkat_base::random::random_id;
+use meerkat_modules::muc::management::{MemberOutcome, check_field_name};
 use serde::{Deserialize, Serialize};
 use xmpp_core::{BareJid, Element};
 
@@ -12,7 +13,9 @@ use super::{LightRoom, check_service, namespace, provision_user, set_request};
 use crate::commands::args;
 use crate::commands::json_arg::Json;
 use crate::commands::muc::RoomChange;
+use crate::commands::muc::missing::MissingAccounts;
 use crate::commands::muc::target::Target;
+use crate::commands::room_management::members::{MemberResult, initial_members, provision};
 use crate::commands::text::{one_line, row};
 use crate::{Admin, Code, Refusal, Subject};
 
@@ -35,6 +38,25 @@ pub struct CreateRoom {
     id: Option<String>,
     #[command(flatten)]
     fields: ConfigFields,
+    /// The other members' bare JIDs, at most 1,000
+    #[arg(long, value_name = "JID", num_args = 1..)]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    members: Vec<String>,
+    /// Fields that members can read but not change, such as [{"key":"orderId","value":"42"}]
+    #[arg(long, value_name = "JSON")]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    custom_fields: Option<Json<Vec<RoomOption>>>,
+}
+
+/// Arguments of `setRoomFields`.
+#[derive(Serialize, Deserialize, clap::Args)]
+#[serde(deny_unknown_fields)]
+pub struct SetFields {
+    #[command(flatten)]
+    room: LightRoom,
+    /// The fields, such as [{"key":"orderId","value":"42"}]; an empty value deletes a custom field
+    #[arg(long, value_name = "JSON")]
+    fields: Json<Vec<RoomOption>>,
 }
 
 /// Arguments of `changeRoomConfiguration`.
@@ -98,10 +120,33 @@ impl fmt::Display for LightRoomDetails {
     }
 }
 
+/// The result of `createRoom`.
+#[derive(Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub(super) struct CreatedLightRoom {
+    #[serde(flatten)]
+    room: LightRoomDetails,
+    /// One result for each of `members`, in their order. Absent without that argument.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    results: Vec<MemberResult>,
+    #[serde(flatten)]
+    missing: MissingAccounts,
+}
+
+impl fmt::Display for CreatedLightRoom {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.room.fmt(f)?;
+        let mut failed = self.results.iter().filter(|result| result.has_failed());
+        failed.try_for_each(|result| row(f, "refused", result))?;
+        let mut missing = self.missing.missing_accounts.iter();
+        missing.try_for_each(|jid| row(f, "warning", format_args!("no such account: {jid}")))
+    }
+}
+
 pub(super) async fn create(
     admin: &Admin,
     arguments: CreateRoom,
-) -> Result<LightRoomDetails, Refusal> {
+) -> Result<CreatedLightRoom, Refusal> {
     let owner = provision_user(admin, &arguments.owner).await?;
     let service = args::domain(&arguments.muc_domain)?;
     check_service(admin, &service)?;
@@ -112,14 +157,56 @@ pub(super) async fn create(
     })?;
     let namespace = namespace("create");
     let fields = arguments.fields.into_elements(admin, &namespace)?;
-    let configuration = Element::new("configuration", &namespace).children(fields);
+    let custom = arguments.custom_fields.map_or_else(Vec::new, |all| all.0);
+    let configuration = Element::new("configuration", &namespace)
+        .children(field_elements(custom, &namespace)?)
+        .children(fields);
     let room = Target { admin, jid };
-    let request = set_request(&namespace, [configuration]);
-    match room.request(Some(owner.jid.jid()), request).await {
-        Ok(_) => details(&room).await,
-        Err(refusal) if refusal.code == Code::Exists => Err(refusal.about(Subject::Room)),
-        Err(refusal) => Err(refusal),
+    let members = initial_members(&room, &arguments.members)?;
+    provision(admin, &members).await?;
+    // The room rejects a list with a duplicate or with its creator (MUC Light section 5.1).
+    let mut others: BTreeSet<&BareJid> = members.iter().collect();
+    others.remove(&owner.jid);
+    let mut occupants = Element::new("occupants", &namespace);
+    for jid in &others {
+        let user = Element::new("user", &namespace).attr("affiliation", "member");
+        occupants.push(user.text(jid.as_str()));
     }
+    let request = set_request(&namespace, [configuration, occupants]);
+    let room = match room.request(Some(owner.jid.jid()), request).await {
+        Ok(_) => details(&room).await?,
+        Err(refusal) if refusal.code == Code::Exists => return Err(refusal.about(Subject::Room)),
+        Err(refusal) => return Err(refusal),
+    };
+    let mut results = Vec::new();
+    for (text, jid) in arguments.members.into_iter().zip(&members) {
+        let found = room
+            .participants
+            .binary_search_by(|it| it.jid.as_str().cmp(jid.as_str()));
+        let outcome = match (found, others.remove(jid)) {
+            (Ok(_), true) => MemberOutcome::Changed,
+            (Ok(_), false) => MemberOutcome::Unchanged,
+            (Err(_), _) => MemberOutcome::Blocked,
+        };
+        results.push(MemberResult::added(text, outcome));
+    }
+    let missing = MissingAccounts::among(admin, &members).await;
+    Ok(CreatedLightRoom {
+        room,
+        results,
+        missing,
+    })
+}
+
+pub(super) async fn set_fields(
+    admin: &Admin,
+    arguments: SetFields,
+) -> Result<LightRoomDetails, Refusal> {
+    let room = arguments.room.find(admin)?;
+    let namespace = namespace("configuration");
+    let fields = field_elements(arguments.fields.0, &namespace)?;
+    room.request(None, set_request(&namespace, fields)).await?;
+    details(&room).await
 }
 
 pub(super) async fn configure(
@@ -161,6 +248,14 @@ async fn details(room: &Target<'_>) -> Result<LightRoomDetails, Refusal> {
     })
 }
 
+fn field_elements(fields: Vec<RoomOption>, namespace: &str) -> Result<Vec<Element>, Refusal> {
+    let element = |RoomOption { key, value }| {
+        check_field_name(&key).map_err(Refusal::from_service)?;
+        Ok(Element::new(&key, namespace).text(&value))
+    };
+    fields.into_iter().map(element).collect()
+}
+
 impl ConfigFields {
     /// Returns one element for each field. The keys are checked here, because they become element
     /// names.
@@ -173,7 +268,7 @@ impl ConfigFields {
         for RoomOption { key, value } in self.options.into_iter().flat_map(|all| all.0) {
             let Some(key) = known.iter().find(|known| **known == key) else {
                 let why = format!(
-                    "unknown option {key:?}: a room has {}; add others to modules.muc_light.config_fields",
+                    "unknown option {key:?}: a room has {}; set others with customFields or setRoomFields, or add them to modules.muc_light.config_fields",
                     known.join(", ")
                 );
                 return Err(Refusal::new(Code::BadRequest, why));

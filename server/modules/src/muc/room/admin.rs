@@ -131,6 +131,7 @@ impl Room {
                     )?;
                     let mut member = Member {
                         reason,
+                        until: None,
                         ..self.member_as(&jid, affiliation)
                     };
                     reserved.into_iter().for_each(|nick| {
@@ -176,7 +177,7 @@ impl Room {
     /// Returns the spelling under which a JID is listed. A localpart that PRECIS rejects is not
     /// normalised. A ban therefore replaces the entry for another spelling, which would override
     /// the ban, and lifting a ban finds it in any spelling.
-    fn listed_spelling(&self, jid: BareJid, wanted: Affiliation) -> BareJid {
+    pub(super) fn listed_spelling(&self, jid: BareJid, wanted: Affiliation) -> BareJid {
         if wanted > Affiliation::None || jid.as_str().is_ascii() || self.members.contains_key(&jid)
         {
             return jid;

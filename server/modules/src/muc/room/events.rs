@@ -72,6 +72,8 @@ impl Room {
             .filter(|(name, value)| previous.get(*name) != Some(value))
             .map(|(name, _)| name.clone())
             .collect();
+        let removed = previous.keys().filter(|name| !config.contains_key(*name));
+        changed.extend(removed.cloned());
         if record.config.password != self.record.config.password {
             changed.push(PASSWORD.to_owned());
         }

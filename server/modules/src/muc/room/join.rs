@@ -203,7 +203,7 @@ impl Room {
                     .with_text("the room is locked until its owner configures it"));
             }
             Affiliation::Outcast => {
-                return Err(StanzaError::forbidden().with_text("you are banned from the room"));
+                return Err(self.ban_error(account));
             }
             Affiliation::None if self.is_listed(account) => {
                 return Err(StanzaError::forbidden().with_text("your address is on a block list"));

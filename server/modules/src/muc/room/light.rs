@@ -10,7 +10,7 @@ use super::message::new_message;
 use super::stored::MemberChanges;
 use super::{Actor, Room};
 use crate::muc::affiliation::Affiliation;
-use crate::muc::config::{RoomConfig, TEXT_BYTES, check_length};
+use crate::muc::config::RoomConfig;
 use crate::muc::light_service::{CREATE, LIGHT, item_jid, may_be_added};
 use crate::muc::occupant::{Occupant, OccupantSession};
 use crate::muc::record::RoomRecord;
@@ -22,7 +22,7 @@ const AFFILIATIONS: &str = "urn:xmpp:muclight:0#affiliations";
 const INFO: &str = "urn:xmpp:muclight:0#info";
 const DESTROY: &str = "urn:xmpp:muclight:0#destroy";
 
-type Changes = BTreeMap<BareJid, Affiliation>;
+pub(super) type Changes = BTreeMap<BareJid, Affiliation>;
 
 impl Room {
     pub(super) async fn handle_light_stanza(
@@ -51,7 +51,10 @@ impl Room {
         match (query.ns(), stanza.type_) {
             (_, Type::Groupchat) if is_for_room => self.retract(actor, stanza, request).await?,
             (CONFIGURATION | AFFILIATIONS | INFO, Type::Get) => return Ok(self.light_info(&query)),
-            (CONFIGURATION, Type::Set) => self.configure_light(actor, &query, request).await?,
+            (CONFIGURATION, Type::Set) => {
+                self.check_may_post(actor, stanza)?;
+                self.configure_light(actor, &query, request).await?
+            }
             (AFFILIATIONS, Type::Set) => {
                 let changes = self.allowed_changes(actor, Some(&query)).await?;
                 self.change_light_members(changes, request).await?
@@ -190,7 +193,8 @@ impl Room {
             ("roomname".to_owned(), "Untitled".to_owned()),
             ("subject".to_owned(), String::new()),
         ]);
-        fields.extend(self.read_fields(query.find("configuration", CREATE))?);
+        let given = self.read_fields(actor, query.find("configuration", CREATE))?;
+        let fields = self.merge_fields(fields, given)?;
         let mut changes = self
             .allowed_changes(actor, query.find("occupants", CREATE))
             .await?;
@@ -228,16 +232,17 @@ impl Room {
         query: &Element,
         request: &Request,
     ) -> Result<(), StanzaError> {
-        let fields = self.read_fields(Some(query))?;
+        let fields = self.read_fields(actor, Some(query))?;
         if actor.affiliation != Affiliation::Owner
             && !self.config().modules.muc_light.all_can_configure
             && fields.keys().any(|name| name != "subject")
         {
             return Err(StanzaError::not_allowed().with_text("members may change only the subject"));
         }
+        let merged = self.merge_fields(self.record.fields.clone(), fields.clone())?;
         let previous = self.light_version("prev-version", CONFIGURATION);
         self.change_record(|record| {
-            record.fields.extend(fields.clone());
+            record.fields = merged;
             record.version += 1;
         })
         .await?;
@@ -251,36 +256,6 @@ impl Room {
         );
         self.append(new_message(self.notification([x], request), request), None);
         Ok(())
-    }
-
-    fn read_fields(
-        &self,
-        parent: Option<&Element>,
-    ) -> Result<BTreeMap<String, String>, StanzaError> {
-        let config = self.config();
-        let read =
-            |field: &Element| match field.name() {
-                name if matches!(name, "roomname" | "subject")
-                    || config
-                        .modules
-                        .muc_light
-                        .config_fields
-                        .iter()
-                        .any(|known| known == name) =>
-                {
-                    Ok((
-                        name.to_owned(),
-                        check_length(name, field.content(), TEXT_BYTES)?,
-                    ))
-                }
-                name => Err(StanzaError::bad_request()
-                    .with_text(format!("unknown configuration field {name}"))),
-            };
-        parent
-            .into_iter()
-            .flat_map(Element::elements)
-            .map(read)
-            .collect()
     }
 
     /// Validates requested membership changes (section 5.4). Users who have blocked the room or the
@@ -334,6 +309,10 @@ impl Room {
             {
                 return Err(StanzaError::not_allowed()
                     .with_text("only the owner may make this membership change"));
+            }
+            if is_new && self.is_banned(&jid) {
+                let why = format!("{jid} is banned from the room");
+                return Err(StanzaError::not_allowed().with_text(why));
             }
             if !is_new
                 || may_be_added(&jid, &self.jid, &own, &self.router)
@@ -534,7 +513,7 @@ impl Room {
         Element::new(name, namespace).text(&self.record.version_text(self.number()))
     }
 
-    fn as_members(&self, changes: &Changes) -> MemberChanges {
+    pub(super) fn as_members(&self, changes: &Changes) -> MemberChanges {
         changes
             .iter()
             .map(|(jid, affiliation)| (jid.clone(), self.member_as(jid, *affiliation)))

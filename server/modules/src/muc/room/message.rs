@@ -232,6 +232,7 @@ impl Room {
                     .with_child(&own.id_element())
             })?,
         };
+        self.check_may_post(actor, &stanza)?;
         Ok(new_message(stanza, request))
     }
 

@@ -17,6 +17,8 @@ mod hats;
 mod invite;
 mod join;
 mod light;
+mod light_fields;
+mod manage;
 mod mentions;
 mod message;
 mod moderate;
@@ -25,6 +27,7 @@ mod private;
 mod register;
 mod removal;
 mod replicas;
+mod restrictions;
 mod retract;
 mod review;
 mod server_admins;
@@ -40,6 +43,7 @@ use std::sync::Arc;
 use ahash::{HashMap, HashSet};
 use cluster::{Boot, NodeId};
 use meerkat_base::rate_limit::window::RateLimit;
+use meerkat_base::time::Millis;
 use meerkat_config::Config;
 use meerkat_router::Router;
 use meerkat_services::archive::reference::FASTENING;
@@ -54,6 +58,7 @@ use super::config::{TEXT_BYTES, check_length};
 use super::link::Token;
 use super::log::{Log, Mark};
 use super::maintenance::is_purge;
+use super::management::RoomOperation;
 use super::occupant::{Occupant, PresenceDetails};
 use super::record::{Member, RoomRecord};
 use super::wire::{Action, Outcome, Position, Reply, Request};
@@ -84,6 +89,8 @@ struct Room {
     fence: Option<Fence>,
     record: RoomRecord,
     members: BTreeMap<BareJid, Member>,
+    /// No ban in `members` ends before this time.
+    next_ban_end: Option<Millis>,
     /// The MUC Light members that this task has added, each with the position before the
     /// announcement. No follower of theirs catches up from an earlier one.
     added_after: BTreeMap<BareJid, Mark>,
@@ -171,6 +178,9 @@ impl Room {
         let actor = self.actor(request);
         match &request.action {
             Action::Command(stanza) if is_purge(stanza) => self.purge(request).await?,
+            Action::Command(stanza) if RoomOperation::is_in(stanza) => {
+                return Box::pin(self.manage(&actor, stanza, request)).await;
+            }
             Action::Stanza(stanza) | Action::Command(stanza) if self.is_light => {
                 return self.handle_light_stanza(&actor, stanza, request).await;
             }

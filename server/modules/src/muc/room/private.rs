@@ -25,6 +25,7 @@ impl Room {
                 .with_text("a private message must not have the type groupchat"));
         }
         let sender = actor.require_occupant()?;
+        self.check_not_muted(actor, stanza)?;
         if self
             .record
             .config

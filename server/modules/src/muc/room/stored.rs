@@ -289,6 +289,9 @@ impl Room {
                 .filter(|known| known.is_subscribed())
                 .map_or(self.log.newest().saved, |known| known.since),
             password_version: self.password_version_of(jid),
+            until: known
+                .filter(|known| known.affiliation == affiliation)
+                .and_then(|known| known.until),
         }
     }
 
@@ -382,6 +385,7 @@ impl Room {
     }
 
     fn set_member(&mut self, jid: BareJid, member: Member) {
+        self.next_ban_end = self.next_ban_end.into_iter().chain(member.until).min();
         if let Some(nick) = self.members.remove(&jid).and_then(|before| before.nick) {
             self.reserved.remove(&nick::key(&nick));
         }

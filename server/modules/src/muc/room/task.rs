@@ -43,6 +43,7 @@ pub fn spawn(rooms: Arc<Rooms>, router: Arc<Router>, jid: BareJid) -> Arc<RoomIn
         fence: None,
         record: Default::default(),
         members: Default::default(),
+        next_ban_end: None,
         added_after: Default::default(),
         reserved: Default::default(),
         occupants: Default::default(),
@@ -106,6 +107,13 @@ impl Room {
             while self.tenure == Tenure::Held {
                 if self.reviews != self.rooms.reviews() {
                     self.review_occupants();
+                }
+                if self
+                    .next_ban_end
+                    .is_some_and(|end| end <= self.router.now())
+                {
+                    Box::pin(self.lift_expired_bans()).await;
+                    continue;
                 }
                 if self.requests.is_empty() {
                     break;

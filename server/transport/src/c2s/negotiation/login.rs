@@ -2,6 +2,7 @@
 //! outcome.
 
 use meerkat_router::access::{Credentials, Denial, Stage};
+use meerkat_services::accounts::AccountError;
 use meerkat_services::accounts::hashing::HashingQueueFull;
 use meerkat_services::devices::{Grant, Proof};
 use meerkat_storage::StoreError;
@@ -80,7 +81,10 @@ impl Negotiator {
             .verify(named.local(), named.domain(), secret.as_str())
             .await;
         let identified = verified
-            .map_err(|_| AuthError::Unavailable)?
+            .map_err(|error| match error {
+                AccountError::Banned(_) => AuthError::AccountDisabled,
+                _ => AuthError::Unavailable,
+            })?
             .ok_or(AuthError::WrongPassword)?;
         self.login.proof = Some(Proof::Secret(Grant {
             salt: None,

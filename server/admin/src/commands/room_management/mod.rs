@@ -1,0 +1,36 @@
+//! The commands that `muc` and `muc_light` share: batches of members, and moderation.
+
+pub(super) mod members;
+pub(super) mod moderation;
+
+use meerkat_modules::muc::management::{MANAGEMENT_VERSION, RoomOperation};
+use xmpp_core::Element;
+
+use super::muc::target::{self, Target};
+use super::{ban, muc_light};
+use crate::{Admin, Refusal};
+
+/// The category through which a command was called.
+#[derive(Clone, Copy)]
+pub enum RoomKind {
+    Muc,
+    Light,
+}
+
+impl RoomKind {
+    fn find<'a>(self, admin: &'a Admin, room: &str) -> Result<Target<'a>, Refusal> {
+        let jid = target::room_jid(room)?;
+        match self {
+            RoomKind::Muc => target::check_service(admin, jid.domain())?,
+            RoomKind::Light => muc_light::check_service(admin, jid.domain())?,
+        }
+        Ok(Target { admin, jid })
+    }
+}
+
+async fn execute(room: &Target<'_>, operation: RoomOperation) -> Result<Option<Element>, Refusal> {
+    if room.admin.node.router.cluster().version() < MANAGEMENT_VERSION {
+        return Err(ban::unfinished_upgrade("this command"));
+    }
+    room.request(None, operation.to_stanza()).await
+}

@@ -1,0 +1,338 @@
+//! Bans of accounts. Logins check only the account's row. Two collections of an internal account,
+//! keyed by JID, hold what the row cannot:
+//!
+//! * [`TIMED`] has the end of a ban, at which a job clears the row.
+//! * [`KEPT`] has the ban of a deleted external account, whose credentials are still valid in its
+//!   backend. The name gets no new row while that ban lasts.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use meerkat_base::task::job;
+use meerkat_base::time::Millis;
+use meerkat_router::Router;
+use meerkat_router::access::Denial;
+use meerkat_router::peers::NodeCommand;
+use meerkat_storage::records::Collection;
+use meerkat_storage::schema::ACCESS_RECORDS_SCHEMA;
+use meerkat_storage::{StoreError, Write};
+use serde::{Deserialize, Serialize};
+use tokio::time::{Instant, timeout_at};
+use xmpp_core::BareJid;
+
+use super::{AccountError, AccountManager, AccountResult};
+
+const TIMED: &str = "timed ban";
+const KEPT: &str = "kept ban";
+/// The length to which a reason is cut in these collections, which all domains share.
+const REASON_CHARS: usize = 256;
+/// The interval at which a node reads the timed bans, in case it has missed an announcement.
+const POLL_INTERVAL: Millis = 30_000;
+/// The delay after a failure, or while another node has yet to lift an expired ban.
+const RETRY_DELAY: Millis = 1_000;
+const ANNOUNCE_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// The ban of an account.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AccountBan {
+    /// The operator's reason.
+    pub reason: String,
+    /// The time at which the ban ends, or `None` if it is permanent.
+    pub until: Option<Millis>,
+}
+
+impl AccountBan {
+    fn abridged(reason: &str, until: Option<Millis>) -> AccountBan {
+        let reason = reason.chars().take(REASON_CHARS).collect();
+        AccountBan { reason, until }
+    }
+
+    fn is_active(&self, now: Millis) -> bool {
+        self.until.is_none_or(|until| now < until)
+    }
+}
+
+impl AccountManager {
+    /// Stores a ban, which replaces an earlier one and rejects further logins. `Access` closes the
+    /// sessions. A ban with an end needs [`ACCESS_RECORDS_SCHEMA`].
+    pub(crate) async fn set_ban(
+        &self,
+        jid: &BareJid,
+        reason: &str,
+        until: Option<Millis>,
+    ) -> AccountResult {
+        let router = self.router()?;
+        let exists = self.find(jid).await?.is_some();
+        if !exists && self.kept_ban(jid).await?.is_none() {
+            return Err(AccountError::Missing(jid.clone()));
+        }
+        let ban = AccountBan::abridged(reason, until);
+        // A permanent ban replaces the item of a timed one, so that `expire` notices it.
+        for (name, is_needed) in [(TIMED, until.is_some()), (KEPT, !exists)] {
+            if is_needed || read(&router, name, jid).await?.is_some() {
+                write(&router, name, jid, &ban).await?;
+            }
+        }
+        if exists {
+            self.write_row(jid, Some(reason.to_owned())).await?;
+        }
+        tracing::info!(%jid, "an account was banned");
+        Ok(())
+    }
+
+    /// Lifts the ban of an account, which may have been deleted since.
+    pub async fn unban(&self, jid: &BareJid) -> AccountResult {
+        let router = self.router()?;
+        let was_kept = remove(&router, KEPT, jid).await?;
+        match self.write_row(jid, None).await {
+            Err(AccountError::Missing(_)) if was_kept => {}
+            written => written?,
+        }
+        remove(&router, TIMED, jid).await?;
+        tracing::info!(%jid, "a ban was lifted");
+        Ok(())
+    }
+
+    /// Returns the time at which the ban of an existing account ends.
+    pub async fn ban_end(&self, jid: &BareJid) -> Result<Option<Millis>, AccountError> {
+        let ban = read(&*self.router()?, TIMED, jid).await?;
+        Ok(ban.and_then(|ban| ban.until))
+    }
+
+    /// Like [`Self::ban_end`], for all accounts.
+    pub async fn ban_ends(&self) -> Result<BTreeMap<BareJid, Millis>, AccountError> {
+        let all = read_all(&*self.router()?, TIMED).await?.into_iter();
+        Ok(all
+            .filter_map(|(jid, ban)| Some((jid, ban.until?)))
+            .collect())
+    }
+
+    /// Returns the ban that a deleted account has left.
+    pub async fn kept_ban(&self, jid: &BareJid) -> Result<Option<AccountBan>, AccountError> {
+        let router = self.router()?;
+        let ban = read(&router, KEPT, jid).await?;
+        Ok(ban.filter(|ban| ban.is_active(router.now())))
+    }
+
+    /// Returns the bans that the deleted accounts of a domain have left, by JID.
+    pub async fn kept_bans(
+        &self,
+        domain: &str,
+    ) -> Result<BTreeMap<String, AccountBan>, AccountError> {
+        let router = self.router()?;
+        let all = read_all(&router, KEPT).await?.into_iter();
+        let own = all.filter(|(jid, ban)| jid.domain() == domain && ban.is_active(router.now()));
+        Ok(own.map(|(jid, ban)| (jid.to_string(), ban)).collect())
+    }
+
+    /// Deletes the bans of a removed domain, which its next tenant would inherit.
+    pub async fn remove_bans_of(&self, domain: &str) -> AccountResult {
+        let router = self.router()?;
+        for name in [KEPT, TIMED] {
+            for (jid, _) in read_all(&router, name).await? {
+                if jid.domain() == domain {
+                    remove(&router, name, &jid).await?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Keeps the ban of an external account that is about to be deleted. If an unfinished upgrade or
+    /// a full collection prevents that, it returns the reason for [`Self::keep_ban_in_row`].
+    pub(super) async fn keep_ban(&self, jid: &BareJid) -> Result<Option<String>, AccountError> {
+        if !self.is_external(jid.domain()) {
+            return Ok(None);
+        }
+        let Some(reason) = self.find(jid).await?.and_then(|account| account.banned) else {
+            return Ok(None);
+        };
+        let router = self.router()?;
+        if router.store().schema().await?.version >= ACCESS_RECORDS_SCHEMA {
+            let ban = AccountBan::abridged(&reason, self.ban_end(jid).await?);
+            match write(&router, KEPT, jid, &ban).await {
+                Ok(()) => return Ok(None),
+                Err(StoreError::Full(_)) => {}
+                Err(error) => return Err(error.into()),
+            }
+        }
+        // The removal of a domain continues until it has no rows.
+        Ok(router.is_served(jid.domain()).then_some(reason))
+    }
+
+    /// Deletes the timed ban of a deleted internal account. A leftover item has no effect on logins.
+    pub(super) async fn forget_ban_end(&self, router: &Router, jid: &BareJid) {
+        if !self.is_external(jid.domain())
+            && let Err(error) = remove(router, TIMED, jid).await
+        {
+            tracing::debug!(%jid, %error, "failed to delete the timed ban of a deleted account");
+        }
+    }
+
+    /// Replaces a deleted account with an empty one that is banned.
+    pub(super) async fn keep_ban_in_row(&self, jid: &BareJid, reason: String) -> AccountResult {
+        self.ensure_row(jid).await?;
+        self.restore_ban(jid, reason).await
+    }
+
+    /// Has every node run [`Self::expect_ban_end`], because any of them may have to lift the ban.
+    pub(crate) async fn announce_ban_end(&self, until: Millis) -> AccountResult {
+        let (router, command) = (self.router()?, NodeCommand::ExpectBanEnd(until));
+        router.peers().command_all(&command, ANNOUNCE_TIMEOUT).await;
+        Ok(())
+    }
+
+    /// Makes this node check the timed bans at this time, at the latest.
+    pub fn expect_ban_end(&self, time: Millis) {
+        self.next_ban_check
+            .send_modify(|next| *next = time.min(*next));
+    }
+
+    /// Lifts each timed ban at its end, until the server stops.
+    pub async fn expire_bans(self: Arc<Self>) {
+        let mut next_check = self.next_ban_check.subscribe();
+        let now = || self.router().map(|router| router.now());
+        loop {
+            self.next_ban_check.send_replace(Millis::MAX);
+            let delay = self.lift_expired_bans().await.unwrap_or_else(|error| {
+                job::record_error(&error);
+                tracing::debug!(%error, "failed to lift expired bans");
+                RETRY_DELAY
+            });
+            let mut due = Instant::now() + Duration::from_millis(delay);
+            loop {
+                let Ok(now) = now() else { return };
+                let left = next_check.borrow_and_update().saturating_sub(now);
+                due = due.min(Instant::now() + Duration::from_millis(left.min(delay)));
+                if timeout_at(due, next_check.changed()).await.is_err() {
+                    break;
+                }
+            }
+        }
+    }
+
+    /// Returns the longest delay before the next call. Only one node writes, so that each ban causes
+    /// one event.
+    async fn lift_expired_bans(&self) -> Result<Millis, AccountError> {
+        let router = self.router()?;
+        let mut delay = POLL_INTERVAL;
+        for (jid, ban) in read_all(&router, TIMED).await? {
+            if ban.is_active(router.now()) {
+                self.expect_ban_end(ban.until.unwrap_or(Millis::MAX));
+            } else if router.cluster().owner_node(&jid) == router.node() {
+                self.expire(&router, &jid, &ban).await?;
+            } else {
+                delay = RETRY_DELAY;
+            }
+        }
+        Ok(delay)
+    }
+
+    /// The item is deleted last, so that the next run completes an interrupted one.
+    async fn expire(&self, router: &Router, jid: &BareJid, expired: &AccountBan) -> AccountResult {
+        let Some(timed) = collection(router, TIMED).await? else {
+            return Ok(());
+        };
+        let is_banned = self.find(jid).await?.is_some_and(|it| it.banned.is_some());
+        if timed.read(jid.as_str()).await?.as_ref() != Some(expired) {
+            return Ok(());
+        }
+        if is_banned {
+            self.write_row(jid, None).await?;
+        }
+        let remove_expired = |stored: &mut Option<AccountBan>| {
+            stored.take_if(|ban| ban.until == expired.until);
+            stored.clone()
+        };
+        let kept = Collection {
+            name: KEPT,
+            ..timed
+        };
+        kept.update(jid.as_str(), remove_expired).await?;
+        match timed.update(jid.as_str(), remove_expired).await? {
+            // An operator has banned the account again, perhaps before the row was cleared.
+            Some(newer) if is_banned => self.restore_ban(jid, newer.reason).await?,
+            Some(_) => {}
+            None => tracing::info!(%jid, "a ban has expired"),
+        }
+        Ok(())
+    }
+
+    /// Bans a row that was not banned for a moment, in which a client may have logged in.
+    async fn restore_ban(&self, jid: &BareJid, reason: String) -> AccountResult {
+        self.write_row(jid, Some(reason)).await?;
+        self.router()?.end_access_in_background(jid, Denial::Banned);
+        Ok(())
+    }
+
+    async fn write_row(&self, jid: &BareJid, reason: Option<String>) -> AccountResult {
+        let write = Write::SetBan {
+            jid: jid.clone(),
+            reason,
+        };
+        self.change(&self.router()?, jid, write).await
+    }
+}
+
+/// Returns `None` if no ban was ever stored.
+async fn collection<'a>(
+    router: &'a Router,
+    name: &'static str,
+) -> Result<Option<Collection<'a>>, StoreError> {
+    let store = router.store();
+    let owner = store.account(&account()).await?.map(|it| it.number);
+    Ok(owner.map(|owner| Collection { store, owner, name }))
+}
+
+async fn read(
+    router: &Router,
+    name: &'static str,
+    jid: &BareJid,
+) -> Result<Option<AccountBan>, StoreError> {
+    match collection(router, name).await? {
+        Some(bans) => bans.read(jid.as_str()).await,
+        None => Ok(None),
+    }
+}
+
+async fn read_all(
+    router: &Router,
+    name: &'static str,
+) -> Result<Vec<(BareJid, AccountBan)>, StoreError> {
+    let Some(bans) = collection(router, name).await? else {
+        return Ok(Vec::new());
+    };
+    let parse = |(key, ban): (String, _)| Some((BareJid::parse_stored(&key).ok()?, ban));
+    Ok(bans
+        .read_all()
+        .await?
+        .into_iter()
+        .filter_map(parse)
+        .collect())
+}
+
+async fn write(
+    router: &Router,
+    name: &'static str,
+    jid: &BareJid,
+    ban: &AccountBan,
+) -> Result<(), StoreError> {
+    let (store, owner) = (router.store(), router.reserved_account(&account()).await?);
+    let bans = Collection { store, owner, name };
+    bans.update(jid.as_str(), |stored| *stored = Some(ban.clone()))
+        .await
+}
+
+/// Returns whether the item existed.
+async fn remove(router: &Router, name: &'static str, jid: &BareJid) -> Result<bool, StoreError> {
+    let take = |stored: &mut Option<AccountBan>| stored.take().is_some();
+    match collection(router, name).await? {
+        Some(bans) => bans.update(jid.as_str(), take).await,
+        None => Ok(false),
+    }
+}
+
+fn account() -> BareJid {
+    BareJid::new(Some("bans"), cluster::RESERVED_DOMAIN).expect("the constant JID is valid")
+}
