@@ -85,7 +85,9 @@ function argumentField(key, schema, isOptional) {
   if (schema.type === "boolean") return checkbox(key, name, options);
   if (schema.enum) return selectField(key, name, [["", isOptional ? "Not set" : "Choose…"], ...schema.enum], options);
   if (schema.type === "integer") return textField(key, name, { ...options, attributes: { type: "number" } });
-  if (schema.type === "array") return textArea(key, name, { isOptional, hint: hint("Enter one value per line.") });
+  if (schema.type === "array" && schema.items?.type !== "object") {
+    return textArea(key, name, { isOptional, hint: hint("Enter one value per line.") });
+  }
   if (schema.type !== "string") {
     return textArea(key, name, { isOptional, hint: hint("Enter it as JSON."), attributes: { class: "monospace" } });
   }
@@ -116,7 +118,7 @@ function parseArgument(key, { type, items = {} }, text) {
   if (type === "string") return text;
   if (type === "boolean") return true;
   if (type === "integer") return Number(text);
-  if (type === "array") {
+  if (type === "array" && items.type !== "object") {
     return text.split("\n").map((line) => line.trim()).filter(Boolean).map((line) => parseArgument(key, items, line));
   }
   try {

@@ -31,7 +31,11 @@ use tokio::sync::Semaphore;
 use self::auth::RememberedPasswords;
 
 /// The content types of responses that never end.
-const STREAM_TYPES: [&str; 2] = ["application/x-ndjson", "text/event-stream"];
+const STREAM_TYPES: [&str; 3] = [
+    "application/x-ndjson",
+    "text/plain; charset=utf-8",
+    "text/event-stream",
+];
 
 /// The maximum number of commands that one listener runs at a time. A command outlives the
 /// connection of a caller that disconnects, so the connection limit does not bound them.

@@ -11,7 +11,7 @@ use std::marker::PhantomData;
 use futures_util::{FutureExt, TryFutureExt};
 use meerkat_base::future::Fut;
 #[cfg(test)]
-use schemars::JsonSchema as Documented;
+pub use schemars::JsonSchema as Documented;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;

@@ -207,3 +207,15 @@ pub struct StreamReport {
     /// Whether the stream carries stanzas in both directions (XEP-0288).
     bidirectional: bool,
 }
+
+/// An affiliation with a MUC room.
+#[derive(Serialize, Deserialize, JsonSchema)]
+#[serde(remote = "meerkat_modules::muc::affiliation::Affiliation")]
+#[serde(rename_all = "lowercase")]
+pub enum Affiliation {
+    Member,
+    Admin,
+    Owner,
+    Outcast,
+    None,
+}

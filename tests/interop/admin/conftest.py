@@ -2,6 +2,7 @@
 import pytest
 from meerkat_tests.server import Server
 from meerkat_tests.xmpp import Sessions
+from support.generated_client import generate
 
 
 @pytest.fixture(scope="session")
@@ -32,3 +33,13 @@ def log_in():
     """Logs an account in with slixmpp: `log_in(account)`. The sessions end with the test."""
     with Sessions() as sessions:
         yield sessions.log_in
+
+
+@pytest.fixture(scope="session")
+def generated_client(tmp_path_factory):
+    """The directory with the generated package `meerkat_admin_api_client`, which tests can then import."""
+    folder = tmp_path_factory.mktemp("client")
+    generate(folder)
+    with pytest.MonkeyPatch.context() as patch:
+        patch.syspath_prepend(folder)
+        yield folder

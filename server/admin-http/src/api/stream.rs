@@ -5,7 +5,7 @@ use std::convert::Infallible;
 use std::time::Duration;
 
 use axum::body::Body;
-use axum::http::header::CONTENT_TYPE;
+use axum::http::header::{ACCEPT, CONTENT_TYPE};
 use axum::http::request::Parts;
 use axum::response::{IntoResponse, Response};
 use meerkat_admin::{AdminCommand, Caller, Code, Output, Refusal};
@@ -35,6 +35,11 @@ pub(super) async fn run(
 ) {
     let (lines, body) = mpsc::channel(1);
     let mut writer = StreamWriter {
+        // Some client generators know no media type for JSON lines.
+        media_type: match request.headers.get(ACCEPT) {
+            Some(accepted) if accepted == "text/plain" => "text/plain; charset=utf-8",
+            _ => "application/x-ndjson",
+        },
         pending: Some((respond, body)),
         lines,
     };
@@ -69,6 +74,7 @@ async fn until_revoked(site: &AdminSite, request: &Parts, caller: &Caller) -> Re
 }
 
 struct StreamWriter {
+    media_type: &'static str,
     /// The response and its body, until the stream has started.
     pending: Option<(oneshot::Sender<Response>, mpsc::Receiver<String>)>,
     lines: mpsc::Sender<String>,
@@ -89,7 +95,7 @@ impl Output for StreamWriter {
 
     fn opened(&mut self) {
         if let Some((respond, lines)) = self.pending.take() {
-            let headers = [(CONTENT_TYPE, "application/x-ndjson")];
+            let headers = [(CONTENT_TYPE, self.media_type)];
             // If the client has disconnected, the body is dropped and `until_closed` completes.
             let _ = respond.send((headers, body(lines)).into_response());
         }

@@ -31,21 +31,30 @@ pub fn commands(entry: &CatalogEntry) -> impl Iterator<Item = AdminCommand> {
     })
 }
 
-fn value(argument: &Argument) -> String {
+/// Returns a valid value, as on the command line.
+pub fn value(argument: &Argument) -> String {
     let candidates = match &argument.type_ {
         ArgumentType::Boolean => return "true".to_owned(),
         ArgumentType::Choice(choices) => return choices[0].clone(),
         ArgumentType::Json => JSON_VALUES,
         _ => VALUES,
     };
-    let parser = argument.definition.get_value_parser().clone();
-    let command = clap::Command::new("sample").arg(clap::Arg::new("value").value_parser(parser));
-    let is_valid = |value: &&str| {
-        let words = ["sample", *value];
-        command.clone().try_get_matches_from(words).is_ok()
-    };
-    let valid = candidates.into_iter().find(is_valid);
+    let valid = candidates
+        .into_iter()
+        .find(|value| is_valid(argument, value));
     valid
         .unwrap_or_else(|| panic!("no sample value is valid for {}", argument.name))
         .to_owned()
+}
+
+/// Returns whether the argument's parser accepts `value`.
+pub fn is_valid(argument: &Argument, value: &str) -> bool {
+    parse_error(argument, value).is_none()
+}
+
+/// Returns the error of the argument's parser for `value`.
+pub fn parse_error(argument: &Argument, value: &str) -> Option<clap::Error> {
+    let parser = argument.definition.get_value_parser().clone();
+    let command = clap::Command::new("sample").arg(clap::Arg::new("value").value_parser(parser));
+    command.try_get_matches_from(["sample", value]).err()
 }

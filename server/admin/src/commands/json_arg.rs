@@ -5,16 +5,32 @@ use std::str::FromStr;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
+use crate::dispatch::Documented;
+
 /// An array or object argument. Declare it with `value_name = "JSON"`, so that the HTTP API takes
 /// the value itself instead of its text.
 #[derive(Clone, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Json<T>(pub T);
 
-impl<T: DeserializeOwned> FromStr for Json<T> {
-    type Err = serde_json::Error;
+/// Text that is not a value of the argument's type.
+#[derive(Debug, thiserror::Error)]
+#[error("{cause}")]
+pub struct InvalidJson {
+    cause: serde_json::Error,
+    /// The expected schema. Clap erases an argument's type, so the OpenAPI generator reads it here.
+    #[cfg(test)]
+    pub expected: fn(&mut schemars::SchemaGenerator) -> schemars::Schema,
+}
 
-    fn from_str(text: &str) -> Result<Json<T>, serde_json::Error> {
-        serde_json::from_str(text)
+impl<T: DeserializeOwned + Documented> FromStr for Json<T> {
+    type Err = InvalidJson;
+
+    fn from_str(text: &str) -> Result<Json<T>, InvalidJson> {
+        serde_json::from_str(text).map_err(|cause| InvalidJson {
+            cause,
+            #[cfg(test)]
+            expected: T::json_schema,
+        })
     }
 }

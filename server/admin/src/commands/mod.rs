@@ -29,7 +29,7 @@ mod http_upload;
 mod inbox;
 mod inbox_conversations;
 pub mod invite;
-mod json_arg;
+pub(crate) mod json_arg;
 mod labeled_domain;
 mod last;
 mod mam;

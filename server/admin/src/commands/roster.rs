@@ -125,6 +125,7 @@ pub struct AddContact {
 
 /// A contact in a JSON argument.
 #[derive(Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ContactInput {
     /// The contact's JID.

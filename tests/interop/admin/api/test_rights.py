@@ -50,12 +50,13 @@ def value(command, name, schema, domain, account):
         "domain": domain, "mucDomain": f"conference.{domain}", "room": f"hall@conference.{domain}", "level": "info",
         "stanza": f"<message from='{jid}' to='{jid}'/>", "username": account, "timestamp": "2000-01-01T00:00:00Z",
     }
-    if "type" not in schema:
-        contacts = [jid] if command == "roster/deleteContacts" else [{"jid": jid}]
-        return {"user": {"jid": jid}, "contacts": contacts, "ids": [1], "items": [], "vcard": {}}[name]
+    if schema.get("type", "object") == "object":
+        return {key: value(command, key, schema["properties"][key], domain, account) for key in schema.get("required", [])}
+    if schema["type"] == "array":
+        return [value(command, name, schema["items"], domain, account)]
     if "enum" in schema:
         return schema["enum"][0]
-    return by_name.get(name) or {"string": jid, "array": [jid], "integer": 1, "boolean": False}[schema["type"]]
+    return by_name.get(name) or {"string": jid, "integer": 1, "boolean": False}[schema["type"]]
 
 
 def arguments(command, subject=None, domain=DOMAIN, account="missing"):

@@ -5,7 +5,8 @@ from pathlib import Path
 
 import jsonschema
 
-DOCUMENT = json.loads((Path(__file__).parents[4] / "priv/openapi.json").read_text())
+PATH = Path(__file__).parents[4] / "priv/openapi.json"
+DOCUMENT = json.loads(PATH.read_text())
 OPERATIONS = {path.removeprefix("/v1/"): item["post"] for path, item in DOCUMENT.get("paths", {}).items() if "post" in item}
 
 
@@ -19,5 +20,8 @@ def assert_result_fits(command, result):
 
 @functools.cache
 def _validator(command):
-    schema = OPERATIONS[command]["responses"]["200"]["content"]["application/json"]["schema"]
+    return validator_of(OPERATIONS[command]["responses"]["200"]["content"]["application/json"]["schema"])
+
+
+def validator_of(schema):
     return jsonschema.Draft202012Validator({"allOf": [schema], "components": DOCUMENT["components"]})

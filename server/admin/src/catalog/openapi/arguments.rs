@@ -1,12 +1,53 @@
 //! The schema of a command's request body.
 
+use std::error::Error;
+
+use schemars::generate::SchemaSettings;
 use serde_json::{Map, Value, json};
 
-use crate::catalog::{Argument, ArgumentType, CatalogEntry};
+use super::examples::Examples;
+use crate::catalog::{Argument, ArgumentType, CatalogEntry, samples};
+use crate::commands::json_arg::InvalidJson;
 use crate::rule::{Rule, Target};
 
 /// Sentences of the help texts that start with one of these apply only to the shell.
 const SHELL_ADVICE: [&str; 2] = ["Exit code", "Other users of this machine"];
+
+/// Returns the schema and an example.
+pub fn media_type(entry: &CatalogEntry, examples: &Examples) -> Value {
+    let mut schema = schema(entry);
+    let example = examples.request(entry, &schema);
+    let with = |request: &Value, argument: &Argument, value: Value| {
+        let mut request = request.clone();
+        request[&argument.name] = value;
+        request
+    };
+    let is_valid = |request: &Value| entry.parse_json(request.clone()).is_ok();
+    let extend = |argument| with(&example, argument, examples.argument(argument, &schema));
+    let requests: Vec<_> = entry
+        .arguments
+        .iter()
+        .map(extend)
+        .filter(is_valid)
+        .collect();
+    // Generated clients always send a default, so one that conflicts with another argument is only
+    // described.
+    for argument in entry
+        .arguments
+        .iter()
+        .filter(|a| a.type_ != ArgumentType::Boolean)
+    {
+        let property = &mut schema["properties"][&argument.name];
+        let default = property["default"].clone();
+        let conflicts = |request| !is_valid(&with(request, argument, default.clone()));
+        if !default.is_null() && requests.iter().any(conflicts) {
+            let description = property["description"].as_str().unwrap();
+            property["description"] = format!("{description}. Default: {default}").into();
+            property.as_object_mut().unwrap().remove("default");
+        }
+    }
+    json!({ "schema": schema, "example": example })
+}
 
 pub fn schema(entry: &CatalogEntry) -> Value {
     let arguments = entry.arguments.iter();
@@ -43,7 +84,7 @@ fn property(argument: &Argument, rule: &Rule) -> Value {
         ArgumentType::Text => json!({ "type": "string" }),
         ArgumentType::Password => json!({ "type": "string", "format": "password" }),
         ArgumentType::Choice(choices) => json!({ "type": "string", "enum": choices }),
-        ArgumentType::Json => json!({}),
+        ArgumentType::Json => structure(argument),
     };
     if argument.is_list {
         schema = json!({ "type": "array", "items": schema });
@@ -69,6 +110,16 @@ fn property(argument: &Argument, rule: &Rule) -> Value {
         schema["x-meerkat-scope"] = scope.into();
     }
     schema
+}
+
+/// Returns the schema of an array or an object. It is inlined, because a type that is also a result
+/// has more required fields there.
+fn structure(argument: &Argument) -> Value {
+    let error = samples::parse_error(argument, "?").expect("the text is not JSON");
+    let cause = error.source().and_then(|e| e.downcast_ref::<InvalidJson>());
+    let cause = cause.unwrap_or_else(|| panic!("{} must have the type Json", argument.name));
+    let settings = SchemaSettings::draft2020_12().with(|s| s.inline_subschemas = true);
+    (cause.expected)(&mut settings.into_generator()).to_value()
 }
 
 /// Returns how the rights check treats an argument, if `target` names it.

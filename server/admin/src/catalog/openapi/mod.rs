@@ -2,15 +2,21 @@
 //! so that the server does not compile a schema for each type: it includes the finished file.
 
 mod arguments;
+mod examples;
 mod results;
+mod webhooks;
 
 use meerkat_base::testing::assert_generated_file;
 use schemars::SchemaGenerator;
 use schemars::generate::SchemaSettings;
 use serde_json::{Map, Value, json};
 
+use self::examples::Examples;
 use crate::catalog::{self, CatalogEntry};
 use crate::rule::Effect;
+
+/// The prefix of a reference to a schema.
+const SCHEMAS: &str = "#/components/schemas/";
 
 const ERRORS: [(&str, &str); 7] = [
     (
@@ -41,7 +47,7 @@ fn document_is_up_to_date() {
 }
 
 #[test]
-fn every_result_has_a_type() {
+fn every_argument_and_result_has_a_type() {
     let document = document();
     let mut untyped = Vec::new();
     for (name, schema) in document["components"]["schemas"].as_object().unwrap() {
@@ -49,6 +55,8 @@ fn every_result_has_a_type() {
     }
     for entry in catalog::entries() {
         let schema = results::schema(entry, &mut SchemaGenerator::default());
+        untyped.extend(results::untyped_parts(entry.rule.command, &schema));
+        let schema = arguments::schema(entry);
         untyped.extend(results::untyped_parts(entry.rule.command, &schema));
     }
     // The shape of an exported value depends on its part, and includes stored records.
@@ -71,11 +79,12 @@ fn document() -> Value {
     );
     let mut schemas = generator.take_definitions(true);
     schemas.insert("Error".to_owned(), error_schema());
+    let webhooks = webhooks::section(&mut schemas);
     let error = |(status, description): (&str, &str)| {
         let schema = json!({ "$ref": "#/components/schemas/Error" });
         (status.to_owned(), response(description, schema))
     };
-    json!({
+    let mut document = json!({
         "openapi": "3.1.0",
         "info": {
             "title": "Meerkat admin API",
@@ -85,6 +94,7 @@ fn document() -> Value {
         },
         "security": [{ "token": [] }, { "password": [] }],
         "paths": paths,
+        "webhooks": webhooks,
         "components": {
             "schemas": schemas,
             "responses": ERRORS.into_iter().map(error).collect::<Map<_, _>>(),
@@ -93,7 +103,34 @@ fn document() -> Value {
                 "password": { "type": "http", "scheme": "basic", "description": "A user of `[[admin.users]]`." },
             },
         },
-    })
+    });
+    visit_objects(&mut document, &expand_boolean_schemas);
+    document
+}
+
+/// Replaces the schema `true` with the equivalent `{}`, because openapi-python-client rejects it.
+fn expand_boolean_schemas(schema: &mut Map<String, Value>) {
+    let parts = schema
+        .iter_mut()
+        .flat_map(|(key, value)| match (&**key, value) {
+            ("properties", Value::Object(properties)) => properties.values_mut().collect(),
+            ("items", items) => vec![items],
+            _ => Vec::new(),
+        });
+    for part in parts.filter(|part| part.as_bool() == Some(true)) {
+        *part = json!({});
+    }
+}
+
+fn visit_objects(value: &mut Value, visit: &impl Fn(&mut Map<String, Value>)) {
+    match value {
+        Value::Object(object) => {
+            visit(object);
+            object.values_mut().for_each(|v| visit_objects(v, visit));
+        }
+        Value::Array(items) => items.iter_mut().for_each(|v| visit_objects(v, visit)),
+        _ => {}
+    }
 }
 
 fn operation(entry: &CatalogEntry, generator: &mut SchemaGenerator) -> Value {
@@ -103,10 +140,17 @@ fn operation(entry: &CatalogEntry, generator: &mut SchemaGenerator) -> Value {
         .map(|(status, _)| (status.to_string(), error_reference(status)));
     let mut responses: Map<_, _> = errors.collect();
     let result = results::schema(entry, generator);
+    let examples = Examples {
+        definitions: generator.definitions(),
+        category: rule.command.split('/').next().unwrap(),
+    };
     let success = if rule.is_stream {
         stream_response(&result["properties"]["items"]["items"])
     } else {
-        response("The command succeeded.", result)
+        let example = examples.value("", &result);
+        let mut success = response("The command succeeded.", result);
+        success["content"]["application/json"]["example"] = example;
+        success
     };
     responses.insert("200".to_owned(), success);
     json!({
@@ -124,7 +168,7 @@ fn operation(entry: &CatalogEntry, generator: &mut SchemaGenerator) -> Value {
         },
         "requestBody": {
             "required": entry.arguments.iter().any(|argument| argument.is_required),
-            "content": { "application/json": { "schema": arguments::schema(entry) } },
+            "content": { "application/json": arguments::media_type(entry, &examples) },
         },
         "responses": responses,
     })
@@ -135,7 +179,10 @@ fn stream_response(item: &Value) -> Value {
     let line = json!({ "type": "object", "properties": { "item": item, "error": error } });
     json!({
         "description": "A response that does not end. Each line that is not empty has an `item`, or the `error` that ends it.",
-        "content": { "application/x-ndjson": { "schema": line } },
+        "content": {
+            "application/x-ndjson": { "schema": line },
+            "text/plain": { "schema": { "type": "string", "description": "The same lines, for a request with `Accept: text/plain`." } },
+        },
     })
 }
 
@@ -162,6 +209,7 @@ fn error_schema() -> Value {
     json!({
         "type": "object",
         "required": ["code", "message"],
+        "examples": [{ "code": "badRequest", "message": "missing argument: user" }],
         "properties": {
             "code": { "type": "string", "description": "The cause, for programs." },
             "message": { "type": "string", "description": "The cause, for people. Its wording may change." },

@@ -50,10 +50,12 @@ pub struct CreateRoom {
 
 /// An item of the argument `affiliations`.
 #[derive(Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 struct InitialAffiliation {
     jid: String,
     /// Default: `member`.
+    #[cfg_attr(test, schemars(with = "Option<crate::result_schemas::Affiliation>"))]
     affiliation: Option<Affiliation>,
 }
 

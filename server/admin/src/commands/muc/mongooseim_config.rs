@@ -56,8 +56,9 @@ pub(super) struct NamedConfig {
     max_users: Option<u32>,
 }
 
-/// The keys of [`NamedConfig`] that a caller wants to change.
+/// The settings that a caller wants to change.
 #[derive(Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(super) struct NamedChanges {
     title: Option<String>,

@@ -266,6 +266,10 @@ pub mod schema {
         of_group(VCARD)
     }
 
+    pub fn reference(_: &mut SchemaGenerator) -> Schema {
+        of_content(&Card)
+    }
+
     fn of_group(fields: &[Field]) -> Schema {
         let entry = |field: &Field| (field.key().to_owned(), of_field(field).to_value());
         let properties: Map<String, Value> = fields.iter().map(entry).collect();

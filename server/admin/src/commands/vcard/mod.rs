@@ -42,8 +42,15 @@ pub struct SetVcard {
     pub user: String,
     /// The vCard as a JSON object, with keys such as formattedName, nickname and email
     #[arg(long, value_name = "JSON")]
-    pub vcard: Json<Map<String, Value>>,
+    pub vcard: Json<VcardInput>,
 }
+
+/// A vCard that is not validated yet.
+#[derive(Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct VcardInput(
+    #[cfg_attr(test, schemars(schema_with = "fields::schema::reference"))] Map<String, Value>,
+);
 
 /// A vCard, with keys such as `formattedName`, `nickname` and `email`. Empty fields are omitted.
 #[derive(Serialize, Deserialize)]
@@ -89,14 +96,15 @@ async fn get(admin: &Admin, user: String) -> Result<Vcard, Refusal> {
 
 async fn set(admin: &Admin, SetVcard { user, vcard }: SetVcard) -> Result<Vcard, Refusal> {
     require_module(admin)?;
-    let card = fields::to_xml(&vcard.0)
+    let Json(VcardInput(vcard)) = vcard;
+    let card = fields::to_xml(&vcard)
         .map_err(|error| Refusal::new(Code::BadRequest, error.to_string()))?;
     let account = provision_account(admin, &user).await?;
     query_as(admin, &account, Type::Set, &card).await?;
     let mut stored = read(admin, &account).await?;
     // The avatar (XEP-0398) survives a vCard without a photo, so that a backend which only sets
     // names does not delete it. An empty list is an explicit request.
-    let removes_photo = vcard.0.get("photo") == Some(&Value::Array(Vec::new()));
+    let removes_photo = vcard.get("photo") == Some(&Value::Array(Vec::new()));
     if removes_photo && stored.find("PHOTO", ns::VCARD).is_some() {
         query_as(admin, &account, Type::Set, &avatar_removal()).await?;
         stored = read(admin, &account).await?;
