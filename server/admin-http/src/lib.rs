@@ -63,14 +63,15 @@ pub fn routes(admin: Arc<Admin>, listener: &AdminListener) -> Router {
     let served = served.filter(|service| listener.serves.contains(service));
     served
         .fold(Router::new(), |all, service| {
-            all.merge(service_routes(*service))
+            all.merge(service_routes(*service, &site))
         })
         .fallback(api::unknown_path)
         .layer(map_response_with_state(site.clone(), add_headers))
         .with_state(site)
 }
 
-fn service_routes(service: AdminService) -> Router<Arc<AdminSite>> {
+#[cfg_attr(not(feature = "graphql"), expect(unused_variables))]
+fn service_routes(service: AdminService, site: &Arc<AdminSite>) -> Router<Arc<AdminSite>> {
     match service {
         AdminService::Api => api::routes(),
 
@@ -81,7 +82,7 @@ fn service_routes(service: AdminService) -> Router<Arc<AdminSite>> {
         #[cfg(feature = "graphql")]
         AdminService::GraphqlDomain => graphql::routes(&graphql::admin::DOMAIN),
         #[cfg(feature = "graphql")]
-        AdminService::GraphqlUser => graphql::routes(&graphql::user::API),
+        AdminService::GraphqlUser => graphql::user_routes(site),
         #[cfg(not(feature = "graphql"))]
         AdminService::Graphql | AdminService::GraphqlDomain | AdminService::GraphqlUser => {
             no_graphql::routes()

@@ -13,6 +13,9 @@ settings! {
         /// The version of ejabberd's HTTP API for requests whose path has none. Use 0 for a backend
         /// that was written for ejabberd 23.04 or earlier.
         now ejabberd_api_version: u32 = 3, in 0..=3;
+        /// The origins whose web pages may call the service "graphql-user" (CORS), such as
+        /// "https://app.example.com". The admin APIs never allow other origins.
+        now user_api_origins: Vec<String> = vec![];
     }
 }
 

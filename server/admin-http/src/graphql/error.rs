@@ -24,6 +24,8 @@ pub enum RequestError {
     Busy(#[from] Refusal),
     #[error("the method must be one of {0}")]
     Method(&'static str),
+    #[error("the request's origin is not in admin.user_api_origins")]
+    UnlistedOrigin,
     #[error("the request has no `query`")]
     NoQuery,
     #[error("the request body must be a JSON object, with `query` and `operationName` as strings")]
@@ -72,6 +74,7 @@ impl RequestError {
             Self::Body(error) => (error.status(), "invalid_json_body"),
             Self::Busy(_) => (StatusCode::SERVICE_UNAVAILABLE, "unavailable"),
             Self::Method(_) => (StatusCode::METHOD_NOT_ALLOWED, "method_not_allowed"),
+            Self::UnlistedOrigin => (StatusCode::FORBIDDEN, "origin_not_allowed"),
             Self::NoQuery => bad("no_query_supplied"),
             Self::InvalidBody => bad("invalid_json_body"),
             Self::InvalidQueryString => bad("invalid_query_parameters"),

@@ -13,6 +13,7 @@
 
 pub mod admin;
 mod api;
+mod cors;
 mod document;
 mod error;
 mod execute;
@@ -32,6 +33,7 @@ use axum::Router;
 use axum::extract::{Request, State};
 use axum::http::Method;
 use axum::http::header::CONTENT_TYPE;
+use axum::middleware::from_fn_with_state;
 use axum::response::{IntoResponse, Response};
 use axum::routing::any;
 
@@ -52,6 +54,11 @@ pub(super) fn routes(api: &'static Api) -> Router<Arc<AdminSite>> {
         .route("/api/graphql", requests.clone())
         .route("/api/graphql/", requests)
         .route("/api/graphql/sse", events)
+}
+
+/// Returns the routes of the user API, the only one that pages on other origins may call.
+pub(super) fn user_routes(site: &Arc<AdminSite>) -> Router<Arc<AdminSite>> {
+    routes(&user::API).route_layer(from_fn_with_state(site.clone(), cors::allow_listed_origins))
 }
 
 async fn serve(

@@ -31,6 +31,14 @@ impl Check<'_> {
                 );
             }
         }
+        for (index, origin) in config.admin.user_api_origins.iter().enumerate() {
+            if !is_origin(origin) {
+                self.malformed(
+                    &format!("admin.user_api_origins[{index}]"),
+                    "an origin such as \"https://app.example.com\", without a wildcard, a path or the default port",
+                );
+            }
+        }
         for (index, listener) in config.listen.admin.iter().enumerate() {
             self.admin_services(&format!("listen.admin[{index}].serves"), listener);
         }
@@ -65,4 +73,17 @@ impl Check<'_> {
             );
         }
     }
+}
+
+/// Returns whether a browser can send `text` in the header `Origin` (RFC 6454 section 6.2).
+fn is_origin(text: &str) -> bool {
+    let uri = text.parse::<hyper::Uri>().unwrap_or_default();
+    let (Some(scheme), Some(host)) = (uri.scheme_str(), uri.host()) else {
+        return false;
+    };
+    let serialized = match (scheme, uri.port_u16()) {
+        (_, None) | ("http", Some(80)) | ("https", Some(443)) => format!("{scheme}://{host}"),
+        (_, Some(port)) => format!("{scheme}://{host}:{port}"),
+    };
+    !host.is_empty() && !host.contains('*') && serialized.eq_ignore_ascii_case(text)
 }
