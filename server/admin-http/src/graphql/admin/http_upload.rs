@@ -1,6 +1,7 @@
 //! The category `httpUpload`. The error codes are those of MongooseIM's `mod_http_upload_api.erl`.
 
 use meerkat_admin::Code::{Limit, NotServed};
+use meerkat_services::uploads::is_media_type;
 use serde_json::Value;
 
 use super::schema_file;
@@ -15,5 +16,17 @@ pub const CATEGORY: Category = Category {
         on(NotServed, "domain_not_found"),
         on(Limit, "file_too_large_error"),
     ],
-    operations: &[Operation::command("httpUpload/getUrl").extensions(Value::clone)],
+    operations: &[Operation::command("httpUpload/getUrl")
+        .arguments(without_invalid_type)
+        .extensions(Value::clone)],
 };
+
+/// MongooseIM accepts any text as `contentType`. One that is no media type is treated as omitted,
+/// so that it never reaches a header.
+pub fn without_invalid_type(arguments: &Value) -> Value {
+    let mut changed = arguments.clone();
+    if !arguments["contentType"].as_str().is_some_and(is_media_type) {
+        changed["contentType"] = Value::Null;
+    }
+    changed
+}

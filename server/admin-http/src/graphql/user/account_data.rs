@@ -32,7 +32,7 @@ pub const HTTP_UPLOAD: Category = Category {
     operations: &[http_upload::CATEGORY
         .row("httpUpload/getUrl")
         .user_as("user")
-        .arguments(with_domain)],
+        .arguments(|given| with_domain(&http_upload::without_invalid_type(given)))],
     ..http_upload::CATEGORY
 };
 
