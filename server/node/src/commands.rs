@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use cluster::NodeId;
+use cluster::{NodeId, SessionId};
 use meerkat_base::future::Fut;
 use meerkat_router::peers::{CommandHandler, NodeCommand};
 use serde::de::DeserializeOwned;
@@ -43,6 +43,11 @@ impl CommandHandler for Node {
                 }
                 NodeCommand::SetPresence(session, change) => {
                     json!(self.router.peers().set_presence(session, &change).await)
+                }
+                NodeCommand::ReportJoinedRooms(number) => {
+                    let node = self.router.node();
+                    let session = self.router.sessions().find(SessionId { node, number });
+                    json!(session.map_or(Vec::new(), |it| self.rooms.joined_by(&it)))
                 }
                 NodeCommand::BoshRequest {
                     from,

@@ -2,6 +2,7 @@
 
 use meerkat_admin::{Code, Refusal};
 use serde_json::{Map, Value, json};
+use xmpp_core::Jid;
 
 use super::error::ApiError;
 use super::rows::Row;
@@ -70,13 +71,35 @@ impl Call {
         self.commands.run(command, more).await
     }
 
-    /// Returns a number as the API version has it: in version 0, an object names it.
-    pub fn number(&self, name: &str, number: Value) -> Value {
+    /// Runs a command for the room that the arguments `room` and `service` name. `missing` is the
+    /// command's error for a room that does not exist: it has no code, so callers compare its text.
+    pub async fn run_for_room(
+        &self,
+        command: &str,
+        mut more: Value,
+        missing: &str,
+    ) -> Result<Value, Refusal> {
+        more["room"] = self.jid("room", "service")?.into();
+        let outcome = self.commands.run(command, more).await;
+        outcome.map_err(|refusal| match refusal.code {
+            Code::NotFound => Refusal::new(Code::NotFound, missing),
+            _ => refusal,
+        })
+    }
+
+    /// Returns a number or a text as the API version has it: in version 0, an object names it.
+    pub fn scalar(&self, name: &str, value: Value) -> Value {
         match self.version {
-            0 => json!({ name: number }),
-            _ => number,
+            0 => json!({ name: value }),
+            _ => value,
         }
     }
+}
+
+/// Parses a JID from the argument `name`.
+pub fn parse_jid(name: &str, text: &str) -> Result<Jid, Refusal> {
+    let invalid = |_| bad_request(format!("{} in {name} is not a valid JID", quote(text)));
+    Jid::parse(text).map_err(invalid)
 }
 
 /// Returns the result of a check or a change: 0 for yes and success, and 1 otherwise.

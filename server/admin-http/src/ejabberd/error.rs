@@ -30,6 +30,10 @@ pub enum ApiError {
     NotPost,
     #[error("the command {0} is not supported")]
     UnknownCommand(String),
+    #[error(
+        "the command {0} needs MUC/Sub, which is not supported; use a MUC Light room for members that receive messages without joining"
+    )]
+    NeedsMucSub(String),
     #[error(transparent)]
     AlreadyRegistered(Refusal),
     #[error(transparent)]
@@ -63,7 +67,9 @@ impl ApiError {
             ApiError::NoCommand | ApiError::NotPost => {
                 (StatusCode::BAD_REQUEST, Some(NO_SUCH_ENDPOINT))
             }
-            ApiError::UnknownCommand(_) => (StatusCode::NOT_FOUND, Some(NO_SUCH_ENDPOINT)),
+            ApiError::UnknownCommand(_) | ApiError::NeedsMucSub(_) => {
+                (StatusCode::NOT_FOUND, Some(NO_SUCH_ENDPOINT))
+            }
             ApiError::AlreadyRegistered(_) => (StatusCode::CONFLICT, Some(ALREADY_REGISTERED)),
             ApiError::CannotRegister(_) => {
                 (StatusCode::INTERNAL_SERVER_ERROR, Some(CANNOT_REGISTER))

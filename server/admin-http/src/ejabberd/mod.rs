@@ -4,12 +4,16 @@
 mod accounts;
 mod call;
 mod error;
+mod presence;
 mod room_options;
+mod room_queries;
 mod rooms;
 mod roster;
 mod rows;
 mod sessions;
 mod stanzas;
+mod statistics;
+mod vcard;
 
 use std::sync::Arc;
 
@@ -45,7 +49,7 @@ async fn run(State(site): State<Arc<AdminSite>>, request: Request) -> Result<Res
     let (request, body) = request.into_parts();
     let caller = authenticate(&site, &request).await?;
     let (version, name) = parse_path(foreign::path_segments(&request.uri)?)?;
-    let row = rows::find(&name).ok_or_else(|| ApiError::UnknownCommand(foreign::quote(&name)))?;
+    let row = rows::find(&name)?;
     let arguments = read_arguments(row, &request, body).await?;
     let admin = site.admin.clone();
     let version = version.unwrap_or_else(|| admin.node.config().admin.ejabberd_api_version);

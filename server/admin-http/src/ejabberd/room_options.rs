@@ -1,17 +1,24 @@
-//! Translates the room options of `create_room_with_opts` into fields of the configuration form
+//! Translates between ejabberd's room options and the fields of the configuration form
 //! (XEP-0045 section 16.5.3).
 
 use meerkat_admin::Refusal;
 use serde_json::{Value, json};
 
-use crate::foreign::{bad_request, quote};
+use crate::foreign::{bad_request, quote, string};
 
-/// The options whose value is that of a field.
-const FIELDS: [(&str, &str); 14] = [
+/// The options whose value is the text of a field.
+const TEXTS: [(&str, &str); 7] = [
     ("title", "roomname"),
     ("description", "roomdesc"),
     ("lang", "lang"),
     ("pubsub", "pubsub"),
+    ("password", "roomsecret"),
+    ("max_users", "maxusers"),
+    ("allowpm", "allowpm"),
+];
+
+/// The options that are boolean fields.
+const SWITCHES: [(&str, &str); 7] = [
     ("persistent", "persistentroom"),
     ("public", "publicroom"),
     ("members_only", "membersonly"),
@@ -19,13 +26,10 @@ const FIELDS: [(&str, &str); 14] = [
     ("allow_change_subj", "changesubject"),
     ("mam", "enablearchiving"),
     ("password_protected", "passwordprotectedroom"),
-    ("password", "roomsecret"),
-    ("max_users", "maxusers"),
-    ("allowpm", "allowpm"),
 ];
 
 /// The options that have no field, with the value that describes every room here.
-const FIXED: [(&str, &str); 11] = [
+const FIXED: [(&str, &str); 10] = [
     ("allow_private_messages_from_visitors", "anyone"),
     ("allow_query_users", "true"),
     ("allow_subscription", "false"),
@@ -35,7 +39,6 @@ const FIXED: [(&str, &str); 11] = [
     ("captcha_protected", "false"),
     ("logging", "false"),
     ("public_list", "true"),
-    ("subscribers", ""),
     ("vcard", ""),
 ];
 
@@ -71,6 +74,23 @@ impl RoomOptions {
         Ok(parsed)
     }
 
+    /// Returns the fields that change one option of an existing room.
+    pub fn parse_change(name: &str, value: &str) -> Result<Vec<String>, Refusal> {
+        let mut parsed = RoomOptions::default();
+        match (name, value) {
+            ("members_by_default", "false") => parsed.set("moderatedroom", "true"),
+            ("members_by_default", "true") | ("moderated", "false") => {
+                parsed.set("moderatedroom", "false");
+            }
+            ("subject" | "affiliations", _) => {
+                let why = format!("only create_room_with_opts takes the room option {name}");
+                return Err(bad_request(why));
+            }
+            _ => parsed.add(name, value)?,
+        }
+        Ok(parsed.fields)
+    }
+
     fn add(&mut self, name: &str, value: &str) -> Result<(), Refusal> {
         match (name, value) {
             ("subject", _) => self.subject = Some(value.to_owned()),
@@ -79,10 +99,17 @@ impl RoomOptions {
             ("anonymous", "false") => self.set("whois", "anyone"),
             ("allow_private_messages", "true") => self.set("allowpm", "anyone"),
             ("allow_private_messages", "false") => self.set("allowpm", "none"),
-            ("presence_broadcast", _) => self.set("presencebroadcast", &value.replace(';', ",")),
-            ("moderated" | "members_by_default", "true" | "false") => {}
+            ("presence_broadcast", _) => {
+                let roles = value.trim_matches(['[', ']']).replace(';', ",");
+                self.set("presencebroadcast", &roles);
+            }
+            ("moderated" | "members_by_default", "true" | "false") | ("subscribers", "") => {}
             _ if FIXED.contains(&(name, value)) => {}
-            _ => match FIELDS.iter().find(|(option, _)| *option == name) {
+            _ => match TEXTS
+                .iter()
+                .chain(&SWITCHES)
+                .find(|(option, _)| *option == name)
+            {
                 Some((_, field)) => self.set(field, value),
                 None => {
                     let name = quote(name);
@@ -97,6 +124,27 @@ impl RoomOptions {
     fn set(&mut self, field: &str, value: &str) {
         self.fields.push(format!("{field}={value}"));
     }
+}
+
+/// Returns the options of a room, from the fields that `muc getRoomConfig` returns.
+pub fn describe(config: &Value) -> Value {
+    let text = |field: &str| string(&config[field]);
+    let is_set = |field: &str| text(field) == "1";
+    let derived = [
+        ("anonymous", text("whois") != "anyone"),
+        ("allow_private_messages", text("allowpm") != "none"),
+        // With ejabberd's default for `moderated`, the next option alone decides who has voice.
+        ("moderated", true),
+        ("members_by_default", !is_set("moderatedroom")),
+    ];
+    let texts = TEXTS.map(|(option, field)| (option, text(field)));
+    let mut options: Value = texts.into_iter().chain(FIXED).collect();
+    let switches = SWITCHES.map(|(option, field)| (option, is_set(field)));
+    for (option, value) in switches.into_iter().chain(derived) {
+        options[option] = value.to_string().into();
+    }
+    options["presence_broadcast"] = format!("[{}]", text("presencebroadcast")).into();
+    options
 }
 
 /// Reads an object of options, or an array of `{"name": NAME, "value": VALUE}` or `{NAME: VALUE}`.

@@ -26,7 +26,7 @@ pub async fn connected_users_number(call: &Call) -> Answer {
         .commands
         .run("session/countSessions", Value::Null)
         .await?;
-    Ok(call.number("num_sessions", count))
+    Ok(call.scalar("num_sessions", count))
 }
 
 pub async fn user_resources(call: &Call) -> Answer {
@@ -43,7 +43,7 @@ pub async fn kick_user(call: &Call) -> Answer {
         // Callers parse the number from this text.
         return Ok(format!("Kicked sessions: {count}").into());
     }
-    Ok(call.number("num_resources", count.into()))
+    Ok(call.scalar("num_resources", count.into()))
 }
 
 pub async fn get_last(call: &Call) -> Answer {

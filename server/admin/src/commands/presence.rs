@@ -194,7 +194,7 @@ fn candidates(admin: &Admin, filter: &StatusFilter) -> Result<Vec<SessionRef>, R
 
 /// Returns those sessions of a batch that have the status. Fails if a node does not respond,
 /// because a partial result would look like a complete one.
-async fn find_status(
+pub(super) async fn find_status(
     admin: &Admin,
     batch: &[SessionRef],
     status: &str,
@@ -223,7 +223,7 @@ async fn find_status(
     Ok(matches)
 }
 
-fn no_response(admin: &Admin, node: NodeId) -> Refusal {
+pub(super) fn no_response(admin: &Admin, node: NodeId) -> Refusal {
     let name = session::node_name(&admin.node.membership.names(), node);
     let why = format!("{name} did not respond, or runs a release that lacks this command");
     Refusal::new(Code::Unavailable, why)

@@ -398,7 +398,7 @@ fn new_id() -> String {
 
 /// Checks the recipient first, because the router drops some stanzas for a missing account
 /// silently, and archives others for their sender.
-async fn check_recipient(admin: &Admin, from: &Jid, to: &Jid) -> Result<(), Refusal> {
+pub(super) async fn check_recipient(admin: &Admin, from: &Jid, to: &Jid) -> Result<(), Refusal> {
     let (router, domain) = (&admin.node.router, to.domain());
     if router.is_served(domain) {
         check_account(admin, to, IfUnverifiable::Create).await

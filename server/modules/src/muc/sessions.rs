@@ -94,6 +94,17 @@ impl OnSession for Rooms {
 }
 
 impl Rooms {
+    /// Returns the MUC rooms of this server in which a local session is an occupant.
+    pub fn joined_by(&self, session: &Session) -> Vec<BareJid> {
+        let occupant = OccupantSession::of(session);
+        let mut rooms = Vec::new();
+        self.each_replica(session, |replica| {
+            rooms.extend(replica.address_of(&occupant).map(|jid| jid.bare()));
+        });
+        rooms.retain(|room| !self.is_light(room));
+        rooms
+    }
+
     pub(super) fn set_followed(&self, session: SessionId, room: &BareJid, follows: bool) {
         let mut all = self.followed.lock();
         let rooms = all.entry(session).or_default();

@@ -56,6 +56,8 @@ pub enum NodeCommand {
     },
     /// Broadcast presence for a session of the node.
     SetPresence(SessionNumber, PresenceChange),
+    /// Report the MUC rooms that a session of the node has joined.
+    ReportJoinedRooms(SessionNumber),
     /// A BOSH request, relayed to the node that has its session.
     BoshRequest {
         /// The ID of the relaying node.

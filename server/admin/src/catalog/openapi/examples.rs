@@ -127,6 +127,7 @@ impl Examples<'_> {
             ("pubsub", "node") => "news",
             (_, "node") => "meerkat@meerkat-0",
             ("session", "status") | (_, "show") => "away",
+            ("vcard", "name") => "NICKNAME",
             (_, "level") => "info",
             (_, "set") => "roomname=Hall",
             (_, "filename") => "balcony.jpg",

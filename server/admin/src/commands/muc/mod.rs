@@ -3,6 +3,7 @@
 
 mod config;
 mod create;
+mod direct_invitation;
 mod list;
 pub mod messages;
 pub(super) mod missing;
@@ -169,6 +170,8 @@ pub enum MucCommand {
     },
     /// Send a private message from one occupant to another
     SendPrivateMessage(occupant::PrivateMessage),
+    /// Send a direct invitation (XEP-0249) from the room itself, which grants no membership
+    SendDirectInvitation(direct_invitation::DirectInvitation),
     /// Make a session join a room
     EnterRoom(occupant::EnterRoom),
     /// Make a session leave a room
@@ -248,6 +251,11 @@ pub(super) const RULES: &[Rule] = &[
     ),
     Rule::manage("muc/kickUser", Change, &[Scope("room"), Recorded("nick")]),
     Rule::manage(
+        "muc/sendDirectInvitation",
+        Send,
+        &[Scope("room"), Recorded("recipient")],
+    ),
+    Rule::manage(
         "muc/inviteUser",
         Send,
         &[Scope("room"), Account("sender"), Recorded("recipient")],
@@ -302,6 +310,9 @@ struct RoomUserEntry {
     /// Only an occupant has a role.
     #[serde(skip_serializing_if = "Option::is_none")]
     role: Option<String>,
+    /// The reason that was given with the affiliation.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    reason: Option<String>,
 }
 
 impl fmt::Display for RoomUserEntry {
@@ -414,6 +425,9 @@ impl MucCommand {
             }
             Self::SendPrivateMessage(arguments) => {
                 to.single(|admin| occupant::send_private_message(admin, arguments))
+            }
+            Self::SendDirectInvitation(arguments) => {
+                to.single(|admin| direct_invitation::send(admin, arguments))
             }
             Self::EnterRoom(arguments) => to.single(|admin| occupant::enter(admin, arguments)),
             Self::ExitRoom(arguments) => to.single(|admin| occupant::exit(admin, arguments)),

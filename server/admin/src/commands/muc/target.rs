@@ -182,5 +182,6 @@ fn describe_user(item: &Element) -> RoomUserEntry {
         affiliation: attribute("affiliation").unwrap_or_default(),
         nick: attribute("nick"),
         role: attribute("role"),
+        reason: item.find("reason", ns::MUC_ADMIN).map(Element::content),
     }
 }

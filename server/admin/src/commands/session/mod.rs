@@ -1,5 +1,6 @@
 //! `meerkatctl session ...`: the sessions of all nodes.
 
+mod activity;
 mod kick;
 mod listing;
 mod lookup;
@@ -11,6 +12,7 @@ use crate::Dispatcher;
 use crate::rule::Effect::{Change, Read};
 use crate::rule::Rule;
 use crate::rule::Target::{Account, Scope};
+pub use activity::STATUSES;
 pub use kick::MAX_REASON_BYTES;
 pub use kick::{Kick, KickSession};
 use kick::{kick_session, kick_user};
@@ -29,6 +31,10 @@ pub enum SessionCommand {
     CountSessions(DomainFilter),
     /// List the sessions of an account, sorted by resource
     ListUserSessions(SessionOwner),
+    /// List the presence of an account's sessions, sorted by resource
+    ListUserPresence(SessionOwner),
+    /// List the MUC rooms of this server that an account's sessions have joined
+    ListUserRooms(SessionOwner),
     /// Count the sessions of an account
     CountUserResources(SessionOwner),
     /// Print the resource of one of an account's sessions
@@ -49,6 +55,8 @@ pub(super) const RULES: &[Rule] = &[
     Rule::manage("session/listSessions", Read, &[Scope("domain")]),
     Rule::monitor("session/countSessions", &[Scope("domain")]),
     Rule::manage("session/listUserSessions", Read, &[Account("user")]),
+    Rule::manage("session/listUserPresence", Read, &[Account("user")]),
+    Rule::manage("session/listUserRooms", Read, &[Account("user")]),
     Rule::manage("session/countUserResources", Read, &[Account("user")]),
     Rule::manage("session/getUserResource", Read, &[Account("user")]),
     Rule::manage("session/listUsersWithStatus", Read, &[Scope("domain")]),
@@ -65,6 +73,12 @@ impl SessionCommand {
             Self::CountSessions(DomainFilter { domain }) => to.single(|admin| count(admin, domain)),
             Self::ListUserSessions(SessionOwner { user }) => {
                 to.list(|admin, items| list_of_user(admin, user, items))
+            }
+            Self::ListUserPresence(SessionOwner { user }) => {
+                to.list(|admin, items| activity::list_presence(admin, user, items))
+            }
+            Self::ListUserRooms(SessionOwner { user }) => {
+                to.list(|admin, items| activity::list_rooms(admin, user, items))
             }
             Self::CountUserResources(SessionOwner { user }) => {
                 to.single(|admin| count_of_user(admin, user))

@@ -1,6 +1,7 @@
 //! `meerkatctl vcard ...`: vcard-temp (XEP-0054), as the JSON object of MongooseIM's API.
 
 mod fields;
+mod single_field;
 
 use std::fmt;
 
@@ -8,6 +9,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use xmpp_core::{Element, Type, ns};
 
+use self::single_field::VcardField;
 use super::account::User;
 use super::account_data::{hosted_account, provision_account, query_as, require_feature};
 use super::json_arg::Json;
@@ -26,11 +28,24 @@ pub enum VcardCommand {
     GetVcard(User),
     /// Replace an account's vCard
     SetVcard(SetVcard),
+    /// Print the text of one element of an account's vCard
+    GetField(VcardField),
+    /// Set the text of one element of an account's vCard, and keep the others
+    SetField {
+        #[command(flatten)]
+        #[serde(flatten)]
+        field: VcardField,
+        /// The new text
+        #[arg(long)]
+        text: String,
+    },
 }
 
 pub(super) const RULES: &[Rule] = &[
     Rule::manage("vcard/getVcard", Read, &[Target::Account("user")]),
     Rule::manage("vcard/setVcard", Change, &[Target::Account("user")]),
+    Rule::manage("vcard/getField", Read, &[Target::Account("user")]),
+    Rule::manage("vcard/setField", Change, &[Target::Account("user")]),
 ];
 
 /// Arguments of `setVcard`.
@@ -75,6 +90,10 @@ impl VcardCommand {
         match self {
             Self::GetVcard(User { user }) => to.single(|admin| get(admin, user)),
             Self::SetVcard(arguments) => to.single(|admin| set(admin, arguments)),
+            Self::GetField(field) => to.single(|admin| single_field::get(admin, field)),
+            Self::SetField { field, text } => {
+                to.single(|admin| single_field::set(admin, field, text))
+            }
         }
     }
 }
