@@ -51,7 +51,8 @@ pub(crate) fn outbox_gate(config: &Config) -> Option<Arc<OutboxGate>> {
     if has_stream(config) || saved.into_iter().any(|topic| config.wants_events(topic)) {
         return Some(Arc::new(gate));
     }
-    let wants_changes = config.wants_events(Topic::Account) || config.wants_events(Topic::Room);
+    let changes = [Topic::Account, Topic::Room, Topic::Report];
+    let wants_changes = changes.into_iter().any(|topic| config.wants_events(topic));
     wants_changes.then(|| Arc::new(gate.without_messages()))
 }
 

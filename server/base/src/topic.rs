@@ -19,11 +19,15 @@ pub enum Topic {
     Room,
     /// An account was created, deleted or banned, or its password changed.
     Account,
+    /// An account reported spam or abuse.
+    Report,
+    /// A room accepted a message while one of its members was offline.
+    RoomPush,
 }
 
 impl Topic {
     /// All topics, in declaration order.
-    pub const ALL: [Topic; 8] = [
+    pub const ALL: [Topic; 10] = [
         Topic::MessageAccepted,
         Topic::MessageArchived,
         Topic::MessageDelivered,
@@ -32,6 +36,8 @@ impl Topic {
         Topic::Session,
         Topic::Room,
         Topic::Account,
+        Topic::Report,
+        Topic::RoomPush,
     ];
 
     /// Returns the name of this kind as it appears in events.
@@ -45,6 +51,8 @@ impl Topic {
             Topic::Session => "session",
             Topic::Room => "room",
             Topic::Account => "account",
+            Topic::Report => "report",
+            Topic::RoomPush => "push.room",
         }
     }
 
@@ -53,7 +61,11 @@ impl Topic {
     pub fn is_durable(self) -> bool {
         matches!(
             self,
-            Topic::MessageAccepted | Topic::MessageArchived | Topic::Room | Topic::Account
+            Topic::MessageAccepted
+                | Topic::MessageArchived
+                | Topic::Room
+                | Topic::Account
+                | Topic::Report
         )
     }
 }

@@ -48,6 +48,8 @@ settings! {
         /// Publish MUC room events to the topic `topics.room`. Create that topic first: while it is
         /// missing, no durable event is published.
         restart room_events: bool = false;
+        /// Add the beginning of the message's text to `push` and `push.room` events.
+        restart push_body: bool = false;
         /// The topic for each kind of event. An empty name disables that kind.
         section topics: KafkaTopics = KafkaTopics::default();
         /// The source of tokens for `sasl = "OAUTHBEARER"`: either `token_url` or `token_path`.
@@ -136,12 +138,17 @@ settings! {
         restart room: TopicName = TopicName::of("meerkat.room");
         /// The topic for account creation, deletion, bans and password changes.
         restart account: TopicName = TopicName::of("meerkat.account");
+        /// The topic for spam reports, such as "meerkat.report". Create it first: while it is
+        /// missing, no durable event is published.
+        restart report: TopicName = TopicName::of("");
+        /// The topic for room messages to offline members, such as "meerkat.push.room".
+        restart push_room: TopicName = TopicName::of("");
     }
 }
 
 impl KafkaTopics {
     /// Returns each kind of event with its topic name.
-    pub fn all(&self) -> [(Topic, &TopicName); 8] {
+    pub fn all(&self) -> [(Topic, &TopicName); 10] {
         [
             (Topic::MessageAccepted, &self.message_accepted),
             (Topic::MessageArchived, &self.message_archived),
@@ -151,6 +158,8 @@ impl KafkaTopics {
             (Topic::Session, &self.session),
             (Topic::Room, &self.room),
             (Topic::Account, &self.account),
+            (Topic::Report, &self.report),
+            (Topic::RoomPush, &self.push_room),
         ]
     }
 }

@@ -7,7 +7,7 @@ use std::str::FromStr;
 use meerkat_base::percent;
 use meerkat_base::topic::Topic;
 
-use crate::{Config, Secret, WebhookSecret, words};
+use crate::{Config, Domain, Secret, WebhookSecret, words};
 
 /// The name of Kafka among the sinks, which no webhook may have.
 pub const KAFKA_SINK: &str = "kafka";
@@ -26,9 +26,15 @@ settings! {
         restart secret: Option<WebhookSecret> = None, like "\"whsec_ReplaceThisWithThirtyTwoRandomBytes0\"";
         /// A second secret that signs requests, while the receiver changes to `secret`.
         restart previous_secret: Option<WebhookSecret> = None, like "\"whsec_ReplaceThisWithTheSecretThatYouHad00\"";
-        /// The kinds of events to send: "message.accepted", "message.archived", "account" and "room"
-        /// (durable), or "message.delivered", "push", "presence" and "session" (best effort).
+        /// The kinds of events to send: "message.accepted", "message.archived", "account", "room"
+        /// and "report" (durable), or "message.delivered", "push", "push.room", "presence" and
+        /// "session" (best effort).
         restart events: Vec<EventKind> = vec![EventKind::MessageAccepted];
+        /// Send only the events of these domains and of their services, such as rooms. A domain may
+        /// be one that is added at run time. Default: all domains.
+        restart domains: Option<Vec<Domain>> = None, like "[\"localhost\"]";
+        /// Add the beginning of the message's text to `push` and `push.room` events.
+        restart push_body: bool = false;
         /// The request format: "meerkat" (batches of JSON events), or "mongooseim" (one form for
         /// each chat message, for a receiver of MongooseIM's `mod_event_pusher`).
         restart format: WebhookFormat = WebhookFormat::Meerkat;
@@ -67,6 +73,8 @@ words! {
         Session = "session",
         Room = "room",
         Account = "account",
+        Report = "report",
+        RoomPush = "push.room",
     }
 }
 
@@ -177,5 +185,6 @@ mod tests {
         assert!(config.wants_events(Topic::Account) && !config.wants_events(Topic::Room));
         config.storage.kafka.room_events = true;
         assert!(config.wants_events(Topic::Room));
+        assert!(!config.wants_events(Topic::Report) && !config.wants_events(Topic::RoomPush));
     }
 }

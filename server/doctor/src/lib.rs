@@ -172,7 +172,6 @@ async fn diagnose(subject: &Subject<'_>) -> Vec<Finding> {
                 )]
             })
         });
-    let events = node.and_then(|node| node.events.as_deref());
     let (names, ports, services, cluster, collector, backends, features, admins, webhooks, filter) = tokio::join!(
         dns::diagnose(config),
         listeners::diagnose(config, data_dir, *listening, *state),
@@ -182,7 +181,7 @@ async fn diagnose(subject: &Subject<'_>) -> Vec<Finding> {
         Box::pin(authentication::diagnose(config)),
         Box::pin(features::diagnose(subject)),
         Box::pin(administrator::diagnose(config, *node)),
-        Box::pin(webhooks::diagnose(config, events)),
+        Box::pin(webhooks::diagnose(config, *node)),
         Box::pin(filter::diagnose(&config.modules.filter))
     );
     let now = SystemTime::now()

@@ -5,17 +5,44 @@ use std::time::Duration;
 use futures_util::future::join_all;
 use meerkat_base::finding::Finding;
 use meerkat_config::{Config, Webhook, WebhookFormat};
+use meerkat_node::Node;
 use meerkat_services::events::{Events, WebhookEndpoint};
 
 const CHECK: &str = "webhook";
 const TIMEOUT: Duration = Duration::from_secs(5);
 
-pub(super) async fn diagnose(config: &Config, events: Option<&Events>) -> Vec<Finding> {
+pub(super) async fn diagnose(config: &Config, node: Option<&Node>) -> Vec<Finding> {
+    let events = node.and_then(|node| node.events.as_deref());
     let mut checks = Vec::new();
     for webhook in &config.webhook {
         checks.push(check(webhook, events));
     }
-    join_all(checks).await
+    let mut findings = join_all(checks).await;
+    if let Some(node) = node {
+        findings.extend(
+            config
+                .webhook
+                .iter()
+                .flat_map(|webhook| unknown_domains(webhook, node)),
+        );
+    }
+    findings
+}
+
+/// The configuration cannot reject a misspelled domain, because it may be added at run time.
+fn unknown_domains(webhook: &Webhook, node: &Node) -> Vec<Finding> {
+    let listed = webhook.domains.iter().flatten();
+    listed
+        .filter(|domain| !node.router.is_ours(domain.as_str()))
+        .map(|domain| {
+            let seen = format!("{} lists {domain}, which is not served", webhook.name);
+            Finding::warning(
+                CHECK,
+                seen,
+                "add the domain, or correct the webhook's domains",
+            )
+        })
+        .collect()
 }
 
 async fn check(webhook: &Webhook, events: Option<&Events>) -> Finding {

@@ -61,6 +61,7 @@ pub use mam::tombstone_payload;
 use std::sync::Arc;
 
 use arc_swap::ArcSwap;
+use meerkat_base::topic::Topic;
 use meerkat_config::{AuthBackend, Config};
 use meerkat_router::hooks::registry::{Module, ModuleConflict, ModuleRegistry, RegistryBuilder};
 use meerkat_services::access::Access;
@@ -213,6 +214,11 @@ pub fn install(parts: &ModuleDependencies) -> Result<ModuleRegistry, Vec<ModuleC
             Arc::new(events::Events {
                 publisher: offers.clone(),
             }),
+        );
+        let capacity = parts.config.storage.kafka.buffer_events;
+        add(
+            parts.config.wants_events(Topic::RoomPush),
+            Arc::new(events::RoomPush::new(offers.clone(), capacity)),
         );
     }
 

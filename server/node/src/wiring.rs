@@ -141,6 +141,7 @@ pub(super) async fn events(
         limits: meerkat_backends::outbox_bounds(config),
         max_age: Duration::from_secs(u64::from(config.outbox.max_days) * 86_400),
         buffer_events,
+        push_body: config.storage.kafka.push_body,
         leases: events::RelayLeases::default(),
     };
     Ok(Some(Events::new(

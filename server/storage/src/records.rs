@@ -4,6 +4,7 @@ use bytes::Bytes;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
+use crate::outbox::ReportEvent;
 use crate::{AccountNumber, Store, StoreError, Write};
 
 /// The maximum number of attempts for an update that conflicts with other writers.
@@ -59,6 +60,17 @@ impl Collection<'_> {
     pub async fn update<T: Serialize + DeserializeOwned, R>(
         self,
         key: &str,
+        change: impl FnMut(&mut Option<T>) -> R,
+    ) -> Result<R, StoreError> {
+        self.update_with_events(key, &[], change).await
+    }
+
+    /// Like [`Collection::update`]. If the item changes, the same transaction adds `events` to the
+    /// outbox, which requires cluster version 6.
+    pub async fn update_with_events<T: Serialize + DeserializeOwned, R>(
+        self,
+        key: &str,
+        events: &[ReportEvent],
         mut change: impl FnMut(&mut Option<T>) -> R,
     ) -> Result<R, StoreError> {
         for _ in 0..ATTEMPTS {
@@ -72,18 +84,28 @@ impl Collection<'_> {
             let owner = self.owner;
             let collection = self.name.into();
             let key = key.into();
-            match self
-                .store
-                .write(Write::SwapItem {
+            let limit_bytes = COLLECTION_BYTES;
+            let swap = if events.is_empty() {
+                Write::SwapItem {
                     owner,
                     collection,
                     key,
                     expected,
                     value,
-                    limit_bytes: COLLECTION_BYTES,
-                })
-                .await
-            {
+                    limit_bytes,
+                }
+            } else {
+                Write::SwapItemWithEvents {
+                    owner,
+                    collection,
+                    key,
+                    expected,
+                    value,
+                    limit_bytes,
+                    events: events.to_vec(),
+                }
+            };
+            match self.store.write(swap).await {
                 Err(StoreError::Conflict(_)) => {}
                 written => return written.map(|_| result),
             }

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::sasl::ScramSecret;
 use xmpp_core::{BareJid, Jid};
 
-use crate::outbox::RoomEvent;
+use crate::outbox::{ReportEvent, RoomEvent};
 use crate::pubsub::{ChangedNode, PubsubWrite};
 use crate::subscription::{Effect, RosterDelta, SubscriptionType};
 use crate::{
@@ -281,6 +281,25 @@ pub enum Write {
         write: RoomWrite,
         /// The events that describe it, in order.
         events: Vec<RoomEvent>,
+    },
+
+    /// Like [`Write::SwapItem`], and adds events to the outbox in the same transaction. Requires
+    /// cluster version 6.
+    SwapItemWithEvents {
+        /// The account that owns the item.
+        owner: AccountNumber,
+        /// The collection of the item.
+        collection: String,
+        /// The key within the collection.
+        key: String,
+        /// The expected value, or `None` if the item must not exist.
+        expected: Option<Bytes>,
+        /// The new value, or `None` to remove the item.
+        value: Option<Bytes>,
+        /// The maximum total size of the collection's keys and values.
+        limit_bytes: u64,
+        /// The events that describe the change, in order.
+        events: Vec<ReportEvent>,
     },
 }
 

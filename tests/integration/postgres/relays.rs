@@ -94,6 +94,7 @@ impl Broker {
             limits: LIMITS,
             max_age: Duration::from_secs(86_400),
             buffer_events: 1,
+            push_body: false,
             leases,
         };
         let ids = StanzaIds::new(&[7; 16]);

@@ -75,7 +75,9 @@ async fn published(fixture: &Fixture) -> (Vec<(String, MessageId)>, Vec<(String,
                 ));
             }
             OutboxEvent::Account(event) => accounts.push((event.account.to_string(), event.change)),
-            OutboxEvent::Room(event) => panic!("unexpected event: {event:?}"),
+            event @ (OutboxEvent::Room(_) | OutboxEvent::Report(_)) => {
+                panic!("unexpected event: {event:?}")
+            }
         }
     }
     (messages, accounts)

@@ -103,6 +103,15 @@ pub async fn apply(engine: &mut dyn Engine, write: Write) -> Result<WriteResult,
             expected,
             value,
             limit_bytes,
+        }
+        | Write::SwapItemWithEvents {
+            owner,
+            collection,
+            key,
+            expected,
+            value,
+            limit_bytes,
+            ..
         } => {
             let item = ItemKey::lock(sql, owner, collection, key).await?;
             item.expect(sql, expected).await?;

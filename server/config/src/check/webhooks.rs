@@ -39,6 +39,9 @@ impl Check<'_> {
         if webhook.secret.is_none() && (!is_mongooseim || webhook.previous_secret.is_some()) {
             self.report(format!("{path}.secret"), ConfigErrorKind::Missing);
         }
+        if webhook.domains.as_ref().is_some_and(Vec::is_empty) {
+            self.report(format!("{path}.domains"), ConfigErrorKind::Empty);
+        }
         if webhook.events.is_empty() {
             self.report(format!("{path}.events"), ConfigErrorKind::Empty);
         } else if is_mongooseim && webhook.events != [EventKind::MessageAccepted] {

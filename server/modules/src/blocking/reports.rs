@@ -6,10 +6,12 @@ use std::sync::Arc;
 
 use meerkat_base::random::random_id;
 use meerkat_base::time::Millis;
+use meerkat_base::topic::Topic;
 use meerkat_config::Config;
 use meerkat_router::Router;
 use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::account_cache::reports::{self, Report};
+use meerkat_services::events::report_event;
 use parking_lot::Mutex;
 use xmpp_core::{BareJid, Element, Jid, Stanza, Type, ns};
 
@@ -23,6 +25,9 @@ pub const FEATURES: [&str; 4] = [
     "urn:xmpp:reporting:reason:spam:0",
     "urn:xmpp:reporting:reason:abuse:0",
 ];
+
+/// The first cluster version in which every node can decode the event of a report.
+const EVENTS_VERSION: u8 = 6;
 
 /// Longer values are truncated: a report must not make its block request fail.
 const TEXT_CHARS: usize = 1_000;
@@ -64,14 +69,22 @@ impl Reports {
         let items = block
             .elements()
             .filter(|element| element.is("item", ns::BLOCKING));
-        let reports: Vec<Report> = items
-            .filter_map(|item| read(item, now))
+        let (items, reports): (Vec<&Element>, Vec<Report>) = items
+            .filter_map(|item| Some((item, read(item, now)?)))
             .take(limit)
             .collect();
         if reports.is_empty() {
             return;
         }
-        if let Err(error) = reports::add(router.store(), account.number, &reports, limit).await {
+        let mut events = Vec::new();
+        if config.wants_events(Topic::Report) && router.cluster().version() >= EVENTS_VERSION {
+            for (item, report) in items.into_iter().zip(&reports) {
+                let archive = |id: &str| archive_of(id, item, account, router);
+                events.push(report_event(&account.jid, report, archive));
+            }
+        }
+        let stored = reports::add(router.store(), account.number, &reports, &events, limit);
+        if let Err(error) = stored.await {
             tracing::warn!(reporter = %account.jid, %error, "failed to store a spam report");
         }
         let Some(left) =
@@ -142,6 +155,26 @@ fn read(item: &Element, time: Millis) -> Option<Report> {
         text: truncated(text.trim(), TEXT_CHARS),
         stanza_ids: ids.map(|id| truncated(id, WORD_CHARS)).collect(),
     })
+}
+
+/// Returns the archive that has a reported message: the reporter's, or that of a local room.
+///
+/// In the examples of XEP-0377, `by` is the reported account. Its archive is never the result,
+/// because a report must not direct a moderator to the conversations of others.
+fn archive_of(id: &str, item: &Element, reporter: &AccountInfo, router: &Router) -> BareJid {
+    // A private message also comes from a room's JID.
+    if router.stanza_ids().decode(reporter.number, id).is_some() {
+        return reporter.jid.clone();
+    }
+    let mut named = item.elements().flat_map(Element::elements);
+    let by = named
+        .find(|element| element.attribute("id") == Some(id))
+        .and_then(|element| element.attribute("by"));
+    by.into_iter()
+        .chain(item.attribute("jid"))
+        .filter_map(|jid| Jid::parse(jid).ok())
+        .find(|jid| jid.local().is_some() && router.has_rooms_at(jid.domain()))
+        .map_or_else(|| reporter.jid.clone(), |room| room.bare())
 }
 
 fn truncated(text: &str, chars: usize) -> String {

@@ -19,7 +19,7 @@ mod retractions;
 mod rooms;
 mod send;
 pub(crate) mod service;
-mod summary;
+pub(crate) mod summary;
 #[cfg(test)]
 mod tests;
 pub(crate) mod tigase;

@@ -6,6 +6,7 @@ use std::cmp::Reverse;
 use std::fmt;
 
 use meerkat_base::time::Millis;
+use meerkat_storage::outbox::ReportEvent;
 use meerkat_storage::records::Collection;
 use meerkat_storage::{AccountNumber, Store, StoreError};
 use serde::{Deserialize, Serialize};
@@ -33,11 +34,12 @@ pub struct Report {
 }
 
 /// Stores an account's reports, and keeps its newest `limit`. A report replaces an earlier one
-/// about the same JID.
+/// about the same JID. The same transaction adds `events` to the outbox.
 pub async fn add(
     store: &dyn Store,
     owner: AccountNumber,
     reports: &[Report],
+    events: &[ReportEvent],
     limit: usize,
 ) -> Result<(), StoreError> {
     let add = |stored: &mut Option<Vec<Report>>| {
@@ -48,7 +50,9 @@ pub async fn add(
         }
         stored.drain(..stored.len().saturating_sub(limit));
     };
-    collection(store, owner).update(KEY, add).await
+    collection(store, owner)
+        .update_with_events(KEY, events, add)
+        .await
 }
 
 /// The newest `limit` reports of all accounts with their reporters, oldest first. With `about`,

@@ -39,6 +39,11 @@ impl BestEffortEvents {
         }
     }
 
+    /// Counts events that were dropped before they could be offered.
+    pub fn record_lost(&self, events: usize) {
+        self.metrics.lost.add(events as u64);
+    }
+
     pub(super) fn is_empty(&self) -> bool {
         self.offers.capacity() == self.offers.max_capacity()
     }

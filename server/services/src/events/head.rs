@@ -42,8 +42,8 @@ pub fn bare(address: &str) -> &str {
     address.split_once('/').map_or(address, |(bare, _)| bare)
 }
 
-/// Reverses `xmpp_core::xml::escape::value`.
-fn unescaped(value: &str) -> Cow<'_, str> {
+/// Reverses the escaping of a canonical attribute value or text.
+pub fn unescaped(value: &str) -> Cow<'_, str> {
     if !value.contains('&') {
         return Cow::Borrowed(value);
     }

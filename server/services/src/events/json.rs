@@ -122,6 +122,10 @@ impl Members {
         let members = json.strip_prefix('{')?.strip_suffix('}')?;
         (!members.is_empty()).then(|| Members(members.into()))
     }
+
+    pub fn len(&self) -> usize {
+        self.0.len()
+    }
 }
 
 /// A serialized string, including its quotation marks.

@@ -46,8 +46,8 @@ pub use best_effort::BestEffortEvents;
 pub use cursors::SinkError;
 use cursors::{Cursors, SinkProgress};
 pub use format::{
-    BestEffortEvent, EventFormatter, MessageSummary, PresenceSummary, RoomChange, RoomSettings,
-    SCHEMA,
+    BestEffortEvent, EventFormatter, MessageKind, MessageSummary, PresenceSummary, PushDetails,
+    RoomChange, RoomSettings, SCHEMA, report_event,
 };
 pub use relay_leases::RelayLeases;
 pub use status::{PipelineStatus, SinkStatus};
@@ -75,6 +75,8 @@ pub struct Events {
     webhooks: Vec<Webhook>,
     start_position: OutboxPosition,
     formatter: EventFormatter,
+    /// Whether the event stream's push events have the message's text.
+    push_body: bool,
     expiry: Arc<ExpiryClock>,
     metrics: Arc<EventMetrics>,
     limits: OutboxLimits,
@@ -114,6 +116,8 @@ pub struct EventSettings {
     pub max_age: Duration,
     /// The capacity of the queue of best-effort events.
     pub buffer_events: usize,
+    /// Whether the event stream's push events have the message's text.
+    pub push_body: bool,
     /// The settings of the relays' leases.
     pub leases: RelayLeases,
 }
@@ -140,6 +144,7 @@ impl Events {
             webhooks: sinks.webhooks,
             start_position: sinks.start_position,
             formatter,
+            push_body: settings.push_body,
             expiry,
             metrics,
             limits: settings.limits,
@@ -186,13 +191,15 @@ impl Events {
     /// Passes a best-effort event to the sinks that want it.
     fn offer(&self, event: &BestEffortEvent, time: Millis) {
         let topic = event.topic();
-        for webhook in self.webhooks.iter().filter(|webhook| webhook.wants(topic)) {
-            webhook.offer(self.formatter.best_effort(event, time));
+        let wants = |webhook: &&Webhook| webhook.wants(topic, event.account());
+        for webhook in self.webhooks.iter().filter(wants) {
+            let push_body = webhook.settings.push_body;
+            webhook.offer(self.formatter.best_effort(event, time, push_body));
         }
         if let Some(stream) = &self.stream
             && stream.is_enabled(topic)
         {
-            stream.offer(self.formatter.best_effort(event, time));
+            stream.offer(self.formatter.best_effort(event, time, self.push_body));
         }
     }
 

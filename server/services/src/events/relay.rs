@@ -113,7 +113,7 @@ impl Events {
                 .events(
                     &row,
                     shards,
-                    |topic: Topic| stream.is_enabled(topic),
+                    |topic: Topic, _: &str| stream.is_enabled(topic),
                     &mut events,
                 )
                 .is_none()

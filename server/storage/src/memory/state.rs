@@ -181,6 +181,15 @@ impl State {
                 expected,
                 value,
                 limit_bytes,
+            }
+            | Write::SwapItemWithEvents {
+                owner,
+                collection,
+                key,
+                expected,
+                value,
+                limit_bytes,
+                ..
             } => {
                 if self
                     .owner(owner)?

@@ -12,6 +12,7 @@
 
 mod gate;
 mod packed;
+mod report_event;
 mod room_event;
 mod shards;
 
@@ -25,6 +26,7 @@ use crate::wrapper::store_trait;
 use crate::{AccountNumber, MessageId, Owner, StoreFut, Write};
 pub use gate::{OutboxGate, OutboxLimits, WhenFull};
 pub use packed::{PackedRow, Packer};
+pub use report_event::ReportEvent;
 pub use room_event::RoomEvent;
 pub use shards::{ShardSet, ShardedOutbox};
 
@@ -52,6 +54,8 @@ pub enum OutboxEvent {
     Account(AccountEvent),
     /// A room was changed.
     Room(RoomEvent),
+    /// An account reported spam or abuse.
+    Report(ReportEvent),
 }
 
 /// The events that a [`Write`] adds to the outbox if it succeeds.
@@ -61,6 +65,8 @@ pub enum WriteEvents {
     Account(AccountEvent),
     /// The write changes a room.
     Room(Vec<RoomEvent>),
+    /// The write stores reports.
+    Reports(Vec<ReportEvent>),
 }
 
 impl WriteEvents {
@@ -68,6 +74,7 @@ impl WriteEvents {
     pub fn of(write: &Write, now: Millis) -> Option<WriteEvents> {
         match write {
             Write::RoomWithEvents { events, .. } => Some(WriteEvents::Room(events.clone())),
+            Write::SwapItemWithEvents { events, .. } => Some(WriteEvents::Reports(events.clone())),
             _ => AccountEvent::of(write, now).map(WriteEvents::Account),
         }
     }

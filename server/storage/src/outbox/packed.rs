@@ -5,19 +5,21 @@
 //! item     1   message   id - first, time, owners, each (account << 3 | role), 0; length, stanza
 //!          2   account   change, time, length, address, 1 + length of the reason or 0, reason
 //!          3   room      time, then address, kind and details, each with its length
+//!          4   report    time, then address and details, each with its length
 //! ```
 //!
 //! Numbers are LEB128. The role bits are 1 (queued), 2 (archived) and 4 (sent). An account number
 //! is never 0.
 //!
-//! Room events never share a row with other events. A release that predates them skips a row with
-//! an unknown item, and then loses nothing else.
+//! Room events and reports never share a row with other kinds. A release that predates them skips a
+//! row with an unknown item, and then loses nothing else.
 
 use smallvec::SmallVec;
 use xmpp_core::BareJid;
 
 use super::{
-    AccountChange, AccountEvent, OutboxEvent, OutboxRow, RoomEvent, SavedMessage, WriteEvents,
+    AccountChange, AccountEvent, OutboxEvent, OutboxRow, ReportEvent, RoomEvent, SavedMessage,
+    WriteEvents,
 };
 use crate::leb128::{read_number, write_number};
 use crate::{AccountNumber, MessageId, NewMessage, Owner, RemoteJidHash, Role};
@@ -26,6 +28,7 @@ const VERSION: u8 = 1;
 const MESSAGE: u8 = 1;
 const ACCOUNT: u8 = 2;
 const ROOM: u8 = 3;
+const REPORT: u8 = 4;
 
 /// The size limit of a row, so that the reader can hold several in memory. One event may exceed it.
 const ROW_BYTES: usize = 1 << 20;
@@ -94,6 +97,11 @@ impl Packer {
     pub fn write(&mut self, events: &WriteEvents) {
         match events {
             WriteEvents::Account(event) => self.account(event),
+            WriteEvents::Reports(events) => {
+                self.end_row();
+                events.iter().for_each(|event| self.report(event));
+                self.end_row();
+            }
             WriteEvents::Room(events) => {
                 self.end_row();
                 events.iter().for_each(|event| self.room(event));
@@ -116,6 +124,15 @@ impl Packer {
         for text in texts {
             write_bytes(text.as_bytes(), row);
         }
+    }
+
+    fn report(&mut self, event: &ReportEvent) {
+        let account = event.account.as_str();
+        let row = self.row_with_capacity(account.len() + event.details.len() + 20);
+        row.push(REPORT);
+        write_number(event.time, row);
+        write_bytes(account.as_bytes(), row);
+        write_bytes(event.details.as_bytes(), row);
     }
 
     fn end_row(&mut self) {
@@ -157,6 +174,7 @@ impl OutboxRow {
                 MESSAGE => OutboxEvent::Message(self.message(&mut rest)?),
                 ACCOUNT => OutboxEvent::Account(account(&mut rest)?),
                 ROOM => OutboxEvent::Room(room(&mut rest)?),
+                REPORT => OutboxEvent::Report(report(&mut rest)?),
                 _ => return None,
             });
         }
@@ -222,6 +240,16 @@ fn room(rest: &mut &[u8]) -> Option<RoomEvent> {
         time,
         room: BareJid::parse_stored(text()?).ok()?,
         kind: text()?.to_owned(),
+        details: text()?.to_owned(),
+    })
+}
+
+fn report(rest: &mut &[u8]) -> Option<ReportEvent> {
+    let time = read_number(rest)?;
+    let mut text = || std::str::from_utf8(read_bytes(rest)?).ok();
+    Some(ReportEvent {
+        time,
+        account: BareJid::parse_stored(text()?).ok()?,
         details: text()?.to_owned(),
     })
 }
@@ -354,6 +382,25 @@ mod tests {
     }
 
     #[test]
+    fn reports_have_rows_of_their_own() {
+        let event = ReportEvent {
+            account: BareJid::parse("a@b").expect("a JID"),
+            time: 7,
+            details: "{}".to_owned(),
+        };
+        let mut packer = Packer::default();
+        packer.message(0, &draft(&[(1, SENT)], "<message/>"));
+        packer.write(&WriteEvents::Reports(vec![event.clone()]));
+        packer.message(1, &draft(&[(1, SENT)], "<message/>"));
+        let [_, PackedRow { events: 1, content }, _] = &packer.finish()[..] else {
+            panic!("three rows")
+        };
+        assert_eq!(content, b"\x01\x04\x07\x03a@b\x02{}");
+        let items = row(content.clone()).items();
+        assert_eq!(items, Some(vec![OutboxEvent::Report(event)]));
+    }
+
+    #[test]
     fn a_large_commit_has_several_rows() {
         let body = "x".repeat(300_000);
         let mut packer = Packer::default();
@@ -366,7 +413,7 @@ mod tests {
         let ids: Vec<u64> = ids
             .map(|item| match item {
                 OutboxEvent::Message(message) => message.id.0,
-                OutboxEvent::Account(_) | OutboxEvent::Room(_) => 0,
+                OutboxEvent::Account(_) | OutboxEvent::Room(_) | OutboxEvent::Report(_) => 0,
             })
             .collect();
         assert_eq!(ids, (100..110).collect::<Vec<_>>());

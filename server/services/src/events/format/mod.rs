@@ -1,6 +1,9 @@
 //! The JSON format of events, documented in `docs/features/events.md` and specified in
 //! `priv/events.schema.json`.
 
+mod content;
+mod push;
+mod report;
 mod room;
 
 use std::borrow::Cow;
@@ -14,10 +17,13 @@ use meerkat_storage::outbox::{AccountEvent, OutboxEvent, SavedMessage, ShardSet}
 use meerkat_storage::{AccountNumber, MessageId, OutboxRow, Owner};
 use smallvec::SmallVec;
 use xmpp_core::date::format_utc;
-use xmpp_core::{BareJid, Jid};
+use xmpp_core::{BareJid, Jid, Stanza};
 
 use super::head::{bare, head};
 use super::json::{JsonString, Members, Object};
+pub use content::MessageKind;
+pub use push::PushDetails;
+pub use report::report_event;
 pub use room::{RoomChange, RoomSettings};
 
 /// The version of the event format. Within a version, fields may be added but never removed.
@@ -39,13 +45,15 @@ impl EventFormatter {
         EventFormatter { ids, max_bytes }
     }
 
-    /// Appends the events of one row to `out`, for these shards and the topics that `takes`
-    /// accepts. Returns `None` if the row is corrupt.
+    /// Appends the events of one row to `out`, for these shards. `takes` selects them by their
+    /// topic and by the bare JID of an account or room that they belong to.
+    ///
+    /// Returns `None` if the row is corrupt.
     pub fn events(
         &self,
         row: &OutboxRow,
         shards: ShardSet,
-        takes: impl Fn(Topic) -> bool,
+        takes: impl Fn(Topic, &str) -> bool,
         out: &mut Vec<Event>,
     ) -> Option<()> {
         for (item, index) in row.items()?.into_iter().zip(0..) {
@@ -61,14 +69,23 @@ impl EventFormatter {
                 OutboxEvent::Message(message) if message.stanza.starts_with(b"<presence") => {}
                 OutboxEvent::Message(message) => self.message(&message, shards, &takes, out),
                 OutboxEvent::Account(event)
-                    if takes(Topic::Account) && shards.has_account_events() =>
+                    if takes(Topic::Account, event.account.as_str())
+                        && shards.has_account_events() =>
                 {
                     out.push(account(&id(), &event));
                 }
-                OutboxEvent::Room(event) if takes(Topic::Room) && shards.has_account_events() => {
+                OutboxEvent::Room(event)
+                    if takes(Topic::Room, event.room.as_str()) && shards.has_account_events() =>
+                {
                     out.push(room::format(&id(), &event));
                 }
-                OutboxEvent::Account(_) | OutboxEvent::Room(_) => {}
+                OutboxEvent::Report(event)
+                    if takes(Topic::Report, event.account.as_str())
+                        && shards.has_account_events() =>
+                {
+                    out.push(report::format(&id(), &event));
+                }
+                OutboxEvent::Account(_) | OutboxEvent::Room(_) | OutboxEvent::Report(_) => {}
             }
         }
         Some(())
@@ -78,7 +95,7 @@ impl EventFormatter {
         &self,
         message: &SavedMessage,
         shards: ShardSet,
-        takes: &impl Fn(Topic) -> bool,
+        takes: &impl Fn(Topic, &str) -> bool,
         out: &mut Vec<Event>,
     ) {
         let stanza = match str::from_utf8(&message.stanza) {
@@ -88,11 +105,14 @@ impl EventFormatter {
         let head = head(&stanza);
         let from = head.from.as_deref().unwrap_or_default();
         let to = head.to.as_deref().unwrap_or_default();
-        let is_accepted =
-            takes(Topic::MessageAccepted) && shards.has_conversation(bare(from), bare(to));
+        // A message that its recipient refused belongs only to its sender.
+        let is_received = message.owners.iter().any(|owner| !owner.role.sent);
+        let is_taken = takes(Topic::MessageAccepted, bare(from))
+            || (is_received && takes(Topic::MessageAccepted, bare(to)));
+        let is_accepted = is_taken && shards.has_conversation(bare(from), bare(to));
         let is_archived = |owner: &Owner| {
             owner.role.archived
-                && takes(Topic::MessageArchived)
+                && takes(Topic::MessageArchived, owner_jid(owner, from, to))
                 && shards.has_archive(owner_jid(owner, from, to))
         };
         if !is_accepted && !message.owners.iter().any(is_archived) {
@@ -108,7 +128,10 @@ impl EventFormatter {
             "message_id",
             head.id.as_deref().map(truncate_with_ellipsis).as_deref(),
         );
+        let parsed = Stanza::read(&message.stanza).ok();
+        let content = parsed.map(|parsed| content::describe(&parsed, &mut common));
         let reported = MessageFields {
+            content,
             common: common.into_members(),
             time: format_utc(message.time),
             stanza: JsonString::new(&stanza),
@@ -195,15 +218,24 @@ impl EventFormatter {
         reported: &MessageFields,
         more: impl Fn(&mut Object),
     ) -> Event {
-        let form = |stanza: Option<&JsonString>| {
+        let form = |stanza: Option<&JsonString>, content: Option<&Members>| {
             let mut event = start_event(
                 topic,
                 Some(id),
                 &reported.time,
-                BASE_CAPACITY + stanza.map_or(0, JsonString::len),
+                BASE_CAPACITY
+                    + stanza.map_or(0, JsonString::len)
+                    + content.map_or(0, Members::len)
+                    + reported.common.len(),
             );
             event.members(&reported.common);
             more(&mut event);
+            match content {
+                Some(content) => event.members(content),
+                None => event
+                    .text_or_null("body", None)
+                    .boolean("body_omitted", true),
+            };
             match stanza {
                 Some(stanza) => event.serialized_text("stanza", stanza),
                 None => event
@@ -212,9 +244,13 @@ impl EventFormatter {
             };
             event.finish()
         };
-        let mut payload = form(Some(&reported.stanza));
+        let mut payload = form(Some(&reported.stanza), reported.content.as_ref());
+        // The body is omitted first, because the stanza contains it.
         if payload.len() + key.len() > self.max_bytes {
-            payload = form(None);
+            payload = form(Some(&reported.stanza), None);
+        }
+        if payload.len() + key.len() > self.max_bytes {
+            payload = form(None, None);
         }
         Event {
             topic,
@@ -227,6 +263,8 @@ impl EventFormatter {
 /// The fields shared by all events of one message, serialized once.
 struct MessageFields<'m> {
     common: Members,
+    /// `body` and `members`, unless the stanza is corrupt.
+    content: Option<Members>,
     time: String,
     stanza: JsonString,
     stanza_bytes: usize,
@@ -285,6 +323,17 @@ pub enum BestEffortEvent {
     Push {
         /// The queued message.
         message: MessageSummary,
+        /// Its content.
+        details: Arc<PushDetails>,
+    },
+    /// A room accepted a message that no connected session of a member receives.
+    RoomPush {
+        /// The message, with the member as its account.
+        message: MessageSummary,
+        /// The sender's real JID, unless it is hidden from the member's domain.
+        sender: Option<Jid>,
+        /// The content of the message.
+        details: Arc<PushDetails>,
     },
     /// The presence of a session changed.
     Presence {
@@ -327,11 +376,23 @@ pub struct PresenceSummary {
 }
 
 impl BestEffortEvent {
+    /// Returns the bare JID of the account that the event belongs to.
+    pub fn account(&self) -> &str {
+        match self {
+            BestEffortEvent::Delivered { message, .. }
+            | BestEffortEvent::Push { message, .. }
+            | BestEffortEvent::RoomPush { message, .. } => message.account.as_str(),
+            BestEffortEvent::Presence { session, .. }
+            | BestEffortEvent::Session { session, .. } => session.bare_str(),
+        }
+    }
+
     /// Returns the topic to which the event is published.
     pub fn topic(&self) -> Topic {
         match self {
             BestEffortEvent::Delivered { .. } => Topic::MessageDelivered,
             BestEffortEvent::Push { .. } => Topic::Push,
+            BestEffortEvent::RoomPush { .. } => Topic::RoomPush,
             BestEffortEvent::Presence { .. } => Topic::Presence,
             BestEffortEvent::Session { .. } => Topic::Session,
         }
@@ -339,8 +400,8 @@ impl BestEffortEvent {
 }
 
 impl EventFormatter {
-    /// Formats a best-effort event that occurred at `time`.
-    pub fn best_effort(&self, passing: &BestEffortEvent, time: Millis) -> Event {
+    /// Formats a best-effort event that occurred at `time`. `push_body` adds the text to push events.
+    pub fn best_effort(&self, passing: &BestEffortEvent, time: Millis, push_body: bool) -> Event {
         let topic = passing.topic();
         let time = format_utc(time);
         match passing {
@@ -351,7 +412,7 @@ impl EventFormatter {
             } => {
                 let id = saved.map(|(owner, id)| self.ids.encode(owner, id));
                 let mut event = start_event(topic, id.as_deref(), &time, BASE_CAPACITY);
-                message.write_fields(&mut event);
+                message.write_fields(&mut event, message.from.as_ref());
                 event.texts("sessions", sessions.iter().map(Jid::as_str));
                 Event {
                     topic,
@@ -359,9 +420,25 @@ impl EventFormatter {
                     payload: event.finish(),
                 }
             }
-            BestEffortEvent::Push { message } => {
+            BestEffortEvent::Push { message, details } => {
                 let mut event = start_event(topic, None, &time, BASE_CAPACITY);
-                message.write_fields(&mut event);
+                message.write_fields(&mut event, message.from.as_ref());
+                details.write_fields(&mut event, push_body);
+                Event {
+                    topic,
+                    key: message.account.to_string(),
+                    payload: event.finish(),
+                }
+            }
+            BestEffortEvent::RoomPush {
+                message,
+                sender,
+                details,
+            } => {
+                let mut event = start_event(topic, None, &time, BASE_CAPACITY);
+                message.write_fields(&mut event, sender.as_ref());
+                event.text_or_null("room", message.from.as_ref().map(Jid::bare_str));
+                details.write_fields(&mut event, push_body);
                 Event {
                     topic,
                     key: message.account.to_string(),
@@ -396,10 +473,11 @@ impl EventFormatter {
 }
 
 impl MessageSummary {
-    fn write_fields(&self, event: &mut Object) {
+    fn write_fields(&self, event: &mut Object, sender: Option<&Jid>) {
         event
             .text("account", self.account.as_str())
-            .text_or_null("from", self.from.as_ref().map(Jid::as_str));
+            .text_or_null("from", self.from.as_ref().map(Jid::as_str))
+            .text_or_null("sender", sender.map(Jid::bare_str));
         event.text("type", self.type_).text_or_null(
             "message_id",
             self.id.as_deref().map(truncate_with_ellipsis).as_deref(),

@@ -65,7 +65,7 @@ fn row(owners: &[(u64, Role)], stanza: Vec<u8>) -> OutboxRow {
 fn events(formatter: &EventFormatter, row: &OutboxRow) -> Vec<(Topic, String, Value)> {
     let mut events = Vec::new();
     formatter
-        .events(row, ShardSet::ALL, |_| true, &mut events)
+        .events(row, ShardSet::ALL, |_, _| true, &mut events)
         .expect("valid row");
     events
         .into_iter()
@@ -94,6 +94,7 @@ fn message_in_two_archives_produces_three_events() {
     let common = json!({
         "schema": 1, "time": "2026-11-21T11:50:00.123Z", "from": "romeo@a.example/x&y", "to": "juliet@b.example",
         "type": "chat", "message_id": "m1", "stanza": text,
+        "sender": "romeo@a.example", "kind": "message", "body": "\"hi\" \u{1f339}\n",
     });
     let event = |more: Value| {
         let mut all = common.clone();
@@ -166,7 +167,7 @@ fn disabled_topics_are_skipped() {
         .events(
             &row,
             ShardSet::ALL,
-            |topic| topic == Topic::MessageAccepted,
+            |topic, _| topic == Topic::MessageAccepted,
             &mut found,
         )
         .expect("valid row");
@@ -186,6 +187,10 @@ fn oversized_event_omits_its_stanza() {
         assert_eq!(
             (&event["stanza"], &event["omitted_bytes"]),
             (&Value::Null, &json!(length))
+        );
+        assert_eq!(
+            (&event["body"], &event["body_omitted"]),
+            (&Value::Null, &json!(true))
         );
     }
     let whole = events(&formatter(1_000_000), &row(&[(1, SENT)], bytes.clone()));
@@ -261,7 +266,7 @@ fn corrupt_row_produces_no_event() {
         content: Bytes::from_static(b"\x01\x07"),
     };
     assert_eq!(
-        formatter(1_000).events(&row, ShardSet::ALL, |_| true, &mut Vec::new()),
+        formatter(1_000).events(&row, ShardSet::ALL, |_, _| true, &mut Vec::new()),
         None
     );
 }
@@ -270,7 +275,7 @@ fn corrupt_row_produces_no_event() {
 fn best_effort_events_are_formatted() {
     let formatter = formatter(1_000_000);
     let reported = |passing: BestEffortEvent| {
-        let event = formatter.best_effort(&passing, 0);
+        let event = formatter.best_effort(&passing, 0, false);
         (
             event.key,
             serde_json::from_slice::<Value>(&event.payload).expect("JSON"),
@@ -295,7 +300,13 @@ fn best_effort_events_are_formatted() {
         (&event["sessions"], &event["message_id"]),
         (&json!(["a@x/1", "a@x/2"]), &Value::Null)
     );
-    let (_, event) = reported(BestEffortEvent::Push { message });
+    let details = Arc::new(PushDetails {
+        kind: MessageKind::Message,
+        stanza_id: None,
+        body: Some("hi".into()),
+    });
+    let (_, event) = reported(BestEffortEvent::Push { message, details });
+    assert_eq!(event.get("body"), None);
     assert_eq!((&event["event"], event.get("id")), (&json!("push"), None));
     let status = Some("\u{1f339}".repeat(1_000));
     let presence = Some(PresenceSummary {

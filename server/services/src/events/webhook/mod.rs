@@ -38,7 +38,7 @@ pub struct Webhook {
     endpoint: WebhookEndpoint,
     formatter: EventFormatter,
     queue: BestEffortQueue,
-    /// The source of the served domains, for MongooseIM's format.
+    /// The source of the served domains, for `domains` and MongooseIM's format.
     router: Arc<Router>,
     /// The last error that was logged, and when.
     logged: Mutex<Option<(String, Instant)>>,
@@ -79,8 +79,26 @@ impl Webhook {
         &self.settings.name
     }
 
-    pub(super) fn wants(&self, topic: Topic) -> bool {
-        self.topics.contains(&topic)
+    /// Returns whether the webhook receives these events of the account or room with this bare JID.
+    pub(super) fn wants(&self, topic: Topic, owner: &str) -> bool {
+        self.topics.contains(&topic) && self.covers(owner)
+    }
+
+    fn covers(&self, owner: &str) -> bool {
+        let Some(listed) = &self.settings.domains else {
+            return true;
+        };
+        let is_listed = |name: &str| listed.iter().any(|domain| domain.as_str() == name);
+        let name = owner.rsplit_once('@').map_or(owner, |(_, domain)| domain);
+        let router = &self.router;
+        // The host need not be served: the last events of its rooms follow its removal. A domain or a
+        // component with the name of a service replaces that service.
+        let service = router.service_domains().find(name);
+        is_listed(name)
+            || (service.is_some_and(|(_, host)| is_listed(host))
+                && !router.is_served(name)
+                && !router.domains().is_disabled(name)
+                && !router.is_component(name))
     }
 
     /// Returns whether the webhook reads the outbox.

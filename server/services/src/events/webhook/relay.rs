@@ -124,7 +124,7 @@ impl Webhook {
     fn format_rows(&self, rows: Vec<OutboxRow>) -> (Vec<Event>, Vec<OutboxPosition>) {
         let (mut events, mut positions) = (Vec::new(), Vec::new());
         for row in rows {
-            let wants = |topic| self.wants(topic);
+            let wants = |topic, owner: &str| self.wants(topic, owner);
             let formatted = self
                 .formatter
                 .events(&row, ShardSet::ALL, wants, &mut events);

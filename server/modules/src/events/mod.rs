@@ -1,19 +1,24 @@
 //! Best-effort events for activity that is not stored: deliveries, messages to offline users,
 //! presence and sessions. Events for stored data go through the outbox.
 
+mod room_push;
+
 use std::sync::Arc;
 
-use meerkat_router::Router;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder};
 use meerkat_router::hooks::{
     Delivered, MaybeReady, OnDelivered, OnOffline, OnSent, OnSession, RoutedStanza, Verdict,
 };
 use meerkat_router::session::{Delivery, Session};
+use meerkat_router::{Router, StanzaIds};
 use meerkat_services::events::{
-    BestEffortEvent, BestEffortEvents, MessageSummary, PresenceSummary,
+    BestEffortEvent, BestEffortEvents, MessageKind, MessageSummary, PresenceSummary, PushDetails,
 };
 use smallvec::SmallVec;
 use xmpp_core::{BareJid, Kind, Stanza, Type, ns};
+
+use crate::push::summary::Notification;
+pub use room_push::RoomPush;
 
 pub struct Events {
     pub publisher: Arc<BestEffortEvents>,
@@ -98,6 +103,7 @@ impl OnOffline for Events {
         self.publisher.offer(
             BestEffortEvent::Push {
                 message: message_event(stanza, to.bare()),
+                details: push_details(stanza, &to.bare(), false),
             },
             router.now(),
         );
@@ -154,6 +160,15 @@ fn message_event(stanza: &Stanza, account: BareJid) -> MessageSummary {
         id: stanza.id.clone(),
         type_,
     }
+}
+
+/// `archive` is the account or room whose stanza ID the event reports.
+fn push_details(stanza: &Stanza, archive: &BareJid, is_in_room: bool) -> Arc<PushDetails> {
+    Arc::new(PushDetails {
+        kind: MessageKind::of(stanza, is_in_room),
+        stanza_id: StanzaIds::find(stanza, archive),
+        body: Notification::of(stanza, None, 0).and_then(|notification| notification.body),
+    })
 }
 
 fn presence_event(stanza: &Stanza) -> PresenceSummary {

@@ -1,0 +1,130 @@
+//! The fields that describe a message, so that a consumer needs no XML parser.
+
+use std::borrow::Cow;
+
+use xmpp_core::{Element, Jid, Stanza, Type, ns};
+
+use super::super::head::{bare, unescaped};
+use super::super::json::{Members, Object};
+use super::truncate_with_ellipsis;
+use crate::archive::reference::{Reference, has_content};
+
+const LIGHT_AFFILIATIONS: &str = "urn:xmpp:muclight:0#affiliations";
+
+/// The purpose of a message: the fields `kind` and `target_id`.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum MessageKind {
+    /// An ordinary message.
+    Message,
+    /// A message from a room itself, or from a domain.
+    System,
+    /// The announcement of a change to the members of a MUC Light room.
+    Membership,
+    /// A correction (XEP-0308) of the message with this ID.
+    Edit(String),
+    /// A retraction (XEP-0424, XEP-0425) of the message with this ID.
+    Removal(String),
+    /// A reaction (XEP-0444) to the message with this ID.
+    Reaction(String),
+    /// A read marker (XEP-0333) for the message with this ID.
+    Read(String),
+    /// A delivery receipt (XEP-0184, XEP-0333) for the message with this ID.
+    Receipt(String),
+}
+
+impl MessageKind {
+    /// Classifies a message. `is_in_room` means that a room of this server has accepted it.
+    pub fn of(stanza: &Stanza, is_in_room: bool) -> MessageKind {
+        let limited = |id: &str| truncate_with_ellipsis(id).into_owned();
+        match Reference::of(stanza) {
+            Some(Reference::Correction(id)) => return MessageKind::Edit(limited(&id)),
+            Some(Reference::Retraction(id)) => return MessageKind::Removal(limited(&id)),
+            Some(Reference::Reaction(id)) => return MessageKind::Reaction(limited(&id)),
+            Some(Reference::Displayed(id)) => return MessageKind::Read(limited(&id)),
+            None => {}
+        }
+        let receipt = |namespace| stanza.payload.attribute_of("received", namespace, "id");
+        let is_system = |from: &Jid| from.local().is_none() || (is_in_room && from.is_bare());
+        if !has_content(stanza)
+            && let Some(id) = receipt(ns::RECEIPTS).or_else(|| receipt(ns::CHAT_MARKERS))
+        {
+            MessageKind::Receipt(limited(&id))
+        } else if !stanza.from.as_ref().is_some_and(is_system) {
+            MessageKind::Message
+        } else if is_in_room && stanza.payload.has("x", LIGHT_AFFILIATIONS) {
+            MessageKind::Membership
+        } else {
+            MessageKind::System
+        }
+    }
+
+    pub(super) fn write_fields(&self, event: &mut Object) {
+        let (name, target) = match self {
+            MessageKind::Message => ("message", None),
+            MessageKind::System => ("system", None),
+            MessageKind::Membership => ("membership", None),
+            MessageKind::Edit(id) => ("edit", Some(id)),
+            MessageKind::Removal(id) => ("removal", Some(id)),
+            MessageKind::Reaction(id) => ("reaction", Some(id)),
+            MessageKind::Read(id) => ("read", Some(id)),
+            MessageKind::Receipt(id) => ("receipt", Some(id)),
+        };
+        event.text("kind", name);
+        if let Some(id) = target {
+            event.text("target_id", id);
+        }
+    }
+}
+
+/// Adds the sender, the room and the kind of a stored message to `event`. Returns `body` and
+/// `members` separately, because an event may be too large for them.
+pub(super) fn describe(stanza: &Stanza, event: &mut Object) -> Members {
+    let from = stanza.from.as_ref().map_or("", Jid::bare_str);
+    // Only rooms store groupchat messages. They replace any `<x/>` of the sender with their own
+    // (XEP-0313 section 5.1.2), whereas in other messages it may be forged.
+    let is_in_room =
+        stanza.type_ == Type::Groupchat && stanza.to.as_ref().is_some_and(|to| to.as_str() == from);
+    if is_in_room {
+        let user = stanza.payload.get("x", ns::MUC_USER);
+        let item = user.as_ref().and_then(|user| user.elements().next());
+        let sender = item.and_then(|item| item.attribute("jid"));
+        event
+            .text("room", from)
+            .text("sender", sender.map_or(from, bare));
+    } else {
+        event.text("sender", from);
+    }
+    let kind = MessageKind::of(stanza, is_in_room);
+    kind.write_fields(event);
+
+    let mut content = Object::new(stanza.payload.len_bytes());
+    let body = body(stanza).filter(|body| !body.is_empty());
+    content.text_or_null("body", body.as_deref());
+    if kind == MessageKind::Membership
+        && let Some(changes) = stanza.payload.get("x", LIGHT_AFFILIATIONS)
+    {
+        write_members(&changes, &mut content);
+    }
+    content.into_members()
+}
+
+/// Returns the first body. The usual one, without attributes and children, needs no parser.
+fn body(stanza: &Stanza) -> Option<Cow<'_, str>> {
+    let plain = || {
+        let children = str::from_utf8(stanza.payload.bytes()).ok()?;
+        let (text, rest) = children.strip_prefix("<body>")?.split_once('<')?;
+        rest.starts_with('/').then(|| unescaped(text))
+    };
+    plain().or_else(|| stanza.payload.text_of("body", ns::CLIENT).map(Cow::Owned))
+}
+
+fn write_members(changes: &Element, content: &mut Object) {
+    let users: Vec<(String, &str)> = changes
+        .elements()
+        .filter_map(|user| Some((user.content(), user.attribute("affiliation")?)))
+        .collect();
+    content.map(
+        "members",
+        users.iter().map(|(jid, new)| (jid.as_str(), *new)),
+    );
+}
