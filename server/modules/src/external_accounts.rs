@@ -28,7 +28,7 @@ impl OnSent for ExternalAccounts {
         routed: &'a mut RoutedStanza,
         router: &'a Arc<Router>,
     ) -> MaybeReady<'a, Verdict> {
-        if routed.stanza.type_ == Type::Subscribe {
+        if routed.stanza.type_ == Type::Subscribe && !routed.is_recipient_hidden {
             self.on_received(routed, router)
         } else {
             MaybeReady::Now(Verdict::Pass)

@@ -72,6 +72,11 @@ impl OnReceived for Privilege {
         {
             return match message_to_send(stanza, to, granted) {
                 Ok(message) => MaybeReady::later(async {
+                    if let (Some(from), Some(to)) = (&message.from, &message.to)
+                        && let Err(error) = router.check_reach(from, to).await
+                    {
+                        return Verdict::Refuse(error);
+                    }
                     Box::pin(router.submit_as_operator(message))
                         .await
                         .map_or_else(Verdict::Refuse, |()| Verdict::Done)
@@ -142,6 +147,11 @@ fn send_iq(
         ));
     }
     let to = inner.to.clone().unwrap_or_else(|| account.clone());
+    if !router.reaches(&account, &to, routed.recipient.as_deref()) {
+        return Err(forbidden(
+            "the account cannot reach the inner IQ's recipient",
+        ));
+    }
     let expected = router
         .expect_answer(&to)
         .ok_or_else(|| retry_later_error().with_text("too many pending requests"))?;

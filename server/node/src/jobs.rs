@@ -28,6 +28,7 @@ impl Node {
         let node = || self.clone();
         Task::job("route maintenance").spawn(node().own_routes());
         Task::job("stored domains").spawn(node().follow_domains());
+        Task::job("reach changes").spawn(node().follow_reach());
         Task::job("block lists").spawn(self.spam.clone().follow(self.router.clone()));
         let subscriptions = self.spam.clone().subscribe(self.router.clone());
         Task::scheduled_job("block list subscriptions").spawn(subscriptions);

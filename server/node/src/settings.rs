@@ -63,6 +63,7 @@ impl Node {
         let changes = meerkat_config::diff(&sources.configured, &new);
         sources.configured = Arc::new(meerkat_config::reloaded(&sources.configured, &new));
         let refused = self.apply(&sources);
+        self.groups.apply_reach();
         self.groups.changed.notify_one();
         self.spam.reconfigure();
         self.rooms.review_occupants();
@@ -197,6 +198,14 @@ impl Node {
         self.tls
             .parse_identity(name, &pair.chain, &key)
             .map_err(UnsealError::Certificate)
+    }
+
+    /// Applies each change of the reach levels to this node's sessions and rooms.
+    pub(super) async fn follow_reach(self: Arc<Self>) {
+        loop {
+            self.router.apply_reach_change().await;
+            self.rooms.review_occupants();
+        }
     }
 
     /// Reloads the domains periodically, and carries out the domain removals that this node owns.

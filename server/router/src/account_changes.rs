@@ -228,13 +228,15 @@ impl Router {
                 }
                 Effect::SendPresence { from, to } => {
                     self.send_account_presence(from, to, true).await;
+                    self.send_opposite_presence(from, to, true).await;
                     self.modules()
                         .pubsub
                         .iter()
                         .for_each(|pubsub| pubsub.on_presence_granted(from, to, self));
                 }
                 Effect::SendUnavailable { from, to } => {
-                    self.send_account_presence(from, to, false).await
+                    self.send_account_presence(from, to, false).await;
+                    self.send_opposite_presence(from, to, false).await;
                 }
                 Effect::RequestLimitReached { .. } => {
                     self.metrics.limit_reached(LimitKind::SubscriptionRequests)

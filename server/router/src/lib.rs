@@ -35,6 +35,7 @@ pub mod peers;
 mod presence;
 pub mod presence_broadcast;
 pub mod quota;
+pub mod reach;
 mod read_position;
 mod rejection;
 mod rollback;
@@ -44,6 +45,7 @@ mod session_end;
 mod stanza_id;
 pub mod storable;
 
+use std::ops::ControlFlow;
 use std::sync::{Arc, OnceLock};
 
 use arc_swap::ArcSwap;
@@ -71,6 +73,7 @@ use hooks::{RoutedStanza, Sender, Verdict};
 pub use in_doubt::{RETRY_MAX_AGE, in_doubt, is_in_doubt, retry_fingerprint};
 pub use lookup::SessionLocation;
 use peers::{PeerInvalidation, PeerState, Peers};
+use reach::ReachState;
 pub use read_position::may_overtake_read_position;
 pub use rejection::{Rejection, RejectionSender, offline_queue_full_error, too_large_error};
 use server_iqs::ServerIqs;
@@ -116,6 +119,7 @@ pub struct Router {
     node: NodeId,
     account_changes: AccountChanges,
     access: AccessState,
+    reach: ReachState,
     modules: OnceLock<ModuleRegistry>,
     /// The queue of the commit task.
     commits: mpsc::Sender<PendingStanza>,
@@ -192,6 +196,7 @@ impl Router {
             node,
             account_changes: AccountChanges::default(),
             access: AccessState::default(),
+            reach: ReachState::default(),
             modules: OnceLock::new(),
             commits,
             committing: Default::default(),
@@ -401,6 +406,11 @@ impl Router {
             session.end(End::Removed);
             return self.refuse(&routed, &StanzaError::new(Condition::NotAuthorized));
         }
+        if self.is_reach_limited()
+            && let Some(handled) = Box::pin(self.screen_sent(&mut routed)).await
+        {
+            return handled;
+        }
         for (_, hook) in self.modules().sent_hooks(routed.stanza.kind) {
             let verdict = match hook.on_sent(&mut routed, self) {
                 // The usual answer skips the future, which would copy it twice.
@@ -445,6 +455,12 @@ impl Router {
             (None, None) => return Handled::Now,
         };
         // The other paths are boxed, to keep the future of a local message small.
+        if self.is_reach_limited() {
+            routed = match Box::pin(self.screen_received(routed, &to)).await {
+                ControlFlow::Continue(routed) => routed,
+                ControlFlow::Break(handled) => return handled,
+            };
+        }
         if !self.is_served(to.domain()) {
             return match self.service(to.domain()) {
                 Some(service) => Box::pin(self.to_service(service, routed, to)).await,

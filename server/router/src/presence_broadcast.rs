@@ -10,7 +10,7 @@ use std::sync::Arc;
 use cluster::{NodeId, Presence, SessionId};
 use meerkat_base::time::Millis;
 use smallvec::SmallVec;
-use xmpp_core::{BareJid, Jid, Stanza, Type};
+use xmpp_core::{BareJid, Element, Jid, Stanza, Type, ns};
 
 use crate::account_cache::AccountInfo;
 use crate::account_cache::privacy::Traffic;
@@ -27,8 +27,8 @@ pub struct PresenceBroadcast<'a> {
     pub stanza: &'a Stanza,
     /// The sender: the full JID of a resource, or the bare JID of an account.
     pub from: &'a Jid,
-    /// The sender's account, whose block list and privacy lists filter the recipients. `None`
-    /// disables that filter.
+    /// The sender's account, whose reach, block list and privacy lists filter the recipients.
+    /// `None` disables that filter.
     pub own: Option<&'a AccountInfo>,
     /// When the presence is sent.
     pub time: Millis,
@@ -36,7 +36,8 @@ pub struct PresenceBroadcast<'a> {
 
 impl PresenceBroadcast<'_> {
     /// Sends the presence to an account's available sessions, including those with negative
-    /// priority, addressed to its bare JID (RFC 6121 sections 4.2.3, 4.4.3, 4.5.3).
+    /// priority, addressed to its bare JID (RFC 6121 sections 4.2.3, 4.4.3, 4.5.3). The caller
+    /// checks that the account is within reach.
     pub fn to_account(&self, to: &BareJid, router: &Arc<Router>) {
         let _fence = router.peers().hold_fence();
         let mut elsewhere = RemoteSessions::default();
@@ -51,6 +52,9 @@ impl PresenceBroadcast<'_> {
         router: &Router,
         is_for: impl Fn(&Session) -> bool,
     ) {
+        if !self.reaches(to, router) {
+            return;
+        }
         for session in router.sessions_of(to) {
             if session.is_available() && self.is_for(&session) && is_for(&session) {
                 session.put(self.addressed(to.jid()));
@@ -60,6 +64,12 @@ impl PresenceBroadcast<'_> {
 
     /// Sends the presence to a contact on a remote server or a component.
     pub fn to_remote(&self, to: &BareJid, router: &Arc<Router>) {
+        if self.reaches(to, router) {
+            self.to_route(to, router);
+        }
+    }
+
+    fn to_route(&self, to: &BareJid, router: &Arc<Router>) {
         if self.is_visible_to(&to.jid()) {
             router.federation().notify(Stanza {
                 to: Some(to.jid()),
@@ -72,7 +82,7 @@ impl PresenceBroadcast<'_> {
     /// Sessions on other nodes are added to `elsewhere`.
     fn to_local_account(&self, to: &BareJid, router: &Arc<Router>, elsewhere: &mut RemoteSessions) {
         if to.domain() != self.from.domain() && !router.is_served(to.domain()) {
-            return self.to_remote(to, router);
+            return self.to_route(to, router);
         }
         let entries = router.cluster.find(to);
         let mut shared: Option<Arc<Delivery>> = None;
@@ -155,6 +165,12 @@ impl PresenceBroadcast<'_> {
             && self.is_visible_to(&session.jid)
     }
 
+    fn reaches(&self, to: &BareJid, router: &Router) -> bool {
+        !router.is_reach_limited()
+            || self.own.is_none()
+            || router.reaches(self.from, &to.jid(), self.own)
+    }
+
     fn is_visible_to(&self, viewer: &Jid) -> bool {
         self.own
             .is_none_or(|own| !denies(own, self.from, Traffic::PresenceOut, viewer))
@@ -194,7 +210,7 @@ impl Router {
         let contacts = info.into_iter().flat_map(|info| info.contacts().iter());
         for contact in contacts.filter(|contact| contact.subscription.from()) {
             // An operator may have added the account to its own roster.
-            if !is_bare_of(&session.jid, &contact.jid) {
+            if !is_bare_of(&session.jid, &contact.jid) && showing.reaches(&contact.jid, self) {
                 showing.to_local_account(&contact.jid, self, &mut elsewhere);
             }
         }
@@ -258,6 +274,7 @@ impl Router {
             for entry in self.cluster.find(account).iter() {
                 let is_shown = entry.session.node == node && entry.presence != Presence::None;
                 if is_shown
+                    && self.reaches(jid, &entry.jid, info)
                     && info.is_none_or(|info| !denies(info, jid, Traffic::PresenceOut, &entry.jid))
                 {
                     viewers.push(entry.session.number);
@@ -298,6 +315,15 @@ impl Router {
     ) {
         // An account that has been removed in the meantime has no block list.
         let own = self.accounts.find(from).get().await.ok().flatten();
+        let is_reachable = if available {
+            self.reaches(&from.jid(), &to.jid(), own.as_deref())
+        } else {
+            // The subscription has just ended.
+            self.reaches_as_contact(&from.jid(), &to.jid())
+        };
+        if !is_reachable {
+            return;
+        }
         for session in self.sessions_of(from) {
             let _turn = session.presence_lock.lock();
             let Some(presence) = session.presence() else {
@@ -355,6 +381,7 @@ impl Router {
             let info = session.info.load();
             info.as_deref()
                 .is_none_or(|info| !denies(info, &session.jid, Traffic::PresenceOut, prober))
+                && self.reaches(&session.jid, prober, info.as_deref())
         });
         if !to.is_full() {
             return sessions
@@ -399,7 +426,7 @@ impl Router {
 
     /// Sends a presence probe to a contact's server (RFC 6121 section 4.3.1).
     pub fn probe(self: &Arc<Self>, own: &AccountInfo, contact: &BareJid) {
-        if !own.blocks(&contact.jid()) {
+        if !own.blocks(&contact.jid()) && self.reaches(&own.jid.jid(), &contact.jid(), Some(own)) {
             self.federation().notify(
                 Stanza::presence(Type::Probe)
                     .with_from(own.jid.jid())
@@ -486,6 +513,7 @@ impl Router {
             .filter(|info| info.shows_presence_to(&viewer_info.jid))?;
         if denies(info, &session.jid, Traffic::PresenceOut, viewer)
             || denies(viewer_info, viewer, Traffic::PresenceIn, &session.jid)
+            || !self.reaches(&session.jid, viewer, Some(info))
         {
             return None;
         }
@@ -499,6 +527,20 @@ impl Router {
 /// Builds server-generated unavailable presence for a resource.
 pub fn unavailable_from(jid: &Jid) -> Stanza {
     Stanza::presence(Type::Unavailable).with_from(jid.clone())
+}
+
+/// Builds the presence with which a room removes this occupant for a technical reason (XEP-0045
+/// section 11.1), for when the room itself cannot send it.
+pub fn removed_from_room(occupant: &Jid) -> Stanza {
+    let item = Element::new("item", ns::MUC_USER)
+        .attr("affiliation", "none")
+        .attr("role", "none");
+    let statuses =
+        ["110", "333"].map(|code| Element::new("status", ns::MUC_USER).attr("code", code));
+    let x = Element::new("x", ns::MUC_USER)
+        .child(item)
+        .children(statuses);
+    unavailable_from(occupant).with_child(&x)
 }
 
 /// Whether the lists of `account` deny this presence for its session `own`.

@@ -74,7 +74,7 @@ pub(super) async fn get(
             Refusal::new(Code::NotFound, why)
         }
         // `not-acceptable` means that the user has blocked the recipient (XEP-0191 section 3.3).
-        Condition::Forbidden | Condition::NotAcceptable => {
+        Condition::Forbidden | Condition::NotAcceptable | Condition::NotAllowed => {
             Refusal::new(Code::NotAllowed, format!("{user} may not query {to}"))
         }
         _ => module_error(to.as_str(), error),

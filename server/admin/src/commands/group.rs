@@ -3,7 +3,9 @@
 use std::collections::BTreeSet;
 use std::fmt;
 
-use meerkat_config::HostedService;
+use clap::builder::PossibleValuesParser;
+use meerkat_config::words::Word;
+use meerkat_config::{HostedService, ReachLevel};
 use meerkat_modules::muc::affiliation::Affiliation;
 use meerkat_modules::muc::operator::StoredRoom;
 use meerkat_services::groups::{Group, GroupError, GroupRoom};
@@ -44,6 +46,8 @@ pub enum GroupCommand {
     RemoveMember(GroupMembers),
     /// Give a group another room, or none
     SetRoom(SetGroupRoom),
+    /// Limit whom the members of a group can reach
+    SetReach(SetGroupReach),
 }
 
 const OF_GROUP: &[crate::rule::Target] = &[Scope("domain"), Recorded("name")];
@@ -58,6 +62,7 @@ pub(super) const RULES: &[Rule] = &[
     Rule::manage("group/addMember", Change, OF_MEMBERS),
     Rule::manage("group/removeMember", Change, OF_MEMBERS),
     Rule::manage("group/setRoom", Change, WITH_ROOM),
+    Rule::manage("group/setReach", Change, OF_GROUP),
 ];
 
 /// Arguments of `create`.
@@ -85,6 +90,10 @@ pub struct CreateGroup {
     /// A MUC room that the members join. If it does not exist, a private room is created
     #[arg(long, value_name = "JID")]
     pub room: Option<String>,
+    /// Limit whom the members can reach. Default: all
+    #[arg(long, value_name = "LEVEL", value_parser = PossibleValuesParser::new(ReachLevel::WORDS))]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub reach: Option<String>,
 }
 
 /// The arguments that name a group.
@@ -129,6 +138,21 @@ pub struct SetGroupRoom {
     room: Option<String>,
 }
 
+/// Arguments of `setReach`.
+#[derive(Serialize, Deserialize, clap::Args)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct SetGroupReach {
+    /// The group's domain
+    #[arg(long)]
+    domain: String,
+    /// The group's name
+    #[arg(long)]
+    name: String,
+    /// The level; `all` removes the group's limit
+    #[arg(long, value_name = "LEVEL", value_parser = PossibleValuesParser::new(ReachLevel::WORDS))]
+    reach: String,
+}
+
 /// A group.
 #[derive(Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
@@ -145,6 +169,8 @@ pub struct GroupEntry {
     room: Option<String>,
     /// Whether the room was destroyed. `setRoom` gives the group a new one.
     room_destroyed: bool,
+    /// The limit on whom the members can reach, if any: `server`, `domain` or `contacts`.
+    reach: Option<String>,
     /// Whether a change to the domain's groups is still being applied to its accounts.
     pending: bool,
 }
@@ -177,6 +203,7 @@ impl fmt::Display for GroupEntry {
             flag("no contacts", self.shown_to.is_empty()),
             field("room", self.room.as_deref().unwrap_or_default()),
             flag("room destroyed", self.room_destroyed),
+            field("reach", self.reach.as_deref().unwrap_or_default()),
             flag("pending", self.pending),
         ]);
         write!(f, "{}  {attributes}", self.name)
@@ -201,6 +228,7 @@ impl GroupCommand {
             Self::AddMember(arguments) => to.single(|admin| add(admin, arguments)),
             Self::RemoveMember(arguments) => to.single(|admin| remove(admin, arguments)),
             Self::SetRoom(arguments) => to.single(|admin| set_room(admin, arguments)),
+            Self::SetReach(arguments) => to.single(|admin| set_reach(admin, arguments)),
         }
     }
 }
@@ -229,6 +257,7 @@ async fn create(admin: &Admin, arguments: CreateGroup) -> Result<GroupChange, Re
     let name = arguments.name;
     let mut group = Group {
         everyone: arguments.everyone,
+        reach: arguments.reach.as_deref().map_or(Ok(None), parse_reach)?,
         shown_to: arguments.shown_to.into_iter().collect(),
         ..Group::default()
     };
@@ -264,6 +293,23 @@ async fn set_room(admin: &Admin, arguments: SetGroupRoom) -> Result<GroupChange,
     let description = description.as_deref().unwrap_or("no room");
     let message = format!("The group {name} has {description}");
     Ok(GroupChange { message })
+}
+
+async fn set_reach(admin: &Admin, arguments: SetGroupReach) -> Result<GroupChange, Refusal> {
+    let domain = args::served_domain(admin, &arguments.domain)?;
+    let (name, level) = (&arguments.name, parse_reach(&arguments.reach)?);
+    admin.node.groups.set_reach(&domain, name, level).await?;
+    let message = format!("The group {name} has the reach {}", arguments.reach);
+    Ok(GroupChange { message })
+}
+
+/// Returns `None` for the level that is no limit.
+fn parse_reach(word: &str) -> Result<Option<ReachLevel>, Refusal> {
+    let level = word.parse().map_err(|()| {
+        let why = format!("reach must be one of {}", ReachLevel::WORDS.join(", "));
+        Refusal::new(Code::BadRequest, why)
+    })?;
+    Ok((level != ReachLevel::All).then_some(level))
 }
 
 /// Also returns the words for the room in the command's result.
@@ -384,6 +430,7 @@ async fn read(admin: &Admin, domain: &str) -> Result<Vec<GroupDetails>, Refusal>
             shown_to: group.shown_to.into_iter().collect(),
             room_destroyed: group.room.as_ref().is_some_and(|room| room.destroyed),
             room: group.room.map(|room| room.jid.to_string()),
+            reach: group.reach.map(|level| level.to_string()),
             pending,
         },
     };

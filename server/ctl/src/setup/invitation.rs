@@ -98,6 +98,7 @@ fn create_first_group(
         everyone: true,
         shown_to: Vec::new(),
         no_contacts: false,
+        reach: None,
         room: (config.is_enabled(HostedService::Muc)).then(|| format!("everyone@{service}")),
     };
     server.request::<IgnoredAny>(&AdminCommand::Group(GroupCommand::Create(create)))?;

@@ -16,7 +16,7 @@ use meerkat_router::Router;
 use meerkat_router::federation::{Destination, RouteEvent, Signal};
 use meerkat_router::hooks::registry::{Module, RegistryBuilder};
 use meerkat_router::hooks::{MaybeReady, OnRemote, OnSession};
-use meerkat_router::presence_broadcast::{PresenceBroadcast, unavailable_from};
+use meerkat_router::presence_broadcast::{PresenceBroadcast, removed_from_room, unavailable_from};
 use meerkat_router::session::{Delivery, Session};
 use parking_lot::Mutex;
 use tokio::time::{Instant, sleep};
@@ -114,6 +114,29 @@ impl OnSession for FederatedPresence {
     ) -> MaybeReady<'a, ()> {
         self.join_contacts(session, router);
         MaybeReady::Now(())
+    }
+
+    /// Ends the presence of the resources and rooms that can no longer send it themselves.
+    fn on_reach_change(&self, session: &Session, router: &Arc<Router>) {
+        let account = session.info.load();
+        let mut seen = self.seen.lock();
+        let unreachable: Vec<(Jid, bool)> = seen
+            .of_session(session.id)
+            .filter(|(jid, _)| !router.reaches(&session.jid, jid, account.as_deref()))
+            .map(|(jid, tracked)| (jid.clone(), *tracked == TrackedPresence::OwnOccupant))
+            .collect();
+        for (jid, is_occupant) in unreachable {
+            if let Some(pair) = pair_with(session, jid.domain(), router) {
+                seen.remove(&pair, session.id, |other, _| *other == jid);
+            }
+            let gone = if is_occupant {
+                removed_from_room(&jid)
+            } else {
+                unavailable_from(&jid)
+            };
+            let gone = gone.with_to(session.jid.clone());
+            session.put(Arc::new(Delivery::new(gone, router.now())));
+        }
     }
 
     fn on_transfer_out(&self, session: &Session) -> Option<String> {
@@ -313,18 +336,8 @@ impl FederatedPresence {
                 .remove(&pair, session.id, |jid, _| *jid == occupant)
                 .is_empty()
         {
-            let item = Element::new("item", ns::MUC_USER)
-                .attr("affiliation", "none")
-                .attr("role", "none");
-            let statuses =
-                ["110", "333"].map(|code| Element::new("status", ns::MUC_USER).attr("code", code));
-            let x = Element::new("x", ns::MUC_USER)
-                .child(item)
-                .children(statuses);
             session.set_directed(&occupant, false, 0);
-            let out = unavailable_from(&occupant)
-                .with_to(session.jid.clone())
-                .with_child(&x);
+            let out = removed_from_room(&occupant).with_to(session.jid.clone());
             session.put(Arc::new(Delivery::new(out, router.now())));
         }
     }

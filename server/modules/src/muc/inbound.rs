@@ -21,6 +21,7 @@ use super::blocked::BlockedAuthors;
 use super::light_service::join_refusal;
 use super::link::EstimateSize;
 use super::occupant::{OccupantSession, delivery, unavailable_presence};
+use super::reach::check_named_users;
 use super::replica::Waiter;
 use super::wire::{Action, Outcome, Reply, Request};
 use super::{Rooms, discovery, log, store_unavailable, temporary_error};
@@ -80,6 +81,11 @@ impl OnAccountRemoval for Rooms {
 
 impl Rooms {
     async fn handle_stanza(&self, routed: RoutedStanza, router: &Arc<Router>) -> Handled {
+        if router.is_reach_limited()
+            && let Err(error) = Box::pin(check_named_users(&routed, router)).await
+        {
+            return router.finish(routed, Some(error)).await;
+        }
         let stanza = &routed.stanza;
         let (Some(from), Some(to)) = (&stanza.from, &stanza.to) else {
             return Handled::Now;

@@ -26,6 +26,7 @@ pub mod nick;
 mod occupant;
 mod occupant_id;
 pub mod operator;
+mod reach;
 pub mod record;
 mod relay;
 mod remote_rooms;

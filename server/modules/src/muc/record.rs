@@ -245,6 +245,7 @@ pub async fn readable_rooms_of(
     let store = router.store();
     let mut rooms = rooms_of(store, account).await?;
     rooms.retain(|(_, room, _)| router.has_rooms_at(room.domain()));
+    rooms.retain(|(_, room, _)| router.reaches(&room.jid(), &account.jid(), None));
     let config = Arc::clone(&router.federation().config());
     let mut readable = Vec::new();
     for page in rooms.chunks(RECORDS_PER_READ) {

@@ -51,6 +51,8 @@ impl OnSent for PresenceModule {
             (Kind::Presence, Type::Unavailable, None) => {
                 MaybeReady::later(unavailable(session, stanza, router))
             }
+            // A hidden recipient must not get unavailable presence when the session ends.
+            _ if routed.is_recipient_hidden => MaybeReady::Now(Verdict::Pass),
             (Kind::Presence, Type::None | Type::Unavailable, Some(to)) => {
                 let limit = self.live.load().limits.directed_presences as usize;
                 MaybeReady::Now(directed::sent(&session, stanza, to, limit, router))

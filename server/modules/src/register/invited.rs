@@ -82,8 +82,9 @@ impl Register {
                 let _ = invites.change_uses(&token, 1).await;
                 return Err(refusal(&error));
             }
-            befriend_inviter(&own, &invite, &invites, &router).await;
+            // The groups come first, because they can limit the account's reach.
             join_groups(&own, &invite, &groups, &router).await;
+            befriend_inviter(&own, &invite, &invites, &router).await;
             Ok(())
         });
         created
@@ -93,7 +94,9 @@ impl Register {
 }
 
 async fn befriend_inviter(jid: &BareJid, invite: &Invite, invites: &Invites, router: &Arc<Router>) {
-    if let Some(inviter) = invite.inviter.as_ref().filter(|_| invite.subscribes) {
+    if let Some(inviter) = invite.inviter.as_ref().filter(|_| invite.subscribes)
+        && router.reaches(&inviter.jid(), &jid.jid(), None)
+    {
         // Pre-approve both directions, so that neither user is prompted.
         for verb in [SubscriptionType::Subscribed, SubscriptionType::Subscribe] {
             invites.subscribe(verb, inviter, jid, router).await;

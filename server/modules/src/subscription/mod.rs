@@ -129,18 +129,24 @@ impl SubscriptionModule {
         if verb != SubscriptionType::Subscribe
             && to.is_full()
             && to_is_served
-            && router.session_at(to).is_none()
+            && (routed.is_recipient_hidden || router.session_at(to).is_none())
         {
             return Verdict::Done;
         }
         let sender = from.bare();
         let recipient = to.bare();
-        let whole = match encode(verb, stanza, &sender, &recipient) {
+        let without_payload = Stanza::presence(stanza.type_);
+        let shown = if routed.is_recipient_hidden && verb != SubscriptionType::Subscribe {
+            &without_payload
+        } else {
+            stanza
+        };
+        let whole = match encode(verb, shown, &sender, &recipient) {
             Ok(whole) => whole,
             Err(error) => return Verdict::Refuse(error),
         };
         // XEP-0191: a blocked sender can change the recipient's roster only by a cancellation, which
-        // is not delivered.
+        // is not delivered. A sender that is out of reach can also only cancel.
         let is_cancellation = matches!(
             verb,
             SubscriptionType::Unsubscribe | SubscriptionType::Unsubscribed
@@ -155,7 +161,8 @@ impl SubscriptionModule {
         let to_is_local = to_is_served
             && match router.accounts().find(&recipient).get().await {
                 Ok(account) => {
-                    is_cancellation || !account.is_some_and(|account| account.blocks(&sender.jid()))
+                    let is_blocked = account.is_some_and(|account| account.blocks(&sender.jid()));
+                    is_cancellation || !(is_blocked || routed.is_recipient_hidden)
                 }
                 Err(_) => return Verdict::Refuse(retry_later_error()),
             };
@@ -202,6 +209,7 @@ async fn deliver_pending_requests(session: &Session, spam: &SpamLists, router: &
         if info
             .as_deref()
             .is_some_and(|info| info.denies(session.jid.resource(), Traffic::Other, &from.jid()))
+            || !router.reaches(&session.jid, &from.jid(), info.as_deref())
         {
             continue;
         }

@@ -68,6 +68,7 @@ impl Router {
             .contacts()
             .iter()
             .filter(|contact| contact.subscription.from())
+            .filter(|contact| self.reaches(&after.jid.jid(), &contact.jid.jid(), Some(after)))
         {
             let remote = contact.jid.jid();
             if !self.is_served(remote.domain()) && before.blocks(&remote) != after.blocks(&remote) {

@@ -114,6 +114,7 @@ impl Router {
             .contacts()
             .iter()
             .filter(|contact| contact.subscription.from())
+            .filter(|contact| self.reaches(&session.jid, &contact.jid.jid(), Some(rules.after)))
         {
             if !self.is_served(contact.jid.domain())
                 && let Some(broadcast) = broadcast(&contact.jid.jid())

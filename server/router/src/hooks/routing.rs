@@ -104,6 +104,8 @@ pub struct RoutedStanza {
     pub key: Option<Box<NewKey>>,
     /// The stanza announces that an operator has removed a message. Block lists do not stop it.
     pub is_removal_notice: bool,
+    /// The recipient's reach excludes the sender, so hooks must treat it as nonexistent.
+    pub is_recipient_hidden: bool,
     /// A hook found the recipient's offline queue full. The stanza error must not reveal this.
     pub is_offline_queue_full: bool,
     /// The stanza is routed beside earlier ones of its session; see [`RoutedStanza::until_turn`].
@@ -129,6 +131,7 @@ impl RoutedStanza {
             is_from_user_api: false,
             key: None,
             is_removal_notice: false,
+            is_recipient_hidden: false,
             is_offline_queue_full: false,
             overlaps: false,
             span: Span::default(),

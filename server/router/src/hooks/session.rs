@@ -44,6 +44,9 @@ pub trait OnSession: Send + Sync {
     /// yet.
     fn on_capabilities(&self, _session: &Arc<Session>, _router: &Arc<Router>) {}
 
+    /// Called for every session when the limits on who can reach whom have changed.
+    fn on_reach_change(&self, _session: &Session, _router: &Arc<Router>) {}
+
     /// Called when the session has lost its connection and can be resumed.
     fn on_hibernate(&self, _session: &Session) {}
 

@@ -11,9 +11,10 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use arc_swap::ArcSwap;
-use meerkat_config::Config;
+use meerkat_config::{Config, ReachLevel};
 use meerkat_router::Router;
 use meerkat_router::peers::NodeCommand;
+use meerkat_router::reach::ReachPolicy;
 use meerkat_storage::records::Collection;
 use meerkat_storage::schema::ACCESS_RECORDS_SCHEMA;
 use meerkat_storage::{Account, AccountNumber, Store, StoreError, Write};
@@ -124,6 +125,7 @@ impl Groups {
         };
         let all = all.into_iter().map(|(name, it)| (name, Arc::new(it)));
         self.cached.store(Arc::new(all.collect()));
+        self.apply_reach();
         Ok(self.cached.load_full())
     }
 
@@ -135,7 +137,26 @@ impl Groups {
         let mut all = BTreeMap::clone(&self.cached.load());
         all.insert(domain.to_owned(), Arc::new(read?));
         self.cached.store(Arc::new(all));
+        self.apply_reach();
         Ok(())
+    }
+
+    /// Passes the reach levels of the configuration and of the cached groups to the router.
+    pub fn apply_reach(&self) {
+        let Ok(router) = self.router() else { return };
+        router.set_reach(|| {
+            let mut policy = ReachPolicy::new(&self.config.load());
+            for (domain, all) in self.cached.load().iter() {
+                for group in all.groups.values() {
+                    let Some(level) = group.reach else { continue };
+                    let listed = group.members.keys().map(BareJid::as_str);
+                    for accounts in listed.chain(group.everyone.then_some(domain.as_str())) {
+                        policy.limit(accounts, level);
+                    }
+                }
+            }
+            policy
+        });
     }
 
     /// Returns a domain's groups as of this node's last read, or `None` if it never had any.
@@ -196,6 +217,21 @@ impl Groups {
         self.change(domain, |all| {
             let missing = || GroupError::Missing(name.to_owned());
             all.groups.get_mut(name).ok_or_else(missing)?.room = room.clone();
+            Ok(())
+        })
+        .await
+    }
+
+    /// Sets or removes the limit on whom a group's members can reach.
+    pub async fn set_reach(
+        &self,
+        domain: &str,
+        name: &str,
+        level: Option<ReachLevel>,
+    ) -> Result<(), GroupError> {
+        self.change(domain, |all| {
+            let missing = || GroupError::Missing(name.to_owned());
+            all.groups.get_mut(name).ok_or_else(missing)?.reach = level;
             Ok(())
         })
         .await
@@ -317,6 +353,10 @@ impl Groups {
             if let Some(collection) = self.collection(name).await? {
                 collection.remove(domain).await?;
             }
+        }
+        // The domain may be added again at once, and must not inherit a reach level.
+        if self.cached(domain).is_some() {
+            announce(domain, &self.router()?).await;
         }
         Ok(())
     }
@@ -444,8 +484,7 @@ impl Groups {
             change(&mut all).map(|()| *stored = Some(all))
         };
         collection.update(domain, update).await??;
-        let command = NodeCommand::ReadGroups(domain.to_owned());
-        router.peers().command_all(&command, ANNOUNCE_TIMEOUT).await;
+        announce(domain, &router).await;
         Ok(())
     }
 
@@ -472,6 +511,11 @@ pub fn is_group_name(name: &str) -> bool {
 /// Returns the internal account that owns the groups' items.
 pub fn account() -> BareJid {
     BareJid::new(Some("groups"), cluster::RESERVED_DOMAIN).expect("the constant JID is valid")
+}
+
+async fn announce(domain: &str, router: &Arc<Router>) {
+    let command = NodeCommand::ReadGroups(domain.to_owned());
+    router.peers().command_all(&command, ANNOUNCE_TIMEOUT).await;
 }
 
 fn listed_group<'a>(all: &'a mut DomainGroups, name: &str) -> Result<&'a mut Group, GroupError> {

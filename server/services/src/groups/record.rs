@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use meerkat_config::ReachLevel;
 use meerkat_storage::{AccountNumber, Store, StoreError};
 use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
@@ -32,6 +33,13 @@ pub struct Group {
     pub shown_to: BTreeSet<String>,
     /// The room that the members join.
     pub room: Option<GroupRoom>,
+    /// The limit on whom the members can reach. Never [`ReachLevel::All`].
+    #[serde(
+        default,
+        with = "stored_level",
+        skip_serializing_if = "Option::is_none"
+    )]
+    pub reach: Option<ReachLevel>,
 }
 
 /// The MUC room of a group.
@@ -152,6 +160,23 @@ impl DomainGroups {
         let listed = distinct.into_iter().map(|(own, jid)| count(own, Some(jid)));
         let unlisted = (accounts > memberships.len() as u64).then(|| count(&everyone, None));
         listed.chain(unlisted).max().unwrap_or_default()
+    }
+}
+
+/// Stores a level as its word in the configuration.
+mod stored_level {
+    use meerkat_config::ReachLevel;
+    use serde::de::Error;
+    use serde::{Deserialize, Deserializer, Serialize, Serializer};
+
+    pub fn serialize<S: Serializer>(level: &Option<ReachLevel>, to: S) -> Result<S::Ok, S::Error> {
+        level.map(ReachLevel::as_str).serialize(to)
+    }
+
+    pub fn deserialize<'a, D: Deserializer<'a>>(from: D) -> Result<Option<ReachLevel>, D::Error> {
+        let word = String::deserialize(from)?;
+        let unknown = |()| D::Error::custom(format!("unknown reach level {word}"));
+        word.parse().map(Some).map_err(unknown)
     }
 }
 

@@ -20,10 +20,12 @@ impl Target<'_> {
         self.admin.node.router.store()
     }
 
-    /// Reads the room from the store. Fails if it does not exist.
+    /// Reads the room from the store. Fails if it does not exist, or is out of a user's reach.
     pub async fn stored(&self) -> Result<StoredRoom, Refusal> {
         let stored = StoredRoom::read(self.store(), &self.jid).await?;
-        stored.ok_or_else(|| {
+        let (router, user) = (&self.admin.node.router, self.admin.user.as_ref());
+        let is_visible = user.is_none_or(|user| router.reaches(&user.jid(), &self.jid.jid(), None));
+        stored.filter(|_| is_visible).ok_or_else(|| {
             let why = format!("the room {} does not exist", self.jid);
             Refusal::new(Code::NotFound, why).about(Subject::Room)
         })

@@ -136,9 +136,10 @@ impl Retractions {
         };
         // The stored copy is shared, and a blocked sender must not erase a message that the
         // recipient has reported.
-        if recipient
-            .as_ref()
-            .is_some_and(|recipient| recipient.denies(None, Traffic::Message, from))
+        if routed.is_recipient_hidden
+            || recipient
+                .as_ref()
+                .is_some_and(|recipient| recipient.denies(None, Traffic::Message, from))
         {
             return Ok(Verdict::Pass);
         }

@@ -123,10 +123,10 @@ impl Replica {
         for (_, hook) in &self.router.modules().delivered {
             // MUC Light has no occupants, so the room itself notifies all devices that are not
             // connected.
-            let watched = self
-                .followers
-                .values()
-                .filter(|follower| !(self.view.is_light && follower.is_hibernating()));
+            let watched = self.followers.values().filter(|follower| {
+                !self.view.is_light
+                    || (!follower.is_hibernating() && follower.is_within_reach(&self.router))
+            });
             hook.on_room_delivery(
                 &batch,
                 &mut watched.filter_map(Follower::reader),

@@ -248,8 +248,29 @@ impl Follower {
         taken > 0
     }
 
+    /// Returns whether the room may reach the follower. A MUC Light member stays a member if not.
+    #[inline]
+    pub fn is_within_reach(&self, router: &Router) -> bool {
+        router.reaches(&self.own.address, &self.occupant_session.jid, None)
+    }
+
     /// Offers stanzas in order, and returns how many were accepted.
     fn offer(&self, deliveries: &[Arc<Delivery>], router: &Arc<Router>) -> usize {
+        if self.is_within_reach(router) {
+            return self.offer_within_reach(deliveries, router);
+        }
+        let is_removal = |stanza: &Stanza| {
+            stanza.type_ == Type::Unavailable && stanza.from.as_ref() == Some(&self.own.address)
+        };
+        deliveries
+            .chunks(1)
+            .take_while(|one| {
+                !is_removal(&one[0].stanza) || self.offer_within_reach(one, router) == 1
+            })
+            .count()
+    }
+
+    fn offer_within_reach(&self, deliveries: &[Arc<Delivery>], router: &Arc<Router>) -> usize {
         let Some(session) = &self.session else {
             return self.offer_to_remote_occupant(deliveries, router);
         };

@@ -38,6 +38,9 @@ impl Room {
         let recipient = self
             .occupant_named(to.resource().unwrap_or_default())?
             .clone();
+        self.router
+            .check_reach(&actor.jid, &recipient.newest().0.jid)
+            .await?;
         // In a semi-anonymous room, a refusal would show which moderator blocks the sender.
         if self.record.config.non_anonymous {
             self.check_not_blocked(&actor.jid, &recipient).await?;
@@ -141,6 +144,7 @@ impl Room {
             self.check_not_blocked(&actor.jid, target).await?;
         }
         let session = &target.newest().0.jid;
+        self.router.check_reach(&actor.jid, session).await?;
         Ok(Reply::Relay {
             from: sender.address.clone(),
             to: if has_namespace(ns::VCARD) {

@@ -15,13 +15,23 @@ impl Room {
                 .is_listed()
     }
 
-    /// Removes the occupants that are on a block list, and updates the server's administrators.
+    /// Removes the occupants that are out of reach or on a block list, and updates the server's
+    /// administrators.
     pub(super) fn review_occupants(&mut self) {
         self.reviews = self.rooms.reviews();
         for occupant in self.occupants.values().cloned().collect::<Vec<_>>() {
             let is_owner = self.acting_affiliation(&occupant.account()) == Affiliation::Owner;
             let was_owner = occupant.affiliation == Affiliation::Owner;
-            if was_owner && !is_owner && !self.record.config.password.is_empty() {
+            if !self
+                .router
+                .reaches(&occupant.address, &occupant.account().jid(), None)
+            {
+                let note = PresenceDetails {
+                    reason: Some("the room is no longer reachable".to_owned()),
+                    ..PresenceDetails::with_code(307)
+                };
+                self.remove_sessions(Occupant::clone(&occupant), note);
+            } else if was_owner && !is_owner && !self.record.config.password.is_empty() {
                 // An administrator has joined without a check of the password.
                 let demoted = Occupant {
                     affiliation: self.affiliation_of(&occupant.account()),

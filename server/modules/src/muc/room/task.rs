@@ -33,7 +33,12 @@ pub fn spawn(rooms: Arc<Rooms>, router: Arc<Router>, jid: BareJid) -> Arc<RoomIn
     let room = Room {
         boot: boot_of(router.node(), &router),
         reloads: rooms.reloads(),
-        reviews: rooms.reviews(),
+        // Stored occupants may have joined before a reach level was set.
+        reviews: if router.is_reach_limited() {
+            0
+        } else {
+            rooms.reviews()
+        },
         is_light: rooms.is_light(&jid),
         rooms,
         router,

@@ -342,9 +342,25 @@ impl Listener {
             .sort_by_key(|notice| notice.stamp);
     }
 
+    fn is_reached_by(&self, service: &Jid, router: &Router) -> bool {
+        match &self.recipient {
+            Recipient::Session(session) => {
+                router.reaches(service, &self.jid, session.info.load().as_deref())
+            }
+            Recipient::ContactOf(_) => router.reaches_as_contact(service, &self.jid),
+        }
+    }
+
     /// Offers a notice to the recipient. Returns false if the recipient is full.
     fn offer(&self, notice: &Notice, seen: &mut SeenBySession, router: &Arc<Router>) -> bool {
         let message = &notice.delivery.stanza;
+        // Last items and queued events have not passed the current limits.
+        if router.is_reach_limited()
+            && let Some(service) = &message.from
+            && !self.is_reached_by(service, router)
+        {
+            return true;
+        }
         let session = match &self.recipient {
             Recipient::Session(session) => session,
             Recipient::ContactOf(account)

@@ -91,9 +91,11 @@ impl Pubsub {
     ) -> Result<Audience, StoreError> {
         let gate = node.access_checker(owner, router.store()).await?;
         let subscribers = self.cache.subscribers(node, router).await?;
+        let service = node.at.service.jid();
+        let reaches = |jid: &Jid| router.reaches(&service, jid, owner);
         let subscribers = subscribers
             .iter()
-            .filter(|jid| gate.rights_of(jid, true).may_read())
+            .filter(|jid| gate.rights_of(jid, true).may_read() && reaches(jid))
             .cloned()
             .collect();
         let Some(owner) = owner else {
@@ -107,8 +109,10 @@ impl Pubsub {
             .iter()
             .filter(|contact| contact.subscription.from())
             .map(|contact| &contact.jid);
-        let contacts = contacts
-            .filter(|jid| **jid != owner.jid && gate.rights(&jid.jid(), true, false).may_read());
+        let contacts = contacts.filter(|contact| {
+            let jid = contact.jid();
+            **contact != owner.jid && gate.rights(&jid, true, false).may_read() && reaches(&jid)
+        });
         let except = owner
             .blocked
             .iter()

@@ -1,6 +1,7 @@
 //! Commits a request's changes, and sends its notifications after the reply
 //! (delivery: item-saved-first).
 
+use meerkat_router::reach::Reachability;
 use meerkat_router::retry_later_error;
 use meerkat_storage::pubsub::{NodeChange, PubsubUsage, PubsubWrite, Relation, Removal};
 use meerkat_storage::{StoreError, StoreLimit, Write, WriteResult};
@@ -170,8 +171,14 @@ impl Request {
         }
     }
 
-    /// Returns whether `jid` belongs to a local account that blocks the requester (XEP-0191).
+    /// Returns whether `jid` belongs to a local account that blocks the requester (XEP-0191), or is
+    /// out of reach.
     pub(super) async fn is_blocked_by(&self, jid: &Jid) -> Result<bool, StoreError> {
+        for sender in [&self.from, &self.service.jid()] {
+            if self.router.reachability(sender, jid).await? != Reachability::Reachable {
+                return Ok(true);
+            }
+        }
         if !self.router.is_served(jid.domain()) {
             return Ok(false);
         }

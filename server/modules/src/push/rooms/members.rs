@@ -111,6 +111,7 @@ impl Push {
             let Some(mut notification) = mention
                 .cloned()
                 .or_else(|| round.notifications(&unread, is_denied))
+                .filter(|notification| router.reaches(&notification.from, &jid.jid(), None))
             else {
                 continue;
             };
