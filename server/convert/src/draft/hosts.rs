@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use toml::Value;
 
+use super::reach::REACH_LEVEL;
 use super::{Draft, Entry, Settings};
 use crate::Note;
 use crate::unread::is_listed;
@@ -18,7 +19,7 @@ const MUST_AGREE: &str = "auth.directory auth.ldap.* auth.http.* auth.jwt.* s2s.
 const TAKE_HIGHEST: &str = "limits.* c2s.resume_seconds modules.upload.* modules.muc.occupants";
 
 /// The values of one key, with their domains.
-type HostValues<'a> = Vec<(Option<&'a str>, Value)>;
+pub(super) type HostValues<'a> = Vec<(Option<&'a str>, Value)>;
 
 impl Draft {
     /// Returns an empty draft for the settings of one domain.
@@ -44,6 +45,10 @@ impl Draft {
         }
         restrict_partial_invitations(&mut by_key);
         let mut overrides = BTreeMap::<&str, Entry>::new();
+        let levels = by_key.remove(REACH_LEVEL).unwrap_or_default();
+        for (domain, level) in self.merge_reach(levels, count) {
+            overrides.insert(domain, Entry::default().with(REACH_LEVEL, level));
+        }
         for (key, mut values) in by_key {
             // These services would receive the messages of the other domains too.
             if values.len() < count && is_listed("webhook modules.filter.url", &key) {

@@ -3,6 +3,7 @@
 mod auth;
 mod common;
 mod hosts;
+mod reach;
 mod render;
 mod validate;
 

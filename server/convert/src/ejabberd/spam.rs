@@ -16,8 +16,20 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
             rooms.get("rtbl_node").text().unwrap_or(HASH_NODE),
         );
     }
-    draft.refuse_strangers(host.module("mod_block_strangers"));
+    convert_strangers(host, draft);
     convert_antispam(host, draft);
+}
+
+fn convert_strangers(host: &Host<'_>, draft: &mut Draft) {
+    let module = host.module("mod_block_strangers");
+    let is_off = |option| module.get(option).boolean() == Some(false);
+    if is_off("drop") {
+        draft.note(module, "lost: messages from strangers are not logged");
+    } else if is_off("allow_local_users") {
+        draft.limit_to_contacts(module);
+    } else {
+        draft.refuse_strangers(module);
+    }
 }
 
 fn convert_antispam(host: &Host<'_>, draft: &mut Draft) {

@@ -44,6 +44,7 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
     );
     draft.enable("web_client", false);
     draft.enable("invites", false);
+    draft.isolate_domain(host.module("mod_domain_isolation"));
     convert_options(host, draft);
     convert_archive(host, draft);
     convert_muc(host, draft);

@@ -57,6 +57,19 @@ fn spam_modules_become_lists_and_a_rule_for_strangers() {
 }
 
 #[test]
+fn blocking_local_strangers_limits_accounts_to_contacts() {
+    let module = |options| with(&format!("modules: {{mod_block_strangers: {{{options}}}}}"));
+    let blocking = convert(&module("allow_local_users: false")).unwrap();
+    blocking.assert_sets("modules.reach.level = 'contacts'");
+    let logging = convert(&module("allow_local_users: false, drop: false")).unwrap();
+    assert!(
+        !logging.toml.contains("[modules.reach]"),
+        "{}",
+        logging.toml
+    );
+}
+
+#[test]
 fn json_is_recognized() {
     let result = convert(
         r#"{"loglevel": "info", "hosts": ["a.example"], "listen": [{"module": "ejabberd_c2s", "port": 5222}]}"#,

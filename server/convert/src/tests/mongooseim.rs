@@ -22,6 +22,23 @@ fn with(more: &str) -> String {
 }
 
 #[test]
+fn domain_isolation_becomes_a_reach_level() {
+    let module = "modules.mod_domain_isolation";
+    let all = convert(&with(&format!("[{module}]"))).unwrap();
+    all.assert_sets("modules.reach.level = 'domain'");
+
+    let only = |host| with(&format!("[[host_config]]\n{host}\n{module} = {{}}"));
+    let one = convert(&only("host = 'b.example'")).unwrap();
+    one.assert_sets("domain = [{name = 'b.example', modules.reach.level = 'domain'}]");
+    assert!(!one.toml.contains("[modules.reach]"), "{}", one.toml);
+
+    let typed = only("host_type = 't'").replace("[general]", "[general]\nhost_types = ['t']");
+    let typed = convert(&typed).unwrap();
+    typed.assert_sets("modules.reach.level = 'domain'");
+    typed.assert_notes("applies to all domains");
+}
+
+#[test]
 fn old_defaults_are_written_out() {
     let result = convert(&with(
         "[auth.password]\nhash = ['sha256', 'sha384']\nscram_iterations = 64",
@@ -93,7 +110,7 @@ fn restrictions_without_a_counterpart_are_errors() {
             "[modules.mod_muc]\nhttp_auth_pool = 'rooms'",
             "http_auth_pool",
         ),
-        ("[modules.mod_domain_isolation]", "mod_domain_isolation"),
+        ("[modules.mod_tenant_isolation]", "mod_tenant_isolation"),
         (
             "[modules.mod_muc]\ndefault_room.members_by_default = false",
             "members_by_default: Meerkat cannot",

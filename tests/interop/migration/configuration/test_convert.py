@@ -71,10 +71,10 @@ def test_packaged_configuration_converts(name, tmp_path):
 
 def test_refused_conversion_prints_no_configuration(tmp_path):
     file = tmp_path / "mongooseim.toml"
-    file.write_text("general.default_server_domain = 'example.com'\n[modules.mod_domain_isolation]")
+    file.write_text("general.default_server_domain = 'example.com'\n[modules.mod_tenant_isolation]")
     for done in (run(MEERKATCTL, "config", "convert", file), check(file)):
         assert (done.returncode, done.stdout) == (1, "")
-        assert f"{file}:2: modules.mod_domain_isolation" in done.stderr
+        assert f"{file}:2: modules.mod_tenant_isolation" in done.stderr
     assert json.loads(run(MEERKATCTL, "config", "convert", "--json", file).stdout)["errors"]
 
 
