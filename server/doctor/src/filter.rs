@@ -5,7 +5,7 @@ use std::time::Duration;
 use axum::body::Bytes;
 use axum::http::{Method, Request};
 use meerkat_base::finding::Finding;
-use meerkat_config::{Filter, FilterFallback};
+use meerkat_config::{Filter, FilterCheck, FilterFallback};
 use meerkat_net::http_client::{HttpClient, HttpError};
 
 const CHECK: &str = "message filter";
@@ -20,7 +20,14 @@ pub(super) async fn diagnose(settings: &Filter) -> Option<Finding> {
             "the service at modules.filter.url responds",
         ));
     };
+    let has_other_checks = settings.checks != [FilterCheck::Message];
     let effect = match settings.on_failure {
+        FilterFallback::Allow if has_other_checks => {
+            "all actions in modules.filter.checks are allowed"
+        }
+        FilterFallback::Reject if has_other_checks => {
+            "all actions in modules.filter.checks are rejected"
+        }
         FilterFallback::Allow => "messages are delivered unchecked",
         FilterFallback::Reject => "all messages are rejected",
     };

@@ -1,7 +1,7 @@
 //! Server features beyond routing: one module per XEP, plus the rosters and presence of RFC 6121.
 //!
 //! A module uses hooks, storage traits and the router. It never uses a socket or a backend. Of the
-//! other modules it may use only `muc`, `pubsub`, `push` and the capabilities cache.
+//! other modules it may use only `filter`, `muc`, `pubsub`, `push` and the capabilities cache.
 //!
 //! **Modules are called in the order in which [`install`] adds them.**
 
@@ -282,6 +282,7 @@ pub fn install(parts: &ModuleDependencies) -> Result<ModuleRegistry, Vec<ModuleC
             parts.access.clone(),
             parts.invites.clone(),
             parts.groups.clone(),
+            parts.filter.clone(),
         )),
     );
     add(
@@ -351,6 +352,7 @@ pub fn install(parts: &ModuleDependencies) -> Result<ModuleRegistry, Vec<ModuleC
         Arc::new(subscription::SubscriptionModule {
             live: live(),
             invites,
+            filter: parts.filter.clone(),
             groups: groups(),
             spam: parts.spam.lists.clone(),
         }),

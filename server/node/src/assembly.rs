@@ -293,7 +293,14 @@ impl<'a> Assembly<'a> {
         let invites = Arc::new(Invites::new(router, live.clone(), services.uploads.clone()));
         let groups = Arc::new(Groups::new(router, live.clone()));
         let spam_lists = Arc::new(SpamLists::new(live.clone()));
-        let rooms = Rooms::start(router, live.clone(), occupant_ids, spam_lists.clone());
+        let filter = MessageFilter::new(live).map_err(StartError::Filter)?;
+        let rooms = Rooms::start(
+            router,
+            live.clone(),
+            filter.clone(),
+            occupant_ids,
+            spam_lists.clone(),
+        );
         let pubsub = Pubsub::start(router, live.clone());
         let pep = self.config.modules.pep.enabled.then(|| pubsub.clone());
         let mut turn = None;
@@ -323,7 +330,7 @@ impl<'a> Assembly<'a> {
             devices,
             invites,
             push: wiring::push(router, live).await?,
-            filter: MessageFilter::new(live).map_err(StartError::Filter)?,
+            filter,
             proxy: Arc::new(Proxy::new(live.clone(), self.metrics.clone())),
             config: self.config.clone(),
             live: live.clone(),

@@ -365,8 +365,13 @@ impl Invites {
     }
 
     /// Handles a subscription request with a token (XEP-0379): pre-approves it (RFC 6121
-    /// section 3.4) and sends a request in return.
-    pub async fn approve(&self, request: &Stanza, router: &Arc<Router>) -> Option<()> {
+    /// section 3.4) and sends a request in return, if `may_ask_back` permits that.
+    pub async fn approve(
+        &self,
+        request: &Stanza,
+        may_ask_back: impl Future<Output = bool>,
+        router: &Arc<Router>,
+    ) -> Option<()> {
         let preauth = request.payload.get("preauth", ns::PREAUTH)?;
         let from = request.from.as_ref()?;
         let inviter = request.to.as_ref()?.bare();
@@ -385,8 +390,10 @@ impl Invites {
         if self.change_uses(token, -1).await.ok()? {
             self.subscribe(SubscriptionType::Subscribed, &inviter, &from.bare(), router)
                 .await;
-            self.subscribe(SubscriptionType::Subscribe, &inviter, &from.bare(), router)
-                .await;
+            if may_ask_back.await {
+                self.subscribe(SubscriptionType::Subscribe, &inviter, &from.bare(), router)
+                    .await;
+            }
         }
         Some(())
     }

@@ -163,6 +163,7 @@ const DRIVERS: &[&str] = &[
 
 /// The parts of `modules` that other modules build on.
 const SHARED_MODULES: &[&str] = &[
+    "filter",
     "muc",
     "pubsub",
     "push",

@@ -12,7 +12,8 @@ use std::collections::VecDeque;
 use std::time::Duration;
 
 use tokio::time::Instant;
-use xmpp_core::BareJid;
+
+use super::Requester;
 
 const FAILURES_TO_OPEN: u32 = 5;
 const SENDERS_TO_OPEN: usize = 3;
@@ -23,7 +24,7 @@ const PROBE_INTERVAL: Duration = Duration::from_secs(1);
 pub struct CircuitBreaker {
     consecutive_failures: u32,
     /// The last distinct senders among those failures, at most `SENDERS_TO_OPEN`.
-    failed_senders: VecDeque<BareJid>,
+    failed_senders: VecDeque<Requester>,
     /// `None` while the breaker is closed.
     next_probes: Option<NextProbes>,
 }
@@ -37,7 +38,7 @@ struct NextProbes {
 impl CircuitBreaker {
     /// Returns whether a request that ends by `deadline` may be sent. A probe whose outcome is
     /// never recorded does not block later ones.
-    pub fn admit(&mut self, sender: &BareJid, now: Instant, deadline: Instant) -> bool {
+    pub fn admit(&mut self, sender: &Requester, now: Instant, deadline: Instant) -> bool {
         match self.next_probe(sender) {
             None => true,
             Some(next_probe) if now < *next_probe => false,
@@ -52,7 +53,7 @@ impl CircuitBreaker {
         *self = CircuitBreaker::default();
     }
 
-    pub fn record_failure(&mut self, sender: &BareJid, now: Instant) {
+    pub fn record_failure(&mut self, sender: &Requester, now: Instant) {
         let next = now + PROBE_INTERVAL;
         if let Some(next_probe) = self.next_probe(sender) {
             *next_probe = next;
@@ -78,7 +79,7 @@ impl CircuitBreaker {
         self.next_probes.is_some()
     }
 
-    fn next_probe(&mut self, sender: &BareJid) -> Option<&mut Instant> {
+    fn next_probe(&mut self, sender: &Requester) -> Option<&mut Instant> {
         let probes = self.next_probes.as_mut()?;
         Some(if self.failed_senders.contains(sender) {
             &mut probes.of_failed_senders

@@ -12,16 +12,18 @@ use meerkat_router::Router;
 use meerkat_telemetry::filter::{FilterFailure, FilterMetrics};
 use parking_lot::Mutex;
 use tokio::sync::Semaphore;
-use tokio::time::{Instant, timeout_at};
-use xmpp_core::{BareJid, Jid, Stanza};
+use tokio::time::{Instant, timeout, timeout_at};
 
+use super::Requester;
 use super::breaker::CircuitBreaker;
-use super::content::MessageText;
-use super::protocol::{self, Decision, ResponseError};
+use super::protocol::{self, Response, ResponseError};
+use super::quota::{ExternalQuota, QuotaPermit};
 
 const MAX_RESPONSE_BYTES: usize = 1 << 20;
 /// The minimum time between two logged failures.
 const LOG_INTERVAL: Duration = Duration::from_secs(10);
+/// The maximum time for which an external requester waits for its quota.
+const QUOTA_TIMEOUT: Duration = Duration::from_secs(10);
 
 pub struct FilterClient {
     url: Secret,
@@ -30,7 +32,19 @@ pub struct FilterClient {
     /// One permit for each request that may be in flight.
     requests: Semaphore,
     breaker: Mutex<CircuitBreaker>,
+    /// These keep external requesters from disabling the filter for local accounts.
+    external_quota: ExternalQuota,
+    external_breaker: Mutex<CircuitBreaker>,
     last_logged: Mutex<Option<Instant>>,
+}
+
+/// The reason why there is no decision.
+pub enum NoDecision {
+    /// The service has failed, so `on_failure` applies.
+    Failure,
+    /// External requesters send faster than their quota permits. This is never a reason to allow an
+    /// action, or a flood would pass unchecked.
+    OverQuota,
 }
 
 /// The messages are logged, so they never quote a response, which may echo the user's text.
@@ -48,6 +62,10 @@ enum RequestError {
     Response(#[from] ResponseError),
     #[error("modules.filter.max_requests other requests are in flight")]
     Overload,
+    #[error(
+        "remote senders or unauthenticated clients exceed their part of modules.filter.max_requests"
+    )]
+    OverQuota,
 }
 
 impl FilterClient {
@@ -59,55 +77,71 @@ impl FilterClient {
             timeout,
             requests: Semaphore::new(settings.max_requests as usize),
             breaker: Mutex::default(),
+            external_quota: ExternalQuota::new(settings.max_requests as usize),
+            external_breaker: Mutex::default(),
             last_logged: Mutex::default(),
         })
     }
 
-    /// Returns the service's decision within the timeout, or `None` if there is none.
+    /// Posts `request`, and returns the service's response. The timeout starts once the requester
+    /// is within its quota.
     pub async fn decide(
         &self,
-        message: &Stanza,
-        text: &MessageText,
+        requester: &Requester,
+        request: String,
         settings: &Filter,
         router: &Router,
-    ) -> Option<Decision> {
+    ) -> Result<Response, NoDecision> {
         let metrics = &router.metrics().filter;
+        let report = |error: &RequestError| {
+            metrics.failures.of(error.reason()).add(1);
+            self.log(error, settings);
+        };
+        let queued = Instant::now();
+        let quota = self.acquire_quota(requester).await.inspect_err(report);
+        let _quota = quota.map_err(|_| NoDecision::OverQuota)?;
         let started = Instant::now();
         let deadline = started + self.timeout;
-        // The session has set `from`. A message without it would only bypass the breaker.
-        let sender = message.from.as_ref().map(Jid::bare);
-        if let Some(sender) = &sender
-            && !self.breaker.lock().admit(sender, started, deadline)
+        if !self
+            .breaker_of(requester)
+            .lock()
+            .admit(requester, started, deadline)
         {
             metrics.failures.of(FilterFailure::CircuitOpen).add(1);
-            return None;
+            return Err(NoDecision::Failure);
         }
         let outcome = match timeout_at(deadline, self.requests.acquire()).await {
-            Ok(Ok(_permit)) => timeout_at(deadline, self.request(message, text, settings, router))
+            Ok(Ok(_permit)) => timeout_at(deadline, self.request(request.into(), settings, router))
                 .await
                 .unwrap_or(Err(RequestError::Timeout)),
             _ => Err(RequestError::Overload),
         };
-        metrics.duration.observe_duration(started.elapsed());
-        if let Err(error) = &outcome {
-            metrics.failures.of(error.reason()).add(1);
-            self.log(error, settings);
+        metrics.duration.observe_duration(queued.elapsed());
+        let outcome = outcome.inspect_err(report);
+        self.update_breaker(requester, &outcome, settings, metrics);
+        outcome.map_err(|_| NoDecision::Failure)
+    }
+
+    async fn acquire_quota(
+        &self,
+        requester: &Requester,
+    ) -> Result<Option<QuotaPermit<'_>>, RequestError> {
+        if !requester.is_external() {
+            return Ok(None);
         }
-        if let Some(sender) = &sender {
-            self.update_breaker(sender, &outcome, settings, metrics);
+        match timeout(QUOTA_TIMEOUT, self.external_quota.acquire(requester)).await {
+            Ok(Ok(permit)) => Ok(Some(permit)),
+            _ => Err(RequestError::OverQuota),
         }
-        outcome.ok()
     }
 
     async fn request(
         &self,
-        message: &Stanza,
-        text: &MessageText,
+        body: Bytes,
         settings: &Filter,
         router: &Router,
-    ) -> Result<Decision, RequestError> {
+    ) -> Result<Response, RequestError> {
         let id = random_id();
-        let body = Bytes::from(protocol::request(settings.format, message, text));
         let post = || {
             let mut head = Request::post(self.url.reveal())
                 .header(header::ACCEPT, "application/json")
@@ -128,36 +162,51 @@ impl FilterClient {
         };
         match response {
             Ok((status, _)) if !status.is_success() => Err(RequestError::Status(status)),
-            Ok((_, Ok(body))) => Ok(protocol::decision(settings.format, &body)?),
+            Ok((_, Ok(body))) => Ok(protocol::response(settings.format, &body)?),
             Ok((_, Err(error))) => Err(RequestError::Unreadable(error)),
             Err(HttpError::Timeout(_)) => Err(RequestError::Timeout),
             Err(error) => Err(RequestError::Connection(error)),
         }
     }
 
+    fn breaker_of(&self, requester: &Requester) -> &Mutex<CircuitBreaker> {
+        if requester.is_external() {
+            &self.external_breaker
+        } else {
+            &self.breaker
+        }
+    }
+
     fn update_breaker(
         &self,
-        sender: &BareJid,
-        outcome: &Result<Decision, RequestError>,
+        requester: &Requester,
+        outcome: &Result<Response, RequestError>,
         settings: &Filter,
         metrics: &FilterMetrics,
     ) {
-        let mut breaker = self.breaker.lock();
+        let mut breaker = self.breaker_of(requester).lock();
         let was_open = breaker.is_open();
         match outcome {
             Ok(_) => breaker.record_success(),
-            Err(error) if error.is_outage() => breaker.record_failure(sender, Instant::now()),
+            Err(error) if error.is_outage() => breaker.record_failure(requester, Instant::now()),
             Err(_) => {}
         }
         if breaker.is_open() == was_open {
             return;
         }
-        metrics.circuit_open.set(i64::from(!was_open));
+        let external = requester.is_external();
+        let gauge = if external {
+            &metrics.external_circuit_open
+        } else {
+            &metrics.circuit_open
+        };
+        gauge.set(i64::from(!was_open));
         drop(breaker);
         match outcome {
-            Ok(_) => tracing::info!("message filter available again"),
+            Ok(_) => tracing::info!(external, "message filter available again"),
             Err(error) => tracing::error!(
                 %error,
+                external,
                 on_failure = %settings.on_failure,
                 "message filter unavailable: on_failure applies until a probe succeeds"
             ),
@@ -182,7 +231,7 @@ impl RequestError {
             RequestError::Connection(_) => FilterFailure::Connection,
             RequestError::Status(_) => FilterFailure::Status,
             RequestError::Unreadable(_) | RequestError::Response(_) => FilterFailure::Response,
-            RequestError::Overload => FilterFailure::Overload,
+            RequestError::Overload | RequestError::OverQuota => FilterFailure::Overload,
         }
     }
 
@@ -191,7 +240,7 @@ impl RequestError {
     fn is_outage(&self) -> bool {
         match self {
             RequestError::Status(status) => !matches!(status.as_u16(), 400 | 413 | 422),
-            RequestError::Overload => false,
+            RequestError::Overload | RequestError::OverQuota => false,
             _ => true,
         }
     }

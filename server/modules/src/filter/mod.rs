@@ -1,36 +1,43 @@
-//! The message filter: an HTTP service allows, rejects or rewrites a client's message before any
-//! other module stores or copies it (docs/integrate/message-filter.md).
+//! The message filter: an HTTP service decides on users' messages and other actions before any
+//! module stores or copies them (docs/integrate/message-filter.md).
 //!
-//! The request is awaited in the *sent* hook, on the reader of the sender's session. That keeps the
-//! session's stanzas in order (delivery: sender-order), and delays no other session.
+//! `hooks.rs` checks the stanzas that it can recognize by itself. Rooms, registration and
+//! invitations call `MessageFilter::check_action`.
 
+mod action;
 mod breaker;
 mod client;
 mod content;
+mod hooks;
+mod join_cache;
 mod protocol;
+mod quota;
+mod requester;
 
 use std::sync::Arc;
 
 use arc_swap::ArcSwap;
-use meerkat_config::{Config, FilterFallback, FilterFormat};
+use meerkat_config::{Config, FilterCheck, FilterFallback};
 use meerkat_net::http_client::HttpError;
-use meerkat_router::hooks::registry::{Module, RegistryBuilder};
-use meerkat_router::hooks::{MaybeReady, OnSent, RoutedStanza, Verdict};
 use meerkat_router::{Router, retry_later_error};
 use meerkat_telemetry::filter::FilterAction;
-use xmpp_core::{Kind, Stanza, StanzaError};
+use xmpp_core::{BareJid, Stanza, StanzaError, Type};
 
-use client::FilterClient;
+use action::rejection;
+pub(crate) use action::{CheckedAction, RoomJoin, RoomMembers};
+use client::{FilterClient, NoDecision};
 use content::{MessageText, Replacement};
+use join_cache::JoinCache;
 use protocol::Decision;
+pub(crate) use requester::Requester;
 
-const REJECTED: &str = "the message was rejected by the server's message filter";
 const UNAVAILABLE: &str = "the server's message filter is unavailable; try again later";
 
-/// The module that submits messages to the filter service.
+/// The module that submits messages and other actions to the filter service.
 pub struct MessageFilter {
     live: Arc<ArcSwap<Config>>,
     client: FilterClient,
+    joins: JoinCache,
 }
 
 impl MessageFilter {
@@ -45,67 +52,98 @@ impl MessageFilter {
         Ok(Some(Arc::new(MessageFilter {
             live: live.clone(),
             client: FilterClient::new(url.clone(), settings)?,
+            joins: JoinCache::default(),
         })))
     }
 
-    async fn check(
+    pub(crate) fn is_enabled(&self, check: FilterCheck) -> bool {
+        self.live.load().modules.filter.checks.contains(&check)
+    }
+
+    /// Returns whether a cached decision allows the join.
+    pub(crate) fn has_allowed(&self, requester: &Requester, join: &RoomJoin) -> bool {
+        self.joins.get(requester, join) == Some(Ok(()))
+    }
+
+    /// Returns the error for the user if the action must not proceed. A disabled check allows it.
+    pub(crate) async fn check_action(
         &self,
-        routed: &mut RoutedStanza,
-        text: MessageText,
+        requester: &Requester,
+        action: CheckedAction<'_>,
         router: &Router,
-    ) -> Verdict {
+    ) -> Result<(), StanzaError> {
+        let config = self.live.load_full();
+        let (settings, check) = (&config.modules.filter, action.check());
+        if !settings.checks.contains(&check) {
+            return Ok(());
+        }
+        if let CheckedAction::RoomJoin(join) = &action
+            && let Some(outcome) = self.joins.get(requester, join)
+        {
+            return outcome;
+        }
+        let request = protocol::action_request(&action);
+        let response =
+            match Box::pin(self.client.decide(requester, request, settings, router)).await {
+                Ok(response) => response,
+                Err(cause) => return fallback(cause, settings.on_failure),
+            };
+        let (counted, outcome) = match response.decision {
+            Decision::Allow => (FilterAction::Allow, Ok(())),
+            Decision::Reject(reason) => (FilterAction::Reject, Err(rejection(check, reason))),
+            // The service has objected to the original, so `on_failure` does not apply.
+            Decision::Replace(_) => {
+                tracing::warn!(%check, "rejected an action: the filter can replace only messages");
+                (FilterAction::Reject, Err(rejection(check, None)))
+            }
+        };
+        router.metrics().filter.decisions.of(counted).add(1);
+        if let (CheckedAction::RoomJoin(join), Some(lifetime)) = (&action, response.cache_for) {
+            self.joins.put(requester, join, outcome.clone(), lifetime);
+        }
+        outcome
+    }
+
+    /// Checks a subscription request that the server sends because a user redeems an invitation.
+    pub(crate) async fn allows_subscription(
+        &self,
+        requester: &Requester,
+        from: &BareJid,
+        to: &BareJid,
+        router: &Router,
+    ) -> bool {
+        let request = Stanza::presence(Type::Subscribe)
+            .with_from(from.jid())
+            .with_to(to.jid());
+        let action = CheckedAction::Subscription(&request);
+        self.check_action(requester, action, router).await.is_ok()
+    }
+
+    async fn check_message(
+        &self,
+        check: FilterCheck,
+        requester: &Requester,
+        message: &mut Stanza,
+        text: &MessageText,
+        router: &Router,
+    ) -> Result<(), StanzaError> {
         let config = self.live.load_full();
         let settings = &config.modules.filter;
-        let decision = self
+        let request = protocol::message_request(check, settings.format, message, text);
+        let response = self
             .client
-            .decide(&routed.stanza, &text, settings, router)
+            .decide(requester, request, settings, router)
             .await;
-        // Archives are ordered by ID, and other messages have been saved in the meantime.
-        routed.time = router.now();
-        let (action, verdict) = match decision {
-            Some(Decision::Allow) => (FilterAction::Allow, Verdict::Pass),
-            Some(Decision::Reject(reason)) => (FilterAction::Reject, rejection(reason)),
-            Some(Decision::Replace(replacement)) => {
-                replace(&mut routed.stanza, &replacement, config.limits.stanza_bytes)
+        let (counted, outcome) = match response.map(|response| response.decision) {
+            Ok(Decision::Allow) => (FilterAction::Allow, Ok(())),
+            Ok(Decision::Reject(reason)) => (FilterAction::Reject, Err(rejection(check, reason))),
+            Ok(Decision::Replace(replacement)) => {
+                replace(message, &replacement, config.limits.stanza_bytes)
             }
-            None => return fallback(settings.on_failure),
+            Err(cause) => return fallback(cause, settings.on_failure),
         };
-        router.metrics().filter.decisions.of(action).add(1);
-        verdict
-    }
-}
-
-impl Module for MessageFilter {
-    fn name(&self) -> &'static str {
-        "filter"
-    }
-
-    fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
-        registry.on_sent(self);
-    }
-}
-
-impl OnSent for MessageFilter {
-    fn on_sent<'a>(
-        &'a self,
-        routed: &'a mut RoutedStanza,
-        router: &'a Arc<Router>,
-    ) -> MaybeReady<'a, Verdict> {
-        // The operator's messages are exempt, or a backend would call itself.
-        let is_from_user = routed.session().is_some() || routed.is_from_user_api;
-        if routed.stanza.kind != Kind::Message || !is_from_user {
-            return MaybeReady::Now(Verdict::Pass);
-        }
-        let text = MessageText::of(&routed.stanza);
-        let is_checked = match self.live.load().modules.filter.format {
-            FilterFormat::Meerkat => text.body.is_some() || text.subject.is_some(),
-            FilterFormat::Mongooseim => text.body.is_some(),
-        };
-        if is_checked {
-            MaybeReady::later(self.check(routed, text, router))
-        } else {
-            MaybeReady::Now(Verdict::Pass)
-        }
+        router.metrics().filter.decisions.of(counted).add(1);
+        outcome
     }
 }
 
@@ -115,27 +153,26 @@ fn replace(
     message: &mut Stanza,
     replacement: &Replacement,
     max_bytes: u32,
-) -> (FilterAction, Verdict) {
+) -> (FilterAction, Result<(), StanzaError>) {
     match replacement.apply(&message.payload, max_bytes as usize) {
         Ok(payload) => {
             message.payload = payload;
-            (FilterAction::Replace, Verdict::Pass)
+            (FilterAction::Replace, Ok(()))
         }
         Err(error) => {
             tracing::warn!(%error, "rejected a message: failed to apply the filter's replacement");
-            (FilterAction::Reject, rejection(None))
+            (
+                FilterAction::Reject,
+                Err(rejection(FilterCheck::Message, None)),
+            )
         }
     }
 }
 
-fn rejection(reason: Option<String>) -> Verdict {
-    let reason = reason.unwrap_or_else(|| REJECTED.to_owned());
-    Verdict::Refuse(StanzaError::policy_violation().with_text(reason))
-}
-
-fn fallback(on_failure: FilterFallback) -> Verdict {
-    match on_failure {
-        FilterFallback::Allow => Verdict::Pass,
-        FilterFallback::Reject => Verdict::Refuse(retry_later_error().with_text(UNAVAILABLE)),
+/// The error has a text, because a federation stream would defer and retry the stanza otherwise.
+fn fallback(cause: NoDecision, on_failure: FilterFallback) -> Result<(), StanzaError> {
+    match (cause, on_failure) {
+        (NoDecision::Failure, FilterFallback::Allow) => Ok(()),
+        _ => Err(retry_later_error().with_text(UNAVAILABLE)),
     }
 }

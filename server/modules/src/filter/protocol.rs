@@ -1,19 +1,30 @@
 //! The bodies of requests to the filter service and of its responses, in both formats.
 
-use meerkat_config::FilterFormat;
-use serde_json::{Value, json};
-use xmpp_core::{Jid, Stanza, ns};
+use std::time::Duration;
 
+use meerkat_config::{FilterCheck, FilterFormat};
+use serde_json::{Value, json};
+use xmpp_core::{BareJid, Jid, Stanza, ns};
+
+use super::CheckedAction;
 use super::content::{MessageText, Replacement};
 
 /// The maximum length of the reason that a sender gets for a rejection.
 const REASON_CHARACTERS: usize = 1_024;
+/// A larger `cache_seconds` is reduced to this.
+const MAX_CACHE_SECONDS: f64 = 3_600.0;
 
 /// The operation that MongooseIM's `mod_external_filter` calls.
 const VERIFY_MESSAGE: &str = "mutation verifyMessage($body: String!, $rawData: String!, \
     $externalId: ID!, $recipient: String!, $sender: String!) { verifyMessage(body: $body, \
     rawData: $rawData, externalId: $externalId, recipient: $recipient, sender: $sender) \
     { action } }";
+
+pub struct Response {
+    pub decision: Decision,
+    /// The time for which the decision on a join may be reused.
+    pub cache_for: Option<Duration>,
+}
 
 pub enum Decision {
     Allow,
@@ -40,7 +51,12 @@ pub fn content_type(format: FilterFormat) -> &'static str {
     }
 }
 
-pub fn request(format: FilterFormat, message: &Stanza, text: &MessageText) -> String {
+pub fn message_request(
+    check: FilterCheck,
+    format: FilterFormat,
+    message: &Stanza,
+    text: &MessageText,
+) -> String {
     let from = message.from.as_ref().map_or("", Jid::as_str);
     let to = match &message.to {
         Some(to) => to.as_str(),
@@ -48,11 +64,10 @@ pub fn request(format: FilterFormat, message: &Stanza, text: &MessageText) -> St
         None => message.from.as_ref().map_or("", Jid::bare_str),
     };
     let body = text.body.as_deref().unwrap_or_default();
-    let mut xml = Vec::new();
-    message.write_in(ns::CLIENT, &mut xml);
-    let xml = String::from_utf8_lossy(&xml);
+    let xml = xml_of(message);
     let request = match format {
         FilterFormat::Meerkat => json!({
+            "check": check.as_str(),
             "from": from,
             "to": to,
             "type": message.type_.as_str().unwrap_or("normal"),
@@ -77,14 +92,61 @@ pub fn request(format: FilterFormat, message: &Stanza, text: &MessageText) -> St
     request.to_string()
 }
 
+pub fn action_request(action: &CheckedAction) -> String {
+    let mut request = match action {
+        // RFC 6121 section 3.1.2: subscriptions are between bare JIDs, whatever the stanza names.
+        CheckedAction::Subscription(presence) => json!({
+            "from": presence.from.as_ref().map(Jid::bare_str),
+            "to": presence.to.as_ref().map(Jid::bare_str),
+            "stanza": xml_of(presence),
+        }),
+        CheckedAction::RoomCreate(added) | CheckedAction::RoomInvite(added) => json!({
+            "from": added.from.as_str(),
+            "room": added.room.as_str(),
+            "members": added.members.iter().map(BareJid::as_str).collect::<Vec<_>>(),
+        }),
+        CheckedAction::RoomJoin(join) => json!({
+            "from": join.from.as_str(),
+            "room": join.room.as_str(),
+            "nick": join.nick,
+            "password": join.password,
+        }),
+        CheckedAction::Register {
+            account,
+            address,
+            inviter,
+        } => json!({
+            "account": account.as_str(),
+            "address": address.to_canonical(),
+            "inviter": inviter.map(BareJid::as_str),
+        }),
+    };
+    request["check"] = action.check().as_str().into();
+    request.to_string()
+}
+
+fn xml_of(stanza: &Stanza) -> String {
+    let mut xml = Vec::new();
+    stanza.write_in(ns::CLIENT, &mut xml);
+    String::from_utf8_lossy(&xml).into_owned()
+}
+
 /// Parses a response. Only the action must be well-formed: an error in another field would make
 /// `on_failure` apply, which may deliver a message that the service objects to.
-pub fn decision(format: FilterFormat, response: &[u8]) -> Result<Decision, ResponseError> {
+pub fn response(format: FilterFormat, response: &[u8]) -> Result<Response, ResponseError> {
     let response: Value =
         serde_json::from_slice(response).map_err(|error| ResponseError::Syntax {
             line: error.line(),
             column: error.column(),
         })?;
+    let seconds = response["cache_seconds"].as_f64().filter(|it| *it > 0.0);
+    Ok(Response {
+        decision: decision(format, &response)?,
+        cache_for: seconds.map(|it| Duration::from_secs_f64(it.min(MAX_CACHE_SECONDS))),
+    })
+}
+
+fn decision(format: FilterFormat, response: &Value) -> Result<Decision, ResponseError> {
     let text = |field: &str| response[field].as_str();
     match format {
         FilterFormat::Meerkat => match text("action") {

@@ -171,14 +171,9 @@ impl Rooms {
             }
             return Handled::AfterCommit;
         }
-        let outcome = self
-            .send_request(
-                &room,
-                occupant_session,
-                Action::Stanza(routed.stanza.clone()),
-                router,
-            )
-            .await;
+        let stanza = routed.stanza.clone();
+        let outcome =
+            Box::pin(self.send_checked(&routed, &room, occupant_session, stanza, router)).await;
         router.finish(routed, outcome.err()).await
     }
 
@@ -203,7 +198,6 @@ impl Rooms {
                 .annotate_join(&mut annotated, account, router)
                 .await;
         }
-        let action = Action::Stanza(annotated);
         let outcome = if self.is_light(&room) {
             Err(join_refusal(&room, &self.config.load(), router))
         } else if room.is_domain() {
@@ -221,12 +215,12 @@ impl Rooms {
         } else if matches!(routed.sender, Sender::Server) {
             return self.submit(
                 &room,
-                Request::new(occupant_session, action, router),
+                Request::new(occupant_session, Action::Stanza(annotated), router),
                 Waiter::Discard,
                 router,
             );
         } else {
-            self.send_request(&room, occupant_session.clone(), action, router)
+            self.send_checked(&routed, &room, occupant_session.clone(), annotated, router)
                 .await
         };
         let answer = match (outcome, &stanza.to) {
@@ -286,13 +280,8 @@ impl Rooms {
                 self.ping(stanza, &room, occupant_session, router).await
             }
             Some(_) => {
-                self.send_request(
-                    &room,
-                    occupant_session,
-                    Action::Stanza(stanza.clone()),
-                    router,
-                )
-                .await
+                self.send_checked(&routed, &room, occupant_session, stanza.clone(), router)
+                    .await
             }
         };
         match outcome {

@@ -18,7 +18,7 @@ use xmpp_core::{BareJid, Element, Jid, StanzaError, Type, ns};
 
 use super::occupant::OccupantSession;
 use super::record::{RoomRecord, rooms_of};
-use super::wire::{Action, Outcome, Reply};
+use super::wire::{Outcome, Reply};
 use super::{Rooms, archive_features, store_unavailable};
 
 /// The namespace of MUC Light, and the prefix of the namespaces of its requests.
@@ -92,10 +92,11 @@ impl Rooms {
             (CREATE, Type::Set) => {
                 let room = BareJid::new(Some(&random_id()), service.domain());
                 let room = room.map_err(|_| StanzaError::jid_malformed())?;
-                self.send_request(
+                self.send_checked(
+                    routed,
                     &room,
                     occupant_session,
-                    Action::Stanza(routed.stanza.clone().with_to(room.jid())),
+                    routed.stanza.clone().with_to(room.jid()),
                     router,
                 )
                 .await

@@ -9,6 +9,7 @@
 //! requests and peer messages to those tasks.
 
 pub mod affiliation;
+mod approval;
 pub mod author;
 mod authorship;
 pub(crate) mod blocked;
@@ -66,6 +67,8 @@ use replica::{Event, ReplicaHandle, Waiter};
 use room::Claims;
 use wire::{Action, Outcome, Request, RoomPeerMessage, ToOwner, ToReplica};
 
+use crate::filter::MessageFilter;
+
 /// How long an empty room stays in memory after its last use.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(60);
 /// Maximum number of replicas on one node.
@@ -84,6 +87,7 @@ pub struct Rooms {
     /// Distinguishes MUC rooms from MUC Light rooms.
     service_domains: ServiceDomains,
     occupant_ids: OccupantIds,
+    filter: Option<Arc<MessageFilter>>,
     /// Inboxes of the rooms that this node owns. Here and in `replicas`, messages are enqueued
     /// while the map is locked, so that none is left with a task that has exited.
     owned: Mutex<HashMap<BareJid, Arc<RoomInbox>>>,
@@ -121,6 +125,7 @@ impl Rooms {
     pub fn start(
         router: &Arc<Router>,
         config: Arc<ArcSwap<Config>>,
+        filter: Option<Arc<MessageFilter>>,
         occupant_ids: OccupantIds,
         spam: Arc<SpamLists>,
     ) -> Arc<Rooms> {
@@ -130,6 +135,7 @@ impl Rooms {
             service_domains,
             config,
             occupant_ids,
+            filter,
             owned: Mutex::default(),
             replicas: Mutex::default(),
             followed: Mutex::default(),

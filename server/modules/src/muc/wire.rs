@@ -2,6 +2,7 @@
 //! identifies fields and variants by position. Any change here, or in a type used here, requires a
 //! new wire version (`cluster/src/wire.rs`).
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use meerkat_base::time::Millis;
@@ -9,7 +10,7 @@ use meerkat_router::Router;
 use meerkat_storage::idempotency::NewKey;
 use meerkat_storage::{AccountNumber, Fence, MessageId};
 use serde::{Deserialize, Serialize};
-use xmpp_core::{Element, Jid, Kind, Stanza, StanzaError, Type};
+use xmpp_core::{BareJid, Element, Jid, Kind, Stanza, StanzaError, Type};
 
 use super::link::{EstimateSize, Slice, Token};
 use super::log::{Mark, Message, RequestId};
@@ -183,6 +184,19 @@ pub enum Action {
     Load,
     /// The last node is shutting down.
     Shutdown,
+    /// A stanza that the room executes only if it has none of these effects. Requires cluster
+    /// version 6.
+    Unapproved(Box<(Stanza, Effects)>),
+}
+
+/// The effects of a stanza that need the filter's approval (`approval.rs`).
+#[derive(Clone, Default, Serialize, Deserialize)]
+pub struct Effects {
+    pub creates: bool,
+    /// A session that is not in the room joins it, or gets its content in another way.
+    pub enters: bool,
+    /// The users who are invited or become members.
+    pub invites: BTreeSet<BareJid>,
 }
 
 pub type Outcome = Result<Reply, StanzaError>;
@@ -205,6 +219,14 @@ pub enum Reply {
         to: Jid,
     },
     Resumed(#[serde(with = "shared")] Arc<Occupant>),
+    /// The reply to [`Action::Unapproved`] if its stanza would have these effects.
+    NeedsApproval(Effects),
+}
+
+impl Effects {
+    pub fn is_empty(&self) -> bool {
+        !self.creates && !self.enters && self.invites.is_empty()
+    }
 }
 
 impl Request {
@@ -232,8 +254,10 @@ impl Request {
     /// Returns whether a temporary error could cause the sender to repeat an action that was
     /// already executed (delivery: unanswered-commit). Presence and queries are idempotent.
     pub fn may_have_taken_effect(&self) -> bool {
-        let (Action::Stanza(stanza) | Action::Command(stanza)) = &self.action else {
-            return false;
+        let stanza = match &self.action {
+            Action::Stanza(stanza) | Action::Command(stanza) => stanza,
+            Action::Unapproved(unapproved) => &unapproved.0,
+            _ => return false,
         };
         self.is_retry && (stanza.kind == Kind::Message || stanza.type_ == Type::Set)
     }
@@ -284,8 +308,15 @@ impl EstimateSize for Request {
     fn bytes(&self) -> usize {
         match &self.action {
             Action::Stanza(stanza) | Action::Command(stanza) => stanza.bytes(),
+            Action::Unapproved(unapproved) => unapproved.0.bytes() + unapproved.1.bytes(),
             _ => HEADER_BYTES,
         }
+    }
+}
+
+impl EstimateSize for Effects {
+    fn bytes(&self) -> usize {
+        self.invites.iter().map(|jid| jid.as_str().len()).sum()
     }
 }
 
@@ -324,6 +355,7 @@ impl EstimateSize for Entry {
             }
             Entry::Decided(outcome) => match &**outcome {
                 Ok(Reply::Element(element)) => element.to_xml().len(),
+                Ok(Reply::NeedsApproval(effects)) => HEADER_BYTES + effects.bytes(),
                 _ => HEADER_BYTES,
             },
             Entry::State(state) => state.subject.bytes(),

@@ -1,5 +1,6 @@
 //! Registration with an invitation token (XEP-0445).
 
+use std::net::IpAddr;
 use std::sync::Arc;
 
 use meerkat_base::task::Task;
@@ -11,7 +12,8 @@ use meerkat_storage::invites::Invite;
 use meerkat_storage::subscription::SubscriptionType;
 use xmpp_core::{BareJid, StanzaError};
 
-use super::{Register, refusal};
+use super::{Register, network, refusal};
+use crate::filter::{MessageFilter, Requester};
 
 impl Register {
     /// Validates an invitation token. Its expiry is checked only here.
@@ -45,6 +47,7 @@ impl Register {
         jid: &BareJid,
         password: &str,
         (token, invite): &(String, Invite),
+        address: IpAddr,
         router: &Arc<Router>,
     ) -> Result<(), StanzaError> {
         if let Some(name) = invite.username.as_ref().filter(|_| !invite.reserves(jid)) {
@@ -57,6 +60,9 @@ impl Register {
         if !current.is_some_and(|invite| invite.registers) {
             return Err(StanzaError::not_allowed().with_text("the invitation is no longer valid"));
         }
+        self.check_with_filter(jid, address, invite.inviter.as_ref(), router)
+            .await?;
+        let filter = self.filter.clone();
         let is_assigned = invite.reserves(jid) && is_from_operator(invite, &self.live.load());
         let invites = self.invites.clone();
         let directory = self.directory.clone();
@@ -84,7 +90,12 @@ impl Register {
             }
             // The groups come first, because they can limit the account's reach.
             join_groups(&own, &invite, &groups, &router).await;
-            befriend_inviter(&own, &invite, &invites, &router).await;
+            if let Some(inviter) = invite.inviter.as_ref().filter(|_| invite.subscribes)
+                && router.reaches(&inviter.jid(), &own.jid(), None)
+            {
+                befriend_inviter(&own, inviter, address, filter.as_deref(), &invites, &router)
+                    .await;
+            }
             Ok(())
         });
         created
@@ -93,15 +104,36 @@ impl Register {
     }
 }
 
-async fn befriend_inviter(jid: &BareJid, invite: &Invite, invites: &Invites, router: &Arc<Router>) {
-    if let Some(inviter) = invite.inviter.as_ref().filter(|_| invite.subscribes)
-        && router.reaches(&inviter.jid(), &jid.jid(), None)
-    {
-        // Pre-approve both directions, so that neither user is prompted.
-        for verb in [SubscriptionType::Subscribed, SubscriptionType::Subscribe] {
-            invites.subscribe(verb, inviter, jid, router).await;
-            invites.subscribe(verb, jid, inviter, router).await;
+/// Subscribes the new account and its inviter to each other, in each direction that the filter
+/// allows.
+async fn befriend_inviter(
+    jid: &BareJid,
+    inviter: &BareJid,
+    address: IpAddr,
+    filter: Option<&MessageFilter>,
+    invites: &Invites,
+    router: &Arc<Router>,
+) {
+    let requester = Requester::Network(network(address));
+    let mut requests = Vec::new();
+    for (from, to) in [(inviter, jid), (jid, inviter)] {
+        if let Some(filter) = filter
+            && !filter
+                .allows_subscription(&requester, from, to, router)
+                .await
+        {
+            continue;
         }
+        // The pre-approval spares the user a prompt.
+        invites
+            .subscribe(SubscriptionType::Subscribed, to, from, router)
+            .await;
+        requests.push((from, to));
+    }
+    for (from, to) in requests {
+        invites
+            .subscribe(SubscriptionType::Subscribe, from, to, router)
+            .await;
     }
 }
 

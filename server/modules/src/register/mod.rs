@@ -30,6 +30,8 @@ use meerkat_telemetry::limit::LimitKind;
 use parking_lot::Mutex;
 use xmpp_core::{BareJid, Condition, Element, ErrorType, Jid, Stanza, StanzaError, Type, ns};
 
+use crate::filter::{CheckedAction, MessageFilter, Requester};
+
 /// Number of IP addresses whose registrations are counted. The least recently used is evicted.
 const ADDRESSES: NonZeroUsize = NonZeroUsize::new(65_536).expect("not zero");
 /// Attempts that an IP address gets for each account that it may create. A rejected name reveals
@@ -42,6 +44,7 @@ pub struct Register {
     access: Arc<Access>,
     invites: Arc<Invites>,
     groups: Arc<Groups>,
+    filter: Option<Arc<MessageFilter>>,
     /// A synchronous lock: nothing is awaited under it.
     counts: Mutex<LruCache<IpAddr, RegistrationCount, RandomState>>,
 }
@@ -70,6 +73,7 @@ impl Register {
         access: Arc<Access>,
         invites: Arc<Invites>,
         groups: Arc<Groups>,
+        filter: Option<Arc<MessageFilter>>,
     ) -> Register {
         let counts = Mutex::new(LruCache::with_hasher(ADDRESSES, RandomState::new()));
         Register {
@@ -78,6 +82,7 @@ impl Register {
             access,
             invites,
             groups,
+            filter,
             counts,
         }
     }
@@ -178,7 +183,7 @@ impl Register {
         }
         match invitation {
             Some(invitation) => {
-                self.create_invited(&jid, &password, invitation, router)
+                self.create_invited(&jid, &password, invitation, registrant.address, router)
                     .await?
             }
             None => {
@@ -215,12 +220,32 @@ impl Register {
                 .limit_reached(LimitKind::RegistrationsPerAddress);
             return Err(error);
         }
-        let created = self.directory.register(jid, password).await;
-        if let Err(error) = created {
-            self.release_quota(address);
-            return Err(refusal(&error));
-        }
-        Ok(())
+        let created = async {
+            self.check_with_filter(jid, address, None, router).await?;
+            let created = self.directory.register(jid, password).await;
+            created.map_err(|error| refusal(&error))
+        };
+        created.await.inspect_err(|_| self.release_quota(address))
+    }
+
+    async fn check_with_filter(
+        &self,
+        account: &BareJid,
+        address: IpAddr,
+        inviter: Option<&BareJid>,
+        router: &Router,
+    ) -> Result<(), StanzaError> {
+        let Some(filter) = &self.filter else {
+            return Ok(());
+        };
+        let action = CheckedAction::Register {
+            account,
+            address,
+            inviter,
+        };
+        filter
+            .check_action(&Requester::Network(network(address)), action, router)
+            .await
     }
 
     /// Counts an attempt. The quota is reserved before the account is created, so that concurrent

@@ -19,6 +19,8 @@ use meerkat_storage::{RosterLimits, StoreError, Write};
 use meerkat_telemetry::limit::LimitKind;
 use xmpp_core::{BareJid, Element, Kind, Stanza, StanzaError, Type, ns};
 
+use crate::filter::{MessageFilter, Requester};
+
 /// Size limit for a subscription request, which is stored until it is answered (section 3.1.3,
 /// security warning).
 const REQUEST_MAX_BYTES: usize = 16 * 1024;
@@ -26,6 +28,7 @@ const REQUEST_MAX_BYTES: usize = 16 * 1024;
 pub struct SubscriptionModule {
     pub live: Arc<ArcSwap<Config>>,
     pub invites: Option<Arc<Invites>>,
+    pub filter: Option<Arc<MessageFilter>>,
     pub groups: Arc<Groups>,
     pub spam: Arc<SpamLists>,
 }
@@ -171,7 +174,16 @@ impl SubscriptionModule {
             .as_ref()
             .filter(|_| verb == SubscriptionType::Subscribe && to_is_local)
         {
-            Box::pin(invites.approve(stanza, router)).await;
+            let may_ask_back = async {
+                let Some((filter, requester)) = self.filter.as_ref().zip(Requester::of(routed))
+                else {
+                    return true;
+                };
+                filter
+                    .allows_subscription(&requester, &recipient, &sender, router)
+                    .await
+            };
+            Box::pin(invites.approve(stanza, may_ask_back, router)).await;
         }
         let write = Write::Subscribe {
             from_is_local: router.is_served(sender.domain()),

@@ -156,7 +156,8 @@ impl TestServer {
         let groups = Arc::new(Groups::new(&router, live.clone()));
         let occupant_ids = crate::muc::OccupantIds::new(&[7; 32]);
         let lists = Arc::new(SpamLists::new(live.clone()));
-        let rooms = crate::muc::Rooms::start(&router, live.clone(), occupant_ids, lists.clone());
+        let rooms =
+            crate::muc::Rooms::start(&router, live.clone(), None, occupant_ids, lists.clone());
         let parts = ModuleDependencies {
             group_sync: crate::groups::GroupSync::start(
                 &router,

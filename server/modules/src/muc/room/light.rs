@@ -18,7 +18,7 @@ use crate::muc::store_unavailable;
 use crate::muc::wire::{Action, Direct, Entry, Outcome, Reply, Request};
 
 const CONFIGURATION: &str = "urn:xmpp:muclight:0#configuration";
-const AFFILIATIONS: &str = "urn:xmpp:muclight:0#affiliations";
+pub const AFFILIATIONS: &str = "urn:xmpp:muclight:0#affiliations";
 const INFO: &str = "urn:xmpp:muclight:0#info";
 const DESTROY: &str = "urn:xmpp:muclight:0#destroy";
 

@@ -7,6 +7,7 @@
 
 mod access;
 mod admin;
+mod approval;
 mod avatar;
 mod configure;
 mod corrections;
@@ -66,6 +67,7 @@ use super::{RoomInbox, Rooms, nick, temporary_error};
 pub use avatar::{photo_hashes, vcard_item};
 use duplicates::RecentMessagesBySender;
 use invite::SentInvitation;
+pub use light::AFFILIATIONS;
 use replicas::AttachedReplica;
 pub use stored::Claims;
 use targets::UnconfirmedMessages;
@@ -191,6 +193,9 @@ impl Room {
                     log.record(action, outcome.as_ref().err().map(|error| error.condition));
                 }
                 return outcome;
+            }
+            Action::Unapproved(unapproved) => {
+                return Ok(Reply::NeedsApproval(unapproved.1.clone()));
             }
             Action::Resume => return self.resume(from),
             Action::Create => self.create_for_operator(&from.jid.bare()).await?,
@@ -500,7 +505,7 @@ impl Actor {
 
 /// Finds a child by its local name only, because XML libraries write `xmlns=''` on children that
 /// were created without a namespace.
-fn child_named<'a>(parent: &'a Element, name: &str) -> Option<&'a Element> {
+pub fn child_named<'a>(parent: &'a Element, name: &str) -> Option<&'a Element> {
     parent
         .find(name, parent.ns())
         .or_else(|| parent.elements().find(|child| child.name() == name))

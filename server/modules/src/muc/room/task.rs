@@ -224,7 +224,8 @@ impl Room {
         if plain > 0 {
             let batch = self.requests.drain(..plain).collect();
             Box::pin(self.post_batch(batch)).await;
-        } else if let Some((origin, request)) = self.requests.pop_front() {
+        } else if let Some((origin, mut request)) = self.requests.pop_front() {
+            self.narrow_unapproved(&mut request);
             self.requester = events::requester(&request, &self.jid);
             let outcome = Box::pin(self.decide(&request)).await;
             self.requester = None;

@@ -159,6 +159,7 @@ async function submit(invitation) {
 
 /** @type {(failure: Failure) => [field: string, message: string]} */
 function explain({ step, condition, text: reason }) {
+  if (condition === "rejected") return ["form", reason];
   if (condition === "conflict") return ["username", text("usernameTaken")];
   if (condition === "not-acceptable" && step === "account") {
     return /^(the|a) password/.test(reason) ? ["password", text("passwordInvalid")] : ["username", text("usernameInvalid")];
@@ -182,7 +183,9 @@ function register({ websocket, domain }, username, password) {
     socket.onmessage = ({ data }) => {
       const answer = new DOMParser().parseFromString(data, "text/xml");
       const [error, step] = [answer.querySelector("error"), answer.documentElement.id];
-      if (error) resolve({ step, condition: error.firstElementChild?.localName ?? "", text: error.textContent ?? "" });
+      // The message filter adds its own condition, and its text is meant for the user.
+      const condition = error?.querySelector("rejected") ?? error?.firstElementChild;
+      if (error) resolve({ step, condition: condition?.localName ?? "", text: error.textContent ?? "" });
       else if (step === "account") resolve(null);
       else if (step === "token") {
         const fields = `<username>${escape(username)}</username><password>${escape(password)}</password>`;
