@@ -114,8 +114,10 @@ pub(super) async fn create(admin: &Admin, arguments: CreateRoom) -> Result<Creat
     let requests = setup_requests(&room, owner.as_ref(), &members, arguments)?;
     provision(admin, &members).await?;
     let creator = owner.as_ref().unwrap_or(&room.jid);
-    let created = node.rooms.create(&room.jid, creator, &node.router).await;
-    created.map_err(|error| Refusal::from_service(error).about(Subject::Room))?;
+    if !room.is_from_interrupted_attempt(owner.as_ref()).await? {
+        let created = node.rooms.create(&room.jid, creator, &node.router).await;
+        created.map_err(|error| Refusal::from_service(error).about(Subject::Room))?;
+    }
     for request in requests {
         room.request(None, request).await.map_err(setup_failed)?;
     }

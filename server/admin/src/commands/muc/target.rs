@@ -1,6 +1,6 @@
 //! Sends the stanzas of an operator's command to a room, and reads the room's responses.
 
-use meerkat_modules::muc::affiliation::Role;
+use meerkat_modules::muc::affiliation::{Affiliation, Role};
 use meerkat_modules::muc::operator::StoredRoom;
 use meerkat_storage::Store;
 use xmpp_core::{BareJid, Condition, Element, Jid, Stanza, StanzaError, Type, ns};
@@ -29,6 +29,25 @@ impl Target<'_> {
             let why = format!("the room {} does not exist", self.jid);
             Refusal::new(Code::NotFound, why).about(Subject::Room)
         })
+    }
+
+    /// Returns whether an earlier attempt of the command has created the room for this owner.
+    pub async fn is_from_interrupted_attempt(
+        &self,
+        owner: Option<&BareJid>,
+    ) -> Result<bool, Refusal> {
+        if !self
+            .admin
+            .was_created_by_interrupted_attempt(&self.jid)
+            .await?
+        {
+            return Ok(false);
+        }
+        let Some(owner) = owner else {
+            return Ok(true);
+        };
+        let stored = self.stored().await?;
+        Ok(stored.affiliation_of(self.store(), owner).await? == Affiliation::Owner)
     }
 
     /// Sends a stanza with owner privileges, from the room itself by default. Returns the payload

@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use meerkat_base::random::random_id;
 use meerkat_modules::muc::management::{MemberOutcome, check_field_name};
 use serde::{Deserialize, Serialize};
 use xmpp_core::{BareJid, Element};
@@ -150,7 +149,7 @@ pub(super) async fn create(
     let owner = provision_user(admin, &arguments.owner).await?;
     let service = args::domain(&arguments.muc_domain)?;
     check_service(admin, &service)?;
-    let id = arguments.id.unwrap_or_else(random_id);
+    let id = arguments.id.unwrap_or_else(|| admin.generated_name());
     let jid = BareJid::new(Some(&id), &service).map_err(|error| {
         let why = format!("{id:?} is not a valid room ID: {error}");
         Refusal::new(Code::BadAddress, why)
@@ -175,8 +174,11 @@ pub(super) async fn create(
     let request = set_request(&namespace, [configuration, occupants]);
     let room = match room.request(Some(owner.jid.jid()), request).await {
         Ok(_) => details(&room).await?,
-        Err(refusal) if refusal.code == Code::Exists => return Err(refusal.about(Subject::Room)),
-        Err(refusal) => return Err(refusal),
+        Err(refusal) if refusal.code != Code::Exists => return Err(refusal),
+        Err(_) if room.is_from_interrupted_attempt(Some(&owner.jid)).await? => {
+            details(&room).await?
+        }
+        Err(refusal) => return Err(refusal.about(Subject::Room)),
     };
     let mut results = Vec::new();
     for (text, jid) in arguments.members.into_iter().zip(&members) {
