@@ -24,6 +24,7 @@ pub(crate) mod result_schemas;
 mod rights;
 pub mod rule;
 pub mod socket;
+mod token_uses;
 mod tokens;
 mod user_limits;
 mod user_rules;
@@ -46,6 +47,7 @@ pub use idempotency::IdempotencyKey;
 use idempotency::{Attempt, RunningKeys};
 pub use login::HttpLogin;
 pub use refusal::{Code, Refusal, Subject};
+use token_uses::TokenUses;
 use tokens::TokenCache;
 use user_limits::UserLimits;
 
@@ -60,6 +62,7 @@ pub struct Admin {
     audit: Arc<AuditLog>,
     /// The API tokens that were used recently.
     pub tokens: Arc<TokenCache>,
+    token_uses: Arc<TokenUses>,
     user_limits: Arc<UserLimits>,
     running_keys: Arc<RunningKeys>,
     /// The current command's use of its idempotency key. Only [`Admin::run`] sets it.
@@ -100,10 +103,14 @@ impl Admin {
         let audit = Arc::new(AuditLog::new(node.router.shared_store()));
         let writer = audit.clone().write_continuously();
         Task::job("audit log").spawn(writer);
+        let token_uses = Arc::new(TokenUses::default());
+        let store = node.router.shared_store();
+        Task::job("token uses").spawn(token_uses.clone().write_continuously(store));
         let admin = Arc::new(Admin {
             node,
             audit,
             tokens: Arc::default(),
+            token_uses,
             user_limits: Arc::default(),
             running_keys: Arc::default(),
             attempt: None,
@@ -129,9 +136,11 @@ impl Admin {
         admin
     }
 
-    /// Stores the queued audit records. Call it before the node stops and closes its store.
+    /// Stores the queued audit records and token uses. Call it before the node closes its store.
     pub async fn stop(&self) {
+        let uses = self.token_uses.flush(self.node.router.store());
+        let flush = futures_util::future::join(self.audit.flush(), Box::pin(uses));
         // The records are in the server's log in any case.
-        let _ = tokio::time::timeout(AUDIT_FLUSH_TIMEOUT, self.audit.flush()).await;
+        let _ = tokio::time::timeout(AUDIT_FLUSH_TIMEOUT, flush).await;
     }
 }

@@ -42,9 +42,11 @@ impl Admin {
             }
             Some(HttpLogin::Token(hash)) => {
                 let found = self.tokens.find(router.store(), hash).await?;
-                found.is_some_and(|named| {
-                    !named.1.has_expired(router.now()) && named.1.domains == caller.domains
-                })
+                let now = router.now();
+                found
+                    .filter(|named| !named.1.has_expired(now) && named.1.domains == caller.domains)
+                    .inspect(|named| self.token_uses.record(named, now))
+                    .is_some()
             }
             Some(HttpLogin::User(name, password)) => {
                 let config = self.node.config();

@@ -1,5 +1,6 @@
 //! Checks a caller's rights against the rule of a parsed command. No front end does this itself.
 
+use meerkat_storage::invites::Invite;
 use xmpp_core::{BareJid, Jid};
 
 use super::commands::args;
@@ -159,6 +160,29 @@ impl Admin {
     /// deletes from all accounts of a domain calls this, because its arguments name none of them.
     pub(super) fn is_protected(&self, account: &BareJid) -> bool {
         self.is_restricted && self.node.config().general.admins.contains(account)
+    }
+
+    /// Fails if the current command may not return a link for a stored invitation, whose accounts
+    /// its arguments do not name.
+    pub(super) async fn authorize_link(&self, invite: &Invite) -> Result<(), Refusal> {
+        if !self.is_restricted {
+            return Ok(());
+        }
+        let invitee = invite
+            .username
+            .as_ref()
+            .map(|name| args::address(&format!("{name}@{}", invite.domain)));
+        let invitee = invitee.transpose()?.map(|jid| jid.bare());
+        let contact = invite.inviter.as_ref().filter(|_| invite.subscribes);
+        let protected_account = invitee
+            .iter()
+            .chain(contact)
+            .find(|jid| self.is_protected(jid));
+        match protected_account {
+            Some(account) => protected(account),
+            None if invitee.is_none() => self.check_admins_exist(&invite.domain).await,
+            None => Ok(()),
+        }
     }
 
     /// An invitee who may choose any name could register a missing account of `general.admins`.

@@ -6,6 +6,7 @@ use std::time::Duration;
 use cluster::{NodeId, SessionId};
 use meerkat_base::future::Fut;
 use meerkat_router::peers::{CommandHandler, NodeCommand};
+use meerkat_telemetry::logging::recent;
 use serde::de::DeserializeOwned;
 use serde_json::json;
 
@@ -38,6 +39,7 @@ impl CommandHandler for Node {
                 NodeCommand::ReportRelay => json!(self.turn.as_ref().map(|turn| turn.report())),
                 NodeCommand::ReadCertificates => json!(self.acme.load().await.is_ok()),
                 NodeCommand::ReportCounters => json!(self.counters()),
+                NodeCommand::ReadLog(query) => json!(recent::read(&query)),
                 NodeCommand::FindStatus { sessions, status } => {
                     json!(self.router.peers().sessions_with_status(&sessions, &status))
                 }

@@ -29,6 +29,9 @@ pub struct StoredToken {
     pub created: Millis,
     /// The time from which the token is no longer valid.
     pub expires: Option<Millis>,
+    /// The time of the last recorded command.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_used: Option<Millis>,
 }
 
 impl StoredToken {
@@ -65,6 +68,24 @@ pub async fn update<R>(
 ) -> Result<R, StoreError> {
     let owner = router.reserved_account(&account()).await?;
     collection(router.store(), owner).update(name, change).await
+}
+
+/// Stores the time of a token's use, unless the token was revoked or replaced since.
+pub async fn record_use(
+    store: &dyn Store,
+    name: &str,
+    hash: &str,
+    time: Millis,
+) -> Result<(), StoreError> {
+    let Some(owner) = store.account(&account()).await? else {
+        return Ok(());
+    };
+    let record = |stored: &mut Option<StoredToken>| {
+        if let Some(token) = stored.as_mut().filter(|token| token.hash == hash) {
+            token.last_used = token.last_used.max(Some(time));
+        }
+    };
+    collection(store, owner.number).update(name, record).await
 }
 
 /// Removes a domain from all tokens, and deletes those that have no other domain.

@@ -39,6 +39,8 @@ pub struct Invites {
 
 /// The links of a new invitation.
 pub struct InviteLink {
+    /// The invitation's ID, which is not secret.
+    pub id: String,
     /// The `xmpp:` URI.
     pub uri: String,
     /// The URL of the landing page, or `None` if there is no HTTP listener.
@@ -127,6 +129,21 @@ impl Invites {
         self.insert(link, &router).await
     }
 
+    /// Moves an open invitation to a new token. Returns `None` if it no longer exists.
+    pub async fn replace(&self, id: &str) -> Result<Option<InviteLink>, StanzaError> {
+        let failed = |error: StoreError| stanza_error(&error);
+        let router = self.router().map_err(failed)?;
+        let Some(all) = self.collection().await.map_err(failed)? else {
+            return Ok(None);
+        };
+        // The old token ends first, so that neither a crash nor a race doubles the remaining uses.
+        let take = |stored: &mut Option<Invite>| stored.take_if(|it| it.is_open(router.now()));
+        match all.update(id, take).await.map_err(failed)? {
+            Some(invite) => self.insert(invite, &router).await.map(Some),
+            None => Ok(None),
+        }
+    }
+
     async fn salts_of(&self, jid: &BareJid) -> Result<Vec<String>, StoreError> {
         let secrets = self.store.secrets(jid).await?;
         let all = secrets.iter().flat_map(|secrets| &secrets.by_hash);
@@ -161,7 +178,7 @@ impl Invites {
         router: &Arc<Router>,
     ) -> Result<InviteLink, StanzaError> {
         let failed = |error: StoreError| stanza_error(&error);
-        if let Some(inviter) = &invite.inviter {
+        if let (Some(inviter), None) = (&invite.inviter, invite.inviter_number) {
             let inviter = self.store.account(inviter).await.map_err(failed)?;
             invite.inviter_number = inviter.map(|inviter| inviter.number);
         }
@@ -183,6 +200,7 @@ impl Invites {
         }
         let page = self.page_url(&invite.domain, &token);
         Ok(InviteLink {
+            id: id_of(&token),
             uri: invite.uri(&token),
             page,
             expires: invite.expires,
@@ -263,10 +281,15 @@ impl Invites {
     /// Like [`Invites::find`], for a token that was accepted earlier on the same stream. The
     /// invitation may have expired (XEP-0445 section 4) or have been used up since.
     pub async fn find_presented(&self, token: &str) -> Result<Option<Invite>, StoreError> {
+        self.find_by_id(&id_of(token)).await
+    }
+
+    /// Like [`Invites::find_presented`], by the invitation's ID.
+    pub async fn find_by_id(&self, id: &str) -> Result<Option<Invite>, StoreError> {
         let (Some(all), router) = (self.collection().await?, self.router()?) else {
             return Ok(None);
         };
-        let invite = all.read::<Invite>(&id_of(token)).await?;
+        let invite = all.read::<Invite>(id).await?;
         let Some(mut invite) = invite.filter(|invite| router.is_served(&invite.domain)) else {
             return Ok(None);
         };

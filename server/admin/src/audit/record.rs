@@ -4,6 +4,7 @@ use std::net::IpAddr;
 use std::sync::Weak;
 
 use meerkat_router::hooks::audit::{Audit, AuditedAction};
+use meerkat_telemetry::logging::recent::AUDIT_TARGET;
 use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
 use xmpp_core::{Condition, Jid, Kind, Stanza};
@@ -45,7 +46,7 @@ impl AuditRecord {
     fn log(&self) {
         // Log collectors select audit records by this documented target.
         tracing::info!(
-            target: "server::admin::audit::record",
+            target: AUDIT_TARGET,
             command = %self.command,
             caller = self.caller,
             interface = %self.interface,

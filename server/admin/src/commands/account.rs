@@ -39,6 +39,8 @@ pub enum AccountCommand {
     ListUserDetails(ListUsers),
     /// Show an account's creation time, ban, number of sessions and last logout
     GetUserDetails(User),
+    /// List the MUC and MUC Light rooms in which an account has an affiliation
+    ListRooms(super::page::AccountPage),
     /// Count the accounts of a domain
     CountUsers(DomainArgs),
     /// List the accounts of a domain that have a session, sorted by JID
@@ -82,6 +84,7 @@ pub(super) const RULES: &[Rule] = &[
     Rule::manage("account/listUsers", Read, &[Scope("domain")]),
     Rule::manage("account/listUserDetails", Read, &[Scope("domain")]),
     Rule::manage("account/getUserDetails", Read, &[Account("user")]),
+    Rule::manage("account/listRooms", Read, &[Account("user")]),
     Rule::monitor("account/countUsers", &[Scope("domain")]),
     Rule::manage("account/listOnlineUsers", Read, &[Scope("domain")]),
     Rule::monitor("account/countOnlineUsers", &[Scope("domain")]),
@@ -171,6 +174,14 @@ pub struct ListUsers {
     #[arg(long)]
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub prefix: Option<String>,
+    /// Only accounts whose username contains this text, ignoring case; slower than `prefix`
+    #[arg(long)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub filter: Option<String>,
+    /// Only accounts with this status
+    #[arg(long)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub status: Option<account_list::AccountStatus>,
     #[command(flatten)]
     #[serde(flatten)]
     pub page: PageArgs,
@@ -335,6 +346,9 @@ impl AccountCommand {
             }
             Self::CheckPassword(arguments) => to.check(|admin| check_password(admin, arguments)),
             Self::CheckUser(User { user }) => to.check(|admin| check(admin, user)),
+            Self::ListRooms(arguments) => {
+                to.list(|admin, items| super::account_rooms::list(admin, arguments, items))
+            }
             Self::ListUsers(arguments) => {
                 to.list(|admin, items| account_list::list(admin, arguments, items))
             }

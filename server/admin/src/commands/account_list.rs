@@ -20,6 +20,15 @@ use crate::{Admin, Code, ItemSender, Refusal};
 /// Number of accounts read from the store per query.
 const BATCH: usize = 200;
 
+/// A status by which accounts are selected. Each account has exactly one.
+#[derive(Clone, Copy, PartialEq, Serialize, Deserialize, clap::ValueEnum)]
+#[serde(rename_all = "lowercase")]
+pub enum AccountStatus {
+    Online,
+    Offline,
+    Banned,
+}
+
 /// The result of `getUserDetails`, and an entry of `listUserDetails`.
 #[derive(Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
@@ -105,6 +114,9 @@ pub(super) async fn with_logouts(
     admin: &Admin,
     accounts: Vec<Account>,
 ) -> Result<Vec<AccountLogout>, Refusal> {
+    if accounts.is_empty() {
+        return Ok(Vec::new());
+    }
     let numbers: Vec<_> = accounts.iter().map(|account| account.number).collect();
     let times = BTreeMap::from_iter(admin.node.router.store().logout_times(&numbers).await?);
     let logouts = numbers.iter().map(|number| times.get(number).copied());
@@ -132,6 +144,15 @@ pub(super) fn prefix(text: Option<&str>) -> Result<String, Refusal> {
     Ok(jid.local().unwrap_or_default().to_owned())
 }
 
+/// Normalizes a part of a username. It need not be a valid username itself.
+pub(super) fn substring(text: Option<&str>) -> String {
+    let text = text.unwrap_or_default();
+    let normalized = prefix(Some(text))
+        .ok()
+        .filter(|_| !text.contains(['@', '/']));
+    normalized.unwrap_or_else(|| text.to_lowercase())
+}
+
 /// Returns a JID that sorts directly before all JIDs with a prefix, so that a search is one range
 /// of the store's index. `!` is the lowest character of a local part, and `0` the lowest domain.
 fn lower_bound(prefix: &str) -> Result<BareJid, Refusal> {
@@ -149,6 +170,8 @@ struct AccountCursor<'a> {
     admin: &'a Admin,
     domain: String,
     prefix: String,
+    substring: String,
+    status: Option<AccountStatus>,
     after: Option<BareJid>,
     is_last_batch: bool,
 }
@@ -163,6 +186,8 @@ impl<'a> AccountCursor<'a> {
             admin,
             domain: args::domain(&arguments.domain)?,
             prefix,
+            substring: substring(arguments.filter.as_deref()),
+            status: arguments.status,
             after: bounds.max_by(|one, other| one.as_str().cmp(other.as_str())),
             is_last_batch: false,
         })
@@ -179,6 +204,25 @@ impl<'a> AccountCursor<'a> {
         batch.retain(|account| account.jid.as_str().starts_with(&self.prefix));
         self.is_last_batch = batch.len() < BATCH;
         self.after = batch.last().map(|account| account.jid.clone());
+        batch.retain(|account| {
+            account
+                .jid
+                .local()
+                .unwrap_or_default()
+                .contains(&self.substring)
+                && self.status.is_none_or(|it| it == self.status_of(account))
+        });
         Ok(Some(batch))
+    }
+
+    fn status_of(&self, account: &Account) -> AccountStatus {
+        let cluster = self.admin.node.router.cluster();
+        if account.banned.is_some() {
+            AccountStatus::Banned
+        } else if cluster.find(&account.jid).is_empty() {
+            AccountStatus::Offline
+        } else {
+            AccountStatus::Online
+        }
     }
 }

@@ -2,12 +2,17 @@
 
 use std::fmt;
 
+use meerkat_base::time::Millis;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
+use xmpp_core::Jid;
+use xmpp_core::date::parse_utc;
 
+use super::args;
 use crate::audit::AuditRecord;
 use crate::rule::Effect::Read;
 use crate::rule::Rule;
+use crate::rule::Target::Recorded;
 use crate::{Admin, Code, Dispatcher, ItemSender, Refusal};
 
 /// Number of records that are read from the store at a time.
@@ -25,10 +30,34 @@ pub enum AuditCommand {
         /// Continue after the record with this number
         #[arg(long, value_name = "NUMBER")]
         after: Option<String>,
+        #[command(flatten)]
+        #[serde(flatten)]
+        filter: AuditFilter,
     },
 }
 
-pub(super) const RULES: &[Rule] = &[Rule::admin("audit/list", Read, &[])];
+/// The records that `audit list` selects.
+#[derive(Serialize, Deserialize, clap::Args)]
+pub struct AuditFilter {
+    /// Only records of this caller, such as token:billing, or only its name
+    #[arg(long)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    caller: Option<String>,
+    /// Only records about this account or room, or about any JID of this domain
+    #[arg(long, value_name = "JID")]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    account: Option<String>,
+    /// Only records from this time on, such as 2026-01-31 or 2026-01-31T12:00:00Z
+    #[arg(long, value_name = "TIME")]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    since: Option<String>,
+    /// Only records before this time
+    #[arg(long, value_name = "TIME")]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    until: Option<String>,
+}
+
+pub(super) const RULES: &[Rule] = &[Rule::admin("audit/list", Read, &[Recorded("account")])];
 
 /// An entry of `audit list`.
 #[derive(Serialize, Deserialize)]
@@ -59,9 +88,11 @@ impl fmt::Display for AuditEntry {
 impl AuditCommand {
     pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
         match self {
-            Self::List { limit, after } => {
-                to.list(move |admin, items| list(admin, limit, after, items))
-            }
+            Self::List {
+                limit,
+                after,
+                filter,
+            } => to.list(move |admin, items| list(admin, limit, after, filter, items)),
         }
     }
 }
@@ -70,18 +101,26 @@ async fn list(
     admin: &Admin,
     limit: u32,
     after: Option<String>,
+    filter: AuditFilter,
     mut items: ItemSender<'_, AuditEntry>,
 ) -> Result<(), Refusal> {
     let invalid = |_| Refusal::new(Code::BadRequest, "after must be the number of a record");
     let before = after.map(|text| text.parse()).transpose();
     let mut before: Option<u64> = before.map_err(invalid)?;
     let mut left = limit as usize;
+    let is_selected = filter.parse()?;
+    let mut batch_size = BATCH.min(left + 1);
     loop {
-        let batch = admin.audit.read(before, BATCH.min(left + 1)).await?;
+        let batch = admin.audit.read(before, batch_size).await?;
+        batch_size = BATCH;
         if batch.is_empty() {
             return Ok(());
         }
         for numbered in batch {
+            if !is_selected(&numbered.record) {
+                before = Some(numbered.number);
+                continue;
+            }
             if left == 0 {
                 items.set_next_page(before.unwrap_or_default().to_string());
                 return Ok(());
@@ -95,4 +134,33 @@ async fn list(
             items.send(entry).await?;
         }
     }
+}
+
+impl AuditFilter {
+    fn parse(self) -> Result<impl Fn(&AuditRecord) -> bool, Refusal> {
+        let account = self.account.as_deref().map(args::address).transpose()?;
+        let since = self.since.as_deref().map_or(Ok(0), args::time)?;
+        let until = self.until.as_deref().map_or(Ok(Millis::MAX), args::time)?;
+        if since > until {
+            return Err(Refusal::new(
+                Code::BadRequest,
+                "since must not be later than until",
+            ));
+        }
+        Ok(move |record: &AuditRecord| {
+            (since..until).contains(&parse_utc(&record.time).unwrap_or_default())
+                && self.caller.as_ref().is_none_or(|name| is_by(record, name))
+                && account.as_ref().is_none_or(|jid| is_about(record, jid))
+        })
+    }
+}
+
+fn is_by(record: &AuditRecord, caller: &str) -> bool {
+    let name = record.caller.split_once(':').map(|(_, name)| name);
+    record.caller == caller || name == Some(caller)
+}
+
+fn is_about(record: &AuditRecord, jid: &Jid) -> bool {
+    let mut targets = record.targets.iter().filter_map(|it| Jid::parse(it).ok());
+    targets.any(|target| [target.bare_str(), target.domain()].contains(&jid.bare_str()))
 }

@@ -60,6 +60,19 @@ pub enum InviteCommand {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         domain: Option<String>,
     },
+    /// Replace the link of an invitation. The old link stops working; uses and expiry are kept
+    Replace {
+        /// The invitation id, as shown by `invite list`
+        #[arg(long)]
+        id: String,
+        /// Replace it only if it is an invitation to this domain
+        #[arg(long)]
+        domain: Option<String>,
+        /// Also return the link as a QR code
+        #[arg(long)]
+        #[serde(default)]
+        qr: bool,
+    },
     /// Revoke an invitation
     Revoke {
         /// The invitation id, as shown by `invite list`
@@ -86,6 +99,7 @@ pub(super) const RULES: &[Rule] = &[
     ),
     Rule::manage("invite/resetPassword", Change, &[Account("user")]),
     Rule::manage("invite/list", Read, &[Scope("domain")]),
+    Rule::manage("invite/replace", Change, &[Scope("domain")]).ad_hoc(false),
     Rule::manage("invite/revoke", Change, &[Scope("domain")]),
 ];
 
@@ -93,6 +107,9 @@ pub(super) const RULES: &[Rule] = &[
 #[derive(Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct NewInvite {
+    /// The ID for `invite revoke` and `invite replace`.
+    #[serde(default)]
+    id: String,
     pub uri: String,
     /// The URL of the landing page, if there is an HTTP listener.
     pub page: Option<String>,
@@ -170,6 +187,9 @@ impl InviteCommand {
                 to.single(move |admin| async move { reset_password(admin, &user, qr).await })
             }
             Self::List { domain } => to.list(|admin, items| list(admin, domain, items)),
+            Self::Replace { id, domain, qr } => {
+                to.single(move |admin| replace(admin, id, domain, qr))
+            }
             Self::Revoke { id, domain } => to.single(|admin| revoke(admin, id, domain)),
         }
     }
@@ -239,6 +259,7 @@ fn describe(link: InviteLink, with_qr: bool) -> NewInvite {
     };
     let qr = with_qr.then(|| QrCode::encode(link.page.as_ref().unwrap_or(&link.uri)));
     NewInvite {
+        id: link.id,
         qr: qr.flatten(),
         uri: link.uri,
         page: link.page,
@@ -292,6 +313,26 @@ async fn list(
         items.send(entry).await?;
     }
     Ok(())
+}
+
+async fn replace(
+    admin: &Admin,
+    id: String,
+    domain: Option<String>,
+    with_qr: bool,
+) -> Result<NewInvite, Refusal> {
+    let domain = domain.as_deref().map(args::domain).transpose()?;
+    let missing = || Refusal::new(Code::NotFound, format!("there is no valid invitation {id}"));
+    // The ID becomes a key in the store, which does not accept every character.
+    if !id.bytes().all(|byte| byte.is_ascii_hexdigit()) {
+        return Err(missing());
+    }
+    let invites = &admin.node.invites;
+    let invite = invites.find_by_id(&id).await?;
+    let invite = invite.filter(|invite| is_to(invite, domain.as_deref()));
+    admin.authorize_link(&invite.ok_or_else(missing)?).await?;
+    let link = invites.replace(&id).await.map_err(Refusal::from_service)?;
+    Ok(describe(link.ok_or_else(missing)?, with_qr))
 }
 
 async fn revoke(

@@ -6,12 +6,13 @@ use meerkat_storage::{AccountNumber, EntryKind, MessageId, Store, StoreError, St
 use serde::{Deserialize, Serialize};
 use xmpp_core::{Stanza, ns};
 
-use super::account::DomainArgs;
+use super::account::{DomainArgs, User};
 use super::account_data::require_feature;
-use super::args;
-use crate::rule::Effect::Change;
+use super::page::AccountPage;
+use super::{args, offline_queue};
+use crate::rule::Effect::{Change, Read, ReadPrivate};
 use crate::rule::Rule;
-use crate::rule::Target::Scope;
+use crate::rule::Target::{Account, Scope};
 use crate::{Admin, Dispatcher, Refusal};
 
 /// The namespace of Message Expiration (XEP-0023).
@@ -19,7 +20,7 @@ const EXPIRE: &str = "jabber:x:expire";
 /// Number of accounts that are checked together.
 const ACCOUNT_PAGE: usize = 1_000;
 /// Number of messages read per query.
-const MESSAGE_PAGE: usize = 64;
+pub(super) const MESSAGE_PAGE: usize = 64;
 /// Number of removals after which the command waits until they are written. The store's buffer of
 /// acknowledgements is bounded, and must keep room for those of clients.
 const FLUSH_EVERY: u64 = 1_024;
@@ -28,7 +29,14 @@ const FLUSH_EVERY: u64 = 1_024;
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "camelCase")]
 #[command(rename_all = "camelCase")]
+#[allow(clippy::enum_variant_names, reason = "they are the command names")]
 pub enum OfflineCommand {
+    /// Count the messages that no client of an account has acknowledged
+    CountMessages(User),
+    /// List an account's offline messages, oldest first, without delivering them
+    ListMessages(AccountPage),
+    /// Delete an account's offline messages; its MAM archive keeps them
+    DeleteMessages(User),
     /// Delete the offline messages of a domain that are past their expiry time or retention period
     DeleteExpiredMessages(DomainArgs),
     /// Delete the offline messages of a domain that are older than a number of days
@@ -36,6 +44,9 @@ pub enum OfflineCommand {
 }
 
 pub(super) const RULES: &[Rule] = &[
+    Rule::manage("offline/countMessages", Read, &[Account("user")]),
+    Rule::manage("offline/listMessages", ReadPrivate, &[Account("user")]),
+    Rule::manage("offline/deleteMessages", Change, &[Account("user")]),
     Rule::manage("offline/deleteExpiredMessages", Change, &[Scope("domain")]),
     Rule::manage("offline/deleteOldMessages", Change, &[Scope("domain")]),
 ];
@@ -55,6 +66,15 @@ pub struct DeleteOldMessages {
 impl OfflineCommand {
     pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
         match self {
+            Self::CountMessages(User { user }) => {
+                to.single(|admin| offline_queue::count(admin, user))
+            }
+            Self::ListMessages(arguments) => {
+                to.list(|admin, items| offline_queue::list(admin, arguments, items))
+            }
+            Self::DeleteMessages(User { user }) => {
+                to.single(|admin| offline_queue::delete(admin, user))
+            }
             Self::DeleteExpiredMessages(DomainArgs { domain }) => {
                 to.single(|admin| delete_expired(admin, domain))
             }
@@ -119,7 +139,7 @@ async fn delete(
     Ok(format!("Removed {deleted} messages"))
 }
 
-async fn delete_from_queue(
+pub(super) async fn delete_from_queue(
     store: &dyn Store,
     owner: AccountNumber,
     before: Millis,

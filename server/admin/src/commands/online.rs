@@ -42,6 +42,8 @@ pub(super) async fn list(
     ListUsers {
         domain,
         prefix,
+        filter,
+        status,
         page,
         index,
     }: ListUsers,
@@ -50,7 +52,13 @@ pub(super) async fn list(
     let accounts = accounts(admin, &domain)?;
     let after = page.after.as_deref().map(args::address).transpose()?;
     let prefix = account_list::prefix(prefix.as_deref())?;
-    let is_wanted = |jid: &&Jid| Some(*jid) > after.as_ref() && jid.as_str().starts_with(&prefix);
+    let substring = account_list::substring(filter.as_deref());
+    let is_wanted = |jid: &&Jid| {
+        Some(*jid) > after.as_ref()
+            && jid.as_str().starts_with(&prefix)
+            && jid.local().unwrap_or_default().contains(&substring)
+            && status.is_none_or(|status| status == account_list::AccountStatus::Online)
+    };
     let mut items = PageSender::new(&page, items).skipping(index);
     for account in accounts.iter().filter(is_wanted) {
         if !items.send(account.to_string(), account.to_string()).await? {

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::{ItemSender, Refusal, ResultType};
+use crate::{Code, ItemSender, Refusal, ResultType};
 
 /// The part of a list that a caller wants. Absent arguments are not serialized, so that older
 /// servers accept the request.
@@ -16,6 +16,27 @@ pub struct PageArgs {
     #[arg(long)]
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub after: Option<String>,
+}
+
+impl PageArgs {
+    /// Parses `after` for a list whose items have a `position`. The start is 0.
+    pub(super) fn position(&self) -> Result<u64, Refusal> {
+        // The databases have signed integers.
+        let position = self.after.as_deref().map_or(Ok(0), str::parse::<i64>);
+        let position = position.ok().and_then(|number| number.try_into().ok());
+        position.ok_or_else(|| Refusal::new(Code::BadRequest, "after must be an item's position"))
+    }
+}
+
+/// Arguments of a command that lists data of one account.
+#[derive(Serialize, Deserialize, clap::Args)]
+pub struct AccountPage {
+    /// The account's JID
+    #[arg(long, value_name = "JID")]
+    pub user: String,
+    #[command(flatten)]
+    #[serde(flatten)]
+    pub page: PageArgs,
 }
 
 /// Sends the items of one page, and reports where the next page starts.

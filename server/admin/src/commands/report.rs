@@ -1,5 +1,6 @@
 //! `meerkatctl report ...`
 
+use std::collections::BTreeMap;
 use std::fmt;
 
 use meerkat_router::account_cache::reports;
@@ -61,6 +62,10 @@ struct ReportEntry {
     reason: String,
     text: String,
     stanza_ids: Vec<String>,
+    /// The room of each stanza ID that belongs to a local room: the `archive` for `message/get`.
+    /// For other IDs, use the reporter.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    rooms: BTreeMap<String, String>,
 }
 
 impl fmt::Display for ReportEntry {
@@ -115,6 +120,7 @@ async fn list(
     for (reporter, report) in
         reports::newest(store, about.as_ref(), domain.as_deref(), limit).await?
     {
+        let rooms = report.rooms.into_iter();
         let entry = ReportEntry {
             time: format_utc(report.time),
             reporter: reporter.to_string(),
@@ -122,6 +128,7 @@ async fn list(
             reason: report.reason,
             text: report.text,
             stanza_ids: report.stanza_ids,
+            rooms: rooms.map(|(id, room)| (id, room.to_string())).collect(),
         };
         items.send(entry).await?;
     }

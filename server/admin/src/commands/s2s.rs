@@ -1,5 +1,6 @@
 //! `meerkatctl s2s ...`: the routes and streams of all nodes.
 
+use std::collections::HashSet;
 use std::fmt;
 
 use meerkat_node::NodeCommand;
@@ -19,7 +20,7 @@ use crate::{Admin, Code, Dispatcher, ItemSender, Refusal};
 #[serde(rename_all = "camelCase")]
 #[command(rename_all = "camelCase")]
 pub enum S2sCommand {
-    /// List routes, incoming streams and components, one per line
+    /// List routes, incoming streams, components and the last day's connection failures
     List {},
     /// Show a remote domain's status: TLS, certificate, authentication of each side, queued stanzas
     /// and last error
@@ -203,12 +204,14 @@ async fn reports(admin: &Admin, only: Option<Jid>) -> Vec<StreamReport> {
         }
     }
     // A route's previous owner node may still report an error that has been resolved.
-    if all
+    let routed: HashSet<String> = all
         .iter()
-        .any(|report| report.direction == "out" && report.state != "closed")
-    {
-        all.retain(|report| report.direction != "out" || report.state != "closed");
-    }
+        .filter(|report| report.direction == "out" && report.state != "closed")
+        .map(|report| report.domain.clone())
+        .collect();
+    all.retain(|report| {
+        report.direction != "out" || report.state != "closed" || !routed.contains(&report.domain)
+    });
     all.sort_by(|one, other| {
         (&one.domain, &one.host, &other.direction).cmp(&(
             &other.domain,

@@ -98,6 +98,10 @@ struct TokenEntry {
     created: String,
     expires: Option<String>,
     expired: bool,
+    /// The time of the token's last command, or null if none is recorded. A command on another node
+    /// appears within a minute.
+    #[serde(default, rename = "lastUsed")]
+    last_used: Option<String>,
 }
 
 impl fmt::Display for TokenEntry {
@@ -111,6 +115,7 @@ impl fmt::Display for TokenEntry {
             field("created", &self.created),
             field("expires", self.expires.as_deref().unwrap_or_default()),
             flag("expired", self.expired),
+            field("lastUsed", self.last_used.as_deref().unwrap_or_default()),
         ]);
         write!(f, "{}  {attributes}", self.name)
     }
@@ -184,6 +189,7 @@ fn new_record(admin: &Admin, arguments: &CreateToken, token: &str) -> Result<Sto
         domains: (!domains.is_empty()).then_some(domains),
         created: now,
         expires: hours.map(|hours| now + hours * HOUR),
+        last_used: None,
     })
 }
 
@@ -223,8 +229,10 @@ async fn make_room(admin: &Admin) -> Result<(), Refusal> {
 async fn list(admin: &Admin, mut items: ItemSender<'_, TokenEntry>) -> Result<(), Refusal> {
     let router = &admin.node.router;
     for (name, token) in admin_tokens::read(router.store()).await? {
+        let last_used = token.last_used.max(admin.token_uses.pending(&token.hash));
         let entry = TokenEntry {
             name,
+            last_used: last_used.map(format_utc),
             expired: token.has_expired(router.now()),
             role: token.role,
             domains: token.domains,

@@ -70,7 +70,7 @@ impl Reports {
             .elements()
             .filter(|element| element.is("item", ns::BLOCKING));
         let (items, reports): (Vec<&Element>, Vec<Report>) = items
-            .filter_map(|item| Some((item, read(item, now)?)))
+            .filter_map(|item| Some((item, read(item, now, router)?)))
             .take(limit)
             .collect();
         if reports.is_empty() {
@@ -125,7 +125,7 @@ impl Reports {
     }
 }
 
-fn read(item: &Element, time: Millis) -> Option<Report> {
+fn read(item: &Element, time: Millis, router: &Router) -> Option<Report> {
     let report = item
         .find("report", REPORTING)
         .or_else(|| item.find("report", REPORTING_0))?;
@@ -145,15 +145,21 @@ fn read(item: &Element, time: Millis) -> Option<Report> {
     let ids = report
         .elements()
         .filter(|element| element.is("stanza-id", ns::STANZA_ID));
-    let ids = ids
-        .filter_map(|element| element.attribute("id"))
-        .take(STANZA_IDS);
+    let ids: Vec<_> = ids
+        .filter_map(|element| Some((truncated(element.attribute("id")?, WORD_CHARS), element)))
+        .take(STANZA_IDS)
+        .collect();
+    let rooms = ids.iter().filter_map(|(id, element)| {
+        let by = BareJid::parse(element.attribute("by")?).ok()?;
+        router.has_rooms_at(by.domain()).then(|| (id.clone(), by))
+    });
     Some(Report {
         time,
         jid: Jid::parse(item.attribute("jid")?).ok()?,
         reason: truncated(reason.unwrap_or("unspecified"), WORD_CHARS),
         text: truncated(text.trim(), TEXT_CHARS),
-        stanza_ids: ids.map(|id| truncated(id, WORD_CHARS)).collect(),
+        rooms: rooms.collect(),
+        stanza_ids: ids.into_iter().map(|(id, _)| id).collect(),
     })
 }
 

@@ -3,6 +3,7 @@
 //! deleted with it.
 
 use std::cmp::Reverse;
+use std::collections::BTreeMap;
 use std::fmt;
 
 use meerkat_base::time::Millis;
@@ -31,6 +32,9 @@ pub struct Report {
     pub text: String,
     /// The stanza IDs of the reported messages.
     pub stanza_ids: Vec<String>,
+    /// The room of each stanza ID that a local room has assigned. Earlier releases ignore it.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub rooms: BTreeMap<String, BareJid>,
 }
 
 /// Stores an account's reports, and keeps its newest `limit`. A report replaces an earlier one

@@ -8,6 +8,7 @@ use cluster::NodeId;
 use futures_util::future::join_all;
 use meerkat_base::future::Fut;
 use meerkat_base::time::Millis;
+use meerkat_telemetry::logging::recent::LogQuery;
 use serde::{Deserialize, Serialize};
 use xmpp_core::{BareJid, Jid};
 
@@ -47,6 +48,8 @@ pub enum NodeCommand {
     ReadCertificates,
     /// Report the node's main counters and gauges.
     ReportCounters,
+    /// Report the node's recent log lines.
+    ReadLog(LogQuery),
     /// Report which of these sessions of the node have a presence status.
     FindStatus {
         /// The sessions to check.

@@ -11,7 +11,7 @@ use super::former_targets::current_and_former;
 
 /// The targets of Meerkat's own code. `server` also matches the `meerkat_*` crates, through their
 /// former targets.
-const OWN: &[&str] = &["server", "xmpp_core", "cluster"];
+pub(super) const OWN: &[&str] = &["server", "xmpp_core", "cluster"];
 
 /// The log level of each target. The longest prefix of its current or a former name applies.
 #[derive(Debug)]

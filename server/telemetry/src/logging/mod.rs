@@ -5,6 +5,7 @@
 
 mod filter;
 mod former_targets;
+pub mod recent;
 
 use std::io::{self, IsTerminal};
 
@@ -97,7 +98,10 @@ where
         LogFormat::Text => lines.boxed(),
         LogFormat::Json => lines.json().flatten_event(true).boxed(),
     };
-    let subscriber = Registry::default().with(targets).with(lines);
+    let subscriber = Registry::default()
+        .with(targets)
+        .with(lines)
+        .with(recent::RecentLines);
     (
         subscriber,
         Logging {

@@ -19,6 +19,9 @@ use super::handle::StreamHandle;
 /// Maximum number of domains with current or recent streams, and of domains with a history.
 const DOMAINS: usize = 65_536;
 const HISTORIES: NonZeroUsize = NonZeroUsize::new(8_192).unwrap();
+/// How long, and for how many domains, `s2s list` shows a failure after its route has ended.
+const FAILURE_LISTED_FOR: Duration = Duration::from_secs(24 * 3_600);
+const LISTED_FAILURES: usize = 1_000;
 /// How long a broken stream can be resumed.
 pub const RESUMABLE: Duration = Duration::from_secs(60);
 
@@ -54,6 +57,8 @@ pub struct History {
     /// stream was refused.
     pub last_error: Option<String>,
     pub last_refusal: Option<String>,
+    /// The time of the last outgoing attempt that failed.
+    pub failed: Option<Instant>,
 }
 
 impl Default for RemoteDomains {
@@ -150,6 +155,20 @@ impl RemoteDomains {
                     .is_some()
             })
             .cloned()
+    }
+
+    /// Returns the domains whose last outgoing attempt has failed recently, with their histories.
+    pub fn recent_failures(&self) -> Vec<(Jid, History)> {
+        let is_recent = |failed: Instant| failed.elapsed() < FAILURE_LISTED_FOR;
+        let histories = self.histories.lock();
+        histories
+            .iter()
+            .filter(|(_, history)| {
+                history.last_error.is_some() && history.failed.is_some_and(is_recent)
+            })
+            .take(LISTED_FAILURES)
+            .map(|(theirs, history)| (theirs.clone(), history.clone()))
+            .collect()
     }
 
     pub fn streams_of(&self, theirs: &Jid) -> Vec<Arc<StreamHandle>> {

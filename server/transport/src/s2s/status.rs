@@ -1,5 +1,6 @@
 //! Status reports on routes and streams, for operators.
 
+use std::collections::HashSet;
 use std::sync::Arc;
 
 use meerkat_router::federation::{Destination, Route, Signal};
@@ -99,6 +100,7 @@ impl S2s {
         if self
             .domains
             .history(&pair.theirs, |history| {
+                history.failed = Some(Instant::now());
                 history.last_error.replace(message.clone())
             })
             .as_ref()
@@ -152,18 +154,37 @@ impl S2s {
                 .filter(|known| receives && known.pair.theirs == theirs);
             reports.extend(pairs.map(|known| StreamReport::of_stream(&known.pair, "in", &stream)));
         }
-        if let Some(theirs) = only {
-            let history = self.domains.history(theirs, |history| history.clone());
-            let last_error = history
-                .last_error
-                .filter(|_| reports.iter().all(|report| report.direction != "out"));
-            let errors = [("out", last_error), ("in", history.last_refusal)]
-                .into_iter()
-                .filter(|(_, error)| error.is_some());
-            reports.extend(errors.map(|(direction, error)| StreamReport {
-                error,
-                ..StreamReport::new(theirs, direction, "closed")
-            }));
+        reports.extend(self.report_failures(only, &reports));
+        reports
+    }
+
+    /// Reports the errors that none of the `live` routes shows. A refused stream is reported only
+    /// for a named domain, because any peer can claim any name.
+    fn report_failures(&self, only: Option<&Jid>, live: &[StreamReport]) -> Vec<StreamReport> {
+        let histories = match only {
+            Some(theirs) => vec![(
+                theirs.clone(),
+                self.domains.history(theirs, |it| it.clone()),
+            )],
+            None => self.domains.recent_failures(),
+        };
+        let routes = live.iter().filter(|report| report.direction == "out");
+        let routed: HashSet<&str> = routes.map(|report| report.domain.as_str()).collect();
+        let mut reports = Vec::new();
+        for (theirs, history) in histories {
+            if history.last_error.is_some() && !routed.contains(theirs.as_str()) {
+                reports.push(StreamReport {
+                    error: history.last_error,
+                    seconds: history.failed.map_or(0, |at| at.elapsed().as_secs()),
+                    ..StreamReport::new(&theirs, "out", "closed")
+                });
+            }
+            if history.last_refusal.is_some() && only.is_some() {
+                reports.push(StreamReport {
+                    error: history.last_refusal,
+                    ..StreamReport::new(&theirs, "in", "closed")
+                });
+            }
         }
         reports
     }

@@ -4,12 +4,12 @@ use std::collections::BTreeSet;
 use std::fmt;
 
 use meerkat_modules::muc::operator::{StoredRoom, administered_by};
-use meerkat_modules::muc::record::RoomCursor;
+use meerkat_modules::muc::record::{RoomCursor, RoomRecord};
 use meerkat_storage::AccountNumber;
 use meerkat_storage::rooms::GUEST;
 use serde::{Deserialize, Serialize};
 use xmpp_core::forms::Submitted;
-use xmpp_core::{BareJid, Element, ns};
+use xmpp_core::{BareJid, Element, Jid, ns};
 
 use super::target::{Target, check_service, room_jid};
 use crate::commands::page::{PageArgs, PageSender};
@@ -31,6 +31,13 @@ pub struct ListRooms {
     /// Omit the rooms that are hidden from this user, and count the occupants of the others
     #[arg(long, value_name = "JID", requires = "muc_domain")]
     from: Option<String>,
+    /// Only rooms whose ID or title contains this text, ignoring case
+    #[arg(long)]
+    filter: Option<String>,
+    /// Count the occupants of each room
+    #[arg(long, requires = "muc_domain")]
+    #[serde(default)]
+    count_occupants: bool,
     /// Skip this number of rooms, which takes longer than continuing with `after`
     #[arg(long)]
     index: Option<u32>,
@@ -50,7 +57,7 @@ pub(super) struct RoomEntry {
     persistent: bool,
     /// The cluster node that owns the room.
     node: Option<String>,
-    /// The number of occupants. It is present only with the argument `from`.
+    /// The number of occupants. It is present only with the argument `from` or `countOccupants`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     users_number: Option<usize>,
 }
@@ -82,25 +89,26 @@ pub(super) async fn list(
     let after = arguments.page.after.as_deref();
     let mut after = after.map(room_jid).transpose()?;
     let mut to_skip = arguments.index.unwrap_or(0);
+    let text = arguments.filter.unwrap_or_default().to_lowercase();
     let mut items = PageSender::new(&arguments.page, items);
     for domain in services(admin, arguments.muc_domain.as_deref(), after.as_ref())? {
         let mut records = RoomCursor::of(router.store(), &domain);
         if let Some(after) = after.take() {
             records = records.after(&after);
         }
-        while let Some(batch) = next_batch(&mut records, &mut to_skip).await? {
-            let view = match &viewer {
-                Some(viewer) => Some(UserView::read(admin, viewer.bare(), &batch).await?),
-                None => None,
+        while let Some(batch) = next_batch(&mut records, &text, &mut to_skip).await? {
+            let view = if viewer.is_some() || arguments.count_occupants {
+                Some(UserView::read(admin, viewer.as_ref().map(Jid::bare), &batch).await?)
+            } else {
+                None
             };
             for (jid, stored) in batch {
                 let record = &stored.record;
                 let owner = router.cluster().owner_node(&jid);
                 let node = names.iter().find(|(id, _)| *id == owner);
-                let title = record.fields.get("roomname").unwrap_or(&record.config.name);
                 let mut entry = RoomEntry {
                     jid: jid.to_string(),
-                    title: title.to_owned(),
+                    title: title(record).to_owned(),
                     private: !record.config.public,
                     persistent: record.config.persistent,
                     node: node.map(|(_, name)| name.clone()),
@@ -124,16 +132,24 @@ pub(super) async fn list(
     Ok(())
 }
 
-/// Returns the next rooms that are neither destroyed nor skipped, or `None` after the last.
+fn title(record: &RoomRecord) -> &str {
+    record.fields.get("roomname").unwrap_or(&record.config.name)
+}
+
+/// Returns the next rooms that match `text` and are neither destroyed nor skipped, or `None` after
+/// the last.
 async fn next_batch(
     records: &mut RoomCursor<'_>,
+    text: &str,
     to_skip: &mut u32,
 ) -> Result<Option<Vec<(BareJid, StoredRoom)>>, Refusal> {
     let mut batch = Vec::new();
     while batch.len() < ROOMS_PER_QUERY
         && let Some((number, jid, record)) = records.next().await?
     {
-        if record.destroyed.is_some() {
+        let is_match = jid.local().unwrap_or_default().contains(text)
+            || title(&record).to_lowercase().contains(text);
+        if record.destroyed.is_some() || !is_match {
             continue;
         }
         if *to_skip > 0 {
@@ -250,7 +266,8 @@ fn services(
 
 /// The stored data that determines how a batch of rooms appears to one user.
 struct UserView {
-    user: BareJid,
+    /// `None` for an operator, who sees all rooms.
+    user: Option<BareJid>,
     administered: BTreeSet<AccountNumber>,
     with_remote_occupants: BTreeSet<AccountNumber>,
 }
@@ -258,13 +275,16 @@ struct UserView {
 impl UserView {
     async fn read(
         admin: &Admin,
-        user: BareJid,
+        user: Option<BareJid>,
         rooms: &[(BareJid, StoredRoom)],
     ) -> Result<UserView, Refusal> {
         let store = admin.node.router.store();
         let numbers: Vec<_> = rooms.iter().map(|(_, room)| room.number).collect();
         let remote = store.collection_lengths(&numbers, GUEST).await?;
-        let administered = administered_by(store, &numbers, &user).await?;
+        let administered = match &user {
+            Some(user) => administered_by(store, &numbers, user).await?,
+            None => numbers.into_iter().collect(),
+        };
         Ok(UserView {
             user,
             administered,
@@ -294,7 +314,8 @@ impl UserView {
             other => other?,
         };
         let mut jids = occupants.iter().map(|occupant| &occupant.jid);
-        let is_occupant = jids.any(|jid| jid.split('/').next() == Some(self.user.as_str()));
+        let user = self.user.as_ref().map(|user| user.as_str());
+        let is_occupant = jids.any(|jid| jid.split('/').next() == user);
         Ok((is_visible || is_occupant).then_some(occupants.len()))
     }
 }

@@ -5,6 +5,7 @@ pub mod doctor_report;
 mod jobs;
 mod lifecycle;
 mod logging;
+mod logs;
 mod maintenance;
 mod reload;
 mod status;
@@ -37,6 +38,8 @@ pub enum ServerCommand {
     GetLoglevel {},
     /// Set the log level until the next restart or reload
     SetLoglevel(SetLoglevel),
+    /// Show the recent log lines of all nodes, newest first
+    Logs(logs::ReadLogs),
     /// Reload the configuration, and report which changes were applied and which need a restart
     Reload {},
     /// Check the installation and suggest fixes
@@ -74,6 +77,7 @@ pub(super) const RULES: &[Rule] = &[
     Rule::monitor("server/version", &[]),
     Rule::monitor("server/getLoglevel", &[]),
     Rule::admin("server/setLoglevel", Change, &[Recorded("level")]).ad_hoc(true),
+    Rule::admin("server/logs", Read, &[]),
     Rule::admin("server/reload", Change, &[]),
     Rule::admin("server/doctor", Read, &[]),
     Rule::monitor("server/counters", &[]),
@@ -109,6 +113,7 @@ impl ServerCommand {
             Self::SetLoglevel(SetLoglevel { level }) => {
                 to.single(move |admin| set_log_level(admin, level))
             }
+            Self::Logs(arguments) => to.single(|admin| logs::read(admin, arguments)),
             Self::Reload {} => to.check(reload::reload),
             Self::Doctor {} => to.single(diagnose),
             Self::Counters {} => to.list(super::counters::list),
