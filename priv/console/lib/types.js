@@ -4,6 +4,7 @@
  * The commands that have a single result.
  * @typedef {Record<Change, {message: string}> & Record<Creation, {jid: string, message: string}> & {
  *   "account/countOnlineUsers": number,
+ *   "account/getBan": {banned: boolean, reason: string | null, until: string | null},
  *   "account/getUserDetails": Account,
  *   "account/recover": {message: string, review: string[], notEnded: string[], resetLink?: NewInvitation},
  *   "cluster/status": ClusterStatus,
@@ -13,30 +14,40 @@
  *   "events/status": EventsStatus,
  *   "group/details": Group & {members: string[]},
  *   "invite/create": NewInvitation,
+ *   "invite/replace": NewInvitation,
  *   "invite/resetPassword": NewInvitation,
+ *   "message/get": {from: string, sender: string | null, body: string | null, timestamp: string, edited: boolean,
+ *     removed: boolean},
  *   "muc/getRoomConfig": {config: Record<string, string>},
+ *   "muc_light/addMembers": {results: {code: string | null, message: string}[], missingAccounts?: string[]},
  *   "muc_light/createRoom": {jid: string},
  *   "muc_light/getRoomConfig": {name: string, participants: RoomUser[], options: {key: string, value: string}[]},
+ *   "offline/countMessages": number,
  *   "report/delete": {deleted: number},
  *   "server/doctor": Diagnosis,
+ *   "server/logs": {lines: LogLine[], missingNodes: string[]},
  *   "server/status": Status,
  *   "session/countSessions": number,
  *   "session/kickUserSession": {kicked: boolean, message: string},
  *   "token/create": {name: string, token: string},
+ *   "vcard/getVcard": Vcard,
  * } & Record<UnusedResult, unknown>} Results
  *
  * @typedef {"account/banUser" | "account/changeUserPassword" | "account/removeUser" | "account/unbanUser"
  *   | "certificate/renew" | "cluster/drain" | "device/revoke" | "domain/add" | "domain/disable" | "domain/enable"
  *   | "domain/remove" | "group/addMember" | "group/create" | "group/delete" | "group/removeMember" | "group/setRoom"
- *   | "invite/revoke" | "s2s/close" | "spam/allow" | "spam/block" | "spam/unblock" | "token/revoke"} Change
+ *   | "invite/revoke" | "s2s/close" | "spam/allow" | "spam/block" | "spam/unblock" | "token/revoke"
+ *   | "account/announce" | "offline/deleteMessages"} Change
  * @typedef {"account/registerUser" | "muc/createInstantRoom"} Creation
  * @typedef {"muc/changeRoomConfiguration" | "muc/deleteRoom" | "muc/kickUser" | "muc/setUserAffiliation"
- *   | "muc_light/deleteRoom" | "muc_light/kickUser" | "roster/deleteContact" | "upload/remove"} UnusedResult
+ *   | "muc_light/deleteRoom" | "muc_light/kickUser" | "roster/deleteContact" | "upload/remove" | "message/remove"
+ *   | "vcard/setVcard"} UnusedResult
  */
 
 /**
  * The commands that return a list, with the type of its items.
  * @typedef {{
+ *   "account/listRooms": {jid: string, name: string, affiliation: string},
  *   "account/listUserDetails": Account,
  *   "audit/list": AuditRecord,
  *   "certificate/list": Certificate,
@@ -47,8 +58,10 @@
  *   "invite/list": Invitation,
  *   "muc/listRoomAffiliations": RoomUser,
  *   "muc/listRoomUsers": RoomUser,
- *   "muc/listRooms": {jid: string, title: string, private: boolean, persistent: boolean, node: string | null},
+ *   "muc/listRooms": {jid: string, title: string, private: boolean, persistent: boolean, node: string | null,
+ *     usersNumber?: number},
  *   "muc_light/listRooms": {jid: string, name: string, subject: string, usersNumber: number},
+ *   "offline/listMessages": {timestamp: string, from: string | null, body: string | null},
  *   "report/list": Report,
  *   "roster/listContacts": {jid: string, name: string, groups: string[], subscription: string, ask: string},
  *   "s2s/list": Stream,
@@ -131,9 +144,14 @@
  *   name: string, state: string, lastRun: string | null, lastError: string | null, lastErrorTime: string | null,
  * }} Job
  *
+ * @typedef {{time: string, node: string, level: "error" | "warning" | "info", target: string, message: string}} LogLine
+ *
  * @typedef {{uri: string, page: string | null, expires: string, qr?: string[]}} NewInvitation
  *
- * @typedef {{time: string, reporter: string, jid: string, reason: string, text: string}} Report
+ * @typedef {{
+ *   time: string, reporter: string, jid: string, reason: string, text: string, stanzaIds: string[],
+ *   rooms?: Record<string, string>,
+ * }} Report
  *
  * @typedef {{jid: string, affiliation: string, nick?: string, role?: string}} RoomUser
  *
@@ -163,12 +181,15 @@
  *
  * @typedef {{
  *   name: string, role: string, domains: string[] | null, created: string, expires: string | null, expired: boolean,
+ *   lastUsed: string | null,
  * }} Token
  *
  * @typedef {{
  *   name: string, file: string, size: number, contentType: string | null, created: string, expires: string | null,
  *   stored: boolean,
  * }} Upload
+ *
+ * @typedef {{formattedName?: string, nickname?: string[], email?: {userId?: string, tags?: string[]}[]}} Vcard
  */
 
 /**

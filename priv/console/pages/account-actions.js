@@ -5,8 +5,11 @@ import { splitJid } from "../lib/domains.js";
 import { h } from "../lib/dom.js";
 import { href, navigate } from "../lib/router.js";
 import { ask, show } from "../ui/dialog.js";
-import { checkbox, newPasswordField, selectField, textField } from "../ui/fields.js";
+import { checkbox, newPasswordField, selectField, textArea, textField } from "../ui/fields.js";
 import { linkDetails } from "./invitations.js";
+
+/** @type {import("../ui/fields.js").Choice[]} */
+const BAN_SECONDS = [["0", "Until lifted"], ["3600", "1 hour"], ["86400", "1 day"], ["604800", "7 days"], ["2592000", "30 days"]];
 
 /**
  * @param {string[]} domains
@@ -27,6 +30,23 @@ export function createAccount(domains, domain) {
       navigate(href("accounts", created.jid));
       return created;
     },
+  });
+}
+
+/**
+ * @param {string[]} domains
+ * @param {string} domain
+ */
+export function announce(domains, domain) {
+  ask({
+    title: "Announcement",
+    description: "All accounts of the domain that are online receive this message. It is not stored for the others.",
+    fields: [
+      selectField("domain", "Domain", domains, { value: domain }),
+      textArea("body", "Message", { attributes: { rows: 6, spellcheck: "true", autocapitalize: "sentences" } }),
+    ],
+    submit: "Send announcement",
+    run: (value) => call("account/announce", { domain: value("domain"), body: value("body") }),
   });
 }
 
@@ -86,10 +106,10 @@ export function ban(user, reason) {
   ask({
     title: "Ban account",
     description: `${user} is disconnected and can no longer log in. Its data is kept, and you can lift the ban later.`,
-    fields: textField("reason", "Reason", { value: reason }),
+    fields: [textField("reason", "Reason", { value: reason }), selectField("seconds", "Duration", BAN_SECONDS)],
     submit: "Ban account",
     isDestructive: true,
-    run: (value) => call("account/banUser", { user, reason: value("reason") }),
+    run: (value) => call("account/banUser", { user, reason: value("reason"), seconds: Number(value("seconds")) || null }),
   });
 }
 

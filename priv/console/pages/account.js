@@ -1,20 +1,24 @@
-// One account: its state, sessions, devices, contacts and files.
+// One account: its state, profile, sessions, devices, contacts, rooms, offline messages and files.
 
-import { call, fallback, list } from "../lib/api.js";
+import { call, fallback, list, page } from "../lib/api.js";
 import { fill, h } from "../lib/dom.js";
 import { domainNames, splitJid } from "../lib/domains.js";
-import { bytes, duration } from "../lib/format.js";
+import { absoluteTime, bytes, duration } from "../lib/format.js";
 import { href } from "../lib/router.js";
 import { ask } from "../ui/dialog.js";
 import { textField } from "../ui/fields.js";
 import { accountLink } from "../ui/links.js";
 import { emptyLine, emptyState, loader } from "../ui/loader.js";
 import { avatar, badge, button, card, muted, notice, pageHeader, time, twoLines } from "../ui/parts.js";
-import { table } from "../ui/table.js";
+import { pagedTable, table } from "../ui/table.js";
 import { ban, changePassword, createResetLink, deleteAccount, recover, unban } from "./account-actions.js";
+import { profileCard } from "./account-profile.js";
+import { queueCard } from "./account-queue.js";
 import { accountStatus } from "./accounts.js";
+import { affiliationBadge } from "./room.js";
+import { roomName } from "./rooms.js";
 
-/** @import { Account, Session } from "../lib/types.js" */
+/** @import { Account, Results, Session } from "../lib/types.js" */
 
 /** @type {Record<string, string>} */
 const SUBSCRIPTIONS = { BOTH: "Mutual", TO: "Sees the contact", FROM: "Seen by the contact", NONE: "Not shared" };
@@ -25,11 +29,15 @@ export function accountPage({ subject: user }) {
   const [description, actions] = [h("span", {}, "\u00a0"), h("div", { class: "actions" })];
   const details = h("div", { class: "stack" });
   const banButton = button("Ban", () => ban(user), { kind: "danger" });
-  const load = () => call("account/getUserDetails", { user }).catch(fallback(null, "notFound", "notServed"));
-  const state = loader(load, (account) => {
+  const ifMissing = fallback(null, "notFound", "notServed");
+  const load = () =>
+    Promise.all([call("account/getUserDetails", { user }).catch(ifMissing), call("account/getBan", { user }).catch(ifMissing)]);
+  const state = loader(load, ([account, banState]) => {
     if (!account) {
       for (const part of [description, actions, details]) fill(part);
-      return card({}, emptyState("search", "No such account", `${user} does not exist, or was deleted.`));
+      // The ban of an externally authenticated account outlasts its deletion.
+      return [banNotice(user, banState),
+        card({}, emptyState("search", "No such account", `${user} does not exist, or was deleted.`))];
     }
     fill(description, summary(account));
     banButton.hidden = account.banned;
@@ -37,12 +45,21 @@ export function accountPage({ subject: user }) {
       fill(actions, button("Change password", () => changePassword(user)), button("Reset link", () => createResetLink(user)),
         button("Recover", () => recover(user)),
         banButton, button("Delete", () => deleteAccount(user), { kind: "danger" }));
-      fill(details, sessions(user), devices(user), contacts(user), files(user));
+      fill(details, profileCard(user), sessions(user), devices(user), contacts(user), rooms(user), queueCard(user), files(user));
     }
-    return account.banned && notice("failed",
-      h("span", {}, h("strong", {}, "This account is banned. "), account.banReason), button("Lift ban", () => unban(user)));
+    return banNotice(user, banState);
   });
   return [pageHeader(user, { back: ["Accounts", back], picture: avatar(user), description, actions }), state, details];
+}
+
+/**
+ * @param {string} user
+ * @param {Results["account/getBan"] | null} state
+ */
+function banNotice(user, state) {
+  if (!state?.banned) return null;
+  const heading = `This account is banned${state.until ? ` until ${absoluteTime(state.until)}` : ""}. `;
+  return notice("failed", h("span", {}, h("strong", {}, heading), state.reason), button("Lift ban", () => unban(user)));
 }
 
 /** @param {Account} account */
@@ -128,6 +145,14 @@ function contacts(user) {
         twoLines(SUBSCRIPTIONS[subscription.toUpperCase()], pending.toUpperCase() !== "NONE" && "request pending") },
       { name: "Actions", kind: "actions", cell: ({ jid }) => button("Remove", () => remove(jid), { kind: "quiet", about: jid }) },
     ])));
+}
+
+/** @param {string} user */
+function rooms(user) {
+  return card({ title: "Rooms" }, pagedTable((paging) => page("account/listRooms", { user, ...paging }), [
+    { name: "Room", cell: ({ jid, name }) => roomName(jid, name) },
+    { name: "Affiliation", cell: ({ affiliation }) => affiliationBadge(affiliation) },
+  ], () => emptyLine("This account is not a member of any room on this server.")));
 }
 
 /** @param {string} user */

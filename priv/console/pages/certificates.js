@@ -27,6 +27,21 @@ export function certificatesCard() {
     ]), { isLive: true }));
 }
 
+/**
+ * Returns a badge unless the domain has a current certificate that the server did not sign itself.
+ * @param {string} domain
+ * @param {Certificate[]} certificates
+ */
+export function certificateWarning(domain, certificates) {
+  // Certificates name internationalized domains in ASCII. A wildcard stands for one label (RFC 9525 section 6.3).
+  const ascii = URL.canParse(`https://${domain}`) ? new URL(`https://${domain}`).hostname : domain;
+  const accepted = [domain, ascii, ascii.replace(/^[^.]+/, "*")];
+  const issued = certificates.filter((one) => one.expires && one.names.some((name) => accepted.includes(name.toLowerCase())));
+  const current = issued.filter(({ expires }) => Date.parse(expires ?? "") > Date.now());
+  if (current.length === 0) return badge(issued.length > 0 ? "Certificate expired" : "No certificate", "failed");
+  return current.every(({ source }) => source === "selfSigned") && badge("Self-signed certificate", "warning");
+}
+
 /** @param {Certificate} certificate */
 function names({ names: covered, name, domain, error, omitted = {} }) {
   return h("div", {},

@@ -1,6 +1,6 @@
 // The hosted domains.
 
-import { call } from "../lib/api.js";
+import { call, list } from "../lib/api.js";
 import { h } from "../lib/dom.js";
 import { loadDomains } from "../lib/domains.js";
 import { counted, label, number } from "../lib/format.js";
@@ -11,7 +11,7 @@ import { textArea, textField } from "../ui/fields.js";
 import { loader } from "../ui/loader.js";
 import { badge, button, card, pageHeader, time, twoLines } from "../ui/parts.js";
 import { table } from "../ui/table.js";
-import { certificatesCard } from "./certificates.js";
+import { certificatesCard, certificateWarning } from "./certificates.js";
 
 /** @import { Domain } from "../lib/types.js" */
 
@@ -19,14 +19,16 @@ const TONES = /** @type {const} */ ({ enabled: "ok", disabled: "neutral", removi
 
 /** @type {import("./index.js").Render} */
 export function domainsPage() {
+  const load = () => Promise.all([loadDomains(), may("certificate/list") && list("certificate/list")]);
   return [
     pageHeader("Domains", {
       description: "The domains that this server hosts, and their certificates.",
       actions: may("domain/add") && button("Add domain", add, { kind: "primary", icon: "add" }),
     }),
-    card({ title: "Hosted domains" }, loader(loadDomains, (domains) => table(domains, [
+    card({ title: "Hosted domains" }, loader(load, ([domains, certificates]) => table(domains, [
       { name: "Domain", cell: (row) => twoLines(domainName(row), row.certificate && `Certificate ${row.certificate}`) },
-      { name: "State", cell: ({ state }) => badge(label(state), TONES[state]) },
+      { name: "State", cell: ({ state, domain }) =>
+        [badge(label(state), TONES[state]), state === "enabled" && certificates && certificateWarning(domain, certificates)] },
       { name: "Accounts", kind: "number", cell: ({ accounts }) => number(accounts) },
       { name: "Defined in", cell: ({ configured, changed }) =>
         (configured ? "Configuration file" : twoLines("Database", changed && ["changed ", time(changed)])) },

@@ -70,7 +70,7 @@ function summary(streams) {
     number(new Set(streams.filter(isWanted).map(({ domain }) => domain)).size);
   return tiles(
     tile("Connected", domains(({ state }) => state === "open"), "domains with an open stream"),
-    tile("Failing", domains(({ state, error }) => state === "away" || error), "domains that cannot be reached"),
+    tile("Failing", domains(({ state, error }) => state === "away" || error), "domains whose last attempt failed"),
     tile("Queued", number(sum(streams.map(queued))), "stanzas not yet delivered"));
 }
 
@@ -80,7 +80,8 @@ function streamTable(streams) {
   return table(problemsFirst, [
     { name: "Domain", kind: "wide", cell: ({ domain, error }) =>
       twoLines(h("a", { href: href("federation", domain) }, domain), error && h("span", { class: "failed" }, error)) },
-    { name: "State", cell: (row) => twoLines(stateBadge(row), row.node && `for ${duration(row.seconds)}`) },
+    { name: "State", cell: (row) => twoLines(stateBadge(row),
+      row.node && (row.state === "closed" ? `${duration(row.seconds)} ago` : `for ${duration(row.seconds)}`)) },
     { name: "Direction", cell: ({ direction, host }) =>
       twoLines(DIRECTIONS[direction], host && `${direction === "out" ? "from" : "to"} ${host}`) },
     { name: "Security", cell: ({ tls, authentication }) => (tls ? twoLines(tls, authentication) : muted("–")) },
@@ -111,7 +112,8 @@ function streamCard(stream) {
 }
 
 /** @param {Stream} stream */
-function stateBadge({ state }) {
+function stateBadge({ state, error }) {
+  if (state === "closed" && error) return badge("Failed", "failed");
   if (state === "away") return badge("Unreachable", "failed");
   return badge(label(state || "unknown"), state === "open" ? "ok" : "warning");
 }

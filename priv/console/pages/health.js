@@ -22,11 +22,16 @@ export function forgetDiagnosis() {
   diagnosis = null;
 }
 
-export function healthCard() {
-  const body = h("div", {}, loader(diagnose, render));
+/** @param {(report: Diagnosis) => void} onReport */
+export function healthCard(onReport) {
+  const findings = () => loader(diagnose, (result) => {
+    onReport(result.report);
+    return render(result);
+  });
+  const body = h("div", {}, findings());
   const again = iconButton("refresh", "Run the checks again", () => {
     forgetDiagnosis();
-    fill(body, loader(diagnose, render));
+    fill(body, findings());
   });
   const element = card({ title: "Health checks", actions: again }, body);
   element.classList.add("health");

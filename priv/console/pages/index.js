@@ -12,6 +12,7 @@ import { federationPage, remoteDomainPage } from "./federation.js";
 import { groupPage, groupsPage } from "./groups.js";
 import { invitationsPage } from "./invitations.js";
 import { jobsPage } from "./jobs.js";
+import { logsPage } from "./logs.js";
 import { overviewPage } from "./overview.js";
 import { reportsPage } from "./reports.js";
 import { roomPage } from "./room.js";
@@ -61,6 +62,7 @@ export const SECTIONS = [
       { name: "cluster", title: "Cluster", icon: "cluster", needs: "cluster/list", render: clusterPage },
       { name: "webhooks", title: "Webhooks", icon: "webhooks", needs: "events/status", render: webhooksPage },
       { name: "jobs", title: "Jobs", icon: "jobs", needs: "server/jobs", render: jobsPage },
+      { name: "logs", title: "Server log", icon: "logs", needs: "server/logs", render: logsPage },
     ],
   },
   {

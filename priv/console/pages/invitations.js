@@ -31,7 +31,10 @@ export function invitationsPage() {
       { name: "Created by", cell: ({ inviter }) => (inviter ? accountLink(inviter, domains) : muted("An administrator")) },
       { name: "Uses left", kind: "number", cell: ({ uses }) => number(uses) },
       { name: "Expires", cell: ({ expires }) => time(expires) },
-      { name: "Actions", kind: "actions", cell: (row) => button("Revoke", () => revoke(row), { kind: "quiet", about: row.id }) },
+      { name: "Actions", kind: "actions", cell: (row) => [
+        button("Replace", () => replace(row), { kind: "quiet", about: row.id }),
+        button("Revoke", () => revoke(row), { kind: "quiet", about: row.id }),
+      ] },
     ]);
   });
   const description = "Links with which people create their own account.";
@@ -94,6 +97,21 @@ function purpose({ registers, resetsPassword, username, domain, groups }) {
   if (!registers) return `Contact request in ${domain}`;
   const name = username ? `${username}@${domain}` : `Any username in ${domain}`;
   return groups.length > 0 ? `${name}, joins ${groups.join(" and ")}` : name;
+}
+
+/** @param {Invitation} invitation */
+function replace(invitation) {
+  const { id, domain, registers, uses } = invitation;
+  ask({
+    title: "Replace link",
+    description: `You get a new link for “${purpose(invitation)}”, with the same expiry. The old link stops working.`,
+    submit: "Replace link",
+    isDestructive: true,
+    async run() {
+      const link = await call("invite/replace", { id, domain, qr: true });
+      return () => (registers ? showInvitation(link, uses) : show("Share this link", ...linkDetails(link, "Valid once,")));
+    },
+  });
 }
 
 /** @param {Invitation} invitation */

@@ -22,18 +22,22 @@ export function overviewPage(_route, signal) {
     return [pageHeader("Overview", { description: "The domains that you manage.", actions }), domainOverview()];
   }
   const [description, sessions] = [h("span", {}, "\u00a0"), h("span", {}, "–")];
+  const readyBadge = h("span", {}, badge("Ready", may("server/doctor") ? "neutral" : "ok"));
+  const health = may("server/doctor") && healthCard(({ failed }) =>
+    fill(readyBadge, failed > 0 ? badge(counted(failed, "problem"), "warning") : badge("Ready", "ok")));
   return [
     pageHeader("Overview", { description }),
-    summary(description, sessions),
-    h("div", { class: "overview" }, may("server/doctor") && healthCard(), charts(sessions, signal)),
+    summary(description, sessions, readyBadge),
+    h("div", { class: "overview" }, health, charts(sessions, signal)),
   ];
 }
 
 /**
  * @param {HTMLElement} description
  * @param {HTMLElement} sessions
+ * @param {HTMLElement} readyBadge The status of a node that accepts clients, which depends on the health checks.
  */
-function summary(description, sessions) {
+function summary(description, sessions, readyBadge) {
   // Counting accounts reads a whole index, so it is not repeated with each poll.
   /** @type {Awaited<ReturnType<typeof loadDomains>> | undefined} */
   let counts;
@@ -45,7 +49,7 @@ function summary(description, sessions) {
     return [
       !status.ready && notice("failed", h("strong", {}, "This node is not ready. "), badConditions(status).join("; ")),
       tiles(
-        tile("Status", status.ready ? badge("Ready", "ok") : badge("Not ready", "failed"), readiness(status)),
+        tile("Status", status.ready ? readyBadge : badge("Not ready", "failed"), readiness(status)),
         tile("Sessions", sessions, state === "alone" ? "connected or resumable" : "on all nodes"),
         tile("Accounts", number(sum(domains.map(({ accounts }) => accounts))), `in ${counted(domains.length, "domain")}`),
         state === "alone"

@@ -11,6 +11,7 @@ import { emptyState, loader } from "../ui/loader.js";
 import { badge, button, card, muted, notice, pageHeader, time, twoLines } from "../ui/parts.js";
 import { table } from "../ui/table.js";
 import { ban } from "./account-actions.js";
+import { reportedMessages } from "./reported-messages.js";
 import { addEntry } from "./spam.js";
 
 /** @import { Report } from "../lib/types.js" */
@@ -42,7 +43,8 @@ function reportTable(reports, domains) {
   const element = table(groups, [
     { name: "Reported address", cell: ([jid, all]) => twoLines(accountLink(jid, domains), counted(all.length, "report")) },
     { name: "Reports", kind: "wide", cell: ([, all]) => comments(all, domains) },
-    { name: "Actions", kind: "actions", cell: ([jid]) => actions(jid, domains) },
+    { name: "Actions", kind: "actions", cell: ([jid]) =>
+      [...senderActions(jid, domains), button("Dismiss", () => dismiss(jid), { kind: "quiet", about: jid })] },
   ]);
   element.classList.add("top-aligned");
   return element;
@@ -53,9 +55,10 @@ function reportTable(reports, domains) {
  * @param {string[]} domains
  */
 function comments(reports, domains) {
-  const all = reports.map(({ reporter, reason, text, time: at }) => h("div", { class: "comment" },
-    h("div", {}, reasonBadge(reason), " ", accountLink(reporter, domains), muted(" · ", time(at))),
-    text && h("blockquote", {}, text)));
+  const all = reports.map((report) => h("div", { class: "comment" },
+    h("div", {}, reasonBadge(report.reason), " ", accountLink(report.reporter, domains), muted(" · ", time(report.time))),
+    report.text && h("blockquote", {}, report.text),
+    reportedMessages(report, (sender) => senderActions(sender, domains))));
   const rest = all.splice(FIRST_SHOWN);
   return h("div", {}, all, rest.length > 0 && h("details", {}, h("summary", {}, `${number(rest.length)} more`), rest));
 }
@@ -70,22 +73,19 @@ function reasonBadge(reason) {
  * @param {string} jid
  * @param {string[]} domains
  */
-function actions(jid, domains) {
+function senderActions(jid, domains) {
   const { local, domain } = splitJid(jid);
   const isAccount = local !== "" && domains.includes(domain);
   const mayBlock = !domains.includes(domain) && caller().commands.includes("spam/block");
   return [
     mayBlock && button("Block", () => addEntry(jid), { kind: "quiet", about: jid }),
     isAccount && button("Ban", () => ban(`${local}@${domain}`, "Reported by users"), { kind: "quiet", about: jid }),
-    button("Dismiss", () => dismiss(jid, local === ""), { kind: "quiet", about: jid }),
   ];
 }
 
-/**
- * @param {string} jid
- * @param {boolean} isDomain
- */
-function dismiss(jid, isDomain) {
+/** @param {string} jid */
+function dismiss(jid) {
+  const isDomain = splitJid(jid).local === "";
   ask({
     title: "Dismiss reports",
     description: `All reports about ${jid}${isDomain ? " and its addresses" : ""} are deleted. Block lists do not change.`,

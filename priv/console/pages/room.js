@@ -81,8 +81,9 @@ async function loadRoom(room) {
 async function loadLightRoom(room) {
   const { name, participants, options } = await call("muc_light/getRoomConfig", { room });
   const settings = options.filter(({ value }) => value);
+  const actions = button("Add", () => addMember(room), { icon: "add", about: "member" });
   const render = (/** @type {string[]} */ domains) => [
-    card({ title: "Members" }, table(participants, [
+    card({ title: "Members", actions }, table(participants, [
       { name: "Member", cell: ({ jid }) => withAvatar(jid, accountLink(jid, domains)) },
       { name: "Affiliation", cell: ({ affiliation }) => affiliationBadge(affiliation) },
       { name: "Actions", kind: "actions",
@@ -95,7 +96,7 @@ async function loadLightRoom(room) {
 }
 
 /** @param {string} affiliation */
-function affiliationBadge(affiliation) {
+export function affiliationBadge(affiliation) {
   const name = label(affiliation);
   if (name === "Outcast") return badge("Banned", "failed");
   return badge(name, name === "Owner" || name === "Admin" ? "info" : "neutral");
@@ -132,6 +133,21 @@ function setAffiliation(room, user, affiliation) {
     async run(value) {
       await call("muc/setUserAffiliation", { room, user: value("user").trim(), affiliation: value("affiliation") });
       return "The affiliation was saved";
+    },
+  });
+}
+
+/** @param {string} room */
+function addMember(room) {
+  ask({
+    title: "Add member",
+    fields: textField("user", "Address", { hint: "The JID of an account." }),
+    submit: "Add member",
+    async run(value) {
+      const user = value("user").trim();
+      const { results: [result], missingAccounts } = await call("muc_light/addMembers", { room, users: [user] });
+      if (result?.code) throw new Error(result.message);
+      return `${user} is a member${missingAccounts ? ", but this account does not exist yet" : ""}`;
     },
   });
 }

@@ -4,9 +4,10 @@ import { call, fallback, page } from "../lib/api.js";
 import { fill, h } from "../lib/dom.js";
 import { cachedDomains, splitJid } from "../lib/domains.js";
 import { number } from "../lib/format.js";
-import { href, navigate, rememberQuery } from "../lib/router.js";
+import { href, navigate } from "../lib/router.js";
 import { ask } from "../ui/dialog.js";
 import { filter, searchBox, textField } from "../ui/fields.js";
+import { filtered } from "../ui/filtered.js";
 import { emptyState, loader } from "../ui/loader.js";
 import { badge, button, card, muted, pageHeader, twoLines, withAvatar } from "../ui/parts.js";
 import { pagedTable } from "../ui/table.js";
@@ -22,29 +23,14 @@ export function roomsPage({ query }) {
   const actions = h("div", { class: "actions" });
   const content = loader(cachedDomains, (all) => {
     const domains = all.filter(({ state }) => state === "enabled").map(({ domain }) => domain);
-    const chosen = {
-      domain: query.get("domain") ?? domains[0] ?? "",
-      kind: query.get("kind") ?? "conference",
-      search: query.get("search") ?? "",
-    };
-    const isLight = () => chosen.kind === "muclight";
-    const service = () =>
-      all.find(({ domain }) => domain === chosen.domain)?.[isLight() ? "mucLightDomain" : "mucDomain"] ?? chosen.domain;
-    const results = h("div");
-    const choose = (/** @type {keyof typeof chosen} */ key) => (/** @type {string} */ value) => {
-      chosen[key] = value;
-      rememberQuery(chosen);
-      update();
-    };
+    const defaults = { domain: domains[0] ?? "", kind: "conference", search: "" };
+    const service = (/** @type {typeof defaults} */ { domain, kind }) =>
+      all.find((host) => host.domain === domain)?.[kind === "muclight" ? "mucLightDomain" : "mucDomain"] ?? domain;
+    const { chosen, choose, results } = filtered(query, defaults,
+      (values) => (values.kind === "muclight" ? lightRoomTable : roomTable)(service(values), values.search));
     const box = searchBox("Search by name", chosen.search, choose("search"));
-    const open = button("Open by address", () => openRoom(service()), { icon: "search" });
-    const update = () => {
-      // Only the MUC Light service can search.
-      box.hidden = !isLight();
-      fill(results, isLight() ? lightRoomTable(service(), chosen.search) : roomTable(service()));
-    };
-    update();
-    fill(actions, open, button("New room", () => createRoom(service(), isLight()), { kind: "primary", icon: "add" }));
+    fill(actions, button("Open by address", () => openRoom(service(chosen)), { icon: "search" }),
+      button("New room", () => createRoom(service(chosen), chosen.kind === "muclight"), { kind: "primary", icon: "add" }));
     return [
       h("div", { class: "toolbar" }, filter("Kind of room", KINDS, chosen.kind, choose("kind")),
         domains.length > 1 && filter("Domain", domains, chosen.domain, choose("domain")), box),
@@ -67,14 +53,19 @@ export function locateRoom(room, domains) {
   return { isLightRoom, listLink: host ? href("rooms", "", { kind, domain: host.domain }) : href("rooms") };
 }
 
-/** @param {string} mucDomain */
-function roomTable(mucDomain) {
-  return serviceTable(mucDomain, (paging) => page("muc/listRooms", { mucDomain, ...paging }), [
+/**
+ * @param {string} mucDomain
+ * @param {string} search
+ */
+function roomTable(mucDomain, search) {
+  const selection = { mucDomain, filter: search, countOccupants: true };
+  return serviceTable(mucDomain, (paging) => page("muc/listRooms", { ...selection, ...paging }), [
     { name: "Room", cell: ({ jid, title }) => roomName(jid, title) },
     { name: "Visibility", cell: (room) => (room.private ? badge("Hidden") : badge("Public", "info")) },
     { name: "When empty", cell: ({ persistent }) => (persistent ? "Kept" : "Deleted") },
     { name: "Node", cell: ({ node }) => node ?? muted("Not loaded") },
-  ]);
+    { name: "Occupants", kind: "number", cell: ({ usersNumber }) => (usersNumber === undefined ? "–" : number(usersNumber)) },
+  ], search);
 }
 
 /**
@@ -94,7 +85,7 @@ function lightRoomTable(mucDomain, search) {
  * @param {string} service
  * @param {(paging: {limit: number, after?: string}) => Promise<import("../lib/api.js").Page<Row>>} load
  * @param {import("../ui/table.js").Column<Row>[]} columns
- * @param {string} [search]
+ * @param {string} search
  */
 function serviceTable(service, load, columns, search) {
   let isEnabled = true;
@@ -114,7 +105,7 @@ function serviceTable(service, load, columns, search) {
  * @param {string} jid
  * @param {string} title
  */
-function roomName(jid, title) {
+export function roomName(jid, title) {
   const name = title || splitJid(jid).local;
   return withAvatar(name, twoLines(h("a", { href: href("rooms", jid) }, name), jid));
 }

@@ -35,6 +35,7 @@ export function tokensPage() {
       { name: "Role", cell: ({ role }) => badge(label(role), role === "admin" ? "info" : "neutral") },
       { name: "Domains", cell: (row) => row.domains?.join(", ") ?? muted("All") },
       { name: "Created", cell: ({ created }) => time(created) },
+      { name: "Last used", cell: ({ lastUsed }) => time(lastUsed, "No use recorded") },
       { name: "Expires", cell: ({ expires, expired }) => (expired ? badge("Expired", "warning") : time(expires)) },
       { name: "Actions", kind: "actions",
         cell: ({ name }) => button("Revoke", () => revoke(name), { kind: "quiet", about: name }) },

@@ -114,6 +114,19 @@ export function filter(label, choices, value, onSelect) {
 }
 
 /**
+ * A labelled field that filters a list once its value is complete.
+ * @param {string} label
+ * @param {string} value
+ * @param {(value: string) => void} onChange
+ * @param {Attributes} attributes
+ */
+export function filterField(label, value, onChange, attributes) {
+  const input = h("input", { id: uniqueId(), value, ...PLAIN_TEXT, ...attributes });
+  input.addEventListener("change", () => onChange(input.value.trim()));
+  return h("div", { class: "field" }, h("label", { for: input.id }, label), input);
+}
+
+/**
  * Returns a function that reads a form's fields by name. An absent field or a cleared checkbox is an empty string.
  * @param {HTMLFormElement} form
  */

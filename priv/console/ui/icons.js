@@ -19,6 +19,7 @@ const PATHS = {
   cluster: "M4 4h16v6.5H4zM4 13.5h16V20H4zM7.5 7.25h.01M7.5 16.75h.01",
   webhooks: "M13 3 5 13.5h6.5L11 21l8-10.5h-6.5z",
   jobs: "M12 3a9 9 0 1 0 0 18 9 9 0 0 0 0-18zM12 7v5l3 2",
+  logs: "M4 6h2M9 6h11M4 12h2M9 12h8M4 18h2M9 18h10",
   tokens: "M3.5 16a4.5 4.5 0 1 0 9 0a4.5 4.5 0 1 0-9 0M11.2 12.8 20 4M17 7l3 3M14 10l2 2",
   audit: "M6 3h9l4 4v14H6zM9.5 12h6M9.5 16h6M9.5 8h2",
   commands: "M5 7l5 5-5 5M13 18h6",

@@ -23,3 +23,9 @@ def site(tmp_path_factory, name_server):
 def browser():
     with Browser() as running:
         yield running
+
+
+@pytest.fixture
+def console(site, browser):
+    browser.sign_in(site)
+    return browser

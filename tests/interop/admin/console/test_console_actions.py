@@ -6,12 +6,6 @@ from support.console import join, upload
 pytestmark = pytest.mark.long
 
 
-@pytest.fixture
-def console(site, browser):
-    browser.sign_in(site)
-    return browser
-
-
 def test_account_is_created_changed_banned_and_deleted(site, console):
     name = unique("mercutio")
     jid = f"{name}@{OTHER_DOMAIN}"
@@ -128,7 +122,11 @@ def test_muc_light_room_is_created_found_and_loses_a_member(site, console):
     console.visit("rooms?kind=muclight")
     console.click("New room")
     console.submit("Create room", {"Address": name, "Owner": owner.jid})
-    site.call("muc_light/inviteUser", room=room, sender=owner.jid, recipient=guest.jid)
+    console.click("Add: member")
+    console.fill({"Address": "a@b@c"})
+    console.click("Add member")
+    console.sees("not a valid JID", within="dialog [role=alert]")
+    console.submit("Add member", {"Address": guest.jid})
     console.visit(f"rooms?kind=muclight&search={name}")
     console.click(name, role="link")
     console.click(f"Remove: {guest.jid}")
@@ -153,6 +151,8 @@ def test_domain_is_added_disabled_and_deleted(site, console):
     console.visit("domains")
     console.click("Add domain")
     console.submit("Add domain", {"Domain": domain})
+    console.sees("No certificate")
+    assert [domain in row for row in console.texts("tr") if "No certificate" in row] == [True]
     console.click(f"Disable: {domain}")
     console.submit("Disable domain")
     assert site.call("domain/details", domain=domain)["state"] == "disabled"

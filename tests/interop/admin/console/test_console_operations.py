@@ -24,6 +24,10 @@ def test_cluster_is_summed_up_and_operated(start_server, name_server, browser, l
     assert sessions == {"meerkat@node-0": 1, "meerkat@node-1": 1, "meerkat@node-2": 0}
     browser.sign_in(nodes[0])
     browser.sees("Sessions\n2\non all nodes")
+    logins = nodes[2].call("server/logs", filter="session connected")["lines"]
+    assert [line["node"] for line in logins] == ["meerkat@node-1", "meerkat@node-0"]
+    log = browser.visit("logs?node=meerkat@node-1&search=connected")
+    assert f"{juliet.jid}/1" in log and f"{juliet.jid}/0" not in log
 
     eventually(lambda: nodes[0].call("cluster/status")["voters"] == 3, "three voters")
     browser.visit("cluster")
@@ -33,6 +37,7 @@ def test_cluster_is_summed_up_and_operated(start_server, name_server, browser, l
     browser.sees(f"leader {follower}")
     nodes[2].process.kill()
     browser.click("Remove: meerkat@node-2")
+    assert nodes[0].call("server/logs")["missingNodes"] == ["meerkat@node-2"]
     browser.submit("Remove node", {"Type meerkat@node-2 to confirm": "meerkat@node-2"})
     assert [entry["node"] for entry in nodes[0].call("cluster/list")] == ["meerkat@node-0", "meerkat@node-1"]
     browser.click("Drain: meerkat@node-0")
@@ -48,10 +53,15 @@ def test_failing_route_and_webhook_show_their_errors(start_server, name_server, 
         "s2s": {"remote": [{"domain": "mantua.example", "addresses": [closed]}]},
         "webhook": [{"name": "crm", "url": f"http://{closed}/hook", "secret": SECRET, "events": ["account"]}],
     })
-    log_in(server.account("juliet")).say("romeo@mantua.example", "Wherefore")
+    juliet = log_in(server.account("juliet"))
+    juliet.say("romeo@mantua.example", "Wherefore")
+    # The route to a domain that does not exist ends at once.
+    juliet.say("romeo@missing.example", "Wherefore")
+    eventually(lambda: [entry for entry in server.call("s2s/list") if entry["state"] == "closed"], "the end of the route")
     browser.sign_in(server)
     browser.visit("federation")
     browser.sees("connection refused", within="table")
+    browser.sees("Failing\n2")
     browser.click("mantua.example", role="link")
     browser.sees("Failed attempts")
     browser.click("Reconnect")

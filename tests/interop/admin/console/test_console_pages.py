@@ -23,7 +23,7 @@ def create_pages_with(text, site, log_in):
     report(session, "tybalt@example.org", text)
     upload(session, text)
     site.post("token/revoke", {"name": text})
-    return {f"accounts/{quote(account.jid)}": 4, "rooms": 1, f"rooms/{room}": 3, "reports": 1, "audit": 1}
+    return {f"accounts/{quote(account.jid)}": 4, "rooms": 1, f"rooms/{room}": 3, "reports": 1, "audit": 1, "logs": 1}
 
 
 @pytest.mark.long
@@ -74,6 +74,8 @@ def test_overview_shows_the_advice_of_doctor(site, browser):
     dns = next(finding for finding in problems if finding["check"].startswith("dns"))
     browser.sign_in(site)
     assert dns["advice"].replace("`", "") in browser.evaluate("document.querySelector('.health').textContent")
+    failed = sum(finding["level"] == "failed" for finding in problems)
+    assert browser.text(".tile .figure").startswith(f"{failed} problem")
 
 
 @pytest.mark.long

@@ -65,3 +65,16 @@ def test_reset_link_sets_a_password_once(site, browser):
     assert site.call("account/checkPassword", user=jid, password="remembered")["correct"]
     browser.run("reload")
     browser.sees("This link no longer works")
+
+
+@pytest.mark.long
+def test_only_the_new_link_of_a_replaced_invitation_works(site, console):
+    old = site.call("invite/create", domain=DOMAIN)
+    console.visit("invitations")
+    console.click(f"Replace: {old['id']}")
+    console.submit("Replace link")
+    console.sees("Share this invitation")
+    new = {"uri": console.evaluate("[...document.querySelectorAll('dialog input')].at(-1).value")}
+    for link, is_valid in ((old, False), (new, True)):
+        console.open(page_of(site, link))
+        assert console.evaluate("document.querySelector('#account')?.checkVisibility() ?? false") == is_valid

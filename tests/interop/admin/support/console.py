@@ -7,8 +7,8 @@ from meerkat_tests import http
 PAGES = {
     "": "Overview", "accounts": "Accounts", "groups": "Groups", "invitations": "Invitations", "rooms": "Rooms",
     "reports": "Spam reports", "spam": "Block lists", "domains": "Domains", "federation": "Federation", "calls": "Calls",
-    "cluster": "Cluster", "webhooks": "Webhooks", "jobs": "Jobs", "tokens": "API tokens", "audit": "Audit log",
-    "commands": "Commands",
+    "cluster": "Cluster", "webhooks": "Webhooks", "jobs": "Jobs", "logs": "Server log", "tokens": "API tokens",
+    "audit": "Audit log", "commands": "Commands",
 }
 
 
@@ -18,9 +18,11 @@ def join(session, room, nick):
     session.sees_presence(f"{room}/{nick}")
 
 
-def report(session, jid, text, reason="spam"):
-    """Blocks and reports a JID (XEP-0377)."""
-    details = f"<report xmlns='urn:xmpp:reporting:1' reason='urn:xmpp:reporting:{reason}'><text>{escape(text)}</text></report>"
+def report(session, jid, text, reason="spam", cited=()):
+    """Blocks and reports a JID (XEP-0377). `cited` has the archive and the stanza ID of each message."""
+    ids = "".join(f"<stanza-id xmlns='urn:xmpp:sid:0' by='{by}' id='{stanza_id}'/>" for by, stanza_id in cited)
+    content = f"{ids}<text>{escape(text)}</text>"
+    details = f"<report xmlns='urn:xmpp:reporting:1' reason='urn:xmpp:reporting:{reason}'>{content}</report>"
     answer = session.ask("set", f"<block xmlns='urn:xmpp:blocking'><item jid='{jid}'>{details}</item></block>")
     assert answer.type == "result"
 
