@@ -17,7 +17,10 @@ export default [
       "prefer-const": "error",
     },
   },
-  { files: ["priv/console/**", "server/transport/src/http/pages/invite.js"], languageOptions: { globals: globals.browser } },
+  {
+    files: ["priv/console/**", "docs/**", "server/transport/src/http/pages/invite.js"],
+    languageOptions: { globals: globals.browser },
+  },
   // Test scripts run in Node.js, and pass functions to the browser.
   { files: ["tests/**"], languageOptions: { globals: { ...globals.node, ...globals.browser } } },
 ];
