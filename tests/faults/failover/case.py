@@ -8,6 +8,7 @@ import sys
 from pathlib import Path
 
 import network
+from keyed_sends import send_across_failures
 from load import Load
 from nodes import create_nodes
 from patroni_cluster import PatroniCluster
@@ -64,6 +65,8 @@ async def main(mode, fault, folder):
                 # Importing slixmpp takes time that the other cases need not spend.
                 from real_clients import chat_across_switchover
                 await chat_across_switchover(lab, report)
+            elif fault == "keys":
+                await send_across_failures(lab, report)
             else:
                 try:
                     await run_scenario(lab, fault, report)

@@ -22,6 +22,7 @@ LONG = [
     ("synchronous", "straggler"),
     ("strict", "killed"),
     ("synchronous", "clients"),
+    ("synchronous", "keys"),
 ]
 
 

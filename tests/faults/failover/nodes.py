@@ -14,6 +14,7 @@ DOMAIN = "example.test"
 PASSWORD = "secret"
 # The third-party clients use this port. The load uses port 5222, without TLS.
 STARTTLS_PORT = 5224
+ADMIN_PORT = 5551
 CERTIFICATE, KEY = SCRATCH / "certificate.pem", SCRATCH / "key.pem"
 _resources = itertools.count()
 
@@ -37,6 +38,7 @@ general.drain_seconds = 6
 tls.certificates = [{{ certificate = "{CERTIFICATE}", key = "{KEY}" }}]
 listen.c2s = [{{ ip = "{self.address}", tls = "none" }}, {{ ip = "{self.address}", port = {STARTTLS_PORT} }}]
 listen.metrics = [{{ ip = "{self.address}" }}]
+listen.admin = [{{ ip = "{self.address}", port = {ADMIN_PORT}, without_password_from = ["192.0.2.0/24"] }}]
 listen.s2s = []
 listen.http = []
 auth.plain_without_tls = true

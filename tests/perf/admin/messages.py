@@ -3,6 +3,7 @@ import json
 import re
 import statistics
 import subprocess
+import uuid
 
 from meerkat_tests import http
 from meerkat_tests.ejabberd import Ejabberd
@@ -22,7 +23,7 @@ function init()
 end
 function request()
   sent = sent + 1
-  return requests[sent % #requests + 1]
+  return (requests[sent % #requests + 1]:gsub("NEXT_KEY", "{run}" .. sent))
 end
 """
 
@@ -36,8 +37,12 @@ def measure(folder, options):
             meerkat.call("account/registerUser", domain=DOMAIN, username=user, password=PASSWORD)
         recipients = log_in(meerkat)
         port, headers = meerkat.ports, http.bearer(meerkat.token)
+        # The two kinds of runs alternate, because their ratio is a target.
+        rates = [load(folder, port["api"], "/v1/stanza/sendMessage", headers | key, dict, recipients, options)
+                 for _ in range(options.runs) for key in ({}, {"Idempotency-Key": "NEXT_KEY"})]
+        report("Meerkat, `stanza/sendMessage`", rates[0::2])
+        report("The same, with idempotency keys", rates[1::2])
         for name, listener, path, body in [
-            ("Meerkat, `stanza/sendMessage`", "api", "/v1/stanza/sendMessage", lambda message: message),
             ("Meerkat, GraphQL", "api", "/api/graphql", lambda message: {"query": GRAPHQL, "variables": message}),
             ("Meerkat, `send_message`", "ejabberd", "/api/send_message", for_ejabberd),
         ]:
@@ -62,7 +67,8 @@ def load(folder, port, path, headers, body, recipients, options):
     """Returns the rate of one run, after it has checked that every confirmed message has arrived."""
     messages = [{"from": f"sender@{DOMAIN}", "to": f"user{number}@{DOMAIN}", "body": BODY} for number in range(RECIPIENTS)]
     script = folder / "requests.lua"
-    script.write_text(SCRIPT.format(bodies=", ".join(f"[[{json.dumps(body(message))}]]" for message in messages)))
+    bodies = ", ".join(f"[[{json.dumps(body(message))}]]" for message in messages)
+    script.write_text(SCRIPT.format(bodies=bodies, run=uuid.uuid4()))
     before = sum(recipient.received for recipient in recipients)
     headers = [f"--header={name}: {value}" for name, value in {**headers, "Content-Type": "application/json"}.items()]
     command = ["wrk", "-t1", f"-c{CONNECTIONS}", f"-d{options.seconds}", "-s", script, *headers, f"http://127.0.0.1:{port}{path}"]

@@ -125,9 +125,10 @@ class Server(Daemon):
         self.secrets.add(token)
         return token
 
-    def post(self, command, arguments=None, token=None):
-        """Sends a command to the HTTP API, and returns the response."""
-        response = http.request(self.ports["api"], "POST", f"/v1/{command}", arguments, http.bearer(token or self.token))
+    def post(self, command, arguments=None, token=None, key=None):
+        """Sends a command to the HTTP API, and returns the response. `key` is an idempotency key."""
+        headers = http.bearer(token or self.token) | ({} if key is None else {"Idempotency-Key": key})
+        response = http.request(self.ports["api"], "POST", f"/v1/{command}", arguments, headers)
         if response.status == 200 and command in openapi.OPERATIONS:
             openapi.assert_result_fits(command, response.json)
         return response
