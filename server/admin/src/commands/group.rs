@@ -266,6 +266,14 @@ async fn create(admin: &Admin, arguments: CreateGroup) -> Result<GroupChange, Re
     }
     let groups = &admin.node.groups;
     let mut message = format!("The group {name} was created");
+    if admin.was_interrupted()
+        && let Some(old) = groups.read(&domain).await?.groups.get(&name)
+        && (old.everyone, old.reach, &old.shown_to)
+            == (group.everyone, group.reach, &group.shown_to)
+        && old.room.is_some() == arguments.room.is_some()
+    {
+        return Ok(GroupChange { message });
+    }
     if let Some(room) = &arguments.room {
         // An invalid group must leave no room behind.
         groups.check_new(&domain, &name, &group).await?;

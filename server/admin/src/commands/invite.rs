@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
+use meerkat_base::time::DAY;
 use meerkat_services::groups::GroupError;
 use meerkat_services::invites::InviteLink;
 use meerkat_storage::invites::Invite;
@@ -222,8 +223,35 @@ async fn create(
         needs_admin: admin.administrator.is_some(),
         ..Invite::default()
     };
+    if let Some(earlier) = find_interrupted(admin, &invite).await? {
+        return Ok(earlier);
+    }
     let link = admin.node.invites.create(invite).await;
     Ok(describe(link.map_err(Refusal::from_service)?, with_qr))
+}
+
+/// Returns the invitation with which an interrupted attempt has reserved the username. One without a
+/// username cannot be identified, and expires without its link having been shown.
+async fn find_interrupted(admin: &Admin, wanted: &Invite) -> Result<Option<NewInvite>, Refusal> {
+    let Some(username) = wanted.username.as_ref().filter(|_| admin.was_interrupted()) else {
+        return Ok(None);
+    };
+    let jid = admin.node.directory.account_jid(username, &wanted.domain)?;
+    let lifetime = u64::from(admin.node.config().modules.invites.days) * DAY;
+    let mut invites = admin.node.invites.list().await?.into_iter();
+    let found = invites.find(|(_, it)| {
+        it.registers
+            && it.reserves(&jid)
+            && admin.follows_interrupted_attempt(it.expires.saturating_sub(lifetime))
+    });
+    Ok(found.map(|(id, invite)| NewInvite {
+        message: format!("The invitation {id} was created; `invite replace` gives it a new link"),
+        id,
+        uri: String::new(),
+        page: None,
+        expires: format_utc(invite.expires),
+        qr: None,
+    }))
 }
 
 /// Fails if the account cannot get a password reset link.

@@ -143,29 +143,29 @@ impl TokenCommand {
 
 pub(super) async fn create(admin: &Admin, arguments: CreateToken) -> Result<NewToken, Refusal> {
     let router = &admin.node.router;
-    let token = admin_tokens::generate();
+    let mut token = admin_tokens::generate();
     let record = new_record(admin, &arguments, &token)?;
     let name = arguments.name;
     check_name(&name)?;
     make_room(admin).await?;
     let insert = |stored: &mut Option<StoredToken>| {
-        let is_free = stored
-            .as_ref()
-            .is_none_or(|old| old.has_expired(record.created));
-        if is_free {
-            *stored = Some(record.clone());
-        }
-        is_free
+        stored.take_if(|old| old.has_expired(record.created));
+        stored.get_or_insert_with(|| record.clone()).clone()
     };
-    if !admin_tokens::update(router, &name, insert).await? {
-        let why = format!("the token {name} already exists");
-        return Err(Refusal::new(Code::Exists, why));
+    let stored = admin_tokens::update(router, &name, insert).await?;
+    if stored.hash != record.hash {
+        let has_same_rights = (&stored.role, &stored.domains) == (&record.role, &record.domains);
+        if !has_same_rights || !admin.follows_interrupted_attempt(stored.created) {
+            let why = format!("the token {name} already exists");
+            return Err(Refusal::new(Code::Exists, why));
+        }
+        token.clear();
     }
     admin.tokens.invalidate().await;
     Ok(NewToken {
         name,
         token,
-        expires: record.expires.map(format_utc),
+        expires: stored.expires.map(format_utc),
     })
 }
 

@@ -135,6 +135,11 @@ impl Admin {
         claimed.unwrap_or_else(random_id)
     }
 
+    /// Returns whether an earlier attempt with the same key has an unknown outcome.
+    pub(crate) fn was_interrupted(&self) -> bool {
+        self.follows_interrupted_attempt(Millis::MAX)
+    }
+
     /// Returns whether an interrupted attempt with the same key had started by this time. An object
     /// that was created then, as the command describes it, counts as that attempt's.
     pub(crate) fn follows_interrupted_attempt(&self, created: Millis) -> bool {
@@ -147,7 +152,7 @@ impl Admin {
         &self,
         jid: &BareJid,
     ) -> Result<bool, Refusal> {
-        if !self.follows_interrupted_attempt(Millis::MAX) {
+        if !self.was_interrupted() {
             return Ok(false);
         }
         let account = self.node.router.store().account(jid).await?;

@@ -13,6 +13,7 @@ use serde_json::{Map, Value, json};
 
 use self::examples::Examples;
 use crate::catalog::{self, CatalogEntry};
+use crate::idempotency::uses_key;
 use crate::rule::Effect;
 
 /// The prefix of a reference to a schema.
@@ -97,6 +98,15 @@ fn document() -> Value {
         "webhooks": webhooks,
         "components": {
             "schemas": schemas,
+            "parameters": {
+                "IdempotencyKey": {
+                    "name": "Idempotency-Key",
+                    "in": "header",
+                    "description": "For 24 hours, a retry with the same key returns the first result, without its secrets, and has no second effect.",
+                    "schema": { "type": "string", "minLength": 1, "maxLength": 255 },
+                    "example": "order-42-shipped",
+                },
+            },
             "responses": ERRORS.into_iter().map(error).collect::<Map<_, _>>(),
             "securitySchemes": {
                 "token": { "type": "http", "scheme": "bearer", "description": "A token from `meerkatctl token create`." },
@@ -153,7 +163,9 @@ fn operation(entry: &CatalogEntry, generator: &mut SchemaGenerator) -> Value {
         success
     };
     responses.insert("200".to_owned(), success);
+    let key = uses_key(rule).then(|| json!({ "$ref": "#/components/parameters/IdempotencyKey" }));
     json!({
+        "parameters": key.as_slice(),
         "operationId": rule.command.replace(['/', '-'], "_"),
         "tags": [rule.command.split('/').next()],
         "summary": entry.summary(),
