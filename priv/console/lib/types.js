@@ -16,7 +16,7 @@
  *   "invite/create": NewInvitation,
  *   "invite/replace": NewInvitation,
  *   "invite/resetPassword": NewInvitation,
- *   "message/get": {from: string, sender: string | null, body: string | null, timestamp: string, edited: boolean,
+ *   "message/get": {sender: string, body: string | null, earlierBodies: string[], timestamp: string, edited: boolean,
  *     removed: boolean},
  *   "muc/getRoomConfig": {config: Record<string, string>},
  *   "muc_light/addMembers": {results: {code: string | null, message: string}[], missingAccounts?: string[]},

@@ -35,15 +35,16 @@ function message({ reporter, rooms = {}, jid }, id, senderActions) {
   return loader(() => call("message/get", { archive, id }).catch(fallback(null, "notFound")), (found) => {
     if (!found) return muted(`The archive of ${archive} does not have this message.`);
     // A report can cite any message, or name only a nickname, so the archive determines the sender.
-    const sender = found.sender ?? found.from;
+    const { sender } = found;
     const { local, domain } = splitJid(jid);
     return [
       h("div", {}, h("strong", {}, sender), muted(room && ` in ${room}`, " · ", time(found.timestamp)), " ",
         found.edited && badge("Edited"), found.removed && badge("Removed")),
       !found.removed && h("blockquote", {}, found.body ?? muted("No text")),
+      ...found.earlierBodies.map((body) => h("blockquote", {}, muted("Before an edit: "), body)),
       h("div", { class: "actions" },
         !found.removed && button("Remove", () => remove(archive, id), { kind: "danger", about: `message of ${sender}` }),
-        found.sender !== null && sender !== `${local}@${domain}` && senderActions(sender)),
+        sender !== archive && sender !== `${local}@${domain}` && senderActions(sender)),
     ];
   }, { isOnce: true });
 }

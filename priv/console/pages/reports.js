@@ -43,8 +43,10 @@ function reportTable(reports, domains) {
   const element = table(groups, [
     { name: "Reported address", cell: ([jid, all]) => twoLines(accountLink(jid, domains), counted(all.length, "report")) },
     { name: "Reports", kind: "wide", cell: ([, all]) => comments(all, domains) },
-    { name: "Actions", kind: "actions", cell: ([jid]) =>
-      [...senderActions(jid, domains), button("Dismiss", () => dismiss(jid), { kind: "quiet", about: jid })] },
+    { name: "Actions", kind: "actions", cell: ([jid, all]) => [
+      ...(all.some(isAboutOccupant) ? [] : senderActions(jid, domains)),
+      button("Dismiss", () => dismiss(jid), { kind: "quiet", about: jid }),
+    ] },
   ]);
   element.classList.add("top-aligned");
   return element;
@@ -61,6 +63,14 @@ function comments(reports, domains) {
     reportedMessages(report, (sender) => senderActions(sender, domains))));
   const rest = all.splice(FIRST_SHOWN);
   return h("div", {}, all, rest.length > 0 && h("details", {}, h("summary", {}, `${number(rest.length)} more`), rest));
+}
+
+/**
+ * A nickname in a local room cannot be blocked. The reported message has the actions for its account.
+ * @param {Report} report
+ */
+function isAboutOccupant({ jid, rooms = {} }) {
+  return Object.values(rooms).some((room) => jid.startsWith(`${room}/`));
 }
 
 /** @param {string} reason */
