@@ -177,6 +177,19 @@ async fn expired_owners_include_those_of_files() {
     }
 }
 
+#[tokio::test]
+async fn archive_bounds_include_those_of_files() {
+    for kind in BOTH {
+        let fixture = Fixture::new(kind).await;
+        let owners = [fixture.juliet];
+        let bounds = async |store: &dyn Store| store.archive_bounds(&owners).await;
+        let before = bounds(&*fixture.store).await.expect("the bounds");
+        fixture.move_older(60).await;
+        assert_ne!(bounds(&*fixture.store).await, Ok(before.clone()));
+        assert_eq!(bounds(&*fixture.cold).await, Ok(before));
+    }
+}
+
 /// The partition maintenance job drops them.
 #[tokio::test]
 async fn files_that_no_domain_retains_are_dropped_whole() {

@@ -17,6 +17,7 @@ use crate::stores::fixture::{Fixture, draft};
 
 crate::on_every_store![
     only_owners_with_old_entries_are_found,
+    bounds_span_the_archived_messages,
     old_messages_leave_the_queue_and_stay_in_the_archive,
 ];
 
@@ -64,6 +65,22 @@ async fn only_owners_with_old_entries_are_found(fixture: Fixture) {
         let expired = store.expired_owners(*kind, &owners, NOW - 9 * DAY);
         assert_eq!(expired.await, Ok(vec![]), "{kind:?}");
     }
+}
+
+async fn bounds_span_the_archived_messages(fixture: Fixture) {
+    let juliet = fixture.create("juliet@example.com").await;
+    let romeo = fixture.create("romeo@example.com").await;
+    let (store, owners) = (&fixture.store, [juliet, romeo]);
+    let drafts = vec![aged(9, juliet, BOTH), aged(9, romeo, Role::QUEUED)];
+    let oldest = fixture.save(drafts).await[0];
+    // SQLite indexes the old messages for this query, and keeps the next ones in its tail.
+    let expired = store.expired_owners(EntryKind::Archived, &owners, NOW);
+    assert_eq!(expired.await, Ok(vec![juliet]));
+    let drafts = [ARCHIVED, BOTH, Role::QUEUED].map(|role| aged(0, juliet, role));
+    let newest = fixture.save(Vec::from(drafts)).await[1];
+    let bounds = store.archive_bounds(&owners).await.expect("the bounds");
+    assert_eq!(bounds.of(juliet), Some([oldest, newest]));
+    assert_eq!(bounds.of(romeo), None);
 }
 
 async fn old_messages_leave_the_queue_and_stay_in_the_archive(fixture: Fixture) {

@@ -4,10 +4,11 @@ import os
 import tempfile
 from pathlib import Path
 
+import conversations
 import messages
 import pages
 
-BENCHMARKS = {"messages": messages.measure, "pages": pages.measure}
+BENCHMARKS = {"messages": messages.measure, "pages": pages.measure, "conversations": conversations.measure}
 
 
 def main():
@@ -15,6 +16,8 @@ def main():
     parser.add_argument("benchmarks", nargs="*", metavar="|".join(BENCHMARKS))
     parser.add_argument("--seconds", type=int, default=5, help="the duration of one run")
     parser.add_argument("--runs", type=int, default=3)
+    parser.add_argument("--messages", type=int, default=100, help="conversations: the number of messages in each")
+    parser.add_argument("--postgres", action="store_true", help="conversations: use PostgreSQL instead of SQLite")
     options = parser.parse_args()
     if unknown := set(options.benchmarks) - BENCHMARKS.keys():
         parser.error(f"unknown benchmark: {', '.join(unknown)}")

@@ -127,3 +127,23 @@ def test_sessions_exchange_iqs_without_a_quorum(nodes, log_in):
     finally:
         for node in nodes[1:]:
             node.process.send_signal(signal.SIGCONT)
+
+
+def test_unread_counts_agree_on_all_nodes(nodes):
+    juliet, romeo = nodes[0].account("juliet"), nodes[0].account("romeo")
+    room = light_room(nodes[0], juliet, romeo)
+
+    def totals():
+        return {node.call("inbox/countUnread", user=juliet.jid)["unread"] for node in nodes}
+
+    nodes[1].call("inbox/markAsRead", user=juliet.jid, **{"with": room})
+    for to, type, peer in ((juliet.jid, "chat", romeo.jid), (room, "groupchat", room)):
+        assert totals() == {0}
+        nodes[1].call("stanza/sendMessage", **{"from": romeo.jid}, to=to, type=type, body="News")
+        assert totals() == {1}
+        nodes[2].call("inbox/markAsRead", user=juliet.jid, **{"with": peer})
+    nodes[1].call("muc_light/deleteRoom", room=room)
+    assert [(one["with"], one["unread"]) for one in nodes[2].call("inbox/listConversations", user=juliet.jid)] == [(romeo.jid, 0)]
+    nodes[1].call("account/removeUser", user=juliet.jid)
+    nodes[2].account(juliet.user, is_exact=True)
+    assert nodes[0].call("inbox/listConversations", user=juliet.jid) == []
