@@ -1,5 +1,6 @@
 """The fixtures that all tests share."""
 import pytest
+from meerkat_tests.databases import PostgresServer
 from meerkat_tests.server import Server
 from meerkat_tests.xmpp import Sessions
 from support.generated_client import generate
@@ -26,6 +27,12 @@ def start_server(tmp_path):
     for own in started:
         own.stop()
         own.assert_no_secrets_in_log()
+
+
+@pytest.fixture
+def postgres_url():
+    with PostgresServer() as server:
+        yield f"postgres://{server.user}:{server.password}@127.0.0.1:{server.port}/postgres?sslmode=disable"
 
 
 @pytest.fixture

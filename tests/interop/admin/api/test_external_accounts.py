@@ -1,4 +1,4 @@
-"""Commands for users of an external authentication backend who have not logged in yet."""
+"""Commands for users of an external authentication backend who have not logged in yet, or were deleted."""
 import base64
 import hmac
 import json
@@ -11,6 +11,7 @@ import pytest
 from meerkat_tests.server import DOMAIN, OTHER_DOMAIN, Account, Server, unique
 from meerkat_tests.waiting import eventually
 from support.graphql import GraphQL, as_user
+from support.moderation import await_unban, is_banned
 from support.rooms import light_room, refusal
 
 HTTP_DOMAIN, JWT_DOMAIN = DOMAIN, OTHER_DOMAIN
@@ -184,3 +185,55 @@ def test_a_recovery_ends_a_password_that_the_user_api_remembers(own):
     own.passwords[user.user] = "a new password"
     own.call("account/recover", user=user.jid)
     assert as_user(user).query("session.countResources").rejection == (401, "wrong_credentials")
+
+
+@both_backends
+def test_a_ban_survives_the_deletion_of_the_account(own, log_in, domain):
+    user = new_user(own, domain)
+    until = own.call("account/banUser", user=user.jid, reason="spam", seconds=3600)["until"]
+    listed = own.call("blocklist/listBlockedUsers", domain=domain)
+    assert {"jid": user.jid, "reason": "spam", "until": until} in listed
+    own.call("account/removeUser", user=user.jid)
+    assert is_banned(user)
+    assert as_user(user).query("session.countResources").rejection == (401, "wrong_credentials")
+    assert refusal(own, "stanza/sendMessage", **message(domain, user.jid))[1] == "notFound"
+    assert not exists(own, user.jid)
+    assert own.call("blocklist/listBlockedUsers", domain=domain) == listed
+    assert own.call("blocklist/userCount", domain=domain) == len(listed)
+    own.call("account/banUser", user=user.jid, reason="more spam")
+    ban = own.call("account/getBan", user=user.jid)
+    assert (ban["banned"], ban["deleted"], ban["reason"], ban["until"]) == (True, True, "more spam", None)
+    own.call("account/unbanUser" if domain == JWT_DOMAIN else "blocklist/removeUser", user=user.jid)
+    log_in(user)
+    assert not own.call("account/getBan", user=user.jid)["banned"]
+
+
+def test_the_ban_of_an_internal_account_ends_with_it(server):
+    user = server.account()
+    server.call("account/banUser", user=user.jid, reason="spam", seconds=3600)
+    server.call("account/removeUser", user=user.jid)
+    assert refusal(server, "account/getBan", user=user.jid)[1] == "notFound"
+    assert not server.call("account/getBan", user=server.account(user.user, is_exact=True).jid)["banned"]
+
+
+def test_a_ban_ends_unless_it_was_replaced(own):
+    replaced, deleted, plain = users = [new_user(own, JWT_DOMAIN) for _ in range(3)]
+    bans = [own.call("account/banUser", user=user.jid, reason="spam", seconds=1) for user in users]
+    own.call("account/banUser", user=replaced.jid, reason="more spam")
+    own.call("account/removeUser", user=deleted.jid)
+    await_unban(own, bans[-1])
+    assert is_banned(replaced) and not is_banned(deleted) and not is_banned(plain)
+
+
+def test_bans_of_deleted_accounts_end_with_their_domain(own):
+    domain = "former.example"
+    own.call("domain/add", domain=domain)
+    jids = sorted(new_user(own, domain).jid for _ in range(3))
+    for jid in jids:
+        own.call("account/banUser", user=jid, reason="spam")
+    own.call("account/removeUser", user=jids[1])
+    pages = [own.call("blocklist/listBlockedUsers", domain=domain, limit=1, after=after) for after in (None, *jids[:2])]
+    assert [ban["jid"] for [ban] in pages] == jids
+    own.call("domain/remove", domain=domain)
+    eventually(lambda: own.post("domain/add", {"domain": domain}).status == 200, "the removal")
+    assert own.call("blocklist/listBlockedUsers", domain=domain) == []

@@ -1,6 +1,5 @@
-"""Receivers and a PostgreSQL server for the tests of webhooks."""
+"""Receivers for the tests of webhooks."""
 import pytest
-from meerkat_tests.databases import PostgresServer
 from support.webhook_receiver import Receiver
 
 
@@ -15,9 +14,3 @@ def start_receiver():
     yield start
     for receiver in started:
         receiver.close()
-
-
-@pytest.fixture
-def postgres_url():
-    with PostgresServer() as server:
-        yield f"postgres://{server.user}:{server.password}@127.0.0.1:{server.port}/postgres?sslmode=disable"

@@ -6,7 +6,7 @@ from http.client import HTTPException
 
 import pytest
 from meerkat_tests.waiting import eventually
-from ports import free_port
+from support.clusters import start_cluster, storage
 from support.webhook_receiver import body_of, sink, wait_until_drained
 
 pytestmark = pytest.mark.long
@@ -61,27 +61,12 @@ class Load:
                 self.acknowledged[juliet.jid].append(number)
 
 
-def start_cluster(start_server, settings):
-    addresses = sorted(f"127.0.0.1:{free_port()}" for _ in range(3))
-    nodes = []
-    for number, address in enumerate(addresses):
-        cluster = {"node": f"meerkat@node-{number}", "listen": address, "advertise": address, "seeds": addresses,
-                   "cookie": "the cookie of the webhook tests"}
-        nodes.append(start_server({**settings(number), "cluster": cluster}))
-    eventually(lambda: nodes[0].call("cluster/status")["voters"] == 3, "three voters")
-    return nodes
-
-
 def relay(nodes):
     def relays(node):
         response = node.post("events/status")
         return response.status == 200 and response.json["relays"]
 
     return eventually(lambda: next(filter(relays, nodes), None), "a relay", PATIENCE)
-
-
-def storage(request, store):
-    return {"main": "postgres", "postgres": {"url": request.getfixturevalue("postgres_url")}} if store == "postgres" else {}
 
 
 @pytest.mark.parametrize(("store", "is_cluster"), [("sqlite", False), ("sqlite", True), ("postgres", True)])

@@ -1,8 +1,9 @@
-"""A client connection without TLS that sends nothing by itself, for tests that control acknowledgements and reconnection."""
+"""A client connection that sends nothing by itself, for tests that control acknowledgements and reconnection."""
 import asyncio
 import base64
 import collections
 import itertools
+import ssl
 from xml.etree import ElementTree
 
 ANSWER_SECONDS = 20
@@ -34,6 +35,11 @@ class Stream:
         stream = cls(*await asyncio.wait_for(asyncio.open_connection(address, port), ANSWER_SECONDS), domain)
         await stream._restart()
         return stream
+
+    async def start_tls(self, ca):
+        await self.exchange("<starttls xmlns='urn:ietf:params:xml:ns:xmpp-tls'/>")
+        await self._writer.start_tls(ssl.create_default_context(cafile=ca), server_hostname=self._domain)
+        await self._restart()
 
     async def register(self, user, password):
         await self.ask("set", f"<query xmlns='jabber:iq:register'><username>{user}</username>"
