@@ -39,8 +39,8 @@ pub struct CreateRoom {
     /// The room's subject
     #[arg(long)]
     subject: Option<String>,
-    /// The members' bare JIDs, at most 1,000
-    #[arg(long, value_name = "JID", num_args = 1..)]
+    /// The members' bare JIDs, at most 1,000; may be repeated
+    #[arg(long, value_name = "JID")]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     members: Vec<String>,
     /// Further affiliations, such as [{"jid":"juliet@example.com","affiliation":"admin"}]

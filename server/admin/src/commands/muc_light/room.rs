@@ -37,8 +37,8 @@ pub struct CreateRoom {
     id: Option<String>,
     #[command(flatten)]
     fields: ConfigFields,
-    /// The other members' bare JIDs, at most 1,000
-    #[arg(long, value_name = "JID", num_args = 1..)]
+    /// The other members' bare JIDs, at most 1,000; may be repeated
+    #[arg(long, value_name = "JID")]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     members: Vec<String>,
     /// Fields that members can read but not change, such as [{"key":"orderId","value":"42"}]

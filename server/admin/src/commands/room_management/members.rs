@@ -23,8 +23,8 @@ pub struct MemberBatch {
     /// The room's JID
     #[arg(long, value_name = "JID")]
     room: String,
-    /// The users' bare JIDs, at most 1,000
-    #[arg(long, value_name = "JID", required = true, num_args = 1..)]
+    /// The users' bare JIDs, at most 1,000; may be repeated
+    #[arg(long, value_name = "JID", required = true)]
     users: Vec<String>,
 }
 
