@@ -212,6 +212,7 @@ fn recipients(message: &RoomMessage<'_>, router: &Router) -> BTreeMap<BareJid, R
     let notified = members.notified.iter().map(|(account, _)| account);
     notified
         .chain(message.mentioned)
+        .filter(|account| router.reaches(&message.room.jid(), &account.jid(), None))
         .filter(|account| router.is_served(account.domain()))
         .filter(|account| account.as_str() != message.sender.bare_str())
         .filter_map(recipient)
