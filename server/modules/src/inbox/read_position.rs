@@ -26,7 +26,12 @@ pub struct ReadPosition {
 }
 
 impl DisplayedMarks {
-    pub async fn read(store: &dyn Store, account: &BareJid) -> Result<DisplayedMarks, StoreError> {
+    /// Reads the marks of all conversations, or only of one.
+    pub async fn read(
+        store: &dyn Store,
+        account: &BareJid,
+        only: Option<&BareJid>,
+    ) -> Result<DisplayedMarks, StoreError> {
         let nodes = store
             .pubsub()
             .find_nodes(NodeFilter::Named(account, ns::DISPLAYED), None, 1)
@@ -34,9 +39,10 @@ impl DisplayedMarks {
         let Some(node) = nodes.first() else {
             return Ok(DisplayedMarks(HashMap::new()));
         };
+        let id = only.map(ToString::to_string);
         let filter = ItemFilter {
             node: node.at.number,
-            ids: None,
+            ids: id.as_ref().map(std::slice::from_ref),
             after: 0,
             before: node.counters.sequence + 1,
             since: 0,

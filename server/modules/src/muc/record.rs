@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use meerkat_base::time::Millis;
+use meerkat_config::HostedService;
 use meerkat_router::Router;
 use meerkat_storage::records::{decode, encode};
 use meerkat_storage::rooms::{AFFILIATION, LISTING, ROOM};
@@ -236,18 +237,35 @@ pub struct ReadableRoom {
 }
 
 /// Returns those of a local account's rooms that it may currently enter (XEP-0313 section 5.1.2).
+/// With `only`, all other rooms are omitted.
 pub async fn readable_rooms_of(
     router: &Arc<Router>,
     account: &BareJid,
+    only: Option<&BareJid>,
 ) -> Result<Vec<ReadableRoom>, StoreError> {
     /// The number of room records that are in memory at a time.
     const RECORDS_PER_READ: usize = 200;
+    if only.is_some_and(|only| !router.has_rooms_at(only.domain())) {
+        return Ok(Vec::new());
+    }
     let store = router.store();
     let mut rooms = rooms_of(store, account).await?;
+    rooms.retain(|(_, room, _)| only.is_none_or(|only| only == room));
     rooms.retain(|(_, room, _)| router.has_rooms_at(room.domain()));
     rooms.retain(|(_, room, _)| router.reaches(&room.jid(), &account.jid(), None));
     let config = Arc::clone(&router.federation().config());
-    let mut readable = Vec::new();
+    // Every MUC Light room admits its members and shows their JIDs, so its record is not needed.
+    let light = rooms.extract_if(.., |(_, room, member)| {
+        member.affiliation >= Affiliation::Member
+            && router.has_service_at(room.domain(), HostedService::MucLight)
+    });
+    let mut readable = Vec::from_iter(light.map(|(number, jid, member)| ReadableRoom {
+        number,
+        jid,
+        since: member.since,
+        applies_blocks: true,
+        is_non_anonymous: true,
+    }));
     for page in rooms.chunks(RECORDS_PER_READ) {
         let numbers: Vec<_> = page.iter().map(|(number, ..)| *number).collect();
         let records = store.item_of_each(&numbers, ROOM, "").await?;

@@ -11,9 +11,10 @@ mod room_summary;
 mod summary;
 mod tail;
 
-use std::collections::BTreeMap;
+use std::collections::HashMap;
 use std::sync::Arc;
 
+use bytes::Bytes;
 use futures_util::future::try_join3;
 use meerkat_base::future::Fut;
 use meerkat_base::time::Millis;
@@ -151,26 +152,26 @@ impl Conversations<'_> {
         mut summary: Summary,
         only: Option<&BareJid>,
     ) -> Result<Vec<Conversation>, StoreError> {
-        let is_wanted = |peer: &BareJid| only.is_none_or(|only| only == peer);
         let store = self.router.store();
         let own = self.account.number;
         let (settings, synchronized, readable) = try_join3(
-            store.items(own, CONVERSATION_SETTINGS),
-            DisplayedMarks::read(store, &self.account.jid),
-            readable_rooms_of(self.router, &self.account.jid),
+            self.stored_settings(only),
+            DisplayedMarks::read(store, &self.account.jid, only),
+            readable_rooms_of(self.router, &self.account.jid, only),
         )
         .await?;
-        let settings = BTreeMap::from_iter(settings);
+        let decoded = |(peer, value): (String, Bytes)| (peer, decode(&value).unwrap_or_default());
+        let settings: HashMap<_, ConversationSettings> =
+            settings.into_iter().map(decoded).collect();
         let settings_of = |peer: &BareJid| {
-            settings
+            let found = settings
                 .get(peer.as_str())
-                .or_else(|| settings.get(OTHER_PEERS))
-                .and_then(|value| decode::<ConversationSettings>(value).ok())
-                .unwrap_or_default()
+                .or_else(|| settings.get(OTHER_PEERS));
+            found.cloned().unwrap_or_default()
         };
         let mut all = Vec::new();
         for (peer, activity) in &mut summary.peers {
-            if is_wanted(peer) {
+            if only.is_none_or(|only| only == peer) {
                 let settings = settings_of(peer);
                 let archive = self.lookup(&self.account.jid, own);
                 let position = synchronized.position(peer, archive, settings.read).await?;
@@ -193,12 +194,10 @@ impl Conversations<'_> {
         self.store_summary(&summary).await?;
         let mut rooms = Vec::new();
         for room in readable {
-            if is_wanted(&room.jid) {
-                let archive = self.lookup(&room.jid, room.number);
-                let mark = settings_of(&room.jid).read;
-                let position = synchronized.position(&room.jid, archive, mark).await?;
-                rooms.push((room, position));
-            }
+            let archive = self.lookup(&room.jid, room.number);
+            let mark = settings_of(&room.jid).read;
+            let position = synchronized.position(&room.jid, archive, mark).await?;
+            rooms.push((room, position));
         }
         let activities = match (only, rooms.first()) {
             (None, _) => self.summarize_rooms(&rooms).await?,
@@ -216,6 +215,23 @@ impl Conversations<'_> {
             ));
         }
         Ok(all)
+    }
+
+    /// Reads the settings of all conversations, or only those that apply to one.
+    async fn stored_settings(
+        &self,
+        only: Option<&BareJid>,
+    ) -> Result<Vec<(String, Bytes)>, StoreError> {
+        let (store, own) = (self.router.store(), self.account.number);
+        let Some(peer) = only else {
+            return store.items(own, CONVERSATION_SETTINGS).await;
+        };
+        for key in [peer.as_str(), OTHER_PEERS] {
+            if let Some(value) = store.item(own, CONVERSATION_SETTINGS, key).await? {
+                return Ok(vec![(key.to_owned(), value)]);
+            }
+        }
+        Ok(Vec::new())
     }
 
     /// Returns the JID of the archive that contains a conversation.
