@@ -68,6 +68,9 @@ async fn a_conversation_is_read_by_a_consumer() {
         "{id} is not in {received}"
     );
     assert_eq!(accepted[0].1["from"], "romeo@localhost/orchard");
+    assert_eq!(accepted[1].1["sender"], "juliet@localhost");
+    assert_eq!(accepted[1].1["body"], "Who's there?");
+    assert_eq!(accepted[2].1["body_omitted"], true);
 
     let archived = events(&kafka, ARCHIVED);
     assert_eq!(archived.len(), 8);

@@ -1,17 +1,13 @@
 """The `room.*` events, as a webhook receives them."""
 import json
 from contextlib import closing
-from pathlib import Path
 
-import jsonschema
 import pytest
 from meerkat_tests.messages import LIGHT, MUC, change, configure, create_light_room, create_room, join, send
 from meerkat_tests.server import DOMAIN, Server, unique
 from meerkat_tests.waiting import eventually
 from ports import free_port
-from support.webhook_receiver import Receiver
-
-SCHEMA = jsonschema.Draft202012Validator(json.loads((Path(__file__).parents[4] / "priv/events.schema.json").read_text()))
+from support.webhook_receiver import SCHEMA, Receiver
 
 
 def settings(receiver):

@@ -7,11 +7,15 @@ import threading
 from dataclasses import dataclass
 from email.message import Message
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
 from urllib.parse import parse_qsl
 from xml.etree import ElementTree
 
+import jsonschema
 from meerkat_tests.waiting import TIMEOUT, eventually
 from standardwebhooks import Webhook
+
+SCHEMA = jsonschema.Draft202012Validator(json.loads((Path(__file__).parents[4] / "priv/events.schema.json").read_text()))
 
 
 def new_secret():
@@ -82,6 +86,17 @@ class Receiver:
         for request in requests:
             request.verify(self.secret)
         return [event for request in requests for event in request.events]
+
+    def select(self, event, **fields):
+        """Returns the events of this kind that have these values. None also matches a missing field."""
+        wanted = {"event": event, **fields}
+        return [found for found in self.events() if all(found.get(name) == value for name, value in wanted.items())]
+
+    def expect(self, event, **fields):
+        """Waits for the first event that `select` finds, and validates it."""
+        found = eventually(lambda: self.select(event, **fields), f"{event} with {fields} at {self.name}")[0]
+        SCHEMA.validate(found)
+        return found
 
     def bodies(self):
         return [body_of(event) for event in self.events() if event["event"] == "message.accepted"]

@@ -47,6 +47,8 @@ def test_valid_settings_are_printed_without_secrets(tmp_path):
     ([{**VALID, "secret": "whsec_hidden"}], 'webhook[0].secret: must be "whsec_"'),
     ([{"name": "crm", "url": VALID["url"]}], "webhook[0].secret: is required"),
     ([{**VALID, "events": []}], "webhook[0].events: must not be empty"),
+    ([{**VALID, "domains": []}], "webhook[0].domains: must not be empty"),
+    ([{**VALID, "domains": ["romeo@example.com"]}], "webhook[0].domains[0]: must be"),
     ([{**VALID, "events": ["acount"]}], 'the nearest is "account"'),
     ([{**VALID, "format": "mongooseim", "events": ["account"]}], "webhook[0].events: must be"),
     ([{**VALID, "name": f"hook{number}"} for number in range(8)], "at most seven webhooks"),
