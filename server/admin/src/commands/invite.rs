@@ -124,7 +124,9 @@ pub struct NewInvite {
 impl fmt::Display for NewInvite {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.message)?;
-        self.qr.iter().try_for_each(|code| write!(f, "\n{code}"))
+        // The result of a retry has no link.
+        let code = self.qr.as_ref().filter(|_| !self.uri.is_empty());
+        code.iter().try_for_each(|code| write!(f, "\n{code}"))
     }
 }
 

@@ -8,7 +8,7 @@ use xmpp_core::{Element, Jid, Stanza, Type, ns};
 use super::account::ListUsers;
 use super::page::PageSender;
 use super::text::{counted, display_message};
-use super::{account_list, args, session, stanza};
+use super::{account_list, args, message_id, session, stanza};
 use crate::{Admin, ItemSender, Refusal};
 
 /// Arguments of `announce`.
@@ -27,6 +27,9 @@ pub struct Announce {
 #[derive(Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub(super) struct Announcement {
+    /// The `id` of every recipient's copy.
+    #[serde(default)]
+    id: String,
     recipients: u64,
     message: String,
 }
@@ -70,7 +73,9 @@ pub(super) async fn list(
 
 pub(super) async fn announce(admin: &Admin, arguments: Announce) -> Result<Announcement, Refusal> {
     let domain = args::served_domain(admin, &arguments.domain)?;
+    let id = message_id::generate(admin);
     let headline = Stanza::message(Type::Headline)
+        .with_id(&id)
         .with_from(args::address(&domain)?)
         .with_child(&Element::new("body", ns::CLIENT).text(&arguments.body));
     let headline = stanza::validated(&headline, admin)?;
@@ -80,6 +85,7 @@ pub(super) async fn announce(admin: &Admin, arguments: Announce) -> Result<Annou
         Box::pin(admin.node.router.send(headline.clone().with_to(account))).await;
     }
     Ok(Announcement {
+        id,
         recipients,
         message: format!("Sent to {}", counted(recipients, "account")),
     })

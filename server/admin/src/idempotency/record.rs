@@ -8,17 +8,8 @@ use serde_json::Value;
 /// The size of the largest result that is stored.
 pub const MAX_RESULT_BYTES: usize = 1 << 20;
 /// The fields of results that may grant access. `answer` is the response to any IQ.
-const SECRET_FIELDS: [&str; 10] = [
-    "answer",
-    "headers",
-    "page",
-    "password",
-    "putUrl",
-    "qr",
-    "resetLink",
-    "token",
-    "uri",
-    "url",
+const SECRET_FIELDS: [&str; 9] = [
+    "answer", "headers", "page", "password", "putUrl", "qr", "token", "uri", "url",
 ];
 const WITHOUT_SECRETS: &str = "Already done with this idempotency key; secrets are shown only once";
 
@@ -71,8 +62,12 @@ impl Progress {
 /// Empties the secret fields, which keeps the result valid for its schema.
 fn remove_secrets(result: &mut Value) {
     let mut had_secret = false;
-    for name in SECRET_FIELDS {
-        had_secret |= result.get_mut(name).is_some_and(clear);
+    for (name, value) in result.as_object_mut().into_iter().flatten() {
+        if SECRET_FIELDS.contains(&name.as_str()) {
+            had_secret |= clear(value);
+        } else {
+            remove_secrets(value);
+        }
     }
     // The text for an operator repeats links.
     if had_secret && let Some(message) = result.get_mut("message") {
@@ -85,7 +80,7 @@ fn clear(value: &mut Value) -> bool {
     match value {
         Value::String(text) => !std::mem::take(text).is_empty(),
         Value::Array(items) => !std::mem::take(items).is_empty(),
-        Value::Object(fields) => fields.values_mut().fold(false, |had, it| clear(it) | had),
+        Value::Object(fields) => !std::mem::take(fields).is_empty(),
         Value::Null | Value::Bool(_) | Value::Number(_) => false,
     }
 }

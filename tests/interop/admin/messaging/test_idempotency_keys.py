@@ -41,6 +41,7 @@ def test_every_kind_of_message_is_delivered_once(server, log_in):
     sends = [
         ("stanza/sendMessage", chat(sender, recipient)),
         ("stanza/sendMessage", {"from": DOMAIN, "to": recipient.jid, "body": "From the domain"}),
+        ("account/announce", {"domain": DOMAIN, "body": "To all"}),
         ("stanza/sendMessageHeadLine", chat(sender, recipient, "Headline")),
         ("stanza/sendStanza", {"from": sender.jid, "to": recipient.jid, "stanza": unsaved.format("Unsaved")}),
         ("stanza/sendStanza", {"from": sender.jid, "to": light, "stanza": to_group.format("Unsaved in a group")}),
@@ -120,14 +121,16 @@ def test_secrets_are_neither_stored_nor_repeated(server):
         ("token/create", {"name": unique("token"), "role": "monitor"}, "token", "name"),
         ("invite/create", {"domain": DOMAIN, "qr": True}, "uri", "id"),
         ("invite/resetPassword", {"user": user.jid}, "uri", "id"),
+        ("account/recover", {"user": user.jid, "resetLink": True}, "uri", "id"),
         ("httpUpload/getUrl", {"domain": DOMAIN, "filename": "a.txt", "size": 1, "timeout": 60}, "putUrl", "getUrl"),
     ]:
         key = unique("key")
-        first, retry = (server.post(command, arguments, key=key).json for _ in range(2))
+        results = [server.post(command, arguments, key=key).json for _ in range(2)]
+        first, retry = (result.get("resetLink", result) for result in results)
         assert retry[kept] == first[kept] and retry[secret] == ""
         with closing(open_database(server, "ro")) as database:
             stored = b"".join(value for value, in database.execute("SELECT value FROM idempotency_key")).decode()
-        assert first[secret][-16:] not in stored + json.dumps(retry)
+        assert first[secret][-16:] not in stored + json.dumps(results[1])
 
 
 def test_other_front_ends_accept_keys(server):
