@@ -9,7 +9,7 @@ import pytest
 from meerkat_tests import http
 from meerkat_tests.server import DOMAIN, OTHER_DOMAIN, Server
 from meerkat_tests.waiting import eventually
-from support.graphql import GraphQL
+from support.graphql import GraphQL, as_user
 
 TURN_SECRET = "the secret of the TURN server"
 SERVICES = [{"kind": "stun", "host": "stun.example.com"},
@@ -38,6 +38,21 @@ def test_a_slot_takes_one_file(server):
     assert transfer(server, "PUT", slot["putUrl"], b"Hello", headers).status == 201
     assert transfer(server, "GET", slot["getUrl"]).body == b"Hello"
     assert [(file["user"], file["url"]) for file in server.call("upload/list")] == [(DOMAIN, slot["getUrl"])]
+
+
+@pytest.mark.parametrize("content_type", ["Test", "text/html\r\nSet-Cookie: a=b"])
+def test_graphql_ignores_an_invalid_content_type(server, content_type):
+    """The first is that of admin_get_url_test."""
+    file, juliet = FILE | {"contentType": content_type}, server.account()
+    own = {name: value for name, value in file.items() if name != "domain"}
+    for api, arguments in ((GraphQL(server), file), (as_user(juliet), own)):
+        slot = api.mutate("httpUpload.getUrl", "putUrl getUrl headers { name }", **arguments).value
+        assert slot["headers"] == []
+        assert transfer(server, "PUT", slot["putUrl"], b"<svg>", {"Content-Type": "Test"}).status == 201
+        headers = transfer(server, "GET", slot["getUrl"]).headers
+        assert headers["Content-Type"] == "application/octet-stream" and headers["Content-Disposition"].startswith("attachment")
+    assert server.post("httpUpload/getUrl", file).status == 400
+    server.call("account/removeUser", user=juliet.jid)
 
 
 def test_slot_errors(server):

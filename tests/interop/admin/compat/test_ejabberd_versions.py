@@ -1,8 +1,10 @@
 """The parts of ejabberd's HTTP API that Debian's ejabberd cannot confirm. The answers were read from ejabberd 26.07."""
+import ejabberdapi
 import pytest
 from meerkat_tests import http
 from meerkat_tests.server import ADMIN, BACKEND, DOMAIN, unique
 from ports import free_port
+from support.rooms import light_room, muc_room
 
 ROOMS = f"conference.{DOMAIN}"
 
@@ -66,6 +68,71 @@ def test_room_options_and_affiliations(server):
     assert post(server, "set_room_affiliation", **room, user="c", host=DOMAIN, affiliation="outcast") == (200, 0)
     listed = {item["jid"][0]: item["affiliation"].lower() for item in server.call("muc/listRoomAffiliations", room=jid)}
     assert listed == {"a": "owner", "b": "admin", "c": "outcast"}
+
+
+def test_room_queries_and_invitations_in_version_3(server, log_in):
+    """mod_muc_admin.erl, get_room_affiliations_v3 and version 1 of send_direct_invitation."""
+    juliet = server.account()
+    jid = muc_room(server, juliet)
+    room = {"room": jid.partition("@")[0], "service": ROOMS}
+    assert post(server, "get_room_affiliations", **room) == (200, [{"jid": juliet.jid, "affiliation": "owner", "reason": ""}])
+    assert post(server, "get_room_affiliation", **room, jid=juliet.jid) == (200, "owner")
+    assert light_room(server, juliet) not in post(server, "muc_online_rooms", service="global")[1]
+    copy, options = room | {"room": unique("copy")}, post(server, "get_room_options", **room)[1]
+    assert post(server, "create_room_with_opts", **copy, host=DOMAIN, options=options) == (200, 0)
+    assert post(server, "get_room_options", **copy) == (200, options)
+
+    def invite(users):
+        return post(server, "send_direct_invitation", **room, password="sesame", reason="", users=users)
+
+    assert invite([juliet.jid] * 1001) == (400, "the argument users must have at most 1000 JIDs")
+    assert invite([juliet.jid, "@"]) == (400, '"@" in users is not a valid JID')
+    assert invite([DOMAIN, juliet.jid]) == (400, f"failed to invite {DOMAIN}: the recipient {DOMAIN} is not a user")
+    assert post(server, "get_offline_count", user=juliet.user, host=DOMAIN)[1] >= 1
+    log_in(juliet).sees(lambda stanza: stanza.sender == jid and "sesame" in str(stanza), "the invitation")
+
+
+def test_errors_name_their_cause(server):
+    user, room = {"user": server.account().user, "host": DOMAIN}, {"room": muc_room(server).partition("@")[0], "service": ROOMS}
+    for command, arguments, cause in [
+        ("change_room_option", room | {"option": "allow_subscription", "value": "true"}, "allow_subscription"),
+        ("change_room_option", room | {"option": "subject", "value": "x"}, "subject"),
+        ("change_room_option", room | {"option": "public", "value": "perhaps"}, "public"),
+        ("change_room_option", room | {"room": "missing", "option": "moderated", "value": "true"}, "Room not found"),
+        ("set_vcard", user | {"name": "FN/><X", "content": "x"}, "name must be"),
+        ("stats", {"name": "memory"}, "must be one of"),
+    ]:
+        status, message = post(server, command, **arguments)
+        assert status == 400 and cause in message, (command, message)
+    status, error = post(server, "subscribe_room", user="a@b", nick="a", room="c@d", nodes="urn:xmpp:mucsub:nodes:messages")
+    assert (status, error["code"]) == (404, 40) and "MUC/Sub" in error["message"]
+
+
+def test_argument_names_that_only_clients_use(server):
+    """ejabberd rejects these requests of ProcessOne's Go client and of laravel-ejabberd."""
+    assert post(server, "user_resources/", user="nobody", server=DOMAIN) == (200, [])
+    user = {"user": server.account().user, "host": DOMAIN, "password": "another password"}
+    assert post(server, "change_password", **user) == post(server, "check_password", **user) == (200, 0)
+
+
+@pytest.mark.long
+def test_the_python_client_ejabberdapi(start_server, log_in, tmp_path, monkeypatch):
+    server = start_server({"admin": {"ejabberd_api_version": 0}})
+    admin = server.account("admin", is_exact=True)
+    settings = {"api_base_url": f"http://127.0.0.1:{server.ports['ejabberd']}", "local_vhost": DOMAIN,
+                "admin_account": BACKEND[0], "admin_pass": BACKEND[1]}
+    (tmp_path / "secrets").mkdir()
+    (tmp_path / "secrets/ejabberd_secrets.txt").write_text("".join(f"{key}: {value}\n" for key, value in settings.items()))
+    monkeypatch.chdir(tmp_path)
+    client = ejabberdapi.Ejabberd()
+    assert client.register("juliet", DOMAIN, "balcony") == (True, f"User juliet@{DOMAIN} successfully registered")
+    log_in(admin)
+    stats, session = client.stats(), client.user_sessions_info("admin", DOMAIN)
+    assert (stats.registeredusers, stats.onlineusers, stats.onlineusersnode) == (2, 1, 1) and stats.processes > 1
+    assert (session.resource, session.status) == ("desk", "available")
+    assert "is started" in client.status()
+    assert client.unregister("juliet", DOMAIN) == (True, False)
+    assert not client.check_account("juliet", DOMAIN)
 
 
 def test_user_of_the_configuration(server):

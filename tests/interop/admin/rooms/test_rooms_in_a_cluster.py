@@ -39,6 +39,17 @@ def room_of_each_node(server, service, create):
     pytest.fail("some node owns no room")
 
 
+def test_presence_and_rooms_of_sessions_on_other_nodes(nodes, log_in):
+    api, juliet = nodes[0], nodes[0].account("juliet")
+    rooms = sorted(muc_room(api) for _ in range(2))
+    for node, room, show in zip(nodes[1:], rooms, ("away", "dnd"), strict=True):
+        session = log_in(juliet, show, server=node)
+        session.send(f"<presence xmlns='jabber:client'><show>{show}</show></presence>")
+        session.join(room, "Juliet")
+    assert [entry["status"] for entry in api.call("session/listUserPresence", user=juliet.jid)] == ["away", "dnd"]
+    assert api.call("session/listUserRooms", user=juliet.jid) == rooms
+
+
 def test_muc_commands(nodes, log_in):
     api = nodes[0]
     juliet, romeo = log_in(api.account("juliet"), server=nodes[1]), log_in(api.account("romeo"), server=nodes[2])
