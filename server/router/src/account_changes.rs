@@ -55,6 +55,8 @@ impl Router {
         let _turn = self.lock_accounts(whose).await;
         let awaited = self.confirmation_for(accounts, &write).await;
         let change = self.accounts.begin(accounts).await.confirmed_by(awaited);
+        // A local recipient is left out if it blocks the sender, or is out of its reach.
+        let skips_recipient = matches!(&write, Write::Subscribe { to, to_is_local: false, .. } if self.is_served(to.domain()));
         let written = self.store.write(change.without_distant_limits(write)).await;
         let more: BTreeSet<&BareJid> = match &written {
             Ok(WriteResult::Effects(effects, _)) => effects.iter().flat_map(accounts_of).collect(),
@@ -67,17 +69,21 @@ impl Router {
             .collect();
         change.end(&written, &more).await;
         if let Err(StoreError::InDoubt(doubt)) = &written {
-            Task::isolated("unsettled account change").spawn(
-                self.clone()
-                    .apply_if_committed(doubt.clone(), accounts.to_vec()),
-            );
+            Task::isolated("unsettled account change").spawn(self.clone().apply_if_committed(
+                doubt.clone(),
+                accounts.to_vec(),
+                skips_recipient,
+            ));
             for account in accounts {
                 // If it was committed, the sessions get it as a missed push.
                 self.refresh_sessions(account).await;
                 self.peers().push_later(account);
             }
         }
-        let written = written?;
+        let mut written = written?;
+        if skips_recipient && let WriteResult::Effects(effects, _) = &mut written {
+            effects.retain(|effect| !is_delivery(effect));
+        }
         match (&written, accounts) {
             (WriteResult::Item(item, version), [owner, ..]) => {
                 self.refresh_sessions(owner).await;
@@ -143,7 +149,12 @@ impl Router {
 
     /// Sends the notifications of an in-doubt change if it was committed. The client's retry would
     /// change nothing, and so would send none.
-    async fn apply_if_committed(self: Arc<Self>, doubt: InDoubtCommit, accounts: Vec<BareJid>) {
+    async fn apply_if_committed(
+        self: Arc<Self>,
+        doubt: InDoubtCommit,
+        accounts: Vec<BareJid>,
+        skips_recipient: bool,
+    ) {
         let Some(WriteResult::Effects(effects, standings)) = doubt.written().await else {
             return;
         };
@@ -166,6 +177,7 @@ impl Router {
         let effects: Vec<Effect> = effects
             .iter()
             .filter(|effect| !is_push(effect))
+            .filter(|effect| !(skips_recipient && is_delivery(effect)))
             .cloned()
             .collect();
         self.apply(&accounts, &effects).await;
@@ -456,6 +468,10 @@ impl Router {
         change.end(&written, &[]).await;
         written.map(drop)
     }
+}
+
+fn is_delivery(effect: &Effect) -> bool {
+    matches!(effect, Effect::Deliver { .. })
 }
 
 /// Builds an empty `jabber:iq:roster` `<query/>` with this version.
