@@ -13,6 +13,8 @@ from support.rooms import MUC_SERVICE, light_room
 from support.webhook_receiver import Receiver
 
 pytestmark = pytest.mark.long
+# The errors of commands whose subject the shared server lacks.
+UNCONFIGURED = {"events/status": "notFound"}
 
 
 class Backend:
@@ -39,10 +41,14 @@ def letters(name):
 def test_every_operation_sends_its_example(generated_client, server):
     """The role `monitor` changes nothing, and the server parses the arguments before it checks the role."""
     call = Backend(generated_client, server, server.create_token("monitor"))
+    unexpected = {}
     for command, operation in OPERATIONS.items():
         result = call(command, **operation["requestBody"]["content"]["application/json"]["example"])
         expected = None if operation["x-meerkat-role"] == "monitor" else "forbidden"
-        assert result is not None and getattr(result, "code", None) == expected, (command, result)
+        expected = UNCONFIGURED.get(command, expected)
+        if result is None or getattr(result, "code", None) != expected:
+            unexpected[command] = result
+    assert not unexpected
 
 
 def test_structured_arguments_and_results(generated_client, server):

@@ -54,6 +54,15 @@ impl Examples<'_> {
         }
     }
 
+    /// Returns a result. In the commands for rooms, its `jid` is the room.
+    pub fn result(&self, schema: &Value) -> Value {
+        let mut result = self.value("", schema);
+        if self.category.starts_with("muc") && result.get("jid").is_some() {
+            result["jid"] = json!(self.text("room", &Value::Null));
+        }
+        result
+    }
+
     /// Returns a value for the field `name`.
     pub fn value(&self, name: &str, schema: &Value) -> Value {
         let given = [&schema["const"], &schema["enum"][0], &schema["examples"][0]];
@@ -64,6 +73,9 @@ impl Examples<'_> {
             return match reference.trim_start_matches(super::SCHEMAS) {
                 "EventId" => json!(STANZA_ID),
                 "Vcard" => json!({ "formattedName": "Juliet Capulet" }),
+                target if schema["type"] == "object" => {
+                    self.object(schema, Some(self.value(name, &self.definitions[target])))
+                }
                 target => self.value(name, &self.definitions[target]),
             };
         }
@@ -71,7 +83,7 @@ impl Examples<'_> {
         let alternative = alternative.map(|first| self.value(name, first));
         let is_nullable = schema["type"][1] == "null";
         match schema["type"].as_str().or(schema["type"][0].as_str()) {
-            _ if is_nullable && matches!(name, "next" | "error") => Value::Null,
+            _ if is_nullable && matches!(name, "next" | "error" | "code") => Value::Null,
             Some("object") => self.object(schema, alternative),
             Some("array") => match schema["prefixItems"].as_array() {
                 Some(items) => items.iter().map(|item| self.value(name, item)).collect(),
@@ -98,7 +110,7 @@ impl Examples<'_> {
         object
     }
 
-    fn text(&self, name: &str, schema: &Value) -> &'static str {
+    fn text<'s>(&self, name: &str, schema: &'s Value) -> &'s str {
         let description = schema["description"].as_str().unwrap_or_default();
         let is_session = description.contains("full JID") && !description.contains("bare");
         match (self.category, name) {
@@ -121,9 +133,10 @@ impl Examples<'_> {
             (_, "stanza") => STANZA,
             (_, "stanzaId" | "stanzaIds" | "stanza_id") => STANZA_ID,
             (_, "id" | "message_id") => "5b0e6f4a9c1d2e37",
-            (_, "time" | "timestamp" | "before" | "created" | "expires") => {
-                "2026-01-31T12:00:00.000Z"
-            }
+            (
+                _,
+                "time" | "timestamp" | "before" | "created" | "expires" | "until" | "mutedUntil",
+            ) => "2026-01-31T12:00:00.000Z",
             ("pubsub", "node") => "news",
             (_, "node") => "meerkat@meerkat-0",
             ("session", "status") | (_, "show") => "away",
@@ -135,6 +148,10 @@ impl Examples<'_> {
             (_, "nameSpace") => "urn:example:app",
             (_, "elementString") => "<settings xmlns='urn:example:app'/>",
             (_, "reason") => "Spam",
+            (_, "type") => "chat",
+            (_, "affiliation") if description.is_empty() => "member",
+            // Such a description lists the values.
+            _ if description.starts_with('`') => description.split('`').nth(1).unwrap_or_default(),
             _ if description.contains("JID") => "juliet@example.com",
             _ => "example",
         }

@@ -157,7 +157,7 @@ fn operation(entry: &CatalogEntry, generator: &mut SchemaGenerator) -> Value {
     let success = if rule.is_stream {
         stream_response(&result["properties"]["items"]["items"])
     } else {
-        let example = examples.value("", &result);
+        let example = examples.result(&result);
         let mut success = response("The command succeeded.", result);
         success["content"]["application/json"]["example"] = example;
         success
