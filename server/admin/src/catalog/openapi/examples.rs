@@ -121,6 +121,7 @@ impl Examples<'_> {
             (_, "room") => "hall@conference.example.com",
             (_, "mucDomain") => "conference.example.com",
             (_, "service") => "pubsub.example.com",
+            ("s2s", "domain") => "remote.example",
             (_, "domain" | "domains" | "host") => "example.com",
             (_, "user" | "userA" | "account" | "jid" | "owner" | "archive")
             | (_, "from" | "sender" | "senderJid" | "caller" | "actor") => "juliet@example.com",
