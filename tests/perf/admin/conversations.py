@@ -20,7 +20,8 @@ def measure(folder: Path, options: Namespace) -> None:
     print("| Conversations | First page | Median | Maximum |\n|---|---|---|---|")
     for kind in ("chats", "groups"):
         with ExitStack() as running:
-            settings = {"limits": {"connections_per_address": "none"}, "modules": {"offline": {"enabled": False}}}
+            modules = {"offline": {"enabled": False}, "pubsub": {"publishes_per_second": "none"}}
+            settings = {"limits": {"connections_per_address": "none"}, "modules": modules}
             if options.postgres:
                 settings["storage"] = {"postgres": {"url": running.enter_context(PostgresServer()).create_database().url}}
             server = running.enter_context(Server(folder / kind, settings, ["taskset", "-c", str(options.server_core)]))
