@@ -128,6 +128,16 @@ def test_messages_of_a_room(server, backend, log_in, service):
     backend.expect(ACCEPTED, message_id=notice, kind="system", sender=room, body="Closed")
 
 
+def test_no_push_event_for_a_member_who_is_out_of_reach(server, backend, log_in):
+    romeo, free, limited = log_in(server.account()), server.account(), server.account(domain=OTHER_DOMAIN)
+    room, group = create_light_room(romeo, free, limited), {"domain": OTHER_DOMAIN, "name": unique("limited")}
+    server.call("group/create", **group, reach="domain")
+    server.call("group/addMember", **group, user=[limited.jid])
+    id, last = post(romeo, room), post(romeo, room)
+    backend.expect("push.room", message_id=last)
+    assert notified(backend, id) == [free.jid]
+
+
 def test_offline_members_of_a_muc_light_room(server, backend, earlier, tenant, log_in):
     romeo, online, blocking = (log_in(server.account()) for _ in range(3))
     hibernating, offline = log_in(server.account(), resumes=True), server.account()
