@@ -31,7 +31,7 @@ export function logsPage({ query }) {
       description: `The newest ${number(MAX_LINES)} matching lines that the running nodes have in memory.`,
       actions: button("Refresh", refresh, { icon: "refresh" }),
     }),
-    card({}, content),
+    card({}, h("div", { class: "top-aligned" }, content)),
   ];
 }
 

@@ -24,7 +24,7 @@ export function overviewPage(_route, signal) {
   const [description, sessions] = [h("span", {}, "\u00a0"), h("span", {}, "–")];
   const readyBadge = h("span", {}, badge("Ready", may("server/doctor") ? "neutral" : "ok"));
   const health = may("server/doctor") && healthCard(({ failed }) =>
-    fill(readyBadge, failed > 0 ? badge(counted(failed, "problem"), "warning") : badge("Ready", "ok")));
+    fill(readyBadge, failed > 0 ? badge(counted(failed, "issue"), "warning") : badge("Ready", "ok")));
   return [
     pageHeader("Overview", { description }),
     summary(description, sessions, readyBadge),

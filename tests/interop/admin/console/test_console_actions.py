@@ -147,7 +147,7 @@ def test_rooms_are_found_at_configured_service_domains(start_server, name_server
 
 
 def test_domain_is_added_disabled_and_deleted(site, console):
-    domain = f"{unique('tenant')}.{DOMAIN}"
+    domain = f"{unique('tenant')}.example"
     console.visit("domains")
     console.click("Add domain")
     console.submit("Add domain", {"Domain": domain})

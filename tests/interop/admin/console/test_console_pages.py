@@ -19,11 +19,12 @@ def create_pages_with(text, site, log_in):
     site.call("muc/createInstantRoom", room=room, owner=account.jid)
     site.call("muc/changeRoomConfiguration", room=room, set=[f"roomname={text}"])
     site.call("roster/addContact", user=account.jid, contact="nurse@example.org", name=text, groups=[text])
+    site.call("vcard/setVcard", user=account.jid, vcard={"formattedName": text, "email": [{"userId": text}]})
     join(session, room, text)
     report(session, "tybalt@example.org", text)
     upload(session, text)
     site.post("token/revoke", {"name": text})
-    return {f"accounts/{quote(account.jid)}": 4, "rooms": 1, f"rooms/{room}": 3, "reports": 1, "audit": 1, "logs": 1}
+    return {f"accounts/{quote(account.jid)}": 7, "rooms": 1, f"rooms/{room}": 3, "reports": 1, "audit": 1, "logs": 1}
 
 
 @pytest.mark.long
@@ -75,7 +76,7 @@ def test_overview_shows_the_advice_of_doctor(site, browser):
     browser.sign_in(site)
     assert dns["advice"].replace("`", "") in browser.evaluate("document.querySelector('.health').textContent")
     failed = sum(finding["level"] == "failed" for finding in problems)
-    assert browser.text(".tile .figure").startswith(f"{failed} problem")
+    assert browser.text(".tile .figure").startswith(f"{failed} issue")
 
 
 @pytest.mark.long
