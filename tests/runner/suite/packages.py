@@ -32,7 +32,7 @@ OF_PARTS = {
 SPEED_PARTS = ["unit", *thresholds.PYTHON_SUITES.values(), *thresholds.WHOLE_PARTS.values()]
 OF_LONG_PARTS = {
     "packaging": ["debhelper", "lintian", "debootstrap", "gdb", "iproute2"],
-    "admin": ["ejabberd", "chromium"],
+    "admin": ["ejabberd", "chromium", "rabbitmq-server"],
     "migration": ["mariadb-server", "lua-dbi-sqlite3", "lua-dbi-postgresql", "lua-dbi-mysql", "erlang-p1-sqlite3",
                   "erlang-p1-pgsql", "erlang-p1-mysql"],
     "docker": ["slirp4netns", "unbound", "openssl"],
