@@ -1,6 +1,7 @@
 """The page of invitations and password reset links, in Chromium."""
 import pytest
 from meerkat_tests import http
+from meerkat_tests.filter_service import REJECT, FilterService
 from meerkat_tests.server import DOMAIN, unique
 from support.browser import DESKTOP, PHONE
 
@@ -51,6 +52,20 @@ def test_errors_stand_beside_their_field(site, browser):
     browser.click("Konto erstellen")
     browser.sees(f"Deine Adresse ist {name}@{DOMAIN}")
     assert site.call("account/checkPassword", user=f"{name}@{DOMAIN}", password="a <long> & 'secret'")["correct"]
+
+
+@pytest.mark.long
+def test_the_filters_reason_is_shown_and_the_invitation_stays_valid(start_server, browser):
+    with FilterService() as service:
+        server = start_server(service.settings(checks=["register"]))
+        service.default = REJECT
+        browser.open(page_of(server, server.call("invite/create", domain=DOMAIN)))
+        browser.fill({"Username": "paris", "Password": "a long secret"})
+        browser.click("Create account")
+        browser.sees(REJECT["text"], within="#form-error")
+        service.reset()
+        browser.click("Create account")
+        browser.sees("Your account is ready")
 
 
 @pytest.mark.long

@@ -3,6 +3,7 @@ import xml.etree.ElementTree as ET
 from contextlib import closing
 
 import pytest
+from meerkat_tests.filter_service import ALLOW, HANG_UP, FilterService, Held
 from meerkat_tests.messages import (
     archive,
     change,
@@ -17,7 +18,6 @@ from meerkat_tests.messages import (
 )
 from meerkat_tests.server import Server, unique
 from standardwebhooks import Webhook
-from support.filter_service import ALLOW, HANG_UP, FilterService, Held
 from support.webhook_receiver import Receiver, body_of
 
 XHTML = "<html xmlns='http://jabber.org/protocol/xhtml-im'><body xmlns='http://www.w3.org/1999/xhtml'>{}</body></html>"
@@ -73,6 +73,7 @@ def test_the_request_is_signed_and_describes_the_message(service, romeo, juliet)
     fields = Webhook(service.secret).verify(request.raw, request.headers)
     stanza = ET.fromstring(fields.pop("stanza"))
     assert fields == {
+        "check": "message",
         "from": romeo.jid,
         "to": juliet.account.jid,
         "type": "chat",

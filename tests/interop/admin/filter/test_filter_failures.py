@@ -4,12 +4,12 @@ import time
 
 import pytest
 import speed
+from meerkat_tests.filter_service import ALLOW, FilterService, Held
 from meerkat_tests.messages import archive, error_of, metric
 from meerkat_tests.programs import MEERKAT
 from meerkat_tests.server import Server, unique
 from meerkat_tests.waiting import eventually
 from ports import free_port
-from support.filter_service import ALLOW, FilterService, Held
 
 UNAVAILABLE = ("wait", "resource-constraint", "the server's message filter is unavailable; try again later")
 CIRCUIT_OPEN = "meerkat_filter_circuit_open"
@@ -189,6 +189,9 @@ def test_concurrent_requests_are_limited(service, start, log_in):
         ({"url": "backend.example/filter"}, "url"),
         ({"url": "http://user:hunter2@127.0.0.1/filter"}, "url"),
         ({"on_failure": "reject"}, "url"),
+        ({"checks": ["register"]}, "url"),
+        ({"url": "http://127.0.0.1/", "checks": []}, "checks"),
+        ({"url": "http://127.0.0.1/", "checks": ["room_join"], "format": "mongooseim"}, "checks"),
         ({"url": "http://127.0.0.1/", "secret": "hunter2"}, "secret"),
         ({"url": "http://127.0.0.1/", "authorization": "hunter2\n"}, "authorization"),
     ],

@@ -6,8 +6,8 @@ doc/modules/mod_external_filter.md, and the cases are those of big_tests/tests/e
 import xml.etree.ElementTree as ET
 
 import graphql
+from meerkat_tests.filter_service import FilterService
 from meerkat_tests.messages import create_light_room, error_of, received, send
-from support.filter_service import FilterService
 
 SCHEMA = graphql.build_schema("""
     type Query { unused: ID }

@@ -5,10 +5,10 @@ from pathlib import Path
 import graphql
 import pytest
 from meerkat_tests import http
+from meerkat_tests.filter_service import FilterService
 from meerkat_tests.server import BACKEND, DOMAIN, unique
 from meerkat_tests.waiting import eventually
 from support import graphql_shapes
-from support.filter_service import FilterService
 from support.graphql import GraphQL, as_user
 from support.rooms import MUC_SERVICE, light_room
 

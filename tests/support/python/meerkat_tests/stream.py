@@ -46,8 +46,13 @@ class Stream:
                               f"<password>{password}</password></query>")
 
     async def authenticate(self, user, password):
-        response = base64.b64encode(f"\0{user}\0{password}".encode()).decode()
-        answer = await self.exchange(f"<auth xmlns='urn:ietf:params:xml:ns:xmpp-sasl' mechanism='PLAIN'>{response}</auth>")
+        await self._authenticate("PLAIN", base64.b64encode(f"\0{user}\0{password}".encode()).decode())
+
+    async def authenticate_anonymously(self):
+        await self._authenticate("ANONYMOUS", "=")
+
+    async def _authenticate(self, mechanism, response):
+        answer = await self.exchange(f"<auth xmlns='urn:ietf:params:xml:ns:xmpp-sasl' mechanism='{mechanism}'>{response}</auth>")
         if name(answer) != "success":
             raise Refused(text(answer))
         await self._restart()

@@ -6,9 +6,11 @@ import threading
 from dataclasses import dataclass
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
-from meerkat_tests.waiting import TIMEOUT, eventually
+from .waiting import TIMEOUT, eventually
 
 ALLOW = {"action": "allow"}
+REJECT = {"action": "reject", "text": "Not <you> ✓"}
+CHECKS = ["message", "remote_message", "subscription", "room_create", "room_join", "room_invite", "register"]
 # Closes the connection without a response.
 HANG_UP = object()
 
@@ -24,7 +26,11 @@ class Request:
 
     @property
     def body(self):
-        return self.json.get("variables", self.json)["body"]
+        return self.json.get("variables", self.json).get("body")
+
+    @property
+    def check(self):
+        return self.json.get("check")
 
 
 class Held:
@@ -38,7 +44,7 @@ class Held:
 
 
 class FilterService:
-    """`responses` maps a message body to a JSON value, bytes, a status, `Held`, `HANG_UP` or a list of these."""
+    """`responses` maps a message body or a check to a JSON value, bytes, a status, `Held`, `HANG_UP` or a list of these."""
 
     def __init__(self):
         self.responses, self.default, self.requests = {}, ALLOW, []
@@ -52,11 +58,22 @@ class FilterService:
         return self
 
     def __exit__(self, *_):
+        self._release()
+        self._http.shutdown()
+        self._http.server_close()
+
+    def reset(self):
+        """Releases the held responses, allows everything from now on, and forgets the requests."""
+        self._release()
+        self.responses, self.default, self.requests = {}, ALLOW, []
+
+    def _release(self):
         for response in [self.default, *self.responses.values()]:
             if isinstance(response, Held):
                 response.release()
-        self._http.shutdown()
-        self._http.server_close()
+
+    def checks(self):
+        return [request.check for request in self.requests]
 
     def settings(self, **keys):
         """Returns the server's configuration. The default timeout is never reached, even on a busy machine."""
@@ -70,7 +87,7 @@ class FilterService:
 
     def respond(self, request):
         self.requests.append(request)
-        response = self.responses.get(request.body, self.default)
+        response = self.responses.get(request.body, self.responses.get(request.check, self.default))
         if isinstance(response, list):
             response = response.pop(0)
         if isinstance(response, Held):
