@@ -1,7 +1,7 @@
 //! Checks a caller's rights against the rule of a parsed command. No front end does this itself.
 
 use meerkat_storage::invites::Invite;
-use xmpp_core::{BareJid, Jid};
+use xmpp_core::{BareJid, Jid, Stanza, StanzaError};
 
 use super::commands::args;
 use super::invocation::Invocation;
@@ -122,6 +122,21 @@ impl Admin {
         Ok(())
     }
 
+    /// Applies the reach levels to a stanza for a hosted domain that the current caller has no rights
+    /// for. Admin commands are otherwise exempt, but a tenant's token must not reach other tenants.
+    pub(super) async fn check_tenant_reach(&self, stanza: &Stanza) -> Result<(), StanzaError> {
+        let (router, domains) = (&self.node.router, self.caller_domains.as_deref());
+        if let (None, Some(from), Some(to)) = (&self.user, &stanza.from, &stanza.to)
+            && router.is_reach_limited()
+            && router.is_ours(to.domain())
+            && !router.is_component(to.domain())
+            && self.check_domain(domains, to.domain()).is_err()
+        {
+            return Box::pin(router.check_reach(from, to)).await;
+        }
+        Ok(())
+    }
+
     fn check_domain(&self, allowed: Option<&[String]>, domain: &str) -> Result<(), Refusal> {
         match allowed {
             Some(domains) if !domains.iter().any(|own| self.belongs_to(domain, own)) => {
@@ -133,7 +148,7 @@ impl Admin {
 
     /// Returns whether `domain` is `own` or one of its services. A suffix is not enough, because
     /// `a.example.com` may belong to another customer than `example.com`.
-    fn belongs_to(&self, domain: &str, own: &str) -> bool {
+    pub(super) fn belongs_to(&self, domain: &str, own: &str) -> bool {
         let router = &self.node.router;
         if domain == own {
             return true;

@@ -68,14 +68,20 @@ impl Commands for InvitesModule {
         node: &'a str,
         form: Submitted<'a>,
         iq: &'a Iq<'a>,
-        _: &'a Arc<Router>,
+        router: &'a Arc<Router>,
     ) -> Fut<'a, CommandResult> {
         Box::pin(async move {
+            let is_limited = router.is_limited_by_group(iq.from.bare_str())
+                && !iq.is_from_admin(&self.live.load());
+            if is_limited && node == CREATE_ACCOUNT {
+                let why = "an account with a limited reach cannot invite new users";
+                return Err(xmpp_core::StanzaError::not_allowed().with_text(why));
+            }
             let invite = Invite {
                 domain: iq.to().to_owned(),
                 inviter: Some(iq.from.bare()),
                 username: form.parse("username")?.filter(|_| node == CREATE_ACCOUNT),
-                registers: self.may_invite_new_accounts(iq),
+                registers: self.may_invite_new_accounts(iq) && !is_limited,
                 subscribes: node == INVITE || form.boolean("roster-subscription")? == Some(true),
                 uses: 1,
                 ..Invite::default()

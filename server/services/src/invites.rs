@@ -313,6 +313,9 @@ impl Invites {
         if settings.recheck_creator && !config.general.admins.contains(inviter) {
             invite.registers &= settings.who == Inviters::Everybody && !invite.needs_admin;
         }
+        // The new account would be free of its inviter's limit.
+        invite.registers &= config.general.admins.contains(inviter)
+            || !router.is_limited_by_group(inviter.as_str());
         Ok((is_active && (invite.permits_registration() || invite.subscribes)).then_some(invite))
     }
 

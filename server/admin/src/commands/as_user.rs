@@ -30,6 +30,7 @@ pub(super) async fn submit_with_cause(
     {
         return Err(StanzaError::forbidden().into());
     }
+    admin.check_tenant_reach(&stanza).await?;
     Box::pin(admin.node.router.submit_from_api(user, stanza, key)).await
 }
 

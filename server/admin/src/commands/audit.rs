@@ -108,7 +108,7 @@ async fn list(
     let before = after.map(|text| text.parse()).transpose();
     let mut before: Option<u64> = before.map_err(invalid)?;
     let mut left = limit as usize;
-    let is_selected = filter.parse()?;
+    let is_selected = filter.parse(admin)?;
     let mut batch_size = BATCH.min(left + 1);
     loop {
         let batch = admin.audit.read(before, batch_size).await?;
@@ -137,7 +137,7 @@ async fn list(
 }
 
 impl AuditFilter {
-    fn parse(self) -> Result<impl Fn(&AuditRecord) -> bool, Refusal> {
+    fn parse(self, admin: &Admin) -> Result<impl Fn(&AuditRecord) -> bool, Refusal> {
         let account = self.account.as_deref().map(args::address).transpose()?;
         let since = self.since.as_deref().map_or(Ok(0), args::time)?;
         let until = self.until.as_deref().map_or(Ok(Millis::MAX), args::time)?;
@@ -150,7 +150,9 @@ impl AuditFilter {
         Ok(move |record: &AuditRecord| {
             (since..until).contains(&parse_utc(&record.time).unwrap_or_default())
                 && self.caller.as_ref().is_none_or(|name| is_by(record, name))
-                && account.as_ref().is_none_or(|jid| is_about(record, jid))
+                && account
+                    .as_ref()
+                    .is_none_or(|jid| is_about(record, jid, admin))
         })
     }
 }
@@ -160,7 +162,10 @@ fn is_by(record: &AuditRecord, caller: &str) -> bool {
     record.caller == caller || name == Some(caller)
 }
 
-fn is_about(record: &AuditRecord, jid: &Jid) -> bool {
+fn is_about(record: &AuditRecord, jid: &Jid, admin: &Admin) -> bool {
     let mut targets = record.targets.iter().filter_map(|it| Jid::parse(it).ok());
-    targets.any(|target| [target.bare_str(), target.domain()].contains(&jid.bare_str()))
+    targets.any(|target| {
+        target.bare_str() == jid.bare_str()
+            || (jid.is_domain() && admin.belongs_to(target.domain(), jid.domain()))
+    })
 }

@@ -316,6 +316,7 @@ pub(super) async fn send_with_key(
         }
         return Ok(result);
     }
+    admin.check_tenant_reach(&stanza).await?;
     check_recipient(admin, from, &to).await?;
     if stanza.kind == Kind::Iq && matches!(stanza.type_, Type::Get | Type::Set) {
         result.answer = Some(Box::pin(send_iq_request(admin, stanza, &to)).await?);

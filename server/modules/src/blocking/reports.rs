@@ -70,7 +70,7 @@ impl Reports {
             .elements()
             .filter(|element| element.is("item", ns::BLOCKING));
         let (items, reports): (Vec<&Element>, Vec<Report>) = items
-            .filter_map(|item| Some((item, read(item, now, router)?)))
+            .filter_map(|item| Some((item, read(item, account, now, router)?)))
             .take(limit)
             .collect();
         if reports.is_empty() {
@@ -125,7 +125,7 @@ impl Reports {
     }
 }
 
-fn read(item: &Element, time: Millis, router: &Router) -> Option<Report> {
+fn read(item: &Element, reporter: &AccountInfo, time: Millis, router: &Router) -> Option<Report> {
     let report = item
         .find("report", REPORTING)
         .or_else(|| item.find("report", REPORTING_0))?;
@@ -146,12 +146,12 @@ fn read(item: &Element, time: Millis, router: &Router) -> Option<Report> {
         .elements()
         .filter(|element| element.is("stanza-id", ns::STANZA_ID));
     let ids: Vec<_> = ids
-        .filter_map(|element| Some((truncated(element.attribute("id")?, WORD_CHARS), element)))
+        .filter_map(|element| Some(truncated(element.attribute("id")?, WORD_CHARS)))
         .take(STANZA_IDS)
         .collect();
-    let rooms = ids.iter().filter_map(|(id, element)| {
-        let by = BareJid::parse(element.attribute("by")?).ok()?;
-        router.has_rooms_at(by.domain()).then(|| (id.clone(), by))
+    let rooms = ids.iter().filter_map(|id| {
+        let archive = archive_of(id, item, reporter, router);
+        (archive != reporter.jid).then(|| (id.clone(), archive))
     });
     Some(Report {
         time,
@@ -159,7 +159,7 @@ fn read(item: &Element, time: Millis, router: &Router) -> Option<Report> {
         reason: truncated(reason.unwrap_or("unspecified"), WORD_CHARS),
         text: truncated(text.trim(), TEXT_CHARS),
         rooms: rooms.collect(),
-        stanza_ids: ids.into_iter().map(|(id, _)| id).collect(),
+        stanza_ids: ids,
     })
 }
 

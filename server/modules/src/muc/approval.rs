@@ -24,6 +24,7 @@ use super::affiliation::Affiliation;
 use super::light_service::{CREATE, item_jid};
 use super::occupant::OccupantSession;
 use super::operator::StoredRoom;
+use super::reach::named_users;
 use super::room::{AFFILIATIONS, child_named};
 use super::wire::{Action, Effects, Outcome, Reply};
 use super::{Rooms, nick, store_unavailable, temporary_error};
@@ -213,8 +214,8 @@ fn possible_effects(stanza: &Stanza, is_light: bool) -> Effects {
                 effects.enters = query.element().find("remove", ns::REGISTER).is_none();
             }
             // A members-only room invites its new members (XEP-0045 section 9.5).
-            ns::MUC_ADMIN if is_set => {
-                effects.invites = jids_in(query.element().elements().filter(is_membership), "jid");
+            ns::MUC_ADMIN | ns::MUC_OWNER if is_set => {
+                effects.invites = named_users(stanza).iter().map(Jid::bare).collect();
             }
             _ => {}
         },

@@ -45,6 +45,8 @@ pub enum MemberOutcome {
     Banned,
     /// The user refuses to be added (MUC Light section 4.5).
     Blocked,
+    /// A reach level keeps the room's messages from the user.
+    OutOfReach,
     /// The room has reached `modules.muc.affiliations`.
     RoomFull,
     /// The user is an owner, and was not removed.

@@ -53,7 +53,7 @@ async fn is_member(user: &Jid, room: &Jid, router: &Router) -> Result<bool, Stan
 }
 
 /// Returns the users who would get a message or a membership. The room rejects invalid JIDs.
-fn named_users(stanza: &Stanza) -> Vec<Jid> {
+pub fn named_users(stanza: &Stanza) -> Vec<Jid> {
     let mut names: Vec<String> = Vec::new();
     for child in stanza.payload.children() {
         match (child.ns, stanza.type_) {

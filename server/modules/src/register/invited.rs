@@ -89,7 +89,13 @@ impl Register {
                 return Err(refusal(&error));
             }
             // The groups come first, because they can limit the account's reach.
-            join_groups(&own, &invite, &groups, &router).await;
+            if let Err(error) = join_groups(&own, &invite, &groups, &router).await {
+                if let Err(error) = Box::pin(directory.remove(&own)).await {
+                    tracing::error!(jid = %own, %error, "failed to delete an account that lacks its group's reach level");
+                }
+                let _ = invites.change_uses(&token, 1).await;
+                return Err(error);
+            }
             if let Some(inviter) = invite.inviter.as_ref().filter(|_| invite.subscribes)
                 && router.reaches(&inviter.jid(), &own.jid(), None)
             {
@@ -137,8 +143,14 @@ async fn befriend_inviter(
     }
 }
 
-/// The account exists in any case, so a group that is full or was deleted is only logged.
-async fn join_groups(jid: &BareJid, invite: &Invite, groups: &Groups, router: &Router) {
+/// Fails only if the account would lack the reach level of a group. Any other group that is full or
+/// was deleted is logged.
+async fn join_groups(
+    jid: &BareJid,
+    invite: &Invite,
+    groups: &Groups,
+    router: &Router,
+) -> Result<(), StanzaError> {
     for (name, id) in &invite.groups {
         let joined = async {
             let account = router.store().account(jid).await?;
@@ -149,6 +161,15 @@ async fn join_groups(jid: &BareJid, invite: &Invite, groups: &Groups, router: &R
         };
         if let Err::<(), GroupError>(error) = joined.await {
             tracing::warn!(%jid, group = name, %error, "failed to add an invited account to a group");
+            let current = groups.cached(jid.domain());
+            if current
+                .and_then(|all| all.groups.get(name)?.reach)
+                .is_some()
+            {
+                let why = "failed to add the account to its group; ask for a new invitation";
+                return Err(StanzaError::not_allowed().with_text(why));
+            }
         }
     }
+    Ok(())
 }

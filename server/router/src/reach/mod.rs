@@ -88,6 +88,11 @@ impl Router {
         self.reach.is_limited.load(Ordering::Relaxed)
     }
 
+    /// Returns whether the account is listed in a group that has a level.
+    pub fn is_limited_by_group(&self, account: &str) -> bool {
+        self.reach.policy.load().lists(account)
+    }
+
     /// Returns whether two entities may exchange stanzas, without reading the store. `account` is
     /// that of either, and shows whether they are contacts. A service is never a contact, so it
     /// needs none.

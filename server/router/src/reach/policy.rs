@@ -75,6 +75,10 @@ impl ReachPolicy {
             .add(level);
     }
 
+    pub(super) fn lists(&self, account: &str) -> bool {
+        self.by_group.contains_key(account)
+    }
+
     pub(super) fn has_limits(&self) -> bool {
         let domains = self.by_domain.values().chain([&self.general]);
         let mut all = domains

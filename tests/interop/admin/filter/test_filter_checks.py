@@ -110,10 +110,12 @@ def test_direct_invitations_and_grants_of_membership_are_invitations(site):
     grant = f"<query xmlns='{MUC}#admin'><item affiliation='member' jid='{juliet}'/></query>"
     site.service.default = REJECT
     assert site.send("iq", closed, grant, "set") == FORBIDDEN
+    admins = form(f"{MUC}#roomconfig", {"muc#roomconfig_roomadmins": juliet})
+    assert site.send("iq", closed, f"<query xmlns='{MUC}#owner'>{admins}</query>", "set") == FORBIDDEN
     for send in (site.send, site.send_remotely):
         assert send("message", juliet, f"<x xmlns='jabber:x:conference' jid='{closed}'/>") == FORBIDDEN
     assert site.send("iq", site.room(), grant, "set") is None
-    assert [request.json["members"] for request in site.service.requests] == [[juliet]] * 3
+    assert [request.json["members"] for request in site.service.requests] == [[juliet]] * 4
 
 
 def test_present_members_are_promoted_and_removed_unchecked(site):

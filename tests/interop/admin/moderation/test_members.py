@@ -3,7 +3,7 @@ import pytest
 from meerkat_tests.server import DOMAIN, unique
 from meerkat_tests.xmpp import StanzaError
 from support.moderation import CATEGORIES, Group
-from support.rooms import LIGHT, LIGHT_SERVICE, await_text, light_room, refusal
+from support.rooms import LIGHT, LIGHT_SERVICE, await_text, light_room, muc_room, refusal
 
 both = pytest.mark.parametrize("category", CATEGORIES)
 
@@ -41,6 +41,11 @@ def test_a_batch_reports_each_item(server, log_in, category):
     assert group.affiliations() == {juliet.jid: "owner", romeo.jid: "member"}
     done = server.run_ctl(category, "removeMembers", "--users", juliet.jid, "--users", romeo.jid, "--room", group.jid)
     assert done.returncode == 1 and "owns the room" in done.stderr and f"{romeo.jid}: removed" in done.stdout
+
+
+def test_an_open_room_is_not_handed_to_a_stranger(server):
+    room = muc_room(server, server.account())
+    assert "no affiliation" in refusal(server, "muc/transferOwnership", room=room, user=f"typo@{DOMAIN}")[2]
 
 
 @both

@@ -1,5 +1,6 @@
 """The user API has the reach of the account's clients (docs/features/reach.md)."""
 from meerkat_tests.server import DOMAIN, OTHER_DOMAIN, unique
+from meerkat_tests.waiting import eventually
 from support.graphql import Enum, as_user
 from support.rooms import light_room, muc_room
 
@@ -44,3 +45,26 @@ def test_a_limited_account_reaches_no_other_domain(server, log_in):
     phone.hears("public")
     assert not [stanza for stanza in phone.stanzas if "secret" in str(stanza)]
     server.call("group/delete", **group)
+
+
+def test_tokens_rooms_push_and_invitations_give_no_way_around_a_level(start_server, log_in):
+    server = start_server({"modules": {"reach": {"level": "domain"}, "invites": {"who": "everybody"}}})
+    alice, bob, token = server.account(), server.account(domain=OTHER_DOMAIN), server.create_token("manage", DOMAIN)
+    for stanza in ("<message><body>Hello</body></message>", "<iq type='get'><vCard xmlns='vcard-temp'/></iq>"):
+        sends = [{"from": alice.jid, "to": to, "stanza": stanza} for to in (bob.jid, f"nobody@{OTHER_DOMAIN}")]
+        existing, missing = (server.post("stanza/sendStanza", send, token).json for send in sends)
+        assert existing == missing and "limited to this domain" in existing["message"]
+        server.call("stanza/sendStanza", **sends[0])
+
+    room = server.call("muc_light/createRoom", mucDomain=f"muclight.{DOMAIN}", owner=alice.jid, members=[bob.jid])
+    for batch in (room, server.call("muc_light/addMembers", room=room["jid"], users=[bob.jid])):
+        assert batch["results"][0]["message"] == "out of the room's reach"
+    eventually(lambda: server.call("audit/list", account=DOMAIN)[0]["command"] == "muc_light/addMembers")
+
+    phone = log_in(alice)
+    assert phone.ask("set", f"<enable xmlns='urn:xmpp:push:0' jid='{bob.jid}/desk' node='Hello'/>").type == "error"
+    invite = "<command xmlns='http://jabber.org/protocol/commands' node='urn:xmpp:invite#invite' action='execute'/>"
+    assert "ibr=y" in str(phone.ask("set", invite, DOMAIN))
+    server.call("group/create", domain=DOMAIN, name="Children", reach="contacts")
+    server.call("group/addMember", domain=DOMAIN, name="Children", user=[alice.jid])
+    assert "ibr=y" not in str(phone.ask("set", invite, DOMAIN))

@@ -166,6 +166,9 @@ pub(super) async fn create(
     // The room rejects a list with a duplicate or with its creator (MUC Light section 5.1).
     let mut others: BTreeSet<&BareJid> = members.iter().collect();
     others.remove(&owner.jid);
+    let room_jid = room.jid.jid();
+    let is_reached = |jid: &BareJid| admin.node.router.reaches(&room_jid, &jid.jid(), None);
+    others.retain(|jid| is_reached(jid));
     let mut occupants = Element::new("occupants", &namespace);
     for jid in &others {
         let user = Element::new("user", &namespace).attr("affiliation", "member");
@@ -188,7 +191,8 @@ pub(super) async fn create(
         let outcome = match (found, others.remove(jid)) {
             (Ok(_), true) => MemberOutcome::Changed,
             (Ok(_), false) => MemberOutcome::Unchanged,
-            (Err(_), _) => MemberOutcome::Blocked,
+            (Err(_), _) if is_reached(jid) => MemberOutcome::Blocked,
+            (Err(_), _) => MemberOutcome::OutOfReach,
         };
         results.push(MemberResult::added(text, outcome));
     }

@@ -67,6 +67,7 @@ impl MemberResult {
             MemberOutcome::Changed => (None, changed),
             MemberOutcome::Unchanged => (None, unchanged),
             MemberOutcome::Banned => (Some(Code::NotAllowed), "banned from the room"),
+            MemberOutcome::OutOfReach => (Some(Code::NotAllowed), "out of the room's reach"),
             MemberOutcome::Blocked => (
                 Some(Code::NotAllowed),
                 "has blocked the room or the inviter",

@@ -48,6 +48,8 @@ impl Room {
                 MemberOutcome::Unchanged
             } else if self.is_banned(&user) {
                 MemberOutcome::Banned
+            } else if !self.router.reaches(&self.jid.jid(), &user.jid(), None) {
+                MemberOutcome::OutOfReach
             } else if changes.len() >= free {
                 MemberOutcome::RoomFull
             } else if self.is_light && self.is_blocked_by(&user).await? {
@@ -88,6 +90,11 @@ impl Room {
         request: &Request,
     ) -> Result<(), StanzaError> {
         self.check_member(&user)?;
+        // In an open room, a mistyped JID would otherwise become the only owner.
+        if self.own_affiliation(&user) < Affiliation::Member {
+            let why = format!("{user} has no affiliation with {}; add it first", self.jid);
+            return Err(StanzaError::item_not_found().with_text(why));
+        }
         let mut changes: Changes = self
             .with_affiliation(Affiliation::Owner)
             .map(|(owner, _)| (owner.clone(), Affiliation::Member))

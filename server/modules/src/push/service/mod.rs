@@ -194,6 +194,10 @@ impl PushModule {
         check_bytes(iq.stanza.payload.len_bytes(), FILTERED_REQUEST_BYTES)?;
         let mut extensions = tigase::read_extensions(&iq.query)?;
         let account = iq.own(StanzaError::forbidden())?;
+        // Push services are exempt from reach levels, but another user is none.
+        if service.local().is_some() && router.is_served(service.domain()) {
+            router.check_reach(&account.jid.jid(), &service).await?;
+        }
         if let Some(rules) = &mut extensions.rooms {
             mute_unlisted(rules, &account.jid, router)
                 .await

@@ -98,8 +98,7 @@ pub(super) fn describe(stanza: &Stanza, event: &mut Object) -> Members {
     kind.write_fields(event);
 
     let mut content = Object::new(stanza.payload.len_bytes());
-    let body = body(stanza).filter(|body| !body.is_empty());
-    content.text_or_null("body", body.as_deref());
+    content.text_or_null("body", body(stanza).as_deref());
     if kind == MessageKind::Membership
         && let Some(changes) = stanza.payload.get("x", LIGHT_AFFILIATIONS)
     {
@@ -108,14 +107,21 @@ pub(super) fn describe(stanza: &Stanza, event: &mut Object) -> Members {
     content.into_members()
 }
 
-/// Returns the first body. The usual one, without attributes and children, needs no parser.
+/// Returns the first body that has text. The usual one, without attributes, needs no parser.
 fn body(stanza: &Stanza) -> Option<Cow<'_, str>> {
     let plain = || {
         let children = str::from_utf8(stanza.payload.bytes()).ok()?;
         let (text, rest) = children.strip_prefix("<body>")?.split_once('<')?;
-        rest.starts_with('/').then(|| unescaped(text))
+        (rest.starts_with('/') && !text.is_empty()).then(|| unescaped(text))
     };
-    plain().or_else(|| stanza.payload.text_of("body", ns::CLIENT).map(Cow::Owned))
+    plain().or_else(|| {
+        let bodies = stanza
+            .payload
+            .children()
+            .filter(|it| it.is("body", ns::CLIENT));
+        let mut texts = bodies.map(|body| body.element().content());
+        texts.find(|text| !text.is_empty()).map(Cow::Owned)
+    })
 }
 
 fn write_members(changes: &Element, content: &mut Object) {
