@@ -9,7 +9,7 @@ use smallvec::SmallVec;
 use xmpp_core::{Condition, ErrorType, Jid, Stanza, StanzaError, Type};
 
 use crate::commit::PendingStanza;
-use crate::hooks::{RoutedStanza, Verdict};
+use crate::hooks::{RoutedStanza, Sender, Verdict};
 use crate::observer::is_observer;
 use crate::storable::is_queued;
 use crate::{Handled, Router, Save, is_normal};
@@ -121,6 +121,16 @@ impl Router {
                         .await
                 }
             };
+        }
+        // An operator's edit that fails must not change the author's copy either.
+        if let (Sender::Operator(_), Verdict::Refuse(error)) = (&routed.sender, &verdict)
+            && !routed.is_from_user_api
+            && routed
+                .stanza
+                .payload
+                .has("replace", "urn:xmpp:message-correct:0")
+        {
+            return self.refuse(&routed, error);
         }
         let again = matches!(&verdict, Verdict::Refuse(error) if error.type_ == ErrorType::Wait);
         if routed.owners.is_empty() || again {

@@ -53,7 +53,12 @@ function show(id, message) {
   const retract = message.getChild("retract", "urn:xmpp:message-retract:1");
   if (retract) return shown.get(retract.attrs.id)?.remove();
   if (!id || shown.has(id) || !message.getChildText("body")) return;
-  const item = element("messages").appendChild(document.createElement("li"));
+  // An edit replaces an earlier message of the same sender.
+  const replaced = message.getChild("replace", "urn:xmpp:message-correct:0");
+  const key = `${message.attrs.from} ${(replaced ?? message).attrs.id}`;
+  const original = replaced && [...shown.values()].findLast((one) => one.dataset.key === key);
+  const item = original ?? element("messages").appendChild(document.createElement("li"));
+  item.dataset.key = key;
   item.textContent = `${message.attrs.from.split("/")[1] ?? "System"}: ${message.getChildText("body")} `;
   shown.set(id, item);
   if (session.isModerator) {

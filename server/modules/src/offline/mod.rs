@@ -80,9 +80,11 @@ impl OnReceived for Offline {
         let entries = router.cluster().find(&jid);
         let addressed =
             |entry: &cluster::Entry| routed.stanza.to.as_ref().is_some_and(|to| *to == entry.jid);
-        if entries
-            .iter()
-            .any(|e| e.presence == Presence::Willing || addressed(e) || is_consumer(e))
+        // A removal has freed a stored message, so its notice is exempt from the limit.
+        if routed.is_removal_notice
+            || entries
+                .iter()
+                .any(|e| e.presence == Presence::Willing || addressed(e) || is_consumer(e))
         {
             MaybeReady::Now(Verdict::Pass)
         } else {

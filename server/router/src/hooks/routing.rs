@@ -102,7 +102,8 @@ pub struct RoutedStanza {
     /// The idempotency key of an API request, until it is stored. A message that has one passes
     /// through the commit queue, and is rejected if the key exists (delivery: api-retry).
     pub key: Option<Box<NewKey>>,
-    /// The stanza announces that an operator has removed a message. Block lists do not stop it.
+    /// The stanza announces that an operator has removed a message. Neither a block list nor a
+    /// full offline queue stops it.
     pub is_removal_notice: bool,
     /// The recipient's reach excludes the sender, so hooks must treat it as nonexistent.
     pub is_recipient_hidden: bool,

@@ -69,7 +69,8 @@ def test_clients_see_an_edit_and_a_removal(server, romeo, juliet, kind):
         assert server.call("message/remove", archive=where, id=id, reason="Rude")["notified"]
     for session in [juliet] if room else [juliet, romeo]:
         assert "Insult" not in archive_xml(session, room)
-        assert [it.message.find(f"{{{RETRACT}}}retract") is not None for it in session.mam(room).messages].count(True) == 1
+        notices = [one.get("id") for it in session.mam(room).messages for one in it.message.findall(f"{{{RETRACT}}}retract")]
+        assert notices == ([reference(version, "stanza-id") for version in (edit, own_edit, original)] if room else [id])
     assert retraction(juliet, stanza_id if room else id).sender == (room if kind == "muc" else original.sender)
     assert "Insult" not in str(server.call("inbox/listConversations", user=juliet.account.jid))
     removed = server.call("message/get", archive=where, id=stanza_id)
@@ -126,6 +127,19 @@ def test_stanza_id_names_one_of_two_messages_with_the_same_id(server, log_in):
     offline = log_in(recipient)
     retraction(offline, "a&b")
     assert "Second" in offline.bodies() and "First" not in offline.bodies()
+    server.call("stanza/sendStanza", stanza=stanza, **{"from": server.account().jid})
+    assert "several senders" in refusal(server, "message/remove", archive=recipient.jid, id="a&b")[2]
+    assert server.call("message/get", archive=recipient.jid, id="a&b", **{"with": sender.jid})["sender"] == sender.jid
+
+
+def test_full_offline_queue_stops_an_edit_but_no_removal(start_server, log_in):
+    server = start_server({"limits": {"offline_messages": 1}})
+    sender, recipient = server.account(), server.account()
+    id = server.call("stanza/sendMessage", **{"from": sender.jid, "to": recipient.jid, "body": "Hello"})["id"]
+    assert refusal(server, "message/edit", archive=sender.jid, id=id, body="Bye")[1] == "limit"
+    assert server.call("message/get", archive=sender.jid, id=id)["body"] == "Hello"
+    assert server.call("message/remove", archive=sender.jid, id=id)["notified"]
+    retraction(log_in(recipient), id)
 
 
 def test_caller_cannot_act_for_an_author_in_another_domain(server):

@@ -26,6 +26,8 @@ const MAX_SCANNED: usize = 250_000;
 const SCAN_TIMEOUT: Duration = Duration::from_secs(10);
 /// The size at which no further correction is read.
 const MAX_CORRECTIONS_BYTES: usize = 32 << 20;
+/// A shorter ID may be a counter, which other clients use too.
+const UNIQUE_ID_BYTES: usize = 16;
 /// The longest expected time between the generation of an ID and the arrival of its message.
 const SEND_MILLIS: Millis = 60_000;
 
@@ -144,7 +146,8 @@ impl<'a> Archive<'a> {
         message: &MessageHistory,
         since: Millis,
     ) -> Result<bool, Refusal> {
-        let ids: Vec<String> = message.versions().flat_map(|it| self.ids_of(it)).collect();
+        let mut ids = self.ids_of(&message.original);
+        ids.extend(message.client_id());
         let filter = ArchiveFilter {
             start: Some(since.saturating_sub(SEND_MILLIS)),
             after: Some(message.original.saved.id),
@@ -184,7 +187,22 @@ impl<'a> Archive<'a> {
                 return Ok(Some(found));
             }
         }
-        self.first(filter, PageEnd::Newest, id, &has_id).await
+        let found = self
+            .first(filter.clone(), PageEnd::Newest, id, &has_id)
+            .await?;
+        if let Some(newest) = found.as_ref().filter(|_| id.len() < UNIQUE_ID_BYTES) {
+            let is_rival = |it: &Version| has_id(it) && !it.has_sender_of(newest);
+            if self
+                .first(filter, PageEnd::Newest, id, &is_rival)
+                .await?
+                .is_some()
+            {
+                let why =
+                    format!("several senders have used the id {id}; use a stanza ID, or `with`");
+                return Err(Refusal::new(Code::BadRequest, why));
+            }
+        }
+        Ok(found)
     }
 
     /// Follows corrections back. Some clients name the previous correction instead of the original.

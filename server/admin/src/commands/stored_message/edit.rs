@@ -62,7 +62,11 @@ pub(super) async fn edit(
     correction.to = Some(original.recipient(admin));
     let correction = stanza::validated(&correction, admin)?;
     let key = admin.key_for(&correction, &result).await?;
-    stanza::send_with_key(admin, correction, SendOptions::default(), key).await?;
+    let options = SendOptions {
+        allow_unknown_sender: true,
+        bounce: false,
+    };
+    stanza::send_with_key(admin, correction, options, key).await?;
     Ok(result)
 }
 

@@ -42,7 +42,7 @@ pub enum MessageCommand {
         #[command(flatten)]
         #[serde(flatten)]
         message: MessageAddress,
-        /// The reason, which the users can see
+        /// The reason, which users see in the notice, or with MUC Light in the archive
         #[arg(long)]
         reason: Option<String>,
     },

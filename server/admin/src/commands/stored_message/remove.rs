@@ -17,6 +17,8 @@ use crate::commands::text::display_message;
 use crate::commands::{message_id, stanza};
 use crate::{Admin, Code, Refusal};
 
+/// The number of a room message's latest corrections whose removal is announced too.
+const ANNOUNCED_CORRECTIONS: usize = 16;
 /// Fallback Indication (XEP-0428).
 const FALLBACK: &str = "urn:xmpp:fallback:0";
 const FALLBACK_TEXT: &str = "An administrator has removed a previous message";
@@ -28,7 +30,7 @@ const FALLBACK_TEXT: &str = "An administrator has removed a previous message";
 pub(super) struct RemovedMessage {
     /// The stanza ID of the message.
     stanza_id: String,
-    /// False if the recipient of a chat message could not be notified; `message` has the reason.
+    /// False if a chat message's recipient has rejected this call's notice; `message` has the reason.
     notified: bool,
     message: String,
 }
@@ -50,23 +52,29 @@ pub(super) async fn remove(
     let message = match (archive.find(&address).await, archive.room()) {
         // A room without an archive still has its recent messages.
         (Err(refusal), Some(room)) if matches!(refusal.code, Code::NotFound | Code::Disabled) => {
-            return moderate(&room, &address.id, reason).await.map(|()| result);
+            return match moderate(&room, &address.id, reason).await {
+                Err(missing) if missing.code == Code::NotFound => Err(refusal),
+                moderated => moderated.map(|()| result),
+            };
         }
         (found, _) => found?,
     };
     result.stanza_id = archive.stanza_id(&message.original);
     if is_removed(&archive, &message).await? {
+        result.message = format!("The message {} was already removed", address.id);
         return Ok(result);
     }
     if let Some(room) = archive.room() {
-        moderate(&room, &result.stanza_id, reason).await?;
-        // The room searches fewer messages for corrections, because it does nothing else meanwhile.
-        for correction in &message.corrections {
+        // Converse knows an edited message only by the ID of its latest correction, and other clients
+        // show a correction as a message. The original comes last, and marks the removal as complete.
+        for (age, correction) in message.corrections.iter().rev().enumerate() {
+            // The room's own search for corrections is shorter, so it may have left some.
             let current = archive.read(correction.saved.id).await?;
-            if current.is_some_and(|current| !is_tombstone(&current.stanza)) {
+            if current.is_some_and(|it| age < ANNOUNCED_CORRECTIONS || !is_tombstone(&it.stanza)) {
                 moderate(&room, &archive.stanza_id(correction), reason).await?;
             }
         }
+        moderate(&room, &result.stanza_id, reason).await?;
     } else if let Some(error) = Box::pin(retract(&archive, &message, reason)).await? {
         result.notified = false;
         let cause = error.text.as_deref().unwrap_or(error.condition.as_str());
