@@ -18,7 +18,9 @@
 //!    confirmation of account invalidations; records in the log, their requests S and I, and calls
 //!    (`member/records.rs`, `links/calls.rs`)
 //! 5  room events, in the store's records and in the outbox
-//! 6  the running hash of the log, in requests and snapshots; comparisons of the store's copies
+//! 6  the running hash of the log, in requests and snapshots; comparisons of the store's copies;
+//!    idempotency keys and report events in the store's records; room requests with a key, an author,
+//!    a management operation or effects that the filter must approve
 //! ```
 //!
 //! Add any new or changed command, request or peer message to the newest version in this table.
