@@ -50,6 +50,7 @@ def test_a_limited_account_reaches_no_other_domain(server, log_in):
 def test_tokens_rooms_push_and_invitations_give_no_way_around_a_level(start_server, log_in):
     server = start_server({"modules": {"reach": {"level": "domain"}, "invites": {"who": "everybody"}}})
     alice, bob, token = server.account(), server.account(domain=OTHER_DOMAIN), server.create_token("manage", DOMAIN)
+    server.call("vcard/setVcard", user=bob.jid, vcard={"formattedName": "Bob"})
     for stanza in ("<message><body>Hello</body></message>", "<iq type='get'><vCard xmlns='vcard-temp'/></iq>"):
         sends = [{"from": alice.jid, "to": to, "stanza": stanza} for to in (bob.jid, f"nobody@{OTHER_DOMAIN}")]
         existing, missing = (server.post("stanza/sendStanza", send, token).json for send in sends)
