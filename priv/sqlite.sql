@@ -334,7 +334,6 @@ CREATE TABLE read_position (
     payload BLOB NOT NULL,
     PRIMARY KEY (node, id)
 ) STRICT, WITHOUT ROWID;
-
 -- The idempotency keys of admin commands (server/storage/src/idempotency.rs). Rows are appended, and expire in the
 -- order of their rowids, so only the small index takes random writes.
 CREATE TABLE idempotency_key (
