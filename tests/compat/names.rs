@@ -117,8 +117,10 @@ fn configuration_keys_are_still_accepted() {
             Some(setting) if !setting.is_empty() && !setting.starts_with(' ') => setting,
             _ => line,
         });
-        // Nodes authenticate with either certificates or a cookie, not both.
-        let all: Vec<&str> = lines.filter(|line| *line != "cookie = \"...\"").collect();
+        // Nodes authenticate with either certificates or a cookie, and a block list has either a
+        // service or a file.
+        let alternatives = ["cookie = \"...\"", "file = \"/etc/meerkat/spam.txt\""];
+        let all: Vec<&str> = lines.filter(|line| !alternatives.contains(line)).collect();
         let server = ProcessServer::absent();
         let config = server.file("meerkat.toml", &all.join("\n"));
         let mut check = Command::new(&binaries().server);
