@@ -56,6 +56,8 @@ def test_tokens_rooms_push_and_invitations_give_no_way_around_a_level(start_serv
         existing, missing = (server.post("stanza/sendStanza", send, token).json for send in sends)
         assert existing == missing and "limited to this domain" in existing["message"]
         server.call("stanza/sendStanza", **sends[0])
+    invitation = {"room": muc_room(server), "recipient": bob.jid}
+    assert [server.post("muc/sendDirectInvitation", invitation, caller).status for caller in (token, None)] == [400, 200]
 
     room = server.call("muc_light/createRoom", mucDomain=f"muclight.{DOMAIN}", owner=alice.jid, members=[bob.jid])
     for batch in (room, server.call("muc_light/addMembers", room=room["jid"], users=[bob.jid])):

@@ -48,7 +48,6 @@ pub(super) async fn send(
         return Err(Refusal::new(Code::BadAddress, why));
     }
     room.stored().await?;
-    stanza::check_recipient(admin, &from, &to).await?;
     let invitation = Element::new("x", ns::CONFERENCE)
         .attr("jid", from.as_str())
         .attr_opt("password", arguments.password)
@@ -59,9 +58,11 @@ pub(super) async fn send(
     };
     let message = Stanza::message(Type::None)
         .with_id(&sent.id)
-        .with_from(from)
-        .with_to(to)
+        .with_from(from.clone())
+        .with_to(to.clone())
         .with_child(&invitation);
+    admin.check_tenant_reach(&message).await?;
+    stanza::check_recipient(admin, &from, &to).await?;
     Box::pin(router.send_as_operator(stanza::validated(&message, admin)?)).await?;
     Ok(sent)
 }
