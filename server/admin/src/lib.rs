@@ -26,6 +26,7 @@ pub mod rule;
 pub mod socket;
 mod token_uses;
 mod tokens;
+mod upgrade;
 mod user_limits;
 mod user_rules;
 

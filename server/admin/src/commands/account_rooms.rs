@@ -10,6 +10,7 @@ use meerkat_storage::records::decode;
 use serde::{Deserialize, Serialize};
 
 use super::account_data::hosted_account;
+use super::muc::list::title;
 use super::page::{AccountPage, PageSender};
 use super::text::{attributes, field, one_line};
 use crate::{Admin, ItemSender, Refusal};
@@ -63,11 +64,7 @@ pub(super) async fn list(
             let room = AffiliatedRoom {
                 position: number.0.to_string(),
                 jid: jid.to_string(),
-                name: record
-                    .fields
-                    .get("roomname")
-                    .unwrap_or(&record.config.name)
-                    .clone(),
+                name: title(&record).to_owned(),
                 affiliation: affiliation.as_str().to_owned(),
             };
             if !items.send(room.position.clone(), room).await? {

@@ -2,7 +2,6 @@
 
 use meerkat_base::time::Millis;
 use meerkat_services::accounts::{AccountBan, AccountError};
-use meerkat_storage::schema::ACCESS_RECORDS_SCHEMA;
 use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
 
@@ -45,7 +44,7 @@ pub(super) async fn ban(admin: &Admin, arguments: BanUser) -> Result<NewBan, Ref
     let jid = args::account(&arguments.user)?;
     let until = end_after(admin, arguments.seconds)?;
     if until.is_some() {
-        check_upgraded(admin, "a ban with a duration").await?;
+        admin.check_schema_upgraded("a ban with a duration").await?;
     }
     account_lookup::provision(admin, &jid.jid()).await?;
     let access = &admin.node.access;
@@ -109,17 +108,4 @@ pub(super) fn end_after(admin: &Admin, seconds: Option<u32>) -> Result<Option<Mi
 /// Returns the end of a sentence about a ban or a mute.
 pub(super) fn until_text(until: Option<&str>) -> String {
     until.map_or_else(String::new, |until| format!(" until {until}"))
-}
-
-/// Fails while an earlier release, which would ignore the stored state, may use the database.
-pub(super) async fn check_upgraded(admin: &Admin, feature: &str) -> Result<(), Refusal> {
-    if admin.node.router.store().schema().await?.version < ACCESS_RECORDS_SCHEMA {
-        return Err(unfinished_upgrade(feature));
-    }
-    Ok(())
-}
-
-pub(super) fn unfinished_upgrade(feature: &str) -> Refusal {
-    let why = format!("{feature} is unavailable until the upgrade is finished; see `db status`");
-    Refusal::new(Code::Unavailable, why)
 }

@@ -245,7 +245,8 @@ async fn start(admin: &Admin, arguments: StartBroadcast) -> Result<BroadcastChan
     stanza::validated(&message.to_stanza(&sender, ""), admin)?;
     let recipients = node.directory.count(&domain).await?;
     let store = BroadcastStore::create(&node.router).await?;
-    if let Some(newest) = store.list(&domain).await?.first()
+    if admin.was_interrupted()
+        && let Some(newest) = store.list(&domain).await?.first()
         && admin.follows_interrupted_attempt(newest.created)
         && (&newest.name, &newest.message.body) == (&arguments.name, &message.body)
     {

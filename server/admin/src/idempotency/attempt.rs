@@ -36,7 +36,7 @@ pub struct Attempt {
     interrupted_since: OnceLock<Millis>,
 }
 
-/// What the earlier requests with a key have left.
+/// The stored state of an idempotency key.
 enum Earlier {
     Nothing,
     /// A claim that has lapsed, and its stored form.

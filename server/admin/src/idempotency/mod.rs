@@ -57,10 +57,7 @@ impl Admin {
         output: &mut dyn Output,
     ) -> Result<Completion, Refusal> {
         let router = &self.node.router;
-        if router.cluster().version() < CLUSTER_VERSION {
-            let why = "idempotency keys are unavailable until the cluster's upgrade is finished";
-            return Err(Refusal::new(Code::Unavailable, why));
-        }
+        self.check_cluster_version(CLUSTER_VERSION, "an idempotency key")?;
         let hash = key.next_hash(&caller.name)?;
         let request = key::fingerprint(hash, call, &self.node.directory.passwords).await?;
         let attempt = Arc::new(Attempt::new(router.clone(), hash, request, call));

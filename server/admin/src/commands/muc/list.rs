@@ -132,7 +132,7 @@ pub(super) async fn list(
     Ok(())
 }
 
-fn title(record: &RoomRecord) -> &str {
+pub fn title(record: &RoomRecord) -> &str {
     record.fields.get("roomname").unwrap_or(&record.config.name)
 }
 

@@ -4,7 +4,7 @@
 mod config;
 mod create;
 mod direct_invitation;
-mod list;
+pub(super) mod list;
 pub mod messages;
 pub(super) mod missing;
 mod mongooseim_config;

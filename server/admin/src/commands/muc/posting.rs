@@ -63,10 +63,8 @@ impl Target<'_> {
 
     /// Makes the room publish an operator's message under the name of `author`.
     pub fn signed(&self, message: Stanza, author: Author) -> Result<Stanza, Refusal> {
-        if self.admin.node.router.cluster().version() < author::CLUSTER_VERSION {
-            let why = "this command is unavailable until the cluster's upgrade is finished";
-            return Err(Refusal::new(Code::Unavailable, why));
-        }
+        self.admin
+            .check_cluster_version(author::CLUSTER_VERSION, "this command")?;
         Ok(message.with_child(&author.into_element()))
     }
 

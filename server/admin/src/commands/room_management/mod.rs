@@ -7,7 +7,7 @@ use meerkat_modules::muc::management::{MANAGEMENT_VERSION, RoomOperation};
 use xmpp_core::Element;
 
 use super::muc::target::{self, Target};
-use super::{ban, muc_light};
+use super::muc_light;
 use crate::{Admin, Refusal};
 
 /// The category through which a command was called.
@@ -29,8 +29,7 @@ impl RoomKind {
 }
 
 async fn execute(room: &Target<'_>, operation: RoomOperation) -> Result<Option<Element>, Refusal> {
-    if room.admin.node.router.cluster().version() < MANAGEMENT_VERSION {
-        return Err(ban::unfinished_upgrade("this command"));
-    }
+    room.admin
+        .check_cluster_version(MANAGEMENT_VERSION, "this command")?;
     room.request(None, operation.to_stanza()).await
 }

@@ -8,7 +8,7 @@ use xmpp_core::date::format_utc;
 
 use super::{RoomKind, execute};
 use crate::commands::args;
-use crate::commands::ban::{check_upgraded, end_after, until_text};
+use crate::commands::ban::{end_after, until_text};
 use crate::commands::muc::RoomChange;
 use crate::commands::text::{display_message, one_line, row};
 use crate::{Admin, Code, Refusal};
@@ -140,7 +140,7 @@ pub async fn restrict(
             format!("the reason must have at most {REASON_BYTES} bytes and no control characters");
         return Err(Refusal::new(Code::BadRequest, why));
     }
-    check_upgraded(admin, "this command").await?;
+    admin.check_schema_upgraded("this command").await?;
     let until = end_after(admin, seconds)?;
     let operation = sanction.operation(&user, Some(Restriction { until, reason }))?;
     execute(&room, operation).await?;
@@ -167,7 +167,7 @@ pub async fn lift(
 
 pub async fn freeze(admin: &Admin, kind: RoomKind, room: String) -> Result<RoomChange, Refusal> {
     let room = kind.find(admin, &room)?;
-    check_upgraded(admin, "this command").await?;
+    admin.check_schema_upgraded("this command").await?;
     execute(&room, RoomOperation::Freeze(true)).await?;
     Ok(room.change("frozen"))
 }

@@ -7,7 +7,7 @@ use std::time::Duration;
 use meerkat_base::time::Millis;
 use meerkat_modules::muc::operator;
 use meerkat_services::archive::former_ids::IdLookup;
-use meerkat_services::archive::reference::{Reference, has_content, sender_ids};
+use meerkat_services::archive::reference::{Reference, has_content, is_tombstone, sender_ids};
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{AccountNumber, MessageId, RemoteJidHash, StoredMessage};
 use tokio::time::Instant;
@@ -369,6 +369,10 @@ impl<'a> Archive<'a> {
 impl MessageHistory {
     pub fn versions(&self) -> impl Iterator<Item = &Version> {
         std::iter::once(&self.original).chain(&self.corrections)
+    }
+
+    pub fn is_removed(&self) -> bool {
+        self.versions().all(|it| is_tombstone(&it.stanza))
     }
 
     pub fn latest(&self) -> &Version {

@@ -8,7 +8,6 @@ mod remove;
 use std::fmt;
 
 use meerkat_modules::muc::operator;
-use meerkat_services::archive::reference::is_tombstone;
 use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
 use xmpp_core::{Jid, ns};
@@ -131,8 +130,11 @@ async fn get(admin: &Admin, address: MessageAddress) -> Result<MessageDetails, R
             .map_or(archive.jid.as_str(), Jid::as_str)
             .to_owned()
     };
-    let published = operator::read_archived(&original.saved, true).ok();
-    let published = published.filter(|_| archive.is_room);
+    let published = if archive.is_room {
+        operator::read_archived(&original.saved, true).ok()
+    } else {
+        None
+    };
     let earlier = message.versions().take(message.corrections.len());
     Ok(MessageDetails {
         stanza_id: archive.stanza_id(original),
@@ -151,6 +153,6 @@ async fn get(admin: &Admin, address: MessageAddress) -> Result<MessageDetails, R
         timestamp: format_utc(original.saved.time),
         stanza: stanza::xml(published.as_ref().unwrap_or(&original.stanza)),
         edited: !message.corrections.is_empty(),
-        removed: message.versions().all(|it| is_tombstone(&it.stanza)),
+        removed: message.is_removed(),
     })
 }

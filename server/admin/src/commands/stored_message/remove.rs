@@ -85,7 +85,7 @@ pub(super) async fn remove(
 
 /// Returns whether the message has only tombstones, and its removal was announced.
 async fn is_removed(archive: &Archive<'_>, message: &MessageHistory) -> Result<bool, Refusal> {
-    if !message.versions().all(|it| is_tombstone(&it.stanza)) {
+    if !message.is_removed() {
         return Ok(false);
     }
     let stamp =
