@@ -266,6 +266,6 @@ impl Dispatcher for Runner {
 }
 
 /// Converts a result to a `Value`, whose keys are sorted whatever the order of the fields.
-pub(super) fn to_json(result: impl Serialize) -> Result<Value, Refusal> {
+fn to_json(result: impl Serialize) -> Result<Value, Refusal> {
     serde_json::to_value(result).map_err(|error| Refusal::new(Code::Unavailable, error.to_string()))
 }

@@ -90,19 +90,27 @@ impl Invocation {
 
     /// Returns the strings at a path of [`Target`].
     pub fn texts(&self, path: &str) -> impl Iterator<Item = &str> {
-        let mut found = vec![&self.arguments];
-        for key in path.split('.') {
-            found = found
-                .into_iter()
-                .filter_map(|value| value.get(key))
-                // An argument group that is not flattened in JSON repeats its key.
-                .map(|value| value.get(key).unwrap_or(value))
-                .flat_map(|value| match value {
-                    Value::Array(items) => items.iter().collect(),
-                    single => vec![single],
-                })
-                .collect();
+        let mut found = Vec::new();
+        collect_texts(&self.arguments, path, &mut found);
+        found.into_iter()
+    }
+}
+
+fn collect_texts<'a>(parent: &'a Value, path: &str, found: &mut Vec<&'a str>) {
+    let (key, rest) = path.split_once('.').unwrap_or((path, ""));
+    let Some(value) = parent.get(key) else {
+        return;
+    };
+    // An argument group that is not flattened in JSON repeats its key.
+    let values = match value.get(key).unwrap_or(value) {
+        Value::Array(items) => items.as_slice(),
+        single => std::slice::from_ref(single),
+    };
+    for value in values {
+        if rest.is_empty() {
+            found.extend(value.as_str());
+        } else {
+            collect_texts(value, rest, found);
         }
-        found.into_iter().filter_map(Value::as_str)
     }
 }

@@ -30,7 +30,7 @@ mod upgrade;
 mod user_limits;
 mod user_rules;
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -85,11 +85,11 @@ pub struct Admin {
     /// The credentials of the current HTTP request. Only [`Admin::run`] sets them.
     caller_login: Option<HttpLogin>,
     logging: Arc<Logging>,
-    listening: Listening,
+    listening: Arc<Listening>,
     /// The value of `--config`. The file is located again at each reload.
-    config_option: Option<PathBuf>,
+    config_option: Option<Arc<Path>>,
     /// The value of `--data`, which overrides the configuration file.
-    data_option: Option<PathBuf>,
+    data_option: Option<Arc<Path>>,
 }
 
 impl Admin {
@@ -122,9 +122,9 @@ impl Admin {
             caller_session: None,
             caller_login: None,
             logging,
-            listening,
-            config_option,
-            data_option,
+            listening: Arc::new(listening),
+            config_option: config_option.map(Arc::from),
+            data_option: data_option.map(Arc::from),
         });
         let _ = admin
             .node

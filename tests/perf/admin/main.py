@@ -17,7 +17,8 @@ def main():
     parser.add_argument("--seconds", type=int, default=5, help="the duration of one run")
     parser.add_argument("--runs", type=int, default=3)
     parser.add_argument("--messages", type=int, default=100, help="conversations: the number of messages in each")
-    parser.add_argument("--postgres", action="store_true", help="conversations: use PostgreSQL instead of SQLite")
+    parser.add_argument("--postgres", action="store_true", help="messages, conversations: use PostgreSQL instead of SQLite")
+    parser.add_argument("--connections", type=int, default=64, help="messages: the number of concurrent requests")
     options = parser.parse_args()
     if unknown := set(options.benchmarks) - BENCHMARKS.keys():
         parser.error(f"unknown benchmark: {', '.join(unknown)}")

@@ -4,14 +4,16 @@ import re
 import statistics
 import subprocess
 import uuid
+from contextlib import ExitStack
 
 from meerkat_tests import http
+from meerkat_tests.databases import PostgresServer
 from meerkat_tests.ejabberd import Ejabberd
 from meerkat_tests.server import DOMAIN, Server
 from meerkat_tests.waiting import eventually
 from recipient import Recipient
 
-RECIPIENTS, CONNECTIONS = 20, 64
+RECIPIENTS = 20
 USERS = ["sender", *(f"user{number}" for number in range(RECIPIENTS))]
 PASSWORD = "benchmark"
 BODY = "x" * 200
@@ -32,7 +34,10 @@ def measure(folder, options):
     core = ["taskset", "-c", str(options.server_core)]
     print("| Request | Messages per second |\n|---|---|")
     settings = {"limits": {"connections_per_address": "none"}}
-    with Server(folder / "meerkat", settings, core) as meerkat:
+    with ExitStack() as running:
+        if options.postgres:
+            settings["storage"] = {"postgres": {"url": running.enter_context(PostgresServer()).create_database().url}}
+        meerkat = running.enter_context(Server(folder / "meerkat", settings, core))
         for user in USERS:
             meerkat.call("account/registerUser", domain=DOMAIN, username=user, password=PASSWORD)
         recipients = log_in(meerkat)
@@ -71,7 +76,8 @@ def load(folder, port, path, headers, body, recipients, options):
     script.write_text(SCRIPT.format(bodies=bodies, run=uuid.uuid4()))
     before = sum(recipient.received for recipient in recipients)
     headers = [f"--header={name}: {value}" for name, value in {**headers, "Content-Type": "application/json"}.items()]
-    command = ["wrk", "-t1", f"-c{CONNECTIONS}", f"-d{options.seconds}", "-s", script, *headers, f"http://127.0.0.1:{port}{path}"]
+    url = f"http://127.0.0.1:{port}{path}"
+    command = ["wrk", "-t1", f"-c{options.connections}", f"-d{options.seconds}", "-s", script, *headers, url]
     output = subprocess.check_output(command, text=True)
     assert "Non-2xx" not in output and "Socket errors" not in output, output
     confirmed = int(re.search(r"(\d+) requests in", output)[1])

@@ -11,6 +11,7 @@ use meerkat_router::Router;
 use meerkat_storage::idempotency::{KeyHash, NewKey};
 use meerkat_storage::records::{decode, encode};
 use meerkat_storage::{SmallTableWrite, StoreError, Write};
+use serde::Serialize;
 use tokio::sync::SetOnce;
 use tokio::time::{Instant, sleep};
 
@@ -74,7 +75,7 @@ impl Attempt {
         self.interrupted_since.get().copied()
     }
 
-    pub(super) fn new_key(&self, progress: Progress) -> NewKey {
+    pub(super) fn new_key(&self, progress: Progress<impl Serialize>) -> NewKey {
         let record = KeyRecord {
             request: self.request,
             attempt: self.id,
@@ -122,7 +123,8 @@ impl Attempt {
             until: now + CLAIM_MILLIS,
             name: earlier.map_or_else(random_id, |claim| claim.name),
         };
-        let value = self.new_key(Progress::Claimed(claim.clone())).value;
+        let progress: Progress = Progress::Claimed(claim.clone());
+        let value = self.new_key(progress).value;
         self.swap(stored, Some(value)).await?;
         let _ = interrupted_since.map(|since| self.interrupted_since.set(since));
         let _ = self.claim.set(claim);

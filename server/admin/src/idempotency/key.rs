@@ -3,17 +3,18 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
 
+use aws_lc_rs::digest::{SHA256, digest};
 use meerkat_services::accounts::AccountError;
 use meerkat_services::accounts::hashing::HashingPool;
 use meerkat_storage::idempotency::KeyHash;
 use serde_json::Value;
-use sha2::{Digest, Sha256};
 use xmpp_core::sasl::{ScramHash, ScramSecret};
 
 use crate::invocation::Invocation;
 use crate::{Code, Refusal};
 
 const MAX_KEY_BYTES: usize = 255;
+const TYPICAL_INPUT_BYTES: usize = 512;
 /// PBKDF2 iterations for a request that contains a password.
 const ITERATIONS: u32 = 10_000;
 
@@ -42,11 +43,11 @@ impl IdempotencyKey {
                 format!("an idempotency key must have 1 to {MAX_KEY_BYTES} bytes, not {length}");
             return Err(Refusal::new(Code::BadRequest, why));
         }
-        let mut hasher = Sha256::new();
-        add_text(&mut hasher, caller);
-        hasher.update(self.commands.fetch_add(1, Ordering::Relaxed).to_be_bytes());
-        hasher.update(&self.bytes);
-        Ok(KeyHash(first_bits(&hasher.finalize()) >> 1))
+        let mut input = Vec::with_capacity(TYPICAL_INPUT_BYTES);
+        add_text(&mut input, caller);
+        input.extend_from_slice(&self.commands.fetch_add(1, Ordering::Relaxed).to_be_bytes());
+        input.extend_from_slice(&self.bytes);
+        Ok(KeyHash(short_hash(&input) >> 1))
     }
 }
 
@@ -58,10 +59,7 @@ pub(super) async fn fingerprint(
     pool: &HashingPool,
 ) -> Result<u64, Refusal> {
     let salt = key.0.to_be_bytes();
-    let mut hasher = Sha256::new_with_prefix(salt);
-    add_text(&mut hasher, &call.name);
-    add_value(&mut hasher, &call.arguments);
-    let hash = first_bits(&hasher.finalize());
+    let hash = fast_fingerprint(key, call);
     let mut passwords = call.texts("password").chain(call.texts("newPassword"));
     if passwords.next().is_none() && !call.texts("stanza").any(|xml| xml.contains("password")) {
         return Ok(hash);
@@ -74,33 +72,68 @@ pub(super) async fn fingerprint(
     }
 }
 
+fn fast_fingerprint(key: KeyHash, call: &Invocation) -> u64 {
+    let mut input = Vec::with_capacity(TYPICAL_INPUT_BYTES);
+    input.extend_from_slice(&key.0.to_be_bytes());
+    add_text(&mut input, &call.name);
+    add_value(&mut input, &call.arguments);
+    short_hash(&input)
+}
+
 /// Omits unset arguments, so that a release can add optional ones between a request and its retry.
-fn add_value(hasher: &mut Sha256, value: &Value) {
+fn add_value(input: &mut Vec<u8>, value: &Value) {
     match value {
         Value::Object(fields) => {
-            hasher.update(b"{");
+            input.extend_from_slice(b"{");
             for (name, value) in fields {
                 if !value.is_null() && !value.as_array().is_some_and(Vec::is_empty) {
-                    add_text(hasher, name);
-                    add_value(hasher, value);
+                    add_text(input, name);
+                    add_value(input, value);
                 }
             }
         }
         Value::Array(items) => {
-            hasher.update(b"[");
-            items.iter().for_each(|item| add_value(hasher, item));
+            input.extend_from_slice(b"[");
+            items.iter().for_each(|item| add_value(input, item));
         }
-        Value::String(text) => return add_text(hasher, text),
-        scalar => hasher.update(scalar.to_string()),
+        Value::String(text) => return add_text(input, text),
+        scalar => input.extend_from_slice(scalar.to_string().as_bytes()),
     }
-    hasher.update(b";");
+    input.extend_from_slice(b";");
 }
 
-fn add_text(hasher: &mut Sha256, text: &str) {
-    hasher.update((text.len() as u32).to_be_bytes());
-    hasher.update(text);
+fn add_text(input: &mut Vec<u8>, text: &str) {
+    input.extend_from_slice(&(text.len() as u32).to_be_bytes());
+    input.extend_from_slice(text.as_bytes());
+}
+
+/// Without SHA instructions in the processor, this implementation is faster than the crate `sha2`.
+fn short_hash(input: &[u8]) -> u64 {
+    first_bits(digest(&SHA256, input).as_ref())
 }
 
 fn first_bits(digest: &[u8]) -> u64 {
     u64::from_be_bytes(digest.first_chunk().copied().unwrap_or_default())
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn stored_hashes_do_not_change() {
+        let key = KeyHash(3_464_071_818_879_627_549);
+        assert_eq!(
+            IdempotencyKey::new("order-1").next_hash("backend").ok(),
+            Some(key)
+        );
+        let call = Invocation {
+            name: "stanza/sendMessage".to_owned(),
+            rule: None,
+            arguments: json!({"body": "Hi", "bounce": true, "subject": null, "to": ["a"]}),
+        };
+        assert_eq!(fast_fingerprint(key, &call), 76_185_416_759_425_539);
+    }
 }

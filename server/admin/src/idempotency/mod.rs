@@ -32,7 +32,6 @@ pub(crate) use self::attempt::Attempt;
 pub use self::key::IdempotencyKey;
 pub(crate) use self::policy::uses_key;
 use self::record::Progress;
-use crate::dispatch::to_json;
 use crate::invocation::Invocation;
 use crate::{Admin, AdminCommand, Caller, Code, Completion, Output, Refusal};
 
@@ -63,7 +62,7 @@ impl Admin {
         let attempt = Arc::new(Attempt::new(router.clone(), hash, request, call));
         let _running = self.running_keys.enter(hash).await?;
         if !policy::saves_key_with_message(call)
-            && let Some(first) = attempt.claim_or_find_result().await?
+            && let Some(first) = Box::pin(attempt.claim_or_find_result()).await?
         {
             return replay(first, output).await;
         }
@@ -81,20 +80,11 @@ impl Admin {
             outcome = admin.execute(command, &mut list) => outcome,
             never = attempt.renew_claim() => match never {},
         };
-        match outcome {
-            Ok(completion) if attempt.has_claim() => {
-                let result = match &completion {
-                    Completion::Single(result) => Progress::Result(result.clone()),
-                    Completion::List => Progress::Items(list.items),
-                };
-                attempt.succeed(result.into_stored()).await;
-                Ok(completion)
-            }
-            Ok(completion) => Ok(completion),
-            Err(refusal) if attempt.has_claim() => Err(attempt.fail(refusal).await),
-            // A retry can fail for any reason, as when its recipient has since been deleted.
-            Err(refusal) => replay(attempt.find_result_after(refusal).await?, list.output).await,
+        if outcome.is_ok() && !attempt.has_claim() {
+            return outcome;
         }
+        // Boxed, so that a send does not pay for the size of this future.
+        Box::pin(finish(&attempt, outcome, list)).await
     }
 
     /// Returns the key to save with a stanza that has its `to`, and that gives the command this
@@ -113,8 +103,7 @@ impl Admin {
         if policy::has_effect_before_save(stanza) {
             attempt.check_unused().await?;
         }
-        let result = Progress::Result(to_json(result)?);
-        Ok(Some(Box::new(attempt.new_key(result))))
+        Ok(Some(Box::new(attempt.new_key(Progress::Result(result)))))
     }
 
     /// Claims the command's key, if it has one, before an effect that cannot be saved with it.
@@ -154,6 +143,27 @@ impl Admin {
         }
         let account = self.node.router.store().account(jid).await?;
         Ok(account.is_some_and(|account| self.follows_interrupted_attempt(account.created)))
+    }
+}
+
+/// Ends an attempt whose result was not saved with a message.
+async fn finish(
+    attempt: &Attempt,
+    outcome: Result<Completion, Refusal>,
+    list: RecordedList<'_>,
+) -> Result<Completion, Refusal> {
+    match outcome {
+        Ok(completion) => {
+            let result = match &completion {
+                Completion::Single(result) => Progress::Result(result.clone()),
+                Completion::List => Progress::Items(list.items),
+            };
+            attempt.succeed(result.into_stored()).await;
+            Ok(completion)
+        }
+        Err(refusal) if attempt.has_claim() => Err(attempt.fail(refusal).await),
+        // A retry can fail for any reason, as when its recipient has since been deleted.
+        Err(refusal) => replay(attempt.find_result_after(refusal).await?, list.output).await,
     }
 }
 

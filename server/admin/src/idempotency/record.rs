@@ -14,20 +14,20 @@ const SECRET_FIELDS: [&str; 9] = [
 const WITHOUT_SECRETS: &str = "Already done with this idempotency key; secrets are shown only once";
 
 #[derive(Serialize, Deserialize)]
-pub struct KeyRecord {
+pub struct KeyRecord<R = Value> {
     /// The fingerprint of the command and its arguments.
     pub request: u64,
     /// A random number that identifies the attempt which wrote the record.
     pub attempt: u64,
-    pub progress: Progress,
+    pub progress: Progress<R>,
 }
 
 /// The state of the command that has a key.
 #[derive(Clone, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub enum Progress {
+pub enum Progress<R = Value> {
     Claimed(Claim),
-    Result(Value),
+    Result(R),
     Items(Vec<Value>),
     /// The command has succeeded, with a result above [`MAX_RESULT_BYTES`].
     TooLarge,

@@ -93,10 +93,14 @@ pub fn append_keys(
     connection: &Connection,
     keys: &[NewKey],
 ) -> Result<Option<StoreError>, SqliteError> {
-    let (mut stored, mut used) = (Vec::new(), Vec::new());
+    if keys.is_empty() {
+        return Ok(None);
+    }
+    let mut insert = connection.prepare(INSERT_KEY)?;
+    let (mut stored, mut used) = (Vec::with_capacity(keys.len()), Vec::new());
     for key in keys {
         let row = (key.hash.0 as i64, &key.value[..], key.expires as i64);
-        match connection.prepare(INSERT_KEY)?.execute(row)? {
+        match insert.execute(row)? {
             0 => used.push(key.hash),
             _ => stored.push(key),
         }
