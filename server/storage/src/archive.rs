@@ -150,24 +150,8 @@ impl NewestPage {
     }
 }
 
-/// The oldest and the newest id of several archives.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct ArchiveBounds(BTreeMap<AccountNumber, [MessageId; 2]>);
-
-impl ArchiveBounds {
-    /// Returns the bounds of one archive, or `None` if it is empty.
-    pub fn of(&self, owner: AccountNumber) -> Option<[MessageId; 2]> {
-        self.0.get(&owner).copied()
-    }
-
-    /// Widens the bounds of an archive to include `ids`.
-    pub fn include(&mut self, owner: AccountNumber, ids: impl IntoIterator<Item = MessageId>) {
-        for id in ids {
-            let bounds = self.0.entry(owner).or_insert([id, id]);
-            *bounds = [bounds[0].min(id), bounds[1].max(id)];
-        }
-    }
-}
+/// The oldest or the newest id of several archives, by owner. Empty archives are omitted.
+pub type ArchiveEnds = BTreeMap<AccountNumber, MessageId>;
 
 store_trait! {
     /// Read access to MAM archives, and their maintenance.
@@ -202,19 +186,20 @@ store_trait! {
         ) -> StoreFut<'a, NewestPage> {
             Box::pin(NewestPage::default().complete(self, owner, None, limit, count_limit))
         };
-        /// Returns the bounds of the archives of existing accounts. They change whenever a message is
-        /// added or expires.
+        /// Returns one end of the archives of existing accounts.
         #[forward(Messages)]
-        fn archive_bounds<'a>(&'a self, owners: &'a [AccountNumber]) -> StoreFut<'a, ArchiveBounds> {
+        fn archive_ends<'a>(
+            &'a self,
+            owners: &'a [AccountNumber],
+            end: PageEnd,
+        ) -> StoreFut<'a, ArchiveEnds> {
             Box::pin(async move {
-                let (mut bounds, all) = (ArchiveBounds::default(), ArchiveFilter::default());
+                let (mut ends, all) = (ArchiveEnds::new(), ArchiveFilter::default());
                 for &owner in owners {
-                    for end in [PageEnd::Oldest, PageEnd::Newest] {
-                        let page = self.archived(owner, &all, end, 1).await?;
-                        bounds.include(owner, page.first().map(|message| message.id));
-                    }
+                    let page = self.archived(owner, &all, end, 1).await?;
+                    ends.extend(page.first().map(|message| (owner, message.id)));
                 }
-                Ok(bounds)
+                Ok(ends)
             })
         };
         /// Returns those of `owners` whose oldest entry of this kind is older than `before`, in any

@@ -38,6 +38,14 @@ store_trait! {
             owner: AccountNumber,
             collection: &'a str,
         ) -> StoreFut<'a, Vec<(String, Bytes)>>;
+        /// Like [`Items::items`], but returns only the items with these keys.
+        #[forward(Tables)]
+        fn items_with_keys<'a>(
+            &'a self,
+            owner: AccountNumber,
+            collection: &'a str,
+            keys: &'a [String],
+        ) -> StoreFut<'a, Vec<(String, Bytes)>>;
         /// Returns the values in a collection of many accounts in a single read, in any order. `owners`
         /// must have no duplicates.
         #[forward(Tables)]

@@ -111,6 +111,20 @@ store_trait! {
             after: &'a str,
             limit: usize,
         ) -> StoreFut<'a, Vec<RoomItem>>;
+        /// Returns the rooms in which a JID has an [`AFFILIATION`] item, in order. It reads only an index.
+        #[forward(Tables)]
+        fn affiliated_rooms<'a>(
+            &'a self,
+            jid: &'a BareJid,
+            limit: usize,
+        ) -> StoreFut<'a, Vec<AccountNumber>>;
+        /// Returns the [`AFFILIATION`] items of a JID in these rooms, ordered by room number.
+        #[forward(Tables)]
+        fn affiliations_in<'a>(
+            &'a self,
+            jid: &'a BareJid,
+            rooms: &'a [AccountNumber],
+        ) -> StoreFut<'a, Vec<RoomItem>>;
         /// Returns the [`AFFILIATION`] items of a JID, ordered by room number.
         #[forward(Tables)]
         fn affiliations_of<'a>(

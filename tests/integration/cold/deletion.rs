@@ -178,15 +178,19 @@ async fn expired_owners_include_those_of_files() {
 }
 
 #[tokio::test]
-async fn archive_bounds_include_those_of_files() {
+async fn archive_ends_include_those_of_files() {
     for kind in BOTH {
         let fixture = Fixture::new(kind).await;
         let owners = [fixture.juliet];
-        let bounds = async |store: &dyn Store| store.archive_bounds(&owners).await;
-        let before = bounds(&*fixture.store).await.expect("the bounds");
+        let ends = async |store: &dyn Store| {
+            let oldest = store.archive_ends(&owners, PageEnd::Oldest).await;
+            let newest = store.archive_ends(&owners, PageEnd::Newest).await;
+            [oldest, newest].map(|ends| ends.expect("the ends"))
+        };
+        let before = ends(&*fixture.store).await;
         fixture.move_older(60).await;
-        assert_ne!(bounds(&*fixture.store).await, Ok(before.clone()));
-        assert_eq!(bounds(&*fixture.cold).await, Ok(before));
+        assert_ne!(ends(&*fixture.store).await, before);
+        assert_eq!(ends(&*fixture.cold).await, before);
     }
 }
 

@@ -8,7 +8,7 @@ use meerkat_base::time::{DAY, Millis};
 use meerkat_config::Config;
 use meerkat_services::archive::retention::expire_archives;
 use meerkat_services::offline_retention::expire_queues;
-use meerkat_storage::archive::ArchiveFilter;
+use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::jobs::lease::JobLease;
 use meerkat_storage::memory::MemoryStore;
 use meerkat_storage::{AccountNumber, EntryKind, Job, NewMessage, Role};
@@ -78,9 +78,10 @@ async fn bounds_span_the_archived_messages(fixture: Fixture) {
     assert_eq!(expired.await, Ok(vec![juliet]));
     let drafts = [ARCHIVED, BOTH, Role::QUEUED].map(|role| aged(0, juliet, role));
     let newest = fixture.save(Vec::from(drafts)).await[1];
-    let bounds = store.archive_bounds(&owners).await.expect("the bounds");
-    assert_eq!(bounds.of(juliet), Some([oldest, newest]));
-    assert_eq!(bounds.of(romeo), None);
+    for (end, id) in [(PageEnd::Oldest, oldest), (PageEnd::Newest, newest)] {
+        let ends = store.archive_ends(&owners, end).await;
+        assert_eq!(ends, Ok([(juliet, id)].into()), "{end:?}");
+    }
 }
 
 async fn old_messages_leave_the_queue_and_stay_in_the_archive(fixture: Fixture) {

@@ -102,6 +102,11 @@ async fn a_collection_is_read_for_many_accounts(fixture: Fixture) {
         store.item_of_each(&owners, "private", "b").await,
         Ok(vec![(romeo, Bytes::from("b"))])
     );
+    let keys = ["d", "b", ""].map(String::from);
+    assert_eq!(
+        store.items_with_keys(romeo, "private", &keys).await,
+        Ok(vec![("b".into(), Bytes::from("b"))])
+    );
     for (owners, collection) in [(&owners[..], "vcard"), (&owners[..0], "private")] {
         assert_eq!(
             store.item_of_each(owners, collection, "b").await,

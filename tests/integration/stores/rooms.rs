@@ -166,6 +166,16 @@ async fn rooms_are_found_by_domain_and_by_member(fixture: Fixture) {
             .await,
         found(&[3], AFFILIATION)
     );
+    let (store, romeo) = (&fixture.store, bare(ROMEO));
+    assert_eq!(
+        store.affiliated_rooms(&romeo, 9).await,
+        Ok(rooms[2..].to_vec())
+    );
+    assert_eq!(store.affiliated_rooms(&romeo, 1).await, Ok(vec![rooms[2]]));
+    assert_eq!(
+        store.affiliations_in(&romeo, &[rooms[3], rooms[0]]).await,
+        found(&[3], AFFILIATION)
+    );
 }
 
 async fn tombstone_replaces_its_message(fixture: Fixture) {

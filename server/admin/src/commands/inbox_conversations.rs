@@ -1,17 +1,15 @@
 //! The commands of `meerkatctl inbox` that list an account's conversations and mark them as read.
 
-use std::cmp::Reverse;
 use std::fmt;
 use std::sync::Arc;
 
 use futures_util::future::try_join_all;
-use meerkat_base::time::Millis;
 use meerkat_config::HostedService;
-use meerkat_modules::{Conversation, Conversations, LastMessage};
+use meerkat_modules::{Conversation, ConversationPage, Conversations, LastMessage, Recency};
 use meerkat_router::account_cache::AccountInfo;
 use meerkat_services::accounts::AccountError;
 use meerkat_services::archive::reference::{CORRECTION, has_content};
-use meerkat_storage::Account;
+use meerkat_storage::{Account, MessageId};
 use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
 use xmpp_core::{Type, ns};
@@ -161,28 +159,40 @@ pub(super) async fn list(
         .page
         .after
         .as_deref()
-        .map(Cursor::parse)
+        .map(parse_cursor)
         .transpose()?;
     let (_, account) = &find_owner(admin, &arguments.user).await?;
     let router = &admin.node.router;
     let inbox = Conversations { account, router };
     let failed = |error| module_error(account.jid.as_str(), error);
-    let mut all = inbox.list_active().await.map_err(failed)?;
-    all.retain(|one| one.unread > 0 || !arguments.unread_only);
-    all.retain(|one| after.is_none_or(|after| Cursor::of(one) < after));
-    all.sort_unstable_by_key(|one| Reverse(Cursor::of(one)));
+    let mut wanted = ConversationPage {
+        after,
+        // One more conversation shows whether there is a next page.
+        limit: arguments
+            .page
+            .limit
+            .map_or(usize::MAX, |limit| limit as usize + 1),
+        unread_only: arguments.unread_only,
+    };
     let mut page = PageSender::new(&arguments.page, items);
-    for chunk in all.chunks(CONCURRENT_READS) {
-        let reads = try_join_all(chunk.iter().map(|one| inbox.last_message(one)));
-        for (conversation, last) in chunk.iter().zip(reads.await.map_err(failed)?) {
-            let Some(last) = last else { continue };
-            let entry = describe(admin, account, conversation, last);
-            if !page.send(entry.cursor.clone(), entry).await? {
-                return Ok(());
+    // This repeats only if a last message has just expired.
+    loop {
+        let found = inbox.list_active(wanted).await.map_err(failed)?;
+        for chunk in found.chunks(CONCURRENT_READS) {
+            let reads = try_join_all(chunk.iter().map(|one| inbox.last_message(one)));
+            for (conversation, last) in chunk.iter().zip(reads.await.map_err(failed)?) {
+                let Some(last) = last else { continue };
+                let entry = describe(admin, account, conversation, last);
+                if !page.send(entry.cursor.clone(), entry).await? {
+                    return Ok(());
+                }
             }
         }
+        if found.len() < wanted.limit {
+            return Ok(());
+        }
+        wanted.after = found.last().map(Conversation::recency);
     }
-    Ok(())
 }
 
 pub(super) async fn count_unread(
@@ -191,7 +201,9 @@ pub(super) async fn count_unread(
 ) -> Result<UnreadTotals, Refusal> {
     let (_, account) = &find_owner(admin, &arguments.user).await?;
     let router = &admin.node.router;
-    let all = Conversations { account, router }.list_active().await;
+    let all = Conversations { account, router }
+        .list_active(ConversationPage::ALL)
+        .await;
     let all = all.map_err(|error| module_error(account.jid.as_str(), error))?;
     Ok(UnreadTotals {
         unread: all.iter().map(|one| one.unread).sum(),
@@ -278,30 +290,18 @@ fn describe(
         },
         box_name: conversation.box_name.clone(),
         muted_until: (muted_until > router.now()).then(|| format_utc(muted_until)),
-        cursor: Cursor::of(conversation).to_string(),
+        cursor: format_cursor(conversation.recency()),
     }
 }
 
-/// The place of a conversation in the list: the time and the number of its last message.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-struct Cursor(Millis, u64);
-
-impl Cursor {
-    fn of(conversation: &Conversation) -> Cursor {
-        Cursor(conversation.time, conversation.last.0)
-    }
-
-    fn parse(text: &str) -> Result<Cursor, Refusal> {
-        let parts = text.split_once('-');
-        let cursor =
-            parts.and_then(|(time, id)| Some(Cursor(time.parse().ok()?, id.parse().ok()?)));
-        let why = "after must be the cursor of a conversation, or next of the previous page";
-        cursor.ok_or_else(|| Refusal::new(Code::BadRequest, why))
-    }
+fn parse_cursor(text: &str) -> Result<Recency, Refusal> {
+    let parts = text.split_once('-');
+    let cursor =
+        parts.and_then(|(time, id)| Some((time.parse().ok()?, MessageId(id.parse().ok()?))));
+    let why = "after must be the cursor of a conversation, or next of the previous page";
+    cursor.ok_or_else(|| Refusal::new(Code::BadRequest, why))
 }
 
-impl fmt::Display for Cursor {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}-{}", self.0, self.1)
-    }
+fn format_cursor((time, id): Recency) -> String {
+    format!("{time}-{}", id.0)
 }

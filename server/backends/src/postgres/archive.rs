@@ -12,7 +12,7 @@
 
 use meerkat_base::time::Millis;
 use meerkat_storage::archive::{
-    ArchiveBounds, ArchiveFilter, MAX_TIME_SKEW, MaintenanceReport, NewestPage, PageEnd,
+    ArchiveEnds, ArchiveFilter, MAX_TIME_SKEW, MaintenanceReport, NewestPage, PageEnd,
     RetentionPolicy,
 };
 use meerkat_storage::*;
@@ -152,8 +152,12 @@ impl Archive for Postgres {
         Box::pin(self.read_newest_page(owner, limit, count_limit))
     }
 
-    fn archive_bounds<'a>(&'a self, owners: &'a [AccountNumber]) -> StoreFut<'a, ArchiveBounds> {
-        Box::pin(self.read_archive_bounds(owners))
+    fn archive_ends<'a>(
+        &'a self,
+        owners: &'a [AccountNumber],
+        end: PageEnd,
+    ) -> StoreFut<'a, ArchiveEnds> {
+        Box::pin(self.read_archive_ends(owners, end))
     }
 
     fn expired_owners<'a>(

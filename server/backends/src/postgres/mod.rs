@@ -11,7 +11,7 @@
 
 mod apply;
 mod archive;
-mod archive_bounds;
+mod archive_ends;
 mod batch;
 mod cold;
 mod connect;

@@ -72,6 +72,20 @@ impl Items for SqlReads {
         self.all(sql, values, |row| Ok((row.text()?, row.blob()?)))
     }
 
+    fn items_with_keys<'a>(
+        &'a self,
+        owner: AccountNumber,
+        collection: &'a str,
+        keys: &'a [String],
+    ) -> StoreFut<'a, Vec<(String, Bytes)>> {
+        let sql = format!(
+            "SELECT key, value FROM item WHERE owner = $1 AND collection = $2 AND key {} ORDER BY key",
+            (self.dialect().one_of)("$3")
+        );
+        let values = [Number(owner.0), text(collection), list(keys)];
+        self.all(sql, values, |row| Ok((row.text()?, row.blob()?)))
+    }
+
     fn values_of<'a>(
         &'a self,
         owners: &'a [AccountNumber],

@@ -9,7 +9,7 @@ use super::accounts;
 use super::engine::Engine;
 use super::executor::{Failure, SqlReads, SqlTransaction};
 use super::value::SqlValue::Number;
-use super::value::{InvalidRow, SqlRow, text};
+use super::value::{InvalidRow, SqlRow, list, text};
 
 impl RoomStore for SqlReads {
     fn rooms<'a>(
@@ -30,6 +30,30 @@ impl RoomStore for SqlReads {
             Number(limit as u64),
         ];
         self.all(sql, values, room_item)
+    }
+
+    fn affiliated_rooms<'a>(
+        &'a self,
+        jid: &'a BareJid,
+        limit: usize,
+    ) -> StoreFut<'a, Vec<AccountNumber>> {
+        let sql = "SELECT owner FROM item
+            WHERE collection = 'affiliation' AND key = $1 ORDER BY owner LIMIT $2";
+        let values = [text(jid), Number(limit as u64)];
+        self.all(sql, values, |row| row.number().map(AccountNumber))
+    }
+
+    fn affiliations_in<'a>(
+        &'a self,
+        jid: &'a BareJid,
+        rooms: &'a [AccountNumber],
+    ) -> StoreFut<'a, Vec<RoomItem>> {
+        let sql = format!(
+            "SELECT owner, (SELECT jid FROM account WHERE number = owner), value FROM item
+            WHERE collection = 'affiliation' AND key = $1 AND owner {} ORDER BY owner",
+            (self.dialect().one_of_numbers)("$2")
+        );
+        self.all(sql, [text(jid), list(rooms)], room_item)
     }
 
     fn affiliations_of<'a>(

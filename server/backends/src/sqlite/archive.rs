@@ -6,7 +6,7 @@
 //! from there on are compared exactly.
 
 use meerkat_base::time::Millis;
-use meerkat_storage::archive::{ArchiveBounds, ArchiveFilter, MAX_TIME_SKEW, NewestPage, PageEnd};
+use meerkat_storage::archive::{ArchiveEnds, ArchiveFilter, MAX_TIME_SKEW, NewestPage, PageEnd};
 use meerkat_storage::*;
 use parking_lot::Mutex;
 use rusqlite::{Row, params};
@@ -225,8 +225,12 @@ impl Archive for Sqlite {
         })
     }
 
-    fn archive_bounds<'a>(&'a self, owners: &'a [AccountNumber]) -> StoreFut<'a, ArchiveBounds> {
-        Box::pin(self.read_archive_bounds(owners))
+    fn archive_ends<'a>(
+        &'a self,
+        owners: &'a [AccountNumber],
+        end: PageEnd,
+    ) -> StoreFut<'a, ArchiveEnds> {
+        Box::pin(self.read_archive_ends(owners, end))
     }
 
     fn expired_owners<'a>(

@@ -12,7 +12,7 @@
 mod append;
 mod apply;
 mod archive;
-mod archive_bounds;
+mod archive_ends;
 pub(crate) mod backup;
 pub(crate) mod batching;
 mod cold;

@@ -184,10 +184,13 @@ impl UnindexedTail {
         (self.indexed, found)
     }
 
-    /// Returns the first and the last of the owner's archived messages in the tail, if it has any.
-    pub fn archive_bounds(&self, owner: AccountNumber) -> impl Iterator<Item = MessageId> {
-        let ids = self.archived.get(&owner).map_or(&[][..], Vec::as_slice);
-        ids.first().into_iter().chain(ids.last()).copied()
+    /// Returns the first or the last of the owner's archived messages in the tail.
+    pub fn archive_end(&self, owner: AccountNumber, end: PageEnd) -> Option<MessageId> {
+        let ids = self.archived.get(&owner)?;
+        match end {
+            PageEnd::Oldest => ids.first().copied(),
+            PageEnd::Newest => ids.last().copied(),
+        }
     }
 
     /// Returns the number of archives that have messages in the tail.

@@ -29,7 +29,7 @@ pub async fn flush_bin(
         return Ok(0);
     }
     let conversations = Conversations { account, router };
-    let mut binned = conversations.read(None).await?;
+    let mut binned = conversations.read_all().await?;
     binned.retain(|conversation| conversation.box_name == BIN && conversation.time < before);
     for conversation in &mut binned {
         conversation.move_to(DELETED);

@@ -34,7 +34,7 @@ pub async fn answer(
         (INBOX, "empty-bin", true, _) => empty_bin(conversations).await,
         (CONVERSATION, _, _, Some(peer)) => {
             let peer = Jid::parse(peer).map_err(|_| unreadable("jid"))?.bare();
-            let found = conversations.read(Some(&peer)).await?.pop();
+            let found = conversations.read(&peer).await?;
             match (found, iq.query.name()) {
                 (found, "reset") if iq.is_set => reset(found, conversations).await,
                 (None, _) => Err(StanzaError::item_not_found()

@@ -8,7 +8,7 @@ use meerkat_services::archive::former_ids::IdLookup;
 use meerkat_storage::inbox::ReadMark;
 use meerkat_storage::pubsub::{ItemFilter, NodeFilter};
 use meerkat_storage::{MessageId, Store, StoreError};
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 use xmpp_core::{BareJid, Element, ns};
 
 /// Maximum number of items read from the PEP node, newest first.
@@ -18,7 +18,7 @@ const ITEMS: u64 = 10_000;
 pub struct DisplayedMarks(HashMap<String, (String, Millis)>);
 
 /// The read position of one conversation.
-#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Serialize)]
 pub struct ReadPosition {
     pub mark: Option<ReadMark>,
     pub displayed: MessageId,
@@ -26,11 +26,11 @@ pub struct ReadPosition {
 }
 
 impl DisplayedMarks {
-    /// Reads the marks of all conversations, or only of one.
+    /// Reads the marks of all conversations, or only of those with these JIDs.
     pub async fn read(
         store: &dyn Store,
         account: &BareJid,
-        only: Option<&BareJid>,
+        only: Option<&[String]>,
     ) -> Result<DisplayedMarks, StoreError> {
         let nodes = store
             .pubsub()
@@ -39,10 +39,9 @@ impl DisplayedMarks {
         let Some(node) = nodes.first() else {
             return Ok(DisplayedMarks(HashMap::new()));
         };
-        let id = only.map(ToString::to_string);
         let filter = ItemFilter {
             node: node.at.number,
-            ids: id.as_ref().map(std::slice::from_ref),
+            ids: only,
             after: 0,
             before: node.counters.sequence + 1,
             since: 0,

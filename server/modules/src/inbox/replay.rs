@@ -45,6 +45,10 @@ pub struct Replay {
     pub read_to: MessageId,
     /// The time at which the account last sent a message or a marker.
     pub seen: Millis,
+    /// The number of stanzas that were read, including those that are no events.
+    pub scanned: usize,
+    /// Whether expiry or a room's anonymity can make another message the last one.
+    pub is_last_provisional: bool,
     /// The newest correction whose original may be older than the events.
     unresolved: Option<MessageId>,
     /// Received corrections that take the place of their expired originals.

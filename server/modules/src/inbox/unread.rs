@@ -15,6 +15,6 @@ pub async fn count_unread(
     peer: &BareJid,
     router: &Arc<Router>,
 ) -> Result<Option<u64>, StanzaError> {
-    let mut found = Conversations { account, router }.read(Some(peer)).await?;
-    Ok(found.pop().map(|conversation| conversation.unread))
+    let found = Conversations { account, router }.read(peer).await?;
+    Ok(found.map(|conversation| conversation.unread))
 }

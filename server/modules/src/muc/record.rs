@@ -206,16 +206,20 @@ pub(super) fn version_text(room: AccountNumber, version: u64) -> String {
 }
 
 /// Returns the rooms in which an account is a member, admin or owner, or has registered. To show
-/// their content, use [`readable_rooms_of`].
+/// their content, use [`readable_rooms`].
 pub async fn rooms_of(
     store: &dyn Store,
     account: &BareJid,
 ) -> Result<Vec<(AccountNumber, BareJid, Member)>, StoreError> {
+    let items = store.affiliations_of(account, AccountNumber(0), ROOMS_PER_ACCOUNT);
+    subscribed(items.await?)
+}
+
+fn subscribed(
+    affiliations: Vec<meerkat_storage::RoomItem>,
+) -> Result<Vec<(AccountNumber, BareJid, Member)>, StoreError> {
     let mut rooms = Vec::new();
-    for (number, room, value) in store
-        .affiliations_of(account, AccountNumber(0), ROOMS_PER_ACCOUNT)
-        .await?
-    {
+    for (number, room, value) in affiliations {
         let member: Member = decode(&value)?;
         rooms.extend(member.is_subscribed().then_some((number, room, member)));
     }
@@ -237,20 +241,19 @@ pub struct ReadableRoom {
 }
 
 /// Returns those of a local account's rooms that it may currently enter (XEP-0313 section 5.1.2).
-/// With `only`, all other rooms are omitted.
-pub async fn readable_rooms_of(
+/// Only the rooms in `among` are considered.
+pub async fn readable_rooms(
     router: &Arc<Router>,
     account: &BareJid,
-    only: Option<&BareJid>,
+    among: &[AccountNumber],
 ) -> Result<Vec<ReadableRoom>, StoreError> {
     /// The number of room records that are in memory at a time.
     const RECORDS_PER_READ: usize = 200;
-    if only.is_some_and(|only| !router.has_rooms_at(only.domain())) {
+    if among.is_empty() {
         return Ok(Vec::new());
     }
     let store = router.store();
-    let mut rooms = rooms_of(store, account).await?;
-    rooms.retain(|(_, room, _)| only.is_none_or(|only| only == room));
+    let mut rooms = subscribed(store.affiliations_in(account, among).await?)?;
     rooms.retain(|(_, room, _)| router.has_rooms_at(room.domain()));
     rooms.retain(|(_, room, _)| router.reaches(&room.jid(), &account.jid(), None));
     let config = Arc::clone(&router.federation().config());

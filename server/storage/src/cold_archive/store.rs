@@ -6,7 +6,7 @@ use xmpp_core::BareJid;
 
 use super::TieredStore;
 use crate::archive::{
-    ArchiveBounds, ArchiveFilter, MaintenanceReport, NewestPage, PageEnd, RetentionPolicy,
+    ArchiveEnds, ArchiveFilter, MaintenanceReport, NewestPage, PageEnd, RetentionPolicy,
 };
 use crate::idempotency::NewKey;
 use crate::wrapper::{Access, Call, Wrapper};
@@ -106,23 +106,32 @@ impl wrapper::WrapArchive for TieredStore {
         Box::pin(NewestPage::default().complete(self, owner, None, limit, count_limit))
     }
 
-    fn archive_bounds<'a>(&'a self, owners: &'a [AccountNumber]) -> StoreFut<'a, ArchiveBounds> {
+    fn archive_ends<'a>(
+        &'a self,
+        owners: &'a [AccountNumber],
+        end: PageEnd,
+    ) -> StoreFut<'a, ArchiveEnds> {
         Box::pin(async move {
-            let mut bounds = self.store.archive_bounds(owners).await?;
+            let mut ends = self.store.archive_ends(owners, end).await?;
             let (files, none, ever) = (self.files()?, MessageId(0), MessageId(u64::MAX));
-            if files.cold_high_water_mark().await? == none {
-                return Ok(bounds);
+            if owners.is_empty() || files.cold_high_water_mark().await? == none {
+                return Ok(ends);
             }
             for &owner in owners {
+                let inner = ends.get(&owner).copied();
                 // The inner store has the newest message, unless it has none.
-                let newest = bounds.of(owner).is_none().then_some(PageEnd::Newest);
-                for end in newest.into_iter().chain([PageEnd::Oldest]) {
-                    for (_, part) in files.cold_parts(owner, none, ever, end, 1).await? {
-                        bounds.include(owner, [part.first, part.last]);
-                    }
+                if end == PageEnd::Newest && inner.is_some() {
+                    continue;
+                }
+                for (_, part) in files.cold_parts(owner, none, ever, end, 1).await? {
+                    let id = match end {
+                        PageEnd::Oldest => part.first.min(inner.unwrap_or(ever)),
+                        PageEnd::Newest => part.last,
+                    };
+                    ends.insert(owner, id);
                 }
             }
-            Ok(bounds)
+            Ok(ends)
         })
     }
 

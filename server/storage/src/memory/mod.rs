@@ -426,6 +426,19 @@ impl Items for MemoryStore {
         })
     }
 
+    fn items_with_keys<'a>(
+        &'a self,
+        owner: AccountNumber,
+        collection: &'a str,
+        keys: &'a [String],
+    ) -> StoreFut<'a, Vec<(String, Bytes)>> {
+        Box::pin(async move {
+            let mut items = self.items(owner, collection).await?;
+            items.retain(|(key, _)| keys.contains(key));
+            Ok(items)
+        })
+    }
+
     fn values_of<'a>(
         &'a self,
         owners: &'a [AccountNumber],

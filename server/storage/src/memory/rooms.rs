@@ -26,6 +26,31 @@ impl RoomStore for MemoryStore {
         })
     }
 
+    fn affiliated_rooms<'a>(
+        &'a self,
+        jid: &'a BareJid,
+        limit: usize,
+    ) -> StoreFut<'a, Vec<AccountNumber>> {
+        Box::pin(async move {
+            let items = self.affiliations_of(jid, AccountNumber(0), limit).await?;
+            Ok(items.into_iter().map(|(room, ..)| room).collect())
+        })
+    }
+
+    fn affiliations_in<'a>(
+        &'a self,
+        jid: &'a BareJid,
+        rooms: &'a [AccountNumber],
+    ) -> StoreFut<'a, Vec<RoomItem>> {
+        Box::pin(async move {
+            let mut items = self
+                .affiliations_of(jid, AccountNumber(0), usize::MAX)
+                .await?;
+            items.retain(|(room, ..)| rooms.contains(room));
+            Ok(items)
+        })
+    }
+
     fn affiliations_of<'a>(
         &'a self,
         jid: &'a BareJid,

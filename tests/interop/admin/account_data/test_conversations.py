@@ -1,4 +1,5 @@
 """`inbox/listConversations`, `countUnread` and `markAsRead`. See docs/integrate/conversations.md."""
+import random
 from dataclasses import dataclass
 
 import pytest
@@ -10,6 +11,7 @@ from support.rooms import light_room, muc_room, refusal
 
 MDS = "urn:xmpp:mds:displayed:0"
 CONVERSATION = "erlang-solutions.com:xmpp:inbox:0#conversation"
+MARKER = "<displayed xmlns='urn:xmpp:chat-markers:0' id='1'/><store xmlns='urn:xmpp:hints'/>"
 KINDS = ["chat", "muc_light", "muc"]
 
 
@@ -80,6 +82,11 @@ def mark(account, peer, **arguments):
 
 def notify(account, sender):
     return account.server.call("stanza/sendMessage", **{"from": sender}, to=account.jid, body="Hi", allowUnknownSender=True)
+
+
+def send_to_room(author, room, children):
+    header = f"from='{author.jid}' to='{room}' type='groupchat'"
+    author.server.call("stanza/sendStanza", stanza=f"<message {header}>{children}</message>")
 
 
 def test_clients_and_the_api_share_the_read_position(talk):
@@ -165,6 +172,61 @@ def test_pages_filter_and_totals(server):
     assert audited >= {"inbox/listConversations", "inbox/markAsRead"}
 
 
+def read_in_pages(account, limit, **arguments):
+    found, after = [], {}
+    while True:
+        page = account.server.post("inbox/listConversations", {"user": account.jid, "limit": limit, **arguments, **after}).json
+        found += [(entry["with"], entry["unread"]) for entry in page["items"]]
+        if not page.get("next"):
+            return found
+        assert len(page["items"]) == limit
+        after = {"after": page["next"]}
+
+
+def test_pages_of_chats_and_groups_match_a_model(server):
+    choices, juliet, romeo = random.Random(1), server.account("juliet"), server.account("romeo")
+    chats, groups = [server.account("friend").jid for _ in range(3)], [light_room(server, romeo, juliet) for _ in range(6)]
+    # The unread counts, with the newest conversation last.
+    model = {}
+
+    def write(peer, is_own):
+        if peer in groups:
+            header = {"from": (juliet if is_own else romeo).jid, "to": peer, "type": "groupchat"}
+        else:
+            header = {"from": juliet.jid, "to": peer} if is_own else {"from": peer, "to": juliet.jid}
+        server.call("stanza/sendMessage", **header, body="Hi")
+        unread = model.pop(peer, 0)
+        model[peer] = 0 if is_own else unread + 1
+
+    for peer in chats + groups:
+        write(peer, is_own=True)
+    for _ in range(15):
+        for peer in choices.choices(chats + groups, k=4):
+            action = choices.choice(["receive", "receive", "reply", "mark", "others' marker"])
+            if action == "mark":
+                mark(juliet, peer)
+                model[peer] = 0
+            elif action != "others' marker":
+                write(peer, is_own=action == "reply")
+            elif peer in groups:
+                send_to_room(romeo, peer, MARKER)
+        unread_only = choices.random() < 0.5
+        expected = [(peer, unread) for peer, unread in reversed(model.items()) if unread or not unread_only]
+        assert read_in_pages(juliet, choices.randint(1, 3), unreadOnly=unread_only) == expected
+
+
+def test_a_room_moves_to_the_first_page_when_a_correction_outlives_its_original(server, log_in):
+    talk = Talk.start(server, log_in, "muc_light")
+    juliet, original = talk.juliet.account, talk.write("one")
+    for number in range(5):
+        notify(juliet, f"shop{number}@{DOMAIN}")
+    talk.write("two", f"<replace xmlns='urn:xmpp:message-correct:0' id='{original['id']}'/>")
+    newest, *_, oldest = conversations(juliet)
+    assert oldest["with"] == talk.peer
+    server.call("mam/purge", user=talk.peer, before=newest["lastMessage"]["timestamp"])
+    assert counts(juliet, limit=1) == [(talk.peer, 1)]
+
+
 def test_errors(server):
     juliet, shop, bank = server.account("juliet"), f"shop@{DOMAIN}", f"bank@{DOMAIN}"
     assert refusal(server, "inbox/listConversations", user=f"missing@{DOMAIN}")[0] == 404
@@ -216,6 +278,18 @@ def test_markers_do_not_hide_a_room_and_its_count_stops_at_100(server, log_in):
         ids = [send(talk.romeo, talk.peer, children, "groupchat") for _ in range(110)]
         received(talk.juliet, ids[-1])
         assert talk.entry()["unread"] == unread
+
+
+@pytest.mark.long
+def test_a_count_does_not_depend_on_earlier_requests(server):
+    romeo, polling, absent = (server.account(name) for name in ("romeo", "polling", "absent"))
+    room = light_room(server, romeo, polling, absent)
+    for _ in range(28):
+        for children in ["<body>news</body>"] + [MARKER] * 39:
+            send_to_room(romeo, room, children)
+        [(_, unread)] = counts(polling)
+    # A room's latest 1,000 stanzas count.
+    assert unread == counts(absent)[0][1] == 25
 
 
 @pytest.mark.long

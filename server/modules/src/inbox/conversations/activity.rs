@@ -7,7 +7,7 @@ use meerkat_storage::{AccountNumber, MessageId};
 use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
 
-use super::{ARCHIVE, BIN, Conversation, DELETED, INBOX};
+use super::{ARCHIVE, BIN, Conversation, DELETED, INBOX, Recency};
 use crate::inbox::read_position::ReadPosition;
 use crate::inbox::replay::{Event, EventKind, Replay};
 use crate::muc::record::ReadableRoom;
@@ -85,6 +85,10 @@ impl Activity {
     /// archive.
     pub fn newest(&self) -> MessageId {
         self.correction.unwrap_or(self.last).max(self.pending)
+    }
+
+    pub fn recency(&self) -> Recency {
+        (self.time, self.last)
     }
 
     pub fn into_conversation(

@@ -43,13 +43,13 @@ impl Conversations<'_> {
         conversation: &Conversation,
     ) -> Result<Option<LastMessage>, StoreError> {
         let (store, archive) = (self.router.store(), conversation.archive);
-        let mut ids = vec![conversation.last, conversation.shown];
-        ids.dedup();
-        let limit = ids.len();
+        let (last, shown) = (conversation.last, conversation.shown);
+        let limit = if last == shown { 1 } else { 2 };
         let filter = ArchiveFilter {
-            // The bound spares SQLite a scan of its unindexed tail.
-            after: Some(MessageId(conversation.last.0 - 1)),
-            ids: Some(ids),
+            // Bounds are cheaper than a list, and spare SQLite a scan of its unindexed tail.
+            after: Some(MessageId(last.0 - 1)),
+            before: Some(MessageId(last.max(shown).0 + 1)),
+            ids: (last != shown).then(|| vec![last, shown]),
             ..ArchiveFilter::default()
         };
         let versions = store

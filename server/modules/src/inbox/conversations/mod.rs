@@ -2,35 +2,33 @@
 //!
 //! The account's own archive is summarized (`summary`), and a room's archive is read from its end
 //! (`tail`) when it has changed (`room_summary`). The user's settings are stored in one item per
-//! conversation.
+//! conversation (`preferences`). `listing` combines them.
 
 mod activity;
 mod last_message;
+mod listing;
 mod marking;
+mod preferences;
 mod room_summary;
 mod summary;
 mod tail;
 
-use std::collections::HashMap;
 use std::sync::Arc;
 
-use bytes::Bytes;
-use futures_util::future::try_join3;
 use meerkat_base::future::Fut;
 use meerkat_base::time::Millis;
 use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::{Router, retry_later_error, stanza_error};
 use meerkat_services::archive::former_ids::IdLookup;
 use meerkat_storage::inbox::{CONVERSATION_SETTINGS, ConversationSettings, ReadMark};
-use meerkat_storage::records::{decode, encode};
+use meerkat_storage::records::encode;
 use meerkat_storage::{AccountNumber, MessageId, StoreError, Write};
 use serde::Serialize;
 use xmpp_core::{BareJid, StanzaError};
 
-use super::read_position::{DisplayedMarks, ReadPosition};
-use crate::muc::record::readable_rooms_of;
-use activity::Activity;
+use super::read_position::ReadPosition;
 pub use last_message::LastMessage;
+pub use listing::{ConversationPage, Recency};
 use summary::Summary;
 
 pub const INBOX: &str = "inbox";
@@ -81,6 +79,11 @@ pub struct Conversations<'a> {
 }
 
 impl Conversation {
+    /// Returns the place in a list.
+    pub fn recency(&self) -> Recency {
+        (self.time, self.last)
+    }
+
     pub(super) fn move_to(&mut self, box_name: &str) {
         self.box_name = box_name.to_owned();
         self.settings.moved_to = Some((box_name.to_owned(), self.last));
@@ -101,137 +104,70 @@ impl Conversations<'_> {
     /// Returns the conversations that the inbox lists. A chat with a blocked JID is omitted, but the
     /// user can still move or reset it.
     pub(super) async fn list(&self) -> Result<Vec<Conversation>, StanzaError> {
-        let mut all = self.read(None).await?;
+        let mut all = self.read_all().await?;
         all.retain(|conversation| !self.is_blocked(conversation));
         Ok(all)
     }
 
-    /// Returns the listed conversations outside the bin, for an operator.
-    pub async fn list_active(&self) -> Result<Vec<Conversation>, StanzaError> {
-        let mut all = self.read_within(SUMMARY_ROUNDS, None).await?;
-        all.retain(|conversation| conversation.box_name != BIN && !self.is_blocked(conversation));
-        Ok(all)
+    /// Returns a page of the listed conversations outside the bin, for an operator.
+    pub fn list_active(
+        &self,
+        page: ConversationPage,
+    ) -> Fut<'_, Result<Vec<Conversation>, StanzaError>> {
+        Box::pin(async move {
+            let chats = self.complete_summary(SUMMARY_ROUNDS).await?;
+            let is_active = |one: &Conversation| one.box_name != BIN && !self.is_blocked(one);
+            let selected = self.select(chats, page, &is_active).await;
+            selected.map_err(|error| stanza_error(&error))
+        })
     }
 
     /// Returns the conversation with `peer`, for an operator.
     pub async fn find(&self, peer: &BareJid) -> Result<Option<Conversation>, StanzaError> {
-        Ok(self.read_within(SUMMARY_ROUNDS, Some(peer)).await?.pop())
+        self.find_within(SUMMARY_ROUNDS, peer).await
     }
 
-    /// Returns all conversations, or only the one with the given peer.
-    pub(super) async fn read(
-        &self,
-        only: Option<&BareJid>,
-    ) -> Result<Vec<Conversation>, StanzaError> {
-        self.read_within(1, only).await
+    /// Returns the conversation with `peer`, for the account's own request.
+    pub(super) async fn read(&self, peer: &BareJid) -> Result<Option<Conversation>, StanzaError> {
+        self.find_within(1, peer).await
+    }
+
+    pub(super) fn read_all(&self) -> Fut<'_, Result<Vec<Conversation>, StanzaError>> {
+        Box::pin(async move {
+            let chats = self.complete_summary(1).await?;
+            let all = self.select(chats, ConversationPage::ALL, &|_| true).await;
+            all.map_err(|error| stanza_error(&error))
+        })
     }
 
     fn is_blocked(&self, conversation: &Conversation) -> bool {
         self.account.hides_author(None, &conversation.peer.jid())
     }
 
-    fn read_within<'a>(
+    fn find_within<'a>(
         &'a self,
         rounds: usize,
-        only: Option<&'a BareJid>,
-    ) -> Fut<'a, Result<Vec<Conversation>, StanzaError>> {
+        peer: &'a BareJid,
+    ) -> Fut<'a, Result<Option<Conversation>, StanzaError>> {
         Box::pin(async move {
-            let failed = |error| stanza_error(&error);
-            for _ in 0..rounds {
-                if let Some(summary) = self.summary().await.map_err(failed)? {
-                    return self.with_rooms(summary, only).await.map_err(failed);
-                }
-            }
-            Err(retry_later_error()
-                .with_text("the inbox is still being built from a large archive; try again"))
+            let found = if self.router.has_rooms_at(peer.domain()) {
+                self.find_room(peer).await
+            } else {
+                let chats = self.complete_summary(rounds).await?;
+                self.find_chat(chats, peer).await
+            };
+            found.map_err(|error| stanza_error(&error))
         })
     }
 
-    async fn with_rooms(
-        &self,
-        mut summary: Summary,
-        only: Option<&BareJid>,
-    ) -> Result<Vec<Conversation>, StoreError> {
-        let store = self.router.store();
-        let own = self.account.number;
-        let (settings, synchronized, readable) = try_join3(
-            self.stored_settings(only),
-            DisplayedMarks::read(store, &self.account.jid, only),
-            readable_rooms_of(self.router, &self.account.jid, only),
-        )
-        .await?;
-        let decoded = |(peer, value): (String, Bytes)| (peer, decode(&value).unwrap_or_default());
-        let settings: HashMap<_, ConversationSettings> =
-            settings.into_iter().map(decoded).collect();
-        let settings_of = |peer: &BareJid| {
-            let found = settings
-                .get(peer.as_str())
-                .or_else(|| settings.get(OTHER_PEERS));
-            found.cloned().unwrap_or_default()
-        };
-        let mut all = Vec::new();
-        for (peer, activity) in &mut summary.peers {
-            if only.is_none_or(|only| only == peer) {
-                let settings = settings_of(peer);
-                let archive = self.lookup(&self.account.jid, own);
-                let position = synchronized.position(peer, archive, settings.read).await?;
-                let unread = self
-                    .unread_in_chat(
-                        peer,
-                        activity,
-                        position,
-                        summary.through,
-                        &mut summary.unsaved,
-                    )
-                    .await?;
-                let activity = Activity {
-                    unread,
-                    ..*activity
-                };
-                all.extend(activity.into_conversation(peer.clone(), own, None, position, settings));
+    async fn complete_summary(&self, rounds: usize) -> Result<Summary, StanzaError> {
+        for _ in 0..rounds {
+            if let Some(summary) = self.summary().await.map_err(|error| stanza_error(&error))? {
+                return Ok(summary);
             }
         }
-        self.store_summary(&summary).await?;
-        let mut rooms = Vec::new();
-        for room in readable {
-            let archive = self.lookup(&room.jid, room.number);
-            let mark = settings_of(&room.jid).read;
-            let position = synchronized.position(&room.jid, archive, mark).await?;
-            rooms.push((room, position));
-        }
-        let activities = match (only, rooms.first()) {
-            (None, _) => self.summarize_rooms(&rooms).await?,
-            (Some(_), Some((room, position))) => vec![self.activity_in(room, *position).await?],
-            (Some(_), None) => Vec::new(),
-        };
-        for ((room, position), activity) in rooms.iter().zip(activities) {
-            let (jid, settings) = (room.jid.clone(), settings_of(&room.jid));
-            all.extend(activity.into_conversation(
-                jid,
-                room.number,
-                Some(room),
-                *position,
-                settings,
-            ));
-        }
-        Ok(all)
-    }
-
-    /// Reads the settings of all conversations, or only those that apply to one.
-    async fn stored_settings(
-        &self,
-        only: Option<&BareJid>,
-    ) -> Result<Vec<(String, Bytes)>, StoreError> {
-        let (store, own) = (self.router.store(), self.account.number);
-        let Some(peer) = only else {
-            return store.items(own, CONVERSATION_SETTINGS).await;
-        };
-        for key in [peer.as_str(), OTHER_PEERS] {
-            if let Some(value) = store.item(own, CONVERSATION_SETTINGS, key).await? {
-                return Ok(vec![(key.to_owned(), value)]);
-            }
-        }
-        Ok(Vec::new())
+        Err(retry_later_error()
+            .with_text("the inbox is still being built from a large archive; try again"))
     }
 
     /// Returns the JID of the archive that contains a conversation.

@@ -1,100 +1,205 @@
 //! Stores the state of an account's rooms in one item, so that a list reads only the archives that
 //! have changed. Each entry records its inputs, so it does not matter which node writes last.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use futures_util::future::try_join;
+use meerkat_base::time::Millis;
+use meerkat_storage::archive::{ArchiveEnds, PageEnd};
 use meerkat_storage::records::{decode, encode};
 use meerkat_storage::schema::ACCESS_RECORDS_SCHEMA;
 use meerkat_storage::{AccountNumber, MessageId, StoreError};
 use serde::{Deserialize, Serialize};
-use sha2::{Digest, Sha256};
+use xxhash_rust::xxh3::xxh3_64;
 
-use super::Conversations;
 use super::activity::Activity;
 use super::summary::{SUMMARY, UnsavedWork};
+use super::tail::RoomState;
+use super::{Conversations, Recency};
 use crate::inbox::read_position::ReadPosition;
-use crate::muc::record::ReadableRoom;
+use crate::muc::record::{ROOMS_PER_ACCOUNT, ReadableRoom};
 
 const KEY: &str = "rooms";
 
 #[derive(Default, Serialize, Deserialize)]
-struct RoomSummary {
+pub struct RoomSummary {
     /// A digest of the block list and the privacy lists, which hide messages.
-    filters: String,
-    rooms: BTreeMap<AccountNumber, (Inputs, Activity)>,
+    filters: u64,
+    rooms: BTreeMap<AccountNumber, Entry>,
+    /// The current ends of the archives of all rooms in which the account has an affiliation.
+    #[serde(skip)]
+    newest: ArchiveEnds,
+    #[serde(skip)]
+    unsaved: UnsavedWork,
 }
 
-/// The other data that a room's [`Activity`] depends on.
-#[derive(PartialEq, Serialize, Deserialize)]
-struct Inputs {
-    bounds: [MessageId; 2],
-    since: MessageId,
-    applies_blocks: bool,
-    position: ReadPosition,
+#[derive(Clone, Copy, Serialize, Deserialize)]
+#[serde(from = "StoredEntry", into = "StoredEntry")]
+struct Entry {
+    /// The last stanza that the entry includes.
+    through: MessageId,
+    /// A digest of the other data that the state depends on.
+    inputs: u64,
+    state: RoomState,
+}
+
+/// An [`Entry`] without field names, because each request parses all entries.
+type StoredEntry = (MessageId, u64, usize, bool, StoredActivity);
+type StoredActivity = (MessageId, Millis, u64, Option<MessageId>);
+
+impl From<StoredEntry> for Entry {
+    fn from((through, inputs, scanned, is_last_provisional, activity): StoredEntry) -> Entry {
+        let (last, time, unread, correction) = activity;
+        let activity = Activity {
+            last,
+            time,
+            unread,
+            correction,
+            ..Activity::default()
+        };
+        let state = RoomState {
+            activity,
+            scanned,
+            is_last_provisional,
+        };
+        Entry {
+            through,
+            inputs,
+            state,
+        }
+    }
+}
+
+impl From<Entry> for StoredEntry {
+    fn from(entry: Entry) -> StoredEntry {
+        let (state, activity) = (entry.state, entry.state.activity);
+        let activity = (
+            activity.last,
+            activity.time,
+            activity.unread,
+            activity.correction,
+        );
+        (
+            entry.through,
+            entry.inputs,
+            state.scanned,
+            state.is_last_provisional,
+            activity,
+        )
+    }
+}
+
+impl RoomSummary {
+    /// Returns each room that has messages, and its recency unless that may have changed.
+    pub fn recencies(&self) -> impl Iterator<Item = (AccountNumber, Option<Recency>)> {
+        self.newest.iter().map(|(room, newest)| {
+            let is_current =
+                |entry: &&Entry| entry.through == *newest && !entry.state.is_last_provisional;
+            let current = self.rooms.get(room).filter(is_current);
+            (*room, current.map(|entry| entry.state.activity.recency()))
+        })
+    }
+
+    /// Deletes the entries of those `checked` rooms that are not `readable`.
+    pub fn forget_unreadable(&mut self, checked: &[AccountNumber], readable: &[ReadableRoom]) {
+        let readable: BTreeSet<_> = readable.iter().map(|room| room.number).collect();
+        for room in checked {
+            if !readable.contains(room) && self.rooms.remove(room).is_some() {
+                self.unsaved.add_deletion();
+            }
+        }
+    }
 }
 
 impl Conversations<'_> {
-    /// Returns the state of each room. `rooms` must be all rooms of the account.
-    pub(super) async fn summarize_rooms(
-        &self,
-        rooms: &[(ReadableRoom, ReadPosition)],
-    ) -> Result<Vec<Activity>, StoreError> {
+    /// Reads the stored summary, without the rooms that the account has left.
+    pub(super) async fn room_summary(&self) -> Result<RoomSummary, StoreError> {
         let store = self.router.store();
-        let numbers: Vec<_> = rooms.iter().map(|(room, _)| room.number).collect();
-        // The bounds are read before the archives, so a concurrent message invalidates its entry.
-        let stored = store.item(self.account.number, SUMMARY, KEY);
-        let (stored, bounds) = try_join(stored, store.archive_bounds(&numbers)).await?;
-        let mut stored: RoomSummary = stored
+        let (stored, rooms) = try_join(
+            store.item(self.account.number, SUMMARY, KEY),
+            store.affiliated_rooms(&self.account.jid, ROOMS_PER_ACCOUNT),
+        )
+        .await?;
+        let mut summary: RoomSummary = stored
             .and_then(|value| decode(&value).ok())
             .unwrap_or_default();
-        let mut summary = RoomSummary {
-            filters: self.filter_digest(),
-            rooms: BTreeMap::new(),
-        };
-        let mut unsaved = UnsavedWork::default();
-        let mut all = Vec::new();
-        for (room, position) in rooms {
-            let Some(bounds) = bounds.of(room.number) else {
-                all.push(Activity::default());
-                continue;
-            };
-            let inputs = Inputs {
-                bounds,
-                since: room.since,
-                applies_blocks: room.applies_blocks,
-                position: *position,
-            };
-            let activity = match stored.rooms.remove(&room.number) {
-                Some((known, activity)) if known == inputs && stored.filters == summary.filters => {
-                    activity
-                }
-                _ => {
-                    unsaved.add_replay();
-                    self.activity_in(room, *position).await?
-                }
-            };
-            summary.rooms.insert(room.number, (inputs, activity));
-            all.push(activity);
+        let newest = store.archive_ends(&rooms, PageEnd::Newest).await?;
+        let (filters, entries) = (self.filter_digest(), summary.rooms.len());
+        summary
+            .rooms
+            .retain(|room, _| summary.filters == filters && newest.contains_key(room));
+        if summary.rooms.len() < entries {
+            summary.unsaved.add_deletion();
         }
-        if !stored.rooms.is_empty() {
-            unsaved.add_deletion();
-        }
-        if unsaved.justifies_writing(summary.rooms.len())
-            && store.schema().await?.version >= ACCESS_RECORDS_SCHEMA
-        {
-            self.write(SUMMARY, KEY, &summary).await?;
-        }
-        Ok(all)
+        Ok(RoomSummary {
+            filters,
+            newest,
+            ..summary
+        })
     }
 
-    fn filter_digest(&self) -> String {
+    /// Returns the state of a room whose archive starts at `oldest`, and updates its entry.
+    pub(super) async fn summarize_room(
+        &self,
+        summary: &mut RoomSummary,
+        room: &ReadableRoom,
+        oldest: Option<MessageId>,
+        position: ReadPosition,
+    ) -> Result<Activity, StoreError> {
+        let through = summary
+            .newest
+            .get(&room.number)
+            .copied()
+            .unwrap_or_default();
+        let inputs = digest(&(oldest, room.since, room.applies_blocks, position));
+        let known = summary.rooms.get(&room.number).copied();
+        let continued = match known.filter(|entry| entry.inputs == inputs) {
+            Some(entry) if entry.through == through => return Ok(entry.state.activity),
+            Some(entry) => {
+                summary.unsaved.add_query();
+                self.continue_room(room, position, entry.state, entry.through, through)
+                    .await?
+            }
+            None => None,
+        };
+        let state = match continued {
+            Some(state) => state,
+            None => {
+                summary.unsaved.add_replay();
+                self.replay_room(room, position, Some(through)).await?
+            }
+        };
+        summary.rooms.insert(
+            room.number,
+            Entry {
+                through,
+                inputs,
+                state,
+            },
+        );
+        Ok(state.activity)
+    }
+
+    pub(super) async fn store_room_summary(&self, summary: &RoomSummary) -> Result<(), StoreError> {
+        if summary.unsaved.justifies_writing(summary.rooms.len())
+            && self.router.store().schema().await?.version >= ACCESS_RECORDS_SCHEMA
+        {
+            self.write(SUMMARY, KEY, summary).await?;
+        }
+        Ok(())
+    }
+
+    fn filter_digest(&self) -> u64 {
         let account = self.account;
         // A privacy rule can depend on subscriptions.
         let privacy = account
             .privacy
             .as_deref()
             .map(|lists| (lists, account.roster));
-        hex::encode(Sha256::digest(encode(&(&*account.blocked, privacy))))
+        digest(&(&*account.blocked, privacy))
     }
+}
+
+fn digest(inputs: &impl Serialize) -> u64 {
+    xxh3_64(&encode(inputs))
 }

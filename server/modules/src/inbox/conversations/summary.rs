@@ -35,10 +35,15 @@ pub struct UnsavedWork(usize);
 
 impl UnsavedWork {
     const MESSAGE: usize = 10;
+    const QUERY: usize = 100;
     const REPLAY: usize = 250;
 
     fn add_messages(&mut self, count: usize) {
         self.0 = self.0.saturating_add(count * Self::MESSAGE);
+    }
+
+    pub fn add_query(&mut self) {
+        self.0 = self.0.saturating_add(Self::QUERY);
     }
 
     pub fn add_replay(&mut self) {

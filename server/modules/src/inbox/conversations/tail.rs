@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use meerkat_base::time::Millis;
+use meerkat_services::archive::reference::Reference;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{AccountNumber, MessageId, RemoteJidHash, StoreError, StoredMessage};
 use xmpp_core::{BareJid, Jid, Stanza, ns};
@@ -11,12 +12,14 @@ use super::Conversations;
 use super::activity::Activity;
 use super::summary::UnsavedWork;
 use crate::inbox::read_position::ReadPosition;
-use crate::inbox::replay::{Event, Replay};
+use crate::inbox::replay::{Event, EventKind, Replay};
 use crate::muc::log::Message;
 use crate::muc::record::ReadableRoom;
 
 /// Page sizes for reading a room's archive. Most of its stanzas can be other members' markers.
 const ROOM_PAGES: [usize; 7] = [4, 96, 100, 200, 200, 200, 200];
+/// The most stanzas that are added to a room's known state without a replay.
+const MAX_NEW_STANZAS: usize = 50;
 /// The count at which a room's archive is not read further.
 const MAX_ROOM_UNREAD: u64 = 100;
 /// The number of a room's stanzas among which the original of a correction is searched.
@@ -34,6 +37,14 @@ pub struct Tail<'a> {
     read_to: MessageId,
     /// Whether blocks of real JIDs apply, in a room.
     applies_blocks: bool,
+}
+
+/// The state of a room, with the fields of its [`Replay`] that limit its reuse.
+#[derive(Clone, Copy)]
+pub struct RoomState {
+    pub activity: Activity,
+    pub scanned: usize,
+    pub is_last_provisional: bool,
 }
 
 impl Conversations<'_> {
@@ -122,7 +133,7 @@ impl Conversations<'_> {
         let mut events = Vec::new();
         let mut replay = Replay::default();
         let mut is_complete = false;
-        let mut scanned = 0;
+        let (mut scanned, mut is_last_provisional) = (0, false);
         for &limit in pages {
             let page = self
                 .router
@@ -149,6 +160,11 @@ impl Conversations<'_> {
             let is_past_unread = filter.before <= Some(read_to.max(replay.read_to));
             is_complete = is_intact || (replay.last.is_some() && is_past_unread);
             scanned += page.len();
+            if archive != self.account.number {
+                let last = replay.last.unwrap_or_default().0;
+                let mut newest = page.iter().filter(|saved| saved.id >= last);
+                is_last_provisional |= newest.any(|saved| self.may_change_last(saved, archive));
+            }
             let is_at_room_limit = archive != self.account.number
                 && scanned >= ROOM_REFERENCES
                 && (is_complete || replay.unread_after(read_to) >= MAX_ROOM_UNREAD);
@@ -156,7 +172,17 @@ impl Conversations<'_> {
                 break;
             }
         }
+        (replay.scanned, replay.is_last_provisional) = (scanned, is_last_provisional);
         Ok((replay, is_complete))
+    }
+
+    /// A correction becomes a message when its original expires, and a block of a real JID applies
+    /// only while the room shows that JID.
+    fn may_change_last(&self, saved: &StoredMessage, room: AccountNumber) -> bool {
+        match self.room_event(saved, room, true) {
+            Some(event) => matches!(event.kind, EventKind::Reference(Reference::Correction(_))),
+            None => self.room_event(saved, room, false).is_some(),
+        }
     }
 
     /// Returns the unread count of a chat. The summary considers only the archive, so this applies
@@ -195,11 +221,62 @@ impl Conversations<'_> {
         Ok(position.marked_unread() + unread)
     }
 
-    pub(super) async fn activity_in(
+    /// Adds a room's stanzas after `after` to its state at that point. Returns `None` if that needs
+    /// a replay.
+    pub(super) async fn continue_room(
         &self,
         room: &ReadableRoom,
         position: ReadPosition,
-    ) -> Result<Activity, StoreError> {
+        known: RoomState,
+        after: MessageId,
+        through: MessageId,
+    ) -> Result<Option<RoomState>, StoreError> {
+        if position.marked_unread() > 0 || room.since.max(position.counted_to()) > after {
+            return Ok(None);
+        }
+        let filter = ArchiveFilter {
+            after: Some(after),
+            before: Some(MessageId(through.0 + 1)),
+            ..ArchiveFilter::default()
+        };
+        let store = self.router.store();
+        let page = store
+            .archived(room.number, &filter, PageEnd::Oldest, MAX_NEW_STANZAS)
+            .await?;
+        let (mut activity, scanned) = (known.activity, known.scanned + page.len());
+        // The result must not include stanzas that a replay would not reach.
+        if page.last().is_none_or(|last| last.id != through) || scanned > ROOM_PAGES.iter().sum() {
+            return Ok(None);
+        }
+        for saved in &page {
+            // Any other stanza, even a hidden one, may have changed an earlier message.
+            let event = self.room_event(saved, room.number, true).filter(|event| {
+                matches!(
+                    event.kind,
+                    EventKind::Message | EventKind::Reference(Reference::Displayed(_))
+                )
+            });
+            if event.is_none_or(|event| activity.add(&event)) {
+                return Ok(None);
+            }
+        }
+        activity.unread = activity.unread.min(MAX_ROOM_UNREAD);
+        // Only chats count their messages.
+        activity.received = 0;
+        Ok(Some(RoomState {
+            activity,
+            scanned,
+            is_last_provisional: known.is_last_provisional && activity.last <= after,
+        }))
+    }
+
+    /// Replays a room's archive up to `through`, or to its end.
+    pub(super) async fn replay_room(
+        &self,
+        room: &ReadableRoom,
+        position: ReadPosition,
+        through: Option<MessageId>,
+    ) -> Result<RoomState, StoreError> {
         let since = room.since;
         // The replay may cancel an "unread" mark, so it must not stop at one.
         let read_to = since.max(position.as_of(Millis::MAX).counted_to());
@@ -207,7 +284,10 @@ impl Conversations<'_> {
             owner: &room.jid,
             archive: room.number,
             applies_blocks: room.applies_blocks,
-            filter: ArchiveFilter::default(),
+            filter: ArchiveFilter {
+                before: through.map(|through| MessageId(through.0 + 1)),
+                ..ArchiveFilter::default()
+            },
             pages: &ROOM_PAGES,
             read_to,
         };
@@ -216,16 +296,17 @@ impl Conversations<'_> {
         let unread = replay.unread_after(since.max(position.counted_to()));
         let unread = position.marked_unread() + unread.min(MAX_ROOM_UNREAD);
         let (last, time) = replay.last.unwrap_or_default();
-        let Replay {
-            seen, correction, ..
-        } = replay;
-        Ok(Activity {
+        let activity = Activity {
             last,
             time,
             unread,
-            seen,
-            correction,
+            correction: replay.correction,
             ..Activity::default()
+        };
+        Ok(RoomState {
+            activity,
+            scanned: replay.scanned,
+            is_last_provisional: replay.is_last_provisional,
         })
     }
 }
