@@ -12,8 +12,9 @@ use crate::session::Delivery;
 use crate::{Router, retry_later_error};
 
 /// The ad-hoc commands of Conversations' and Tigase's push services.
-const COMMANDS: [&str; 4] = [
+const COMMANDS: [&str; 5] = [
     "register-push-fcm",
+    "unregister-push-fcm",
     "register-push-apns",
     "register-device",
     "unregister-device",
