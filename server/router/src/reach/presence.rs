@@ -2,7 +2,10 @@
 //! Each node sends that of its own sessions.
 
 use std::sync::Arc;
+use std::time::Duration;
 
+use cluster::SessionId;
+use meerkat_base::task::Task;
 use xmpp_core::{BareJid, Jid};
 
 use super::ReachPolicy;
@@ -13,19 +16,53 @@ use crate::account_cache::privacy::Traffic;
 use crate::presence_broadcast::{PresenceBroadcast, removed_from_room, unavailable_from};
 use crate::session::{Delivery, Session};
 
+/// The pauses before the probes are repeated. A reply can enter through a node that still has the
+/// old limits, and drops it.
+const PROBE_PAUSES: [Duration; 2] = [Duration::from_secs(5), Duration::from_secs(60)];
+
+/// The remote contacts that have come within the reach of a session.
+type RestoredContacts = Vec<(SessionId, BareJid)>;
+
 impl Router {
     /// Waits until the limits change. Entities that can no longer reach each other then appear
     /// offline to each other, and those that can again exchange their presence.
     pub async fn apply_reach_change(self: &Arc<Self>) {
         self.reach.changed.notified().await;
         let replaced = std::mem::take(&mut *self.reach.replaced.lock());
+        let mut restored = Vec::new();
         for session in self.sessions.all() {
             if let Some(account) = session.info.load_full() {
-                self.adjust_contacts(&session, &account, &replaced);
+                self.adjust_contacts(&session, &account, &replaced, &mut restored);
                 self.end_directed_presence(&session, &account).await;
                 for (_, hook) in &self.modules().session {
                     hook.on_reach_change(&session, self);
                 }
+            }
+            tokio::task::coop::consume_budget().await;
+        }
+        if !restored.is_empty() && !self.peers().is_alone() {
+            let router = Arc::downgrade(self);
+            Task::isolated("presence probes").spawn(async move {
+                for pause in PROBE_PAUSES {
+                    tokio::time::sleep(pause).await;
+                    if let Some(router) = router.upgrade() {
+                        router.repeat_probes(&restored).await;
+                    }
+                }
+            });
+        }
+    }
+
+    async fn repeat_probes(self: &Arc<Self>, restored: &RestoredContacts) {
+        for (session, contact) in restored {
+            if let Some(session) = self.sessions.find(*session)
+                && session.is_available()
+                && let Some(account) = session.info.load_full()
+                && account
+                    .contact(contact)
+                    .is_some_and(|contact| contact.subscription.to())
+            {
+                self.probe(&account, contact);
             }
             tokio::task::coop::consume_budget().await;
         }
@@ -63,6 +100,7 @@ impl Router {
         session: &Session,
         account: &AccountInfo,
         replaced: &[Arc<ReachPolicy>],
+        restored: &mut RestoredContacts,
     ) {
         let _turn = session.presence_lock.lock();
         let Some(presence) = session.presence() else {
@@ -94,6 +132,7 @@ impl Router {
             if contact.subscription.to() && !self.is_served(peer.domain()) {
                 if reaches {
                     self.probe(account, &contact.jid);
+                    restored.push((session.id, contact.jid.clone()));
                 } else if !account.denies(session.jid.resource(), Traffic::PresenceIn, &peer) {
                     let gone = unavailable_from(&peer).with_to(account.jid.jid());
                     session.put(Arc::new(Delivery::new(gone, self.now())));

@@ -43,8 +43,9 @@ class Site:
         await self.ctl(f"domain add {self.tenant}")
         return self
 
-    async def reload(self, general="", own=""):
-        for node, text in zip(self.nodes, self.files, strict=True):
+    async def reload(self, general="", own="", nodes=None):
+        for node in nodes or self.nodes:
+            text = self.files[self.nodes.index(node)]
             domain = f'[[domain]]\nname = "{self.domain}"\nmodules.reach = {{ {own} }}'
             node.command[2].write_text(f"modules.reach = {{ {general} }}\n{text}{domain}")
             await node.ctl("server reload")
@@ -255,6 +256,25 @@ async def reach_changes_while_online():
 
 
 @long
+async def remote_presence_returns_although_a_node_reloads_late():
+    site = await Site().start()
+    # In one of the two orders, Prosody's stream ends at the late node.
+    for early, late in (site.nodes, reversed(site.nodes)):
+        juliet, remote = await client(early), await client(site.prosody)
+        await befriend(juliet, remote)
+        await site.limit_domain("domain")
+        await remote.expect(f"from='{juliet.full}'", "type='unavailable'")
+        remote.send("<presence><status>current</status></presence>")
+        await remote.ask(juliet.jid, VCARD, "service-unavailable")
+        remote.stanzas.clear()
+        await site.reload(nodes=[early])
+        await remote.expect("<presence", f"from='{juliet.full}'")
+        await remote.ask(juliet.jid, VCARD)
+        await site.reload(nodes=[late])
+        await juliet.expect(f"from='{remote.full}'", "current")
+
+
+@long
 async def reach_of_contacts_and_its_exemptions():
     site = await Site().start('privileges.message = "outgoing"')
     juliet, neighbor, tenant, remote = await site.users()
@@ -304,8 +324,9 @@ async def reach_of_contacts_and_its_exemptions():
     service = await Party(ComponentXMPP("shared.example", "secret")).connect(site.nodes[1].address, 5347)
     phone = await device(site.nodes[0])
     has(await phone.ask(command("other"), service.jid), "not-allowed")
-    has(await phone.ask(command("register-push-fcm"), service.jid), "feature-not-implemented")
-    await service.expect("register-push-fcm")
+    for name in ("register-push-fcm", "unregister-push-fcm"):
+        has(await phone.ask(command(name), service.jid), "feature-not-implemented")
+        await service.expect(name)
     has(await phone.ask(f"<enable {PUSH} jid='{service.jid}' node='device'/>"), "type='result'")
     await phone.leave()
     await site.ctl(f"stanza sendMessage --from {juliet.jid} --to {phone.jid} --body wake")
