@@ -200,7 +200,8 @@ async fn write_randomly(
         for write in [random.write(), other_write(random, owner, id, time)] {
             match store.write(write).await {
                 Ok(WriteResult::Account(number)) => random.owners.push(number),
-                Ok(_) | Err(StoreError::Conflict(_) | StoreError::Full(_)) => {}
+                Ok(_)
+                | Err(StoreError::Conflict(_) | StoreError::Full(_) | StoreError::KeysUsed(_)) => {}
                 Err(error) => panic!("{error}"),
             }
         }

@@ -15,7 +15,7 @@ def server(tmp_path_factory):
 
 
 @pytest.fixture
-def start_server(tmp_path):
+def start_server(request, tmp_path):
     """Starts further servers, with changes to the default configuration. They stop at the end of the test."""
     started = []
 
@@ -26,6 +26,9 @@ def start_server(tmp_path):
     yield start
     for own in started:
         own.stop()
+        # The shared browser's page keeps polling its port.
+        if "browser" not in request.fixturenames:
+            own.release_ports()
         own.assert_no_secrets_in_log()
 
 

@@ -1,7 +1,6 @@
 """The fixtures that all tests share."""
 import pytest
 from meerkat_tests.databases import MariaDbServer, PostgresServer
-from ports import release_ports
 
 pytest.register_assert_rewrite("moving")
 
@@ -36,7 +35,7 @@ def new_target(request, tmp_path):
     yield create
     for target in targets:
         target.stop()
-        release_ports([target.starttls, target.http_port, target.metrics_port, *target.ports.values()])
+        target.release_ports()
     for target in targets:
         target.assert_no_secrets_in_log()
 
