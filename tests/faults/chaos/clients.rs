@@ -53,6 +53,8 @@ pub struct Ledger {
 #[derive(Default)]
 pub struct World {
     pub addresses: Vec<SocketAddr>,
+    /// The minimum time between a sender's messages.
+    pub send_interval: Duration,
     pub stop_sending: AtomicBool,
     pub stop: AtomicBool,
     pub resumed: AtomicUsize,
@@ -103,6 +105,7 @@ async fn send_on(mut client: Client, world: &World, pair: usize, ledger: &Ledger
     let mut count = 0;
     let mut handled = 0;
     let mut last_received = Instant::now();
+    let mut next_send = Instant::now();
     let life = ledger.lives.fetch_add(1, Ordering::Relaxed);
     loop {
         let stops = world.stop_sending.load(Ordering::Relaxed);
@@ -111,7 +114,8 @@ async fn send_on(mut client: Client, world: &World, pair: usize, ledger: &Ledger
         if is_over || last_received.elapsed() > TIMEOUT {
             return;
         }
-        if outstanding.len() < WINDOW && !stops {
+        if outstanding.len() < WINDOW && !stops && Instant::now() >= next_send {
+            next_send = Instant::now() + world.send_interval;
             let number = ledger.first + ledger.sent.fetch_add(1, Ordering::Relaxed);
             count += 1;
             outstanding.insert(count, number);

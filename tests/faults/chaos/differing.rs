@@ -14,6 +14,9 @@ use crate::upgrade::roll;
 
 /// Includes the minute that the leader may take to raise the cluster version.
 const TIMEOUT: Duration = Duration::from_secs(180);
+/// A scan has a low priority, and gives up before its WAL fills the node's small disk. Senders that
+/// saturate the machine would therefore keep a comparison from finishing.
+pub const SEND_INTERVAL: Duration = Duration::from_millis(10);
 /// The node whose copy differs.
 const ODD: usize = 0;
 

@@ -114,6 +114,10 @@ async fn act(number: u64, fault: Fault, nodes: &mut Nodes, lasts: Duration) -> b
         .collect();
     let world = Arc::new(World {
         addresses,
+        send_interval: match fault {
+            Fault::UpgradeDiffering => differing::SEND_INTERVAL,
+            _ => Duration::ZERO,
+        },
         ..World::default()
     });
     let first = 1_000_000 * number;

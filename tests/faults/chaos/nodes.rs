@@ -253,9 +253,10 @@ impl Nodes {
             .map_err(|error| error.to_string())?;
         if !output.status.success() {
             return Err(format!(
-                "{}: {}",
+                "{}: {}{}",
                 output.status,
-                String::from_utf8_lossy(&output.stderr)
+                String::from_utf8_lossy(&output.stderr),
+                String::from_utf8_lossy(&output.stdout)
             ));
         }
         serde_json::from_slice(&output.stdout).map_err(|error| error.to_string())
