@@ -105,7 +105,8 @@ def test_backlog_arrives_in_order_in_batches_of_at_most_100(site, crm, log_in):
 
 @pytest.mark.long
 def test_request_has_at_most_one_mebibyte(site, crm, log_in):
-    bodies = [f"{number} " + "x" * 200_000 for number in range(7)]
+    # An event has the text twice: in `body` and in `stanza`.
+    bodies = [f"{number} " + "x" * 100_000 for number in range(7)]
     send_backlog(site, log_in, bodies, lambda _: 200)
     assert crm.bodies() == ["first", *bodies, "last"]
     assert 1_000_000 < max(len(request.body) for request in crm.requests) <= 1 << 20
