@@ -9,6 +9,7 @@ mod last_message;
 mod listing;
 mod marking;
 mod preferences;
+mod room_state;
 mod room_summary;
 mod summary;
 mod tail;

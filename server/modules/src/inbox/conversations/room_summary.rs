@@ -13,8 +13,8 @@ use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::activity::Activity;
+use super::room_state::RoomState;
 use super::summary::{SUMMARY, UnsavedWork};
-use super::tail::RoomState;
 use super::{Conversations, Recency};
 use crate::inbox::read_position::ReadPosition;
 use crate::muc::record::{ROOMS_PER_ACCOUNT, ReadableRoom};

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use meerkat_base::time::Millis;
 use meerkat_services::archive::reference::Reference;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{AccountNumber, MessageId, RemoteJidHash, StoreError, StoredMessage};
@@ -17,11 +16,9 @@ use crate::muc::log::Message;
 use crate::muc::record::ReadableRoom;
 
 /// Page sizes for reading a room's archive. Most of its stanzas can be other members' markers.
-const ROOM_PAGES: [usize; 7] = [4, 96, 100, 200, 200, 200, 200];
-/// The most stanzas that are added to a room's known state without a replay.
-const MAX_NEW_STANZAS: usize = 50;
+pub const ROOM_PAGES: [usize; 7] = [4, 96, 100, 200, 200, 200, 200];
 /// The count at which a room's archive is not read further.
-const MAX_ROOM_UNREAD: u64 = 100;
+pub const MAX_ROOM_UNREAD: u64 = 100;
 /// The number of a room's stanzas among which the original of a correction is searched.
 const ROOM_REFERENCES: usize = 100;
 /// Page sizes for a one-to-one chat, when a marker or an edit must be matched with its message.
@@ -39,12 +36,25 @@ pub struct Tail<'a> {
     applies_blocks: bool,
 }
 
-/// The state of a room, with the fields of its [`Replay`] that limit its reuse.
-#[derive(Clone, Copy)]
-pub struct RoomState {
-    pub activity: Activity,
-    pub scanned: usize,
-    pub is_last_provisional: bool,
+impl Tail<'_> {
+    /// Selects a room's archive up to `through`, or to its end.
+    pub fn of_room(
+        room: &ReadableRoom,
+        through: Option<MessageId>,
+        read_to: MessageId,
+    ) -> Tail<'_> {
+        Tail {
+            owner: &room.jid,
+            archive: room.number,
+            applies_blocks: room.applies_blocks,
+            filter: ArchiveFilter {
+                before: through.map(|through| MessageId(through.0 + 1)),
+                ..ArchiveFilter::default()
+            },
+            pages: &ROOM_PAGES,
+            read_to,
+        }
+    }
 }
 
 impl Conversations<'_> {
@@ -71,7 +81,7 @@ impl Conversations<'_> {
         ))
     }
 
-    fn room_event(
+    pub(super) fn room_event(
         &self,
         saved: &StoredMessage,
         room: AccountNumber,
@@ -219,94 +229,5 @@ impl Conversations<'_> {
             unread
         };
         Ok(position.marked_unread() + unread)
-    }
-
-    /// Adds a room's stanzas after `after` to its state at that point. Returns `None` if that needs
-    /// a replay.
-    pub(super) async fn continue_room(
-        &self,
-        room: &ReadableRoom,
-        position: ReadPosition,
-        known: RoomState,
-        after: MessageId,
-        through: MessageId,
-    ) -> Result<Option<RoomState>, StoreError> {
-        if position.marked_unread() > 0 || room.since.max(position.counted_to()) > after {
-            return Ok(None);
-        }
-        let filter = ArchiveFilter {
-            after: Some(after),
-            before: Some(MessageId(through.0 + 1)),
-            ..ArchiveFilter::default()
-        };
-        let store = self.router.store();
-        let page = store
-            .archived(room.number, &filter, PageEnd::Oldest, MAX_NEW_STANZAS)
-            .await?;
-        let (mut activity, scanned) = (known.activity, known.scanned + page.len());
-        // The result must not include stanzas that a replay would not reach.
-        if page.last().is_none_or(|last| last.id != through) || scanned > ROOM_PAGES.iter().sum() {
-            return Ok(None);
-        }
-        for saved in &page {
-            // Any other stanza, even a hidden one, may have changed an earlier message.
-            let event = self.room_event(saved, room.number, true).filter(|event| {
-                matches!(
-                    event.kind,
-                    EventKind::Message | EventKind::Reference(Reference::Displayed(_))
-                )
-            });
-            if event.is_none_or(|event| activity.add(&event)) {
-                return Ok(None);
-            }
-        }
-        activity.unread = activity.unread.min(MAX_ROOM_UNREAD);
-        // Only chats count their messages.
-        activity.received = 0;
-        Ok(Some(RoomState {
-            activity,
-            scanned,
-            is_last_provisional: known.is_last_provisional && activity.last <= after,
-        }))
-    }
-
-    /// Replays a room's archive up to `through`, or to its end.
-    pub(super) async fn replay_room(
-        &self,
-        room: &ReadableRoom,
-        position: ReadPosition,
-        through: Option<MessageId>,
-    ) -> Result<RoomState, StoreError> {
-        let since = room.since;
-        // The replay may cancel an "unread" mark, so it must not stop at one.
-        let read_to = since.max(position.as_of(Millis::MAX).counted_to());
-        let tail = Tail {
-            owner: &room.jid,
-            archive: room.number,
-            applies_blocks: room.applies_blocks,
-            filter: ArchiveFilter {
-                before: through.map(|through| MessageId(through.0 + 1)),
-                ..ArchiveFilter::default()
-            },
-            pages: &ROOM_PAGES,
-            read_to,
-        };
-        let (replay, _) = self.replay(tail).await?;
-        let position = position.as_of(replay.seen);
-        let unread = replay.unread_after(since.max(position.counted_to()));
-        let unread = position.marked_unread() + unread.min(MAX_ROOM_UNREAD);
-        let (last, time) = replay.last.unwrap_or_default();
-        let activity = Activity {
-            last,
-            time,
-            unread,
-            correction: replay.correction,
-            ..Activity::default()
-        };
-        Ok(RoomState {
-            activity,
-            scanned: replay.scanned,
-            is_last_provisional: replay.is_last_provisional,
-        })
     }
 }
