@@ -81,7 +81,8 @@ class PostgresServer(DatabaseServer):
         return self
 
     def __exit__(self, *_):
-        self._keeper.communicate(timeout=TIMEOUT)
+        # The keeper also deletes hundreds of files for each database, while other tests may saturate the disk.
+        self._keeper.communicate(timeout=10 * TIMEOUT)
 
     def start(self):
         self._command("start")
