@@ -3,8 +3,8 @@
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::net::SocketAddr;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
+use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
 use meerkat_tests::client::Client;
@@ -53,8 +53,8 @@ pub struct Ledger {
 #[derive(Default)]
 pub struct World {
     pub addresses: Vec<SocketAddr>,
-    /// The minimum time between a sender's messages.
-    pub send_interval: Duration,
+    /// The minimum time between a sender's messages, once a fault has set it.
+    pub send_interval: OnceLock<Duration>,
     pub stop_sending: AtomicBool,
     pub stop: AtomicBool,
     pub resumed: AtomicUsize,
@@ -115,7 +115,7 @@ async fn send_on(mut client: Client, world: &World, pair: usize, ledger: &Ledger
             return;
         }
         if outstanding.len() < WINDOW && !stops && Instant::now() >= next_send {
-            next_send = Instant::now() + world.send_interval;
+            next_send = Instant::now() + world.send_interval.get().copied().unwrap_or_default();
             let number = ledger.first + ledger.sent.fetch_add(1, Ordering::Relaxed);
             count += 1;
             outstanding.insert(count, number);

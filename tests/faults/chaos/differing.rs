@@ -7,6 +7,7 @@ use meerkat_tests::wait_until;
 use sqlx::sqlite::SqliteConnectOptions;
 use sqlx::{ConnectOptions, Connection};
 
+use crate::clients::World;
 use crate::faults::Seen;
 use crate::net::address;
 use crate::nodes::Nodes;
@@ -16,11 +17,11 @@ use crate::upgrade::roll;
 const TIMEOUT: Duration = Duration::from_secs(180);
 /// A scan has a low priority, and gives up before its WAL fills the node's small disk. Senders that
 /// saturate the machine would therefore keep a comparison from finishing.
-pub const SEND_INTERVAL: Duration = Duration::from_millis(10);
+const SEND_INTERVAL: Duration = Duration::from_millis(10);
 /// The node whose copy differs.
 const ODD: usize = 0;
 
-pub async fn upgrade_differing(nodes: &mut Nodes, lasts: Duration, seen: &mut Seen) {
+pub async fn upgrade_differing(nodes: &mut Nodes, world: &World, lasts: Duration, seen: &mut Seen) {
     assert!(nodes.database().is_none(), "--store sqlite is required");
     let file = nodes.data(ODD).join("meerkat.db");
     let options = SqliteConnectOptions::new().filename(&file);
@@ -31,6 +32,7 @@ pub async fn upgrade_differing(nodes: &mut Nodes, lasts: Duration, seen: &mut Se
     connection.close().await.expect("failed to close the copy");
 
     roll(nodes, lasts, seen).await;
+    world.send_interval.get_or_init(|| SEND_INTERVAL);
     for node in 0..nodes.count {
         wait_until!(TIMEOUT, nodes.finish_upgrade(node), "failed to finish");
     }

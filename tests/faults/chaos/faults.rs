@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 use meerkat_tests::client::Client;
 use tokio::time::{sleep, timeout};
 
-use crate::clients::login_limit;
+use crate::clients::{World, login_limit};
 use crate::differing::upgrade_differing;
 use crate::nodes::{Nodes, Roles};
 use crate::upgrade::upgrade;
@@ -126,7 +126,7 @@ pub struct Seen {
 }
 
 /// Injects the fault, keeps it active for `lasts`, and then clears it.
-pub async fn happen(fault: Fault, nodes: &mut Nodes, lasts: Duration) -> Seen {
+pub async fn happen(fault: Fault, nodes: &mut Nodes, world: &World, lasts: Duration) -> Seen {
     let all: Vec<usize> = (0..nodes.count).collect();
     let without = |node: usize| {
         all.iter()
@@ -226,7 +226,9 @@ pub async fn happen(fault: Fault, nodes: &mut Nodes, lasts: Duration) -> Seen {
             bind_again(nodes, &all, &mut seen).await;
         }
         Fault::Upgrade => upgrade(nodes, lasts, &mut seen).await,
-        Fault::UpgradeDiffering => Box::pin(upgrade_differing(nodes, lasts, &mut seen)).await,
+        Fault::UpgradeDiffering => {
+            Box::pin(upgrade_differing(nodes, world, lasts, &mut seen)).await
+        }
         Fault::RollingRestart => {
             for node in &all {
                 nodes.stop(*node).await;

@@ -114,10 +114,6 @@ async fn act(number: u64, fault: Fault, nodes: &mut Nodes, lasts: Duration) -> b
         .collect();
     let world = Arc::new(World {
         addresses,
-        send_interval: match fault {
-            Fault::UpgradeDiffering => differing::SEND_INTERVAL,
-            _ => Duration::ZERO,
-        },
         ..World::default()
     });
     let first = 1_000_000 * number;
@@ -136,7 +132,7 @@ async fn act(number: u64, fault: Fault, nodes: &mut Nodes, lasts: Duration) -> b
         receivers.spawn(clients::receive(world.clone(), pair, ledger.clone()));
     }
     sleep(Duration::from_secs(3)).await;
-    let seen = faults::happen(fault, nodes, lasts).await;
+    let seen = faults::happen(fault, nodes, &world, lasts).await;
     let agreed = nodes.agree(Duration::from_secs(60)).await;
     sleep(Duration::from_secs(2)).await;
     // The set of messages that must arrive is final only once the senders have stopped.
