@@ -81,6 +81,11 @@ impl Wal {
         self.commits += 1;
     }
 
+    /// Counts the index page of each idempotency key. Hashes are random, so few share a page.
+    pub fn wrote_keys(&mut self, keys: usize) {
+        self.written += keys as u64 * self.page_bytes;
+    }
+
     pub fn failed(&mut self, error: &SqliteError) {
         if error.code() == Some(SQLITE_IOERR) && !self.may_have_a_hole {
             tracing::warn!(%error, "disk I/O error: writes are suspended until the WAL is checkpointed");

@@ -141,7 +141,8 @@ impl Committer {
         }
         let (first, now) = (self.next, time());
         let mut transaction = connection.begin()?;
-        for saving in savings.iter_mut().filter(|saving| !saving.keys.is_empty()) {
+        for saving in &mut *savings {
+            self.log.wrote_keys(saving.keys.len());
             saving.refusal = append_keys(&transaction, &saving.keys)?;
             if saving.refusal.is_some() {
                 saving.drafts.clear();

@@ -212,6 +212,8 @@ impl Committer {
             _ => None,
         });
         entry.events.committed_with(deletions);
+        let keys = entry.batch.saves.iter().map(|save| save.keys.len());
+        self.log.wrote_keys(keys.sum());
         self.record_committed(entry.rows, &entry.removed);
         let mut write_state = self.state.lock();
         for (owner, id) in &entry.batch.acknowledged {
