@@ -132,7 +132,7 @@
  *
  * @typedef {{
  *   name: string, domain: string, everyone: boolean, size: number, shownTo: string[], room: string | null,
- *   roomDestroyed: boolean, pending: boolean,
+ *   roomDestroyed: boolean, pending: boolean, directory: boolean,
  * }} Group
  *
  * @typedef {{

@@ -51,19 +51,21 @@ export function groupPage({ subject }) {
   const key = { domain, name: rest.join("/") };
   return loader(() => call("group/details", key), (group) => {
     const actions = h("div", { class: "actions" },
-      !group.everyone && button("Add members", () => addMembers(key), { kind: "primary", icon: "add" }),
+      !group.everyone && !group.directory && button("Add members", () => addMembers(key), { kind: "primary", icon: "add" }),
       button("Change room", () => changeRoom(group)),
-      button("Delete group", () => deleteGroup(key)));
+      !group.directory && button("Delete group", () => deleteGroup(key)));
     const back = /** @type {[string, string]} */ (["Groups", href("groups", "", { domain })]);
-    const description = `${counted(group.size, "member")} in ${domain}. ${contacts(group)}.`;
+    const description = `${counted(group.size, "member")} in ${domain}. ${contacts(group)}.`
+      + (group.directory ? " Managed in the directory." : "");
     return [pageHeader(group.name, { description, actions, back }), card({}, members(group))];
   });
 }
 
 /** @param {Group & {members: string[]}} group */
-function members({ everyone, members: all, domain, name }) {
+function members({ everyone, directory, members: all, domain, name }) {
   if (everyone) return emptyState("groups", "Everyone", `All present and future accounts of ${domain} are members.`);
-  if (all.length === 0) return emptyState("groups", "No members", "Add accounts, or create an invitation to this group.");
+  const advice = directory ? "Add users in the directory." : "Add accounts, or create an invitation to this group.";
+  if (all.length === 0) return emptyState("groups", "No members", advice);
   const remove = (/** @type {string} */ user) => ask({
     title: "Remove member",
     description: `${user} loses the contacts and the room that ${name} has added.`,
@@ -73,7 +75,8 @@ function members({ everyone, members: all, domain, name }) {
   });
   return table(all, [
     { name: "Member", cell: (jid) => accountLink(jid, [domain]) },
-    { name: "Actions", kind: "actions", cell: (jid) => button("Remove", () => remove(jid), { kind: "quiet", about: jid }) },
+    { name: "Actions", kind: "actions",
+      cell: (jid) => !directory && button("Remove", () => remove(jid), { kind: "quiet", about: jid }) },
   ]);
 }
 

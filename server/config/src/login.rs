@@ -2,6 +2,8 @@
 
 use std::path::PathBuf;
 
+use xmpp_core::BareJid;
+
 use crate::error::ConfigErrorKind;
 use crate::read::ConfigReader;
 use crate::scalar::Scalar;
@@ -26,6 +28,15 @@ impl Config {
         let own = self.domain.iter().find(|own| own.name.as_str() == domain);
         own.and_then(|own| own.auth.directory)
             .unwrap_or(self.auth.directory)
+    }
+
+    /// Returns the authentication backend of an account.
+    pub fn account_backend(&self, account: &BareJid) -> AuthBackend {
+        match self.auth_backend(account.domain()) {
+            AuthBackend::Anonymous => AuthBackend::Anonymous,
+            _ if self.auth.local_accounts.contains(account) => AuthBackend::Internal,
+            backend => backend,
+        }
     }
 
     /// Whether this backend is the default or is configured for any domain.
@@ -171,6 +182,17 @@ settings! {
         restart bind_dn: String = String::new();
         /// The password for `bind_dn`.
         restart password: Option<Secret> = None, like "\"...\"";
+        /// The interval at which users, names and groups are copied from the directory, or "none".
+        /// `meerkatctl group sync` does that at once.
+        now sync_minutes: Limit = Limit::None, in 1..=10_080;
+        /// The attribute with a user's name for contact lists and the vCard. An entry without it
+        /// gets its `cn`.
+        restart name_attribute: String = "displayName".to_owned();
+        /// The base DN of the group search. Default: no groups are copied.
+        restart group_base: Option<String> = None, like "\"ou=groups,dc=example,dc=com\"";
+        /// The LDAP filter that selects groups. {domain} is replaced with the served domain.
+        /// Default: all groups below `group_base`.
+        restart group_filter: Option<String> = None, like "\"(cn=chat-*)\"";
     }
 }
 

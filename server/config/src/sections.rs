@@ -244,6 +244,9 @@ settings! {
         /// The authentication backend: "internal", "http", "ldap", "jwt" or "anonymous". See
         /// docs/configure/authentication.md.
         restart directory: AuthBackend = AuthBackend::Internal;
+        /// Accounts whose passwords are in the database although their domain has an external
+        /// backend, such as a bot. The backend is never queried for them.
+        restart local_accounts: Vec<xmpp_core::BareJid> = vec![];
         /// With the "ldap" and "http" backends, the interval at which accounts with sessions are
         /// checked again, or "none". A disabled or deleted account loses its sessions and push
         /// registrations.

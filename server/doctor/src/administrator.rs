@@ -61,7 +61,7 @@ pub async fn diagnose(config: &Config, node: Option<&Node>) -> Vec<Finding> {
 }
 
 async fn diagnose_missing(admin: &BareJid, config: &Config, node: &Node) -> Finding {
-    if node.directory.is_external(admin.domain()) {
+    if node.directory.is_external(admin) {
         return Finding::ok(CHECK, format!("{admin} gets an account at the first login"));
     }
     let modules = &config.modules;

@@ -8,7 +8,38 @@ use meerkat_node::group_status::{GroupRoomProblem, GroupStatus};
 /// Returns no finding for a domain without groups. The `store` check reports a failed read.
 pub(super) async fn diagnose(node: &Node) -> Vec<Finding> {
     let all = node.group_status().await.unwrap_or_default();
-    all.iter().flat_map(|it| findings(it, node)).collect()
+    let groups = all.iter().flat_map(|it| findings(it, node));
+    Vec::from_iter(synchronizations(node).await.into_iter().chain(groups))
+}
+
+async fn synchronizations(node: &Node) -> Vec<Finding> {
+    let (config, mut findings) = (node.config(), Vec::new());
+    for (domain, status) in node.groups.sync_status().await.unwrap_or_default() {
+        if config.auth_backend(&domain) != AuthBackend::Ldap || !node.router.is_served(&domain) {
+            continue;
+        }
+        let check = format!("directory {domain}");
+        let all = node.groups.cached(&domain).unwrap_or_default();
+        let groups = all.groups.iter();
+        let mut over_limit =
+            groups.filter(|(_, it)| it.directory_id.is_some() && it.shown_to.is_empty());
+        findings.push(match (status.error, over_limit.next()) {
+            (Some(error), _) => Finding::failed(
+                check,
+                format!("the last synchronization changed nothing: {error}"),
+                "fix the cause, and run `meerkatctl group sync`",
+            ),
+            (None, Some((example, _))) => Finding::ok(
+                check,
+                format!(
+                    "synchronized; groups that add no contacts because of modules.groups.contacts: {}, such as {example}",
+                    over_limit.count() + 1
+                ),
+            ),
+            (None, None) => Finding::ok(check, "synchronized"),
+        });
+    }
+    findings
 }
 
 fn findings(status: &GroupStatus, node: &Node) -> Vec<Finding> {

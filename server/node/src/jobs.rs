@@ -6,7 +6,7 @@ use std::time::Duration;
 use cluster::{CANDIDATES, Presence};
 use meerkat_base::task::{Task, job};
 use meerkat_base::time;
-use meerkat_config::Config;
+use meerkat_config::{AuthBackend, Config};
 use meerkat_router::federation::WIRE_VERSION;
 use meerkat_router::session::End;
 use meerkat_storage::cold_archive::TieredStore;
@@ -60,6 +60,12 @@ impl Node {
         Task::job("certificate reload").spawn(self.tls.clone().watch());
         Task::job("ACME").spawn(node().order_certificates());
         Task::job("account recheck").spawn(self.directory.clone().recheck_sessions());
+        if config.uses_auth_backend(AuthBackend::Ldap) {
+            let (accounts, live) = (self.directory.clone(), self.config.clone());
+            let sync = self.group_sync.clone();
+            let work = sync.follow_directories(accounts, live, self.router.clone());
+            Task::scheduled_job("directory synchronization").spawn(work);
+        }
         Task::job("ban expiry").spawn(self.directory.clone().expire_bans());
         Task::job("node removal").spawn(node().close_sessions_on_removal());
         Task::job("broadcasts").spawn(node().run_broadcasts());

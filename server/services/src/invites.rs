@@ -82,13 +82,14 @@ impl Invites {
         self.insert(invite, &router).await
     }
 
-    /// Checks that an account of this domain can get a password reset link.
-    pub async fn check_reset(&self, domain: &str) -> Result<(), StanzaError> {
+    /// Checks that an account can get a password reset link.
+    pub async fn check_reset(&self, jid: &BareJid) -> Result<(), StanzaError> {
+        let domain = jid.domain();
         let config = self.config.load_full();
         let schema = self.store.schema().await;
         let reason = if !config.modules.invites.enabled {
             "modules.invites is not enabled".to_owned()
-        } else if config.auth_backend(domain) != AuthBackend::Internal {
+        } else if config.account_backend(jid) != AuthBackend::Internal {
             format!("the passwords of {domain} are managed by an external backend")
         } else if schema.map_err(|error| stanza_error(&error))?.version < ACCESS_RECORDS_SCHEMA {
             "reset links are unavailable until the upgrade is finished".to_owned()
@@ -107,7 +108,7 @@ impl Invites {
     ) -> Result<InviteLink, StanzaError> {
         let failed = |error: StoreError| stanza_error(&error);
         let (router, jid) = (self.router().map_err(failed)?, &account.jid);
-        self.check_reset(jid.domain()).await?;
+        self.check_reset(jid).await?;
         let config = self.config.load_full();
         let reset = PasswordReset {
             account: account.number,

@@ -1,6 +1,8 @@
 //! The interface to an external authentication backend. An error means an outage, not a failed
 //! login.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use meerkat_base::time::Millis;
 use xmpp_core::BareJid;
 
@@ -25,6 +27,12 @@ pub trait Authenticator: Send + Sync {
     fn is_deleted_or_disabled<'a>(&'a self, user: &'a str, domain: &'a str) -> StoreFut<'a, bool> {
         Box::pin(async move { Ok(self.exists(user, domain).await? == Some(false)) })
     }
+
+    /// Reads all users and groups of a domain. An incomplete result is an error. Returns `None` if
+    /// this backend has no list.
+    fn list<'a>(&'a self, _domain: &'a str) -> Option<StoreFut<'a, Listing>> {
+        None
+    }
 }
 
 /// A successfully authenticated identity.
@@ -44,4 +52,78 @@ impl VerifiedIdentity {
             expires: None,
         })
     }
+}
+
+/// The users and groups of a domain's directory.
+#[derive(Default)]
+pub struct Listing {
+    /// The users who can log in, each with a display name, which may be empty.
+    pub users: BTreeMap<BareJid, String>,
+    /// The groups.
+    pub groups: Vec<ListedGroup>,
+    /// The entries that are ignored, each with the reason.
+    pub skipped: Vec<(String, SkipReason)>,
+}
+
+impl Listing {
+    /// Records that an entry is ignored.
+    pub fn skip(&mut self, entry: String, reason: SkipReason) {
+        self.skipped.push((entry, reason));
+    }
+}
+
+/// A group in a directory.
+#[derive(Clone)]
+pub struct ListedGroup {
+    /// The group's entry, as the operator knows it.
+    pub entry: String,
+    /// An ID that stays if the group is renamed or moved.
+    pub id: String,
+    /// The name.
+    pub name: String,
+    /// The members, including those of nested groups.
+    pub members: BTreeSet<BareJid>,
+}
+
+/// The reason why an entry of a directory is ignored.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum SkipReason {
+    /// The user cannot log in.
+    #[error("the entry is disabled")]
+    Disabled,
+    /// The user filter also matches other kinds of entries.
+    #[error("the entry is a group or a computer, not a user")]
+    NotPerson,
+    /// No JID follows from the entry.
+    #[error("auth.ldap.attribute has no value that is a valid username in this domain")]
+    BadUsername,
+    /// Several entries would have one JID.
+    #[error("another entry has the same username")]
+    Ambiguous,
+    /// The account does not belong to the directory.
+    #[error("the account is in auth.local_accounts")]
+    LocalAccount,
+    /// The account must not be created again.
+    #[error("the account was deleted and is banned")]
+    Banned,
+    /// A group refers to something that was not read.
+    #[error(
+        "this member of {group} is neither a user who can log in nor a group below auth.ldap.group_base"
+    )]
+    UnknownMember {
+        /// The group's name.
+        group: String,
+    },
+    /// The name is not usable as a roster group.
+    #[error("the group's cn is missing, too long or has control characters")]
+    BadGroupName,
+    /// Names are unique in a domain.
+    #[error("another group has the same name")]
+    GroupNameTaken,
+    /// The group is too large.
+    #[error("the group has more than {limit} members")]
+    TooManyMembers {
+        /// The largest size.
+        limit: usize,
+    },
 }

@@ -418,7 +418,7 @@ async fn change_password(
         Some(user) => as_user::change_password(admin, user, password).await?,
         // An external account without a row must not be reported as missing.
         None if admin.node.router.is_served(jid.domain())
-            && admin.node.directory.is_external(jid.domain()) =>
+            && admin.node.directory.is_external(&jid) =>
         {
             return Err(AccountError::ExternallyManaged(jid.domain().to_owned()).into());
         }

@@ -56,7 +56,9 @@ pub(super) async fn query_backend(
 
 /// A user's stanzas get only the router's lookup, as those of its client do.
 fn may_query_backend(admin: &Admin, jid: &Jid) -> bool {
-    admin.node.directory.is_external(jid.domain())
+    let directory = &admin.node.directory;
+    directory.has_external()
+        && directory.is_external(&jid.bare())
         && admin.user.is_none()
         && jid.local().is_some()
         && admin.node.router.is_served(jid.domain())

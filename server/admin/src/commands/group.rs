@@ -14,7 +14,7 @@ use xmpp_core::{BareJid, Element, ns};
 
 use super::muc::target::Target;
 use super::text::{attributes, counted, display_message, field, flag, row};
-use super::{account_lookup, args};
+use super::{account_lookup, args, group_sync};
 use crate::rule::Effect::{Change, Read};
 use crate::rule::Rule;
 use crate::rule::Target::{Account, Recorded, Scope};
@@ -48,6 +48,8 @@ pub enum GroupCommand {
     SetRoom(SetGroupRoom),
     /// Limit whom the members of a group can reach
     SetReach(SetGroupReach),
+    /// Copy users, their names and their groups from LDAP
+    Sync(group_sync::SyncGroups),
 }
 
 const OF_GROUP: &[crate::rule::Target] = &[Scope("domain"), Recorded("name")];
@@ -63,6 +65,7 @@ pub(super) const RULES: &[Rule] = &[
     Rule::manage("group/removeMember", Change, OF_MEMBERS),
     Rule::manage("group/setRoom", Change, WITH_ROOM),
     Rule::manage("group/setReach", Change, OF_GROUP),
+    Rule::manage("group/sync", Change, &[Scope("domain")]),
 ];
 
 /// Arguments of `create`.
@@ -162,6 +165,9 @@ pub struct GroupEntry {
     domain: String,
     /// Whether all accounts of the domain are members.
     everyone: bool,
+    /// Whether the name and the members come from the directory.
+    #[serde(default)]
+    directory: bool,
     /// The number of members.
     size: u64,
     /// The groups whose members get this group's members as contacts.
@@ -199,6 +205,7 @@ impl fmt::Display for GroupEntry {
         let attributes = attributes([
             Some(counted(self.size, "member")),
             flag("everyone", self.everyone),
+            flag("from the directory", self.directory),
             field("shown to", &self.shown_to.join(" and ")),
             flag("no contacts", self.shown_to.is_empty()),
             field("room", self.room.as_deref().unwrap_or_default()),
@@ -229,6 +236,7 @@ impl GroupCommand {
             Self::RemoveMember(arguments) => to.single(|admin| remove(admin, arguments)),
             Self::SetRoom(arguments) => to.single(|admin| set_room(admin, arguments)),
             Self::SetReach(arguments) => to.single(|admin| set_reach(admin, arguments)),
+            Self::Sync(arguments) => to.single(|admin| group_sync::sync(admin, arguments)),
         }
     }
 }
@@ -238,6 +246,7 @@ impl From<GroupError> for Refusal {
         let code = match error {
             GroupError::BadName | GroupError::Everyone(_) => Code::BadRequest,
             GroupError::OtherDomain(_) => Code::BadAddress,
+            GroupError::FromDirectory(_) => Code::NotAllowed,
             GroupError::Exists(_) => Code::Exists,
             GroupError::Missing(_) | GroupError::NoMember(..) => Code::NotFound,
             GroupError::TooManyContacts { .. } | GroupError::TooLarge => Code::Limit,
@@ -434,6 +443,7 @@ async fn read(admin: &Admin, domain: &str) -> Result<Vec<GroupDetails>, Refusal>
             name,
             domain: domain.clone(),
             everyone: group.everyone,
+            directory: node.groups.is_from_directory(&domain, &group),
             size: group.size(accounts),
             shown_to: group.shown_to.into_iter().collect(),
             room_destroyed: group.room.as_ref().is_some_and(|room| room.destroyed),

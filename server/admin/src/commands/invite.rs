@@ -258,8 +258,8 @@ async fn find_interrupted(admin: &Admin, wanted: &Invite) -> Result<Option<NewIn
 
 /// Fails if the account cannot get a password reset link.
 pub(super) async fn check_reset(admin: &Admin, account: &BareJid) -> Result<(), Refusal> {
-    let domain = args::served_domain(admin, account.domain())?;
-    let checked = admin.node.invites.check_reset(&domain).await;
+    args::served_domain(admin, account.domain())?;
+    let checked = admin.node.invites.check_reset(account).await;
     checked.map_err(|error| match Refusal::from_service(error) {
         refusal if refusal.is_temporary() => refusal,
         refusal => Refusal::new(Code::NotAllowed, refusal.message),

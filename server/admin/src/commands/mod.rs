@@ -24,6 +24,7 @@ mod events;
 pub mod export;
 mod external_services;
 pub mod group;
+mod group_sync;
 pub mod history;
 mod host_types;
 mod http_upload;

@@ -107,7 +107,7 @@ pub(super) async fn recover(
 ) -> Result<RecoveredAccount, Refusal> {
     let jid = args::account(&arguments.user)?;
     let domain = args::served_domain(admin, jid.domain())?;
-    let is_external = admin.node.directory.is_external(&domain);
+    let is_external = admin.node.directory.is_external(&jid);
     let random = random_id();
     let password = match (is_external, &arguments.password) {
         _ if arguments.reset_link => {
@@ -123,7 +123,7 @@ pub(super) async fn recover(
             return Err(Refusal::new(Code::NotAllowed, why));
         }
         (false, _) if arguments.external => {
-            let why = format!("no external backend manages {domain}: give a new password");
+            let why = format!("no external backend manages {jid}: give a new password");
             return Err(Refusal::new(Code::BadRequest, why));
         }
         (false, password) => Some(required(password)?),

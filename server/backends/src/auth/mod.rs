@@ -30,6 +30,9 @@ pub enum AuthenticatorError {
         /// The filter for a placeholder user and domain.
         example: String,
     },
+    /// The filter for LDAP groups has a syntax error.
+    #[error("auth.ldap.group_filter is not a valid filter, such as (cn=chat-*)")]
+    LdapGroupFilter,
 }
 
 /// Opens the external authentication backends that at least one domain uses. `timeout` limits each

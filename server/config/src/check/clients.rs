@@ -50,6 +50,11 @@ impl Check<'_> {
                 "bind_dn",
             ),
             (
+                "auth.ldap.group_base",
+                auth.ldap.group_filter.is_some() && auth.ldap.group_base.is_none(),
+                "group_filter",
+            ),
+            (
                 "auth.jwt.jwks_url",
                 uses(AuthBackend::Jwt) && !has_jwks && auth.jwt.secret.is_none(),
                 "the \"jwt\" authentication backend without a secret",
@@ -122,6 +127,12 @@ impl Check<'_> {
                 let key = format!("modules.register.reserved_names[{index}]");
                 let wanted = "a username, or a JID such as support@example.com";
                 self.report(key, ConfigErrorKind::Malformed { wanted });
+            }
+        }
+        for (index, account) in auth.local_accounts.iter().enumerate() {
+            if account.is_domain() || config.account_backend(account) != AuthBackend::Internal {
+                let wanted = "a JID such as bot@example.com, in a domain that is not anonymous";
+                self.malformed(&format!("auth.local_accounts[{index}]"), wanted);
             }
         }
         self.url("general.http_url", &config.general.http_url, WEB);

@@ -129,7 +129,7 @@ impl Pass<'_> {
         }
         self.check_host(jid.domain())?;
         check_name(jid)?;
-        match self.config.auth_backend(jid.domain()) {
+        match self.config.account_backend(jid) {
             AuthBackend::Internal | AuthBackend::Anonymous => {
                 self.advisor.note_missing_account(jid.domain());
                 Err(LossReason::NoAccount(jid.clone()).into())

@@ -48,7 +48,7 @@ pub fn convert(
     for (&domain, of_domain) in &sources {
         let mut all = DomainGroups {
             revision: pass.now,
-            groups: BTreeMap::new(),
+            ..DomainGroups::default()
         };
         for (&name, source) in of_domain {
             all.groups.insert(name.to_owned(), group(pass, source)?);

@@ -57,6 +57,7 @@ pub async fn compare<'a>(
         let grant = grant.or_insert_with(|| ContactGrant {
             account: *account,
             labels: Vec::new(),
+            names: Default::default(),
             before: item.map(|item| item.subscription),
         });
         if grant.account != *account {
@@ -73,13 +74,17 @@ pub async fn compare<'a>(
     }
 
     let (mut items, mut removals, mut restored) = (Vec::new(), Vec::new(), Vec::new());
-    for (contact, grant) in &grants.contacts {
+    for (contact, grant) in &mut grants.contacts {
         let (stored, labels) = (roster.get(contact).copied(), wanted.get(contact));
         if stored.is_none() && labels.is_none() {
             continue;
         }
         let mut item = stored.map_or_else(|| RosterItem::new(contact.clone()), RosterItem::clone);
         let current = item.subscription;
+        let name = labels.map_or("", |(account, _)| plan.groups.name_of(contact, *account));
+        if grant.names.announce(&item.name, name) {
+            name.clone_into(&mut item.name);
+        }
         item.groups.retain(|name| {
             !grant.labels.contains(name) || labels.is_some_and(|(_, it)| it.contains(name.as_str()))
         });

@@ -7,6 +7,8 @@
 mod contacts;
 mod plan;
 mod rooms;
+mod schedule;
+mod vcard_name;
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, Weak};
@@ -132,7 +134,7 @@ impl GroupSync {
         self.resized.lock().pop_first()
     }
 
-    /// Applies a domain's groups to every account that is or was a member.
+    /// Applies a domain's groups to every account that is or was a member, or has a name.
     async fn pass(&self, domain: &str, router: &Arc<Router>) -> Result<(), StoreError> {
         let mut plan = Plan::read(&self.groups, domain, router).await?;
         let target = plan.target;
@@ -146,6 +148,8 @@ impl GroupSync {
             let mut accounts = changed_accounts(domain, router).await?;
             let groups = plan.groups.groups.values();
             accounts.extend(groups.flat_map(|group| group.members.clone()));
+            let named = plan.groups.names.iter();
+            accounts.extend(named.map(|(jid, (number, _))| (jid.clone(), *number)));
             for (jid, number) in accounts {
                 self.visit(&mut plan, &jid, number, router).await?;
             }
@@ -204,6 +208,8 @@ impl GroupSync {
         self.rooms
             .announce(jid, &wanted_rooms, &mut announced, router)
             .await?;
+        let name = plan.groups.name_of(jid, number);
+        let vcard = vcard_name::compare(number, name, &mut announced.names, router.store()).await?;
         record(&stored, &mut announced).await?;
 
         let mut completed = announced.clone();
@@ -211,6 +217,14 @@ impl GroupSync {
         self.rooms
             .write(jid, &wanted_rooms, &mut completed, router)
             .await?;
+        if let Some(write) = vcard {
+            router.store().write(write).await?;
+        }
+        completed.names.complete(name);
+        for (contact, grant) in &mut completed.contacts {
+            let name = plan.groups.name_of(contact, grant.account);
+            grant.names.complete(name);
+        }
         record(&announced, &mut completed).await?;
         let is_member = plan.groups.of_member(jid, number).next().is_some();
         items.set_ready(is_member).await

@@ -370,8 +370,7 @@ impl Register {
     /// deletion erases only the data, and the user could log in again.
     fn may_remove(&self, jid: &BareJid) -> bool {
         let config = self.live.load();
-        config.modules.register.enabled
-            || config.auth_backend(jid.domain()) == AuthBackend::Internal
+        config.modules.register.enabled || config.account_backend(jid) == AuthBackend::Internal
     }
 
     async fn change_password(&self, iq: &Iq<'_>, username: String, password: String) -> IqResult {

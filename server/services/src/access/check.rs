@@ -32,7 +32,7 @@ impl Access {
             salt: salt.map(SaltDigest::of),
             ..Credentials::default()
         };
-        if self.counts_recoveries(jid.domain()) {
+        if self.counts_recoveries(jid) {
             // If the count is unknown, the login is valid only for an account without recoveries.
             let (account, count) = self.recoveries(jid).await.unwrap_or_default();
             credentials.account = account;
@@ -54,11 +54,11 @@ impl Access {
         Ok((Some(account.number), count.unwrap_or(0)))
     }
 
-    /// Returns whether the domain has sessions that a new password does not end.
-    pub(super) fn counts_recoveries(&self, domain: &str) -> bool {
+    /// Returns whether the account has sessions that a new password does not end.
+    pub(super) fn counts_recoveries(&self, jid: &BareJid) -> bool {
         let config = self.config.load();
-        self.directory.is_external(domain)
-            || (!config.auth.password_change_ends_access && !config.allows_anonymous(domain))
+        self.directory.is_external(jid)
+            || (!config.auth.password_change_ends_access && !config.allows_anonymous(jid.domain()))
     }
 
     /// Returns the reason why these credentials are no longer valid, if there is one.

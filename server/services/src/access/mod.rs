@@ -180,7 +180,7 @@ impl Access {
         let devices = devices.map_err(AccountError::Store)?;
         match password {
             Some(password) => self.set_password(jid, password, None).await?,
-            None if self.directory.is_internal(jid.domain()) => {
+            None if self.directory.is_internal(jid) => {
                 return Err(AccountError::BadPassword);
             }
             None => {}
@@ -208,7 +208,7 @@ impl Access {
     /// Counts a recovery for the sessions that depend on the count. Returns false if the upgrade
     /// does not permit that yet.
     async fn record_recovery(&self, account: &Account) -> Result<bool, StoreError> {
-        if !self.counts_recoveries(account.jid.domain()) {
+        if !self.counts_recoveries(&account.jid) {
             return Ok(true);
         }
         let router = self.router()?;

@@ -142,7 +142,7 @@ impl AccountManager {
     /// Keeps the ban of an external account that is about to be deleted. If an unfinished upgrade or
     /// a full collection prevents that, it returns the reason for [`Self::keep_ban_in_row`].
     pub(super) async fn keep_ban(&self, jid: &BareJid) -> Result<Option<String>, AccountError> {
-        if !self.is_external(jid.domain()) {
+        if !self.is_external(jid) {
             return Ok(None);
         }
         let Some(reason) = self.find(jid).await?.and_then(|account| account.banned) else {
@@ -163,7 +163,7 @@ impl AccountManager {
 
     /// Deletes the timed ban of a deleted internal account. A leftover item has no effect on logins.
     pub(super) async fn forget_ban_end(&self, router: &Router, jid: &BareJid) {
-        if !self.is_external(jid.domain())
+        if !self.is_external(jid)
             && let Err(error) = remove(router, TIMED, jid).await
         {
             tracing::debug!(%jid, %error, "failed to delete the timed ban of a deleted account");

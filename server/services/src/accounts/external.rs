@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use lru::LruCache;
 use meerkat_config::AuthBackend;
-use meerkat_storage::authenticator::{Authenticator, VerifiedIdentity};
+use meerkat_storage::authenticator::{Authenticator, Listing, VerifiedIdentity};
 use meerkat_storage::{StoreError, StoreFut};
 use parking_lot::Mutex;
 use tokio::sync::Semaphore;
@@ -68,14 +68,19 @@ impl AccountManager {
         !self.external.is_empty()
     }
 
-    /// Returns true if this server stores the credentials of the domain's accounts.
-    pub fn is_internal(&self, domain: &str) -> bool {
-        self.config.load().auth_backend(domain) == AuthBackend::Internal
+    /// Returns true if this server stores the account's password.
+    pub fn is_internal(&self, account: &BareJid) -> bool {
+        self.config.load().account_backend(account) == AuthBackend::Internal
     }
 
-    /// Returns true if an external backend authenticates the domain's accounts.
-    pub fn is_external(&self, domain: &str) -> bool {
-        self.external(domain).is_some()
+    /// Returns true if an external backend authenticates the account.
+    pub fn is_external(&self, account: &BareJid) -> bool {
+        self.external_for(account).is_some()
+    }
+
+    /// Reads the users and groups of a domain. Returns `None` if its backend has no list.
+    pub(crate) fn list_directory<'a>(&'a self, domain: &'a str) -> Option<StoreFut<'a, Listing>> {
+        self.external(domain)?.authenticator.list(domain)
     }
 
     /// Verifies a secret with the domain's backend, and creates the account's row if it is missing.
@@ -91,7 +96,9 @@ impl AccountManager {
         };
         let identified = external
             .request(external.authenticator.verify(user, domain, secret))
-            .await?;
+            .await?
+            // A token can name any account.
+            .filter(|identified| self.is_external(&identified.account));
         if let Some(identified) = &identified
             && !self.ensure_row(&identified.account).await?
         {
@@ -102,7 +109,7 @@ impl AccountManager {
 
     /// Returns true if the authentication backend has deleted or disabled the account.
     pub async fn is_deleted_or_disabled(&self, jid: &BareJid) -> Result<bool, AccountError> {
-        let Some(external) = self.external(jid.domain()) else {
+        let Some(external) = self.external_for(jid) else {
             return Ok(false);
         };
         external
@@ -116,7 +123,7 @@ impl AccountManager {
 
     /// Creates the row for a JID if the account exists in its authentication backend.
     pub async fn look_up(&self, jid: &BareJid) -> AccountResult {
-        let Some(external) = self.external(jid.domain()).filter(|_| jid.is_strict()) else {
+        let Some(external) = self.external_for(jid).filter(|_| jid.is_strict()) else {
             return Ok(());
         };
         if external
@@ -141,7 +148,7 @@ impl AccountManager {
         jid: &BareJid,
         unverifiable: IfUnverifiable,
     ) -> Result<bool, AccountError> {
-        let Some(external) = self.external(jid.domain()).filter(|_| jid.is_strict()) else {
+        let Some(external) = self.external_for(jid).filter(|_| jid.is_strict()) else {
             return Ok(false);
         };
         let verified = external.exists(jid).await?;
@@ -150,7 +157,7 @@ impl AccountManager {
     }
 
     /// Returns false if the account was deleted during a ban that still lasts, and so gets no row.
-    pub(super) async fn ensure_row(&self, jid: &BareJid) -> Result<bool, AccountError> {
+    pub(crate) async fn ensure_row(&self, jid: &BareJid) -> Result<bool, AccountError> {
         if self
             .router()?
             .accounts()
@@ -162,13 +169,23 @@ impl AccountManager {
         {
             return Ok(true);
         }
-        if self.kept_ban(jid).await?.is_some() {
+        if self.is_deleted_and_banned(jid).await? {
             return Ok(false);
         }
         match self.insert(jid, Vec::new()).await {
             Ok(()) | Err(AccountError::Exists(_)) => Ok(true),
             Err(error) => Err(error),
         }
+    }
+
+    /// Returns whether a name that has no account is banned.
+    pub(crate) async fn is_deleted_and_banned(&self, jid: &BareJid) -> Result<bool, AccountError> {
+        Ok(self.kept_ban(jid).await?.is_some())
+    }
+
+    fn external_for(&self, account: &BareJid) -> Option<&ExternalBackend> {
+        let backend = self.external(account.domain());
+        backend.filter(|_| !self.is_internal(account))
     }
 
     fn external(&self, domain: &str) -> Option<&ExternalBackend> {

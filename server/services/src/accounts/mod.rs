@@ -234,7 +234,7 @@ impl AccountManager {
         password: &str,
     ) -> Result<bool, AccountError> {
         let router = self.router()?;
-        if !self.is_internal(jid.domain()) {
+        if !self.is_internal(jid) {
             return Ok(self
                 .verify(jid.local(), jid.domain(), password)
                 .await?
@@ -367,7 +367,7 @@ impl AccountManager {
     }
 
     fn policy(&self, jid: &BareJid) -> Result<KeyPolicy, AccountError> {
-        if !self.is_internal(jid.domain()) {
+        if !self.is_internal(jid) {
             return Err(AccountError::ExternallyManaged(jid.domain().to_owned()));
         }
         Ok(KeyPolicy::of(&self.config.load(), jid.domain()))

@@ -41,9 +41,7 @@ impl AccountManager {
     fn external_accounts_with_sessions(&self) -> Result<BTreeSet<BareJid>, AccountError> {
         let sessions = self.router()?.sessions().all();
         let accounts = sessions.iter().map(|session| session.jid.bare());
-        Ok(accounts
-            .filter(|jid| !self.is_internal(jid.domain()))
-            .collect())
+        Ok(accounts.filter(|jid| !self.is_internal(jid)).collect())
     }
 
     async fn recheck(&self, jid: &BareJid) -> AccountResult {

@@ -149,7 +149,7 @@ impl Devices {
         if token.expires <= router.now()
             || !token
                 .grant
-                .is_valid(&item.salts, self.directory.is_internal(account.domain()))
+                .is_valid(&item.salts, self.directory.is_internal(account))
         {
             return Err(AuthError::CredentialsExpired);
         }
@@ -284,8 +284,7 @@ impl Devices {
             .into_iter()
             .flat_map(|secrets| secrets.by_hash);
         let salts: Vec<_> = secrets.map(|secret| secret.salt).collect();
-        let holds =
-            |grant: &Grant| grant.is_valid(&salts, self.directory.is_internal(jid.domain()));
+        let holds = |grant: &Grant| grant.is_valid(&salts, self.directory.is_internal(jid));
         let mut all = collection(&router, owner).read_all::<Device>().await?;
         for (_, device) in &mut all {
             device.password.take_if(|grant| !holds(grant));

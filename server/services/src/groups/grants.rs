@@ -23,6 +23,37 @@ pub struct Grants {
     pub contacts: BTreeMap<BareJid, ContactGrant>,
     /// The rooms of the account's groups.
     pub rooms: BTreeMap<BareJid, RoomGrant>,
+    /// The name in the account's vCard.
+    #[serde(default, skip_serializing_if = "GivenNames::is_empty")]
+    pub names: GivenNames,
+}
+
+/// The name from the directory that was written into a field: one, or more during a change. Any
+/// other text in that field is the user's own.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+pub struct GivenNames(Vec<String>);
+
+impl GivenNames {
+    /// Returns whether no name was written.
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// Returns whether `wanted` is to replace the field's `present` text, and if so records it.
+    /// Either may be empty.
+    pub fn announce(&mut self, present: &str, wanted: &str) -> bool {
+        let is_given = |name: &str| name.is_empty() || self.0.iter().any(|given| given == name);
+        let replaces = present != wanted && is_given(present);
+        if replaces && !is_given(wanted) {
+            self.0.push(wanted.to_owned());
+        }
+        replaces
+    }
+
+    /// Forgets the earlier names, once the field is written.
+    pub fn complete(&mut self, wanted: &str) {
+        self.0.retain(|given| given == wanted);
+    }
 }
 
 /// A contact that groups provide.
@@ -33,6 +64,9 @@ pub struct ContactGrant {
     /// The roster groups that were added to the item.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub labels: Vec<String>,
+    /// The name of the item.
+    #[serde(default, skip_serializing_if = "GivenNames::is_empty")]
+    pub names: GivenNames,
     /// The earlier subscription, or `None` if the contact was not in the roster.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub before: Option<Subscription>,
@@ -69,7 +103,9 @@ impl<'a> GrantStore<'a> {
 
     /// Replaces the record. Fails with `Conflict` if another node has changed it since the read.
     pub async fn replace(self, read: &Grants, new: &Grants) -> Result<(), StoreError> {
-        let is_empty = |grants: &Grants| grants.contacts.is_empty() && grants.rooms.is_empty();
+        let is_empty = |grants: &Grants| {
+            grants.contacts.is_empty() && grants.rooms.is_empty() && grants.names.is_empty()
+        };
         let swap = |stored: &mut Option<Grants>| {
             let is_current = stored.as_ref().map_or(is_empty(read), |it| it == read);
             if is_current {

@@ -3,7 +3,9 @@
 //! This service stores and caches the groups, as items of an internal account. A change returns
 //! once it is stored. The job in `server/modules/src/groups` then applies it to the accounts.
 
+mod directory;
 pub mod grants;
+mod merge;
 mod record;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -11,7 +13,7 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use arc_swap::ArcSwap;
-use meerkat_config::{Config, ReachLevel};
+use meerkat_config::{AuthBackend, Config, ReachLevel};
 use meerkat_router::Router;
 use meerkat_router::peers::NodeCommand;
 use meerkat_router::reach::ReachPolicy;
@@ -23,13 +25,18 @@ use serde::{Deserialize, Serialize};
 use tokio::sync::Notify;
 use xmpp_core::BareJid;
 
+pub use directory::{SyncError, SyncMode, SyncReport, SyncStatus};
 use grants::GrantStore;
+pub use merge::Merged;
 pub use record::{ContactSource, DomainGroups, Group, GroupRoom, Members};
 
 /// The collection of the [`DomainGroups`], by domain.
 pub const COLLECTION: &str = "domain groups";
 /// The collection of each domain's [`AppliedGroups`].
 const APPLIED: &str = "applied groups";
+/// The collection of each domain's [`SyncStatus`].
+const SYNC_STATUS: &str = "directory status";
+/// The limit for the groups that commands create.
 const MAX_GROUPS: usize = 1_000;
 const MAX_MEMBERS: usize = 20_000;
 const NAME_BYTES: usize = 256;
@@ -45,6 +52,8 @@ pub struct Groups {
     cached: ArcSwap<BTreeMap<String, Arc<DomainGroups>>>,
     /// Serializes the reads, so that the cache never goes back.
     reading: tokio::sync::Mutex<()>,
+    /// Serializes this node's synchronizations, each of which holds a directory in memory.
+    synchronizing: tokio::sync::Mutex<()>,
     /// Notified when the job may have work.
     pub changed: Arc<Notify>,
 }
@@ -75,6 +84,9 @@ pub enum GroupError {
     /// The group's members cannot be changed.
     #[error("all accounts of its domain are members of the group {0}")]
     Everyone(String),
+    /// The next synchronization would undo the change.
+    #[error("the group {0} comes from the directory; change it there")]
+    FromDirectory(String),
     /// The account is not in the group.
     #[error("{0} is not a member of the group {1}")]
     NoMember(BareJid, String),
@@ -112,6 +124,7 @@ impl Groups {
             config,
             cached: Default::default(),
             reading: Default::default(),
+            synchronizing: Default::default(),
             changed: Default::default(),
         }
     }
@@ -198,7 +211,8 @@ impl Groups {
     pub async fn delete(&self, domain: &str, name: &str) -> Result<(), GroupError> {
         self.change(domain, |all| {
             let missing = || GroupError::Missing(name.to_owned());
-            all.groups.remove(name).ok_or_else(missing)?;
+            let removed = all.groups.remove(name).ok_or_else(missing)?;
+            self.check_changeable(domain, name, &removed)?;
             for group in all.groups.values_mut() {
                 group.shown_to.remove(name);
             }
@@ -270,7 +284,7 @@ impl Groups {
         let in_domain = self.store.count_accounts(domain).await?;
         self.change(domain, |all| {
             let before = all.most_contacts(in_domain);
-            let group = listed_group(all, name)?;
+            let group = self.listed_group(domain, all, name)?;
             if id.is_some_and(|id| id != group.id) {
                 return Err(GroupError::Missing(name.to_owned()));
             }
@@ -295,7 +309,7 @@ impl Groups {
         let mut all = self.read(domain).await?;
         let before = all.most_contacts(in_domain);
         for name in names {
-            let group = listed_group(&mut all, name)?;
+            let group = self.listed_group(domain, &mut all, name)?;
             if group.members.len() + count as usize > MAX_MEMBERS {
                 return Err(GroupError::TooLarge);
             }
@@ -316,7 +330,7 @@ impl Groups {
         accounts: &BTreeSet<BareJid>,
     ) -> Result<(), GroupError> {
         self.change(domain, |all| {
-            let group = listed_group(all, name)?;
+            let group = self.listed_group(domain, all, name)?;
             for account in accounts {
                 let missing = || GroupError::NoMember(account.clone(), name.to_owned());
                 group.members.remove(account).ok_or_else(missing)?;
@@ -330,13 +344,15 @@ impl Groups {
     pub async fn remove_account(&self, account: &BareJid) -> Result<(), StoreError> {
         let lists = |group: &Group| group.members.contains_key(account);
         let domain = account.domain();
-        if !self.read(domain).await?.groups.values().any(lists) {
+        let stored = self.read(domain).await?;
+        if !stored.groups.values().any(lists) && !stored.names.contains_key(account) {
             return Ok(());
         }
         self.change(domain, |all| {
             for group in all.groups.values_mut() {
                 group.members.remove(account);
             }
+            all.names.remove(account);
             Ok(())
         })
         .await
@@ -349,7 +365,7 @@ impl Groups {
 
     /// Deletes the groups of a domain that is being removed.
     pub async fn remove_domain(&self, domain: &str) -> Result<(), StoreError> {
-        for name in [COLLECTION, APPLIED] {
+        for name in [COLLECTION, APPLIED, SYNC_STATUS] {
             if let Some(collection) = self.collection(name).await? {
                 collection.remove(domain).await?;
             }
@@ -439,7 +455,8 @@ impl Groups {
         if all.groups.contains_key(name) {
             return Err(GroupError::Exists(name.to_owned()));
         }
-        if all.groups.len() >= MAX_GROUPS {
+        let own = all.groups.values().filter(|it| it.directory_id.is_none());
+        if own.count() >= MAX_GROUPS {
             return Err(GroupError::TooLarge);
         }
         let is_unknown = |other: &&String| *other != name && !all.groups.contains_key(*other);
@@ -453,6 +470,32 @@ impl Groups {
         };
         all.groups.insert(name.to_owned(), group);
         self.check_contacts(before, all.most_contacts(accounts))
+    }
+
+    /// Returns a group whose members a command may change.
+    fn listed_group<'a>(
+        &self,
+        domain: &str,
+        all: &'a mut DomainGroups,
+        name: &str,
+    ) -> Result<&'a mut Group, GroupError> {
+        match all.groups.get_mut(name) {
+            None => Err(GroupError::Missing(name.to_owned())),
+            Some(group) if group.everyone => Err(GroupError::Everyone(name.to_owned())),
+            Some(group) => self.check_changeable(domain, name, group).map(|()| group),
+        }
+    }
+
+    /// Returns whether the directory manages a group. That ends if the domain gets another backend.
+    pub fn is_from_directory(&self, domain: &str, group: &Group) -> bool {
+        group.directory_id.is_some() && self.config.load().auth_backend(domain) == AuthBackend::Ldap
+    }
+
+    fn check_changeable(&self, domain: &str, name: &str, group: &Group) -> Result<(), GroupError> {
+        if self.is_from_directory(domain, group) {
+            return Err(GroupError::FromDirectory(name.to_owned()));
+        }
+        Ok(())
     }
 
     /// A change that makes nothing worse succeeds even if the limit has been lowered since.
@@ -472,11 +515,7 @@ impl Groups {
         change: impl Fn(&mut DomainGroups) -> Result<(), E>,
     ) -> Result<(), E> {
         let router = self.router()?;
-        let collection = Collection {
-            store: &*self.store,
-            owner: router.reserved_account(&account()).await?,
-            name: COLLECTION,
-        };
+        let collection = self.writable(COLLECTION).await?;
         let update = |stored: &mut Option<DomainGroups>| {
             let mut all = stored.clone().unwrap_or_default();
             // The time keeps IDs distinct from those of a removed domain with the same name.
@@ -486,6 +525,15 @@ impl Groups {
         collection.update(domain, update).await??;
         announce(domain, &router).await;
         Ok(())
+    }
+
+    /// Like [`Groups::collection`], but creates its owner.
+    async fn writable(&self, name: &'static str) -> Result<Collection<'_>, StoreError> {
+        Ok(Collection {
+            store: &*self.store,
+            owner: self.router()?.reserved_account(&account()).await?,
+            name,
+        })
     }
 
     async fn collection(&self, name: &'static str) -> Result<Option<Collection<'_>>, StoreError> {
@@ -503,9 +551,12 @@ impl Groups {
 
 /// Returns whether a group can have this name, which is also its roster group.
 pub fn is_group_name(name: &str) -> bool {
-    // XML forbids these two noncharacters, like most control characters.
-    let is_forbidden = |c: char| c.is_control() || matches!(c, '\u{fffe}' | '\u{ffff}');
     (1..=NAME_BYTES).contains(&name.len()) && name == name.trim() && !name.contains(is_forbidden)
+}
+
+/// XML forbids these two noncharacters, like most control characters.
+fn is_forbidden(character: char) -> bool {
+    character.is_control() || matches!(character, '\u{fffe}' | '\u{ffff}')
 }
 
 /// Returns the internal account that owns the groups' items.
@@ -516,12 +567,4 @@ pub fn account() -> BareJid {
 async fn announce(domain: &str, router: &Arc<Router>) {
     let command = NodeCommand::ReadGroups(domain.to_owned());
     router.peers().command_all(&command, ANNOUNCE_TIMEOUT).await;
-}
-
-fn listed_group<'a>(all: &'a mut DomainGroups, name: &str) -> Result<&'a mut Group, GroupError> {
-    match all.groups.get_mut(name) {
-        None => Err(GroupError::Missing(name.to_owned())),
-        Some(group) if group.everyone => Err(GroupError::Everyone(name.to_owned())),
-        Some(group) => Ok(group),
-    }
 }

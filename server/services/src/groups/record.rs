@@ -17,6 +17,9 @@ pub struct DomainGroups {
     pub revision: u64,
     /// The groups, by name.
     pub groups: BTreeMap<String, Group>,
+    /// The display names that accounts have in the directory.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub names: BTreeMap<BareJid, (AccountNumber, String)>,
 }
 
 /// A set of accounts of one domain.
@@ -40,6 +43,9 @@ pub struct Group {
         skip_serializing_if = "Option::is_none"
     )]
     pub reach: Option<ReachLevel>,
+    /// The group's ID in the directory, if its name and members come from there.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub directory_id: Option<String>,
 }
 
 /// The MUC room of a group.
@@ -92,6 +98,12 @@ impl GroupRoom {
 }
 
 impl DomainGroups {
+    /// Returns an account's name in the directory. It is empty if there is none.
+    pub fn name_of(&self, jid: &BareJid, number: AccountNumber) -> &str {
+        let found = self.names.get(jid).filter(|(own, _)| *own == number);
+        found.map_or("", |(_, name)| name)
+    }
+
     /// Returns the rooms of the groups.
     pub fn rooms(&self) -> impl Iterator<Item = &GroupRoom> {
         self.groups.values().filter_map(|group| group.room.as_ref())
@@ -201,8 +213,8 @@ mod tests {
             (name.to_owned(), group)
         };
         DomainGroups {
-            revision: 1,
             groups: all.iter().map(group).collect(),
+            ..DomainGroups::default()
         }
     }
 

@@ -2,6 +2,9 @@
 //! stale or still bound as another user.
 
 mod disabled;
+mod dn;
+mod listing;
+mod search;
 
 use std::io;
 use std::sync::Arc;
@@ -14,7 +17,7 @@ use meerkat_base::task::Task;
 use meerkat_config::{AuthBackend, LdapSettings, Uri};
 use meerkat_net::http_client::happy_eyeballs::{connect, race};
 use meerkat_net::http_client::{AddressPolicy, tls_config};
-use meerkat_storage::authenticator::{Authenticator, VerifiedIdentity};
+use meerkat_storage::authenticator::{Authenticator, Listing, VerifiedIdentity};
 use meerkat_storage::{StoreError, StoreFut};
 use rustls::ClientConfig;
 use tokio::task::JoinSet;
@@ -51,23 +54,27 @@ impl Ldap {
             settings: settings.clone(),
             tls: Arc::new(tls),
         };
-        let example = ldap.filter("user", "domain");
+        let groups = settings.group_filter.as_deref();
+        if groups.is_some_and(|filter| ldap3::parse_filter(for_domain(filter, "domain")).is_err()) {
+            return Err(AuthenticatorError::LdapGroupFilter);
+        }
+        let example = ldap.filter(Some("user"), "domain");
         match ldap3::parse_filter(&example) {
             Ok(_) => Ok(ldap),
             Err(()) => Err(AuthenticatorError::LdapFilter { example }),
         }
     }
 
-    fn filter(&self, user: &str, domain: &str) -> String {
-        let more = self
-            .settings
-            .filter
-            .replace("{domain}", &ldap_escape(domain));
+    /// Returns the filter for one user of a domain, or for all.
+    fn filter(&self, user: Option<&str>, domain: &str) -> String {
         let (prefix, suffix) = self.affixes(domain);
         format!(
-            "(&({}={}){more})",
+            "(&({}={}{}{}){})",
             self.settings.attribute,
-            ldap_escape(format!("{prefix}{user}{suffix}"))
+            ldap_escape(prefix),
+            user.map_or("*".into(), ldap_escape),
+            ldap_escape(suffix),
+            for_domain(&self.settings.filter, domain)
         )
     }
 
@@ -87,7 +94,6 @@ impl Ldap {
     /// Checks that the entry names exactly this user. LDAP treats more spellings as equal than JID
     /// comparison does, and each of them would otherwise become a separate account.
     fn is_entry_of(&self, entry: &SearchEntry, user: &str, domain: &str) -> bool {
-        let (prefix, suffix) = self.affixes(domain);
         // The server has compared the whole value. It may return the attribute under another of its
         // names.
         let mut values = entry
@@ -96,18 +102,36 @@ impl Ldap {
             .filter(|(name, _)| !disabled::is_status(name))
             .flat_map(|(_, all)| all);
         values.any(|value| {
-            let end = value.len().saturating_sub(suffix.len());
-            let is_framed = value
-                .get(..prefix.len())
-                .is_some_and(|text| text.eq_ignore_ascii_case(&prefix))
-                && value
-                    .get(end..)
-                    .is_some_and(|text| text.eq_ignore_ascii_case(&suffix));
-            let name = value.get(prefix.len()..end).filter(|_| is_framed);
-            name.is_some_and(|name| {
-                BareJid::new(Some(name), domain).is_ok_and(|jid| jid.local() == Some(user))
-            })
+            let account = self.account_named(value, domain);
+            account.is_some_and(|account| account.local() == Some(user))
         })
+    }
+
+    /// Returns the account for a value of `auth.ldap.attribute`.
+    fn account_named(&self, value: &str, domain: &str) -> Option<BareJid> {
+        let (prefix, suffix) = self.affixes(domain);
+        let end = value.len().saturating_sub(suffix.len());
+        let is_framed = value.get(..prefix.len())?.eq_ignore_ascii_case(&prefix)
+            && value.get(end..)?.eq_ignore_ascii_case(&suffix);
+        let name = value.get(prefix.len()..end).filter(|_| is_framed)?;
+        BareJid::new(Some(name), domain).ok()
+    }
+
+    /// Connects, and binds as `bind_dn`. The connection is closed when its task is dropped.
+    async fn connect(&self) -> Result<(ldap3::Ldap, JoinSet<Result<(), LdapError>>), LdapError> {
+        let settings = &self.settings;
+        let mut attempts = Vec::new();
+        for url in settings.url.iter().flat_map(|urls| &urls.0) {
+            attempts.push(open(url.clone(), self.tls.clone(), settings.starttls));
+        }
+        let (connection, mut ldap) = race(attempts).await?;
+        let mut driver = JoinSet::new();
+        Task::isolated("LDAP connection").spawn_in(&mut driver, connection.drive());
+        if let Some(own) = &settings.password {
+            let bound = ldap.simple_bind(&settings.bind_dn, own.reveal()).await?;
+            bound.success()?;
+        }
+        Ok((ldap, driver))
     }
 
     /// Searches for the user, and binds if a password is given. A user exists only if exactly one
@@ -119,29 +143,22 @@ impl Ldap {
         password: Option<&str>,
     ) -> Result<Outcome, LdapError> {
         let LdapSettings {
-            url,
             base,
             attribute,
-            bind_dn,
-            starttls,
             refuse_disabled,
             ..
         } = &self.settings;
         let base = base.as_deref().unwrap_or_default();
-        let mut attempts = Vec::new();
-        for url in url.iter().flat_map(|urls| &urls.0) {
-            attempts.push(open(url.clone(), self.tls.clone(), *starttls));
-        }
-        let (connection, mut ldap) = race(attempts).await?;
-        let mut driver = JoinSet::new();
-        Task::isolated("LDAP connection").spawn_in(&mut driver, connection.drive());
-        if let Some(own) = &self.settings.password {
-            ldap.simple_bind(bind_dn, own.reveal()).await?.success()?;
-        }
+        let (mut ldap, _driver) = self.connect().await?;
         let mut attributes = vec![attribute.as_str()];
         attributes.extend(disabled::ATTRIBUTES);
         let (found, _) = ldap
-            .search(base, Scope::Subtree, &self.filter(user, domain), attributes)
+            .search(
+                base,
+                Scope::Subtree,
+                &self.filter(Some(user), domain),
+                attributes,
+            )
             .await?
             .success()?;
         let mut found = found
@@ -230,6 +247,23 @@ impl Authenticator for Ldap {
         Box::pin(async move {
             Ok(self.check(user, domain, None).await.map_err(unavailable)? != Outcome::Accepted)
         })
+    }
+
+    fn list<'a>(&'a self, domain: &'a str) -> Option<StoreFut<'a, Listing>> {
+        Some(Box::pin(async move {
+            let listing = self.read_listing(domain).await;
+            listing.map_err(|error| StoreError::Unavailable(error.to_string()))
+        }))
+    }
+}
+
+/// Replaces `{domain}` in a filter, and adds the outer parentheses if they are missing.
+fn for_domain(filter: &str, domain: &str) -> String {
+    let filter = filter.trim().replace("{domain}", &ldap_escape(domain));
+    if filter.is_empty() || filter.starts_with('(') {
+        filter
+    } else {
+        format!("({filter})")
     }
 }
 

@@ -169,24 +169,46 @@ impl Negotiator {
         }
     }
 
-    /// Checks a password. Hashing takes milliseconds, so it runs outside the async runtime's
-    /// threads.
     pub(super) async fn check_password(&mut self, check: PasswordCheck) {
-        let verdict = match self.c2s.passwords.run(move || (check.run(), check)).await {
-            Ok((true, check)) => {
+        let verdict = match self.hash(move || (check.run(), check)).await {
+            Some((true, check)) => {
                 self.login.password = Some(check.into_password());
                 Verdict::Right
             }
-            Ok((false, _)) => Verdict::Wrong,
-            Err(HashingQueueFull) => {
-                self.c2s
-                    .router
-                    .metrics()
-                    .limit_reached(LimitKind::HashingQueue);
-                Verdict::Unavailable
-            }
+            Some((false, _)) => Verdict::Wrong,
+            None => Verdict::Unavailable,
         };
         self.negotiation.answer_checked(verdict);
+    }
+
+    /// Checks the password of an account in `auth.local_accounts`, whose domain offers only PLAIN.
+    pub(super) async fn check_local_account(
+        &mut self,
+        account: &BareJid,
+        password: Password,
+    ) -> Verdict {
+        let (secret, if_right) = match self.secret(account, Mechanism::Plain).await {
+            Lookup::Found(secret) => (secret, Verdict::Right),
+            Lookup::Refused { secret, error } => (secret, Verdict::Refused(error)),
+            Lookup::Missing => return Verdict::Wrong,
+            Lookup::Unavailable => return Verdict::Unavailable,
+        };
+        let check = move || secret.verify_password(password.as_str());
+        match self.hash(check).await {
+            Some(true) => if_right,
+            Some(false) => Verdict::Wrong,
+            None => Verdict::Unavailable,
+        }
+    }
+
+    /// Hashing takes milliseconds, so it runs outside the async runtime's threads. Returns `None`
+    /// if the queue is full.
+    async fn hash<T: Send + 'static>(
+        &self,
+        work: impl FnOnce() -> T + Send + 'static,
+    ) -> Option<T> {
+        let full = |HashingQueueFull| self.c2s.metrics().limit_reached(LimitKind::HashingQueue);
+        self.c2s.passwords.run(work).await.map_err(full).ok()
     }
 
     pub(super) async fn authenticated(&mut self, account: &BareJid, mechanism: Mechanism) {

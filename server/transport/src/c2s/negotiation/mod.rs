@@ -271,6 +271,13 @@ impl Negotiator {
                 self.negotiation.answer_secret(lookup, &mut random_bytes);
             }
             Action::CheckPassword(check) => logins.run(pin!(self.check_password(check))).await,
+            Action::VerifyPassword { account, password }
+                if self.c2s.directory.is_internal(&account) =>
+            {
+                let check = Box::pin(self.check_local_account(&account, password));
+                let verdict = logins.run(check).await;
+                self.negotiation.answer_checked(verdict);
+            }
             // An authentication backend has its own limit, and must not hold up other logins.
             Action::VerifyPassword { account, password } => {
                 let verified = Box::pin(self.verify(&account, &password)).await;

@@ -1,0 +1,215 @@
+//! Copies the users and groups of an authentication backend into a domain's groups. A run reads the
+//! whole directory first, and then replaces all groups in one write.
+
+use std::collections::{BTreeMap, HashMap};
+use std::time::Duration;
+
+use futures_util::future::join_all;
+use meerkat_base::future::Fut;
+use meerkat_storage::authenticator::{Listing, SkipReason};
+use meerkat_storage::schema::ACCESS_RECORDS_SCHEMA;
+use meerkat_storage::{AccountNumber, AccountPager, StoreError};
+use serde::{Deserialize, Serialize};
+use tokio::time::timeout;
+use xmpp_core::BareJid;
+
+use super::merge::{Merged, merge};
+use super::{DomainGroups, Groups, SYNC_STATUS};
+use crate::accounts::{AccountError, AccountManager};
+
+/// The timeout for reading a whole directory, and for waiting until another run has ended.
+const READ_TIMEOUT: Duration = Duration::from_secs(600);
+/// The accounts that are created concurrently, so that they share commits.
+const CREATE_BATCH: usize = 32;
+const MAX_DIRECTORY_GROUPS: usize = 5_000;
+
+/// The way in which a synchronization runs.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum SyncMode {
+    /// It only reports what would change.
+    DryRun,
+    /// It refuses to remove more than half of all memberships.
+    Guarded,
+    /// It applies every change.
+    Forced,
+}
+
+/// The result of a synchronization.
+pub struct SyncReport {
+    /// The number of users in the directory.
+    pub users: u64,
+    /// The number of those that had no account.
+    pub new_accounts: u64,
+    /// The domain's groups afterwards, and the changes.
+    pub merged: Merged,
+}
+
+/// The outcome of a domain's last synchronization. It has no time, so that it is rarely written.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+pub struct SyncStatus {
+    /// The reason why it failed.
+    pub error: Option<String>,
+}
+
+/// The reason why a synchronization has changed no group.
+#[derive(Debug, thiserror::Error)]
+pub enum SyncError {
+    /// The domain's backend cannot list its users.
+    #[error("the authentication backend of {0} is not \"ldap\"")]
+    NoDirectory(String),
+    /// The directory failed.
+    #[error("failed to read the directory: {0}")]
+    Directory(String),
+    /// The directory is too slow.
+    #[error("failed to read the directory within {} s", READ_TIMEOUT.as_secs())]
+    Timeout,
+    /// The directory has too many groups.
+    #[error(
+        "the directory has more than {MAX_DIRECTORY_GROUPS} groups; set auth.ldap.group_filter"
+    )]
+    TooManyGroups,
+    /// A wrong filter or a missing right looks like an emptied directory.
+    #[error(
+        "the directory would remove {removed} of {before} memberships; check it with \
+         `meerkatctl group sync --dry-run`, and apply it with --force"
+    )]
+    TooManyRemovals {
+        /// The memberships that would end.
+        removed: u64,
+        /// All memberships that have come from the directory.
+        before: u64,
+    },
+    /// Nodes of an earlier release would let users remove the contacts.
+    #[error("groups are unavailable until the upgrade is finished; see `meerkatctl db status`")]
+    Upgrading,
+    /// An account could not be created.
+    #[error(transparent)]
+    Account(#[from] AccountError),
+    /// The store failed.
+    #[error(transparent)]
+    Store(#[from] StoreError),
+}
+
+impl Groups {
+    /// Synchronizes a domain with its directory. It never deletes an account, and writes nothing if
+    /// nothing has changed.
+    pub fn synchronize<'a>(
+        &'a self,
+        accounts: &'a AccountManager,
+        domain: &'a str,
+        mode: SyncMode,
+    ) -> Fut<'a, Result<SyncReport, SyncError>> {
+        Box::pin(async move {
+            let is_dry_run = mode == SyncMode::DryRun;
+            let unsupported = || SyncError::NoDirectory(domain.to_owned());
+            let listing = accounts.list_directory(domain).ok_or_else(unsupported)?;
+            if !is_dry_run && self.store.schema().await?.version < ACCESS_RECORDS_SCHEMA {
+                return Err(SyncError::Upgrading);
+            }
+            let read = async { (self.synchronizing.lock().await, listing.await) };
+            let outcome = match timeout(READ_TIMEOUT, read).await {
+                Ok((_turn, Ok(listing))) => self.apply(listing, accounts, domain, mode).await,
+                Ok((_, Err(StoreError::Unavailable(reason)))) => Err(SyncError::Directory(reason)),
+                Ok((_, Err(error))) => Err(error.into()),
+                Err(_) => Err(SyncError::Timeout),
+            };
+            if !is_dry_run {
+                let error = outcome.as_ref().err().map(ToString::to_string);
+                let status = Some(SyncStatus { error });
+                let all = self.writable(SYNC_STATUS).await?;
+                let replace = |stored: &mut Option<SyncStatus>| stored.clone_from(&status);
+                all.update(domain, replace).await?;
+            }
+            outcome
+        })
+    }
+
+    /// Returns the outcome of each domain's last synchronization, on whichever node it ran.
+    pub async fn sync_status(&self) -> Result<BTreeMap<String, SyncStatus>, StoreError> {
+        match self.collection(SYNC_STATUS).await? {
+            Some(collection) => Ok(collection.read_all().await?.into_iter().collect()),
+            None => Ok(BTreeMap::new()),
+        }
+    }
+
+    async fn apply(
+        &self,
+        mut listing: Listing,
+        accounts: &AccountManager,
+        domain: &str,
+        mode: SyncMode,
+    ) -> Result<SyncReport, SyncError> {
+        if listing.groups.len() > MAX_DIRECTORY_GROUPS {
+            return Err(SyncError::TooManyGroups);
+        }
+        let config = self.config.load_full();
+        for local in &config.auth.local_accounts {
+            if listing.users.remove(local).is_some() {
+                listing.skip(local.to_string(), SkipReason::LocalAccount);
+            }
+        }
+        let mut numbers = self.account_numbers(&listing, domain).await?;
+        let missing = listing.users.keys().filter(|it| !numbers.contains_key(*it));
+        let mut new = Vec::new();
+        for jid in Vec::from_iter(missing.cloned()) {
+            if accounts.is_deleted_and_banned(&jid).await? {
+                listing.skip(jid.to_string(), SkipReason::Banned);
+            } else {
+                numbers.insert(jid.clone(), AccountNumber(0));
+                new.push(jid);
+            }
+        }
+        let limit = config.modules.groups.contacts as usize;
+        let checked = |before: &DomainGroups, numbers: &HashMap<BareJid, AccountNumber>| {
+            let merged = merge(before, &listing, numbers, limit);
+            if mode == SyncMode::Guarded && merged.needs_force() {
+                let (removed, before) = (merged.removed, merged.before);
+                return Err(SyncError::TooManyRemovals { removed, before });
+            }
+            Ok(merged)
+        };
+        let before = self.read(domain).await?;
+        let report = SyncReport {
+            users: numbers.len() as u64,
+            new_accounts: new.len() as u64,
+            merged: checked(&before, &numbers)?,
+        };
+        if mode == SyncMode::DryRun || (new.is_empty() && report.merged.groups == before) {
+            return Ok(report);
+        }
+        for batch in new.chunks(CREATE_BATCH) {
+            let creations = Vec::from_iter(batch.iter().map(|jid| accounts.ensure_row(jid)));
+            for created in join_all(creations).await {
+                created?;
+            }
+        }
+        let numbers = self.account_numbers(&listing, domain).await?;
+        self.change(domain, |all| {
+            checked(all, &numbers).map(|merged| *all = merged.groups)
+        })
+        .await?;
+        tracing::info!(
+            domain,
+            new_accounts = new.len(),
+            added_memberships = report.merged.added,
+            removed_memberships = report.merged.removed,
+            "synchronized the directory"
+        );
+        Ok(report)
+    }
+
+    /// Returns the accounts of the listed users, as far as they exist.
+    async fn account_numbers(
+        &self,
+        listing: &Listing,
+        domain: &str,
+    ) -> Result<HashMap<BareJid, AccountNumber>, StoreError> {
+        let (mut numbers, mut pager) = (HashMap::new(), AccountPager::new(&*self.store, domain));
+        while let Some(account) = pager.next().await? {
+            if listing.users.contains_key(&account.jid) {
+                numbers.insert(account.jid, account.number);
+            }
+        }
+        Ok(numbers)
+    }
+}
