@@ -18,6 +18,7 @@ words! {
         Http = "http",
         Ldap = "ldap",
         Jwt = "jwt",
+        Oidc = "oidc",
         Anonymous = "anonymous",
     }
 }
@@ -37,6 +38,18 @@ impl Config {
             _ if self.auth.local_accounts.contains(account) => AuthBackend::Internal,
             backend => backend,
         }
+    }
+
+    /// Whether an account signs in at the OpenID provider, and has app passwords.
+    pub fn uses_single_sign_on(&self, account: &BareJid) -> bool {
+        self.account_backend(account) == AuthBackend::Oidc
+    }
+
+    /// Whether the account page is served. An endpoint that was configured at its path keeps that.
+    pub fn has_account_page(&self) -> bool {
+        let on = &self.modules;
+        let mut paths = on.websocket.extra_paths.iter().chain(&on.bosh.extra_paths);
+        on.devices.account_page && paths.all(|it| it.as_str().split('/').nth(1) != Some("account"))
     }
 
     /// Whether this backend is the default or is configured for any domain.
@@ -90,6 +103,8 @@ settings! {
         /// Store the names of each device and its client software, so that users can identify their
         /// devices.
         now keep_names: bool = true;
+        /// Serve /account/ on the HTTP listeners, where users see and revoke their devices.
+        restart account_page: bool = true;
     }
 }
 
@@ -226,6 +241,46 @@ words! {
         Required = "required",
         IfPresent = "if-present",
         Ignored = "ignored",
+    }
+}
+
+settings! {
+    /// The "oidc" authentication backend: users sign in at an OpenID provider, and create passwords
+    /// for their apps.
+    pub struct OidcSettings {
+        /// The provider's URL, without /.well-known/openid-configuration.
+        restart issuer: Option<Uri> = None, like "\"https://login.example.com/realms/example\"";
+        /// The ID of the client that you have registered at the provider.
+        restart client_id: Option<String> = None, like "\"meerkat\"";
+        /// The secret of that client. Leave it unset for a public client.
+        restart client_secret: Option<Secret> = None, like "\"a long random text\"";
+        /// The claim that contains the account's JID or its localpart. With "email", the address
+        /// must be verified.
+        restart claim: Option<String> = None, like "\"preferred_username\"";
+        /// The scopes to request besides "openid". Default: "email" for that claim, and otherwise
+        /// "profile".
+        restart scopes: Option<Vec<String>> = None, like "[\"profile\"]";
+        /// The PEM file with the CA certificates to trust for the provider. Default: the system's
+        /// CAs.
+        restart ca: Option<PathBuf> = None, like "\"/etc/meerkat/ca.pem\"";
+        /// The expected `aud` claim of the access tokens for OAUTHBEARER. Default: `client_id`.
+        restart audience: Option<String> = None, like "\"chat\"";
+        /// App passwords expire this many days after their user's last sign-in. Until then, they
+        /// also work for a user whom the provider has disabled.
+        now app_password_days: u32 = 90, in 1..=3_650;
+    }
+}
+
+impl OidcSettings {
+    /// Returns the URL of the provider's metadata (OpenID Connect Discovery section 4).
+    pub fn discovery_url(&self) -> Option<String> {
+        let issuer = self.issuer.as_ref()?.base();
+        Some(format!("{issuer}/.well-known/openid-configuration"))
+    }
+
+    /// Whether this is the configured issuer. A final slash is ignored, as in the discovery URL.
+    pub fn is_issuer(&self, issuer: &str) -> bool {
+        (self.issuer.as_ref()).is_some_and(|own| own.base() == issuer.trim_end_matches('/'))
     }
 }
 

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use crate::{
     Acme, AdminSettings, AnonymousSettings, AuthBackend, Cluster, Component, Domain, DomainModules,
     Fast, HttpAuthSettings, JwtSettings, LdapSettings, Limit, Limits, Listen, LogFilter, Modules,
-    OutboxSettings, S2s, Secret, Storage, Tables, Tracing, Uri, Webhook, words,
+    OidcSettings, OutboxSettings, S2s, Secret, Storage, Tables, Tracing, Uri, Webhook, words,
 };
 
 settings! {
@@ -241,8 +241,8 @@ settings! {
         /// Enable SASL2 (XEP-0388) and Bind 2 (XEP-0386), so that clients can authenticate, bind
         /// and resume in one request. FAST tokens require this.
         new sasl2: bool = true;
-        /// The authentication backend: "internal", "http", "ldap", "jwt" or "anonymous". See
-        /// docs/configure/authentication.md.
+        /// The authentication backend: "internal", "http", "ldap", "jwt", "oidc" or "anonymous".
+        /// See docs/configure/authentication.md.
         restart directory: AuthBackend = AuthBackend::Internal;
         /// Accounts whose passwords are in the database although their domain has an external
         /// backend, such as a bot. The backend is never queried for them.
@@ -286,6 +286,9 @@ settings! {
         /// The "jwt" authentication backend: the password is a JSON Web Token signed by another
         /// service.
         section jwt: JwtSettings = JwtSettings::default();
+        /// The "oidc" authentication backend: users sign in at an OpenID provider, and create
+        /// passwords for their apps.
+        section oidc: OidcSettings = OidcSettings::default();
         /// The "anonymous" authentication backend: anyone can log in under a random name (SASL
         /// ANONYMOUS, XEP-0175).
         section anonymous: AnonymousSettings = AnonymousSettings::default();

@@ -76,7 +76,8 @@ settings! {
         /// Let an invitation create an account only while its creator could still create that
         /// invitation. If false, leaving `general.admins` or a change of `who` does not affect it.
         now recheck_creator: bool = true;
-        /// Your name on the pages of invitations and reset links. Default: the domain.
+        /// Your name on the account page, and on those of invitations and reset links. Default: the
+        /// domain.
         now site_name: Option<String> = None, like "\"The Capulets\"";
         /// Your logo on those pages: an SVG, PNG, JPEG or WebP file of at most 1 MiB.
         now logo: Option<PathBuf> = None, like "\"/etc/meerkat/logo.svg\"";

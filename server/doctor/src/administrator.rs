@@ -61,6 +61,13 @@ pub async fn diagnose(config: &Config, node: Option<&Node>) -> Vec<Finding> {
 }
 
 async fn diagnose_missing(admin: &BareJid, config: &Config, node: &Node) -> Finding {
+    if config.uses_single_sign_on(admin) {
+        return Finding::warning(
+            CHECK,
+            format!("{admin} has no account, and needs approval to sign in"),
+            "run `meerkatctl account approveSignIn`",
+        );
+    }
     if node.directory.is_external(admin) {
         return Finding::ok(CHECK, format!("{admin} gets an account at the first login"));
     }

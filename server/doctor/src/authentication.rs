@@ -1,10 +1,11 @@
 //! Checks the LDAP and HTTP authentication backends by looking up a user. A test login could not
 //! detect that a backend rejects this server's own credentials, because that looks like a wrong
-//! password.
+//! password. Of an OpenID provider, it reads the metadata.
 
 use meerkat_base::finding::Finding;
 use meerkat_config::{AuthBackend, Config};
 use meerkat_services::accounts::external::REQUEST_TIMEOUT;
+use meerkat_storage::StoreError;
 use meerkat_storage::authenticator::Authenticator;
 
 const CHECK: &str = "authentication";
@@ -32,12 +33,13 @@ pub(super) async fn diagnose(config: &Config) -> Vec<Finding> {
         let Some(host) = host.filter(|_| kind != AuthBackend::Jwt) else {
             continue;
         };
+        let url = backend.provider().map_or("url", |_| "issuer");
         let finding =
             tokio::time::timeout(2 * REQUEST_TIMEOUT, query(kind, &*backend, host.as_str())).await;
         findings.push(finding.unwrap_or_else(|_| {
             Finding::failed(
                 CHECK,
-                format!("auth.{kind}.url: no response"),
+                format!("auth.{kind}.{url}: no response"),
                 "check that the service is reachable",
             )
         }));
@@ -46,10 +48,21 @@ pub(super) async fn diagnose(config: &Config) -> Vec<Finding> {
 }
 
 async fn query(kind: AuthBackend, backend: &dyn Authenticator, domain: &str) -> Finding {
+    if let Some(provider) = backend.provider() {
+        return match provider.probe().await {
+            Ok(()) => Finding::ok(
+                CHECK,
+                "the OpenID provider serves its metadata and its keys",
+            ),
+            Err(error) => {
+                Finding::failed(CHECK, cause(error), "check the provider and [auth.oidc]")
+            }
+        };
+    }
     if let Err(error) = backend.exists(USER, domain).await {
         return Finding::failed(
             CHECK,
-            error.to_string(),
+            cause(error),
             format!("check the service and [auth.{kind}]"),
         );
     }
@@ -63,5 +76,13 @@ async fn query(kind: AuthBackend, backend: &dyn Authenticator, domain: &str) -> 
             error.to_string(),
             "token logins fail for users whose lookup returns this error",
         ),
+    }
+}
+
+/// Omits the words about the store, which has not failed.
+fn cause(error: StoreError) -> String {
+    match error {
+        StoreError::Unavailable(cause) => cause,
+        error => error.to_string(),
     }
 }

@@ -6,18 +6,14 @@ use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
 use meerkat_router::hooks::{AnswerIq, Iq, IqResult, MaybeReady};
 use meerkat_router::{Router, stanza_error};
-use meerkat_services::access::Access;
-use meerkat_services::devices::push::{self, PushSummary};
-use meerkat_services::devices::{Device, Devices, Grant};
-use meerkat_storage::push::PushRecord;
+use meerkat_services::access::{Access, Revocation};
+use meerkat_services::devices::push::PushSummary;
+use meerkat_services::devices::{Device, Grant};
 use xmpp_core::{Element, StanzaError, date};
 
 const CAM: &str = "urn:xmpp:cam:0";
-/// Id prefix for a session whose client has not identified a device. The resource follows it.
-const SESSION: &str = "session/";
 
 pub struct ClientAccess {
-    pub devices: Arc<Devices>,
     pub access: Arc<Access>,
 }
 
@@ -38,7 +34,7 @@ impl AnswerIq for ClientAccess {
             let account = iq.own(StanzaError::forbidden())?;
             match (iq.is_set, iq.query.name(), iq.query.attribute("id")) {
                 (false, "list", _) => self.list(account, router).await,
-                (true, "revoke", Some(id)) => self.revoke(account, id, router).await,
+                (true, "revoke", Some(id)) => self.revoke(account, id).await,
                 _ => Err(StanzaError::bad_request()),
             }
         })
@@ -47,67 +43,28 @@ impl AnswerIq for ClientAccess {
 
 impl ClientAccess {
     async fn list(&self, account: &AccountInfo, router: &Router) -> IqResult {
-        let devices = self
-            .devices
-            .list(&account.jid, account.number)
-            .await
-            .map_err(|error| stanza_error(&error))?;
-        let known = devices.iter().map(|(mark, device)| {
-            client(
-                mark,
-                device,
-                device.is_connected(router, &account.jid, mark),
-            )
-        });
-        let sessions = router.cluster().find(&account.jid);
+        let all = self.access.clients(&account.jid, account.number).await;
+        let all = all.map_err(|error| stanza_error(&error))?;
         let mut nameless = Device::default();
         nameless.last_seen = router.now();
         nameless.password = Some(Grant::default());
-        let resources = sessions.iter().filter_map(|entry| entry.jid.resource());
-        let has_device = |resource: &str| {
-            let mut devices = devices.iter();
-            devices.any(|(mark, device)| device.owns(mark, resource))
-        };
-        let others = resources.filter(|resource| !has_device(resource));
-        let others =
-            others.map(|resource| client(&format!("{SESSION}{resource}"), &nameless, true));
-        let mut registrations = push::list(router, account.number)
-            .await
-            .map_err(|error| stanza_error(&error))?;
-        registrations.retain(|registration| !has_device(&registration.resource));
-        let clients = known
-            .chain(others)
-            .chain(registrations.iter().map(push_client));
+        let clients = (all.devices.iter())
+            .map(|(id, device, is_connected)| client(id, device, *is_connected))
+            .chain(
+                all.sessions
+                    .iter()
+                    .map(|(id, _)| client(id, &nameless, true)),
+            )
+            .chain(all.push.iter().map(push_client));
         Ok(Some(Element::new("clients", CAM).children(clients)))
     }
 
-    async fn revoke(&self, account: &AccountInfo, id: &str, router: &Arc<Router>) -> IqResult {
-        let (jid, owner) = (&account.jid, account.number);
-        let failed = |error| stanza_error(&error);
-        let sessions = router.cluster().find(jid);
-        let resource = id.strip_prefix(SESSION);
-        if let Some(entry) = sessions
-            .iter()
-            .find(|entry| entry.jid.resource() == resource)
-        {
-            let unregister = |record: &mut PushRecord| {
-                record.remove(|known| Some(known.device.resource.as_str()) == resource)
-            };
-            push::change(router, jid, owner, &unregister)
-                .await
-                .map_err(failed)?;
-            let reason = "this session was closed by another client of the account";
-            router.peers().kick(entry.session, Some(reason)).await;
-        } else if push::revoke(router, jid, owner, id).await.map_err(failed)? {
-            return Ok(None);
-        } else {
-            let revoked = self.access.revoke_device(jid, owner, id).await;
-            let device = revoked
-                .map_err(failed)?
-                .ok_or_else(StanzaError::item_not_found)?;
-            if device.password.is_none() {
-                return Ok(None);
-            }
+    async fn revoke(&self, account: &AccountInfo, id: &str) -> IqResult {
+        let revoked = self.access.revoke_client(&account.jid, account.number, id);
+        match revoked.await.map_err(|error| stanza_error(&error))? {
+            Revocation::LockedOut => return Ok(None),
+            Revocation::NotFound => return Err(StanzaError::item_not_found()),
+            Revocation::KnowsPassword => {}
         }
         Err(StanzaError::service_unavailable()
             .with_text(

@@ -296,7 +296,6 @@ pub fn install(parts: &ModuleDependencies) -> Result<ModuleRegistry, Vec<ModuleC
     add(
         true,
         Arc::new(client_access::ClientAccess {
-            devices: parts.devices.clone(),
             access: parts.access.clone(),
         }),
     );

@@ -32,6 +32,9 @@ impl CommandHandler for Node {
                 NodeCommand::HasApproached { account, peer } => {
                     json!(self.spam.has_approached_here(&account, &peer, &self.router))
                 }
+                NodeCommand::VerifySessions(account) => {
+                    json!(self.router.verify_local_sessions(&account).await)
+                }
                 NodeCommand::ExpectBanEnd(time) => {
                     self.directory.expect_ban_end(time);
                     json!(true)

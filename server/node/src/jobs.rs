@@ -66,6 +66,9 @@ impl Node {
             let work = sync.follow_directories(accounts, live, self.router.clone());
             Task::scheduled_job("directory synchronization").spawn(work);
         }
+        if config.uses_auth_backend(AuthBackend::Oidc) {
+            Task::job("app password expiry").spawn(self.access.clone().close_expired_sessions());
+        }
         Task::job("ban expiry").spawn(self.directory.clone().expire_bans());
         Task::job("node removal").spawn(node().close_sessions_on_removal());
         Task::job("broadcasts").spawn(node().run_broadcasts());

@@ -7,6 +7,7 @@ use meerkat_base::time::Millis;
 use xmpp_core::BareJid;
 
 use crate::StoreFut;
+use crate::openid::OpenIdProvider;
 
 /// A backend that checks credentials outside this server, such as LDAP, HTTP or JWT.
 pub trait Authenticator: Send + Sync {
@@ -31,6 +32,11 @@ pub trait Authenticator: Send + Sync {
     /// Reads all users and groups of a domain. An incomplete result is an error. Returns `None` if
     /// this backend has no list.
     fn list<'a>(&'a self, _domain: &'a str) -> Option<StoreFut<'a, Listing>> {
+        None
+    }
+
+    /// Returns the provider at which users sign in, if this backend has one.
+    fn provider(&self) -> Option<&dyn OpenIdProvider> {
         None
     }
 }

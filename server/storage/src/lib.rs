@@ -34,6 +34,7 @@ pub mod memory;
 pub mod nodes;
 mod observer;
 mod offline_queue;
+pub mod openid;
 pub mod outbox;
 pub mod pubsub;
 pub mod push;

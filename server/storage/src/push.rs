@@ -61,6 +61,9 @@ pub struct Registration {
     /// The push service has rejected every notification since then.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub rejected_since: Option<Millis>,
+    /// The ID of the app password or browser session with which it was enabled, and ends.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub credential: Option<String>,
 }
 
 /// The `tigase:push:*` extensions that a registration has enabled.

@@ -18,7 +18,7 @@ export default [
     },
   },
   {
-    files: ["priv/console/**", "docs/**", "server/transport/src/http/pages/invite.js"],
+    files: ["priv/console/**", "docs/**", "server/transport/src/http/pages/{account,invite,page}.js"],
     languageOptions: { globals: globals.browser },
   },
   // Test scripts run in Node.js, and pass functions to the browser.

@@ -154,6 +154,14 @@ impl Offer {
         self.is_protected
     }
 
+    /// Adds OAUTHBEARER. It comes last, because some clients would send their password as a token.
+    pub(crate) fn with_bearer(mut self, is_offered: bool) -> Offer {
+        if is_offered && !self.mechanisms.contains(&Mechanism::OAuthBearer) {
+            self.mechanisms.push(Mechanism::OAuthBearer);
+        }
+        self
+    }
+
     /// Enables or disables the token mechanisms of FAST (XEP-0484).
     pub fn with_tokens(self, has_tokens: bool) -> Offer {
         Offer { has_tokens, ..self }

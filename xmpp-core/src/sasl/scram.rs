@@ -28,6 +28,8 @@ pub(crate) struct ExpectSecret {
 pub(crate) struct ExpectProof {
     hash: ScramHash,
     secret: ScramSecret,
+    /// The account's further passwords, which have the same salt and iteration count.
+    pub others: Vec<ScramSecret>,
     channel_binding: Vec<u8>,
     nonce: String,
     /// `client-first-message-bare "," server-first-message`.
@@ -91,6 +93,7 @@ impl ExpectSecret {
             ExpectProof {
                 hash: self.hash,
                 secret,
+                others: Vec::new(),
                 channel_binding,
                 nonce,
                 signed,
@@ -101,8 +104,9 @@ impl ExpectSecret {
 }
 
 impl ExpectProof {
-    /// Verifies the client-final-message and returns the server-final-message.
-    pub(crate) fn finish(self, client_final: &[u8]) -> Result<String, AuthError> {
+    /// Verifies the client-final-message and returns the server-final-message, with the position of
+    /// the proved password: 0 for `secret`, and from 1 for `others`.
+    pub(crate) fn finish(self, client_final: &[u8]) -> Result<(String, usize), AuthError> {
         let message = ClientFinal::parse(client_final)?;
         if !bool::from(message.channel_binding.ct_eq(&self.channel_binding)) {
             return Err(AuthError::BindingMismatch);
@@ -124,13 +128,16 @@ impl ExpectProof {
             .map_or(stored_key, |keys| &keys.stored_key);
         let fits_first = is_proof(self.hash, &message.proof, stored_key, &signed);
         let fits_second = is_proof(self.hash, &message.proof, second, &signed);
-        let server_key = match saslprep {
-            _ if fits_first => server_key,
-            Some(keys) if fits_second => &keys.server_key,
-            _ => return Err(AuthError::WrongPassword),
+        let (server_key, position) = match saslprep {
+            _ if fits_first => (server_key, 0),
+            Some(keys) if fits_second => (&keys.server_key, 0),
+            _ => (self.others.iter().zip(1..))
+                .find(|(other, _)| is_proof(self.hash, &message.proof, &other.stored_key, &signed))
+                .map(|(other, position)| (&other.server_key, position))
+                .ok_or(AuthError::WrongPassword)?,
         };
         let server_signature = self.hash.hmac(server_key, signed.as_bytes());
-        Ok(format!("v={}", BASE64.encode(server_signature)))
+        Ok((format!("v={}", BASE64.encode(server_signature)), position))
     }
 }
 

@@ -132,7 +132,9 @@ fn offer(
         plain_without_tls: settings.plain_without_tls,
     };
     let has_sasl2 = host.sasl2.is_some() && core.tls.is_some();
+    let has_provider = settings.hosts.openid_provider(&host.name).is_some();
     let offer = Offer::for_stream(&host.mechanisms, &host.credentials, channel, has_sasl2)
+        .with_bearer(has_provider && (core.tls.is_some() || settings.plain_without_tls))
         .protected(host.downgrade_protection)
         .with_tokens(host.sasl2.as_ref().is_some_and(|sasl2| sasl2.fast));
     core.open(

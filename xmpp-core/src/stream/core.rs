@@ -36,6 +36,8 @@ pub(super) struct Core {
     /// The client has sent a header on this connection.
     pub header_seen: bool,
     pub expects_invited: bool,
+    /// The position of the secret with which the client has logged in.
+    pub proved_secret: usize,
     logins: u32,
     exchanges: u32,
     binds: u32,
@@ -57,6 +59,7 @@ impl Core {
             is_open: false,
             header_seen: false,
             expects_invited: false,
+            proved_secret: 0,
             logins: 0,
             exchanges: 0,
             binds: 0,

@@ -132,6 +132,7 @@ impl Attempt {
     pub(super) fn handle_lookup(
         mut self,
         lookup: Lookup,
+        others: Vec<ScramSecret>,
         core: &mut Core,
         chance: Chance<'_>,
     ) -> Transition {
@@ -155,6 +156,7 @@ impl Attempt {
             &self.auth.offer.for_profile(self.inline.is_some()),
             chance,
         );
+        self.exchange.accept_also(others);
         self.step(step, core)
     }
 
@@ -172,7 +174,7 @@ impl Attempt {
 
     /// Handles the result of `Action::VerifyToken` or `Action::VerifyBearer`.
     pub(super) fn verified(
-        mut self,
+        self,
         result: Result<(BareJid, Vec<u8>), AuthError>,
         core: &mut Core,
     ) -> Transition {
@@ -193,8 +195,14 @@ impl Attempt {
         {
             return self.fail(error, core);
         }
-        self.refusal = Some(error);
-        self.step(Step::Challenge(oauthbearer::INVALID_TOKEN.to_vec()), core)
+        self.refuse_bearer(core)
+    }
+
+    fn refuse_bearer(mut self, core: &mut Core) -> Transition {
+        self.refusal = Some(AuthError::WrongPassword);
+        let provider = core.settings.hosts.openid_provider(&self.auth.host.name);
+        let challenge = oauthbearer::invalid_token(provider);
+        self.step(Step::Challenge(challenge), core)
     }
 
     fn respond(mut self, message: &[u8], core: &mut Core) -> Transition {
@@ -213,6 +221,9 @@ impl Attempt {
             }
         };
         match question {
+            Ok(Action::VerifyBearer { token, .. }) if token.as_str().is_empty() => {
+                self.refuse_bearer(core)
+            }
             Ok(action) => {
                 core.act(action);
                 Ok(State::WaitCheck(self))
@@ -345,6 +356,7 @@ impl Attempt {
 
     fn succeed(self, account: BareJid, data: &[u8], core: &mut Core) -> State {
         let mechanism = self.exchange.mechanism();
+        core.proved_secret = self.exchange.proved_secret;
         core.act(Action::Authenticated {
             account: account.clone(),
             mechanism,

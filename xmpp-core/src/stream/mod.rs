@@ -355,10 +355,23 @@ impl Negotiation {
 
     /// Answers `Action::Secret`.
     pub fn answer_secret(&mut self, lookup: Lookup, chance: Chance<'_>) {
+        self.answer_secrets(lookup, Vec::new(), chance);
+    }
+
+    /// Answers `Action::Secret` for an account with several passwords. A SCRAM client may also
+    /// prove one of `others`, which must have the hash, salt and iteration count of the first.
+    /// `Action::CheckPassword` covers only the first.
+    pub fn answer_secrets(&mut self, lookup: Lookup, others: Vec<ScramSecret>, chance: Chance<'_>) {
         self.advance(|state, core| match state {
-            State::WaitSecret(attempt) => attempt.handle_lookup(lookup, core, chance),
+            State::WaitSecret(attempt) => attempt.handle_lookup(lookup, others, core, chance),
             state => Ok(state),
         });
+    }
+
+    /// Returns which secret a successful SCRAM login has proved: 0 for the first, and from 1 for
+    /// the others of [`Negotiation::answer_secrets`].
+    pub fn proved_secret(&self) -> usize {
+        self.core.proved_secret
     }
 
     /// Answers `Action::CheckPassword` and `Action::VerifyPassword`.
@@ -433,7 +446,7 @@ impl Negotiation {
         });
     }
 
-    /// Answers `Action::Resume` with a failure, such as `item-not-handle_lookup`. `h` is set for a
+    /// Answers `Action::Resume` with a failure, such as `item-not-found`. `h` is set for a
     /// session that timed out on this node. The client may then bind a resource.
     pub fn resume_failed(&mut self, condition: Condition, h: Option<u32>) {
         self.advance(|state, core| match state {

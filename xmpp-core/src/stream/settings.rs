@@ -95,6 +95,8 @@ pub struct Sasl2 {
 pub struct Hosts {
     default: Arc<Host>,
     by_name: HashMap<String, Arc<Host>>,
+    /// The URL of the OpenID provider's metadata, for each domain that has one.
+    providers: HashMap<String, String>,
 }
 
 impl Hosts {
@@ -106,7 +108,21 @@ impl Hosts {
             .map(|host| (host.name.clone(), Arc::new(host)))
             .collect();
         by_name.insert(default.name.clone(), default.clone());
-        Hosts { default, by_name }
+        Hosts {
+            default,
+            by_name,
+            providers: HashMap::new(),
+        }
+    }
+
+    /// Lets a domain accept the tokens of an OpenID provider with OAUTHBEARER, beside its other
+    /// credentials. A client without a valid token gets `discovery_url` (RFC 7628 section 3.2.2).
+    pub fn set_openid_provider(&mut self, domain: &str, discovery_url: String) {
+        self.providers.insert(domain.to_owned(), discovery_url);
+    }
+
+    pub(super) fn openid_provider(&self, domain: &str) -> Option<&str> {
+        self.providers.get(domain).map(String::as_str)
     }
 
     /// Returns the host for streams that name no domain, or an unknown one.

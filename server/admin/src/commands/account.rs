@@ -11,7 +11,9 @@ use xmpp_core::BareJid;
 use super::export::export;
 use super::page::PageArgs;
 use super::text::display_message;
-use super::{account_list, account_lookup, args, as_user, ban, online, portable, recovery};
+use super::{
+    account_list, account_lookup, args, as_user, ban, online, portable, recovery, sign_in,
+};
 use crate::password::{Password, required};
 use crate::rule::Effect::{Change, Read, ReadPrivate};
 use crate::rule::Rule;
@@ -56,8 +58,12 @@ pub enum AccountCommand {
     /// Show an account's ban and its end, also if the account was deleted since
     GetBan(User),
     /// Recover a compromised account: set a new password, and end all its sessions, tokens,
-    /// devices, push registrations, invitations and upload slots
+    /// devices, app passwords, push registrations, invitations and upload slots
     Recover(recovery::Recover),
+    /// Let the OpenID provider's user with this name have an existing account or a reserved name
+    ApproveSignIn(User),
+    /// Take an account from its user at the OpenID provider, and give it to the next with this name
+    ReleaseSignIn(User),
     /// Import accounts from CSV: rows of user,domain,password or jid,password, or SCRAM credentials
     /// from another server
     ImportUsers(ImportUsers),
@@ -93,6 +99,8 @@ pub(super) const RULES: &[Rule] = &[
     Rule::manage("account/unbanUser", Change, &[Account("user")]),
     Rule::manage("account/getBan", Read, &[Account("user")]),
     Rule::manage("account/recover", Change, &[Account("user")]),
+    Rule::manage("account/approveSignIn", Change, &[Account("user")]),
+    Rule::manage("account/releaseSignIn", Change, &[Account("user")]),
     Rule::manage("account/exportData", ReadPrivate, &[Account("user")]).ad_hoc(false),
 ];
 
@@ -370,6 +378,8 @@ impl AccountCommand {
             Self::GetBan(User { user }) => to.single(|admin| ban::show(admin, user)),
             Self::UnbanUser(User { user }) => to.single(|admin| unban(admin, user)),
             Self::Recover(arguments) => to.single(|admin| recovery::recover(admin, arguments)),
+            Self::ApproveSignIn(User { user }) => to.single(|admin| sign_in::approve(admin, user)),
+            Self::ReleaseSignIn(User { user }) => to.single(|admin| sign_in::release(admin, user)),
             Self::ImportUsers(arguments) => to.single(|admin| import(admin, arguments)),
             Self::ExportDomain(arguments) => {
                 to.list(|admin, events| portable::export(admin, arguments, events))

@@ -18,10 +18,11 @@ use crate::{Admin, Code, Dispatcher, ItemSender, Refusal};
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "camelCase")]
 pub enum DeviceCommand {
-    /// List the devices that have logged in to an account with SASL2, and its other push
-    /// registrations
+    /// List the devices that have logged in to an account with SASL2, its other push registrations,
+    /// its app passwords and its browser sessions
     List(User),
-    /// Revoke a device's tokens and push registrations, and close its sessions
+    /// Revoke a device, an app password or a browser session, with its tokens, push registrations
+    /// and sessions
     Revoke {
         /// The account's JID
         #[arg(long, value_name = "JID")]
@@ -38,7 +39,8 @@ pub(super) const RULES: &[Rule] = &[
 ];
 
 /// An entry of `device list`. For a push registration of no known device, `name` is the resource
-/// that enabled it, and the times are empty.
+/// that enabled it, and the times are empty. The ID of an app password starts with `password/`, and
+/// that of a browser session with `browser/`.
 #[derive(Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
@@ -135,6 +137,26 @@ async fn list(
         };
         items.send(entry).await?;
     }
+    for issued in admin
+        .node
+        .access
+        .issued(&account.jid, account.number)
+        .await?
+    {
+        let kind = if issued.is_browser() {
+            "Browser session"
+        } else {
+            "App password"
+        };
+        let entry = DeviceEntry {
+            id: issued.id,
+            name: issued.name,
+            software: kind.to_owned(),
+            first_seen: format_utc(issued.created),
+            ..DeviceEntry::default()
+        };
+        items.send(entry).await?;
+    }
     Ok(())
 }
 
@@ -148,6 +170,15 @@ async fn revoke(admin: &Admin, user: String, id: String) -> Result<RevokedDevice
         });
     }
     let access = &admin.node.access;
+    if access
+        .revoke_issued(&account.jid, account.number, &id)
+        .await?
+    {
+        return Ok(RevokedDevice {
+            password: false,
+            message: format!("{id} was revoked, and its sessions were closed"),
+        });
+    }
     let Some(device) = access
         .revoke_device(&account.jid, account.number, &id)
         .await?
@@ -157,7 +188,9 @@ async fn revoke(admin: &Admin, user: String, id: String) -> Result<RevokedDevice
     };
     let password = device.password.is_some();
     let mut message = format!("The device {id} was logged out");
-    if password {
+    if let Some(issued) = device.password.and_then(|grant| grant.issued) {
+        message += &format!(". It has logged in with {issued}: revoke that to lock it out");
+    } else if password {
         message += ". It has logged in with the password: change the password to lock it out";
     }
     Ok(RevokedDevice { password, message })

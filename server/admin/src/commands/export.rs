@@ -6,6 +6,7 @@ use std::fmt;
 
 use bytes::Bytes;
 use meerkat_modules::pubsub::node::NodeCursor;
+use meerkat_services::access::sign_in;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::outbox::OutboxEvent;
 use meerkat_storage::pubsub::NodeFilter;
@@ -154,6 +155,10 @@ impl Export<'_> {
         self.begin("items").await?;
         for collection in store.collections(owner).await? {
             for (key, value) in store.items(owner, &collection).await? {
+                let value = match collection.as_str() {
+                    sign_in::COLLECTION => sign_in::without_keys(&value)?,
+                    _ => value,
+                };
                 let item = json!({ "collection": collection, "key": key, "value": text(&value) });
                 self.put("items", item).await?;
             }

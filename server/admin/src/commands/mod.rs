@@ -55,6 +55,7 @@ mod roster;
 mod s2s;
 pub mod server;
 pub mod session;
+mod sign_in;
 mod spam;
 pub(crate) mod stanza;
 mod stat;

@@ -67,6 +67,10 @@ struct EndedAccess {
     push_registrations: u64,
     invitations: u64,
     upload_slots: u64,
+    #[serde(default)]
+    app_passwords: u64,
+    #[serde(default)]
+    browser_sessions: u64,
 }
 
 impl fmt::Display for RecoveredAccount {
@@ -89,7 +93,7 @@ impl fmt::Display for RecoveredAccount {
 
 impl fmt::Display for EndedAccess {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let counts = [
+        let mut counts = vec![
             counted(self.sessions, "session"),
             counted(self.devices, "device"),
             counted(self.tokens, "token"),
@@ -97,6 +101,12 @@ impl fmt::Display for EndedAccess {
             counted(self.invitations, "invitation"),
             counted(self.upload_slots, "upload slot"),
         ];
+        let issued = [
+            (self.app_passwords, "app password"),
+            (self.browser_sessions, "browser session"),
+        ];
+        let issued = issued.into_iter().filter(|(count, _)| *count > 0);
+        counts.extend(issued.map(|(count, noun)| counted(count, noun)));
         f.write_str(&counts.join(", "))
     }
 }
@@ -132,7 +142,10 @@ pub(super) async fn recover(
         return Err(AccountError::Missing(jid).into());
     }
     let recovery = admin.node.access.recover(&jid, password).await?;
+    let browser_sessions = recovery.issued.iter().filter(|it| it.is_browser()).count() as u64;
     let ended = EndedAccess {
+        app_passwords: recovery.issued.len() as u64 - browser_sessions,
+        browser_sessions,
         sessions: recovery.ended.sessions.closed,
         devices: recovery.devices,
         tokens: recovery.tokens,
@@ -203,7 +216,13 @@ fn not_ended(admin: &Admin, recovery: &Recovery, is_external: bool) -> Vec<Strin
     let relays = &config.modules.external_services;
     let unreachable = recovery.ended.sessions.unreachable;
     let mut lines = Vec::new();
-    if is_external {
+    if config.uses_single_sign_on(&recovery.account.jid) {
+        lines.push(
+            "The password and the sessions at the OpenID provider. If they are still valid, end them \
+             and recover the account again"
+                .to_owned(),
+        );
+    } else if is_external {
         lines.push(
             "The password or JWT in the authentication backend. If it is still valid, replace it \
              and recover the account again"

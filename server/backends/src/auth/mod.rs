@@ -3,6 +3,7 @@
 mod http;
 mod jwt;
 mod ldap;
+mod oidc;
 
 use std::time::Duration;
 
@@ -50,6 +51,7 @@ pub fn open_authenticators(
             AuthBackend::Http => Box::new(http::HttpAuth::new(&config.auth.http, timeout)?),
             AuthBackend::Ldap => Box::new(ldap::Ldap::new(&config.auth.ldap)?),
             AuthBackend::Jwt => Box::new(jwt::Jwt::new(&config.auth.jwt, timeout)?),
+            AuthBackend::Oidc => Box::new(oidc::Oidc::new(&config.auth.oidc, 2 * timeout)?),
             AuthBackend::Internal | AuthBackend::Anonymous => continue,
         };
         authenticators.push((kind, authenticator));

@@ -135,6 +135,9 @@ impl Check<'_> {
                 self.malformed(&format!("auth.local_accounts[{index}]"), wanted);
             }
         }
+        if uses(AuthBackend::Oidc) {
+            self.single_sign_on(config);
+        }
         self.url("general.http_url", &config.general.http_url, WEB);
         self.url("auth.http.url", &auth.http.url, WEB);
         self.url("auth.jwt.jwks_url", &auth.jwt.jwks_url, WEB);
@@ -168,6 +171,29 @@ impl Check<'_> {
                     ConfigErrorKind::Malformed { wanted },
                 );
             }
+        }
+    }
+
+    fn single_sign_on(&mut self, config: &Config) {
+        let oidc = &config.auth.oidc;
+        let is_set = |text: &Option<String>| text.as_ref().is_some_and(|text| !text.is_empty());
+        for (key, is_present) in [
+            ("auth.oidc.issuer", oidc.issuer.is_some()),
+            ("auth.oidc.client_id", is_set(&oidc.client_id)),
+            ("auth.oidc.claim", is_set(&oidc.claim)),
+            ("modules.devices.account_page", config.has_account_page()),
+        ] {
+            if !is_present {
+                let by = "the \"oidc\" authentication backend";
+                self.report(key.into(), ConfigErrorKind::RequiredBy { by });
+            }
+        }
+        self.url("auth.oidc.issuer", &oidc.issuer, WEB);
+        if (oidc.issuer.as_ref()).is_some_and(|url| url.as_str().contains("/.well-known/")) {
+            self.malformed(
+                "auth.oidc.issuer",
+                "the part of the URL before /.well-known/",
+            );
         }
     }
 

@@ -134,7 +134,7 @@ impl Pass<'_> {
                 self.advisor.note_missing_account(jid.domain());
                 Err(LossReason::NoAccount(jid.clone()).into())
             }
-            AuthBackend::Http | AuthBackend::Ldap | AuthBackend::Jwt => {
+            AuthBackend::Http | AuthBackend::Ldap | AuthBackend::Jwt | AuthBackend::Oidc => {
                 self.report.count(jid, DataKind::Accounts, 1);
                 Ok(self.add_external_account(jid)?)
             }

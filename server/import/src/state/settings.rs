@@ -110,6 +110,7 @@ impl Settings {
             // The old server has already sent notifications for the imported messages.
             woken: pass.target.border(),
             rejected_since: None,
+            credential: None,
         });
         Ok(())
     }

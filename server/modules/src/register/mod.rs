@@ -370,7 +370,12 @@ impl Register {
     /// deletion erases only the data, and the user could log in again.
     fn may_remove(&self, jid: &BareJid) -> bool {
         let config = self.live.load();
-        config.modules.register.enabled || config.account_backend(jid) == AuthBackend::Internal
+        match config.account_backend(jid) {
+            AuthBackend::Internal => true,
+            // An app password must not be able to lock its user out.
+            AuthBackend::Oidc => false,
+            _ => config.modules.register.enabled,
+        }
     }
 
     async fn change_password(&self, iq: &Iq<'_>, username: String, password: String) -> IqResult {

@@ -23,6 +23,7 @@ enum Step {
     Rooms,
     PubsubItems,
     Devices,
+    SignIns,
     Invitations,
     DeletedNames,
     IdempotencyKeys,
@@ -31,11 +32,12 @@ enum Step {
 }
 
 impl Step {
-    const ALL: [Step; 9] = [
+    const ALL: [Step; 10] = [
         Step::Events,
         Step::Rooms,
         Step::PubsubItems,
         Step::Devices,
+        Step::SignIns,
         Step::Invitations,
         Step::DeletedNames,
         Step::IdempotencyKeys,
@@ -50,6 +52,7 @@ impl Step {
             Step::Rooms => "rooms",
             Step::PubsubItems => "pubsub",
             Step::Devices => "devices",
+            Step::SignIns => "sign-ins",
             Step::Invitations => "invitations",
             Step::DeletedNames => "names",
             Step::IdempotencyKeys => "keys",
@@ -151,12 +154,16 @@ impl Node {
             Step::Events => self.discard_old_events(config).await,
             Step::Rooms => self.rooms.sweep(&self.router).await?,
             Step::PubsubItems => self.pubsub.remove_expired(now, &self.router).await?,
-            Step::Devices => {
+            Step::Devices | Step::SignIns => {
+                let next_page = |after| match step {
+                    Step::SignIns => self.access.expire_sign_ins(now, after),
+                    _ => Box::pin(self.devices.remove_expired(now, after)),
+                };
                 let resumed = turn
                     .position(step.name())
                     .and_then(|number| number.parse().ok());
                 let mut after = AccountNumber(resumed.unwrap_or(0));
-                while let Some(last) = self.devices.remove_expired(now, after).await?
+                while let Some(last) = next_page(after).await?
                     && turn.advance(step.name(), &last.0.to_string()).await?
                 {
                     after = last;

@@ -22,6 +22,8 @@ pub struct Credentials {
     pub recoveries: Option<u32>,
     /// The device, if the client has identified one.
     pub device: Option<Box<DeviceLogin>>,
+    /// The ID of the app password or browser session on which the login is based.
+    pub issued: Option<Box<str>>,
 }
 
 /// The hash of a salt, which is smaller than the salt. It can be short, because the server
@@ -77,6 +79,8 @@ pub enum Denial {
     Recovered,
     /// The device was revoked.
     DeviceRevoked,
+    /// The app password or browser session was revoked, or has expired.
+    CredentialEnded,
 }
 
 impl Denial {
@@ -88,7 +92,8 @@ impl Denial {
             Denial::Banned
             | Denial::PasswordChanged
             | Denial::Recovered
-            | Denial::DeviceRevoked => End::Kicked,
+            | Denial::DeviceRevoked
+            | Denial::CredentialEnded => End::Kicked,
         }
     }
 
@@ -101,6 +106,7 @@ impl Denial {
             Denial::PasswordChanged => "the account's password was changed",
             Denial::Recovered => "the account's credentials were reset",
             Denial::DeviceRevoked => "this device's access was revoked",
+            Denial::CredentialEnded => "this app's password was revoked or has expired",
         }
     }
 

@@ -3,15 +3,15 @@
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use cluster::{Entry, SessionId};
+use cluster::{Entry, NodeId, SessionId};
 use meerkat_base::task::Task;
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep, timeout, timeout_at};
 use xmpp_core::BareJid;
 
-use super::Denial;
+use super::{Denial, Stage};
 use crate::Router;
-use crate::peers::{KickResult, PEER_REQUEST_TIMEOUT};
+use crate::peers::{KickResult, NodeCommand, PEER_REQUEST_TIMEOUT};
 
 /// The timeout for bringing the session table up to date. Without a quorum it cannot change.
 const BARRIER_TIMEOUT: Duration = Duration::from_secs(1);
@@ -71,6 +71,33 @@ impl Router {
         }
     }
 
+    /// Has every node verify its sessions of an account, after an event that ends only some of
+    /// them: the session table does not show their credentials. Waits a limited time.
+    pub async fn verify_sessions(self: &Arc<Self>, account: &BareJid) {
+        let deadline = Instant::now() + PEER_REQUEST_TIMEOUT;
+        let others = Vec::from_iter(self.cluster.nodes().iter().copied());
+        let others = others.into_iter().filter(|node| *node != self.node);
+        let tasks = Vec::from_iter(others.chain([self.node]).map(|node| {
+            let work = verify_on(Arc::downgrade(self), node, account.clone());
+            Task::isolated("session kick").spawn(work)
+        }));
+        for task in tasks {
+            let _ = timeout_at(deadline, task).await;
+        }
+    }
+
+    /// This node's part of [`Router::verify_sessions`]. Returns false if the store failed.
+    pub async fn verify_local_sessions(&self, account: &BareJid) -> bool {
+        for session in self.sessions_of(account) {
+            match self.verify_access(&session, Stage::Established).await {
+                Ok(None) => {}
+                Ok(Some(_)) => _ = timeout(RETRY_DELAY, session.control.until_finished()).await,
+                Err(_) => return false,
+            }
+        }
+        true
+    }
+
     /// Ends a local session at once, and any other in a task. The task returns whether the
     /// session's node has confirmed.
     fn close_denied(self: &Arc<Self>, entry: &Entry, denial: Denial) -> JoinHandle<bool> {
@@ -80,6 +107,31 @@ impl Router {
             session.end_with(denial.end(), Some(denial.text()));
         }
         Task::isolated("session kick").spawn(kick(Arc::downgrade(self), entry.clone(), denial))
+    }
+}
+
+/// Repeats the request until the node confirms it or is declared down. It then verifies all its
+/// sessions when it returns.
+async fn verify_on(router: Weak<Router>, node: NodeId, account: BareJid) {
+    let command = NodeCommand::VerifySessions(account.clone());
+    for _ in 0..ATTEMPTS {
+        let Some(router) = router.upgrade() else {
+            return;
+        };
+        let is_done = if node == router.node {
+            router.verify_local_sessions(&account).await
+        } else {
+            let result = router
+                .peers()
+                .command(node, &command, PEER_REQUEST_TIMEOUT)
+                .await;
+            result.as_deref() == Some("true") || !router.cluster.nodes().contains(&node)
+        };
+        if is_done {
+            return;
+        }
+        drop(router);
+        sleep(RETRY_DELAY).await;
     }
 }
 

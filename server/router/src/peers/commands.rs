@@ -40,6 +40,8 @@ pub enum NodeCommand {
         /// The user or room on another server.
         peer: BareJid,
     },
+    /// Close those sessions of an account whose credentials are no longer valid.
+    VerifySessions(BareJid),
     /// Check the timed bans of accounts at this time.
     ExpectBanEnd(Millis),
     /// Describe the node's TURN server.

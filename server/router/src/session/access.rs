@@ -19,6 +19,7 @@ pub(super) struct AccessDetails {
     account: Option<AccountNumber>,
     recoveries: Option<u32>,
     device: Option<Box<DeviceLogin>>,
+    issued: Option<Box<str>>,
     /// The push registrations that this session has enabled, oldest first.
     push_registrations: Vec<u64>,
     /// The reason for a kick.
@@ -35,22 +36,30 @@ impl Session {
             account: details.and_then(|details| details.account),
             recoveries: details.and_then(|details| details.recoveries),
             device: details.and_then(|details| details.device.clone()),
+            issued: details.and_then(|details| details.issued.clone()),
         }
     }
 
     /// Sets the credentials, at a login or after the session itself has changed the password.
     pub fn set_credentials(&self, credentials: Credentials) {
+        let plain = Credentials {
+            salt: credentials.salt,
+            ..Credentials::default()
+        };
+        let has_details = credentials != plain;
         let Credentials {
             account,
             salt,
             recoveries,
             device,
+            issued,
         } = credentials;
         let mut state = self.state.lock();
         state.salt = salt;
-        if state.access.is_some() || account.is_some() || recoveries.is_some() || device.is_some() {
+        if state.access.is_some() || has_details {
             let details = state.access.get_or_insert_default();
             (details.account, details.recoveries, details.device) = (account, recoveries, device);
+            details.issued = issued;
         }
     }
 

@@ -121,6 +121,11 @@ impl Access {
         {
             return Ok(Some(Denial::Recovered));
         }
+        if let Some(id) = credentials.issued.as_deref()
+            && (Box::pin(self.issued(jid, owner)).await?.iter()).all(|valid| valid.id != id)
+        {
+            return Ok(Some(Denial::CredentialEnded));
+        }
         Ok(None)
     }
 }

@@ -79,6 +79,7 @@ impl Access {
     ) -> Result<Ended, StoreError> {
         let jid = &account.jid;
         let push_registrations = self.unregister_push(account, kept).await?;
+        self.end_browsers(account.number).await?;
         let invitations = self
             .invites
             .remove(|_, it| it.inviter.as_ref() == Some(jid) || it.resets_password_of(jid));

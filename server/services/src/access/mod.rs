@@ -5,8 +5,10 @@
 //! and device revocation therefore goes through [`Access`], which ends what derives from them.
 
 mod check;
+mod clients;
 mod holdings;
 mod login_reads;
+pub mod sign_in;
 
 use std::sync::{Arc, Weak};
 
@@ -27,7 +29,9 @@ use crate::accounts::{AccountError, AccountManager};
 use crate::devices::{Device, Devices, push};
 use crate::invites::Invites;
 use crate::uploads::Uploads;
+pub use clients::{AccountClients, Revocation};
 pub use holdings::Ended;
+use sign_in::IssuedCredential;
 
 /// The passwords that a recovery sets while a session that it closes keeps replacing them.
 const RECOVERY_ATTEMPTS: usize = 3;
@@ -53,6 +57,8 @@ pub struct Recovery {
     pub devices: u64,
     /// The number of those devices that had a valid token.
     pub tokens: u64,
+    /// The app passwords and browser sessions that were ended.
+    pub issued: Vec<IssuedCredential>,
     /// False if an unfinished login, or a session on an unreachable node, may survive. That is the
     /// case only during an upgrade, for sessions that a new password does not end.
     pub is_recorded: bool,
@@ -108,9 +114,9 @@ impl Access {
         .await
     }
 
-    /// Bans an account: refuses its logins, closes its sessions, and cancels its upload slots and
-    /// its password reset link. Its push registrations and invitations have no effect while the ban
-    /// lasts.
+    /// Bans an account: refuses its logins, closes its sessions and browser sessions, and cancels
+    /// its upload slots and its password reset link. Its push registrations, app passwords and
+    /// invitations have no effect while the ban lasts.
     pub async fn ban(self: &Arc<Self>, jid: &BareJid, reason: &str) -> Result<(), AccountError> {
         self.ban_until(jid, reason, None).await
     }
@@ -134,6 +140,7 @@ impl Access {
             let Some(account) = access.directory.find(&jid).await? else {
                 return Ok(());
             };
+            access.end_browsers(account.number).await?;
             let links = access.invites.remove(|_, it| it.resets_password_of(&jid));
             links.await.map_err(AccountError::Store)?;
             let cancelled = access.uploads.cancel_slots(account.number).await;
@@ -178,6 +185,7 @@ impl Access {
         let account = self.existing(jid).await?;
         let devices = self.devices.list(jid, account.number).await;
         let devices = devices.map_err(AccountError::Store)?;
+        let issued = self.issued(jid, account.number).await?;
         match password {
             Some(password) => self.set_password(jid, password, None).await?,
             None if self.directory.is_internal(jid) => {
@@ -186,6 +194,7 @@ impl Access {
             None => {}
         }
         let rest = async {
+            self.end_sign_ins(account.number).await?;
             // Without a local password, the tokens end only with their devices.
             self.devices.remove_all(account.number).await?;
             let is_recorded = self.record_recovery(&account).await?;
@@ -201,6 +210,7 @@ impl Access {
             ended,
             devices: devices.len() as u64,
             tokens: with_token.count() as u64,
+            issued,
             is_recorded,
         })
     }

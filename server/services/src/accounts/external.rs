@@ -9,6 +9,7 @@ use std::time::Duration;
 use lru::LruCache;
 use meerkat_config::AuthBackend;
 use meerkat_storage::authenticator::{Authenticator, Listing, VerifiedIdentity};
+use meerkat_storage::openid::OpenIdProvider;
 use meerkat_storage::{StoreError, StoreFut};
 use parking_lot::Mutex;
 use tokio::sync::Semaphore;
@@ -19,6 +20,8 @@ use super::{AccountError, AccountManager, AccountResult};
 
 /// The timeout of one request, including the time spent waiting for a permit.
 pub const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
+/// The same for a sign-in at an OpenID provider, which takes up to four requests.
+const PROVIDER_TIMEOUT: Duration = Duration::from_secs(20);
 /// The maximum number of concurrent requests to one backend.
 const MAX_CONCURRENT_REQUESTS: usize = 64;
 /// The capacity and the entry lifetime of the negative cache, which holds JIDs that the backend did
@@ -81,6 +84,18 @@ impl AccountManager {
     /// Reads the users and groups of a domain. Returns `None` if its backend has no list.
     pub(crate) fn list_directory<'a>(&'a self, domain: &'a str) -> Option<StoreFut<'a, Listing>> {
         self.external(domain)?.authenticator.list(domain)
+    }
+
+    /// Sends a query to a domain's OpenID provider, under the limits of its backend.
+    pub(crate) async fn query_provider<'a, T>(
+        &'a self,
+        domain: &str,
+        query: impl FnOnce(&'a dyn OpenIdProvider) -> StoreFut<'a, T>,
+    ) -> Result<T, AccountError> {
+        let missing = || AccountError::NotServed(domain.to_owned());
+        let external = self.external(domain).ok_or_else(missing)?;
+        let provider = external.authenticator.provider().ok_or_else(missing)?;
+        external.request(query(provider)).await
     }
 
     /// Verifies a secret with the domain's backend, and creates the account's row if it is missing.
@@ -205,6 +220,10 @@ impl ExternalBackend {
     }
 
     async fn request<T>(&self, question: StoreFut<'_, T>) -> Result<T, AccountError> {
+        let limit = match self.kind {
+            AuthBackend::Oidc => PROVIDER_TIMEOUT,
+            _ => REQUEST_TIMEOUT,
+        };
         let sequentially = async {
             let _permit = self.permits.acquire().await;
             question.await
@@ -213,12 +232,10 @@ impl ExternalBackend {
             Err(StoreError::Unavailable(format!(
                 "auth.{}: no answer within {} s",
                 self.kind,
-                REQUEST_TIMEOUT.as_secs()
+                limit.as_secs()
             )))
         };
-        let answer = timeout(REQUEST_TIMEOUT, sequentially)
-            .await
-            .unwrap_or_else(silent);
+        let answer = timeout(limit, sequentially).await.unwrap_or_else(silent);
         let failure = answer.as_ref().err();
         if std::mem::replace(&mut *self.last_error.lock(), failure.cloned()).as_ref() != failure {
             match failure {

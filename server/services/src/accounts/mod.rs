@@ -339,7 +339,7 @@ impl AccountManager {
         self.router.upgrade().ok_or_else(stopped)
     }
 
-    fn check_address(&self, jid: &BareJid) -> AccountResult {
+    pub(crate) fn check_address(&self, jid: &BareJid) -> AccountResult {
         if jid.local().is_none() || !jid.is_strict() {
             return Err(AccountError::InvalidJid(jid.to_string()));
         }
@@ -358,12 +358,17 @@ impl AccountManager {
 
     /// Validates the JID of a new account, and returns the credential policy of its domain.
     async fn check_new(&self, jid: &BareJid) -> Result<KeyPolicy, AccountError> {
+        self.check_unused(jid).await?;
+        self.policy(jid)
+    }
+
+    async fn check_unused(&self, jid: &BareJid) -> AccountResult {
         self.check_address(jid)?;
         // This check only avoids needless hashing. The write detects duplicates authoritatively.
         if self.find(jid).await?.is_some() {
             return Err(AccountError::Exists(jid.clone()));
         }
-        self.policy(jid)
+        Ok(())
     }
 
     fn policy(&self, jid: &BareJid) -> Result<KeyPolicy, AccountError> {
@@ -411,7 +416,7 @@ impl AccountManager {
     }
 
     /// Runs CPU-intensive hashing on the password hashing pool.
-    async fn hash<T: Send + 'static>(
+    pub(crate) async fn hash<T: Send + 'static>(
         &self,
         work: impl FnOnce() -> T + Send + 'static,
     ) -> Result<T, AccountError> {

@@ -13,6 +13,10 @@ use meerkat_storage::{AccountNumber, Store, StoreError};
 use sha2::{Digest, Sha256};
 use xmpp_core::BareJid;
 
+/// The time in a tombstone that never expires. A provider's user keeps the name after the account
+/// is deleted, and the provider can give it to another user at any time.
+const PERMANENT: Millis = Millis::MAX;
+
 /// Returns true if only an operator may assign this name.
 pub(crate) async fn is_withheld(
     router: &Router,
@@ -24,12 +28,13 @@ pub(crate) async fn is_withheld(
         let (local, domain) = name.split_once('@').unwrap_or((name, jid.domain()));
         BareJid::new(Some(local), domain).as_ref() == Ok(jid)
     };
-    if (settings.protect_admins && config.general.admins.contains(jid))
+    let has_provider = config.uses_single_sign_on(jid);
+    if ((settings.protect_admins || has_provider) && config.general.admins.contains(jid))
         || settings.reserved_names.iter().any(is_listed)
     {
         return Ok(true);
     }
-    if settings.keep_deleted_days == 0 {
+    if settings.keep_deleted_days == 0 && !has_provider {
         return Ok(false);
     }
     let Some(owner) = router.store().account(&account()).await? else {
@@ -48,7 +53,9 @@ pub(super) async fn keep_deleted(
     jid: &BareJid,
 ) -> Result<(), StoreError> {
     let store = router.store();
-    if config.modules.register.keep_deleted_days == 0 || store.account(jid).await?.is_none() {
+    let is_permanent = config.uses_single_sign_on(jid);
+    let is_wanted = is_permanent || config.modules.register.keep_deleted_days > 0;
+    if !is_wanted || store.account(jid).await?.is_none() {
         return Ok(());
     }
     if store.schema().await?.version < ACCESS_RECORDS_SCHEMA {
@@ -56,9 +63,13 @@ pub(super) async fn keep_deleted(
         return Ok(());
     }
     let owner = router.reserved_account(&account()).await?;
-    let now = router.now();
+    let time = if is_permanent {
+        PERMANENT
+    } else {
+        router.now()
+    };
     let stored = tombstones(store, owner)
-        .update(&key_of(jid), |deleted| *deleted = Some(now))
+        .update(&key_of(jid), |deleted| *deleted = Some(time))
         .await;
     match stored {
         // A user's data must be erasable, however many others have left before.
@@ -91,7 +102,8 @@ pub async fn remove_expired_tombstones(
 }
 
 fn is_kept(deleted: Millis, config: &Config, now: Millis) -> bool {
-    now.saturating_sub(deleted) < Millis::from(config.modules.register.keep_deleted_days) * DAY
+    let days = Millis::from(config.modules.register.keep_deleted_days);
+    deleted == PERMANENT || now.saturating_sub(deleted) < days * DAY
 }
 
 fn tombstones(store: &dyn Store, owner: AccountNumber) -> Collection<'_> {

@@ -7,6 +7,7 @@ use meerkat_router::Router;
 use meerkat_storage::subscription::SubscriptionType;
 use meerkat_storage::{RosterLimits, StoreError, Write};
 use xmpp_core::BareJid;
+use xmpp_core::sasl::ScramSecret;
 
 use super::{AccountError, AccountManager, AccountResult, names};
 
@@ -17,20 +18,40 @@ impl AccountManager {
     /// Creates an account whose name its user chose, without the rights that were granted to that
     /// name. Bans and blocks stay. A withheld name gets the same error as a taken one.
     pub async fn register(&self, jid: &BareJid, password: &str) -> AccountResult {
-        let router = self.router()?;
-        let config = self.config.load_full();
         let policy = self.check_new(jid).await?;
-        let is_withheld = names::is_withheld(&router, &config, jid).await;
-        if is_withheld.map_err(AccountError::Store)? {
+        self.check_not_withheld(jid).await?;
+        let secrets = self.secrets(policy, password).await?;
+        self.insert_without_rights(jid, secrets).await
+    }
+
+    /// Like [`AccountManager::register`], for a user of an OpenID provider, who has no password.
+    pub(crate) async fn register_external(&self, jid: &BareJid) -> AccountResult {
+        if self.is_deleted_and_banned(jid).await? {
+            return Err(AccountError::Banned(jid.clone()));
+        }
+        self.check_not_withheld(jid).await?;
+        self.insert_without_rights(jid, Vec::new()).await
+    }
+
+    async fn check_not_withheld(&self, jid: &BareJid) -> AccountResult {
+        if names::is_withheld(&*self.router()?, &self.config.load_full(), jid).await? {
             tracing::info!(%jid, "refused to register a reserved name");
             return Err(AccountError::Exists(jid.clone()));
         }
-        let secrets = self.secrets(policy, password).await?;
+        Ok(())
+    }
+
+    async fn insert_without_rights(
+        &self,
+        jid: &BareJid,
+        secrets: Vec<ScramSecret>,
+    ) -> AccountResult {
+        let (router, config) = (self.router()?, self.config.load_full());
         // The rights end after every check and before the account exists, so that no crash leaves
         // an account with them. Each step can take long enough for someone else to get the name.
         if !config.modules.register.inherit_rights {
             for hook in &router.modules().account_removal {
-                self.check_new(jid).await?;
+                self.check_unused(jid).await?;
                 let cleared = hook.on_account_removal(jid, &router).await;
                 cleared.map_err(AccountError::Store)?;
             }

@@ -14,7 +14,7 @@ use arc_swap::ArcSwap;
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use meerkat_base::time::{DAY, Millis};
-use meerkat_config::Config;
+use meerkat_config::{AuthBackend, Config};
 use meerkat_router::Router;
 use meerkat_router::access::DeviceLogin;
 use meerkat_router::session::Session;
@@ -25,6 +25,7 @@ use xmpp_core::sasl::{AuthError, Mechanism, TokenProof};
 use xmpp_core::stream::{Inline, UserAgent};
 use xmpp_core::{BareJid, Element, date, ns};
 
+use crate::access::sign_in::{self, IssuedCredential};
 use crate::accounts::AccountManager;
 use record::Token;
 pub use record::{Device, Grant};
@@ -53,14 +54,18 @@ pub enum Proof {
 impl Proof {
     /// Returns the salt of the local password on which the login is based.
     pub fn salt(&self) -> Option<Vec<u8>> {
-        let grant = match self {
-            Proof::Secret(grant) => grant,
+        hex::decode(self.grant()?.salt.as_ref()?).ok()
+    }
+
+    /// Returns the credential on which the login is based.
+    pub fn grant(&self) -> Option<&Grant> {
+        match self {
+            Proof::Secret(grant) => Some(grant),
             Proof::Token(nonce, device) => {
                 let mut tokens = device.next.iter().chain(&device.current);
-                &tokens.find(|token| token.nonce == *nonce)?.grant
+                Some(&tokens.find(|token| token.nonce == *nonce)?.grant)
             }
-        };
-        hex::decode(grant.salt.as_ref()?).ok()
+        }
     }
 
     /// Returns the state of the device whose token was used.
@@ -146,11 +151,10 @@ impl Devices {
         let (item, (token, answer)) = item
             .zip(next.or(current))
             .ok_or(AuthError::CredentialsExpired)?;
-        if token.expires <= router.now()
-            || !token
-                .grant
-                .is_valid(&item.salts, self.directory.is_internal(account))
-        {
+        let backend = self.config.load().account_backend(account);
+        let issued = self.issued(account, item.owner, backend).await;
+        let issued = issued.map_err(|_| AuthError::Unavailable)?;
+        if token.expires <= router.now() || !token.grant.is_valid(backend, &item.salts, &issued) {
             return Err(AuthError::CredentialsExpired);
         }
         // Without this check, a user who was disabled in the backend could log in for another
@@ -250,7 +254,7 @@ impl Devices {
     pub(crate) async fn record_password(&self, session: &Session, salt: &[u8]) {
         let grant = Grant {
             salt: Some(hex::encode(salt)),
-            until: None,
+            ..Grant::default()
         };
         self.update_own(session, |device| device.password = Some(grant.clone()))
             .await;
@@ -284,7 +288,9 @@ impl Devices {
             .into_iter()
             .flat_map(|secrets| secrets.by_hash);
         let salts: Vec<_> = secrets.map(|secret| secret.salt).collect();
-        let holds = |grant: &Grant| grant.is_valid(&salts, self.directory.is_internal(jid));
+        let backend = self.config.load().account_backend(jid);
+        let issued = self.issued(jid, owner, backend).await?;
+        let holds = |grant: &Grant| grant.is_valid(backend, &salts, &issued);
         let mut all = collection(&router, owner).read_all::<Device>().await?;
         for (_, device) in &mut all {
             device.password.take_if(|grant| !holds(grant));
@@ -400,6 +406,20 @@ impl Devices {
             }
         }
         Ok(())
+    }
+
+    /// Returns the app passwords and browser sessions from which the account's tokens can derive.
+    async fn issued(
+        &self,
+        jid: &BareJid,
+        owner: AccountNumber,
+        backend: AuthBackend,
+    ) -> Result<Vec<IssuedCredential>, StoreError> {
+        if backend != AuthBackend::Oidc {
+            return Ok(Vec::new());
+        }
+        let (router, config) = (self.router()?, self.config.load_full());
+        Box::pin(sign_in::list(&router, &config, jid, owner)).await
     }
 
     fn token(&self, account: &BareJid, mark: &str, mechanism: &str, nonce: &str) -> String {

@@ -2,7 +2,7 @@
 
 use meerkat_base::random::random_id;
 use meerkat_base::time::{DAY, Millis};
-use meerkat_config::Config;
+use meerkat_config::{AuthBackend, Config};
 use meerkat_router::Router;
 use meerkat_router::access::{DeviceLogin, Stage};
 use meerkat_storage::device_mark::mark_in;
@@ -11,6 +11,7 @@ use xmpp_core::BareJid;
 use xmpp_core::stream::Inline;
 
 use super::Proof;
+use crate::access::sign_in::IssuedCredential;
 
 const HOUR: Millis = DAY / 24;
 /// A device that binds more resources knows the password, so a revocation cannot lock it out anyway.
@@ -74,19 +75,32 @@ pub struct Grant {
     pub salt: Option<String>,
     /// The expiry time of a JWT.
     pub until: Option<Millis>,
+    /// The ID of an app password, or of the browser session of the web client's password.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub issued: Option<String>,
 }
 
 impl Grant {
     /// Returns true for a password of an external backend. This server does not learn when such a
     /// password is changed, and may not learn when its account is disabled.
     fn is_external_password(&self) -> bool {
-        self.salt.is_none() && self.until.is_none()
+        *self == Grant::default()
     }
 
-    pub(super) fn is_valid(&self, salts: &[Vec<u8>], is_internal: bool) -> bool {
-        self.salt.as_ref().map_or(!is_internal, |own| {
-            is_internal && salts.iter().any(|salt| hex::encode(salt) == *own)
-        })
+    /// Checks the grant against the account's present backend, password and issued credentials.
+    pub(super) fn is_valid(
+        &self,
+        backend: AuthBackend,
+        salts: &[Vec<u8>],
+        issued: &[IssuedCredential],
+    ) -> bool {
+        match (&self.salt, &self.issued, backend) {
+            (Some(own), _, AuthBackend::Internal) => salts.iter().any(|it| hex::encode(it) == *own),
+            (Some(_), ..) | (.., AuthBackend::Internal) => false,
+            (_, Some(own), _) => issued.iter().any(|it| it.id == *own),
+            (.., AuthBackend::Oidc) => self.until.is_some(),
+            _ => true,
+        }
     }
 }
 

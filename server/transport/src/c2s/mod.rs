@@ -30,6 +30,7 @@ use std::sync::Arc;
 use arc_swap::ArcSwap;
 use meerkat_base::future::Fut;
 use meerkat_base::memory_pressure::MemoryPressure;
+use meerkat_base::time::Millis;
 use meerkat_config::{Config, TlsMode};
 use meerkat_net::socket::{Socket, memory};
 use meerkat_net::tls::{AcceptError, Tls};
@@ -68,7 +69,7 @@ pub struct C2s {
     /// available.
     directory: Arc<AccountManager>,
     /// Checks that the credentials of a login are still valid.
-    access: Arc<Access>,
+    pub(crate) access: Arc<Access>,
     /// The registered devices of accounts, and their login tokens.
     pub devices: Arc<Devices>,
     /// Open invitations, which determine whether registration is offered.
@@ -193,6 +194,10 @@ impl C2s {
     /// Returns how close the process is to its memory budget.
     pub(crate) fn memory_pressure(&self) -> &MemoryPressure {
         self.router.memory_pressure()
+    }
+
+    pub(crate) fn now(&self) -> Millis {
+        self.router.now()
     }
 
     pub(crate) fn metrics(&self) -> &Metrics {

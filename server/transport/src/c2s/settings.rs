@@ -136,8 +136,16 @@ fn stream_settings(
     let default = hosts
         .next()
         .unwrap_or_else(|| stream_host(config, router, "localhost"));
+    let mut hosts = Hosts::new(default, hosts);
+    for host in &config.general.hosts {
+        if config.auth_backend(host.as_str()) == AuthBackend::Oidc
+            && let Some(url) = config.auth.oidc.discovery_url()
+        {
+            hosts.set_openid_provider(host.as_str(), url);
+        }
+    }
     stream::Settings {
-        hosts: Hosts::new(default, hosts),
+        hosts,
         start_tls,
         // Never allow a plaintext password on a listener that offers TLS.
         plain_without_tls: config.auth.plain_without_tls && start_tls == StartTls::Off,
@@ -171,7 +179,7 @@ fn stream_host(config: &Config, router: &Router, name: &str) -> Host {
     let on = &config.modules;
     let is_internal = directory == AuthBackend::Internal;
     let credentials = match directory {
-        AuthBackend::Internal => {
+        AuthBackend::Internal | AuthBackend::Oidc => {
             Credentials::Secrets(vec![ScramHash::Sha256, ScramHash::Sha512, ScramHash::Sha1])
         }
         AuthBackend::Http | AuthBackend::Ldap => Credentials::Verify,

@@ -109,6 +109,7 @@ impl Nodes {
                 options: None,
                 woken: MessageId(0),
                 rejected_since: None,
+                credential: None,
             })
         };
         let enabled = PushRecord::update(self.survivor().store(), account, &enable).await;

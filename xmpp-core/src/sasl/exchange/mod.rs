@@ -69,6 +69,8 @@ impl PasswordCheck {
 pub struct Exchange {
     mechanism: Mechanism,
     state: State,
+    /// The position of the secret that the client has proved.
+    pub(crate) proved_secret: usize,
 }
 
 #[derive(Debug)]
@@ -87,6 +89,7 @@ impl Exchange {
         Exchange {
             mechanism,
             state: State::ExpectFirst,
+            proved_secret: 0,
         }
     }
 
@@ -110,7 +113,10 @@ impl Exchange {
         match std::mem::replace(&mut self.state, State::Finished) {
             State::ExpectFirst => self.first(message, offer).unwrap_or_else(Step::Failed),
             State::ExpectProof(expect_proof) => match expect_proof.finish(message) {
-                Ok(server_final) => Step::Done(server_final.into_bytes()),
+                Ok((server_final, position)) => {
+                    self.proved_secret = position;
+                    Step::Done(server_final.into_bytes())
+                }
                 Err(error) => Step::Failed(error),
             },
             _ => Step::Failed(AuthError::Malformed),
@@ -130,6 +136,13 @@ impl Exchange {
         let hash = self.mechanism.hash().filter(|_| offer.is_protected());
         let protection = hash.map(|hash| offer.downgrade_protection(hash));
         self.answer_with(secret, &BASE64_URL.encode(bytes), protection.as_deref())
+    }
+
+    /// Lets a SCRAM client prove one of these secrets instead of the one passed to `answer`.
+    pub(crate) fn accept_also(&mut self, others: Vec<ScramSecret>) {
+        if let State::ExpectProof(expect_proof) = &mut self.state {
+            expect_proof.others = others;
+        }
     }
 
     /// Takes the password, for a backend that verifies passwords but provides no secrets. Returns

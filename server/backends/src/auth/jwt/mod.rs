@@ -1,53 +1,25 @@
 //! The "jwt" authentication backend (RFC 7519). The key determines the algorithm, regardless of the
 //! token's header (RFC 8725 section 3.1).
 
-mod token;
+pub(super) mod keys;
+pub(super) mod token;
 
 use std::time::{Duration, SystemTime};
 
-use base64::Engine;
-use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use bytes::Bytes;
-use hyper::Request;
 use jsonwebtoken::DecodingKey;
-use jsonwebtoken::jwk::{AlgorithmParameters, Jwk};
 use meerkat_config::{AuthBackend, JwtSettings};
-use meerkat_net::http_client::{HttpClient, HttpError};
+use meerkat_net::http_client::HttpClient;
 use meerkat_storage::authenticator::{Authenticator, VerifiedIdentity};
 use meerkat_storage::{StoreError, StoreFut};
-use serde_json::Value;
-use tokio::sync::Mutex;
-use tokio::time::Instant;
 
 use super::AuthenticatorError;
-use token::{Rejection, Token, identifier};
-
-/// The refresh interval of the key set. `RETRY_INTERVAL` applies instead when no cached key matches
-/// a token.
-const REFRESH_INTERVAL: Duration = Duration::from_secs(600);
-const RETRY_INTERVAL: Duration = Duration::from_secs(5);
+use keys::KeySet;
+use token::{Rejection, Token};
 
 pub struct Jwt {
     settings: JwtSettings,
     client: HttpClient,
-    /// Locked during a fetch, so that concurrent logins share one request.
-    keys: Mutex<Keys>,
-}
-
-#[derive(Default)]
-struct Keys {
-    known: Vec<Jwk>,
-    fetched_at: Option<Instant>,
-    failure: Option<FetchError>,
-}
-
-/// The reason why the key set could not be fetched.
-#[derive(Debug, thiserror::Error)]
-enum FetchError {
-    #[error(transparent)]
-    Http(#[from] HttpError),
-    #[error("the response is not a JSON Web Key Set")]
-    NotKeySet,
+    keys: KeySet,
 }
 
 impl Jwt {
@@ -61,67 +33,18 @@ impl Jwt {
         Ok(Jwt {
             settings: settings.clone(),
             client,
-            keys: Mutex::default(),
+            keys: KeySet::new("auth.jwt.jwks_url"),
         })
-    }
-
-    /// Returns the public keys that match `token`. Cached keys stay in use while the JWKS endpoint
-    /// is unavailable.
-    async fn public_keys(&self, token: &Token<'_>) -> Result<Vec<DecodingKey>, StoreError> {
-        let Some(url) = &self.settings.jwks_url else {
-            return Ok(Vec::new());
-        };
-        let fits = |key: &&Jwk| {
-            (token.key_id.is_none()
-                || key.common.key_id.is_none()
-                || key.common.key_id == token.key_id)
-                && key
-                    .common
-                    .key_algorithm
-                    .is_none_or(|own| own.to_string().parse().ok() == Some(token.algorithm))
-                && !matches!(key.algorithm, AlgorithmParameters::OctetKey(_))
-        };
-        let mut keys = self.keys.lock().await;
-        let pause = if keys.known.iter().any(|key| fits(&key)) {
-            REFRESH_INTERVAL
-        } else {
-            RETRY_INTERVAL
-        };
-        if keys.fetched_at.is_none_or(|asked| asked.elapsed() > pause) {
-            keys.failure = self
-                .fetch(url.as_str())
-                .await
-                .map(|known| keys.known = known)
-                .err();
-            keys.fetched_at = Some(Instant::now());
-        }
-        let found: Vec<_> = keys
-            .known
-            .iter()
-            .filter(fits)
-            .filter_map(|key| DecodingKey::from_jwk(key).ok())
-            .collect();
-        match &keys.failure {
-            Some(why) if found.is_empty() => {
-                Err(StoreError::Unavailable(format!("auth.jwt.jwks_url: {why}")))
-            }
-            _ => Ok(found),
-        }
-    }
-
-    /// Fetches the key set. Keys of unknown types are ignored (RFC 7517 section 5).
-    async fn fetch(&self, url: &str) -> Result<Vec<Jwk>, FetchError> {
-        let body = self.client.send(Request::get(url), Bytes::new()).await?;
-        let set: Value = serde_json::from_slice(&body).unwrap_or_default();
-        let keys = set["keys"].as_array().ok_or(FetchError::NotKeySet)?;
-        Ok(keys.iter().cloned().filter_map(parse_key).collect())
     }
 
     /// Returns the candidate keys: the shared secret for HMAC signatures, and public keys for all
     /// others.
     async fn keys_for(&self, token: &Token<'_>) -> Result<Vec<DecodingKey>, StoreError> {
         if !token.is_symmetric() {
-            return self.public_keys(token).await;
+            return match &self.settings.jwks_url {
+                Some(url) => self.keys.matching(token, &self.client, url.as_str()).await,
+                None => Ok(Vec::new()),
+            };
         }
         Ok(self
             .settings
@@ -130,32 +53,6 @@ impl Jwt {
             .map(|own| DecodingKey::from_secret(own.reveal().as_bytes()))
             .collect())
     }
-}
-
-/// Parses a JWK. Accepts common deviations from RFC 7518: padded or standard base64, a numeric
-/// `kid`, and the leading zero that Java adds to a modulus (section 6.3.1.1).
-fn parse_key(mut key: Value) -> Option<Jwk> {
-    for (name, value) in key.as_object_mut()? {
-        match name.as_str() {
-            "kid" => *value = identifier(value).into(),
-            "n" | "e" | "x" | "y" => {
-                // The members of other key types may be present as null.
-                let Some(text) = value.as_str() else { continue };
-                let text = text
-                    .trim_end_matches('=')
-                    .replace('+', "-")
-                    .replace('/', "_");
-                let bytes = URL_SAFE_NO_PAD.decode(text).ok()?;
-                let number = bytes
-                    .strip_prefix(&[0])
-                    .filter(|_| name == "n")
-                    .unwrap_or(&bytes);
-                *value = URL_SAFE_NO_PAD.encode(number).into();
-            }
-            _ => {}
-        }
-    }
-    serde_json::from_value(key).ok()
 }
 
 impl Authenticator for Jwt {

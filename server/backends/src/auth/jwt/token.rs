@@ -26,7 +26,7 @@ pub struct Token<'a> {
 }
 
 /// The claims of a token with a valid signature.
-pub struct Claims(Value);
+pub struct Claims(pub Value);
 
 /// The reason for rejecting a token, as logged. It contains no part of the token, which may be a
 /// mistyped password.

@@ -219,6 +219,9 @@ impl PushModule {
             options,
             woken: Default::default(),
             rejected_since: None,
+            credential: iq
+                .session
+                .and_then(|it| Some(it.credentials().issued?.into())),
         };
         self.check_service(&new, account.jid.domain(), router)?;
         let is_same = |known: &Registration| known.service == new.service && known.node == new.node;
@@ -229,6 +232,7 @@ impl PushModule {
             is_same(known)
                 && known.options == new.options
                 && known.device.resource == new.device.resource
+                && known.credential == new.credential
                 && known.rejected_since.is_none()
         });
         // Write the filters first, so that a new registration never exists without them.

@@ -2,6 +2,7 @@
 //! outcome.
 
 use meerkat_router::access::{Credentials, Denial, Stage};
+use meerkat_services::access::sign_in::AppPasswords;
 use meerkat_services::accounts::AccountError;
 use meerkat_services::accounts::hashing::HashingQueueFull;
 use meerkat_services::devices::{Grant, Proof};
@@ -31,7 +32,9 @@ pub(super) struct LoginState {
     /// The state of the account at the login, which must still hold when the stream gets a session.
     pub credentials: Credentials,
     /// The proof from a token or an external authentication backend.
-    proof: Option<Proof>,
+    pub proof: Option<Proof>,
+    /// The account's app passwords, until the client has proved one.
+    pub app_passwords: Option<Box<AppPasswords>>,
     /// The password of a successful PLAIN login.
     password: Option<Password>,
     /// All credentials of the account, during a PLAIN login.
@@ -49,7 +52,7 @@ impl LoginState {
         self.proof.take().unwrap_or_else(|| {
             Proof::Secret(Grant {
                 salt: self.secret.as_ref().map(|secret| hex::encode(&secret.salt)),
-                until: None,
+                ..Grant::default()
             })
         })
     }
@@ -57,7 +60,7 @@ impl LoginState {
 
 impl Negotiator {
     /// Returns whether the rate limits on failed logins allow this attempt.
-    async fn may_log_in(&mut self, account: &BareJid) -> bool {
+    pub(super) async fn may_log_in(&mut self, account: &BareJid) -> bool {
         let allowed = self.c2s.admission.may_log_in(self.peer.ip(), account).await;
         self.login.limited = allowed.is_err();
         allowed
@@ -87,8 +90,8 @@ impl Negotiator {
             })?
             .ok_or(AuthError::WrongPassword)?;
         self.login.proof = Some(Proof::Secret(Grant {
-            salt: None,
             until: identified.expires,
+            ..Grant::default()
         }));
         match self
             .c2s
@@ -203,7 +206,7 @@ impl Negotiator {
 
     /// Hashing takes milliseconds, so it runs outside the async runtime's threads. Returns `None`
     /// if the queue is full.
-    async fn hash<T: Send + 'static>(
+    pub(super) async fn hash<T: Send + 'static>(
         &self,
         work: impl FnOnce() -> T + Send + 'static,
     ) -> Option<T> {
@@ -213,6 +216,7 @@ impl Negotiator {
 
     pub(super) async fn authenticated(&mut self, account: &BareJid, mechanism: Mechanism) {
         self.login.mechanism = Some(mechanism);
+        self.accept_app_password(self.negotiation.proved_secret());
         let proof = self.login.proof();
         let salt = proof.salt();
         let credentials = Box::pin(self.c2s.access.credentials(account, salt.as_deref())).await;
@@ -220,6 +224,9 @@ impl Negotiator {
         let device = mark.and_then(|mark| proof.device_login(mark)).map(Box::new);
         self.login.credentials = Credentials {
             device,
+            issued: proof
+                .grant()
+                .and_then(|it| it.issued.as_deref().map(Box::from)),
             ..credentials
         };
         self.login.proof = Some(proof);

@@ -5,6 +5,7 @@
 mod inline;
 pub(super) mod known_clients;
 mod login;
+mod single_sign_on;
 
 use std::io::ErrorKind;
 use std::net::SocketAddr;
@@ -262,13 +263,27 @@ impl Negotiator {
         };
         let reader = self.settings.reader.clone();
         let logins = &reader.logins;
+        if begins_login(&action) {
+            // A client can abandon an exchange without a failure (RFC 6120 section 6.4.2).
+            self.login = LoginState::default();
+        }
         match action {
             Action::Send(bytes) => self.unsent.extend(bytes),
             Action::StartTls { proceed } => return self.start_tls(proceed).await,
             Action::NewStream => self.scanner.reset(),
+            Action::Secret { account, mechanism }
+                if self.settings.config.uses_single_sign_on(&account) =>
+            {
+                let lookup = Box::pin(self.look_up_app_passwords(&account, mechanism));
+                logins.run(lookup).await;
+            }
             Action::Secret { account, mechanism } => {
                 let lookup = logins.run(pin!(self.secret(&account, mechanism))).await;
                 self.negotiation.answer_secret(lookup, &mut random_bytes);
+            }
+            Action::CheckPassword(check) if self.login.app_passwords.is_some() => {
+                let check = Box::pin(self.check_app_password(check.into_password()));
+                logins.run(check).await;
             }
             Action::CheckPassword(check) => logins.run(pin!(self.check_password(check))).await,
             Action::VerifyPassword { account, password }
@@ -286,6 +301,9 @@ impl Negotiator {
             }
             Action::VerifyBearer { host, token } => {
                 let verified = match BareJid::new(None, &host.name) {
+                    Ok(domain) if self.settings.config.uses_single_sign_on(&domain) => {
+                        Box::pin(self.verify_access_token(&domain, &token)).await
+                    }
                     Ok(domain) => Box::pin(self.verify(&domain, &token)).await,
                     Err(_) => Err(AuthError::Unavailable),
                 };
@@ -520,4 +538,15 @@ impl Negotiator {
         };
         Task::isolated("session reader").spawn(Box::new(reader).run());
     }
+}
+
+/// Returns whether this is the first query of a SASL exchange.
+fn begins_login(action: &Action) -> bool {
+    matches!(
+        action,
+        Action::Secret { .. }
+            | Action::VerifyPassword { .. }
+            | Action::VerifyBearer { .. }
+            | Action::VerifyToken { .. }
+    )
 }

@@ -1,5 +1,9 @@
 // Shows the invitation or reset link whose token is in the URL fragment, and uses it like any client (XEP-0445).
 
+import {
+  APPS, DESKTOP_APP, element, find, formatTime, input, isMobile, ownApp, prepareLoginFields, showError, showHeader, text,
+} from "./page.js";
+
 /**
  * @typedef {{uri: string, domain: string, site: string, inviter: string | null, username: string | null,
  *   registers: boolean, resetsPassword: boolean, minPasswordLength: number, expires: string, websocket: string | null,
@@ -9,49 +13,11 @@
 
 const TIMEOUT_MS = 30_000;
 const QUIET_ZONE = 4;
-// An iPad reports itself as a Mac.
-const isMac = /Macintosh/.test(navigator.userAgent) && navigator.maxTouchPoints < 2;
-const isMobile = /Android|iPhone|iPad|Macintosh/.test(navigator.userAgent) && !isMac;
-/** A download without a name is the app's own site. */
-const DESKTOP_APP = { name: "Gajim", systems: "Windows, Linux", agent: /Windows/, site: "https://gajim.org", downloads: {
-  "": "https://gajim.org/download/" } };
-const APPS = [
-  { name: "Conversations", systems: "Android", agent: /Android/, site: "https://conversations.im", downloads: {
-    "Google Play": "https://play.google.com/store/apps/details?id=eu.siacs.conversations",
-    "F-Droid": "https://f-droid.org/packages/eu.siacs.conversations/" } },
-  { name: "Monal", systems: "iPhone, iPad, Mac", agent: /iPhone|iPad|Macintosh/, site: "https://monal-im.org", downloads: {
-    "App Store": `https://apps.apple.com/app/${isMac ? "id1637078500" : "id317711500"}` } },
-  DESKTOP_APP,
-];
-const ownApp = APPS.find(({ agent }) => agent.test(navigator.userAgent)) ?? DESKTOP_APP;
-
-/** @type {Record<string, string>} */
-const texts = JSON.parse(document.documentElement.dataset.texts ?? "{}");
 // A chat app may take the end of a sentence for a part of the link.
 const token = location.hash.slice(1).replace(/[.,;:!?)]+$/, "");
 
-/** @type {(selector: string) => HTMLElement} */
-const find = (selector) => /** @type {HTMLElement} */ (document.querySelector(selector));
-/** @type {(name: string) => HTMLInputElement} */
-const input = (name) => /** @type {HTMLInputElement} */ (find(`#${name}`));
-/** @type {(key: string, value?: string | number) => string} No text has more than one placeholder. */
-const text = (key, value) => (texts[key] ?? key).replace(/\{\w+\}/, () => String(value));
-/** @type {(tag: string, properties: object, ...children: (Node | string)[]) => HTMLElement} */
-const element = (tag, properties, ...children) => {
-  const created = Object.assign(document.createElement(tag), properties);
-  created.append(...children);
-  return created;
-};
 /** @type {(text: string) => string} */
 const escape = (raw) => raw.replace(/[<>&']/g, (character) => `&#${character.charCodeAt(0)};`);
-
-/** @type {(heading: string, key: string, address?: string) => void} */
-function showHeader(heading, key, address = "") {
-  const [before = "", after] = (texts[key] ?? key).split("{address}");
-  find("h1").textContent = heading;
-  find("h1").removeAttribute("aria-busy");
-  find("#status").replaceChildren(before, ...(after === undefined ? [] : [element("strong", {}, address), after]));
-}
 
 /** @param {Invitation} invitation */
 function show(invitation) {
@@ -60,8 +26,7 @@ function show(invitation) {
   else if (inviter) showHeader(text("title"), invitation.registers ? "invitedBy" : "contactRequest", inviter);
   else showHeader(text("invitedTo", site), "invitedIntro");
   document.title = find("#site").textContent = site;
-  const format = new Intl.DateTimeFormat(document.documentElement.lang, { dateStyle: "long", timeStyle: "short" });
-  find("#expiry").textContent = text("expires", format.format(new Date(invitation.expires)));
+  find("#expiry").textContent = text("expires", formatTime(invitation.expires));
 
   // On a phone, the app creates the account and is then logged in.
   const isAppFirst = !invitation.websocket || (isMobile && !resetsPassword);
@@ -110,12 +75,7 @@ function showForm(invitation, isAlternative) {
   Object.assign(input("username"), { value: username ?? "", readOnly: Boolean(username) });
   find(".field").classList.toggle("fixed", Boolean(username));
   if (minLength > 1) Object.assign(input("password"), { minLength, placeholder: text("passwordHint", minLength) });
-  find("#reveal").onclick = () => {
-    const reveals = input("password").type === "password";
-    input("password").type = reveals ? "text" : "password";
-    find("#reveal").textContent = text(reveals ? "hide" : "show");
-  };
-  for (const name of ["username", "password"]) input(name).oninput = () => showError(name, "");
+  prepareLoginFields();
   find("form").onsubmit = async (event) => {
     event.preventDefault();
     input("submit").disabled = true;
@@ -123,15 +83,6 @@ function showForm(invitation, isAlternative) {
     input("submit").disabled = false;
   };
   find("#account").hidden = false;
-}
-
-/** @type {(field: string, message: string) => void} An empty message clears the error. */
-function showError(field, message) {
-  find(`#${field}-error`).textContent = message;
-  if (field === "form") return;
-  input(field).setAttribute("aria-invalid", String(Boolean(message)));
-  input(field).parentElement?.classList.toggle("invalid", Boolean(message));
-  if (message) input(field).focus();
 }
 
 /** @param {Invitation} invitation */
@@ -200,5 +151,3 @@ const answer = await fetch("details", { method: "POST", body: token }).catch(() 
 if (answer?.ok) show(await answer.json());
 else if (answer && answer.status < 500) showHeader(text("invalidTitle"), "invalid");
 else showHeader(text("unreachableTitle"), "unreachable");
-
-export {};

@@ -1,24 +1,27 @@
-//! Web pages: Converse.js, configured for this server, and the landing page for invitations
-//! (XEP-0379 section 3.3).
+//! Web pages: Converse.js, configured for this server, the account page, and the landing page for
+//! invitations (XEP-0379 section 3.3).
 
+mod account;
 mod invitation;
+mod logo;
 mod translations;
 
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use axum::Router;
 use axum::body::Body;
 use axum::extract::{Path, State};
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
-use axum::routing::get;
-use axum::{Extension, Router};
-use meerkat_config::{Config, HostedService};
+use axum::routing::{MethodRouter, get};
+use meerkat_config::{AuthBackend, Config, HostedService};
 use serde_json::json;
 
-use super::caller::Caller;
 use super::response::{plain_text, set, text};
 use super::{Site, bosh, websocket};
+use account::Visit;
+use translations::Translation;
 
 /// The Content Security Policy: only this server's scripts run, and no other page may frame these.
 const POLICY: &str = "default-src 'self'; script-src 'self' 'wasm-unsafe-eval'; style-src 'self' 'unsafe-inline'; \
@@ -30,7 +33,6 @@ const JSON: &str = "application/json";
 
 pub fn router(config: &Config) -> Router<Arc<Site>> {
     let mut router = Router::new();
-    let fixed = |kind, text: &'static str| get(move || async move { page(kind, text) });
     if config.modules.web_client.enabled {
         router = router
             .route("/", get(index))
@@ -48,7 +50,54 @@ pub fn router(config: &Config) -> Router<Arc<Site>> {
     if config.modules.invites.enabled {
         router = router.merge(invitation::router());
     }
+    if config.has_account_page() {
+        router = router.merge(account::router());
+    }
     router
+}
+
+/// Serves the files that the pages have in common below a page's own path, so that a reverse proxy
+/// can expose one page alone.
+fn shared_files(path: &str) -> Router<Arc<Site>> {
+    Router::new()
+        .route(
+            &format!("{path}/page.js"),
+            fixed(SCRIPT, include_str!("page.js")),
+        )
+        .route(
+            &format!("{path}/page.css"),
+            fixed("text/css", include_str!("page.css")),
+        )
+        .route(&format!("{path}/logo"), get(logo::logo))
+}
+
+fn fixed(media_type: &'static str, text: &'static str) -> MethodRouter<Arc<Site>> {
+    get(move || async move { page(media_type, text) })
+}
+
+/// Renders a page of a domain in the user's language.
+fn translated(
+    template: &str,
+    values: &[(&str, &str)],
+    domain: &str,
+    headers: &HeaderMap,
+    config: &Config,
+) -> Response {
+    let accepted = text(headers, header::ACCEPT_LANGUAGE).unwrap_or_default();
+    let translation = Translation::negotiate(accepted);
+    let name = config.modules.invites.site_name.as_deref();
+    let common = [
+        ("language", translation.language),
+        ("site", name.unwrap_or(domain)),
+        ("texts", &json!(translation.texts).to_string()),
+    ];
+    let mut answer = page(
+        HTML,
+        translation.render(template, &[&common, values].concat()),
+    );
+    set(&mut answer, header::CONTENT_LANGUAGE, translation.language);
+    set(&mut answer, header::VARY, "Accept-Language");
+    answer
 }
 
 /// Returns the directory of the web client. It is looked up on each call, because it may be
@@ -84,19 +133,15 @@ async fn index(State(site): State<Arc<Site>>) -> Response {
     }
 }
 
-async fn settings(
-    State(site): State<Arc<Site>>,
-    Extension(caller): Extension<Arc<Caller>>,
-    headers: HeaderMap,
-) -> Response {
-    let config = site.config.load();
+async fn settings(visit: Visit) -> Response {
+    let (site, config, domain) = (&visit.site, &visit.config, visit.domain.as_str());
     let on = &config.modules;
-    let domain = super::domain_of(caller.host(&headers), &config);
     let settings = json!({
         "domain": domain,
         "websocket": on.websocket.enabled.then_some(websocket::PATH),
         "bosh": on.bosh.enabled.then_some(bosh::PATH),
         "guests": config.allows_anonymous(domain),
+        "singleSignOn": config.auth_backend(domain) == AuthBackend::Oidc,
         "registration": on.register.enabled && on.register.open,
         "rooms": config.service_domain(HostedService::Muc, domain),
         "push": on.push.enabled,

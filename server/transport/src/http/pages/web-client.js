@@ -1,11 +1,36 @@
 // Starts Converse.js for the server that served this page. `?bosh` selects BOSH instead of WebSocket.
 import converse from "./web-client/converse.min.js";
 
-const server = await (await fetch("web-client.json")).json();
+const server = await (await fetch(`web-client.json${location.search}`)).json();
 const here = (path) => new URL(`.${path}`, location).href;
 const hasWebsocket = server.websocket && !(server.bosh && new URLSearchParams(location.search).has("bosh"));
 // Images on other hosts load only on a click, because loading them reveals the reader to those hosts.
 const ownHosts = [location.hostname, new URL(server.uploads).hostname];
+
+const ofDomain = new URLSearchParams({ domain: server.domain });
+
+// Returns the settings with which Converse.js gets its password from the account page, once the user has signed in there.
+async function signIn() {
+  const answer = await fetch("account/details");
+  const account = await answer.json();
+  if (answer.status === 401) {
+    location.replace(`account/login?next=chat&${ofDomain}`);
+    await new Promise(() => {});
+  }
+  // A local account has a password of its own.
+  if (account.passwords === null) return {};
+  return { jid: account.jid, credentials_url: here("/account/credentials"), auto_login: true, reuse_scram_keys: false };
+}
+
+// Converse.js would request a password forever after the browser session has ended.
+function followSignOut(api) {
+  const leave = () => location.assign(`account/?stay&${ofDomain}`);
+  api.listen.on("logout", () => fetch("account/logout", { method: "POST" }).finally(leave));
+  api.listen.on("beforeFetchLoginCredentials", (_, request) => {
+    request.addEventListener("load", () => request.status === 401 && leave());
+    return request;
+  });
+}
 
 // Enables push notifications for the time when this page is closed (docs/features/push.md).
 async function enablePush({ api }) {
@@ -40,6 +65,7 @@ converse.plugins.add("meerkat", {
     const { api } = this._converse;
     // The default footer loads images from the Converse.js website, which would see every visitor.
     api.elements.define("converse-footer", class extends HTMLElement {});
+    if (server.singleSignOn) followSignOut(api);
     if (!server.push || server.guests || !("PushManager" in window)) return;
     const enable = () => {
       if (Notification.permission === "granted" && api.connection.connected()) enablePush({ api }).catch(console.warn);
@@ -70,4 +96,5 @@ converse.initialize({
   embed_3rd_party_media_players: false,
   whitelisted_plugins: ["meerkat"],
   ...(server.guests && { authentication: "anonymous", jid: server.domain, auto_login: true }),
+  ...(server.singleSignOn && (await signIn())),
 });

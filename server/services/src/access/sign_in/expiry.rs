@@ -1,0 +1,115 @@
+//! Ends issued credentials when their time is over. This server does not learn that the provider
+//! has disabled a user, so only this ends that user's access.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use meerkat_base::future::Fut;
+use meerkat_base::percent;
+use meerkat_base::random::random_id;
+use meerkat_base::task::job;
+use meerkat_base::time::{DAY, Millis};
+use meerkat_router::access::Stage;
+use meerkat_storage::{AccountNumber, StoreError};
+use xmpp_core::{BareJid, Element, Jid, Stanza, Type, date, ns};
+
+use super::record::SignIns;
+use super::{COLLECTION, read, update};
+use crate::access::Access;
+
+const WARNING_TIME: Millis = 7 * DAY;
+/// The interval of the check of sessions if `auth.recheck_seconds` is "none".
+const RECHECK_SECONDS: u64 = 3_600;
+const PAGE: usize = 256;
+
+impl Access {
+    /// Closes this node's sessions whose passwords have expired, until the server stops.
+    pub async fn close_expired_sessions(self: Arc<Self>) {
+        let seconds = self.config.load().auth.recheck_seconds.at_most();
+        loop {
+            tokio::time::sleep(Duration::from_secs(seconds.unwrap_or(RECHECK_SECONDS))).await;
+            let Ok(router) = self.router() else { return };
+            for session in router.sessions().all() {
+                if session.credentials().issued.is_some()
+                    && let Err(error) = router.verify_access(&session, Stage::Established).await
+                {
+                    job::record_error(&error);
+                }
+            }
+        }
+    }
+
+    /// Removes the expired credentials of the next page of accounts, and notifies the users whose
+    /// passwords expire soon. Returns its last account; `None` at the end.
+    pub fn expire_sign_ins(
+        &self,
+        now: Millis,
+        after: AccountNumber,
+    ) -> Fut<'_, Result<Option<AccountNumber>, StoreError>> {
+        Box::pin(async move {
+            let router = self.router()?;
+            let page = router.store().owners(COLLECTION, after, PAGE).await?;
+            for (owner, jid) in &page {
+                self.end_if_expired(jid, *owner, now).await?;
+                let trim = |all: &mut SignIns| {
+                    all.trim_browsers(usize::MAX, now);
+                    all.forget_nonces(now);
+                    all.clone()
+                };
+                let seen = update(&router, *owner, trim).await?;
+                if self.warn_if_due(jid, &seen, now).await {
+                    let mark = |all: &mut SignIns| all.warned |= all.signed_in == seen.signed_in;
+                    update(&router, *owner, mark).await?;
+                }
+            }
+            Ok(page.last().map(|(last, _)| *last))
+        })
+    }
+
+    /// Ends what the last sign-in has granted, if that was too long ago.
+    pub(super) async fn end_if_expired(
+        &self,
+        jid: &BareJid,
+        owner: AccountNumber,
+        now: Millis,
+    ) -> Result<(), StoreError> {
+        let (router, config) = (self.router()?, self.config.load_full());
+        let has_expired = |all: &SignIns| all.expiry(&config).is_some_and(|time| time <= now);
+        if !has_expired(&read(&router, owner).await?) {
+            return Ok(());
+        }
+        self.unregister_issued(jid, owner, &|_| true).await?;
+        let end = |all: &mut SignIns| {
+            if has_expired(all) {
+                all.passwords.clear();
+                all.signed_in = None;
+            }
+        };
+        update(&router, owner, end).await?;
+        router.verify_sessions(jid).await;
+        self.unregister_issued(jid, owner, &|_| true).await
+    }
+
+    /// Returns true if a warning was due, and has been saved for the user.
+    async fn warn_if_due(&self, jid: &BareJid, all: &SignIns, now: Millis) -> bool {
+        let (config, domain) = (self.config.load_full(), jid.domain());
+        let is_needed =
+            !all.warned && all.app_passwords().next().is_some() && config.uses_single_sign_on(jid);
+        let due = (all.expiry(&config)).filter(|expiry| is_needed && *expiry <= now + WARNING_TIME);
+        let (Some(expiry), Ok(router), Ok(from)) = (due, self.router(), Jid::parse(domain)) else {
+            return false;
+        };
+        let text = format!(
+            "Your app passwords expire on {:.10}. To keep your apps connected, sign in again: {}/account/login?domain={}",
+            date::format_utc(expiry),
+            self.uploads.http_url(domain).unwrap_or_default(),
+            percent::encode(domain),
+        );
+        let message = Stanza::message(Type::Chat)
+            .with_id(&random_id())
+            .with_from(from)
+            .with_to(jid.jid())
+            .with_child(&Element::new("body", ns::CLIENT).text(&text));
+        Box::pin(router.send_as_operator(message)).await.is_ok()
+    }
+}

@@ -1,0 +1,62 @@
+//! The interface to an OpenID provider. An error means an outage. A refusal is `None`, and the
+//! implementation logs its reason.
+
+use meerkat_base::time::Millis;
+use serde::{Deserialize, Serialize};
+use xmpp_core::BareJid;
+
+use crate::StoreFut;
+
+/// The client's side of the authorization code flow (OpenID Connect Core section 3.1).
+pub trait OpenIdProvider: Send + Sync {
+    /// Returns the URL of the provider's page at which the user signs in.
+    fn authorization_url<'a>(&'a self, flow: &'a Flow) -> StoreFut<'a, String>;
+
+    /// Exchanges an authorization code, and verifies the ID token.
+    fn redeem<'a>(&'a self, flow: &'a Flow, code: &'a str) -> StoreFut<'a, Option<ProviderUser>>;
+
+    /// Verifies an access token that is a JWT.
+    fn verify_access_token<'a>(
+        &'a self,
+        token: &'a str,
+        domain: &'a str,
+    ) -> StoreFut<'a, Option<ProviderUser>>;
+
+    /// Reads the provider's metadata and keys.
+    fn probe(&self) -> StoreFut<'_, ()>;
+}
+
+/// The parameters of one sign-in.
+pub struct Flow {
+    /// The served domain to which the user signs in.
+    pub domain: String,
+    /// The URL to which the provider sends the browser back.
+    pub redirect_uri: String,
+    /// The value that ties the provider's response to the browser.
+    pub state: String,
+    /// The value that ties the ID token to the browser.
+    pub nonce: String,
+    /// The PKCE code verifier (RFC 7636).
+    pub verifier: String,
+}
+
+/// The user that a valid token describes.
+pub struct ProviderUser {
+    /// The account that the configured claim names.
+    pub account: BareJid,
+    /// The user's identity.
+    pub subject: Subject,
+    /// The time at which the token was issued, if it has one.
+    pub issued: Option<Millis>,
+    /// The time at which it expires.
+    pub expires: Option<Millis>,
+}
+
+/// The only claims that identify a user permanently (OpenID Connect Core section 5.7).
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Subject {
+    /// The provider.
+    pub iss: String,
+    /// The user's ID at that provider.
+    pub sub: String,
+}

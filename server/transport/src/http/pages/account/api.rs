@@ -1,0 +1,151 @@
+//! The JSON requests of the account page and of the web client.
+
+use axum::body::Bytes;
+use axum::response::Response;
+use meerkat_base::task::Task;
+use meerkat_services::access::Revocation;
+use meerkat_services::access::sign_in::{BROWSER_LIFETIME, BrowserSession, SignInError};
+use meerkat_storage::StoreError;
+use serde_json::{Value, json};
+use xmpp_core::BareJid;
+
+use super::error::PageError;
+use super::visit::{SESSION_COOKIE, Visit};
+use crate::http::pages::{JSON, page, web_client_dir};
+
+type Answer = Result<Response, PageError>;
+
+/// Signs in with `user`, which is a JID or its localpart, and `password`.
+pub async fn sign_in(visit: Visit, body: Bytes) -> Answer {
+    let (user, password) = (field(&body, "user")?, field(&body, "password")?);
+    let user = user.trim();
+    let (local, domain) = user.split_once('@').unwrap_or((user, &visit.domain));
+    let jid = BareJid::new(Some(local), domain).map_err(|_| SignInError::Wrong)?;
+    if !visit.may_carry_password() {
+        return Err(PageError::Unencrypted);
+    }
+    if visit.config.uses_single_sign_on(&jid) {
+        return Err(PageError::NeedsProvider);
+    }
+    let (access, browser) = (visit.access(), visit.browser_name());
+    let check = async {
+        Ok(access
+            .sign_in_with_password(&jid, &password, &browser)
+            .await?)
+    };
+    let cookie = visit.limit_failures(&jid, check).await.inspect_err(
+        |reason| tracing::info!(peer = %visit.peer.address, %jid, %reason, "a sign-in failed"),
+    )?;
+    let mut response = reply(&json!({}));
+    visit.set_cookie(&mut response, SESSION_COOKIE, &cookie, BROWSER_LIFETIME);
+    Ok(response)
+}
+
+pub async fn sign_out(visit: Visit) -> Answer {
+    match visit.session().await {
+        Ok(session) => _ = revoke_any(&visit, session.id.clone(), session).await?,
+        Err(SignInError::SignedOut) => {}
+        Err(error) => return Err(error.into()),
+    }
+    let mut response = reply(&json!({}));
+    visit.set_cookie(&mut response, SESSION_COOKIE, "", 0);
+    Ok(response)
+}
+
+/// Returns the account with everything that has access to it. Times are in Unix milliseconds.
+pub async fn details(visit: Visit) -> Answer {
+    visit.check_same_origin()?;
+    let BrowserSession { jid, owner, id } = visit.session().await?;
+    let issued = visit.access().issued(&jid, owner).await?;
+    let clients = visit.access().clients(&jid, owner).await?;
+    let [passwords, browsers] = [false, true].map(|is_browser| {
+        let all = issued.iter().filter(|it| it.is_browser() == is_browser);
+        Vec::from_iter(all.map(|it| {
+            json!({
+                "id": it.id,
+                "name": it.name,
+                "created": it.created,
+                "expires": it.expires,
+                "current": it.id == id,
+            })
+        }))
+    });
+    let devices = clients.devices.iter().map(|(id, device, is_connected)| {
+        json!({
+            "id": id,
+            "name": device.name,
+            "software": device.software,
+            "connected": is_connected,
+            "lastSeen": device.last_seen,
+            "hasAccess": device.has_token() || device.password.is_some(),
+            "credential": device.password.as_ref().and_then(|grant| grant.issued.as_ref()),
+        })
+    });
+    let sessions = (clients.sessions.iter())
+        .map(|(id, resource)| json!({ "id": id, "name": resource, "connected": true }));
+    // Revoking a session includes its push registrations.
+    let push = (clients.push.iter())
+        .filter(|it| clients.sessions.iter().all(|(_, own)| *own != it.resource))
+        .map(|it| json!({ "id": it.id, "name": it.resource, "push": it.service.as_str() }));
+    Ok(reply(&json!({
+        "jid": jid,
+        "passwords": visit.config.uses_single_sign_on(&jid).then_some(passwords),
+        "browsers": browsers,
+        "devices": Vec::from_iter(devices.chain(sessions).chain(push)),
+        "webClient": web_client_dir(&visit.config).is_some(),
+    })))
+}
+
+/// Creates an app password with the `name`.
+pub async fn create_password(visit: Visit, body: Bytes) -> Answer {
+    let (session, name) = (visit.session().await?, field(&body, "name")?);
+    let (id, password) = visit.access().create_app_password(&session, &name).await?;
+    Ok(reply(
+        &json!({ "id": id, "jid": session.jid, "password": password }),
+    ))
+}
+
+/// Revokes the device, the app password or the browser session with the `id`.
+pub async fn revoke(visit: Visit, body: Bytes) -> Answer {
+    let session = visit.session().await?;
+    match revoke_any(&visit, field(&body, "id")?, session).await? {
+        Revocation::NotFound => Err(PageError::NotFound),
+        outcome => Ok(reply(
+            &json!({ "knowsPassword": outcome == Revocation::KnowsPassword }),
+        )),
+    }
+}
+
+/// Answers Converse's `credentials_url`, which it requests with GET.
+pub async fn web_credentials(visit: Visit) -> Answer {
+    visit.check_same_origin()?;
+    let session = visit.session().await?;
+    let password = visit.access().create_web_password(&session).await?;
+    Ok(reply(&json!({ "jid": session.jid, "password": password })))
+}
+
+/// Runs in its own task, so that a browser that disconnects does not leave it half done.
+async fn revoke_any(
+    visit: &Visit,
+    id: String,
+    BrowserSession { jid, owner, .. }: BrowserSession,
+) -> Result<Revocation, StoreError> {
+    let access = visit.access().clone();
+    let revocation = Task::isolated("access change").spawn(async move {
+        if access.revoke_issued(&jid, owner, &id).await? {
+            return Ok(Revocation::LockedOut);
+        }
+        access.revoke_client(&jid, owner, &id).await
+    });
+    (revocation.await).unwrap_or_else(|_| Err(StoreError::server_stopped()))
+}
+
+fn field(body: &[u8], name: &str) -> Result<String, PageError> {
+    let fields: Value = serde_json::from_slice(body).unwrap_or_default();
+    let value = fields[name].as_str().ok_or(PageError::Malformed)?;
+    Ok(value.to_owned())
+}
+
+fn reply(value: &Value) -> Response {
+    page(JSON, value.to_string())
+}

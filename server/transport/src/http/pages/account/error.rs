@@ -1,0 +1,94 @@
+//! The refusals of the account page.
+
+use axum::http::StatusCode;
+use axum::response::{IntoResponse, Response};
+use meerkat_services::access::sign_in::SignInError;
+use meerkat_storage::StoreError;
+use serde_json::json;
+
+use crate::http::pages::{JSON, page};
+
+/// The reason why a request is refused. The message is for the log.
+#[derive(Debug, thiserror::Error)]
+pub enum PageError {
+    #[error("the request comes from another site; behind a reverse proxy, set general.http_url")]
+    OtherOrigin,
+    #[error("the target of the redirect is not a page of this server")]
+    OtherTarget,
+    #[error("a password is accepted only over HTTPS")]
+    Unencrypted,
+    #[error("the request is not the expected JSON")]
+    Malformed,
+    #[error("the state is expired, used, or from another browser")]
+    State,
+    #[error("the response names another issuer (iss) than auth.oidc.issuer")]
+    Issuer,
+    #[error("the provider returned the error {0:?}")]
+    Provider(String),
+    #[error("the account signs in at the provider")]
+    NeedsProvider,
+    #[error("too many failed logins")]
+    TooManyAttempts,
+    #[error("the account has no such device or password")]
+    NotFound,
+    #[error(transparent)]
+    SignIn(#[from] SignInError),
+}
+
+impl From<StoreError> for PageError {
+    fn from(error: StoreError) -> PageError {
+        PageError::SignIn(error.into())
+    }
+}
+
+impl PageError {
+    /// Returns the HTTP status, and the key of the text that the user sees.
+    pub fn describe(&self) -> (StatusCode, &'static str) {
+        use PageError::SignIn;
+        match self {
+            PageError::OtherOrigin => (StatusCode::FORBIDDEN, "refused"),
+            PageError::OtherTarget | PageError::Malformed => (StatusCode::BAD_REQUEST, "refused"),
+            PageError::Unencrypted => (StatusCode::FORBIDDEN, "needsHttps"),
+            PageError::State | SignIn(SignInError::Replayed) => {
+                (StatusCode::BAD_REQUEST, "signInExpired")
+            }
+            PageError::Issuer
+            | PageError::Provider(_)
+            | SignIn(SignInError::Wrong | SignInError::Recovered | SignInError::OtherBackend) => {
+                (StatusCode::FORBIDDEN, "signInRefused")
+            }
+            PageError::NeedsProvider => (StatusCode::FORBIDDEN, "providerSignIn"),
+            PageError::TooManyAttempts | SignIn(SignInError::TooManySignIns) => {
+                (StatusCode::TOO_MANY_REQUESTS, "tooManyAttempts")
+            }
+            PageError::NotFound => (StatusCode::NOT_FOUND, "revoked"),
+            SignIn(SignInError::NeedsApproval | SignInError::OtherSubject) => {
+                (StatusCode::FORBIDDEN, "needsApproval")
+            }
+            SignIn(SignInError::Banned) => (StatusCode::FORBIDDEN, "banned"),
+            SignIn(SignInError::SignedOut) => (StatusCode::UNAUTHORIZED, "signedOut"),
+            SignIn(SignInError::TooManyPasswords) => (StatusCode::CONFLICT, "tooManyPasswords"),
+            SignIn(SignInError::BadName) => (StatusCode::BAD_REQUEST, "usernameMissing"),
+            SignIn(SignInError::Upgrading) => (StatusCode::SERVICE_UNAVAILABLE, "upgrading"),
+            SignIn(SignInError::Account(_)) => (StatusCode::SERVICE_UNAVAILABLE, "unavailable"),
+        }
+    }
+
+    /// Returns whether the error counts towards the limits on failed logins.
+    pub fn is_failed_login(&self) -> bool {
+        matches!(
+            self.describe().1,
+            "signInExpired" | "signInRefused" | "needsApproval"
+        )
+    }
+}
+
+impl IntoResponse for PageError {
+    fn into_response(self) -> Response {
+        let (status, key) = self.describe();
+        if status.is_server_error() || matches!(self, PageError::OtherOrigin) {
+            tracing::info!(reason = %self, "account page request rejected");
+        }
+        (status, page(JSON, json!({ "error": key }).to_string())).into_response()
+    }
+}

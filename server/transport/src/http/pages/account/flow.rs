@@ -1,0 +1,135 @@
+//! The browser's side of the authorization code flow.
+//!
+//! The browser keeps a cookie `RANDOM.TIME.TARGET.DOMAIN`. The state, the nonce and the PKCE
+//! verifier are hashes of all of it. So any node can complete the flow without a shared key, and a
+//! changed cookie matches neither the provider's response nor its token.
+
+use aws_lc_rs::digest::{SHA256, digest};
+use axum::http::{StatusCode, header};
+use axum::response::{IntoResponse, Response};
+use base64::Engine;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use meerkat_base::percent;
+use meerkat_base::random::random_id;
+use meerkat_services::access::sign_in::{BROWSER_LIFETIME, FLOW_LIFETIME};
+use meerkat_storage::openid::Flow;
+use xmpp_core::BareJid;
+
+use super::error::PageError;
+use super::show;
+use super::visit::{SESSION_COOKIE, Visit};
+use crate::http::response::set;
+
+const FLOW_COOKIE: &str = "meerkat-sign-in";
+/// The values of the parameter `next`, each with the path to which the user returns.
+const TARGETS: [(&str, &str); 2] = [("account", "./"), ("chat", "../")];
+const ERROR_CHARACTERS: usize = 64;
+
+/// Redirects the browser to the provider.
+pub async fn begin(visit: Visit) -> Response {
+    let response = to_provider(&visit).await;
+    response.unwrap_or_else(|error| refuse(&visit, &visit.domain, &error))
+}
+
+/// Handles the provider's response.
+pub async fn complete(visit: Visit) -> Response {
+    let begun = (visit.cookie(FLOW_COOKIE)).and_then(|cookie| flow_of(cookie, &visit));
+    let sign_in = async {
+        // The account is not known yet, so failures count for the client's address alone.
+        let name = hex::encode(visit.peer.address.ip().to_string());
+        let account = BareJid::new(Some(&name), cluster::RESERVED_DOMAIN);
+        let account = account.map_err(|_| PageError::Malformed)?;
+        (visit.limit_failures(&account, redeem(&visit, begun.as_ref()))).await
+    };
+    let domain = begun.as_ref().map_or(&visit.domain, |it| &it.0.domain);
+    (sign_in.await).unwrap_or_else(|error| refuse(&visit, domain, &error))
+}
+
+async fn to_provider(visit: &Visit) -> Result<Response, PageError> {
+    let next = (visit.parameter("next")).unwrap_or_else(|| TARGETS[0].0.to_owned());
+    path_of(&next).ok_or(PageError::OtherTarget)?;
+    if !visit.has_provider(&visit.domain) {
+        return Ok(redirect("./?stay"));
+    }
+    let domain = percent::encode(&visit.domain);
+    // The cookie must belong to the host to which the provider returns. A proxy that hides the
+    // host or the scheme would cause a loop without `moved`.
+    if !visit.is_at_base_url() && visit.parameter("moved").is_none() {
+        let base = visit.base_url(&visit.domain);
+        let url = format!("{base}/account/login?next={next}&domain={domain}&moved");
+        return Ok(redirect(&url));
+    }
+    let (random, now) = (random_id() + &random_id(), visit.site.c2s.now());
+    let cookie = format!("{random}.{now}.{next}.{domain}");
+    let (flow, _) = flow_of(&cookie, visit).ok_or(PageError::State)?;
+    let mut response = redirect(&visit.access().begin_sign_in(&flow).await?);
+    visit.set_cookie(&mut response, FLOW_COOKIE, &cookie, FLOW_LIFETIME);
+    Ok(response)
+}
+
+async fn redeem(visit: &Visit, begun: Option<&(Flow, &str)>) -> Result<Response, PageError> {
+    let state = visit.parameter("state");
+    let own = begun.filter(|(flow, _)| Some(&flow.state) == state.as_ref());
+    let (flow, path) = own.ok_or(PageError::State)?;
+    // RFC 9207 section 2.4.
+    let issuer = visit.parameter("iss");
+    if issuer.is_some_and(|issuer| !visit.config.auth.oidc.is_issuer(&issuer)) {
+        return Err(PageError::Issuer);
+    }
+    let Some(code) = visit.parameter("code") else {
+        let error = visit.parameter("error").unwrap_or_default();
+        return Err(PageError::Provider(
+            error.chars().take(ERROR_CHARACTERS).collect(),
+        ));
+    };
+    let browser = visit.browser_name();
+    let session = visit
+        .access()
+        .sign_in_with_code(flow, &code, &browser)
+        .await?;
+    let mut response = if flow.domain == visit.domain {
+        redirect(path)
+    } else {
+        redirect(&format!("{path}?domain={}", percent::encode(&flow.domain)))
+    };
+    visit.set_cookie(&mut response, SESSION_COOKIE, &session, BROWSER_LIFETIME);
+    visit.set_cookie(&mut response, FLOW_COOKIE, "", 0);
+    Ok(response)
+}
+
+/// Returns the flow of a cookie that has not expired, and the path to which it leads.
+fn flow_of(cookie: &str, visit: &Visit) -> Option<(Flow, &'static str)> {
+    let [_, time, next, domain] = Vec::from_iter(cookie.splitn(4, '.'))[..] else {
+        return None;
+    };
+    let domain = percent::decode(domain).filter(|domain| visit.has_provider(domain))?;
+    if visit.site.c2s.now().abs_diff(time.parse().ok()?) > FLOW_LIFETIME {
+        return None;
+    }
+    let derive = |purpose: &str| {
+        URL_SAFE_NO_PAD.encode(digest(&SHA256, format!("{purpose} {cookie}").as_bytes()))
+    };
+    let flow = Flow {
+        redirect_uri: format!("{}/account/callback", visit.base_url(&domain)),
+        domain,
+        state: derive("state"),
+        nonce: derive("nonce"),
+        verifier: derive("verifier"),
+    };
+    Some((flow, path_of(next)?))
+}
+
+fn path_of(target: &str) -> Option<&'static str> {
+    Some(TARGETS.iter().find(|(name, _)| *name == target)?.1)
+}
+
+fn redirect(url: &str) -> Response {
+    let mut response = StatusCode::SEE_OTHER.into_response();
+    set(&mut response, header::LOCATION, url);
+    response
+}
+
+fn refuse(visit: &Visit, domain: &str, reason: &PageError) -> Response {
+    tracing::info!(peer = %visit.peer.address, %reason, "a sign-in failed");
+    show(visit, domain, Some(reason))
+}
