@@ -37,6 +37,9 @@ settings! {
         /// The TLS mode: "starttls" (TLS is required), "starttls-optional", "direct" (direct TLS,
         /// XEP-0368) or "none".
         restart tls: TlsMode = TlsMode::Starttls;
+        /// Logins with a client certificate (`[auth.certificates]`): "off", "optional", or
+        /// "required", which allows no other login on this listener.
+        restart client_certificates: ClientCertificates = ClientCertificates::Off;
         /// The IP addresses or networks of trusted proxies. Their connections must start with a
         /// PROXY protocol header, version 1 or 2. An empty list disables the PROXY protocol.
         restart proxy_protocol_from: Vec<Network> = vec![];
@@ -63,6 +66,15 @@ impl C2sListener {
             tls: TlsMode::Direct,
             ..Self::default()
         }
+    }
+}
+
+words! {
+    /// The use of client certificates on a listener.
+    pub enum ClientCertificates {
+        Off = "off",
+        Optional = "optional",
+        Required = "required",
     }
 }
 

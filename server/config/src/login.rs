@@ -285,6 +285,28 @@ impl OidcSettings {
 }
 
 settings! {
+    /// Client certificates (SASL EXTERNAL, XEP-0178), for the listeners with `client_certificates`.
+    pub struct ClientCertificateSettings {
+        /// The PEM file with the CAs that issue client certificates. The system's CAs are never used.
+        restart ca: Option<PathBuf> = None, like "\"/etc/meerkat/client-ca.pem\"";
+        /// The file with the revocation list of each CA, in PEM or DER. Both files are reloaded
+        /// when they change. Logins fail while a list is missing or expired.
+        now crl: Option<PathBuf> = None, like "\"/etc/meerkat/client-crl.pem\"";
+        /// The fields that may name the account: "xmpp_addr", "email" and "common_name".
+        new identity: Vec<CertificateField> = vec![CertificateField::XmppAddr];
+    }
+}
+
+words! {
+    /// A field of a client certificate that can name an account.
+    pub enum CertificateField {
+        XmppAddr = "xmpp_addr",
+        Email = "email",
+        CommonName = "common_name",
+    }
+}
+
+settings! {
     /// The "anonymous" authentication backend: anyone can log in under a random name (SASL
     /// ANONYMOUS, XEP-0175).
     pub struct AnonymousSettings {

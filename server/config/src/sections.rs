@@ -4,9 +4,10 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
 use crate::{
-    Acme, AdminSettings, AnonymousSettings, AuthBackend, Cluster, Component, Domain, DomainModules,
-    Fast, HttpAuthSettings, JwtSettings, LdapSettings, Limit, Limits, Listen, LogFilter, Modules,
-    OidcSettings, OutboxSettings, S2s, Secret, Storage, Tables, Tracing, Uri, Webhook, words,
+    Acme, AdminSettings, AnonymousSettings, AuthBackend, ClientCertificateSettings, Cluster,
+    Component, Domain, DomainModules, Fast, HttpAuthSettings, JwtSettings, LdapSettings, Limit,
+    Limits, Listen, LogFilter, Modules, OidcSettings, OutboxSettings, S2s, Secret, Storage, Tables,
+    Tracing, Uri, Webhook, words,
 };
 
 settings! {
@@ -289,6 +290,9 @@ settings! {
         /// The "oidc" authentication backend: users sign in at an OpenID provider, and create
         /// passwords for their apps.
         section oidc: OidcSettings = OidcSettings::default();
+        /// Client certificates (SASL EXTERNAL, XEP-0178), for the listeners with
+        /// `client_certificates`.
+        section certificates: ClientCertificateSettings = ClientCertificateSettings::default();
         /// The "anonymous" authentication backend: anyone can log in under a random name (SASL
         /// ANONYMOUS, XEP-0175).
         section anonymous: AnonymousSettings = AnonymousSettings::default();

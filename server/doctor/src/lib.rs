@@ -195,6 +195,10 @@ async fn diagnose(subject: &Subject<'_>) -> Vec<Finding> {
         data_dir,
         now,
     ));
+    findings.extend(tls::diagnose_client_trust(
+        &config.auth.certificates,
+        now.as_secs() as i64,
+    ));
     findings.extend(acme::diagnose(config, *node).await);
     findings.extend(ports);
     findings.extend(features);

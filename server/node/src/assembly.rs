@@ -367,6 +367,7 @@ impl<'a> Assembly<'a> {
         )
         .map(Arc::new)
         .map_err(StartError::Certificates)?;
+        (modules.access.certificates.trust).load(&config.auth.certificates)?;
         // A container whose host name ends in a number has cluster settings even if it is alone.
         let weak = Arc::downgrade(router);
         let has_peers = move || {

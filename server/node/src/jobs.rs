@@ -58,6 +58,9 @@ impl Node {
             Task::job("token key").spawn(node().share_token_key());
         }
         Task::job("certificate reload").spawn(self.tls.clone().watch());
+        if config.auth.certificates.ca.is_some() {
+            Task::job("client certificates").spawn(self.access.clone().watch_certificates());
+        }
         Task::job("ACME").spawn(node().order_certificates());
         Task::job("account recheck").spawn(self.directory.clone().recheck_sessions());
         if config.uses_auth_backend(AuthBackend::Ldap) {

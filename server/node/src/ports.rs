@@ -117,6 +117,7 @@ impl Ports<'_> {
             }
             addresses.push((listener.address, tls));
             let c2s = self.node.c2s.clone();
+            let certificates = at.client_certificates;
             let rate = ListenerRate {
                 bytes_per_second: at.bytes_per_second,
                 burst_bytes: at.burst_bytes,
@@ -125,7 +126,7 @@ impl Ports<'_> {
                 "c2s listener",
                 listener,
                 at.connections_per_second,
-                move |connection| c2s.clone().serve(connection, tls, rate),
+                move |connection| c2s.clone().serve(connection, tls, certificates, rate),
             );
         }
         Ok(addresses)

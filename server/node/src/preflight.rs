@@ -14,7 +14,7 @@ use meerkat_config::Config;
 use meerkat_modules::filter::MessageFilter;
 use meerkat_modules::push::gateway::{Gateway, webpush};
 use meerkat_net::http_client;
-use meerkat_net::tls::{Tls, TrustStore};
+use meerkat_net::tls::{ClientTrust, Tls, TrustStore};
 use meerkat_services::accounts::external;
 use meerkat_telemetry::metrics::Metrics;
 use meerkat_telemetry::otlp::Collector;
@@ -129,6 +129,7 @@ fn check_certificates(config: &Config, data_dir: &Path) -> Result<(), StartError
             .map_err(StartError::Certificates)?;
     }
     TrustStore::new(config.s2s.ca.as_deref()).map_err(StartError::Authorities)?;
+    ClientTrust::default().load(&config.auth.certificates)?;
     if let Some(cluster) = wiring::plan(config, data_dir)?.cluster {
         meerkat_membership::check_credentials(&cluster, config.cluster.listen)
             .map_err(StartError::Cluster)?;

@@ -66,6 +66,7 @@ impl Node {
         self.groups.apply_reach();
         self.groups.changed.notify_one();
         self.spam.reconfigure();
+        self.access.reload_certificates();
         self.rooms.review_occupants();
         (changes, refused)
     }

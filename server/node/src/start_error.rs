@@ -7,7 +7,7 @@ use meerkat_backends::{AuthenticatorError, EventStreamError};
 use meerkat_membership::OpenError;
 use meerkat_modules::push::gateway::GatewayError;
 use meerkat_net::http_client::HttpError;
-use meerkat_net::tls::{CaFileError, CertificateError};
+use meerkat_net::tls::{CaFileError, CertificateError, ClientTrustError};
 use meerkat_router::hooks::registry::ModuleConflict;
 use meerkat_storage::StoreError;
 
@@ -62,6 +62,9 @@ pub enum StartError {
     /// The CA certificates for federation (`s2s.ca`) could not be loaded.
     #[error("s2s.ca: {0}")]
     Authorities(#[source] CaFileError),
+    /// The CAs or the revocation lists for client certificates could not be loaded.
+    #[error(transparent)]
+    ClientTrust(#[from] ClientTrustError),
     /// The push gateway could not be created.
     #[error(transparent)]
     PushGateway(GatewayError),

@@ -75,6 +75,7 @@ words! {
         Token = "HT-SHA-256-NONE",
         OAuthBearer = "OAUTHBEARER",
         Anonymous = "ANONYMOUS",
+        External = "EXTERNAL",
     }
 }
 

@@ -8,6 +8,9 @@ use base64::engine::general_purpose::STANDARD as BASE64;
 
 use crate::sasl::{AuthError, BindingType, Mechanism, ScramHash, TlsInfo};
 
+/// SASL EXTERNAL, which is not a `Mechanism` (`stream/external.rs`).
+const EXTERNAL: &str = "EXTERNAL";
+
 /// The kind of credentials that a domain's authentication backend supports.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Credentials {
@@ -43,6 +46,7 @@ pub struct Offer {
     is_protected: bool,
     tls_version: Option<&'static str>,
     has_tokens: bool,
+    has_external: bool,
     /// SASL2 is offered beside the SASL of RFC 6120.
     has_sasl2: bool,
     /// The `-PLUS` mechanisms are offered under SASL2 only.
@@ -81,6 +85,7 @@ impl Offer {
             is_protected: true,
             tls_version: channel.tls.and_then(TlsInfo::version),
             has_tokens: false,
+            has_external: false,
             has_sasl2,
             plus_needs_sasl2: has_sasl2 && channel.tls.is_some_and(|tls| !tls.version_1_3),
         };
@@ -136,6 +141,7 @@ impl Offer {
             is_protected: true,
             tls_version: None,
             has_tokens: false,
+            has_external: false,
             has_sasl2: false,
             plus_needs_sasl2: false,
         }
@@ -152,6 +158,28 @@ impl Offer {
 
     pub(crate) fn is_protected(&self) -> bool {
         self.is_protected
+    }
+
+    /// Adds EXTERNAL, and with `is_alone` removes everything else.
+    pub(crate) fn with_external(mut self, is_alone: bool) -> Offer {
+        self.has_external = true;
+        if is_alone {
+            self.mechanisms.clear();
+            self.bindings.clear();
+            self.has_tokens = false;
+        }
+        self
+    }
+
+    /// Returns whether this is the name of EXTERNAL, and that is offered.
+    pub(crate) fn is_external(&self, name: &str) -> bool {
+        self.has_external && name == EXTERNAL
+    }
+
+    /// Returns the names to advertise, in order of preference, excluding token mechanisms.
+    pub(crate) fn names(&self) -> impl Iterator<Item = &'static str> + '_ {
+        let external = self.has_external.then_some(EXTERNAL).into_iter();
+        external.chain(self.mechanisms.iter().map(|mechanism| mechanism.name()))
     }
 
     /// Adds OAUTHBEARER. It comes last, because some clients would send their password as a token.
@@ -225,9 +253,8 @@ impl Offer {
     /// (XEP-0515). `h` is a hash of the offer sorted bytewise, which lets the client detect
     /// tampering.
     pub(crate) fn downgrade_protection(&self, hash: ScramHash) -> String {
-        let mechanisms = || self.mechanisms.iter().map(|mechanism| mechanism.name());
         let digest = |text: String| BASE64.encode(hash.digest(text.as_bytes()));
-        let mut text = sorted(mechanisms(), "\x1e");
+        let mut text = sorted(self.names(), "\x1e");
         if !self.bindings.is_empty() {
             text.push('\x1f');
             text.push_str(&sorted(self.bindings().map(BindingType::name), "\x1e"));
@@ -241,7 +268,7 @@ impl Offer {
         // account, unless the `d` attribute of XEP-0474 version 0.3 confirms the offer.
         if self.has_sasl2 && self.bindings.is_empty() {
             attributes.push_str(",d=");
-            attributes.push_str(&digest(sorted(mechanisms(), ",")));
+            attributes.push_str(&digest(sorted(self.names(), ",")));
         }
         attributes
     }

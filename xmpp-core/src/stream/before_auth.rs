@@ -133,10 +133,13 @@ fn offer(
     };
     let has_sasl2 = host.sasl2.is_some() && core.tls.is_some();
     let has_provider = settings.hosts.openid_provider(&host.name).is_some();
-    let offer = Offer::for_stream(&host.mechanisms, &host.credentials, channel, has_sasl2)
+    let mut offer = Offer::for_stream(&host.mechanisms, &host.credentials, channel, has_sasl2)
         .with_bearer(has_provider && (core.tls.is_some() || settings.plain_without_tls))
         .protected(host.downgrade_protection)
         .with_tokens(host.sasl2.as_ref().is_some_and(|sasl2| sasl2.fast));
+    if core.external_offer.is_some() {
+        offer = offer.with_external(core.requires_external());
+    }
     core.open(
         &features::before_auth(core, &host, &offer, start_tls),
         chance,
@@ -198,6 +201,7 @@ impl ExpectAuth {
                     .host
                     .registration
                     .or(self.host.invitations.then_some(INVITED_REQUESTS))
+                    .filter(|_| !core.requires_external())
                 {
                     Some(max) => {
                         core.count_registration(max)?;

@@ -8,7 +8,7 @@ use crate::ns;
 use crate::sasl::{AuthError, TlsInfo};
 use crate::stanza::Stanza;
 use crate::stream::header::ResponseHeader;
-use crate::stream::{Action, Chance, Settings, State};
+use crate::stream::{Action, Chance, ExternalOffer, Settings, State};
 use crate::stream_error::{Exceeded, StreamCondition, StreamError};
 use crate::xml::element::Element;
 
@@ -38,6 +38,9 @@ pub(super) struct Core {
     pub expects_invited: bool,
     /// The position of the secret with which the client has logged in.
     pub proved_secret: usize,
+    pub external_offer: Option<ExternalOffer>,
+    /// The latest exchange uses SASL EXTERNAL.
+    pub is_external: bool,
     logins: u32,
     exchanges: u32,
     binds: u32,
@@ -60,6 +63,8 @@ impl Core {
             header_seen: false,
             expects_invited: false,
             proved_secret: 0,
+            external_offer: None,
+            is_external: false,
             logins: 0,
             exchanges: 0,
             binds: 0,
@@ -67,6 +72,11 @@ impl Core {
             registrations: 0,
             error: None,
         }
+    }
+
+    /// Returns whether a certificate is the only way to log in.
+    pub(super) fn requires_external(&self) -> bool {
+        self.external_offer == Some(ExternalOffer::Only)
     }
 
     pub(super) fn act(&mut self, action: Action) {

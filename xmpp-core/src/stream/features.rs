@@ -19,11 +19,11 @@ pub(super) fn before_auth(core: &Core, host: &Host, offer: &Offer, start_tls: bo
     if start_tls {
         features.push(Element::new("starttls", ns::TLS));
     }
-    if !offer.mechanisms().is_empty() {
+    if offer.names().next().is_some() {
         let mechanism = |name| Element::new("mechanism", ns::SASL).text(name);
         let sasl1 = offer.for_profile(false);
-        let names = sasl1.mechanisms().iter().map(|mechanism| mechanism.name());
-        if !sasl1.mechanisms().is_empty() {
+        let names = sasl1.names();
+        if sasl1.names().next().is_some() {
             features.push(Element::new("mechanisms", ns::SASL).children(names.map(mechanism)));
         }
         if let Some(sasl2) = host.sasl2.as_ref().filter(|_| core.tls.is_some()) {
@@ -37,10 +37,11 @@ pub(super) fn before_auth(core: &Core, host: &Host, offer: &Offer, start_tls: bo
         let bindings = Element::new("sasl-channel-binding", ns::SASL_CHANNEL_BINDING);
         features.push(bindings.children(names.map(binding)));
     }
-    if host.invitations && core.tls.is_some() {
+    let may_register = !core.requires_external();
+    if may_register && host.invitations && core.tls.is_some() {
         features.push(Element::new("register", ns::REGISTER_BY_TOKEN));
     }
-    if host.registration.is_some() || (host.invitations && core.expects_invited) {
+    if may_register && (host.registration.is_some() || (host.invitations && core.expects_invited)) {
         features.push(Element::new("register", ns::REGISTER_FEATURE));
     }
     features.children(limits(settings.limits_before_login))

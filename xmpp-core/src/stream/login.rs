@@ -14,7 +14,7 @@ use crate::sasl::{
 use crate::stream::before_auth::{ExpectAuth, ExpectHeader};
 use crate::stream::core::Core;
 use crate::stream::sasl2::{AuthenticatedLogin, Inline};
-use crate::stream::{Action, Chance, Host, Lookup, State, Transition, Verdict};
+use crate::stream::{Action, Chance, ExternalLogin, Host, Lookup, State, Transition, Verdict};
 use crate::stream_error::{StreamCondition, StreamError};
 use crate::xml::Frame;
 use crate::xml::element::Element;
@@ -60,11 +60,18 @@ impl ExpectAuth {
         let is_sasl2 = auth.ns() == ns::SASL2;
         let token = self.offer.find_token(name).filter(|_| is_sasl2);
         let found = token.map_or_else(|| self.offer.for_profile(is_sasl2).find(name), Ok);
+        core.is_external = self.offer.is_external(name);
         let mechanism = match found {
+            _ if core.is_external => Mechanism::Plain,
             Ok(mechanism) => mechanism,
             Err(error) => return self.refuse(auth, error, core),
         };
-        let inline = is_sasl2.then(|| Box::new(Inline::parse(auth, &self.offer)));
+        let mut inline = is_sasl2.then(|| Box::new(Inline::parse(auth, &self.offer)));
+        // A token or a password would outlive the certificate's revocation.
+        if let Some(inline) = inline.as_mut().filter(|_| core.is_external) {
+            inline.token = None;
+            inline.upgrades.clear();
+        }
         let attempt = Attempt {
             auth: self,
             exchange: Exchange::new(mechanism),
@@ -206,6 +213,9 @@ impl Attempt {
     }
 
     fn respond(mut self, message: &[u8], core: &mut Core) -> Transition {
+        if core.is_external {
+            return self.read_external(message, core);
+        }
         let question = match self.exchange.mechanism() {
             Mechanism::Token(_) => self.read_token(message),
             Mechanism::OAuthBearer => self.refusal.map_or_else(|| self.read_bearer(message), Err),
@@ -229,6 +239,24 @@ impl Attempt {
                 Ok(State::WaitCheck(self))
             }
             Err(error) => self.fail(error, core),
+        }
+    }
+
+    /// Reads the only message of EXTERNAL: an authorization identity, which may be empty.
+    fn read_external(mut self, message: &[u8], core: &mut Core) -> Transition {
+        // The examples of XEP-0178 end with a line feed.
+        match str::from_utf8(message).map(|text| (text.trim(), BareJid::parse(text.trim()))) {
+            Ok(("", _)) => {}
+            Ok((_, Ok(account))) => self.account = Some(account),
+            _ => return self.fail(AuthError::InvalidAuthzid, core),
+        }
+        Ok(State::WaitCheck(self))
+    }
+
+    pub(super) fn external_login(&self) -> ExternalLogin {
+        ExternalLogin {
+            domain: self.auth.host.name.clone(),
+            requested: self.account.clone().or(self.auth.claimed.clone()),
         }
     }
 

@@ -28,6 +28,7 @@
 mod before_auth;
 mod bind;
 mod core;
+mod external;
 pub(crate) mod features;
 pub(crate) mod header;
 mod login;
@@ -48,6 +49,7 @@ use crate::stream_error::{StreamCondition, StreamError};
 use crate::xml::{Element, Frame};
 
 pub use crate::sasl::TlsInfo;
+pub use external::{ExternalLogin, ExternalOffer};
 pub use sasl2::{Bind2, Inline, InlineSession, UserAgent};
 pub use settings::{Announced, Fakes, Host, Hosts, Sasl2, Settings, StartTls};
 

@@ -209,24 +209,22 @@ impl AuthenticatedLogin {
 /// Returns the SASL2 stream feature. It does not depend on `from`, so it does not reveal whether an
 /// account exists.
 pub(super) fn feature(settings: &Settings, sasl2: &Sasl2, offer: &Offer) -> Element {
-    let named =
-        |ns| move |mechanism: Mechanism| Element::new("mechanism", ns).text(mechanism.name());
+    let named = |ns| move |name: &str| Element::new("mechanism", ns).text(name);
+    let tokens = offer.tokens().map(Mechanism::name).map(named(ns::FAST));
+    let fast = (offer.tokens().next()).map(|_| Element::new("fast", ns::FAST).children(tokens));
     let at_bind = sasl2
         .bind_features
         .iter()
         .map(|var| Element::new("feature", ns::BIND2).attr("var", var));
-    let inline =
-        Element::new("inline", ns::SASL2)
-            .children(settings.resumption.then(|| Element::new("sm", ns::SM)))
-            .child(
-                Element::new("bind", ns::BIND2)
-                    .child(Element::new("inline", ns::BIND2).children(at_bind)),
-            )
-            .children(sasl2.fast.then(|| {
-                Element::new("fast", ns::FAST).children(offer.tokens().map(named(ns::FAST)))
-            }));
+    let inline = Element::new("inline", ns::SASL2)
+        .children(settings.resumption.then(|| Element::new("sm", ns::SM)))
+        .child(
+            Element::new("bind", ns::BIND2)
+                .child(Element::new("inline", ns::BIND2).children(at_bind)),
+        )
+        .children(fast);
     Element::new("authentication", ns::SASL2)
-        .children(offer.mechanisms().iter().copied().map(named(ns::SASL2)))
+        .children(offer.names().map(named(ns::SASL2)))
         .child(inline)
         .children(upgrade::features(offer))
 }

@@ -229,6 +229,13 @@ fn not_ended(admin: &Admin, recovery: &Recovery, is_external: bool) -> Vec<Strin
                 .to_owned(),
         );
     }
+    if config.auth.certificates.ca.is_some() {
+        lines.push(
+            "Client certificates. Revoke them at their CA, update auth.certificates.crl, and recover \
+             the account again"
+                .to_owned(),
+        );
+    }
     if !recovery.is_recorded {
         lines.push(
             "Unfinished logins, and sessions on unreachable nodes: finish the upgrade (`db \

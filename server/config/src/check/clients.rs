@@ -3,7 +3,7 @@
 use xmpp_core::BareJid;
 
 use super::Check;
-use crate::{AuthBackend, Config, ConfigErrorKind, Uri};
+use crate::{AuthBackend, ClientCertificates, Config, ConfigErrorKind, TlsMode, Uri};
 
 /// The schemes that a URL setting accepts.
 struct Schemes {
@@ -138,6 +138,7 @@ impl Check<'_> {
         if uses(AuthBackend::Oidc) {
             self.single_sign_on(config);
         }
+        self.client_certificates(config);
         self.url("general.http_url", &config.general.http_url, WEB);
         self.url("auth.http.url", &auth.http.url, WEB);
         self.url("auth.jwt.jwks_url", &auth.jwt.jwks_url, WEB);
@@ -194,6 +195,31 @@ impl Check<'_> {
                 "auth.oidc.issuer",
                 "the part of the URL before /.well-known/",
             );
+        }
+    }
+
+    fn client_certificates(&mut self, config: &Config) {
+        let settings = &config.auth.certificates;
+        let mut is_used = settings.crl.is_some();
+        for (index, listener) in config.listen.c2s.iter().enumerate() {
+            is_used |= listener.client_certificates != ClientCertificates::Off;
+            if let (ClientCertificates::Optional, TlsMode::None)
+            | (ClientCertificates::Required, TlsMode::None | TlsMode::StarttlsOptional) =
+                (listener.client_certificates, listener.tls)
+            {
+                let wanted = "\"starttls\" or \"direct\", because of client_certificates";
+                self.malformed(&format!("listen.c2s[{index}].tls"), wanted);
+            }
+        }
+        if is_used && settings.ca.is_none() {
+            let by = "client certificates";
+            self.report(
+                "auth.certificates.ca".into(),
+                ConfigErrorKind::RequiredBy { by },
+            );
+        }
+        if settings.identity.is_empty() {
+            self.report("auth.certificates.identity".into(), ConfigErrorKind::Empty);
         }
     }
 

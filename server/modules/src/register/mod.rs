@@ -385,6 +385,11 @@ impl Register {
         if BareJid::new(Some(&username), jid.domain()).as_ref() != Ok(&jid) {
             return Err(StanzaError::not_allowed());
         }
+        // The password would outlive the certificate's revocation.
+        if (iq.session).is_some_and(|session| session.credentials().certificate.is_some()) {
+            let reason = "a login with a client certificate cannot set the password";
+            return Err(StanzaError::not_allowed().with_text(reason));
+        }
         let changed = self
             .access
             .change_password(&jid, &password, iq.session)

@@ -13,7 +13,7 @@ use xmpp_core::sasl::TlsInfo;
 
 use super::certificate::Certificate;
 use super::selection::Identity;
-use super::{AcceptError, Tls};
+use super::{AcceptError, ClientCertificate, ClientRejection, ClientTrust, Tls};
 
 /// RFC 9266 section 2.
 const EXPORTER_LABEL: &[u8] = b"EXPORTER-Channel-Binding";
@@ -29,21 +29,30 @@ pub struct Accepted {
     pub info: TlsInfo,
     /// The server name that the client sent (SNI).
     pub sni: Option<String>,
+    /// The client's certificate, if one was requested.
+    pub certificate: Option<Result<ClientCertificate, ClientRejection>>,
 }
 
 impl Tls {
     /// Performs the handshake with an XMPP client, with the timeout `within`. `to` is the domain of
-    /// the stream before STARTTLS. `direct` selects direct TLS.
+    /// the stream before STARTTLS. `direct` selects direct TLS. With `clients`, it requests a
+    /// certificate from these CAs.
     pub async fn accept(
         &self,
         socket: TcpStream,
         to: Option<&str>,
         direct: bool,
+        clients: Option<&ClientTrust>,
         within: Duration,
     ) -> Result<Accepted, AcceptError> {
         // Boxed, so that the connection's task does not carry the handshake state for its whole
         // lifetime.
-        match timeout(within, Box::pin(self.handshake(socket, to, direct))).await {
+        match timeout(
+            within,
+            Box::pin(self.handshake(socket, to, direct, clients)),
+        )
+        .await
+        {
             Ok(accepted) => accepted,
             Err(_) => Err(AcceptError::TimedOut),
         }
@@ -100,6 +109,7 @@ impl Tls {
         socket: TcpStream,
         to: Option<&str>,
         direct: bool,
+        clients: Option<&ClientTrust>,
     ) -> Result<Accepted, AcceptError> {
         let start = LazyConfigAcceptor::new(Acceptor::default(), socket).await?;
         let (sni, identity) = self.identity(&start.client_hello(), to);
@@ -108,10 +118,15 @@ impl Tls {
         } else {
             &identity.starttls
         };
-        let (socket, connection) = start.into_stream(config.clone()).await?.into_inner();
+        let config = match clients {
+            Some(trust) => Arc::new(self.builder.requesting_certificate(config, trust)),
+            None => config.clone(),
+        };
+        let (socket, connection) = start.into_stream(config).await?.into_inner();
 
         let info = info(&connection, &identity)?;
         Ok(Accepted {
+            certificate: clients.map(|_| ClientCertificate::new(connection.peer_certificates())),
             socket,
             connection,
             info,

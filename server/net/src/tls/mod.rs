@@ -7,6 +7,7 @@
 mod accept;
 mod any_certificate;
 mod certificate;
+mod clients;
 mod diagnose;
 mod error;
 pub mod pem;
@@ -32,6 +33,9 @@ use tokio::sync::Notify;
 pub use accept::Accepted;
 pub use any_certificate::AnyCertificate;
 pub use certificate::{check_validity, server_end_point};
+pub use clients::{
+    ClientCertificate, ClientRejection, ClientTrust, ClientTrustError, diagnose_client_trust,
+};
 pub use diagnose::{diagnose_certificates, system_roots};
 pub use error::{AcceptError, CaFileError, CertificateError, CertificateErrorKind};
 use selection::{CertificateSelector, IdentityBuilder};

@@ -11,6 +11,7 @@ use rustls::server::{ClientHello, NoServerSessionStorage};
 use rustls::sign::SingleCertAndKey;
 use rustls::{ServerConfig, SupportedCipherSuite, SupportedProtocolVersion};
 
+use super::ClientTrust;
 use super::certificate::Certificate;
 use super::tickets::Tickets;
 
@@ -75,6 +76,21 @@ impl IdentityBuilder {
         let mut suites = self.provider.cipher_suites.iter().filter(offered);
         key.choose_scheme(hello.signature_schemes()).is_some()
             && suites.any(|suite| suite.usable_for_signature_algorithm(key.algorithm()))
+    }
+
+    /// Returns a configuration like `base` that requests a client certificate. It resumes no
+    /// session: a ticket holds the client's chain, and the key of tickets is in the database, whose
+    /// copy must not allow a login.
+    pub fn requesting_certificate(&self, base: &ServerConfig, trust: &ClientTrust) -> ServerConfig {
+        let mut config = ServerConfig::builder_with_provider(self.provider.clone())
+            .with_protocol_versions(self.versions)
+            .expect("aws-lc-rs has cipher suites for both versions")
+            .with_client_cert_verifier(trust.request(self.provider.clone()))
+            .with_cert_resolver(base.cert_resolver.clone());
+        config.alpn_protocols.clone_from(&base.alpn_protocols);
+        config.session_storage = Arc::new(NoServerSessionStorage {});
+        config.send_tls13_tickets = 0;
+        config
     }
 
     fn server_config(&self, certificate: &Certificate) -> ServerConfig {

@@ -9,6 +9,7 @@ use rustls::client::{verify_server_cert_signed_by_trust_anchor, verify_server_na
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use rustls::server::{ParsedCertificate, WebPkiClientVerifier};
 use sha2::{Digest, Sha256};
+use x509_parser::asn1_rs::{Any, FromDer};
 use x509_parser::extensions::GeneralName;
 use x509_parser::prelude::X509Certificate;
 use xmpp_core::date::format_utc;
@@ -16,6 +17,9 @@ use xmpp_core::stream_error::printable;
 
 use super::certificate::names;
 use super::{CaFileError, ascii, pem, system_roots};
+
+/// The OID of XmppAddr (RFC 6120 section 13.7.1.4).
+pub(super) const XMPP_ADDR: &str = "1.3.6.1.5.5.7.8.5";
 
 /// The CAs that are trusted for remote servers.
 pub struct TrustStore(OnceLock<Arc<RootCertStore>>);
@@ -177,26 +181,16 @@ impl PeerCertificate {
 
 /// Returns the domains of the SRVName (RFC 4985) and XmppAddr (RFC 6120 section 13.7.1.4) entries.
 fn xmpp_names(certificate: &X509Certificate<'_>) -> Vec<String> {
-    use x509_parser::asn1_rs::{Any, FromDer};
     let Ok(Some(extension)) = certificate.subject_alternative_name() else {
         return Vec::new();
     };
     let domain = |name: &GeneralName<'_>| {
-        let GeneralName::OtherName(kind, tagged) = name else {
-            return None;
-        };
-        let text = str::from_utf8(
-            Any::from_der(Any::from_der(tagged).ok()?.1.data)
-                .ok()?
-                .1
-                .data,
-        )
-        .ok()?;
-        let domain = match kind.to_id_string().as_str() {
+        let (kind, text) = other_name(name)?;
+        let domain = match kind.as_str() {
             "1.3.6.1.5.5.7.8.7" => text
                 .strip_prefix("_xmpp-server.")
                 .or(text.strip_prefix("_xmpps-server."))?,
-            "1.3.6.1.5.5.7.8.5" => text,
+            XMPP_ADDR => text,
             _ => return None,
         };
         Some(ascii(domain).into_owned())
@@ -209,7 +203,17 @@ fn xmpp_names(certificate: &X509Certificate<'_>) -> Vec<String> {
         .collect()
 }
 
-fn day(seconds: i64) -> String {
+/// Returns the OID and the text of an `otherName`.
+pub(super) fn other_name<'a>(name: &GeneralName<'a>) -> Option<(String, &'a str)> {
+    let GeneralName::OtherName(kind, tagged) = name else {
+        return None;
+    };
+    let content = |der: &'a [u8]| Some(Any::from_der(der).ok()?.1.data);
+    let text = str::from_utf8(content(content(tagged)?)?).ok()?;
+    Some((kind.to_id_string(), text))
+}
+
+pub(super) fn day(seconds: i64) -> String {
     format_utc(seconds.max(0) as u64 * 1000)
         .chars()
         .take(10)

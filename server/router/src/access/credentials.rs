@@ -2,8 +2,10 @@
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::num::NonZeroU32;
+use std::sync::Arc;
 
 use meerkat_base::time::Millis;
+use meerkat_net::tls::ClientCertificate;
 use meerkat_storage::AccountNumber;
 
 use crate::session::End;
@@ -24,6 +26,8 @@ pub struct Credentials {
     pub device: Option<Box<DeviceLogin>>,
     /// The ID of the app password or browser session on which the login is based.
     pub issued: Option<Box<str>>,
+    /// The certificate with which the client has logged in.
+    pub certificate: Option<Arc<ClientCertificate>>,
 }
 
 /// The hash of a salt, which is smaller than the salt. It can be short, because the server
@@ -81,6 +85,8 @@ pub enum Denial {
     DeviceRevoked,
     /// The app password or browser session was revoked, or has expired.
     CredentialEnded,
+    /// The client certificate was revoked, has expired, or is no longer trusted.
+    CertificateEnded,
 }
 
 impl Denial {
@@ -93,7 +99,8 @@ impl Denial {
             | Denial::PasswordChanged
             | Denial::Recovered
             | Denial::DeviceRevoked
-            | Denial::CredentialEnded => End::Kicked,
+            | Denial::CredentialEnded
+            | Denial::CertificateEnded => End::Kicked,
         }
     }
 
@@ -107,6 +114,7 @@ impl Denial {
             Denial::Recovered => "the account's credentials were reset",
             Denial::DeviceRevoked => "this device's access was revoked",
             Denial::CredentialEnded => "this app's password was revoked or has expired",
+            Denial::CertificateEnded => "the client certificate is no longer valid",
         }
     }
 

@@ -1,7 +1,9 @@
 //! The state with which a session's access is verified (`access/mod.rs`).
 
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
+use meerkat_net::tls::ClientCertificate;
 use meerkat_storage::AccountNumber;
 
 use super::{OPERATORS, Session, WITHHELD};
@@ -20,6 +22,7 @@ pub(super) struct AccessDetails {
     recoveries: Option<u32>,
     device: Option<Box<DeviceLogin>>,
     issued: Option<Box<str>>,
+    certificate: Option<Arc<ClientCertificate>>,
     /// The push registrations that this session has enabled, oldest first.
     push_registrations: Vec<u64>,
     /// The reason for a kick.
@@ -37,6 +40,7 @@ impl Session {
             recoveries: details.and_then(|details| details.recoveries),
             device: details.and_then(|details| details.device.clone()),
             issued: details.and_then(|details| details.issued.clone()),
+            certificate: details.and_then(|details| details.certificate.clone()),
         }
     }
 
@@ -53,13 +57,14 @@ impl Session {
             recoveries,
             device,
             issued,
+            certificate,
         } = credentials;
         let mut state = self.state.lock();
         state.salt = salt;
         if state.access.is_some() || has_details {
             let details = state.access.get_or_insert_default();
             (details.account, details.recoveries, details.device) = (account, recoveries, device);
-            details.issued = issued;
+            (details.issued, details.certificate) = (issued, certificate);
         }
     }
 

@@ -72,6 +72,10 @@ impl Access {
         if !router.is_served(jid.domain()) {
             return Ok(Some(Denial::DomainGone));
         }
+        let certificate = credentials.certificate.as_deref();
+        if certificate.is_some_and(|it| self.certificates.trust.has_ended(it)) {
+            return Ok(Some(Denial::CertificateEnded));
+        }
         let config = self.config.load_full();
         // A node that was out of contact has also missed the invalidations of its cache.
         let account = if stage == Stage::Login || config.allows_anonymous(jid.domain()) {

@@ -4,6 +4,7 @@
 //! A right belongs to an account and its current credentials. Every password change, ban, recovery
 //! and device revocation therefore goes through [`Access`], which ends what derives from them.
 
+mod certificates;
 mod check;
 mod clients;
 mod holdings;
@@ -29,6 +30,7 @@ use crate::accounts::{AccountError, AccountManager};
 use crate::devices::{Device, Devices, push};
 use crate::invites::Invites;
 use crate::uploads::Uploads;
+pub use certificates::WatchedTrust;
 pub use clients::{AccountClients, Revocation};
 pub use holdings::Ended;
 use sign_in::IssuedCredential;
@@ -45,6 +47,8 @@ pub struct Access {
     uploads: Arc<Uploads>,
     config: Arc<ArcSwap<Config>>,
     login_reads: login_reads::LoginReads,
+    /// The CAs of client certificates.
+    pub certificates: WatchedTrust,
 }
 
 /// The outcome of [`Access::recover`].
@@ -82,6 +86,7 @@ impl Access {
             uploads,
             config,
             login_reads: Default::default(),
+            certificates: WatchedTrust::default(),
         });
         router.set_access_check(access.clone());
         access
@@ -218,12 +223,11 @@ impl Access {
     /// Counts a recovery for the sessions that depend on the count. Returns false if the upgrade
     /// does not permit that yet.
     async fn record_recovery(&self, account: &Account) -> Result<bool, StoreError> {
-        if !self.counts_recoveries(&account.jid) {
-            return Ok(true);
-        }
+        // It is always counted, because another node may accept client certificates.
         let router = self.router()?;
         if router.store().schema().await?.version < ACCESS_RECORDS_SCHEMA {
-            return Ok(false);
+            let has_certificates = self.config.load().auth.certificates.ca.is_some();
+            return Ok(!has_certificates && !self.counts_recoveries(&account.jid));
         }
         let count = |count: &mut Option<u32>| *count = Some(count.unwrap_or(0).saturating_add(1));
         let items = check::collection(&router, account.number);

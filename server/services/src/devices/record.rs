@@ -73,7 +73,7 @@ pub struct Grant {
     /// The salt of a locally stored password, in hexadecimal. Changing the password thus
     /// invalidates all tokens without a further write.
     pub salt: Option<String>,
-    /// The expiry time of a JWT.
+    /// The expiry time of a JWT or a client certificate.
     pub until: Option<Millis>,
     /// The ID of an app password, or of the browser session of the web client's password.
     #[serde(default, skip_serializing_if = "Option::is_none")]

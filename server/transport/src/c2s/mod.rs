@@ -31,9 +31,9 @@ use arc_swap::ArcSwap;
 use meerkat_base::future::Fut;
 use meerkat_base::memory_pressure::MemoryPressure;
 use meerkat_base::time::Millis;
-use meerkat_config::{Config, TlsMode};
+use meerkat_config::{ClientCertificates, Config, TlsMode};
 use meerkat_net::socket::{Socket, memory};
-use meerkat_net::tls::{AcceptError, Tls};
+use meerkat_net::tls::{AcceptError, ClientCertificate, ClientTrust, Tls};
 use meerkat_router::Router;
 use meerkat_services::access::Access;
 use meerkat_services::accounts::AccountManager;
@@ -147,6 +147,7 @@ impl C2s {
         self: Arc<Self>,
         arrival: AcceptedConnection,
         mode: TlsMode,
+        certificates: ClientCertificates,
         rate: ListenerRate,
     ) -> Fut<'static, ()> {
         Box::pin(async move {
@@ -158,11 +159,12 @@ impl C2s {
             else {
                 return;
             };
-            let (socket, tls) = match mode {
+            let (socket, tls, presented) = match mode {
                 TlsMode::Direct => {
+                    let trust = self.client_trust(certificates);
                     let handshake = tokio::select! {
                         biased;
-                        handshake = self.tls.accept(stream, None, true, until - Instant::now()) => handshake,
+                        handshake = self.tls.accept(stream, None, true, trust, until - Instant::now()) => handshake,
                         () = self.memory_pressure().until_login_is_cut_off() => {
                             return drop(refuse_login(self.metrics()));
                         }
@@ -171,6 +173,7 @@ impl C2s {
                         Ok(accepted) => (
                             Socket::tls(accepted.socket, accepted.connection),
                             Some(accepted.info),
+                            accepted.certificate,
                         ),
                         Err(AcceptError::TimedOut) => {
                             return self.refuse(peer, LimitKind::UnauthenticatedSeconds);
@@ -181,11 +184,12 @@ impl C2s {
                     }
                 }
                 TlsMode::Starttls | TlsMode::StarttlsOptional | TlsMode::None => {
-                    (Socket::Plain(stream), None)
+                    (Socket::Plain(stream), None, None)
                 }
             };
             Negotiator::new(self, settings, socket, tls, peer, mode, Some(permit))
                 .with_rate(rate)
+                .with_certificates(certificates, presented)
                 .run(until)
                 .await;
         })
@@ -204,6 +208,12 @@ impl C2s {
         self.router.metrics()
     }
 
+    /// Returns the CAs from which a listener requests a certificate. Others must not ask, because
+    /// apps would show a dialog.
+    fn client_trust(&self, policy: ClientCertificates) -> Option<&ClientTrust> {
+        (policy != ClientCertificates::Off).then_some(&self.access.certificates.trust)
+    }
+
     fn refuse(&self, peer: SocketAddr, limit: LimitKind) {
         self.router.metrics().limit_reached(limit);
         tracing::debug!(%peer, ?limit, "a connection was refused");
@@ -215,15 +225,17 @@ impl C2s {
         socket: memory::MemorySocket,
         mode: TlsMode,
     ) -> Fut<'static, ()> {
-        self.serve_memory_socket_with(socket, mode, None)
+        self.serve_memory_socket_with(socket, mode, None, None)
     }
 
-    /// Like `serve_memory_socket`. With `tls`, the connection counts as encrypted.
+    /// Like `serve_memory_socket`. With `tls`, the connection counts as encrypted. With
+    /// `certificate`, the client has presented it to a listener on which that is optional.
     pub fn serve_memory_socket_with(
         self: Arc<Self>,
         socket: memory::MemorySocket,
         mode: TlsMode,
         tls: Option<TlsInfo>,
+        certificate: Option<ClientCertificate>,
     ) -> Fut<'static, ()> {
         let settings = self.settings.load_full();
         let peer = socket.peer();
@@ -238,6 +250,7 @@ impl C2s {
                 mode,
                 None,
             )
+            .with_certificates(ClientCertificates::Optional, certificate.map(Ok))
             .run(until),
         )
     }

@@ -12,6 +12,7 @@ use meerkat_backends::sqlite::Options;
 use meerkat_base::time::Clock;
 use meerkat_config::{Config, TlsMode};
 use meerkat_net::socket::memory::pair;
+use meerkat_net::tls::ClientCertificate;
 use meerkat_node::{ClusterParts, Node};
 use meerkat_storage::memory::MemoryStore;
 use meerkat_storage::{RosterItem, Store, Subscription, Write, WriteResult};
@@ -268,10 +269,20 @@ impl InProcessServer {
 
     /// Like `connect_to`, but through a proxy that ends TLS, because SASL2 requires encryption.
     pub fn connect_encrypted(&self, node: usize, peer: SocketAddr) -> Client {
+        self.connect_with_certificate(node, peer, None)
+    }
+
+    /// Like `connect_encrypted`, for a client that has proved the key of this certificate.
+    pub fn connect_with_certificate(
+        &self,
+        node: usize,
+        peer: SocketAddr,
+        certificate: Option<ClientCertificate>,
+    ) -> Client {
         let (server, client) = pair(peer);
         let c2s = self.nodes[node].c2s.clone();
         let tls = Some(TlsInfo::of_proxy());
-        tokio::spawn(c2s.serve_memory_socket_with(server, TlsMode::None, tls));
+        tokio::spawn(c2s.serve_memory_socket_with(server, TlsMode::None, tls, certificate));
         Client::in_memory(client)
     }
 }

@@ -114,7 +114,7 @@ async fn data_sent_with_the_handshake_is_buffered_in_the_connection() {
         near.write_all(&flight).await.unwrap();
         near
     };
-    let (_near, accepted) = tokio::join!(client, tls.accept(far, None, false, TIMEOUT));
+    let (_near, accepted) = tokio::join!(client, tls.accept(far, None, false, None, TIMEOUT));
     let mut accepted = accepted.unwrap();
     let mut read = [0; 15];
     std::io::Read::read_exact(&mut accepted.connection.reader(), &mut read).unwrap();
@@ -127,7 +127,9 @@ async fn handshake_with_a_silent_client_times_out() {
     let tls = bench.start(vec![bench.pair("a", &["montague.example"])]);
     let (_near, far) = sockets().await;
     let started = tokio::time::Instant::now();
-    let accepted = tls.accept(far, None, true, Duration::from_secs(30)).await;
+    let accepted = tls
+        .accept(far, None, true, None, Duration::from_secs(30))
+        .await;
     assert!(matches!(accepted, Err(AcceptError::TimedOut)));
     assert_eq!(started.elapsed().as_secs(), 30);
 }
@@ -138,13 +140,13 @@ async fn non_tls_data_and_early_close_are_distinct_errors() {
     let tls = bench.start(vec![bench.pair("a", &["montague.example"])]);
     let (mut near, far) = sockets().await;
     near.write_all(b"GET / HTTP/1.1\r\n\r\n").await.unwrap();
-    let accepted = tls.accept(far, None, true, TIMEOUT).await;
+    let accepted = tls.accept(far, None, true, None, TIMEOUT).await;
     assert!(matches!(accepted, Err(AcceptError::Refused(_))));
 
     let (near, far) = sockets().await;
     drop(near);
     assert!(matches!(
-        tls.accept(far, None, true, TIMEOUT).await,
+        tls.accept(far, None, true, None, TIMEOUT).await,
         Err(AcceptError::Closed)
     ));
 }

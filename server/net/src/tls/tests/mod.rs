@@ -158,7 +158,7 @@ async fn connect(
     let connector = TlsConnector::from(Arc::new(client.clone()));
     tokio::join!(
         connector.connect(name, near),
-        tls.accept(far, to, direct, TIMEOUT)
+        tls.accept(far, to, direct, None, TIMEOUT)
     )
 }
 

@@ -18,6 +18,8 @@ use xmpp_core::{BareJid, StanzaError};
 use super::Negotiator;
 use crate::c2s::bind::refusal;
 
+const EXTERNAL: &str = "EXTERNAL";
+
 /// The state of the current or completed login.
 #[derive(Default)]
 pub(super) struct LoginState {
@@ -216,6 +218,10 @@ impl Negotiator {
 
     pub(super) async fn authenticated(&mut self, account: &BareJid, mechanism: Mechanism) {
         self.login.mechanism = Some(mechanism);
+        if self.negotiation.is_external() {
+            // The login has its credentials already, and must not reset the count of wrong passwords.
+            return self.count(mechanism, LoginResult::Success);
+        }
         self.accept_app_password(self.negotiation.proved_secret());
         let proof = self.login.proof();
         let salt = proof.salt();
@@ -269,7 +275,11 @@ impl Negotiator {
         mechanism: Option<Mechanism>,
         error: AuthError,
     ) {
-        tracing::info!(peer = %self.peer, ?account, ?mechanism, ?error, "a login failed");
+        if self.negotiation.is_external() {
+            tracing::info!(peer = %self.peer, ?account, mechanism = EXTERNAL, ?error, "a login failed");
+        } else {
+            tracing::info!(peer = %self.peer, ?account, ?mechanism, ?error, "a login failed");
+        }
         let result = if std::mem::take(&mut self.login).limited {
             LoginResult::Limited
         } else {
@@ -286,8 +296,17 @@ impl Negotiator {
         }
     }
 
+    /// Returns the name of the mechanism of the latest exchange.
+    pub(super) fn name_of(&self, mechanism: Mechanism) -> &'static str {
+        if self.negotiation.is_external() {
+            EXTERNAL
+        } else {
+            mechanism.name()
+        }
+    }
+
     fn count(&self, mechanism: Mechanism, result: LoginResult) {
-        if let Ok(mechanism) = mechanism.name().parse() {
+        if let Ok(mechanism) = self.name_of(mechanism).parse() {
             self.c2s.router.metrics().login(mechanism, result);
         }
     }

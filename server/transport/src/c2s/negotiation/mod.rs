@@ -2,6 +2,7 @@
 //! `xmpp_core::stream`; this module feeds it bytes, performs its actions, and answers its queries
 //! from the store.
 
+mod certificate;
 mod inline;
 pub(super) mod known_clients;
 mod login;
@@ -16,7 +17,7 @@ use std::time::Duration;
 use meerkat_base::random::random_bytes;
 use meerkat_base::rate_limit::token_bucket::TokenBucket;
 use meerkat_base::task::Task;
-use meerkat_config::TlsMode;
+use meerkat_config::{ClientCertificates, TlsMode};
 use meerkat_net::local_origin::LocalOrigin;
 use meerkat_net::socket::{Socket, buffers};
 use meerkat_router::hooks::RegistrationState;
@@ -36,6 +37,7 @@ use super::task::{Connection, SessionTask};
 use super::{C2s, resume};
 use crate::admission::Permit;
 use crate::overload::refuse_login;
+use certificate::CertificateState;
 use login::LoginState;
 
 pub struct Negotiator {
@@ -47,6 +49,8 @@ pub struct Negotiator {
     peer: SocketAddr,
     permit: Option<Permit>,
     login: LoginState,
+    certificate_policy: ClientCertificates,
+    certificate: CertificateState,
     registration: RegistrationState,
     /// Whether TLS is in use, here or at a trusted proxy.
     is_encrypted: bool,
@@ -115,6 +119,8 @@ impl Negotiator {
             peer,
             permit,
             login: LoginState::default(),
+            certificate_policy: ClientCertificates::Off,
+            certificate: CertificateState::Absent,
             registration: RegistrationState::default(),
             is_encrypted,
             local_origin: None,
@@ -199,6 +205,10 @@ impl Negotiator {
                         self.negotiation.handle_error(error);
                     }
                     Ok(Some(frame)) => {
+                        if let CertificateState::Refused(error) = &self.certificate {
+                            self.negotiation.handle_error(StreamError::clone(error));
+                            continue;
+                        }
                         if let Frame::Header(header) = &frame {
                             self.to.clone_from(&header.to);
                         }
@@ -259,7 +269,11 @@ impl Negotiator {
     /// Performs the next action of the state machine.
     async fn perform_action(&mut self) -> Progress {
         let Some(action) = self.negotiation.poll_action() else {
-            return Progress::NeedsInput;
+            let Some(login) = self.negotiation.pending_external_login() else {
+                return Progress::NeedsInput;
+            };
+            Box::pin(self.log_in_with_certificate(login)).await;
+            return Progress::Continue;
         };
         let reader = self.settings.reader.clone();
         let logins = &reader.logins;
@@ -390,16 +404,20 @@ impl Negotiator {
         };
         let within =
             Duration::from_secs(self.settings.config.limits.unauthenticated_seconds.into());
+        let trust = self.c2s.client_trust(self.certificate_policy);
         match self
             .c2s
             .tls
-            .accept(stream, self.to.as_deref(), false, within)
+            .accept(stream, self.to.as_deref(), false, trust, within)
             .await
         {
             Ok(accepted) => {
                 self.socket = Arc::new(Socket::tls(accepted.socket, accepted.connection));
                 self.is_encrypted = true;
                 self.negotiation.tls_established(accepted.info);
+                if let Some(presented) = accepted.certificate {
+                    self.inspect_certificate(presented);
+                }
                 Progress::Continue
             }
             Err(error) => {
@@ -414,7 +432,7 @@ impl Negotiator {
             address: self.peer,
             encrypted: self.is_encrypted,
             local_origin: self.local_origin,
-            mechanism: self.login.mechanism.map_or("", |m| m.name()),
+            mechanism: self.login.mechanism.map_or("", |it| self.name_of(it)),
         }
     }
 
@@ -517,7 +535,7 @@ impl Negotiator {
         tracing::info!(
             jid = %session.jid,
             peer = %self.peer,
-            mechanism = established.mechanism.name(),
+            mechanism = self.name_of(established.mechanism),
             encrypted = self.is_encrypted,
             resumed = established.resumed,
             "session connected"

@@ -1,0 +1,113 @@
+//! Logins with a client certificate, and the end of their sessions.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use meerkat_base::future::Fut;
+use meerkat_base::task::job;
+use meerkat_net::tls::{ClientCertificate, ClientTrust};
+use meerkat_router::Router;
+use meerkat_router::access::{Credentials, Denial};
+use meerkat_router::session::Session;
+use meerkat_storage::push::PushRecord;
+use tokio::sync::Notify;
+use tokio::time::timeout;
+use xmpp_core::BareJid;
+
+use super::Access;
+use crate::accounts::AccountError;
+use crate::devices::push;
+
+/// The CAs of clients, which follow their files.
+#[derive(Default)]
+pub struct WatchedTrust {
+    /// The CAs and revocation lists in use.
+    pub trust: ClientTrust,
+    /// Notified when the sessions must be checked against new files.
+    changed: Notify,
+}
+
+impl Access {
+    /// Returns the credentials of a login with a valid certificate that names this account.
+    pub fn certificate_credentials<'a>(
+        &'a self,
+        jid: &'a BareJid,
+        certificate: Arc<ClientCertificate>,
+    ) -> Fut<'a, Result<Credentials, AccountError>> {
+        Box::pin(async move {
+            let missing = || AccountError::Missing(jid.clone());
+            if self.directory.is_deleted_or_disabled(jid).await? {
+                return Err(missing());
+            }
+            let router = self.router()?;
+            if router.accounts().find(jid).get().await?.is_none() {
+                self.directory.look_up(jid).await?;
+            }
+            let account = router.accounts().find(jid).get().await?;
+            let account = account.filter(|it| !it.is_guest()).ok_or_else(missing)?;
+            if account.banned {
+                return Err(AccountError::Banned(jid.clone()));
+            }
+            Ok(Credentials {
+                account: Some(account.number),
+                recoveries: Some(self.recoveries(jid).await?.1),
+                certificate: Some(certificate),
+                ..Credentials::default()
+            })
+        })
+    }
+
+    /// Reads the CAs and revocation lists again. Performs blocking I/O.
+    pub fn reload_certificates(&self) {
+        match (self.certificates.trust).load(&self.config.load().auth.certificates) {
+            Ok(false) => {}
+            Ok(true) => {
+                tracing::info!("new CAs or revocation lists for client certificates are in use");
+                self.certificates.changed.notify_one();
+            }
+            Err(error) => tracing::error!("{error}; keeping the previous file"),
+        }
+    }
+
+    /// Polls the files, and closes this node's sessions whose certificates are revoked or expired,
+    /// until the server stops.
+    pub async fn watch_certificates(self: Arc<Self>) {
+        loop {
+            let pause = Duration::from_secs(self.config.load().tls.watch_seconds.into());
+            let has_changed = timeout(pause, self.certificates.changed.notified())
+                .await
+                .is_ok();
+            let Ok(router) = self.router() else { return };
+            let (access, mut sessions) = (self.clone(), router.sessions().all());
+            // Each check verifies signatures, which takes seconds for a fleet.
+            let ended = tokio::task::spawn_blocking(move || {
+                access.reload_certificates();
+                sessions.retain(|session| {
+                    session.credentials().certificate.is_some_and(|it| {
+                        it.has_expired()
+                            || (has_changed && access.certificates.trust.has_ended(&it))
+                    })
+                });
+                sessions
+            });
+            for session in ended.await.unwrap_or_default() {
+                close(&session, &router).await;
+            }
+        }
+    }
+}
+
+async fn close(session: &Session, router: &Arc<Router>) {
+    let (jid, denial) = (session.jid.bare(), Denial::CertificateEnded);
+    let unregister = |record: &mut PushRecord| {
+        record.remove(|known| Some(known.device.resource.as_str()) == session.jid.resource())
+    };
+    // Push registrations end first, because a closed session's queue triggers notifications.
+    if let Err(error) = push::change(router, &jid, session.account, &unregister).await {
+        job::record_error(&error);
+        tracing::warn!(%jid, %error, "failed to remove the push registrations of a revoked certificate");
+    }
+    if session.end_with(denial.end(), Some(denial.text())) {
+        tracing::info!(jid = %session.jid, reason = denial.text(), "closing a session whose access has ended");
+    }
+}
