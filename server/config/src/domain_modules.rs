@@ -31,6 +31,8 @@ settings! {
     pub struct DomainMam {
         /// Overrides `modules.mam.retention_days`.
         now retention_days: Option<Limit> = None, like "365";
+        /// Overrides `modules.mam.enforce`.
+        restart enforce: Option<bool> = None, like "true";
     }
 }
 

@@ -183,6 +183,9 @@ settings! {
         /// The archiving mode of accounts that have set no preferences: "always", "roster" (only
         /// messages to and from contacts) or "never".
         now default: Archiving = Archiving::Always;
+        /// Archive every message that has a body, regardless of `default`, users' preferences,
+        /// processing hints (XEP-0334) and room settings. Requires `messages.save = "always"`.
+        restart enforce: bool = false;
         /// The number of messages in a result page if the client specifies none.
         now default_page: u32 = 50, in 1..=1_000;
         /// The maximum number of messages in a result page. A page also ends when it reaches 1 MiB.

@@ -93,6 +93,18 @@ impl Config {
             .unwrap_or(self.messages.save)
     }
 
+    /// Whether the accounts and rooms of this domain cannot avoid the archive.
+    pub fn enforces_archive(&self, domain: &str) -> bool {
+        let own = self.domain.iter().find(|own| own.name.as_str() == domain);
+        (own.and_then(|own| own.modules.mam.enforce)).unwrap_or(self.modules.mam.enforce)
+    }
+
+    /// Whether [`Config::enforces_archive`] can be true for any domain.
+    pub fn enforces_any_archive(&self) -> bool {
+        let mut own = self.domain.iter().map(|own| own.modules.mam.enforce);
+        self.modules.mam.enforce || own.any(|enforce| enforce == Some(true))
+    }
+
     /// Returns the archive retention period for accounts of this domain.
     pub fn retention_days(&self, domain: &str) -> Limit {
         self.domain(domain)

@@ -185,6 +185,10 @@ pub fn install(parts: &ModuleDependencies) -> Result<ModuleRegistry, Vec<ModuleC
     );
 
     // Stamps.
+    add(
+        parts.config.enforces_any_archive(),
+        Arc::new(mam::ArchiveEnforcement(parts.config.clone())),
+    );
     add(true, Arc::new(stanza_id::StanzaId));
     add(true, Arc::new(delay::Delay));
     add(on.pep.enabled, Arc::new(displayed::Displayed(nodes())));

@@ -79,6 +79,15 @@ pub fn forbids_storing(stanza: &Stanza) -> bool {
     stanza.payload.has("no-store", ns::HINTS)
 }
 
+/// Removes the hints that keep a message with a body out of archives (`modules.mam.enforce`).
+pub fn remove_storage_hints(stanza: &mut Stanza) {
+    if stanza.payload.has_ns(ns::HINTS) && has_body(stanza) {
+        stanza.payload.retain(|child| {
+            child.ns != ns::HINTS || !matches!(child.name, "no-store" | "no-permanent-store")
+        });
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

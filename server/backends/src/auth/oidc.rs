@@ -320,13 +320,8 @@ impl Authenticator for Oidc {
         Box::pin(std::future::ready(Ok(None)))
     }
 
-    /// An account that a command had created would refuse its user's first sign-in.
     fn exists<'a>(&'a self, _: &'a str, _: &'a str) -> StoreFut<'a, Option<bool>> {
-        Box::pin(std::future::ready(Ok(Some(false))))
-    }
-
-    fn is_deleted_or_disabled<'a>(&'a self, _: &'a str, _: &'a str) -> StoreFut<'a, bool> {
-        Box::pin(std::future::ready(Ok(false)))
+        Box::pin(std::future::ready(Ok(None)))
     }
 
     fn provider(&self) -> Option<&dyn OpenIdProvider> {

@@ -20,7 +20,7 @@ use crate::redis_url::RedisUrl;
 use crate::source::Node;
 use crate::suggestions::nearest_word;
 use crate::values::Secret;
-use crate::{ColdStore, Config, MainStore, credentials};
+use crate::{ColdStore, Config, MainStore, Save, credentials};
 
 /// Returns all inconsistencies in `config`. `tree` provides their source locations.
 pub(crate) fn check(config: &Config, tree: &Node) -> Vec<ConfigError> {
@@ -42,6 +42,7 @@ pub(crate) fn check(config: &Config, tree: &Node) -> Vec<ConfigError> {
     check.turn(config);
     check.invitation_page(config);
     check.rooms(config);
+    check.enforced_archive(config);
     check.limits(config);
     check.storage(config);
     check.kafka(config);
@@ -94,6 +95,26 @@ impl Check<'_> {
                     host,
                     format!("tls.certificates[{index}].hosts[{position}]"),
                 );
+            }
+        }
+    }
+
+    fn enforced_archive(&mut self, config: &Config) {
+        if config.enforces_any_archive() && !config.modules.mam.enabled {
+            let by = "modules.mam.enforce";
+            self.report(
+                "modules.mam.enabled".into(),
+                ConfigErrorKind::RequiredBy { by },
+            );
+        }
+        let wanted = "\"always\", because of modules.mam.enforce";
+        if config.modules.mam.enforce && config.messages.save != Save::Always {
+            return self.malformed("messages.save", wanted);
+        }
+        for (index, domain) in config.domain.iter().enumerate() {
+            let name = domain.name.as_str();
+            if config.enforces_archive(name) && config.save(name) != Save::Always {
+                self.malformed(&format!("domain[{index}].messages.save"), wanted);
             }
         }
     }

@@ -1,6 +1,7 @@
 //! Message Archive Management (XEP-0313) with preferences (XEP-0441): archives the messages that an
 //! account sends and receives, and serves paged queries.
 
+mod enforcement;
 pub mod imported;
 mod preferences;
 mod resent;
@@ -23,6 +24,7 @@ use meerkat_services::archive::{self, ArchiveQueries, ArchiveSource, MAM_1};
 use meerkat_storage::archive::RemoteJidHash;
 use xmpp_core::{Jid, Kind, StanzaError, ns};
 
+pub use enforcement::ArchiveEnforcement;
 use resent::Resent;
 pub use retraction::{Retractions, tombstone_payload};
 use retries::Retries;
@@ -47,7 +49,11 @@ impl Mam {
     }
 
     fn should_archive(&self, account: &AccountInfo, peer: &Jid) -> bool {
-        account.archives(peer, self.live.load().modules.mam.default)
+        account.archives(peer, self.live.load().modules.mam.default) || self.is_enforced(account)
+    }
+
+    fn is_enforced(&self, account: &AccountInfo) -> bool {
+        !account.is_guest() && self.live.load().enforces_archive(account.jid.domain())
     }
 
     /// Returns the recipient if it was read without its roster, which the configured mode needs.

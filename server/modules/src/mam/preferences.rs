@@ -1,6 +1,7 @@
 //! An account's archiving preferences (XEP-0441).
 
 use bytes::Bytes;
+use meerkat_config::Archiving;
 use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::account_cache::preferences::{COLLECTION, KEY, Preferences};
 use meerkat_router::hooks::IqResult;
@@ -15,6 +16,12 @@ const LIMIT_BYTES: u64 = 1 << 20;
 
 impl Mam {
     pub(super) fn preferences(&self, account: &AccountInfo, namespace: &str) -> Element {
+        if self.is_enforced(account) {
+            return translate(
+                &Preferences::default().element(Archiving::Always),
+                namespace,
+            );
+        }
         translate(
             &account
                 .archive
@@ -35,6 +42,10 @@ impl Mam {
             (mam.default, mam.preference_addresses as usize)
         };
         let element = Preferences::parse(&translate(prefs, ns::MAM), limit)?.element(default);
+        // The result has the preferences in effect, which may differ from the request.
+        if self.is_enforced(account) {
+            return Ok(Some(self.preferences(account, prefs.ns())));
+        }
         let write = Write::SetItem {
             owner: account.number,
             collection: COLLECTION.to_owned(),

@@ -124,7 +124,7 @@ impl AccountManager {
 
     /// Returns true if the authentication backend has deleted or disabled the account.
     pub async fn is_deleted_or_disabled(&self, jid: &BareJid) -> Result<bool, AccountError> {
-        let Some(external) = self.external_for(jid) else {
+        let Some(external) = self.with_user_lookup(jid) else {
             return Ok(false);
         };
         external
@@ -138,7 +138,7 @@ impl AccountManager {
 
     /// Creates the row for a JID if the account exists in its authentication backend.
     pub async fn look_up(&self, jid: &BareJid) -> AccountResult {
-        let Some(external) = self.external_for(jid).filter(|_| jid.is_strict()) else {
+        let Some(external) = self.with_user_lookup(jid).filter(|_| jid.is_strict()) else {
             return Ok(());
         };
         if external
@@ -163,7 +163,7 @@ impl AccountManager {
         jid: &BareJid,
         unverifiable: IfUnverifiable,
     ) -> Result<bool, AccountError> {
-        let Some(external) = self.external_for(jid).filter(|_| jid.is_strict()) else {
+        let Some(external) = self.with_user_lookup(jid).filter(|_| jid.is_strict()) else {
             return Ok(false);
         };
         let verified = external.exists(jid).await?;
@@ -196,6 +196,12 @@ impl AccountManager {
     /// Returns whether a name that has no account is banned.
     pub(crate) async fn is_deleted_and_banned(&self, jid: &BareJid) -> Result<bool, AccountError> {
         Ok(self.kept_ban(jid).await?.is_some())
+    }
+
+    /// Returns the backend to ask whether a user exists. An OpenID provider cannot be asked, and an
+    /// account that a command had created would refuse its user's first sign-in.
+    fn with_user_lookup(&self, account: &BareJid) -> Option<&ExternalBackend> {
+        (self.external_for(account)).filter(|backend| backend.kind != AuthBackend::Oidc)
     }
 
     fn external_for(&self, account: &BareJid) -> Option<&ExternalBackend> {

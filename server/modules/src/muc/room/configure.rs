@@ -9,7 +9,7 @@ use xmpp_core::{Element, StanzaError, ns};
 use super::stored::MemberChanges;
 use super::{Actor, Room, child_named, parse_jid, reason_in};
 use crate::muc::affiliation::Affiliation;
-use crate::muc::config::{TEXT_BYTES, check_length, var};
+use crate::muc::config::{RoomConfig, TEXT_BYTES, check_length, var};
 use crate::muc::occupant::{Occupant, PresenceDetails, status_message};
 use crate::muc::operator::NO_TOMBSTONE;
 use crate::muc::record::{RoomRecord, RoomTombstone};
@@ -31,8 +31,17 @@ impl Room {
                     .map(|(jid, _)| value(jid)),
             )
         });
-        Ok(Element::new("query", ns::MUC_OWNER)
-            .child(self.record.config.clone().form().children(lists)))
+        let form = self
+            .with_enforced_archive(self.record.config.clone())
+            .form();
+        Ok(Element::new("query", ns::MUC_OWNER).child(form.children(lists)))
+    }
+
+    fn with_enforced_archive(&self, mut config: RoomConfig) -> RoomConfig {
+        if self.is_archive_enforced {
+            (config.archived, config.logged) = (true, None);
+        }
+        config
     }
 
     pub(super) async fn configure(
@@ -53,7 +62,7 @@ impl Room {
         };
         let before = self.state();
         let was_logged = self.is_logged();
-        let config = self.record.config.clone().with_form(form)?;
+        let config = self.with_enforced_archive(self.record.config.clone().with_form(form)?);
         let members = self.member_changes_in(form)?;
         self.check_members(&members)?;
         let config_version = self.record.config_version + u64::from(config != self.record.config);

@@ -90,6 +90,8 @@ struct Room {
     /// `None` if the room does not exist in the store.
     fence: Option<Fence>,
     record: RoomRecord,
+    /// `modules.mam.enforce` applies, and overrides the room's settings.
+    is_archive_enforced: bool,
     members: BTreeMap<BareJid, Member>,
     /// No ban in `members` ends before this time.
     next_ban_end: Option<Millis>,
@@ -453,7 +455,8 @@ impl Room {
     }
 
     fn is_archived(&self) -> bool {
-        self.record.config.archived && self.router.modules().has_archives
+        (self.record.config.archived || self.is_archive_enforced)
+            && self.router.modules().has_archives
     }
 
     /// Returns whether occupants are warned with status 170 (section 14.3).
@@ -461,6 +464,7 @@ impl Room {
         self.record
             .config
             .logged
+            .filter(|_| !self.is_archive_enforced)
             .unwrap_or_else(|| self.is_archived())
     }
 

@@ -40,6 +40,8 @@ pub fn spawn(rooms: Arc<Rooms>, router: Arc<Router>, jid: BareJid) -> Arc<RoomIn
             rooms.reviews()
         },
         is_light: rooms.is_light(&jid),
+        is_archive_enforced: (router.service_domains().find(jid.domain()))
+            .is_some_and(|(_, host)| rooms.config.load().enforces_archive(host)),
         rooms,
         router,
         jid,
