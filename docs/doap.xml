@@ -263,7 +263,7 @@
         <xmpp:xep rdf:resource="https://xmpp.org/extensions/xep-0178.html"/>
         <dc:title>Best Practices for Use of SASL EXTERNAL with Certificates</dc:title>
         <xmpp:version>1.2</xmpp:version>
-        <xmpp:note xml:lang="en">Between servers.</xmpp:note>
+        <xmpp:note xml:lang="en">For servers and clients.</xmpp:note>
       </xmpp:SupportedXep>
     </implements>
     <implements>
@@ -709,6 +709,15 @@
         <dc:title>Chat notification settings</dc:title>
         <xmpp:version>0.2.0</xmpp:version>
         <xmpp:note xml:lang="en">Applied to push notifications.</xmpp:note>
+      </xmpp:SupportedXep>
+    </implements>
+    <implements>
+      <xmpp:SupportedXep>
+        <xmpp:xep rdf:resource="https://xmpp.org/extensions/xep-0493.html"/>
+        <dc:title>OAuth Client Login</dc:title>
+        <xmpp:status>partial</xmpp:status>
+        <xmpp:version>0.1.1</xmpp:version>
+        <xmpp:note xml:lang="en">Discovery and login with an external provider's JWT. Scopes are ignored.</xmpp:note>
       </xmpp:SupportedXep>
     </implements>
     <implements>
