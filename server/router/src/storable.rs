@@ -1,7 +1,7 @@
 //! Which messages are eligible for the offline queue and for the MAM archive
 //! (delivery: what-is-kept). Both depend only on the message itself.
 
-use xmpp_core::{Kind, Stanza, Type, ns};
+use xmpp_core::{Element, Kind, Stanza, Type, ns};
 
 /// The namespace of Jingle Message Initiation (XEP-0353), version 0.
 pub const JINGLE_MESSAGE: &str = "urn:xmpp:jingle-message:0";
@@ -9,6 +9,18 @@ pub const JINGLE_MESSAGE: &str = "urn:xmpp:jingle-message:0";
 pub const JINGLE_MESSAGE_1: &str = "urn:xmpp:jingle-message:1";
 /// MUC Mention Notifications (XEP-0452).
 pub const FORWARDED_MENTIONS: &str = "urn:xmpp:mmn:0";
+/// The namespaces that apps display without a body.
+const VISIBLE_CONTENT: [&str; 9] = [
+    ns::OMEMO,
+    ns::OMEMO_LEGACY,
+    ns::OPENPGP,
+    ns::REACTIONS,
+    "jabber:x:encrypted",
+    "jabber:x:oob",
+    "jabber:x:conference",
+    "urn:xmpp:sfs:0",
+    "http://jabber.org/protocol/xhtml-im",
+];
 
 /// Returns whether a message is eligible for the offline queue. All normal and chat messages are,
 /// except those marked `no-store` (XEP-0334 section 4.2) and those that have only chat states, a
@@ -79,12 +91,26 @@ pub fn forbids_storing(stanza: &Stanza) -> bool {
     stanza.payload.has("no-store", ns::HINTS)
 }
 
-/// Removes the hints that keep a message with a body out of archives (`modules.mam.enforce`).
-pub fn remove_storage_hints(stanza: &mut Stanza) {
-    if stanza.payload.has_ns(ns::HINTS) && has_body(stanza) {
-        stanza.payload.retain(|child| {
-            child.ns != ns::HINTS || !matches!(child.name, "no-store" | "no-permanent-store")
-        });
+/// Returns whether apps display something of a message. Some take a body of any namespace.
+pub fn has_visible_content(stanza: &Stanza) -> bool {
+    has_body(stanza)
+        || stanza.payload.children().any(|child| match child.name {
+            "body" => true,
+            "subject" => stanza.type_ != Type::Groupchat,
+            _ => VISIBLE_CONTENT.contains(&child.ns),
+        })
+}
+
+/// Sets the hints of a message with visible content so that it is archived (`modules.mam.enforce`).
+pub fn enforce_archiving(stanza: &mut Stanza) {
+    if is_worth_archiving(stanza) || !has_visible_content(stanza) {
+        return;
+    }
+    stanza.payload.retain(|child| {
+        child.ns != ns::HINTS || !matches!(child.name, "no-store" | "no-permanent-store")
+    });
+    if !is_worth_archiving(stanza) {
+        stanza.payload.push(&Element::new("store", ns::HINTS));
     }
 }
 

@@ -1,4 +1,4 @@
-//! `modules.mam.enforce`: removes from a message with a body whatever would keep it out of the
+//! `modules.mam.enforce`: removes from a visible message whatever would keep it out of the
 //! archive. All later hooks, and other nodes, then treat it like any other message.
 
 use std::sync::Arc;
@@ -7,8 +7,8 @@ use meerkat_config::Config;
 use meerkat_router::Router;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder};
 use meerkat_router::hooks::{MaybeReady, OnReceived, OnSent, RoutedStanza, Verdict};
-use meerkat_router::storable::remove_storage_hints;
-use xmpp_core::{Jid, Kind, Stanza, Type, ns};
+use meerkat_router::storable::{enforce_archiving, has_visible_content};
+use xmpp_core::{Jid, Kind, Stanza, Type};
 
 pub struct ArchiveEnforcement(pub Arc<Config>);
 
@@ -52,22 +52,22 @@ impl OnReceived for ArchiveEnforcement {
 }
 
 fn enforce(stanza: &mut Stanza, router: &Router) {
-    if stanza.kind != Kind::Message || !stanza.payload.has("body", ns::CLIENT) {
+    if stanza.kind != Kind::Message || !has_visible_content(stanza) {
         return;
     }
-    // Apps show these types too. Announcements and PubSub events come from bare JIDs.
-    let is_client = |jid: &Jid| jid.is_full() && jid.local().is_some();
-    let is_local_client = |jid: &Option<Jid>| {
-        (jid.as_ref()).is_some_and(|jid| is_client(jid) && router.is_served(jid.domain()))
-    };
+    // Announcements and PubSub events come from bare JIDs.
+    let is_client = |jid: &&Jid| jid.is_full() && jid.local().is_some();
+    let [from, to] = [&stanza.from, &stanza.to].map(|jid| jid.as_ref().filter(is_client));
+    let is_from_local = from.is_some_and(|from| router.is_served(from.domain()));
+    let is_to_client = to.is_some_and(|to| !router.has_rooms_at(to.domain()));
+    // Apps show these types too.
     stanza.type_ = match stanza.type_ {
-        Type::Headline if stanza.from.as_ref().is_some_and(is_client) => Type::Normal,
-        Type::Groupchat if is_local_client(&stanza.from) && is_local_client(&stanza.to) => {
-            Type::Normal
-        }
-        // A room's own domain decides.
+        Type::Headline if from.is_some() => Type::Normal,
+        Type::Groupchat if is_from_local && is_to_client => Type::Normal,
+        Type::Groupchat if is_from_local => Type::Groupchat,
+        // A room has an archive of its own.
         Type::Groupchat | Type::Headline | Type::Error => return,
         other => other,
     };
-    remove_storage_hints(stanza);
+    enforce_archiving(stanza);
 }

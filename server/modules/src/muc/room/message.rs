@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use meerkat_router::storable::{forbids_storing, is_worth_archiving, remove_storage_hints};
+use meerkat_router::storable::{enforce_archiving, forbids_storing, is_worth_archiving};
 use meerkat_router::{retry_later_error, stanza_error};
 use meerkat_services::archive::reference::{self, CORRECTION, FASTENING};
 use meerkat_storage::idempotency::NewKey;
@@ -254,7 +254,7 @@ impl Room {
         };
         kept.payload.retain(|child| !is_forged(child));
         if self.is_archive_enforced {
-            remove_storage_hints(&mut kept);
+            enforce_archiving(&mut kept);
         }
         kept
     }
