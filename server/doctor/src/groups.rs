@@ -23,11 +23,23 @@ async fn synchronizations(node: &Node) -> Vec<Finding> {
         let groups = all.groups.iter();
         let mut over_limit =
             groups.filter(|(_, it)| it.directory_id.is_some() && it.shown_to.is_empty());
+        let is_empty = match config.auth.ldap.group_base {
+            Some(_) => all
+                .groups
+                .values()
+                .all(|it| it.directory_id.is_none() || it.members.is_empty()),
+            None => all.names.is_empty(),
+        };
         findings.push(match (status.error, over_limit.next()) {
             (Some(error), _) => Finding::failed(
                 check,
                 format!("the last synchronization changed nothing: {error}"),
                 "fix the cause, and run `meerkatctl group sync`",
+            ),
+            (None, _) if is_empty => Finding::warning(
+                check,
+                "the directory returned no users, or no group with members",
+                "check [auth.ldap] and the rights of bind_dn with `meerkatctl group sync --dry-run`",
             ),
             (None, Some((example, _))) => Finding::ok(
                 check,

@@ -73,6 +73,16 @@ pub(super) fn merge(
         all.insert(name.clone(), group);
     }
     merged.removed = merged.before - kept;
+    // A group can be missing for a single run, which must not cost it its room or its reach level.
+    for (name, group) in earlier
+        .iter()
+        .filter(|(_, it)| it.room.is_some() || it.reach.is_some())
+    {
+        all.entry(name.clone()).or_insert_with(|| Group {
+            members: Members::default(),
+            ..group.clone()
+        });
+    }
     for group in all.values_mut().filter(|it| it.directory_id.is_none()) {
         let viewers = group.shown_to.iter();
         let viewers = viewers.filter(|name| !earlier.contains_key(*name));
@@ -225,6 +235,9 @@ mod tests {
             let reach = after.groups.groups[result].reach;
             assert_eq!(reach, Some(ReachLevel::Contacts));
         }
+        let missing = merged(&before, &[]).groups;
+        assert!(missing.groups["guests"].members.is_empty());
+        assert_eq!(merged(&missing, &[("1", "guests", "a b")]).groups, before);
     }
 
     #[test]

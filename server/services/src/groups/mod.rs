@@ -486,9 +486,12 @@ impl Groups {
         }
     }
 
-    /// Returns whether the directory manages a group. That ends if the domain gets another backend.
+    /// Returns whether the directory manages a group. That ends with the backend or with `group_base`.
     pub fn is_from_directory(&self, domain: &str, group: &Group) -> bool {
-        group.directory_id.is_some() && self.config.load().auth_backend(domain) == AuthBackend::Ldap
+        let config = self.config.load();
+        group.directory_id.is_some()
+            && config.auth.ldap.group_base.is_some()
+            && config.auth_backend(domain) == AuthBackend::Ldap
     }
 
     fn check_changeable(&self, domain: &str, name: &str, group: &Group) -> Result<(), GroupError> {

@@ -14,6 +14,7 @@ pub const RESPONSE_TIMEOUT: Duration = Duration::from_secs(15);
 /// timeLimitExceeded, sizeLimitExceeded and adminLimitExceeded (RFC 4511 appendix A).
 const LIMIT_CODES: [u32; 3] = [3, 4, 11];
 const NO_SUCH_OBJECT: u32 = 32;
+const INVALID_CREDENTIALS: u32 = 49;
 
 /// The reason why a search has no complete result.
 #[derive(Debug, thiserror::Error)]
@@ -26,6 +27,8 @@ pub enum SearchError {
     TooLarge,
     #[error("the entry does not exist, or auth.ldap.bind_dn may not read it")]
     NoBase,
+    #[error("the server rejects auth.ldap.bind_dn or auth.ldap.password")]
+    Credentials,
     #[error("no answer within {} s", RESPONSE_TIMEOUT.as_secs())]
     Timeout,
     #[error("the server closed the connection before the end of the result")]
@@ -41,6 +44,9 @@ impl From<LdapError> for SearchError {
                 SearchError::Truncated(Box::new(result))
             }
             LdapError::LdapResult { result } if result.rc == NO_SUCH_OBJECT => SearchError::NoBase,
+            LdapError::LdapResult { result } if result.rc == INVALID_CREDENTIALS => {
+                SearchError::Credentials
+            }
             LdapError::Timeout { .. } => SearchError::Timeout,
             LdapError::EndOfStream => SearchError::Closed,
             error => SearchError::Ldap(Box::new(error)),
