@@ -20,7 +20,23 @@ pub struct Change {
 
 /// Returns all keys that differ, in the order of the reference file.
 pub fn diff(old: &Config, new: &Config) -> Vec<Change> {
-    differences(old, new)
+    let mut changes = differences(old, new);
+    // An added or removed domain applies at once, except for its keys that need a restart.
+    for index in old.domain.len().min(new.domain.len())..old.domain.len().max(new.domain.len()) {
+        let entry = new.domain.get(index).or(old.domain.get(index));
+        let (name, mut keys) = (
+            &entry.expect("the longer list has this index").name,
+            Vec::new(),
+        );
+        compare(
+            &old.domain(name),
+            &new.domain(name),
+            &format!("domain[{index}]"),
+            &mut keys,
+        );
+        changes.extend(keys.into_iter().filter(|it| it.applies == Applies::Restart));
+    }
+    changes
 }
 
 pub(crate) fn differences(old: &dyn Section, new: &dyn Section) -> Vec<Change> {

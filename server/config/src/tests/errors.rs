@@ -420,3 +420,47 @@ fn a_reserved_name_that_no_user_can_have_is_an_error() {
         ]
     );
 }
+
+#[test]
+fn incomplete_logins_and_an_avoidable_archive_are_errors() {
+    for (toml, key) in [
+        ("auth.ldap.group_filter = '(cn=*)'", "auth.ldap.group_base"),
+        ("auth.local_accounts = ['bot']", "auth.local_accounts[0]"),
+        ("auth.directory = 'oidc'", "auth.oidc.claim"),
+        (
+            "auth.directory = 'oidc'\nmodules.devices.account_page = false",
+            "modules.devices.account_page",
+        ),
+        (
+            "auth = { directory = 'oidc', oidc.issuer = 'https://example.com/.well-known/x' }",
+            "auth.oidc.issuer",
+        ),
+        (
+            "listen.c2s = [{ client_certificates = 'optional' }]",
+            "auth.certificates.ca",
+        ),
+        (
+            "listen.c2s = [{ client_certificates = 'required', tls = 'starttls-optional' }]",
+            "listen.c2s[0].tls",
+        ),
+        (
+            "auth.certificates.identity = []",
+            "auth.certificates.identity",
+        ),
+        (
+            "modules.mam = { enforce = true, enabled = false }",
+            "modules.mam.enabled",
+        ),
+        (
+            "modules.mam.enforce = true\nmessages.save = 'unless-delivered'",
+            "messages.save",
+        ),
+        (
+            "modules.mam.enforce = true\n[[domain]]\nname = 'localhost'\nmessages.save = 'unless-delivered'",
+            "domain[0].messages.save",
+        ),
+    ] {
+        let found = error_lines(toml, &[]).join("\n");
+        assert!(found.contains(&format!("{key}: ")), "{toml}: {found}");
+    }
+}

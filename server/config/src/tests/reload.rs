@@ -55,7 +55,8 @@ fn changes_report_when_they_apply() {
 fn changed_added_and_removed_entries_are_reported() {
     let old = "[[listen.c2s]]\nport = 1\n[[listen.c2s]]\nport = 2\n";
     let new = "[[listen.c2s]]\nport = 3\n[[domain]]\nname = \"localhost\"\nmessages.save = \"unless-delivered\"\n";
-    let removed = "{ ip = \"::\", port = 2, tls = \"starttls\", proxy_protocol_from = [], max_connections = \"none\", \
+    let removed = "{ ip = \"::\", port = 2, tls = \"starttls\", client_certificates = \"off\", \
+                proxy_protocol_from = [], max_connections = \"none\", \
                 connections_per_second = \"none\", backlog = 16_384 }";
     let added = "{ name = \"localhost\", strict_iq = false, messages = { save = \"unless-delivered\" }, auth = {}, \
                 modules = { mam = {}, muc = {}, muc_light = {}, pubsub = {}, push = {}, upload = {}, proxy = {}, \
@@ -131,5 +132,21 @@ fn data_dir_sets_only_unset_paths() {
     assert_eq!(
         config.general.data_dir.as_deref(),
         Some("/elsewhere".as_ref())
+    );
+}
+
+#[test]
+fn restart_key_of_an_added_or_removed_domain_is_reported() {
+    let (domain, key) = (
+        "[[domain]]\nname = 'localhost'\nmodules.mam.enforce = true",
+        "domain[0].modules.mam.enforce",
+    );
+    assert_eq!(
+        changes("", domain)[1..],
+        [change(key, None, Some("true"), Applies::Restart)]
+    );
+    assert_eq!(
+        changes(domain, "")[1..],
+        [change(key, Some("true"), None, Applies::Restart)]
     );
 }
