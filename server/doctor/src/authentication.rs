@@ -47,12 +47,28 @@ pub(super) async fn diagnose(config: &Config) -> Vec<Finding> {
     findings
 }
 
+/// An emergency administrator must not learn of a missing password during an outage.
+pub(super) async fn diagnose_local_accounts(node: &meerkat_node::Node) -> Vec<Finding> {
+    let mut findings = Vec::new();
+    for jid in &node.config().auth.local_accounts {
+        let secrets = node.router.store().secrets(jid).await;
+        if secrets.is_ok_and(|found| found.is_none_or(|it| it.by_hash.is_empty())) {
+            findings.push(Finding::warning(
+                "local accounts",
+                format!("{jid} is in auth.local_accounts, but has no account or no password"),
+                "run `meerkatctl account registerUser`, or `changeUserPassword`",
+            ));
+        }
+    }
+    findings
+}
+
 async fn query(kind: AuthBackend, backend: &dyn Authenticator, domain: &str) -> Finding {
     if let Some(provider) = backend.provider() {
         return match provider.probe().await {
             Ok(()) => Finding::ok(
                 CHECK,
-                "the OpenID provider serves its metadata and its keys",
+                "the OpenID provider serves its metadata and its keys, and accepts the client",
             ),
             Err(error) => {
                 Finding::failed(CHECK, cause(error), "check the provider and [auth.oidc]")

@@ -105,12 +105,13 @@ pub fn check_running_server<'a>(
         findings.extend(push::diagnose(node));
         findings.extend(turn::diagnose(node).await);
         findings.extend(invitation_logo::diagnose(config));
-        let (groups, lists, uploads) = tokio::join!(
+        let (local, groups, lists, uploads) = tokio::join!(
+            within_timeout(authentication::diagnose_local_accounts(node)),
             within_timeout(groups::diagnose(node)),
             within_timeout(spam::diagnose(node)),
             within_timeout(upload_total::diagnose(node))
         );
-        findings.extend([groups, lists, uploads].concat());
+        findings.extend([local, groups, lists, uploads].concat());
         findings
     })
 }

@@ -148,14 +148,22 @@ pub fn welcome(node: &Node, listening: &Listening, socket: &Path) -> String {
         std::env::current_dir().ok(),
     );
     let command = tool.command(socket, &meerkat_config::environment());
-    let _ = writeln!(
-        text,
-        "Create an account (you will be prompted for a password), then log in with any XMPP client:"
-    );
-    let _ = writeln!(
-        text,
-        "  {command} account registerUser --domain {domain} --username juliet"
-    );
+    if config.auth_backend(domain) == meerkat_config::AuthBackend::Oidc {
+        let base = node.uploads.http_url(domain).unwrap_or_default();
+        let _ = writeln!(
+            text,
+            "Users sign in, and create app passwords, at {base}/account/"
+        );
+    } else {
+        let _ = writeln!(
+            text,
+            "Create an account (you will be prompted for a password), then log in with any XMPP client:"
+        );
+        let _ = writeln!(
+            text,
+            "  {command} account registerUser --domain {domain} --username juliet"
+        );
+    }
     if std::io::stdout().is_terminal() {
         let _ = writeln!(text, "Ctrl-C stops the server.");
     }

@@ -22,11 +22,12 @@ pub trait OpenIdProvider: Send + Sync {
         domain: &'a str,
     ) -> StoreFut<'a, Option<ProviderUser>>;
 
-    /// Reads the provider's metadata and keys.
+    /// Reads the provider's metadata and keys, and checks the client's credentials.
     fn probe(&self) -> StoreFut<'_, ()>;
 }
 
 /// The parameters of one sign-in.
+#[derive(Default)]
 pub struct Flow {
     /// The served domain to which the user signs in.
     pub domain: String,

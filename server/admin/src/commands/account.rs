@@ -453,6 +453,8 @@ async fn check_password(admin: &Admin, arguments: CheckPassword) -> Result<Passw
         .await?;
     let message = if correct {
         format!("This is the password of {jid}")
+    } else if admin.node.config().uses_single_sign_on(&jid) {
+        format!("{jid} uses single sign-on, and this command does not check app passwords")
     } else {
         format!("This is not the password of {jid}")
     };

@@ -20,6 +20,7 @@ use serde_json::Value;
 use sha2::{Digest, Sha256};
 use tokio::sync::Mutex;
 use tokio::time::Instant;
+use xmpp_core::stream_error::printable;
 
 use super::AuthenticatorError;
 use super::jwt::keys::KeySet;
@@ -65,11 +66,15 @@ enum Outage {
     Client,
 }
 
-/// The reason why a code or a token identifies no user. It contains no part of either.
+/// The reason why a code or a token identifies no user. It contains no secret.
 #[derive(Debug, thiserror::Error)]
 enum Refusal {
-    #[error("the provider rejects the authorization code: it is used, expired or invalid")]
-    Code,
+    #[error("the provider rejects the authorization code with the error {0:?}")]
+    Code(String),
+    #[error("the token is an ID token, not an access token")]
+    IdToken,
+    #[error("{1}, for the user whose sub is {0:?}")]
+    User(String, Box<Refusal>),
     #[error("the token is missing or not a signed JWT")]
     Malformed,
     #[error("the algorithm (alg) or the key ID (kid) matches no public key of the provider")]
@@ -160,7 +165,7 @@ impl Oidc {
             Some(error) if CLIENT_ERRORS.contains(&error) => {
                 Err(StoreError::from(Outage::Client).into())
             }
-            Some(_) if !status.is_server_error() => Err(Refusal::Code),
+            Some(error) if !status.is_server_error() => Err(Refusal::Code(printable(error))),
             _ if status.is_success() => Ok(body),
             _ => Err(failed(HttpError::Status(status)).into()),
         }
@@ -203,6 +208,10 @@ impl Oidc {
     async fn user_of_token(&self, token: &str, domain: &str) -> Result<ProviderUser, Refusal> {
         let metadata = self.metadata().await?;
         let claims = self.verify_signature(token, &metadata).await?;
+        // Keycloak marks its ID tokens, which have the client as their audience too.
+        if claims.0["typ"] == "ID" {
+            return Err(Refusal::IdToken);
+        }
         let audience = self.settings.audience.as_deref();
         self.identify(
             &claims,
@@ -238,13 +247,16 @@ impl Oidc {
             claim: self.claim().to_owned(),
             ..JwtSettings::default()
         };
-        let identity = claims.identify(&expected, domain, SystemTime::now())?;
         let sub = identifier(&claims.0["sub"]).filter(|it| (1..=SUBJECT_BYTES).contains(&it.len()));
+        let sub = sub.ok_or(Refusal::Subject)?;
+        let identity = claims.identify(&expected, domain, SystemTime::now());
+        let identity =
+            identity.map_err(|reason| Refusal::User(sub.clone(), Box::new(reason.into())))?;
         Ok(ProviderUser {
             account: identity.account,
             subject: Subject {
                 iss: metadata.issuer.clone(),
-                sub: sub.ok_or(Refusal::Subject)?,
+                sub,
             },
             issued: claims.0["iat"].as_f64().map(|time| (time * 1000.0) as u64),
             expires: identity.expires,
@@ -302,10 +314,20 @@ impl OpenIdProvider for Oidc {
 
     fn probe(&self) -> StoreFut<'_, ()> {
         Box::pin(async move {
-            let url = &self.discover().await?.jwks_uri;
+            let metadata = self.discover().await?;
+            let url = &metadata.jwks_uri;
             let keys = self.client.send(Request::get(url), Bytes::new()).await;
             keys.map_err(|error| Outage::Request(url.clone(), error))?;
-            Ok(())
+            // The provider authenticates the client before it looks at the code.
+            let flow = Flow {
+                redirect_uri: metadata.issuer.clone(),
+                verifier: "0".repeat(43),
+                ..Flow::default()
+            };
+            match self.exchange(&flow, "meerkat-doctor", &metadata).await {
+                Err(Refusal::Outage(error)) => Err(error),
+                _ => Ok(()),
+            }
         })
     }
 }
@@ -345,7 +367,10 @@ fn logged(
 
 impl From<Outage> for StoreError {
     fn from(outage: Outage) -> StoreError {
-        StoreError::Unavailable(format!("auth.oidc.issuer: {outage}"))
+        StoreError::Unavailable(match outage {
+            Outage::Client => outage.to_string(),
+            _ => format!("auth.oidc.issuer: {outage}"),
+        })
     }
 }
 

@@ -38,7 +38,8 @@ function onSubmit(selector, submit) {
 
 async function load() {
   const account = await request("details");
-  if (account.error === "signedOut") showSignIn("accountTitle", "accountIntro");
+  const explanation = location.hash === "#signed-out" ? "signedOutHere" : "accountIntro";
+  if (account.error === "signedOut") showSignIn("accountTitle", explanation);
   else if (account.error) showHeader(text("unreachableTitle"), account.error);
   else showAccount(account);
 }
@@ -89,7 +90,8 @@ function showAccount({ jid, passwords, browsers, devices, webClient }) {
   hasProvider = Boolean(passwords) || (domain === pageDomain && provider === "true");
   showHeader(text("accountTitle"), "signedInAs", jid);
   find("#chat").hidden = !webClient;
-  find("#chat").setAttribute("href", domain === pageDomain && !location.search ? "../" : `../?${new URLSearchParams({ domain })}`);
+  const isHostsDomain = domain === pageDomain && !location.search;
+  find("#chat").setAttribute("href", isHostsDomain ? "../" : `../?${new URLSearchParams({ domain })}`);
   find("#passwords").hidden = !passwords;
   const own = passwords ?? [];
   showEntries("#passwords", "revokePassword", own.map(({ id, name, created }) =>
@@ -190,7 +192,9 @@ function showNewPassword(created) {
 prepareLoginFields();
 onSubmit("#sign-in", signIn);
 onSubmit("#create", createPassword);
-input("username").addEventListener("input", () => find("#domain").toggleAttribute("hidden", input("username").value.includes("@")));
+input("username").addEventListener("input", () => {
+  find("#domain").hidden = input("username").value.includes("@");
+});
 input("name").oninput = () => showError("name", "");
 find("#sign-out").onclick = signOut;
 find("#finish").onclick = () => {

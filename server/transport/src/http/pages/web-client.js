@@ -3,7 +3,8 @@ import converse from "./web-client/converse.min.js";
 
 const server = await (await fetch(`web-client.json${location.search}`)).json();
 const here = (path) => new URL(`.${path}`, location).href;
-const hasWebsocket = server.websocket && !(server.bosh && new URLSearchParams(location.search).has("bosh"));
+const query = new URLSearchParams(location.search);
+const hasWebsocket = server.websocket && !(server.bosh && query.has("bosh"));
 // Images on other hosts load only on a click, because loading them reveals the reader to those hosts.
 const ownHosts = [location.hostname, new URL(server.uploads).hostname];
 
@@ -13,8 +14,9 @@ const ofDomain = new URLSearchParams({ domain: server.domain });
 async function signIn() {
   const answer = await fetch("account/details");
   const account = await answer.json();
-  if (answer.status === 401) {
-    location.replace(`account/login?next=chat&${ofDomain}`);
+  const wantsOtherDomain = answer.ok && query.has("domain") && !account.jid.endsWith(`@${server.domain}`);
+  if (answer.status === 401 || wantsOtherDomain) {
+    location.replace(`account/login?next=${query.has("bosh") ? "bosh" : "chat"}&${ofDomain}`);
     await new Promise(() => {});
   }
   // A local account has a password of its own.
@@ -24,7 +26,7 @@ async function signIn() {
 
 // Converse.js would request a password forever after the browser session has ended.
 function followSignOut(api) {
-  const leave = () => location.assign(`account/?stay&${ofDomain}`);
+  const leave = () => location.assign(`account/?stay&${ofDomain}#signed-out`);
   api.listen.on("logout", () => fetch("account/logout", { method: "POST" }).finally(leave));
   api.listen.on("beforeFetchLoginCredentials", (_, request) => {
     request.addEventListener("load", () => request.status === 401 && leave());

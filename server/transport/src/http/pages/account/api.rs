@@ -37,19 +37,32 @@ pub async fn sign_in(visit: Visit, body: Bytes) -> Answer {
         |reason| tracing::info!(peer = %visit.peer.address, %jid, %reason, "a sign-in failed"),
     )?;
     let mut response = reply(&json!({}));
-    visit.set_cookie(&mut response, SESSION_COOKIE, &cookie, BROWSER_LIFETIME);
+    replace_session(&visit, &mut response, Some(&cookie)).await?;
     Ok(response)
 }
 
 pub async fn sign_out(visit: Visit) -> Answer {
-    match visit.session().await {
-        Ok(session) => _ = revoke_any(&visit, session.id.clone(), session).await?,
-        Err(SignInError::SignedOut) => {}
-        Err(error) => return Err(error.into()),
-    }
     let mut response = reply(&json!({}));
-    visit.set_cookie(&mut response, SESSION_COOKIE, "", 0);
+    replace_session(&visit, &mut response, None).await?;
     Ok(response)
+}
+
+/// Ends the browser's present session, whose web client would otherwise outlast the sign-out.
+pub async fn replace_session(
+    visit: &Visit,
+    response: &mut Response,
+    cookie: Option<&str>,
+) -> Result<(), SignInError> {
+    match visit.session().await {
+        Ok(session) => _ = revoke_any(visit, session.id.clone(), session).await?,
+        Err(SignInError::SignedOut) => {}
+        // A local account must be able to sign in while the earlier account's backend is down.
+        Err(_) if cookie.is_some() => {}
+        Err(error) => return Err(error),
+    }
+    let (value, lifetime) = cookie.map_or(("", 0), |value| (value, BROWSER_LIFETIME));
+    visit.set_cookie(response, SESSION_COOKIE, value, lifetime);
+    Ok(())
 }
 
 /// Returns the account with everything that has access to it. Times are in Unix milliseconds.

@@ -76,10 +76,7 @@ impl PageError {
 
     /// Returns whether the error counts towards the limits on failed logins.
     pub fn is_failed_login(&self) -> bool {
-        matches!(
-            self.describe().1,
-            "signInExpired" | "signInRefused" | "needsApproval"
-        )
+        matches!(self.describe().1, "signInExpired" | "signInRefused")
     }
 }
 

@@ -2,7 +2,8 @@
 //!
 //! The browser keeps a cookie `RANDOM.TIME.TARGET.DOMAIN`. The state, the nonce and the PKCE
 //! verifier are hashes of all of it. So any node can complete the flow without a shared key, and a
-//! changed cookie matches neither the provider's response nor its token.
+//! changed cookie matches neither the provider's response nor its token. The flows of several tabs
+//! are separated by `|`.
 
 use aws_lc_rs::digest::{SHA256, digest};
 use axum::http::{StatusCode, header};
@@ -11,19 +12,21 @@ use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use meerkat_base::percent;
 use meerkat_base::random::random_id;
-use meerkat_services::access::sign_in::{BROWSER_LIFETIME, FLOW_LIFETIME};
+use meerkat_services::access::sign_in::FLOW_LIFETIME;
 use meerkat_storage::openid::Flow;
 use xmpp_core::BareJid;
 
+use super::api::replace_session;
 use super::error::PageError;
 use super::show;
-use super::visit::{SESSION_COOKIE, Visit};
+use super::visit::Visit;
 use crate::http::response::set;
 
 const FLOW_COOKIE: &str = "meerkat-sign-in";
 /// The values of the parameter `next`, each with the path to which the user returns.
-const TARGETS: [(&str, &str); 2] = [("account", "./"), ("chat", "../")];
+const TARGETS: [(&str, &str); 3] = [("account", "./"), ("chat", "../"), ("bosh", "../?bosh")];
 const ERROR_CHARACTERS: usize = 64;
+const MAX_FLOWS: usize = 4;
 
 /// Redirects the browser to the provider.
 pub async fn begin(visit: Visit) -> Response {
@@ -33,10 +36,14 @@ pub async fn begin(visit: Visit) -> Response {
 
 /// Handles the provider's response.
 pub async fn complete(visit: Visit) -> Response {
-    let begun = (visit.cookie(FLOW_COOKIE)).and_then(|cookie| flow_of(cookie, &visit));
+    let state = visit.parameter("state");
+    let begun = begun_flows(&visit)
+        .find_map(|it| flow_of(it, &visit).filter(|(flow, _)| Some(&flow.state) == state.as_ref()));
     let sign_in = async {
-        // The account is not known yet, so failures count for the client's address alone.
-        let name = hex::encode(visit.peer.address.ip().to_string());
+        // The account is not known yet. Each flow counts as one, and so do all responses from one
+        // address without a flow. Neither can thus lock out the other users at that address.
+        let address = visit.peer.address.ip().to_string();
+        let name = hex::encode(begun.as_ref().map_or(&address, |it| &it.0.state));
         let account = BareJid::new(Some(&name), cluster::RESERVED_DOMAIN);
         let account = account.map_err(|_| PageError::Malformed)?;
         (visit.limit_failures(&account, redeem(&visit, begun.as_ref()))).await
@@ -63,14 +70,18 @@ async fn to_provider(visit: &Visit) -> Result<Response, PageError> {
     let cookie = format!("{random}.{now}.{next}.{domain}");
     let (flow, _) = flow_of(&cookie, visit).ok_or(PageError::State)?;
     let mut response = redirect(&visit.access().begin_sign_in(&flow).await?);
-    visit.set_cookie(&mut response, FLOW_COOKIE, &cookie, FLOW_LIFETIME);
+    let flows = Vec::from_iter(
+        [&*cookie]
+            .into_iter()
+            .chain(begun_flows(visit))
+            .take(MAX_FLOWS),
+    );
+    visit.set_cookie(&mut response, FLOW_COOKIE, &flows.join("|"), FLOW_LIFETIME);
     Ok(response)
 }
 
 async fn redeem(visit: &Visit, begun: Option<&(Flow, &str)>) -> Result<Response, PageError> {
-    let state = visit.parameter("state");
-    let own = begun.filter(|(flow, _)| Some(&flow.state) == state.as_ref());
-    let (flow, path) = own.ok_or(PageError::State)?;
+    let (flow, path) = begun.ok_or(PageError::State)?;
     // RFC 9207 section 2.4.
     let issuer = visit.parameter("iss");
     if issuer.is_some_and(|issuer| !visit.config.auth.oidc.is_issuer(&issuer)) {
@@ -90,11 +101,31 @@ async fn redeem(visit: &Visit, begun: Option<&(Flow, &str)>) -> Result<Response,
     let mut response = if flow.domain == visit.domain {
         redirect(path)
     } else {
-        redirect(&format!("{path}?domain={}", percent::encode(&flow.domain)))
+        let separator = if path.contains('?') { '&' } else { '?' };
+        redirect(&format!(
+            "{path}{separator}domain={}",
+            percent::encode(&flow.domain)
+        ))
     };
-    visit.set_cookie(&mut response, SESSION_COOKIE, &session, BROWSER_LIFETIME);
-    visit.set_cookie(&mut response, FLOW_COOKIE, "", 0);
+    replace_session(visit, &mut response, Some(&session)).await?;
+    let others = begun_flows(visit)
+        .filter(|it| flow_of(it, visit).is_some_and(|(other, _)| other.state != flow.state));
+    visit.set_cookie(
+        &mut response,
+        FLOW_COOKIE,
+        &Vec::from_iter(others).join("|"),
+        FLOW_LIFETIME,
+    );
     Ok(response)
+}
+
+/// Returns the parts of the cookie, newest first.
+fn begun_flows(visit: &Visit) -> impl Iterator<Item = &str> {
+    visit
+        .cookie(FLOW_COOKIE)
+        .unwrap_or_default()
+        .split_terminator('|')
+        .take(MAX_FLOWS)
 }
 
 /// Returns the flow of a cookie that has not expired, and the path to which it leads.

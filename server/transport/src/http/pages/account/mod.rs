@@ -11,7 +11,7 @@ mod visit;
 use std::sync::Arc;
 
 use axum::Router;
-use axum::extract::DefaultBodyLimit;
+use axum::extract::{DefaultBodyLimit, RawQuery};
 use axum::http::header;
 use axum::middleware::map_response;
 use axum::response::{Redirect, Response};
@@ -41,13 +41,17 @@ pub fn router() -> Router<Arc<Site>> {
         .route("/account/credentials", get(api::web_credentials))
         .route_layer(DefaultBodyLimit::max(REQUEST_BYTES))
         .route_layer(map_response(protect))
-        // Relative, because a reverse proxy may add a prefix.
-        .route("/account", get(Redirect::permanent("account/")))
+        .route("/account", get(add_slash))
         .route(
             "/account/account.js",
             fixed(SCRIPT, include_str!("../account.js")),
         )
         .merge(shared_files("/account"))
+}
+
+/// The redirect is relative, because a reverse proxy may add a prefix.
+async fn add_slash(RawQuery(query): RawQuery) -> Redirect {
+    Redirect::permanent(&query.map_or("account/".to_owned(), |query| format!("account/?{query}")))
 }
 
 async fn protect(mut response: Response) -> Response {
@@ -61,7 +65,12 @@ async fn protect(mut response: Response) -> Response {
 async fn index(visit: Visit) -> Response {
     if visit.has_provider(&visit.domain)
         && visit.parameter("stay").is_none()
-        && let Err(SignInError::SignedOut) = visit.session().await
+        && match visit.session().await {
+            Ok(session) => {
+                visit.parameter("domain").is_some() && session.jid.domain() != visit.domain
+            }
+            Err(error) => matches!(error, SignInError::SignedOut),
+        }
     {
         return flow::begin(visit).await;
     }
