@@ -46,7 +46,6 @@ impl Admin {
         if set_back.old != set_back.new && changes.iter().all(|change| change.key != set_back.key) {
             changes.insert(0, set_back);
         }
-        let refused = refused.iter().map(|error| error.to_string()).collect();
         let mut reloaded = ReloadResult {
             refused,
             ..ReloadResult::default()

@@ -291,7 +291,7 @@ settings! {
         restart ca: Option<PathBuf> = None, like "\"/etc/meerkat/client-ca.pem\"";
         /// The file with the revocation list of each CA, in PEM or DER. Both files are reloaded
         /// when they change. Logins fail while a list is missing or expired.
-        now crl: Option<PathBuf> = None, like "\"/etc/meerkat/client-crl.pem\"";
+        restart crl: Option<PathBuf> = None, like "\"/etc/meerkat/client-crl.pem\"";
         /// The fields that may name the account: "xmpp_addr", "email" and "common_name".
         new identity: Vec<CertificateField> = vec![CertificateField::XmppAddr];
     }

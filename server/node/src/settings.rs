@@ -53,20 +53,25 @@ impl Node {
     }
 
     /// Applies the changes of a new configuration that need no restart. Returns all changes, each
-    /// with when it takes effect, and the certificates that are unusable. Reads files, so it must
-    /// not run on the async runtime.
-    pub fn reload(&self, mut new: Config) -> (Vec<meerkat_config::Change>, Vec<CertificateError>) {
+    /// with when it takes effect, and why certificates or revocation lists are unusable. Reads
+    /// files, so it must not run on the async runtime.
+    pub fn reload(&self, mut new: Config) -> (Vec<meerkat_config::Change>, Vec<String>) {
         if new.general.data_dir.is_none() {
             meerkat_backends::resolve_paths(&mut new, self.data_dir.clone());
         }
         let mut sources = self.sources.lock();
         let changes = meerkat_config::diff(&sources.configured, &new);
         sources.configured = Arc::new(meerkat_config::reloaded(&sources.configured, &new));
-        let refused = self.apply(&sources);
+        let mut refused = Vec::from_iter(self.apply(&sources).iter().map(ToString::to_string));
         self.groups.apply_reach();
         self.groups.changed.notify_one();
         self.spam.reconfigure();
-        self.access.reload_certificates();
+        refused.extend(
+            self.access
+                .reload_certificates()
+                .err()
+                .map(|it| it.to_string()),
+        );
         self.rooms.review_occupants();
         (changes, refused)
     }

@@ -64,6 +64,9 @@ pub struct Registration {
     /// The ID of the app password or browser session with which it was enabled, and ends.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub credential: Option<String>,
+    /// The client certificate chain with which it was enabled, and ends.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub certificate: Option<String>,
 }
 
 /// The `tigase:push:*` extensions that a registration has enabled.

@@ -119,8 +119,8 @@ pub(super) fn convert_tls(host: &Host<'_>, tls: &Node, draft: &mut Draft) {
     if tls.get("disconnect_on_failure").boolean().unwrap_or(true) && verifies_peers(tls) {
         draft.refuse(
             mode.or(tls),
-            "Meerkat cannot require client certificates: set `verify_mode` to \"none\", \
-                                    and verify them in a proxy if you need to",
+            "required client certificates are not converted: set `verify_mode` to \"none\", \
+             and then use `client_certificates` in `[[listen.c2s]]`, or a proxy",
         );
     }
     if tls.get("versions").texts() == ["tlsv1.3"] {

@@ -111,6 +111,7 @@ impl Settings {
             woken: pass.target.border(),
             rejected_since: None,
             credential: None,
+            certificate: None,
         });
         Ok(())
     }

@@ -91,7 +91,14 @@ impl Push {
         unacknowledged: Option<&Unacknowledged>,
         router: &Arc<Router>,
     ) -> Result<(), RetryAfter> {
-        let Some(account) = router.accounts().find(jid).get().await? else {
+        // The account may have been banned while the notification was pending.
+        let Some(account) = router
+            .accounts()
+            .find(jid)
+            .get()
+            .await?
+            .filter(|it| !it.banned)
+        else {
             return Ok(());
         };
         let Some(device) = account.push.iter().find(|device| device.registration == id) else {
@@ -122,6 +129,16 @@ impl Push {
         else {
             return Ok(());
         };
+        // Neither an expiry nor a revocation list causes an event for the account.
+        if router
+            .has_registration_ended(&account, registration)
+            .await?
+        {
+            let unregister =
+                |record: &mut PushRecord| record.remove(|known| known.device.registration == id);
+            tracing::info!(%jid, "removing a push registration: its credential has ended");
+            return Ok(Box::pin(change(router, jid, account.number, &unregister)).await?);
+        }
         if MongooseDevice::described_by(registration).is_some()
             && let Some(unread) = Box::pin(self.unread_in_inbox(&account, &visible, router)).await
         {

@@ -354,6 +354,10 @@ impl AnswerIq for Register {
                 let reason = "the account is managed by an external authentication backend";
                 MaybeReady::Now(Err(StanzaError::not_allowed().with_text(reason)))
             }
+            Ok(Request::Remove) if has_certificate(iq) => {
+                let reason = "a login with a client certificate cannot delete the account";
+                MaybeReady::Now(Err(StanzaError::not_allowed().with_text(reason)))
+            }
             Ok(Request::Remove) => MaybeReady::later(self.remove(jid, iq, router)),
             Ok(Request::Account {
                 username: Some(username),
@@ -363,6 +367,10 @@ impl AnswerIq for Register {
             Ok(Request::Account { .. }) => MaybeReady::Now(Err(StanzaError::bad_request())),
         }
     }
+}
+
+fn has_certificate(iq: &Iq<'_>) -> bool {
+    (iq.session).is_some_and(|session| session.credentials().certificate.is_some())
 }
 
 impl Register {
@@ -386,7 +394,7 @@ impl Register {
             return Err(StanzaError::not_allowed());
         }
         // The password would outlive the certificate's revocation.
-        if (iq.session).is_some_and(|session| session.credentials().certificate.is_some()) {
+        if has_certificate(iq) {
             let reason = "a login with a client certificate cannot set the password";
             return Err(StanzaError::not_allowed().with_text(reason));
         }

@@ -56,7 +56,7 @@ impl TestServer {
     pub async fn configured(configure: impl FnOnce(&mut Config)) -> TestServer {
         let mut config = Config::default();
         configure(&mut config);
-        TestServer::with(config, meerkat_router::Save::Always).await
+        Box::pin(TestServer::with(config, meerkat_router::Save::Always)).await
     }
 
     pub async fn with(config: Config, save: meerkat_router::Save) -> TestServer {

@@ -19,9 +19,11 @@ use cluster::{LostSession, SessionId};
 use futures_util::future::join_all;
 use meerkat_base::task::Task;
 use meerkat_base::time::Millis;
+use meerkat_storage::push::Registration;
 use meerkat_storage::{StoreError, StoreFut};
 use xmpp_core::{Jid, Kind, Stanza, Type};
 
+use crate::account_cache::AccountInfo;
 use crate::hooks::RoutedStanza;
 use crate::session::Session;
 use crate::storable::is_queued;
@@ -43,6 +45,14 @@ const FAILURE_MILLIS: Millis = 250;
 pub trait CheckAccess: Send + Sync {
     /// Returns the reason why the session must end, if there is one.
     fn check<'a>(&'a self, session: &'a Session, stage: Stage) -> StoreFut<'a, Option<Denial>>;
+
+    /// Returns whether the app password, browser session or certificate with which a push
+    /// registration was enabled has ended.
+    fn has_ended<'a>(
+        &'a self,
+        account: &'a AccountInfo,
+        registration: &'a Registration,
+    ) -> StoreFut<'a, bool>;
 }
 
 /// The router's state for verifying sessions.
@@ -58,6 +68,18 @@ impl Router {
     /// Installs the check. Called once, before the first connection.
     pub fn set_access_check(&self, check: Arc<dyn CheckAccess>) {
         let _ = self.access.check.set(check);
+    }
+
+    /// See [`CheckAccess::has_ended`].
+    pub async fn has_registration_ended(
+        &self,
+        account: &AccountInfo,
+        registration: &Registration,
+    ) -> Result<bool, StoreError> {
+        match self.access.check.get() {
+            Some(check) => check.has_ended(account, registration).await,
+            None => Ok(false),
+        }
     }
 
     /// Checks the session's credentials, and ends the session if they are no longer valid.

@@ -4,19 +4,14 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use meerkat_base::future::Fut;
-use meerkat_base::task::job;
-use meerkat_net::tls::{ClientCertificate, ClientTrust};
-use meerkat_router::Router;
+use meerkat_net::tls::{ClientCertificate, ClientTrust, ClientTrustError};
 use meerkat_router::access::{Credentials, Denial};
-use meerkat_router::session::Session;
-use meerkat_storage::push::PushRecord;
 use tokio::sync::Notify;
 use tokio::time::timeout;
 use xmpp_core::BareJid;
 
 use super::Access;
 use crate::accounts::AccountError;
-use crate::devices::push;
 
 /// The CAs of clients, which follow their files.
 #[derive(Default)]
@@ -57,16 +52,14 @@ impl Access {
         })
     }
 
-    /// Reads the CAs and revocation lists again. Performs blocking I/O.
-    pub fn reload_certificates(&self) {
-        match (self.certificates.trust).load(&self.config.load().auth.certificates) {
-            Ok(false) => {}
-            Ok(true) => {
-                tracing::info!("new CAs or revocation lists for client certificates are in use");
-                self.certificates.changed.notify_one();
-            }
-            Err(error) => tracing::error!("{error}; keeping the previous file"),
+    /// Reads the CAs and revocation lists again, and logs an error. Performs blocking I/O.
+    pub fn reload_certificates(&self) -> Result<(), ClientTrustError> {
+        let loaded = (self.certificates.trust).load(&self.config.load().auth.certificates);
+        if loaded.inspect_err(|error| tracing::error!("{error}; keeping the previous file"))? {
+            tracing::info!("new CAs or revocation lists for client certificates are in use");
+            self.certificates.changed.notify_one();
         }
+        Ok(())
     }
 
     /// Polls the files, and closes this node's sessions whose certificates are revoked or expired,
@@ -81,7 +74,7 @@ impl Access {
             let (access, mut sessions) = (self.clone(), router.sessions().all());
             // Each check verifies signatures, which takes seconds for a fleet.
             let ended = tokio::task::spawn_blocking(move || {
-                access.reload_certificates();
+                let _ = access.reload_certificates();
                 sessions.retain(|session| {
                     session.credentials().certificate.is_some_and(|it| {
                         it.has_expired()
@@ -90,24 +83,12 @@ impl Access {
                 });
                 sessions
             });
+            let denial = Denial::CertificateEnded;
             for session in ended.await.unwrap_or_default() {
-                close(&session, &router).await;
+                if session.end_with(denial.end(), Some(denial.text())) {
+                    tracing::info!(jid = %session.jid, reason = denial.text(), "closing a session whose access has ended");
+                }
             }
         }
-    }
-}
-
-async fn close(session: &Session, router: &Arc<Router>) {
-    let (jid, denial) = (session.jid.bare(), Denial::CertificateEnded);
-    let unregister = |record: &mut PushRecord| {
-        record.remove(|known| Some(known.device.resource.as_str()) == session.jid.resource())
-    };
-    // Push registrations end first, because a closed session's queue triggers notifications.
-    if let Err(error) = push::change(router, &jid, session.account, &unregister).await {
-        job::record_error(&error);
-        tracing::warn!(%jid, %error, "failed to remove the push registrations of a revoked certificate");
-    }
-    if session.end_with(denial.end(), Some(denial.text())) {
-        tracing::info!(jid = %session.jid, reason = denial.text(), "closing a session whose access has ended");
     }
 }

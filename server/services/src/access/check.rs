@@ -2,7 +2,9 @@
 
 use meerkat_router::Router;
 use meerkat_router::access::{CheckAccess, Credentials, Denial, SaltDigest, Stage};
+use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::session::Session;
+use meerkat_storage::push::Registration;
 use meerkat_storage::records::Collection;
 use meerkat_storage::{AccountNumber, StoreError, StoreFut};
 use xmpp_core::BareJid;
@@ -20,6 +22,21 @@ impl CheckAccess for Access {
             let mut credentials = session.credentials();
             credentials.account.get_or_insert(session.account);
             self.denial(&session.jid.bare(), &credentials, stage).await
+        })
+    }
+
+    fn has_ended<'a>(
+        &'a self,
+        account: &'a AccountInfo,
+        registration: &'a Registration,
+    ) -> StoreFut<'a, bool> {
+        Box::pin(async move {
+            if let Some(id) = &registration.credential {
+                let valid = self.issued(&account.jid, account.number).await?;
+                return Ok(valid.iter().all(|it| it.id != *id));
+            }
+            let certificate = registration.certificate.as_ref();
+            Ok(certificate.is_some_and(|it| self.certificates.trust.has_stored_ended(it)))
         })
     }
 }

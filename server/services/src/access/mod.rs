@@ -196,7 +196,7 @@ impl Access {
             None if self.directory.is_internal(jid) => {
                 return Err(AccountError::BadPassword);
             }
-            None => {}
+            None => self.remove_stored_password(jid).await?,
         }
         let rest = async {
             self.end_sign_ins(account.number).await?;
@@ -218,6 +218,15 @@ impl Access {
             issued,
             is_recorded,
         })
+    }
+
+    /// A password from an earlier backend would work again once the account is a local one.
+    async fn remove_stored_password(&self, jid: &BareJid) -> Result<(), AccountError> {
+        let stored = self.router()?.store().secrets(jid).await?;
+        if stored.is_some_and(|it| !it.by_hash.is_empty()) {
+            self.directory.set_secrets(jid, Vec::new()).await?;
+        }
+        Ok(())
     }
 
     /// Counts a recovery for the sessions that depend on the count. Returns false if the upgrade

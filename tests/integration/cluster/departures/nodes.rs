@@ -110,6 +110,7 @@ impl Nodes {
                 woken: MessageId(0),
                 rejected_since: None,
                 credential: None,
+                certificate: None,
             })
         };
         let enabled = PushRecord::update(self.survivor().store(), account, &enable).await;

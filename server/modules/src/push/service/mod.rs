@@ -222,6 +222,7 @@ impl PushModule {
             credential: iq
                 .session
                 .and_then(|it| Some(it.credentials().issued?.into())),
+            certificate: (iq.session).and_then(|it| Some(it.credentials().certificate?.encode())),
         };
         self.check_service(&new, account.jid.domain(), router)?;
         let is_same = |known: &Registration| known.service == new.service && known.node == new.node;
@@ -233,6 +234,7 @@ impl PushModule {
                 && known.options == new.options
                 && known.device.resource == new.device.resource
                 && known.credential == new.credential
+                && known.certificate == new.certificate
                 && known.rejected_since.is_none()
         });
         // Write the filters first, so that a new registration never exists without them.

@@ -1,5 +1,7 @@
 //! A client's certificate chain, and the accounts that it names.
 
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD as BASE64;
 use meerkat_config::CertificateField;
 use rustls::pki_types::{CertificateDer, UnixTime};
 use x509_parser::extensions::GeneralName;
@@ -37,6 +39,19 @@ impl ClientCertificate {
             intermediates: others.to_vec(),
             expires: parsed.validity().not_after.timestamp().max(0) as u64,
         })
+    }
+
+    /// Returns the chain for storage: each certificate in base64, separated by spaces.
+    pub fn encode(&self) -> String {
+        let chain = std::iter::once(&self.leaf).chain(&self.intermediates);
+        Vec::from_iter(chain.map(|der| BASE64.encode(der))).join(" ")
+    }
+
+    pub(super) fn decode(text: &str) -> Option<ClientCertificate> {
+        let chain = text
+            .split(' ')
+            .map(|one| Some(BASE64.decode(one).ok()?.into()));
+        ClientCertificate::new(chain.collect::<Option<Vec<_>>>().as_deref()).ok()
     }
 
     /// Returns whether its validity period is over.

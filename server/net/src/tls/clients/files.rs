@@ -1,20 +1,18 @@
-//! Reads the CAs and the revocation lists (RFC 5280 section 5) for client certificates.
+//! Reads the CAs and the revocation lists for client certificates.
 
-use std::cmp::Reverse;
-use std::collections::HashSet;
+use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use meerkat_config::ClientCertificateSettings;
 use rustls::RootCertStore;
-use rustls::pki_types::CertificateRevocationListDer;
+use rustls::pki_types::CertificateDer;
 use rustls::server::WebPkiClientVerifier;
 use rustls::server::danger::ClientCertVerifier;
 use sha2::{Digest, Sha256};
-use x509_parser::asn1_rs::FromDer;
-use x509_parser::oid_registry::OID_X509_EXT_ISSUER_DISTRIBUTION_POINT;
-use x509_parser::x509::X509Name;
+use x509_parser::prelude::{X509Certificate, parse_x509_certificate};
 
+use super::lists::{List, key_of, newest_lists};
 use crate::tls::{CaFileError, CertificateErrorKind, pem, read_roots};
 
 /// The reason why the files of `[auth.certificates]` cannot be used.
@@ -37,25 +35,34 @@ pub enum CrlError {
     NoList,
     #[error("has a list of version 1; with `openssl ca`, set `crlnumber` in its configuration")]
     Version1,
+    #[error("has no list with a valid signature of a CA in auth.certificates.ca")]
+    OtherKey,
     #[error("has a list that is not supported, such as a delta CRL: {0}")]
     Unsupported(#[from] rustls::server::VerifierBuilderError),
 }
 
 /// One version of the files.
 pub struct Authorities {
+    /// rustls selects a list by its CA's name alone. A CA that has renewed its key under the same
+    /// name therefore needs a further verifier. The first one has all names.
+    pub verifiers: Vec<Verifier>,
+    /// The names of the CAs that have no list.
+    pub unlisted: Vec<String>,
+    pub lists: Vec<ListSummary>,
+    certificates: Vec<CertificateDer<'static>>,
+    crl_hash: Option<[u8; 32]>,
+}
+
+pub struct Verifier {
     /// Refuses a certificate whose revocation status is unknown or out of date.
     pub strict: Arc<dyn ClientCertVerifier>,
     pub lenient: Arc<dyn ClientCertVerifier>,
-    /// The names of the CAs.
-    pub names: Vec<String>,
-    pub lists: Vec<ListSummary>,
-    roots: Arc<RootCertStore>,
-    crl_hash: Option<[u8; 32]>,
 }
 
 pub struct ListSummary {
     pub issuer: String,
-    /// `nextUpdate`, in Unix seconds.
+    /// `thisUpdate` and `nextUpdate`, in Unix seconds.
+    pub issued: i64,
     pub expires: i64,
 }
 
@@ -68,75 +75,97 @@ impl Authorities {
         let Some(ca) = &settings.ca else {
             return Ok(None);
         };
+        // This reports the position of an unusable certificate.
+        read_roots(ca)?;
+        let certificates = pem::read_certificates(ca).map_err(|source| CaFileError::Pem {
+            file: ca.into(),
+            source,
+        })?;
         let crl = settings.crl.as_deref();
-        Authorities::build(Arc::new(read_roots(ca)?), crl, known)
+        Authorities::build(&certificates, crl, known)
             .map_err(|error| ClientTrustError::Crl(crl.unwrap_or(ca).to_owned(), error))
     }
 
     fn build(
-        roots: Arc<RootCertStore>,
+        certificates: &[CertificateDer<'static>],
         crl: Option<&Path>,
         known: Option<&Authorities>,
     ) -> Result<Option<Authorities>, CrlError> {
         let file = crl.map(pem::read_bundle).transpose()?;
         let crl_hash = file.as_ref().map(|bytes| Sha256::digest(bytes).into());
-        if known.is_some_and(|it| it.roots.roots == roots.roots && it.crl_hash == crl_hash) {
+        if known.is_some_and(|it| it.certificates == certificates && it.crl_hash == crl_hash) {
             return Ok(None);
         }
-        let (ders, lists): (Vec<_>, _) =
-            (file.map(newest_lists).transpose()?.into_iter().flatten()).unzip();
-        let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
-        let builder = WebPkiClientVerifier::builder_with_provider(roots.clone(), provider);
-        let builder = builder.with_crls(ders);
-        let names = (roots.subjects().iter())
-            .filter_map(|name| Some(X509Name::from_der(name.as_ref()).ok()?.1.to_string()))
-            .collect();
+        let all = Vec::from_iter(
+            certificates
+                .iter()
+                .filter_map(|der| Some(parse_x509_certificate(der).ok()?.1)),
+        );
+        let ders = file.map(decode_lists).transpose()?;
+        let lists = ders
+            .as_ref()
+            .map_or(Ok(Vec::new()), |ders| newest_lists(ders, &all))?;
+        let trusted = without_revoked(&all, &lists);
+        let unlisted = trusted
+            .iter()
+            .filter(|it| lists.iter().all(|list| list.signer != Some(key_of(it))));
+        let summary = |List { parsed, .. }: &List| ListSummary {
+            issuer: parsed.issuer().to_string(),
+            issued: parsed.last_update().timestamp(),
+            expires: parsed.next_update().map_or(0, |time| time.timestamp()),
+        };
+        let (mut verifiers, mut left) = (Vec::new(), trusted.clone());
+        while !left.is_empty() {
+            let mut keys = HashMap::new();
+            let distinct = left.extract_if(.., |&mut it| {
+                *keys.entry(it.subject().as_raw()).or_insert(key_of(it)) == key_of(it)
+            });
+            verifiers.push(Verifier::new(&Vec::from_iter(distinct), &lists)?);
+        }
         Ok(Some(Authorities {
-            strict: builder.clone().enforce_revocation_expiration().build()?,
-            lenient: builder.allow_unknown_revocation_status().build()?,
-            names,
-            lists,
-            roots,
+            verifiers,
+            unlisted: unlisted.map(|it| it.subject().to_string()).collect(),
+            lists: lists.iter().map(summary).collect(),
+            certificates: certificates.to_vec(),
             crl_hash,
         }))
     }
 }
 
-/// Parses a file. Of several lists with one issuer and scope it keeps the newest, because an
-/// operator may append each new list.
-fn newest_lists(
-    file: Vec<u8>,
-) -> Result<Vec<(CertificateRevocationListDer<'static>, ListSummary)>, CrlError> {
-    let mut ders = pem::decode_all(&file, "X509 CRL")?;
-    if ders.is_empty() {
-        // A CA publishes its list in DER (RFC 5280 section 4.2.1.13).
-        ders.push(file);
+impl Verifier {
+    fn new(authorities: &[&X509Certificate], lists: &[List]) -> Result<Verifier, CrlError> {
+        let mut roots = RootCertStore::empty();
+        roots.add_parsable_certificates(authorities.iter().map(|it| it.as_raw().into()));
+        let mut own_first = Vec::from_iter(lists);
+        own_first.sort_by_key(|list| authorities.iter().all(|it| list.signer != Some(key_of(it))));
+        let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
+        let builder = WebPkiClientVerifier::builder_with_provider(Arc::new(roots), provider)
+            .with_crls(own_first.iter().map(|list| list.der.to_vec().into()));
+        Ok(Verifier {
+            strict: builder.clone().enforce_revocation_expiration().build()?,
+            lenient: builder.allow_unknown_revocation_status().build()?,
+        })
     }
-    let mut parsed = Vec::new();
-    for der in &ders {
-        let mut rest = &der[..];
-        loop {
-            let (after, list) = x509_parser::parse_x509_crl(rest).map_err(|_| CrlError::NoList)?;
-            list.version().ok_or(CrlError::Version1)?;
-            parsed.push((&rest[..rest.len() - after.len()], list));
-            rest = after;
-            if rest.trim_ascii().is_empty() {
-                break;
-            }
-        }
+}
+
+/// A CA publishes its list in DER (RFC 5280 section 4.2.1.13).
+fn decode_lists(file: Vec<u8>) -> Result<Vec<Vec<u8>>, CrlError> {
+    let ders = pem::decode_all(&file, "X509 CRL")?;
+    Ok(if ders.is_empty() { vec![file] } else { ders })
+}
+
+/// Removes the revoked intermediate CAs, and those below them. rustls never checks a trusted one.
+fn without_revoked<'a>(
+    all: &'a [X509Certificate<'a>],
+    lists: &[List],
+) -> Vec<&'a X509Certificate<'a>> {
+    let (mut revoked, mut trusted): (Vec<_>, Vec<_>) = all
+        .iter()
+        .partition(|it| lists.iter().any(|list| list.revokes(it)));
+    while let Some(parent) = revoked.pop() {
+        revoked.extend(trusted.extract_if(.., |it| {
+            it.issuer() == parent.subject() && it.issuer() != it.subject()
+        }));
     }
-    parsed.sort_by_key(|(_, it)| Reverse((it.last_update().timestamp(), it.crl_number().cloned())));
-    let mut seen = HashSet::new();
-    let newest = parsed.iter().filter(|(_, list)| {
-        let scope = list
-            .tbs_cert_list
-            .find_extension(&OID_X509_EXT_ISSUER_DISTRIBUTION_POINT);
-        seen.insert((list.issuer().to_string(), scope.map(|it| it.value.to_vec())))
-    });
-    let summarized = newest.map(|(der, list)| {
-        let issuer = list.issuer().to_string();
-        let expires = list.next_update().map_or(0, |time| time.timestamp());
-        (der.to_vec().into(), ListSummary { issuer, expires })
-    });
-    Ok(summarized.collect())
+    trusted
 }

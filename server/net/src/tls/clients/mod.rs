@@ -3,6 +3,7 @@
 
 mod certificate;
 mod files;
+mod lists;
 mod request;
 
 use std::sync::Arc;
@@ -13,6 +14,7 @@ use meerkat_config::ClientCertificateSettings;
 use parking_lot::Mutex;
 use rustls::CertificateError;
 use rustls::pki_types::UnixTime;
+use rustls::server::danger::ClientCertVerifier;
 
 use super::TrustError;
 use super::trust::day;
@@ -84,18 +86,40 @@ impl ClientTrust {
         checked.is_err_and(|reason| !reason.is_temporary())
     }
 
+    /// Like [`ClientTrust::has_ended`], for the result of [`ClientCertificate::encode`]. Another
+    /// node may have accepted it, so a node without CAs checks only its expiry.
+    pub fn has_stored_ended(&self, encoded: &str) -> bool {
+        let has_authorities = self.loaded.load().is_some();
+        ClientCertificate::decode(encoded)
+            .is_none_or(|it| it.has_expired() || (has_authorities && self.has_ended(&it)))
+    }
+
     fn check(
         &self,
         certificate: &ClientCertificate,
         is_login: bool,
     ) -> Result<(), ClientRejection> {
         let loaded = self.loaded.load();
-        let loaded = loaded.as_ref().ok_or_else(|| certificate.untrusted())?;
-        let verifier = if is_login {
-            &loaded.strict
-        } else {
-            &loaded.lenient
-        };
+        let verifiers = loaded.iter().flat_map(|it| &it.verifiers);
+        let outcomes = verifiers.map(|it| {
+            Self::verify(
+                certificate,
+                if is_login { &*it.strict } else { &*it.lenient },
+            )
+        });
+        // The verifier with the key of the certificate's CA gets furthest.
+        let furthest = outcomes.min_by_key(|outcome| match outcome {
+            Ok(()) | Err(ClientRejection::Revoked) => 0,
+            Err(ClientRejection::Other(_)) => 2,
+            Err(_) => 1,
+        });
+        furthest.unwrap_or_else(|| Err(certificate.untrusted().into()))
+    }
+
+    fn verify(
+        certificate: &ClientCertificate,
+        verifier: &dyn ClientCertVerifier,
+    ) -> Result<(), ClientRejection> {
         let (leaf, others) = (&certificate.leaf, &certificate.intermediates);
         let error = match verifier.verify_client_cert(leaf, others, UnixTime::now()) {
             Ok(_) => return Ok(()),
@@ -127,7 +151,7 @@ impl ClientTrust {
 /// Checks the files of `[auth.certificates]`, for `doctor`. `now` is in Unix seconds.
 pub fn diagnose_client_trust(settings: &ClientCertificateSettings, now: i64) -> Vec<Finding> {
     const CHECK: &str = "client certificates";
-    const WARNING_SECONDS: i64 = 7 * 86_400;
+    const DAY: i64 = 86_400;
     const RENEW: &str = "put the CA's current list into auth.certificates.crl";
     let loaded = match Authorities::read_if_changed(settings, None) {
         Ok(Some(loaded)) => loaded,
@@ -146,13 +170,14 @@ pub fn diagnose_client_trust(settings: &ClientCertificateSettings, now: i64) -> 
             format!("the revocation list of {}", list.issuer),
             day(list.expires),
         );
+        let notice = ((list.expires - list.issued) / 4).clamp(3 * DAY, 7 * DAY);
         match list.expires - now {
             ..=0 => Finding::failed(
                 CHECK,
                 format!("{name} expired on {date}, so logins fail"),
                 RENEW,
             ),
-            1..WARNING_SECONDS => Finding::warning(
+            left if left < notice => Finding::warning(
                 CHECK,
                 format!("{name} expires on {date}; logins then fail"),
                 RENEW,
@@ -160,8 +185,7 @@ pub fn diagnose_client_trust(settings: &ClientCertificateSettings, now: i64) -> 
             _ => Finding::ok(CHECK, format!("{name} is valid until {date}")),
         }
     });
-    let is_unlisted = |name: &&String| loaded.lists.iter().all(|list| list.issuer != **name);
-    let unlisted = loaded.names.iter().filter(is_unlisted).map(|name| {
+    let unlisted = loaded.unlisted.iter().map(|name| {
         let seen = format!(
             "{name} has no revocation list, so the certificates that it has issued are refused"
         );

@@ -25,7 +25,11 @@ impl ClientTrust {
     ) -> Arc<dyn ClientCertVerifier> {
         Arc::new(CertificateRequest {
             proof: AnyCertificate(provider),
-            authorities: self.loaded.load().as_ref().map(|it| it.strict.clone()),
+            authorities: self
+                .loaded
+                .load()
+                .as_ref()
+                .and_then(|it| Some(it.verifiers.first()?.strict.clone())),
         })
     }
 }

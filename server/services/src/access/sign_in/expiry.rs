@@ -87,7 +87,7 @@ impl Access {
         };
         update(&router, owner, end).await?;
         router.verify_sessions(jid).await;
-        self.unregister_issued(jid, owner, &|_| true).await
+        Ok(())
     }
 
     /// Returns true if a warning was due, and has been saved for the user.
@@ -95,14 +95,23 @@ impl Access {
         let (config, domain) = (self.config.load_full(), jid.domain());
         let is_needed =
             !all.warned && all.app_passwords().next().is_some() && config.uses_single_sign_on(jid);
-        let due = (all.expiry(&config)).filter(|expiry| is_needed && *expiry <= now + WARNING_TIME);
+        let notice = WARNING_TIME.min(Millis::from(config.auth.oidc.app_password_days) * DAY / 2);
+        let due = (all.expiry(&config)).filter(|expiry| is_needed && *expiry <= now + notice);
         let (Some(expiry), Ok(router), Ok(from)) = (due, self.router(), Jid::parse(domain)) else {
             return false;
         };
+        // The node that runs this job may have no HTTP listener.
+        let configured = config
+            .general
+            .http_url
+            .as_ref()
+            .map(|url| url.base().to_owned());
         let text = format!(
             "Your app passwords expire on {:.10}. To keep your apps connected, sign in again: {}/account/login?domain={}",
             date::format_utc(expiry),
-            self.uploads.http_url(domain).unwrap_or_default(),
+            configured
+                .or(self.uploads.http_url(domain))
+                .unwrap_or_default(),
             percent::encode(domain),
         );
         let message = Stanza::message(Type::Chat)

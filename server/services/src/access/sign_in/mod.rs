@@ -125,8 +125,6 @@ impl Access {
             return Ok(false);
         }
         let (router, is_revoked) = (self.router()?, |known: &str| known == id);
-        // As in `end_holdings`, push registrations end before and after the sessions.
-        self.unregister_issued(jid, owner, &is_revoked).await?;
         update(&router, owner, |all| all.remove(is_revoked)).await?;
         router.verify_sessions(jid).await;
         tracing::info!(%jid, id, "an app password or a browser session was revoked");
