@@ -11,6 +11,7 @@
 
 mod actions;
 mod cast;
+mod credentials;
 mod events;
 mod missed_events;
 mod model;
@@ -45,19 +46,22 @@ struct Failure {
     disagreement: String,
 }
 
-/// Reports the first disagreement of every seed.
-fn run_seeds(nodes: usize, usual: u64) {
+fn seeds(usual: u64) -> std::ops::Range<u64> {
     let number = |name| Some(std::env::var(name).ok()?.parse::<u64>().expect("a number"));
     let only = number("MEERKAT_SEED");
-    let seeds = only.map_or(0..number("MEERKAT_SEEDS").unwrap_or(usual), |one| {
+    only.map_or(0..number("MEERKAT_SEEDS").unwrap_or(usual), |one| {
         one..one + 1
-    });
+    })
+}
+
+/// Reports the first disagreement of every seed.
+fn run_seeds(nodes: usize, usual: u64) {
     let mut failed = Vec::new();
-    for seed in seeds {
+    for seed in seeds(usual) {
         let Err(mut failure) = in_paused_time(explore(nodes, seed, |_| {})) else {
             continue;
         };
-        if only.is_some() {
+        if std::env::var_os("MEERKAT_SEED").is_some() {
             failure = reduce(nodes, failure);
             trace(nodes, &failure.steps);
         }

@@ -305,9 +305,7 @@ impl World {
             agree(self.model.gets_push(device).into(), true, || {
                 format!("the push registration of {device:?} works")
             })?;
-            let [id, from] = ["id", "from"].map(|name| stanza.attribute(name).unwrap_or_default());
-            let result = format!("<iq type='result' id='{id}' to='{from}'/>");
-            self.steward.send(&result).await;
+            self.steward.confirm(&stanza).await;
             notified
                 .entry(device)
                 .or_default()

@@ -21,6 +21,8 @@ const TIMEOUT: Duration = Duration::from_secs(30);
 pub enum Credential<'a> {
     Password(&'a str),
     Token(&'a str),
+    /// The certificate of the connection.
+    Certificate,
 }
 
 /// The state with which a session is resumed (XEP-0198).
@@ -39,6 +41,8 @@ pub struct Stream {
     pub unread: Vec<Node>,
     pub resumption: Option<Resumption>,
     pub is_closed: bool,
+    /// Distinguishes the phones of an account.
+    pub phone: usize,
 }
 
 impl Stream {
@@ -54,6 +58,7 @@ impl Stream {
             unread: Vec::new(),
             resumption: None,
             is_closed: false,
+            phone: 0,
         };
         stream.restart().await?;
         Ok(stream)
@@ -80,6 +85,16 @@ impl Stream {
         Ok(is_accepted)
     }
 
+    pub async fn authenticate_by_certificate(&mut self) -> Outcome<bool> {
+        let request = format!("<auth xmlns='{SASL}' mechanism='EXTERNAL'>=</auth>");
+        let answer = self.ask(&request, |node| node.ns == SASL).await?;
+        let is_accepted = answer.is_some_and(|answer| answer.name == "success");
+        if is_accepted {
+            self.restart().await?;
+        }
+        Ok(is_accepted)
+    }
+
     /// Authenticates by SASL2, and returns `<success/>`. If it binds with a password, it also
     /// requests a token.
     pub async fn authenticate_phone(
@@ -95,6 +110,11 @@ impl Stream {
                 binds
                     .then(|| format!("<request-token xmlns='{FAST}' mechanism='{HASHED_TOKEN}'/>")),
             ),
+            Credential::Certificate => (
+                "EXTERNAL",
+                format!("{user}@{}", self.domain).into_bytes(),
+                None,
+            ),
             Credential::Token(token) => {
                 let key = hmac::Key::new(hmac::HMAC_SHA256, token.as_bytes());
                 let proof = hmac::sign(&key, b"Initiator");
@@ -108,8 +128,9 @@ impl Stream {
         let request = format!(
             "<authenticate xmlns='{SASL2}' mechanism='{mechanism}'>\
              <initial-response>{}</initial-response>\
-             <user-agent id='d4565fa7-4d72-4749-b3d3-740edbf87770'/>{}{}</authenticate>",
+             <user-agent id='d4565fa7-4d72-4749-b3d3-{:012}'/>{}{}</authenticate>",
             BASE64.encode(response),
+            self.phone,
             fast.unwrap_or_default(),
             if binds {
                 "<bind xmlns='urn:xmpp:bind:0'/>"
@@ -167,6 +188,13 @@ impl Stream {
         let is_answer = |node: &Node| node.name == "iq" && node.attribute("id") == Some("request");
         let answer = self.ask(&request, is_answer).await?;
         Ok(answer.filter(|answer| answer.attribute("type") == Some("result")))
+    }
+
+    /// Answers an IQ with an empty result.
+    pub async fn confirm(&mut self, request: &Node) {
+        let [id, from] = ["id", "from"].map(|name| request.attribute(name).unwrap_or_default());
+        self.send(&format!("<iq type='result' id='{id}' to='{from}'/>"))
+            .await;
     }
 
     /// Returns the answer, or `None` if the server closes the stream instead.

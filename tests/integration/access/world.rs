@@ -42,7 +42,7 @@ turn = { enabled = true, ip = "127.0.0.65", host = "127.0.0.65", port = 0 }
 "#;
 
 /// The time within which a cluster declares a node down, or takes it back.
-const MEMBERSHIP_CHANGE: Duration = Duration::from_secs(6);
+pub const MEMBERSHIP_CHANGE: Duration = Duration::from_secs(6);
 
 /// Changes the server's configuration, which the model does not see.
 pub type Adjust = fn(&mut Config);

@@ -1,0 +1,128 @@
+//! The expiry of app passwords and browser sessions, and their beginning after an upgrade.
+
+use std::time::Duration;
+
+use meerkat_services::access::sign_in::SignInError;
+use meerkat_storage::AccountNumber;
+use tokio::time::{advance, sleep};
+
+use super::organization::{Organization, Secret, User};
+use crate::access::stream::Stream;
+
+#[tokio::test(start_paused = true)]
+async fn app_passwords_expire_after_a_warning() {
+    let mut organization = Box::pin(Organization::start(1)).await;
+    let cookie = organization
+        .sign_in(0, User::Member)
+        .await
+        .expect("a sign-in");
+    let (_, password) = organization.create_app_password(0, &cookie).await;
+    organization
+        .enroll_phone(0, User::Member, &password, 1)
+        .await;
+    let mut session = go_online(&organization, &password).await;
+    // The second round shows that a sign-in extends the password.
+    for _ in 0..2 {
+        organization
+            .sign_in(0, User::Member)
+            .await
+            .expect("a sign-in");
+        for (days, warnings) in [(82, 0), (2, 1), (5, 0)] {
+            skip_hours(&mut organization, days * 24).await;
+            let mut received = session.drain().await.expect("valid XML");
+            received.retain(|it| it.to_string().contains("https://localhost/account/login"));
+            assert_eq!(
+                (received.len(), session.is_closed),
+                (warnings, false),
+                "{days} days"
+            );
+        }
+    }
+    assert!(organization.notified_phones().await.contains(&1));
+
+    skip_hours(&mut organization, 24).await;
+    session.drain().await.expect("valid XML");
+    assert!(session.is_closed);
+    organization
+        .sign_in(0, User::Member)
+        .await
+        .expect("a sign-in");
+    assert!(
+        organization
+            .log_in(0, User::Member, &password)
+            .await
+            .is_none()
+    );
+    assert!(organization.notified_phones().await.is_empty());
+}
+
+#[tokio::test(start_paused = true)]
+async fn browser_session_ends_after_twelve_hours() {
+    let mut organization = Box::pin(Organization::start(1)).await;
+    let access = organization.server.node().access.clone();
+    let cookie = organization
+        .sign_in(0, User::Member)
+        .await
+        .expect("a sign-in");
+    let browser = access.browser_session(&cookie).await.expect("a session");
+    let password = Secret::Password(
+        access
+            .create_web_password(&browser)
+            .await
+            .expect("a password"),
+    );
+    organization
+        .enroll_phone(0, User::Member, &password, 1)
+        .await;
+    let mut session = go_online(&organization, &password).await;
+    for (hours, is_valid) in [(11, true), (1, false)] {
+        skip_hours(&mut organization, hours).await;
+        session.drain().await.expect("valid XML");
+        let seen = [
+            !session.is_closed,
+            access.browser_session(&cookie).await.is_ok(),
+            access.create_app_password(&browser, "App").await.is_ok(),
+            organization
+                .log_in(0, User::Member, &password)
+                .await
+                .is_some(),
+            organization.notified_phones().await.contains(&1),
+        ];
+        assert_eq!(seen, [is_valid; 5]);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn sign_in_waits_for_the_finished_upgrade() {
+    let organization = Box::pin(Organization::start(1)).await;
+    organization.server.store.begin_upgrade();
+    for user in [User::Member, User::Local] {
+        assert!(matches!(
+            organization.sign_in(0, user).await,
+            Err(SignInError::Upgrading)
+        ));
+    }
+}
+
+async fn go_online(organization: &Organization, secret: &Secret) -> Stream {
+    let mut session = organization
+        .log_in(0, User::Member, secret)
+        .await
+        .expect("a login");
+    assert_eq!(session.bind("desk").await, Ok(true));
+    session.send("<presence/>").await;
+    sleep(Duration::from_secs(1)).await;
+    session
+}
+
+/// Moves the clock in one step, and then runs the daily job's part.
+async fn skip_hours(organization: &mut Organization, hours: u64) {
+    advance(Duration::from_secs(hours * 3600)).await;
+    organization.serve_push(Duration::from_secs(1)).await;
+    let node = organization.server.node();
+    node.access
+        .expire_sign_ins(node.router.now(), AccountNumber(0))
+        .await
+        .expect("the store");
+    organization.serve_push(Duration::from_secs(1)).await;
+}
