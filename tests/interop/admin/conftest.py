@@ -1,8 +1,10 @@
 """The fixtures that all tests share."""
 import pytest
 from meerkat_tests.databases import PostgresServer
+from meerkat_tests.dns import EmptyNameServer
 from meerkat_tests.server import Server
 from meerkat_tests.xmpp import Sessions
+from support.browser import Browser
 from support.generated_client import generate
 
 
@@ -30,6 +32,18 @@ def start_server(request, tmp_path):
         if "browser" not in request.fixturenames:
             own.release_ports()
         own.assert_no_secrets_in_log()
+
+
+@pytest.fixture(scope="session")
+def name_server():
+    with EmptyNameServer() as running:
+        yield running
+
+
+@pytest.fixture(scope="session")
+def browser():
+    with Browser() as running:
+        yield running
 
 
 @pytest.fixture

@@ -11,6 +11,7 @@ OF_PARTS = {
     "lint": ["python3-venv"],
     "unit": ["postgresql-15", "postgresql-client-15", "pgbouncer", "redis-server", "unbound", "curl", "openssl"],
     "interop": ["python3-venv", "openssl", "telnet", "go-sendxmpp", "tmux", "curl", "poezio", "python3-nbxmpp"],
+    "admin": ["slapd", "ldap-utils", "openssl", "python3-nbxmpp"],
     "federation": ["python3-venv", "openssl", "curl", "iproute2", "unbound", "prosody", "prosody-modules", "lua-unbound",
                    "ejabberd", "postgresql-15"],
     "migration": ["python3-venv", "postgresql-15", "prosody", "prosody-modules", "lua-unbound", "ejabberd"],
@@ -32,7 +33,7 @@ OF_PARTS = {
 SPEED_PARTS = ["unit", *thresholds.PYTHON_SUITES.values(), *thresholds.WHOLE_PARTS.values()]
 OF_LONG_PARTS = {
     "packaging": ["debhelper", "lintian", "debootstrap", "gdb", "iproute2"],
-    "admin": ["ejabberd", "chromium", "rabbitmq-server"],
+    "admin": ["ejabberd", "chromium", "rabbitmq-server", "samba-ad-dc", "samba-ad-provision", "default-jdk-headless", "maven"],
     "migration": ["mariadb-server", "lua-dbi-sqlite3", "lua-dbi-postgresql", "lua-dbi-mysql", "erlang-p1-sqlite3",
                   "erlang-p1-pgsql", "erlang-p1-mysql"],
     "docker": ["slirp4netns", "unbound", "openssl"],

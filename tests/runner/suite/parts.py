@@ -18,7 +18,7 @@ PARTS = {
     "lint": "format, licences, forbidden crates, new Python and shell scripts, the console (Clippy runs in every build)",
     "unit": "tests in Rust: of single functions, of whole servers in one process, of every store and service",
     "interop": "clients that none of us wrote, against the real binary over TLS",
-    "admin": "the admin APIs, webhooks and the console, with third-party clients against the real binary",
+    "admin": "the admin APIs, webhooks, the console and logins in organizations, with third-party software and the real binary",
     "migration": "imports from real Prosody and ejabberd servers and from MongooseIM's tables; exports to them",
     "postgres": "connection URLs against psql; PgBouncer; an unprivileged role, also on the newest PostgreSQL",
     "federation": "hosts with names: other servers, components, directories, push services, proxies, browsers (needs root)",

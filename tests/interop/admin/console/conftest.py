@@ -1,14 +1,6 @@
 """The fixtures of the console's tests."""
 import pytest
-from meerkat_tests.dns import EmptyNameServer
 from meerkat_tests.server import Server
-from support.browser import Browser
-
-
-@pytest.fixture(scope="session")
-def name_server():
-    with EmptyNameServer() as running:
-        yield running
 
 
 @pytest.fixture(scope="session")
@@ -17,12 +9,6 @@ def site(tmp_path_factory, name_server):
     with Server(tmp_path_factory.mktemp("console"), {"general": {"name_servers": [name_server.address]}}) as shared:
         yield shared
         shared.assert_no_secrets_in_log()
-
-
-@pytest.fixture(scope="session")
-def browser():
-    with Browser() as running:
-        yield running
 
 
 @pytest.fixture

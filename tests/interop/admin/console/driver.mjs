@@ -6,8 +6,9 @@ const TIMEOUT_MS = 30_000;
 
 const browser = await puppeteer.launch({
   executablePath: "/usr/bin/chromium",
-  // The browser cannot resolve any name, so it reaches only the servers on loopback.
-  args: ["--no-sandbox", "--disable-gpu", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"],
+  // The browser resolves only the served domain, so it reaches only the servers on loopback.
+  args: ["--no-sandbox", "--disable-gpu", "--host-resolver-rules=MAP example.com 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"],
+  acceptInsecureCerts: true,
   pipe: true,
 });
 let page;
@@ -39,7 +40,8 @@ const METHODS = {
   click: (role, name) => control(role, name).setWaitForStableBoundingBox(false).click(),
   async fill(label, value) {
     const field = await page.waitForFunction((text) => {
-      const fields = (document.querySelector("dialog") ?? document).querySelectorAll("input:not([type=radio]), select, textarea");
+      const fields = (document.querySelector("dialog[open]") ?? document)
+        .querySelectorAll("input:not([type=radio]), select, textarea");
       return [...fields].find((one) => (one.ariaLabel ?? one.labels[0]?.textContent.replace(" (optional)", "")) === text);
     }, {}, label);
     await field.asLocator().setWaitForStableBoundingBox(false).fill(value);

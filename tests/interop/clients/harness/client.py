@@ -1,6 +1,7 @@
 """What all clients of the tests have in common: an inbox, and words to ask it with."""
 import asyncio
 import itertools
+from xml.sax.saxutils import quoteattr
 
 from .stanzas import message, presence
 
@@ -61,7 +62,7 @@ class Client:
         """Sends an IQ and gives the answer's stanza."""
         id = f"{self.resource}-{next(self._ids)}"
         address = f" to='{to}'" if to else ""
-        await self.send(f"<iq xmlns='jabber:client' type='{type}' id='{id}'{address}>{payload}</iq>")
+        await self.send(f"<iq xmlns='jabber:client' type='{type}' id={quoteattr(id)}{address}>{payload}</iq>")
         return await self.sees(lambda s: s.name == "iq" and s.xml.get("id") == id, f"the answer to {payload}")
 
     async def hears(self, body, **how):

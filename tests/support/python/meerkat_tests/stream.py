@@ -36,9 +36,13 @@ class Stream:
         await stream._restart()
         return stream
 
-    async def start_tls(self, ca):
+    async def start_tls(self, ca, certificate=None):
+        """`certificate` is a file with the client's key and chain."""
+        context = ssl.create_default_context(cafile=ca)
+        if certificate:
+            context.load_cert_chain(certificate)
         await self.exchange("<starttls xmlns='urn:ietf:params:xml:ns:xmpp-tls'/>")
-        await self._writer.start_tls(ssl.create_default_context(cafile=ca), server_hostname=self._domain)
+        await self._writer.start_tls(context, server_hostname=self._domain)
         await self._restart()
 
     async def register(self, user, password):
@@ -50,6 +54,9 @@ class Stream:
 
     async def authenticate_anonymously(self):
         await self._authenticate("ANONYMOUS", "=")
+
+    async def authenticate_externally(self, authzid=""):
+        await self._authenticate("EXTERNAL", base64.b64encode(authzid.encode()).decode() or "=")
 
     async def _authenticate(self, mechanism, response):
         answer = await self.exchange(f"<auth xmlns='urn:ietf:params:xml:ns:xmpp-sasl' mechanism='{mechanism}'>{response}</auth>")
@@ -97,8 +104,8 @@ class Stream:
 
     async def _restart(self):
         self._parser, self._elements, self._open = ElementTree.XMLPullParser(("start", "end")), collections.deque(), []
-        await self.exchange("<stream:stream xmlns='jabber:client' xmlns:stream='http://etherx.jabber.org/streams' "
-                            f"version='1.0' to='{self._domain}'>")
+        self.features = await self.exchange("<stream:stream xmlns:stream='http://etherx.jabber.org/streams' "
+                                            f"xmlns='jabber:client' version='1.0' to='{self._domain}'>")
 
     def _parse(self, data):
         self._parser.feed(data)

@@ -123,10 +123,12 @@ class Sessions:
         self._thread.join()
         self._loop.close()
 
-    def log_in(self, account, resource="desk", is_available=True, server=None, **options):
+    def log_in(self, account, resource="desk", is_available=True, server=None, mechanism=None, **options):
         """`server` is another node of the account's cluster. The options are those of `Slixmpp`."""
         async def create():
-            return Slixmpp(server or account.server, account, resource, **options)
+            client = Slixmpp(server or account.server, account, resource, **options)
+            client.xmpp.plugin["feature_mechanisms"].use_mech = mechanism
+            return client
 
         session = Session(self._run(create()), self._run)
         self._sessions.append(session)

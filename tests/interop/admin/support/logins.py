@@ -1,0 +1,82 @@
+"""Single logins with several clients, and the server's reports about them."""
+
+import asyncio
+import base64
+import json
+import subprocess
+from contextlib import contextmanager
+from pathlib import Path
+
+from meerkat_tests.server import DOMAIN
+from meerkat_tests.stream import Refused, Stream, name
+from meerkat_tests.waiting import TIMEOUT, eventually
+
+TESTS = Path(__file__).parents[3]
+SASL = "xmlns='urn:ietf:params:xml:ns:xmpp-sasl'"
+
+
+def installed(program):
+    return Path(subprocess.check_output([TESTS / "install", program], text=True).strip())
+
+
+def on_stream(server, act, domain=DOMAIN, port=None, certificate=None):
+    """Returns the result of `await act(stream)` on a new encrypted stream."""
+
+    async def run():
+        stream = await Stream.open(server.address, port or server.starttls, domain)
+        try:
+            await stream.start_tls(server.certificates.ca, certificate)
+            return await act(stream)
+        finally:
+            stream.abort()
+
+    return asyncio.run(run())
+
+
+def logs_in(account, server=None):
+    try:
+        on_stream(server or account.server, lambda stream: stream.authenticate(account.user, account.password), account.domain)
+    except Refused as refusal:
+        assert "temporary" not in str(refusal)
+        return False
+    return True
+
+
+def bearer(server, token):
+    """Returns "success", or the challenge of a failure."""
+    message = base64.b64encode(f"n,,\1auth={token and f'Bearer {token}'}\1\1".encode()).decode()
+    answer = on_stream(server, lambda stream: stream.exchange(f"<auth {SASL} mechanism='OAUTHBEARER'>{message}</auth>"))
+    return json.loads(base64.b64decode(answer.text)) if name(answer) == "challenge" else name(answer)
+
+
+def gajim(account, to, body, port=None, certificate=""):
+    """Starts nbxmpp, which sends a message and prints the body of the first that it receives."""
+    server = account.server
+    arguments = [
+        f"{server.address}:{port or server.starttls}",
+        account.user,
+        account.domain,
+        account.password,
+        server.certificates.pem,
+    ]
+    return subprocess.Popen(
+        ["/usr/bin/python3", "-B", TESTS / "interop/clients/nbxmpp_chat.py", to, body, certificate, *arguments],
+        stdout=subprocess.PIPE,
+        text=True,
+    )
+
+
+def output_of(process):
+    return process.communicate(timeout=TIMEOUT)[0].strip()
+
+
+@contextmanager
+def logged(server, text):
+    start = len(server.log_text())
+    yield
+    eventually(lambda: text in server.log_text()[start:], lambda: f"{text!r} in {server.log_text()[start:]}")
+
+
+def finding(server, check):
+    """Returns the first line of `doctor` about this check."""
+    return next(line for line in server.run_ctl("doctor").stdout.splitlines() if f" {check}" in line[: 12 + len(check)])
