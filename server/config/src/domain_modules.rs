@@ -32,7 +32,7 @@ settings! {
         /// Overrides `modules.mam.retention_days`.
         now retention_days: Option<Limit> = None, like "365";
         /// Overrides `modules.mam.enforce`.
-        restart enforce: Option<bool> = None, like "true";
+        restart enforce: Option<bool> = None, like "false";
     }
 }
 
