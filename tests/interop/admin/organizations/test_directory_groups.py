@@ -97,8 +97,9 @@ def writes_during(server, act):
                     f"CREATE TRIGGER {table}_{event} AFTER {event} ON {table} BEGIN INSERT INTO written VALUES ({name}); END"
                 )
         act()
-        # Every command has an audit record, and the clock is stored periodically.
-        return {name for (name,) in database.execute("SELECT name FROM written")} - {"audit head", "clock"}
+        # Every command has an audit record, and uses a token. Background jobs write the rest.
+        unrelated = {"audit head", "admin tokens", "clock", "meerkat_schema", "progress"}
+        return {name for (name,) in database.execute("SELECT name FROM written")} - unrelated
 
 
 def test_contacts_and_names_follow_the_directory(slapd, start_server, settings, log_in):
@@ -117,10 +118,10 @@ def test_contacts_and_names_follow_the_directory(slapd, start_server, settings, 
 
     synchronize(server)
     assert stored_groups(server) == ALL_GROUPS
+    assert not writes_during(server, lambda: synchronize(server))
     romeo, tybalt = log_in(user(server, "romeo")), log_in(user(server, "tybalt"))
     assert roster(romeo) == {"juliet": ("Jülie <b>&", "Lovers"), "tybalt": ("Tybalt", "Duel")}
     assert full_name(romeo, "juliet") == "Jülie <b>&"
-    assert not writes_during(server, lambda: synchronize(server))
     for command in ("delete", "addMember", "removeMember"):
         member = {} if command == "delete" else {"user": [f"romeo@{DOMAIN}"]}
         assert b"comes from the directory" in server.post(f"group/{command}", {"domain": DOMAIN, "name": "Duel", **member}).body
@@ -301,7 +302,7 @@ def test_twenty_thousand_users_are_synchronized_in_time(tmp_path, start_server, 
         applied = time.monotonic() - start
         peak = int(re.search(r"VmHWM:\s+(\d+)", Path(f"/proc/{server.process.pid}/status").read_text())[1]) * 1024 // 10**6
         print(f"groups stored after {stored:.0f} s, contacts written after {applied:.0f} s, peak memory {peak} MB")
-        assert len(roster(log_in(user(server, names[-1])))) == 19
         assert not writes_during(server, lambda: synchronize(server))
+        assert len(roster(log_in(user(server, names[-1])))) == 19
     assert peak < 200
     speed.assert_under("the first synchronization", applied, 600)
