@@ -64,6 +64,15 @@ pub(crate) struct AccessState {
     failed_until: AtomicU64,
 }
 
+impl Session {
+    /// Closes the session because its access has ended, and logs the reason.
+    pub fn deny(&self, denial: Denial) {
+        if self.end_with(denial.end(), Some(denial.text())) {
+            tracing::info!(jid = %self.jid, reason = denial.text(), "closing a session whose access has ended");
+        }
+    }
+}
+
 impl Router {
     /// Installs the check. Called once, before the first connection.
     pub fn set_access_check(&self, check: Arc<dyn CheckAccess>) {
@@ -95,11 +104,7 @@ impl Router {
             None => None,
         };
         match denial {
-            Some(denial) => {
-                if session.end_with(denial.end(), Some(denial.text())) {
-                    tracing::info!(jid = %session.jid, reason = denial.text(), "closing a session whose access has ended");
-                }
-            }
+            Some(denial) => session.deny(denial),
             None => session.set_verified(generation),
         }
         Ok(denial)

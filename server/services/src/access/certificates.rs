@@ -11,6 +11,7 @@ use tokio::time::timeout;
 use xmpp_core::BareJid;
 
 use super::Access;
+use super::check::count_recoveries;
 use crate::accounts::AccountError;
 
 /// The CAs of clients, which follow their files.
@@ -35,17 +36,18 @@ impl Access {
                 return Err(missing());
             }
             let router = self.router()?;
-            if router.accounts().find(jid).get().await?.is_none() {
+            let mut account = router.accounts().find(jid).get().await?;
+            if account.is_none() {
                 self.directory.look_up(jid).await?;
+                account = router.accounts().find(jid).get().await?;
             }
-            let account = router.accounts().find(jid).get().await?;
             let account = account.filter(|it| !it.is_guest()).ok_or_else(missing)?;
             if account.banned {
                 return Err(AccountError::Banned(jid.clone()));
             }
             Ok(Credentials {
                 account: Some(account.number),
-                recoveries: Some(self.recoveries(jid).await?.1),
+                recoveries: Some(count_recoveries(&router, account.number).await?),
                 certificate: Some(certificate),
                 ..Credentials::default()
             })
@@ -83,11 +85,8 @@ impl Access {
                 });
                 sessions
             });
-            let denial = Denial::CertificateEnded;
             for session in ended.await.unwrap_or_default() {
-                if session.end_with(denial.end(), Some(denial.text())) {
-                    tracing::info!(jid = %session.jid, reason = denial.text(), "closing a session whose access has ended");
-                }
+                session.deny(Denial::CertificateEnded);
             }
         }
     }

@@ -32,8 +32,7 @@ impl CheckAccess for Access {
     ) -> StoreFut<'a, bool> {
         Box::pin(async move {
             if let Some(id) = &registration.credential {
-                let valid = self.issued(&account.jid, account.number).await?;
-                return Ok(valid.iter().all(|it| it.id != *id));
+                return Ok(!self.is_issued(&account.jid, account.number, id).await?);
             }
             let certificate = registration.certificate.as_ref();
             Ok(certificate.is_some_and(|it| self.certificates.trust.has_stored_ended(it)))
@@ -67,8 +66,8 @@ impl Access {
         let Some(account) = router.accounts().find(jid).get().await? else {
             return Ok((None, 0));
         };
-        let count = collection(&router, account.number).read(RECOVERIES).await?;
-        Ok((Some(account.number), count.unwrap_or(0)))
+        let count = count_recoveries(&router, account.number).await?;
+        Ok((Some(account.number), count))
     }
 
     /// Returns whether the account has sessions that a new password does not end.
@@ -138,17 +137,25 @@ impl Access {
             }
         }
         if let Some(own) = credentials.recoveries
-            && collection(&router, owner).read::<u32>(RECOVERIES).await? > Some(own)
+            && count_recoveries(&router, owner).await? > own
         {
             return Ok(Some(Denial::Recovered));
         }
         if let Some(id) = credentials.issued.as_deref()
-            && (Box::pin(self.issued(jid, owner)).await?.iter()).all(|valid| valid.id != id)
+            && !Box::pin(self.is_issued(jid, owner, id)).await?
         {
             return Ok(Some(Denial::CredentialEnded));
         }
         Ok(None)
     }
+}
+
+pub(super) async fn count_recoveries(
+    router: &Router,
+    owner: AccountNumber,
+) -> Result<u32, StoreError> {
+    let stored = collection(router, owner).read(RECOVERIES).await?;
+    Ok(stored.unwrap_or(0))
 }
 
 pub(super) fn collection(router: &Router, owner: AccountNumber) -> Collection<'_> {

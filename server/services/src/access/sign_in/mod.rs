@@ -113,6 +113,18 @@ impl Access {
         list(&*self.router()?, &self.config.load_full(), jid, owner).await
     }
 
+    /// Returns whether the account has a valid app password or browser session with this ID.
+    pub(super) async fn is_issued(
+        &self,
+        jid: &BareJid,
+        owner: AccountNumber,
+        id: &str,
+    ) -> Result<bool, StoreError> {
+        let router = self.router()?;
+        let all = read(&router, owner).await?;
+        Ok(all.is_active(id, jid, &self.config.load(), router.now()))
+    }
+
     /// Revokes an app password or a browser session, with its tokens, push registrations and
     /// sessions. Returns false if the account has none with this ID.
     pub async fn revoke_issued(
@@ -121,7 +133,7 @@ impl Access {
         owner: AccountNumber,
         id: &str,
     ) -> Result<bool, StoreError> {
-        if self.issued(jid, owner).await?.iter().all(|it| it.id != id) {
+        if !self.is_issued(jid, owner, id).await? {
             return Ok(false);
         }
         let (router, is_revoked) = (self.router()?, |known: &str| known == id);
@@ -152,7 +164,8 @@ impl Access {
         update(&router, owner, end).await
     }
 
-    /// Removes the push registrations that were enabled with the selected credentials.
+    /// Removes the push registrations that were enabled with the selected credentials. They no
+    /// longer get notifications, but would stay in the list of devices.
     async fn unregister_issued(
         &self,
         jid: &BareJid,

@@ -75,7 +75,7 @@ impl Negotiator {
         (self.negotiation).answer_verified(verified.map(|account| (account, Vec::new())));
     }
 
-    /// The chain is checked once more when the stream gets its session.
+    /// The chain is checked again when the stream gets its session.
     async fn verify_certificate(&mut self, login: &ExternalLogin) -> Result<BareJid, AuthError> {
         let CertificateState::Valid(certificate) = &self.certificate else {
             return Err(AuthError::InvalidMechanism);
