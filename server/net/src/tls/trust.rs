@@ -243,12 +243,19 @@ fn describe_mismatch(names: &str) -> String {
 
 /// Reads the CA certificates of a PEM file.
 pub fn read_roots(file: &Path) -> Result<RootCertStore, CaFileError> {
+    Ok(read_ca_file(file)?.0)
+}
+
+/// Like [`read_roots`], but also returns the whole certificates.
+pub(super) fn read_ca_file(
+    file: &Path,
+) -> Result<(RootCertStore, Vec<CertificateDer<'static>>), CaFileError> {
     let mut roots = RootCertStore::empty();
     let certificates = pem::read_certificates(file).map_err(|source| CaFileError::Pem {
         file: file.into(),
         source,
     })?;
-    for (certificate, position) in certificates.into_iter().zip(1..) {
+    for (certificate, position) in certificates.iter().cloned().zip(1..) {
         roots
             .add(certificate)
             .map_err(|source| CaFileError::Certificate {
@@ -257,5 +264,5 @@ pub fn read_roots(file: &Path) -> Result<RootCertStore, CaFileError> {
                 source,
             })?;
     }
-    Ok(roots)
+    Ok((roots, certificates))
 }

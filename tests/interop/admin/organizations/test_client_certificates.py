@@ -234,7 +234,12 @@ def test_lists_work_as_people_save_them(fleet, tmp_path):
         assert [fleet.account_of(one) for one in (valid, revoked)] == [SENSOR, None]
     (tmp_path / "v1.cnf").write_text(CONFIGURATION.replace("crlnumber = crlnumber", ""))
     version_1 = ca.openssl("ca", "-config", tmp_path / "v1.cnf", "-gencrl")
-    for damaged, reason in ((b"", "no revocation list"), (old[:150], "cut off"), (version_1, "set `crlnumber`")):
+    for damaged, reason in (
+        (b"", "no revocation list"),
+        (old[:150], "cut off"),
+        (version_1, "set `crlnumber`"),
+        (old, "has an older list"),
+    ):
         done = install(damaged)
         assert done.returncode != 0 and reason in done.stdout + done.stderr
         assert [fleet.account_of(one) for one in (valid, revoked)] == [SENSOR, None]

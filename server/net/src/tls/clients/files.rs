@@ -12,8 +12,9 @@ use rustls::server::danger::ClientCertVerifier;
 use sha2::{Digest, Sha256};
 use x509_parser::prelude::{X509Certificate, parse_x509_certificate};
 
-use super::lists::{List, key_of, newest_lists};
-use crate::tls::{CaFileError, CertificateErrorKind, pem, read_roots};
+use super::lists::{List, ListSummary, key_of, newest_lists};
+use crate::tls::trust::read_ca_file;
+use crate::tls::{CaFileError, CertificateErrorKind, pem};
 
 /// The reason why the files of `[auth.certificates]` cannot be used.
 #[derive(Debug, thiserror::Error)]
@@ -37,6 +38,8 @@ pub enum CrlError {
     Version1,
     #[error("has no list with a valid signature of a CA in auth.certificates.ca")]
     OtherKey,
+    #[error("has an older list of {0} than the one in use, which could undo revocations")]
+    Older(String),
     #[error("has a list that is not supported, such as a delta CRL: {0}")]
     Unsupported(#[from] rustls::server::VerifierBuilderError),
 }
@@ -59,13 +62,6 @@ pub struct Verifier {
     pub lenient: Arc<dyn ClientCertVerifier>,
 }
 
-pub struct ListSummary {
-    pub issuer: String,
-    /// `thisUpdate` and `nextUpdate`, in Unix seconds.
-    pub issued: i64,
-    pub expires: i64,
-}
-
 impl Authorities {
     /// Returns `None` if no CA is configured, or if the files are those of `known`.
     pub fn read_if_changed(
@@ -75,12 +71,7 @@ impl Authorities {
         let Some(ca) = &settings.ca else {
             return Ok(None);
         };
-        // This reports the position of an unusable certificate.
-        read_roots(ca)?;
-        let certificates = pem::read_certificates(ca).map_err(|source| CaFileError::Pem {
-            file: ca.into(),
-            source,
-        })?;
+        let (_, certificates) = read_ca_file(ca)?;
         let crl = settings.crl.as_deref();
         Authorities::build(&certificates, crl, known)
             .map_err(|error| ClientTrustError::Crl(crl.unwrap_or(ca).to_owned(), error))
@@ -105,15 +96,16 @@ impl Authorities {
         let lists = ders
             .as_ref()
             .map_or(Ok(Vec::new()), |ders| newest_lists(ders, &all))?;
+        let summaries = Vec::from_iter(lists.iter().map(List::summary));
+        for used in known.iter().flat_map(|it| &it.lists) {
+            if summaries.iter().any(|new| used.supersedes(new)) {
+                return Err(CrlError::Older(used.series.issuer.clone()));
+            }
+        }
         let trusted = without_revoked(&all, &lists);
         let unlisted = trusted
             .iter()
             .filter(|it| lists.iter().all(|list| list.signer != Some(key_of(it))));
-        let summary = |List { parsed, .. }: &List| ListSummary {
-            issuer: parsed.issuer().to_string(),
-            issued: parsed.last_update().timestamp(),
-            expires: parsed.next_update().map_or(0, |time| time.timestamp()),
-        };
         let (mut verifiers, mut left) = (Vec::new(), trusted.clone());
         while !left.is_empty() {
             let mut keys = HashMap::new();
@@ -125,7 +117,7 @@ impl Authorities {
         Ok(Some(Authorities {
             verifiers,
             unlisted: unlisted.map(|it| it.subject().to_string()).collect(),
-            lists: lists.iter().map(summary).collect(),
+            lists: summaries,
             certificates: certificates.to_vec(),
             crl_hash,
         }))

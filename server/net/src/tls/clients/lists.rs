@@ -1,8 +1,9 @@
 //! Parses revocation lists (RFC 5280 section 5), and finds the CA that has signed each.
 
-use std::cmp::Reverse;
+use std::cmp::{Ordering, Reverse};
 use std::collections::HashSet;
 
+use x509_parser::num_bigint::BigUint;
 use x509_parser::oid_registry::OID_X509_EXT_ISSUER_DISTRIBUTION_POINT;
 use x509_parser::prelude::{CertificateRevocationList, X509Certificate};
 
@@ -15,7 +16,55 @@ pub struct List<'a> {
     pub signer: Option<&'a [u8]>,
 }
 
+/// Identifies the lists that replace each other (RFC 5280 section 5.2.3).
+#[derive(PartialEq, Eq, Hash)]
+pub struct Series {
+    pub issuer: String,
+    signer: Option<Vec<u8>>,
+    scope: Option<Vec<u8>>,
+}
+
+pub struct ListSummary {
+    pub series: Series,
+    number: Option<BigUint>,
+    /// `thisUpdate` and `nextUpdate`, in Unix seconds.
+    pub issued: i64,
+    pub expires: i64,
+}
+
+impl ListSummary {
+    /// Time and number must agree, because a CA may correct its clock or reset its counter.
+    pub fn supersedes(&self, other: &ListSummary) -> bool {
+        let orders = [
+            self.issued.cmp(&other.issued),
+            self.number.cmp(&other.number),
+        ];
+        self.series == other.series
+            && orders.contains(&Ordering::Greater)
+            && !orders.contains(&Ordering::Less)
+    }
+}
+
 impl List<'_> {
+    pub fn summary(&self) -> ListSummary {
+        ListSummary {
+            series: self.series(),
+            number: self.parsed.crl_number().cloned(),
+            issued: self.parsed.last_update().timestamp(),
+            expires: self.parsed.next_update().map_or(0, |time| time.timestamp()),
+        }
+    }
+
+    fn series(&self) -> Series {
+        let content = &self.parsed.tbs_cert_list;
+        let scope = content.find_extension(&OID_X509_EXT_ISSUER_DISTRIBUTION_POINT);
+        Series {
+            issuer: content.issuer.to_string(),
+            signer: self.signer.map(<[u8]>::to_vec),
+            scope: scope.map(|it| it.value.to_vec()),
+        }
+    }
+
     pub fn revokes(&self, authority: &X509Certificate) -> bool {
         let mut entries = self.parsed.iter_revoked_certificates();
         authority.issuer() == self.parsed.issuer()
@@ -24,8 +73,8 @@ impl List<'_> {
     }
 }
 
-/// Of several lists with one CA and scope, only the newest is returned, because an operator may
-/// append each new list. A list with the name of a known CA but with another key is left out.
+/// Returns the newest list of each series, because an operator may append each new list. Skips a
+/// list that has the name of a known CA, but is signed with another key.
 pub fn newest_lists<'a>(
     ders: &'a [Vec<u8>],
     authorities: &'a [X509Certificate],
@@ -66,16 +115,7 @@ pub fn newest_lists<'a>(
         ))
     });
     let mut seen = HashSet::new();
-    lists.retain(|List { parsed, signer, .. }| {
-        let scope = parsed
-            .tbs_cert_list
-            .find_extension(&OID_X509_EXT_ISSUER_DISTRIBUTION_POINT);
-        seen.insert((
-            parsed.issuer().to_string(),
-            *signer,
-            scope.map(|it| it.value.to_vec()),
-        ))
-    });
+    lists.retain(|list| seen.insert(list.series()));
     Ok(lists)
 }
 

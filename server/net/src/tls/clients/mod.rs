@@ -167,7 +167,7 @@ pub fn diagnose_client_trust(settings: &ClientCertificateSettings, now: i64) -> 
     }
     let lists = loaded.lists.iter().map(|list| {
         let (name, date) = (
-            format!("the revocation list of {}", list.issuer),
+            format!("the revocation list of {}", list.series.issuer),
             day(list.expires),
         );
         let notice = ((list.expires - list.issued) / 4).clamp(3 * DAY, 7 * DAY);
