@@ -141,6 +141,12 @@ def test_contacts_and_names_follow_the_directory(slapd, start_server, settings, 
     assert f"nurse@{DOMAIN}" in server.ctl("account", "listUsers", "--domain", DOMAIN)
 
 
+def test_attributes_may_be_named_by_their_aliases(slapd, start_server, settings, log_in):
+    server = start_server(settings(slapd.settings(attribute="userid", name_attribute="surname")))
+    synchronize(server)
+    assert full_name(log_in(user(server, "romeo")), "juliet") == "Verona"
+
+
 def test_failed_or_suspicious_read_changes_nothing(slapd, start_server, settings):
     def assert_refused(reason):
         done = server.run_ctl("group", "sync")

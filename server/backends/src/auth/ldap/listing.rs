@@ -67,7 +67,7 @@ impl Ldap {
         listing: &mut Listing,
     ) -> Result<UserIndex, SearchError> {
         let settings = &self.settings;
-        let name_attribute = settings.name_attribute.to_ascii_lowercase();
+        let name_attribute = primary_name(&settings.name_attribute);
         let mut attributes = vec![&*settings.attribute, &name_attribute];
         attributes.extend(["cn", "uid", "objectclass"]);
         attributes.extend(disabled::ATTRIBUTES);
@@ -115,15 +115,8 @@ impl Ldap {
 
     /// Returns the accounts as which an entry can log in, the main one first.
     fn accounts_of(&self, entry: &SearchEntry, domain: &str) -> Vec<BareJid> {
-        // A server returns an attribute under its first name (RFC 4519, RFC 4524).
-        let attribute = self.settings.attribute.to_ascii_lowercase();
-        let attribute = match attribute.as_str() {
-            "userid" => "uid",
-            "commonname" => "cn",
-            "rfc822mailbox" => "mail",
-            name => name,
-        };
-        let all = naming_value_first(entry, attribute).into_iter();
+        let attribute = primary_name(&self.settings.attribute);
+        let all = naming_value_first(entry, &attribute).into_iter();
         all.filter_map(|value| self.account_named(value, domain))
             .collect()
     }
@@ -224,6 +217,20 @@ fn expand(groups: &[GroupEntry], listing: &mut Listing) -> Result<(), ListingErr
         listing.groups.push(group);
     }
     Ok(())
+}
+
+/// Resolves an alias, because a server returns an attribute under its first name (RFC 4519,
+/// RFC 4524).
+fn primary_name(attribute: &str) -> String {
+    match attribute.to_ascii_lowercase().as_str() {
+        "userid" => "uid",
+        "commonname" => "cn",
+        "rfc822mailbox" => "mail",
+        "surname" => "sn",
+        "gn" => "givenname",
+        name => name,
+    }
+    .to_owned()
 }
 
 fn values<'a>(entry: &'a SearchEntry, attribute: &str) -> &'a [String] {
