@@ -4,6 +4,7 @@
 use std::path::Path;
 
 use meerkat_tests::client::BlockingClient;
+use meerkat_tests::ports::free_port;
 use meerkat_tests::process::server::tool;
 use serde_json::Value;
 
@@ -61,6 +62,29 @@ fn privacy_lists_and_new_jids_wait_for_the_finished_upgrade() {
     succeeds(
         &mut BlockingClient::login(server.client_port(), "romeo", "orchard"),
         CONTACT,
+    );
+}
+
+#[test]
+fn directory_groups_wait_for_the_finished_upgrade() {
+    let version = Path::new(env!("CARGO_MANIFEST_DIR")).join("compat/e7a1fcc9");
+    let url = format!("ldap://127.0.0.1:{}", free_port());
+    let variables = [
+        ("MEERKAT__AUTH__DIRECTORY", "ldap"),
+        ("MEERKAT__AUTH__LDAP__URL", &url),
+        ("MEERKAT__AUTH__LDAP__BASE", "dc=example"),
+    ];
+    let server = open(&version, "sqlite", &variables);
+    let refusal = server.ctl(&["group", "sync"]).refused();
+    assert!(
+        refusal.contains("until the upgrade is finished"),
+        "{refusal}"
+    );
+    // A dry run stores nothing, so it goes on to the directory.
+    let refusal = server.ctl(&["group", "sync", "--dry-run"]).refused();
+    assert!(
+        refusal.contains("failed to read the directory"),
+        "{refusal}"
     );
 }
 

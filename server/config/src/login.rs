@@ -257,13 +257,17 @@ settings! {
         /// The claim that contains the account's JID or its localpart. With "email", the address
         /// must be verified.
         restart claim: Option<String> = None, like "\"preferred_username\"";
+        /// The domain of the addresses in that claim, if it is not the served domain. Their
+        /// localpart then names the account.
+        restart claim_domain: Option<Domain> = None, like "\"example.com\"";
         /// The scopes to request besides "openid". Default: "email" for that claim, and otherwise
         /// "profile".
         restart scopes: Option<Vec<String>> = None, like "[\"profile\"]";
         /// The PEM file with the CA certificates to trust for the provider. Default: the system's
         /// CAs.
         restart ca: Option<PathBuf> = None, like "\"/etc/meerkat/ca.pem\"";
-        /// The expected `aud` claim of the access tokens for OAUTHBEARER. Default: `client_id`.
+        /// The expected `aud` claim of the access tokens for OAUTHBEARER. Default: `client_id`, and
+        /// tokens that were issued to other clients are refused.
         restart audience: Option<String> = None, like "\"chat\"";
         /// App passwords expire this many days after their user's last sign-in. Until then, they
         /// also work for a user whom the provider has disabled.

@@ -5,8 +5,10 @@
 use meerkat_base::finding::Finding;
 use meerkat_config::{AuthBackend, Config};
 use meerkat_services::accounts::external::REQUEST_TIMEOUT;
+use meerkat_services::uploads::PublicUrl;
 use meerkat_storage::StoreError;
 use meerkat_storage::authenticator::Authenticator;
+use meerkat_storage::openid::CALLBACK_PATH;
 
 const CHECK: &str = "authentication";
 /// The user to look up. It need not exist, because either result shows that the backend works.
@@ -35,7 +37,8 @@ pub(super) async fn diagnose(config: &Config) -> Vec<Finding> {
         };
         let url = backend.provider().map_or("url", |_| "issuer");
         let finding =
-            tokio::time::timeout(2 * REQUEST_TIMEOUT, query(kind, &*backend, host.as_str())).await;
+            tokio::time::timeout(2 * REQUEST_TIMEOUT, query(config, &*backend, host.as_str()))
+                .await;
         findings.push(finding.unwrap_or_else(|_| {
             Finding::failed(
                 CHECK,
@@ -63,9 +66,11 @@ pub(super) async fn diagnose_local_accounts(node: &meerkat_node::Node) -> Vec<Fi
     findings
 }
 
-async fn query(kind: AuthBackend, backend: &dyn Authenticator, domain: &str) -> Finding {
+async fn query(config: &Config, backend: &dyn Authenticator, domain: &str) -> Finding {
+    let kind = config.auth_backend(domain);
     if let Some(provider) = backend.provider() {
-        return match provider.probe().await {
+        let site = PublicUrl::configured(config).base(config.general.http_url.as_ref(), domain);
+        return match provider.probe(site + CALLBACK_PATH).await {
             Ok(()) => Finding::ok(
                 CHECK,
                 "the OpenID provider serves its metadata and its keys, and accepts the client",

@@ -23,8 +23,11 @@ pub trait OpenIdProvider: Send + Sync {
     ) -> StoreFut<'a, Option<ProviderUser>>;
 
     /// Reads the provider's metadata and keys, and checks the client's credentials.
-    fn probe(&self) -> StoreFut<'_, ()>;
+    fn probe(&self, redirect_uri: String) -> StoreFut<'_, ()>;
 }
+
+/// The path to which the provider sends the browser back.
+pub const CALLBACK_PATH: &str = "/account/callback";
 
 /// The parameters of one sign-in.
 #[derive(Default)]

@@ -10,7 +10,7 @@ use bytes::Bytes;
 use hyper::Request;
 use hyper::header::{ACCEPT, AUTHORIZATION, CONTENT_TYPE};
 use meerkat_base::percent;
-use meerkat_config::{AuthBackend, JwtSettings, OidcSettings};
+use meerkat_config::{AuthBackend, Domain, JwtSettings, OidcSettings};
 use meerkat_net::http_client::{FORM, HttpClient, HttpError, basic_authorization, form};
 use meerkat_storage::authenticator::{Authenticator, VerifiedIdentity};
 use meerkat_storage::openid::{Flow, OpenIdProvider, ProviderUser, Subject};
@@ -20,6 +20,7 @@ use serde_json::Value;
 use sha2::{Digest, Sha256};
 use tokio::sync::Mutex;
 use tokio::time::Instant;
+use xmpp_core::BareJid;
 use xmpp_core::stream_error::printable;
 
 use super::AuthenticatorError;
@@ -32,6 +33,10 @@ const RESPONSE_BYTES: usize = 256 << 10;
 const SUBJECT_BYTES: usize = 255;
 /// The errors of a token request that mean a wrong configuration (RFC 6749 section 5.2).
 const CLIENT_ERRORS: [&str; 2] = ["invalid_client", "unauthorized_client"];
+/// The claims that name the client that has requested an access token: those of OpenID Connect,
+/// RFC 9068, Entra ID and Okta.
+const CLIENT_CLAIMS: [&str; 4] = ["azp", "client_id", "appid", "cid"];
+const GOOGLE: &str = "https://accounts.google.com";
 
 pub struct Oidc {
     settings: OidcSettings,
@@ -62,8 +67,11 @@ enum Outage {
     Metadata(String, serde_json::Error),
     #[error("the provider's metadata names another issuer, {0:?}")]
     Issuer(String),
-    #[error("the provider rejects auth.oidc.client_id or auth.oidc.client_secret")]
-    Client,
+    /// Authentik also reports a wrong redirect URI as `invalid_client`.
+    #[error(
+        "the provider rejects auth.oidc.client_id or auth.oidc.client_secret, or the redirect URI {0}"
+    )]
+    Client(String),
 }
 
 /// The reason why a code or a token identifies no user. It contains no secret.
@@ -73,6 +81,14 @@ enum Refusal {
     Code(String),
     #[error("the token is an ID token, not an access token")]
     IdToken,
+    #[error(
+        "the token was issued to another client; to accept such tokens, set auth.oidc.audience"
+    )]
+    OtherClient,
+    #[error("{0} is in another domain; see auth.oidc.claim_domain")]
+    OtherDomain(String),
+    #[error("the Google account belongs to no organization (hd)")]
+    PersonalAccount,
     #[error("{1}, for the user whose sub is {0:?}")]
     User(String, Box<Refusal>),
     #[error("the token is missing or not a signed JWT")]
@@ -163,7 +179,7 @@ impl Oidc {
         let body: Value = serde_json::from_slice(&body.map_err(failed)?).unwrap_or_default();
         match body["error"].as_str() {
             Some(error) if CLIENT_ERRORS.contains(&error) => {
-                Err(StoreError::from(Outage::Client).into())
+                Err(StoreError::from(Outage::Client(flow.redirect_uri.clone())).into())
             }
             Some(error) if !status.is_server_error() => Err(Refusal::Code(printable(error))),
             _ if status.is_success() => Ok(body),
@@ -213,6 +229,13 @@ impl Oidc {
             return Err(Refusal::IdToken);
         }
         let audience = self.settings.audience.as_deref();
+        // Keycloak and Zitadel add this client to the audience of other clients' tokens by default.
+        let mut clients = CLIENT_CLAIMS
+            .iter()
+            .filter_map(|name| claims.0[name].as_str());
+        if audience.is_none() && clients.any(|id| id != self.client_id()) {
+            return Err(Refusal::OtherClient);
+        }
         self.identify(
             &claims,
             audience.unwrap_or(self.client_id()),
@@ -249,9 +272,8 @@ impl Oidc {
         };
         let sub = identifier(&claims.0["sub"]).filter(|it| (1..=SUBJECT_BYTES).contains(&it.len()));
         let sub = sub.ok_or(Refusal::Subject)?;
-        let identity = claims.identify(&expected, domain, SystemTime::now());
-        let identity =
-            identity.map_err(|reason| Refusal::User(sub.clone(), Box::new(reason.into())))?;
+        let identity = self.account_of(claims, &expected, domain);
+        let identity = identity.map_err(|reason| Refusal::User(sub.clone(), Box::new(reason)))?;
         Ok(ProviderUser {
             account: identity.account,
             subject: Subject {
@@ -261,6 +283,33 @@ impl Oidc {
             issued: claims.0["iat"].as_f64().map(|time| (time * 1000.0) as u64),
             expires: identity.expires,
         })
+    }
+
+    /// Validates the claims, and returns the account of `domain` that they name.
+    fn account_of(
+        &self,
+        claims: &Claims,
+        expected: &JwtSettings,
+        domain: &str,
+    ) -> Result<VerifiedIdentity, Refusal> {
+        // A personal account can have a company's address, and keeps it after its user has left.
+        if claims.0["iss"] == GOOGLE && self.claim() == "email" && claims.0["hd"].is_null() {
+            return Err(Refusal::PersonalAccount);
+        }
+        let claim_domain = self
+            .settings
+            .claim_domain
+            .as_ref()
+            .map_or(domain, Domain::as_str);
+        let mut identity = match claims.identify(expected, claim_domain, SystemTime::now()) {
+            Err(Rejection::OtherDomain) => {
+                return Err(Refusal::OtherDomain(claims.0[self.claim()].to_string()));
+            }
+            identity => identity?,
+        };
+        identity.account =
+            BareJid::new(identity.account.local(), domain).map_err(|_| Refusal::NoAccount)?;
+        Ok(identity)
     }
 
     fn client_id(&self) -> &str {
@@ -312,15 +361,13 @@ impl OpenIdProvider for Oidc {
         Box::pin(async move { logged(self.user_of_token(token, domain).await, domain) })
     }
 
-    fn probe(&self) -> StoreFut<'_, ()> {
+    fn probe(&self, redirect_uri: String) -> StoreFut<'_, ()> {
         Box::pin(async move {
             let metadata = self.discover().await?;
-            let url = &metadata.jwks_uri;
-            let keys = self.client.send(Request::get(url), Bytes::new()).await;
-            keys.map_err(|error| Outage::Request(url.clone(), error))?;
+            self.keys.probe(&self.client, &metadata.jwks_uri).await?;
             // The provider authenticates the client before it looks at the code.
             let flow = Flow {
-                redirect_uri: metadata.issuer.clone(),
+                redirect_uri,
                 verifier: "0".repeat(43),
                 ..Flow::default()
             };
@@ -368,7 +415,7 @@ fn logged(
 impl From<Outage> for StoreError {
     fn from(outage: Outage) -> StoreError {
         StoreError::Unavailable(match outage {
-            Outage::Client => outage.to_string(),
+            Outage::Client(_) => outage.to_string(),
             _ => format!("auth.oidc.issuer: {outage}"),
         })
     }
@@ -386,5 +433,35 @@ impl From<Rejection> for Refusal {
             Rejection::EmailVerificationMissing => Refusal::Token(Rejection::EmailUnverified),
             other => Refusal::Token(other),
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn google_address_needs_an_organization() {
+        let settings = OidcSettings {
+            claim: Some("email".into()),
+            ..OidcSettings::default()
+        };
+        let expected = JwtSettings {
+            claim: "email".into(),
+            ..JwtSettings::default()
+        };
+        let oidc = Oidc::new(&settings, Duration::from_secs(1)).expect("a backend");
+        let account = |organization: Option<&str>| {
+            let claims = json!({
+                "iss": GOOGLE, "exp": u32::MAX, "hd": organization,
+                "email": "juliet@example.com", "email_verified": true,
+            });
+            oidc.account_of(&Claims(claims), &expected, "example.com")
+        };
+        assert!(matches!(account(None), Err(Refusal::PersonalAccount)));
+        let member = account(Some("example.com")).expect("an account");
+        assert_eq!(member.account.as_str(), "juliet@example.com");
     }
 }

@@ -1,9 +1,10 @@
-// npm's oidc-provider on loopback, for support/openid.py: `node provider.mjs PORT CLIENT_METADATA`.
+// npm's oidc-provider on loopback, for support/openid.py: `node provider.mjs PORT CLIENT_METADATA [QUIRK...]`.
 // Instead of a login form, the header X-User has the user's claims, and in `forged` changes to the next ID token.
 import { createHmac, generateKeyPairSync, sign } from "node:crypto";
 import Provider from "oidc-provider";
 
 const [port, client] = [Number(process.argv[2]), JSON.parse(process.argv[3])];
+const quirks = process.argv.slice(4);
 const [key, otherKey] = [0, 1].map(() => generateKeyPairSync("rsa", { modulusLength: 2048 }).privateKey);
 const users = new Map();
 let forged;
@@ -42,6 +43,10 @@ provider.use(async (context, next) => {
   if (context.path.startsWith("/interaction/")) return signIn(context);
   if (context.path === "/sign") return Object.assign(context, { body: jwt(JSON.parse(context.get("x-user"))) });
   await next();
+  // These are Authentik's responses without a signing key, and to a token request with a wrong redirect URI.
+  if (quirks.includes("no keys") && context.path === "/jwks") context.body = {};
+  const isMisdirected = context.path === "/token" && !client.redirect_uris.includes(context.oidc.params.redirect_uri);
+  if (quirks.includes("redirect first") && isMisdirected) context.body = { error: "invalid_client" };
   if (forged && context.body?.id_token) {
     const claims = JSON.parse(Buffer.from(context.body.id_token.split(".")[1], "base64url"));
     context.body.id_token = jwt({ ...claims, ...forged });

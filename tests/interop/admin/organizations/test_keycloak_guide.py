@@ -15,6 +15,7 @@ from support.browser import Browser
 from support.logins import TESTS, bearer, gajim, installed, logged, logs_in, output_of
 from support.openid import Keycloak
 
+OWN_CLIENT = "clients/$(kcadm.sh get clients -r example -q clientId=meerkat --fields id --format csv --noquotes)"
 CHAT_INPUT = "document.querySelector('converse-chat:not(.hidden) textarea')"
 
 
@@ -46,6 +47,11 @@ def test_from_keycloak_to_a_chat(tmp_path, start_server, name_server):
         browser.run("waitFor", "document.querySelector('#kc-login')")
         browser.evaluate(f"username.value = '{name}'; password.value = '{Keycloak.PASSWORD}'")
         browser.click("Sign In")
+
+    def tokens_for(client, secret):
+        form = urlencode({"grant_type": "password", "scope": "openid", "username": "juliet", "password": Keycloak.PASSWORD})
+        headers = http.basic(client, secret) | {"Content-Type": "application/x-www-form-urlencoded"}
+        return http.request(keycloak.port, "POST", "/realms/example/protocol/openid-connect/token", form.encode(), headers).json
 
     with keycloak, Browser() as romeo, Browser() as juliet:
         run(text_of("Register Meerkat in Keycloak", "sh"))
@@ -83,16 +89,18 @@ def test_from_keycloak_to_a_chat(tmp_path, start_server, name_server):
             romeo.evaluate("void open('account/login')")
         eventually(lambda: server.call("session/listUserSessions", user=f"romeo@{DOMAIN}"), "the web client")
 
-        run(
-            "kcadm.sh update -r example -s directAccessGrantsEnabled=true "
-            "clients/$(kcadm.sh get clients -r example -q clientId=meerkat --fields id --format csv --noquotes)\n"
-        )
-        form = urlencode(
-            {"grant_type": "password", "scope": "openid", "username": "juliet", "password": Keycloak.PASSWORD}
-        ).encode()
-        headers = http.basic("meerkat", "A-LONG-RANDOM-TEXT") | {"Content-Type": "application/x-www-form-urlencoded"}
-        tokens = http.request(keycloak.port, "POST", "/realms/example/protocol/openid-connect/token", form, headers).json
+        run(f"kcadm.sh update -r example -s directAccessGrantsEnabled=true {OWN_CLIENT}\n")
+        tokens = tokens_for("meerkat", "A-LONG-RANDOM-TEXT")
         assert bearer(server, tokens["access_token"]) == "success" != bearer(server, tokens["id_token"])
+
+        # A role in Meerkat's client puts it into the audience of the user's tokens for every other client.
+        run(
+            "kcadm.sh create clients -r example -s clientId=wiki -s secret=wiki -s directAccessGrantsEnabled=true\n"
+            f"kcadm.sh create -r example -s name=user {OWN_CLIENT}/roles\n"
+            "kcadm.sh add-roles -r example --uusername juliet --cclientid meerkat --rolename user\n"
+        )
+        with logged(server, "issued to another client"):
+            assert bearer(server, tokens_for("wiki", "wiki")["access_token"]) != "success"
 
         assert "Gajim" in run(text_of("End a user's access", "sh")) and not logs_in(account)
         juliet.run("reload")

@@ -5,8 +5,9 @@ from urllib.parse import parse_qs, urlsplit
 
 import pytest
 from meerkat_tests.server import ADMIN, DOMAIN, OTHER_DOMAIN, Account, Server, unique
+from meerkat_tests.waiting import eventually
 from support.clusters import start_cluster, storage
-from support.logins import bearer, finding, gajim, logged, logs_in, output_of
+from support.logins import bearer, finding, gajim, logged, logs_in, output_of, tokio_xmpp
 from support.openid import CLIENT_SECRET, Provider, Visitor, user
 
 SIGNED_IN = 303
@@ -70,6 +71,17 @@ def test_each_app_password_works_with_each_mechanism_until_it_is_revoked(site, l
     assert not logs_in(laptop) and visitor.get("details").status == 401
 
 
+def test_app_password_works_with_channel_binding(site):
+    def has_session():
+        return any(f"jid={second.jid}/" in line and "SCRAM-SHA-256-PLUS" in line for line in site.log_text().splitlines())
+
+    visitor = signed_in(site)
+    visitor.create_password("First")
+    _, second = visitor.create_password("Second")
+    with tokio_xmpp(second):
+        eventually(has_session, "a session with channel binding")
+
+
 def test_passwords_are_limited(site):
     visitor = signed_in(site)
     assert [visitor.post("passwords", name=name).status for name in (" ", "x" * 65, "a\nb", 7)] == [400] * 4
@@ -99,7 +111,14 @@ def test_forged_id_token_is_refused(site, forged, reason):
     )
 
 
-@pytest.mark.parametrize("forged, reason", [*FORGERIES, ({"typ": "ID"}, "is an ID token")])
+@pytest.mark.parametrize(
+    "forged, reason",
+    [
+        *FORGERIES,
+        ({"typ": "ID"}, "is an ID token"),
+        *(({"aud": ["wiki", "meerkat"], claim: "wiki"}, "issued to another client") for claim in ("azp", "client_id")),
+    ],
+)
 def test_forged_access_token_is_refused(site, provider, forged, reason):
     with logged(site, reason):
         assert bearer(site, provider.access_token(unique("user"), **forged))["status"] == "invalid_token"
@@ -231,6 +250,29 @@ def test_domain_moves_to_a_provider_with_email_addresses(tmp_path, start_server,
     with provider:
         assert "rejects auth.oidc.client_id or auth.oidc.client_secret" in finding(server, "authentication")
     assert not logs_in(juliet) and "no password" in finding(server, "local accounts")
+
+
+def test_settings_admit_another_domain_and_other_clients(tmp_path, start_server):
+    provider = Provider(tmp_path / "provider")
+    server = start_server({"auth": provider.settings(claim_domain="Verona.example", audience="chat")})
+    with provider.serving(server):
+        assert signed_in(server, "Juliet@verona.EXAMPLE").get("details").json["jid"] == f"juliet@{DOMAIN}"
+        for name in ("romeo@mantua.example", f"romeo@{DOMAIN}"):
+            with logged(server, f'"{name}" is in another domain'):
+                assert Visitor(server).sign_in(name) == 403
+        assert bearer(server, provider.access_token("nurse@verona.example", aud="chat", azp="our-app")) == "success"
+        assert bearer(server, provider.access_token("nurse@verona.example", azp="wiki"))["status"] == "invalid_token"
+
+
+@pytest.mark.parametrize("quirk, seen", [("redirect first", "accepts the client"), ("no keys", "has no public key")])
+def test_doctor_understands_authentiks_responses(tmp_path, start_server, name_server, quirk, seen):
+    provider, server = Provider(tmp_path / "provider", quirk), start_server()
+    general = {"name_servers": [name_server.address], "http_url": f"http://127.0.0.1:{server.http_port}"}
+    server.stop()
+    server.configure({"auth": provider.settings(), "general": general})
+    server.start()
+    with provider.serving(server):
+        assert seen in finding(server, "authentication")
 
 
 @pytest.mark.long

@@ -3,6 +3,7 @@
 import asyncio
 import base64
 import json
+import os
 import subprocess
 from contextlib import contextmanager
 from pathlib import Path
@@ -64,6 +65,18 @@ def gajim(account, to, body, port=None, certificate=""):
         stdout=subprocess.PIPE,
         text=True,
     )
+
+
+@contextmanager
+def tokio_xmpp(account):
+    """Runs a client that binds its login to the TLS channel."""
+    server, program = account.server, Path(os.environ["MEERKAT_BIN"]).with_name("tokio-xmpp-client")
+    command = [program, account.jid, account.password, f"{server.address}:{server.starttls}", "starttls"]
+    with subprocess.Popen(command, stdin=subprocess.PIPE, env={"SSL_CERT_FILE": server.certificates.ca}) as client:
+        try:
+            yield
+        finally:
+            client.kill()
 
 
 def output_of(process):

@@ -22,9 +22,9 @@ CLIENT_SECRET = "a secret: 100% +/="
 class Provider(Daemon):
     program = "oidc-provider"
 
-    def __init__(self, folder):
+    def __init__(self, folder, *quirks):
         super().__init__(folder)
-        self.port, self.servers = free_port(), []
+        self.port, self.servers, self.quirks = free_port(), [], quirks
         self.issuer = f"http://127.0.0.1:{self.port}"
 
     def settings(self, **changes):
@@ -38,9 +38,8 @@ class Provider(Daemon):
     def launch(self):
         callbacks = [f"http://127.0.0.1:{server.http_port}/account/callback" for server in self.servers]
         client = {"client_id": "meerkat", "client_secret": CLIENT_SECRET, "redirect_uris": callbacks}
-        return spawn(
-            ["node", Path(__file__).parents[1] / "organizations/provider.mjs", str(self.port), json.dumps(client)], self.log
-        )
+        script = Path(__file__).parents[1] / "organizations/provider.mjs"
+        return spawn(["node", script, str(self.port), json.dumps(client), *self.quirks], self.log)
 
     def is_ready(self):
         return is_listening("127.0.0.1", self.port)

@@ -42,12 +42,28 @@ enum FetchError {
     Http(#[from] HttpError),
     #[error("the response is not a JSON Web Key Set")]
     NotKeySet,
+    #[error("the response has no public key; give the provider a signing key")]
+    NoKey,
 }
 
 impl KeySet {
     pub fn new(setting: &'static str) -> KeySet {
         let keys = Mutex::default();
         KeySet { setting, keys }
+    }
+
+    /// Checks that the issuer publishes a key, without using the cache.
+    pub async fn probe(&self, client: &HttpClient, url: &str) -> Result<(), StoreError> {
+        match fetch(client, url).await {
+            Ok(keys) if !keys.is_empty() => Ok(()),
+            // Authentik serves `{}` if it signs with the client's secret.
+            Ok(_) | Err(FetchError::NotKeySet) => Err(self.unavailable(&FetchError::NoKey)),
+            Err(error) => Err(self.unavailable(&error)),
+        }
+    }
+
+    fn unavailable(&self, error: &FetchError) -> StoreError {
+        StoreError::Unavailable(format!("{}: {error}", self.setting))
     }
 
     /// Returns the public keys that match `token`. Cached keys stay in use while the JWKS endpoint
@@ -88,9 +104,7 @@ impl KeySet {
             .filter_map(|key| DecodingKey::from_jwk(key).ok())
             .collect();
         match &keys.failure {
-            Some(why) if found.is_empty() => {
-                Err(StoreError::Unavailable(format!("{}: {why}", self.setting)))
-            }
+            Some(why) if found.is_empty() => Err(self.unavailable(why)),
             _ => Ok(found),
         }
     }

@@ -13,7 +13,7 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use meerkat_base::percent;
 use meerkat_base::random::random_id;
 use meerkat_services::access::sign_in::FLOW_LIFETIME;
-use meerkat_storage::openid::Flow;
+use meerkat_storage::openid::{CALLBACK_PATH, Flow};
 use xmpp_core::BareJid;
 
 use super::api::replace_session;
@@ -141,7 +141,7 @@ fn flow_of(cookie: &str, visit: &Visit) -> Option<(Flow, &'static str)> {
         URL_SAFE_NO_PAD.encode(digest(&SHA256, format!("{purpose} {cookie}").as_bytes()))
     };
     let flow = Flow {
-        redirect_uri: format!("{}/account/callback", visit.base_url(&domain)),
+        redirect_uri: visit.base_url(&domain) + CALLBACK_PATH,
         domain,
         state: derive("state"),
         nonce: derive("nonce"),

@@ -33,7 +33,7 @@ pub fn router() -> Router<Arc<Site>> {
     Router::new()
         .route("/account/", get(index))
         .route("/account/login", get(flow::begin).post(api::sign_in))
-        .route("/account/callback", get(flow::complete))
+        .route(meerkat_storage::openid::CALLBACK_PATH, get(flow::complete))
         .route("/account/logout", post(api::sign_out))
         .route("/account/details", get(api::details))
         .route("/account/passwords", post(api::create_password))
