@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use meerkat_base::future::Fut;
 use meerkat_net::tls::{ClientCertificate, ClientTrust, ClientTrustError};
-use meerkat_router::access::{Credentials, Denial};
+use meerkat_router::access::{Credentials, Denial, SaltDigest};
 use tokio::sync::Notify;
 use tokio::time::timeout;
 use xmpp_core::BareJid;
@@ -45,7 +45,15 @@ impl Access {
             if account.banned {
                 return Err(AccountError::Banned(jid.clone()));
             }
+            // A node that misses a password change finds it by the salt.
+            let mut salt = None;
+            if self.directory.is_internal(jid)
+                && let Some(secrets) = router.store().cached_secrets(jid).await?
+            {
+                salt = secrets.by_hash.first().map(|it| SaltDigest::of(&it.salt));
+            }
             Ok(Credentials {
+                salt,
                 account: Some(account.number),
                 recoveries: Some(count_recoveries(&router, account.number).await?),
                 certificate: Some(certificate),

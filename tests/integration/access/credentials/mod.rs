@@ -63,12 +63,7 @@ fn credentials_follow_the_model_on_three_nodes() {
     for seed in seeds(4) {
         println!("MEERKAT_SEED={seed}");
         in_paused_time(async {
-            let mut run = Run {
-                organization: Box::pin(Organization::start(3)).await,
-                grants: Vec::new(),
-                banned: Vec::new(),
-                random: StdRng::seed_from_u64(seed),
-            };
+            let mut run = Box::pin(Run::start(seed)).await;
             for _ in 0..STEPS {
                 Box::pin(run.step()).await;
                 Box::pin(run.observe()).await;
@@ -77,7 +72,30 @@ fn credentials_follow_the_model_on_three_nodes() {
     }
 }
 
+#[test]
+fn returning_node_closes_a_certificates_session_after_a_password_change() {
+    in_paused_time(async {
+        let mut run = Box::pin(Run::start(0)).await;
+        let certificate = run.organization.issue_certificate(User::Local, 0);
+        let login = Box::pin(run.organization.log_in(2, User::Local, &certificate)).await;
+        let mut session = login.expect("a login");
+        assert_eq!(session.bind("desk").await, Ok(true));
+        Box::pin(run.apply(0, User::Local, Event::Handover, true)).await;
+        session.drain().await.expect("valid XML");
+        assert!(session.is_closed);
+    });
+}
+
 impl Run {
+    async fn start(seed: u64) -> Run {
+        Run {
+            organization: Box::pin(Organization::start(3)).await,
+            grants: Vec::new(),
+            banned: Vec::new(),
+            random: StdRng::seed_from_u64(seed),
+        }
+    }
+
     async fn step(&mut self) {
         let (user, event) = self.choose();
         let node = self.random.random_range(0..2);
@@ -86,6 +104,10 @@ impl Run {
             return Box::pin(self.issue(node, user, kind)).await;
         }
         let is_cut = self.random.random_ratio(1, 3);
+        Box::pin(self.apply(node, user, event, is_cut)).await;
+    }
+
+    async fn apply(&mut self, node: usize, user: User, event: Event, is_cut: bool) {
         println!("{user:?}: {event:?}; the third node is cut off: {is_cut}");
         if is_cut {
             self.organization
