@@ -75,13 +75,17 @@ fn directory_groups_wait_for_the_finished_upgrade() {
         ("MEERKAT__AUTH__LDAP__BASE", "dc=example"),
     ];
     let server = open(&version, "sqlite", &variables);
-    let refusal = server.ctl(&["group", "sync"]).refused();
+    let refusal = server
+        .ctl(&["group", "sync", "--domain", "localhost"])
+        .refused();
     assert!(
         refusal.contains("until the upgrade is finished"),
         "{refusal}"
     );
     // A dry run stores nothing, so it goes on to the directory.
-    let refusal = server.ctl(&["group", "sync", "--dry-run"]).refused();
+    let refusal = server
+        .ctl(&["group", "sync", "--domain", "localhost", "--dry-run"])
+        .refused();
     assert!(
         refusal.contains("failed to read the directory"),
         "{refusal}"
