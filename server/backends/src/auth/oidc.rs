@@ -82,7 +82,7 @@ enum Refusal {
     #[error("the token is an ID token, not an access token")]
     IdToken,
     #[error(
-        "the token was issued to another client; to accept such tokens, set auth.oidc.audience"
+        "the token was issued to another client; such tokens need an auth.oidc.audience other than the client ID"
     )]
     OtherClient,
     #[error("{0} is in another domain; see auth.oidc.claim_domain")]
@@ -228,20 +228,19 @@ impl Oidc {
         if claims.0["typ"] == "ID" {
             return Err(Refusal::IdToken);
         }
-        let audience = self.settings.audience.as_deref();
+        let audience = self
+            .settings
+            .audience
+            .as_deref()
+            .unwrap_or(self.client_id());
         // Keycloak and Zitadel add this client to the audience of other clients' tokens by default.
         let mut clients = CLIENT_CLAIMS
             .iter()
             .filter_map(|name| claims.0[name].as_str());
-        if audience.is_none() && clients.any(|id| id != self.client_id()) {
+        if audience == self.client_id() && clients.any(|id| id != self.client_id()) {
             return Err(Refusal::OtherClient);
         }
-        self.identify(
-            &claims,
-            audience.unwrap_or(self.client_id()),
-            domain,
-            &metadata,
-        )
+        self.identify(&claims, audience, domain, &metadata)
     }
 
     /// Accepts only the provider's public keys, so that the client secret cannot sign a token.

@@ -116,7 +116,7 @@ def test_forged_id_token_is_refused(site, forged, reason):
     [
         *FORGERIES,
         ({"typ": "ID"}, "is an ID token"),
-        *(({"aud": ["wiki", "meerkat"], claim: "wiki"}, "issued to another client") for claim in ("azp", "client_id")),
+        *(({"aud": ["wiki", "meerkat"], claim: "wiki"}, "to another client") for claim in ("azp", "client_id", "appid", "cid")),
     ],
 )
 def test_forged_access_token_is_refused(site, provider, forged, reason):
@@ -262,6 +262,15 @@ def test_settings_admit_another_domain_and_other_clients(tmp_path, start_server)
                 assert Visitor(server).sign_in(name) == 403
         assert bearer(server, provider.access_token("nurse@verona.example", aud="chat", azp="our-app")) == "success"
         assert bearer(server, provider.access_token("nurse@verona.example", azp="wiki"))["status"] == "invalid_token"
+
+
+def test_client_id_as_the_audience_admits_no_other_client(tmp_path, start_server):
+    provider = Provider(tmp_path / "provider")
+    server = start_server({"auth": provider.settings(audience="meerkat")})
+    with provider.serving(server):
+        assert bearer(server, provider.access_token("nurse", azp="meerkat")) == "success"
+        with logged(server, "to another client"):
+            assert bearer(server, provider.access_token("nurse", azp="wiki"))["status"] == "invalid_token"
 
 
 @pytest.mark.parametrize("quirk, seen", [("redirect first", "accepts the client"), ("no keys", "has no public key")])

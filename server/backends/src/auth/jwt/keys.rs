@@ -42,7 +42,9 @@ enum FetchError {
     Http(#[from] HttpError),
     #[error("the response is not a JSON Web Key Set")]
     NotKeySet,
-    #[error("the response has no public key; give the provider a signing key")]
+    #[error(
+        "the response has no public key; check that it comes from the provider, and that the provider has a signing key"
+    )]
     NoKey,
 }
 
