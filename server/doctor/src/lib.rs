@@ -198,6 +198,7 @@ async fn diagnose(subject: &Subject<'_>) -> Vec<Finding> {
     ));
     findings.extend(tls::diagnose_client_trust(
         &config.auth.certificates,
+        node.map(|node| &node.access.certificates.trust),
         now.as_secs() as i64,
     ));
     findings.extend(acme::diagnose(config, *node).await);

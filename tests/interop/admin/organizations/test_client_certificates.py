@@ -234,15 +234,18 @@ def test_lists_work_as_people_save_them(fleet, tmp_path):
         assert [fleet.account_of(one) for one in (valid, revoked)] == [SENSOR, None]
     (tmp_path / "v1.cnf").write_text(CONFIGURATION.replace("crlnumber = crlnumber", ""))
     version_1 = ca.openssl("ca", "-config", tmp_path / "v1.cnf", "-gencrl")
+    backdated = ca.openssl("ca", "-config", "ca.cnf", "-gencrl", "-crl_lastupdate", PAST[0])
     for damaged, reason in (
         (b"", "no revocation list"),
         (old[:150], "cut off"),
         (version_1, "set `crlnumber`"),
+        (ca.crl.read_bytes() + backdated, "dates contradict their numbers"),
         (old, "has an older list"),
     ):
         done = install(damaged)
         assert done.returncode != 0 and reason in done.stdout + done.stderr
         assert [fleet.account_of(one) for one in (valid, revoked)] == [SENSOR, None]
+    assert "has an older list" in finding(fleet, CHECK)
 
     of_branch = branch.issue(xmpp_addr(METER))
     with logged(fleet, "no valid list of one of its CAs"):
@@ -255,10 +258,11 @@ def test_lists_work_as_people_save_them(fleet, tmp_path):
 
 
 def test_trusted_ca_is_revoked_or_renews_its_key(fleet, tmp_path):
-    def accounts_with_lists(*listed):
+    def accounts_with_lists(*listed, error=""):
         fleet.lists.unlink()
         fleet.lists.write_bytes(b"".join(ca.crl.read_bytes() for ca in listed))
-        fleet.ctl("server", "reload")
+        done = fleet.run_ctl("server", "reload")
+        assert bool(done.returncode) == bool(error) and error in done.stdout + done.stderr
         return [fleet.account_of(one) for one in certificates]
 
     old, new, branch = fleet.ca, ClientCa(tmp_path / "fleet"), ClientCa(tmp_path / "branch", fleet.ca)
@@ -268,9 +272,16 @@ def test_trusted_ca_is_revoked_or_renews_its_key(fleet, tmp_path):
     assert accounts_with_lists(old) == [SENSOR, None, None, None]
     assert "CN=fleet has no revocation list" in fleet.run_ctl("doctor").stdout
     assert accounts_with_lists(*authorities) == [SENSOR] * 4
+    outdated = new.crl.read_bytes()
     old.revoke(branch.pem)
     new.revoke(certificates[1])
     assert accounts_with_lists(*authorities) == [SENSOR, None, None, None]
+    # Failed downloads undo no revocation.
+    assert accounts_with_lists(*authorities[1:], error="has no list of CN=fleet") == [SENSOR, None, None, None]
+    assert accounts_with_lists(old) == [SENSOR, None, None, None]
+    new.crl.write_bytes(outdated)
+    assert accounts_with_lists(old, new, error="has an older list") == [SENSOR, None, None, None]
+    new.publish()
 
     Server.configure(fleet)
     assert accounts_with_lists(*authorities) == [SENSOR, None, None, None]

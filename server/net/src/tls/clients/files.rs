@@ -6,13 +6,13 @@ use std::sync::Arc;
 
 use meerkat_config::ClientCertificateSettings;
 use rustls::RootCertStore;
-use rustls::pki_types::CertificateDer;
+use rustls::pki_types::{CertificateDer, UnixTime};
 use rustls::server::WebPkiClientVerifier;
 use rustls::server::danger::ClientCertVerifier;
 use sha2::{Digest, Sha256};
 use x509_parser::prelude::{X509Certificate, parse_x509_certificate};
 
-use super::lists::{List, ListSummary, key_of, newest_lists};
+use super::lists::{List, ListSummary, has_issued, key_of, newest_lists};
 use crate::tls::trust::read_ca_file;
 use crate::tls::{CaFileError, CertificateErrorKind, pem};
 
@@ -40,6 +40,12 @@ pub enum CrlError {
     OtherKey,
     #[error("has an older list of {0} than the one in use, which could undo revocations")]
     Older(String),
+    #[error("has two lists of {0} whose dates contradict their numbers; keep only the current one")]
+    Unordered(String),
+    #[error(
+        "has no list of {0}, which could have revoked another CA in auth.certificates.ca; add the list, or remove {0} there"
+    )]
+    NoParentList(String),
     #[error("has a list that is not supported, such as a delta CRL: {0}")]
     Unsupported(#[from] rustls::server::VerifierBuilderError),
 }
@@ -52,6 +58,8 @@ pub struct Authorities {
     /// The names of the CAs that have no list.
     pub unlisted: Vec<String>,
     pub lists: Vec<ListSummary>,
+    /// The unexpired lists that have left the file. An older version must not take their place.
+    removed: Vec<ListSummary>,
     certificates: Vec<CertificateDer<'static>>,
     crl_hash: Option<[u8; 32]>,
 }
@@ -97,15 +105,20 @@ impl Authorities {
             .as_ref()
             .map_or(Ok(Vec::new()), |ders| newest_lists(ders, &all))?;
         let summaries = Vec::from_iter(lists.iter().map(List::summary));
-        for used in known.iter().flat_map(|it| &it.lists) {
+        let (mut removed, now) = (Vec::new(), UnixTime::now().as_secs() as i64);
+        for used in known
+            .iter()
+            .flat_map(|it| it.lists.iter().chain(&it.removed))
+        {
             if summaries.iter().any(|new| used.supersedes(new)) {
                 return Err(CrlError::Older(used.series.issuer.clone()));
             }
+            if used.expires > now && summaries.iter().all(|new| new.series != used.series) {
+                removed.push(used.clone());
+            }
         }
         let trusted = without_revoked(&all, &lists);
-        let unlisted = trusted
-            .iter()
-            .filter(|it| lists.iter().all(|list| list.signer != Some(key_of(it))));
+        let unlisted = without_list(&trusted, &lists)?;
         let (mut verifiers, mut left) = (Vec::new(), trusted.clone());
         while !left.is_empty() {
             let mut keys = HashMap::new();
@@ -116,8 +129,9 @@ impl Authorities {
         }
         Ok(Some(Authorities {
             verifiers,
-            unlisted: unlisted.map(|it| it.subject().to_string()).collect(),
+            unlisted,
             lists: summaries,
+            removed,
             certificates: certificates.to_vec(),
             crl_hash,
         }))
@@ -144,6 +158,23 @@ impl Verifier {
 fn decode_lists(file: Vec<u8>) -> Result<Vec<Vec<u8>>, CrlError> {
     let ders = pem::decode_all(&file, "X509 CRL")?;
     Ok(if ders.is_empty() { vec![file] } else { ders })
+}
+
+/// Returns the names of the CAs that have no list. Fails if logins would work below one of them,
+/// because rustls ends a chain at the first trusted CA.
+fn without_list(trusted: &[&X509Certificate], lists: &[List]) -> Result<Vec<String>, CrlError> {
+    let (listed, unlisted): (Vec<&X509Certificate>, Vec<_>) = trusted
+        .iter()
+        .copied()
+        .partition(|it| lists.iter().any(|list| list.signer == Some(key_of(it))));
+    let names = unlisted.iter().map(|parent| {
+        let name = parent.subject().to_string();
+        if listed.iter().any(|child| has_issued(parent, child)) {
+            return Err(CrlError::NoParentList(name));
+        }
+        Ok(name)
+    });
+    names.collect()
 }
 
 /// Removes the revoked intermediate CAs, and those below them. rustls never checks a trusted one.

@@ -1,7 +1,7 @@
 //! Parses revocation lists (RFC 5280 section 5), and finds the CA that has signed each.
 
 use std::cmp::{Ordering, Reverse};
-use std::collections::HashSet;
+use std::collections::HashMap;
 
 use x509_parser::num_bigint::BigUint;
 use x509_parser::oid_registry::OID_X509_EXT_ISSUER_DISTRIBUTION_POINT;
@@ -17,13 +17,14 @@ pub struct List<'a> {
 }
 
 /// Identifies the lists that replace each other (RFC 5280 section 5.2.3).
-#[derive(PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash)]
 pub struct Series {
     pub issuer: String,
     signer: Option<Vec<u8>>,
     scope: Option<Vec<u8>>,
 }
 
+#[derive(Clone)]
 pub struct ListSummary {
     pub series: Series,
     number: Option<BigUint>,
@@ -90,7 +91,11 @@ pub fn newest_lists<'a>(
                 .iter()
                 .filter(|it| it.subject() == parsed.issuer());
             let keys = Vec::from_iter(namesakes.map(key_of));
-            let signer = keys.iter().copied().find(|key| has_signed(key, &parsed));
+            let (signed, signature) = (parsed.tbs_cert_list.as_ref(), &parsed.signature_value.data);
+            let signer = keys
+                .iter()
+                .copied()
+                .find(|key| has_signed(key, signed, signature));
             if signer.is_some() || keys.is_empty() {
                 lists.push(List {
                     der: &rest[..rest.len() - after.len()],
@@ -114,17 +119,33 @@ pub fn newest_lists<'a>(
             it.parsed.crl_number().cloned(),
         ))
     });
-    let mut seen = HashSet::new();
-    lists.retain(|list| seen.insert(list.series()));
-    Ok(lists)
+    let (mut numbers, mut newest) = (HashMap::new(), Vec::new());
+    for list in lists {
+        let ListSummary { series, number, .. } = list.summary();
+        match numbers.get(&series) {
+            Some(latest) if number > *latest => return Err(CrlError::Unordered(series.issuer)),
+            Some(_) => {}
+            None => {
+                numbers.insert(series, number);
+                newest.push(list);
+            }
+        }
+    }
+    Ok(newest)
 }
 
 pub fn key_of<'a>(authority: &'a X509Certificate) -> &'a [u8] {
     &authority.public_key().subject_public_key.data
 }
 
-fn has_signed(key: &[u8], list: &CertificateRevocationList) -> bool {
-    let (signed, signature) = (list.tbs_cert_list.as_ref(), &list.signature_value.data);
+pub fn has_issued(parent: &X509Certificate, child: &X509Certificate) -> bool {
+    let (signed, signature) = (child.tbs_certificate.as_ref(), &child.signature_value.data);
+    child.issuer() == parent.subject()
+        && child.issuer() != child.subject()
+        && has_signed(key_of(parent), signed, signature)
+}
+
+fn has_signed(key: &[u8], signed: &[u8], signature: &[u8]) -> bool {
     let algorithms =
         rustls::crypto::aws_lc_rs::default_provider().signature_verification_algorithms;
     algorithms

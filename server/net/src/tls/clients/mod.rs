@@ -148,14 +148,21 @@ impl ClientTrust {
     }
 }
 
-/// Checks the files of `[auth.certificates]`, for `doctor`. `now` is in Unix seconds.
-pub fn diagnose_client_trust(settings: &ClientCertificateSettings, now: i64) -> Vec<Finding> {
+/// Checks the files of `[auth.certificates]`, for `doctor`, as a reload of the `running` node
+/// would. `now` is in Unix seconds.
+pub fn diagnose_client_trust(
+    settings: &ClientCertificateSettings,
+    running: Option<&ClientTrust>,
+    now: i64,
+) -> Vec<Finding> {
     const CHECK: &str = "client certificates";
     const DAY: i64 = 86_400;
     const RENEW: &str = "put the CA's current list into auth.certificates.crl";
-    let loaded = match Authorities::read_if_changed(settings, None) {
-        Ok(Some(loaded)) => loaded,
-        Ok(None) => return Vec::new(),
+    let known = running.and_then(|trust| trust.loaded.load_full());
+    let changed = Authorities::read_if_changed(settings, known.as_deref());
+    let loaded = match changed.map(|new| new.map(Arc::new).or(known)) {
+        Ok(Some(loaded)) if settings.ca.is_some() => loaded,
+        Ok(_) => return Vec::new(),
         Err(error) => {
             let advice = "correct this file; a running server keeps using its earlier content";
             return vec![Finding::failed(CHECK, error.to_string(), advice)];
