@@ -97,9 +97,8 @@ def writes_during(server, act):
                     f"CREATE TRIGGER {table}_{event} AFTER {event} ON {table} BEGIN INSERT INTO written VALUES ({name}); END"
                 )
         act()
-        # Every command has an audit record, and uses a token. Background jobs write the rest.
-        unrelated = {"audit head", "admin tokens", "clock", "meerkat_schema", "progress"}
-        return {name for (name,) in database.execute("SELECT name FROM written")} - unrelated
+        # Every command has an audit record, and the clock is stored periodically.
+        return {name for (name,) in database.execute("SELECT name FROM written")} - {"audit head", "clock"}
 
 
 def test_contacts_and_names_follow_the_directory(slapd, start_server, settings, log_in):
@@ -308,7 +307,8 @@ def test_twenty_thousand_users_are_synchronized_in_time(tmp_path, start_server, 
         applied = time.monotonic() - start
         peak = int(re.search(r"VmHWM:\s+(\d+)", Path(f"/proc/{server.process.pid}/status").read_text())[1]) * 1024 // 10**6
         print(f"groups stored after {stored:.0f} s, contacts written after {applied:.0f} s, peak memory {peak} MB")
-        assert not writes_during(server, lambda: synchronize(server))
+        # A run of this length overlaps with background jobs, and with the update of the API token's last use.
+        assert writes_during(server, lambda: synchronize(server)) <= {"admin tokens", "meerkat_schema", "progress"}
         assert len(roster(log_in(user(server, names[-1])))) == 19
     assert peak < 200
     speed.assert_under("the first synchronization", applied, 600)
