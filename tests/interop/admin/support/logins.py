@@ -70,7 +70,8 @@ def gajim(account, to, body, port=None, certificate=""):
 @contextmanager
 def tokio_xmpp(account):
     """Runs a client that binds its login to the TLS channel."""
-    server, program = account.server, Path(os.environ["MEERKAT_BIN"]).with_name("tokio-xmpp-client")
+    server = account.server
+    program = os.environ.get("TOKIO_XMPP_BIN") or Path(os.environ["MEERKAT_BIN"]).with_name("tokio-xmpp-client")
     command = [program, account.jid, account.password, f"{server.address}:{server.starttls}", "starttls"]
     with subprocess.Popen(command, stdin=subprocess.PIPE, env={"SSL_CERT_FILE": server.certificates.ca}) as client:
         try:
