@@ -11,7 +11,7 @@ use tokio::time::timeout;
 use xmpp_core::BareJid;
 
 use super::Access;
-use super::check::count_recoveries;
+use super::check::{NO_PASSWORD, count_recoveries};
 use crate::accounts::AccountError;
 
 /// The CAs of clients, which follow their files.
@@ -48,9 +48,10 @@ impl Access {
             // A node that misses a password change finds it by the salt.
             let mut salt = None;
             if self.directory.is_internal(jid)
-                && let Some(secrets) = router.store().cached_secrets(jid).await?
+                && let Some(secrets) = self.secrets_for_login(jid, true).await?
             {
-                salt = secrets.by_hash.first().map(|it| SaltDigest::of(&it.salt));
+                let secret = secrets.by_hash.first();
+                salt = Some(SaltDigest::of(secret.map_or(NO_PASSWORD, |it| &it.salt)));
             }
             Ok(Credentials {
                 salt,

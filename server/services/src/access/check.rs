@@ -15,6 +15,8 @@ use crate::devices::Devices;
 const COLLECTION: &str = "access";
 /// The key of the item that counts an account's recoveries.
 pub(super) const RECOVERIES: &str = "recoveries";
+/// The salt that a login with a certificate records for an account without a password.
+pub(super) const NO_PASSWORD: &[u8] = &[];
 
 impl CheckAccess for Access {
     fn check<'a>(&'a self, session: &'a Session, stage: Stage) -> StoreFut<'a, Option<Denial>> {
@@ -132,7 +134,12 @@ impl Access {
                     None => return Ok(Some(Denial::AccountDeleted)),
                 },
             };
-            if salts.iter().all(|salt| SaltDigest::of(salt) != own) {
+            let is_unchanged = if salts.is_empty() {
+                certificate.is_some() && own == SaltDigest::of(NO_PASSWORD)
+            } else {
+                salts.iter().any(|salt| SaltDigest::of(salt) == own)
+            };
+            if !is_unchanged {
                 return Ok(Some(Denial::PasswordChanged));
             }
         }

@@ -74,16 +74,21 @@ fn credentials_follow_the_model_on_three_nodes() {
 
 #[test]
 fn returning_node_closes_a_certificates_session_after_a_password_change() {
-    in_paused_time(async {
-        let mut run = Box::pin(Run::start(0)).await;
-        let certificate = run.organization.issue_certificate(User::Local, 0);
-        let login = Box::pin(run.organization.log_in(2, User::Local, &certificate)).await;
-        let mut session = login.expect("a login");
-        assert_eq!(session.bind("desk").await, Ok(true));
-        Box::pin(run.apply(0, User::Local, Event::Handover, true)).await;
-        session.drain().await.expect("valid XML");
-        assert!(session.is_closed);
-    });
+    for has_password in [true, false] {
+        in_paused_time(async {
+            let mut run = Box::pin(Run::start(0)).await;
+            if !has_password {
+                run.organization.remove_password(User::Local).await;
+            }
+            let certificate = run.organization.issue_certificate(User::Local, 0);
+            let login = Box::pin(run.organization.log_in(2, User::Local, &certificate)).await;
+            let mut session = login.expect("a login");
+            assert_eq!(session.bind("desk").await, Ok(true));
+            Box::pin(run.apply(0, User::Local, Event::Handover, true)).await;
+            session.drain().await.expect("valid XML");
+            assert!(session.is_closed, "with a password: {has_password}");
+        });
+    }
 }
 
 impl Run {

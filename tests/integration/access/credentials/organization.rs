@@ -9,6 +9,7 @@ use cluster::transport::MemoryNetwork;
 use meerkat_base::random::random_id;
 use meerkat_net::tls::ClientCertificate;
 use meerkat_services::access::sign_in::SignInError;
+use meerkat_storage::Write;
 use meerkat_storage::openid::{ProviderUser, Subject};
 use meerkat_tests::client::PASSWORD;
 use meerkat_tests::in_process::server::InProcessServer;
@@ -132,6 +133,16 @@ impl Organization {
             .command(node, "account/registerUser", account)
             .await
             .expect("an account");
+    }
+
+    /// Leaves the account as an import from a server with external authentication does.
+    pub async fn remove_password(&self, user: User) {
+        let write = Write::SetSecrets {
+            jid: user.jid(),
+            secrets: Vec::new(),
+        };
+        let store = self.server.nodes[0].router.store();
+        store.write(write).await.expect("a write");
     }
 
     /// Returns the password that the local account is about to get.
