@@ -96,9 +96,9 @@ settings! {
     /// Client Access Management (XEP-0494): the devices that have logged in to each account.
     pub struct Devices {
         /// The maximum number of devices stored per account. Devices without a token in use are
-        /// evicted first, then the oldest.
+        /// evicted first, then offline ones, then the oldest.
         now per_account: u32 = 32, in 1..=1_000;
-        /// The time without a login after which a device is removed.
+        /// The time without a login after which an offline device is removed.
         now forget_days: u32 = 90, in 1..=3_650;
         /// Store the names of each device and its client software, so that users can identify their
         /// devices.

@@ -232,7 +232,7 @@ impl Devices {
         };
         let (is_new, token, device) = devices.update(mark, log_in).await?;
         if is_new {
-            self.evict(devices, Some(mark), now).await?;
+            self.evict(jid, devices, Some(mark), now).await?;
         }
         Ok(RecordedLogin {
             token: issued(token),
@@ -375,32 +375,38 @@ impl Devices {
     ) -> Result<Option<AccountNumber>, StoreError> {
         let router = self.router()?;
         let page = router.store().owners(COLLECTION, after, PAGE).await?;
-        for (owner, _) in &page {
-            self.evict(collection(&router, *owner), None, now).await?;
+        for (owner, jid) in &page {
+            self.evict(jid, collection(&router, *owner), None, now)
+                .await?;
         }
         Ok(page.last().map(|(last, _)| *last))
     }
 
     /// Removes expired devices and those over the limit. Devices without a token are evicted first,
-    /// so that a script with a new id for each login cannot displace a phone.
+    /// so that a script with a new id for each login cannot displace a phone. A connected device
+    /// does not expire: without a password, its session would take the missing record for a revocation.
     async fn evict(
         &self,
+        jid: &BareJid,
         devices: Collection<'_>,
         newcomer: Option<&str>,
         now: Millis,
     ) -> Result<(), StoreError> {
         let settings = self.config.load().modules.devices.clone();
         let mut all = devices.read_all::<Device>().await?;
-        all.sort_by_key(|(mark, device)| {
+        let router = self.router()?;
+        all.sort_by_cached_key(|(mark, device)| {
             (
                 Some(mark.as_str()) == newcomer,
                 device.current.is_some(),
+                device.is_connected(&router, jid, mark),
                 device.last_seen,
             )
         });
         for (index, (mark, device)) in all.iter().rev().enumerate() {
             if index >= settings.per_account as usize
-                || device.last_seen + Millis::from(settings.forget_days) * DAY < now
+                || (device.last_seen + Millis::from(settings.forget_days) * DAY < now
+                    && !device.is_connected(&router, jid, mark))
             {
                 devices.remove(mark).await?;
             }

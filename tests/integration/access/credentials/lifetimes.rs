@@ -2,12 +2,13 @@
 
 use std::time::Duration;
 
+use meerkat_base::time::DAY;
 use meerkat_services::access::sign_in::SignInError;
 use meerkat_storage::AccountNumber;
 use tokio::time::{advance, sleep};
 
 use super::organization::{Organization, Secret, User};
-use crate::access::stream::Stream;
+use crate::access::stream::{Credential, Stream};
 
 #[tokio::test(start_paused = true)]
 async fn app_passwords_expire_after_a_warning() {
@@ -54,6 +55,45 @@ async fn app_passwords_expire_after_a_warning() {
             .is_none()
     );
     assert!(organization.notified_phones().await.is_empty());
+}
+
+#[tokio::test(start_paused = true)]
+async fn connected_device_is_neither_evicted_nor_expired() {
+    let organization = Box::pin(Organization::start(3)).await;
+    let (user, node) = (User::Local, &organization.server.nodes[0]);
+    let certificate = organization.issue_certificate(user, 0);
+    let log_in = async |node, phone| {
+        let mut stream = organization.connect(node, phone, Some(&certificate)).await;
+        let login = stream.authenticate_phone(user.name(), Credential::Certificate, true);
+        login.await.expect("an answer").expect("a login");
+        sleep(Duration::from_secs(1)).await;
+        stream
+    };
+    let account = node.directory.find(&user.jid()).await.expect("a read");
+    let owner = account.expect("an account").number;
+    let devices = async || {
+        let all = node.devices.list(&user.jid(), owner).await.expect("a list");
+        Vec::from_iter(all.into_iter().map(|(mark, _)| mark))
+    };
+    let _session = Box::pin(log_in(2, 0)).await;
+    let connected = devices().await;
+    assert_eq!(connected.len(), 1);
+    let limit = node.config().modules.devices.per_account as usize;
+    for phone in 1..=limit {
+        Box::pin(log_in(0, phone))
+            .await
+            .close()
+            .await
+            .expect("a logout");
+    }
+    assert_eq!(devices().await.len(), limit);
+
+    sleep(Duration::from_secs(1)).await;
+    let expiry = node
+        .devices
+        .remove_expired(node.router.now() + 91 * DAY, AccountNumber(0));
+    expiry.await.expect("a run");
+    assert_eq!(devices().await, connected);
 }
 
 #[tokio::test(start_paused = true)]
