@@ -122,6 +122,8 @@ async fn one_node_bootstraps_and_ids_are_never_reused(fixture: Fixture) {
 /// the tests with real servers cover.
 async fn ids_are_never_reused_in_an_existing_cluster(fixture: &Fixture) {
     let (store, other) = (&fixture.store, fixture.other_node());
+    // A replica reads the registry without a barrier, so that it works without a quorum.
+    other.flush().await.expect("catches up");
     let cluster = other.cluster().await.expect("reads").expect("it exists");
     assert_eq!((cluster.identity.as_str(), cluster.begun_by), (IDENTITY, 1));
 
@@ -140,6 +142,7 @@ async fn ids_are_never_reused_in_an_existing_cluster(fixture: &Fixture) {
     let again = other.register_node("meerkat@a", "a:4369").await;
     let again = again.expect("registers");
     assert!(again > first, "an ID is never reused");
+    store.flush().await.expect("catches up");
     let nodes = store.nodes().await.expect("reads");
     let seen: Vec<_> = nodes
         .iter()
