@@ -116,7 +116,10 @@ def test_forged_id_token_is_refused(site, forged, reason):
     [
         *FORGERIES,
         ({"typ": "ID"}, "is an ID token"),
-        *(({"aud": ["wiki", "meerkat"], claim: "wiki"}, "to another client") for claim in ("azp", "client_id", "appid", "cid")),
+        *(
+            ({"aud": ["wiki", "meerkat"], claim: "wiki"}, "issued to another client")
+            for claim in ("azp", "client_id", "appid", "cid")
+        ),
     ],
 )
 def test_forged_access_token_is_refused(site, provider, forged, reason):
@@ -269,7 +272,7 @@ def test_client_id_as_the_audience_admits_no_other_client(tmp_path, start_server
     server = start_server({"auth": provider.settings(audience="meerkat")})
     with provider.serving(server):
         assert bearer(server, provider.access_token("nurse", azp="meerkat")) == "success"
-        with logged(server, "to another client"):
+        with logged(server, "issued to another client"):
             assert bearer(server, provider.access_token("nurse", azp="wiki"))["status"] == "invalid_token"
 
 
