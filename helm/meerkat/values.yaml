@@ -51,6 +51,8 @@ certs:
   fullChain: ""
   # The key of the private key in `tlsCertSecret`. Empty: tls.key, or the file in priv/ssl that a mongooseim.toml names.
   privKey: ""
+  # From older versions of MongooseIM's chart: the key of a file with both. It overrides the other two, unless it is fake_server.pem.
+  fullChainWithKey: ""
 certManager:
   # A cert-manager issuer that issues the certificate for `hosts`, into `tlsCertSecret` if that is set.
   issuer: ""

@@ -36,7 +36,7 @@ this release was installed from Meerkat's chart `{{ $chart }}`, whose objects ha
 {{- fail "invalid values:\n- config or mimConfig: this is the Mustache template from MongooseIM's sources: use etc/mongooseim.toml of an installation" -}}
 {{- end -}}
 {{- $defaults := dict "volatileDatabase" "mnesia" "persistentDatabase" "mnesia"
-      "certs" (dict "fullChain" "fake_cert.pem" "privKey" "fake_key.pem") -}}
+      "certs" (dict "fullChain" "fake_cert.pem" "privKey" "fake_key.pem" "fullChainWithKey" "fake_server.pem") -}}
 {{- if include "meerkat.hasMongooseimConfig" . -}}
 {{- tpl $text (set (omit . "Values") "Values" (merge (deepCopy .Values.AsMap) $defaults)) -}}
 {{- else if $text -}}
@@ -107,6 +107,12 @@ this release was installed from Meerkat's chart `{{ $chart }}`, whose objects ha
 {{- toJson $names -}}
 {{- end }}
 
+{{/* `certs.fullChainWithKey`, which served the XMPP ports in MongooseIM's chart until June 2025, unless it is that chart's sample. */}}
+{{- define "meerkat.combinedTlsKey" -}}
+{{- $key := (.Values.certs).fullChainWithKey | default "" -}}
+{{- if and .Values.tlsCertSecret (not .Values.certManager.issuer) (ne $key "fake_server.pem") }}{{ $key }}{{ end -}}
+{{- end }}
+
 {{/* The keys of the certificate and the private key in the TLS Secret, as JSON: `certs`, or else the first files of priv/ssl that a
      mongooseim.toml names, other than MongooseIM's samples. */}}
 {{- define "meerkat.tlsKeys" -}}
@@ -122,6 +128,7 @@ this release was installed from Meerkat's chart `{{ $chart }}`, whose objects ha
 {{- end -}}
 {{- with (.Values.certs).fullChain }}{{ $_ := set $keys "certfile" . }}{{ end -}}
 {{- with (.Values.certs).privKey }}{{ $_ := set $keys "keyfile" . }}{{ end -}}
+{{- with include "meerkat.combinedTlsKey" . }}{{ $keys = dict "certfile" . "keyfile" . }}{{ end -}}
 {{- end -}}
 {{- toJson $keys -}}
 {{- end }}
@@ -135,6 +142,13 @@ WARNING: {{ $value }} is ignored: there is no Erlang VM to configure.
 {{- if .Values.volatileDatabase }}
 
 WARNING: volatileDatabase is ignored: the nodes replicate their sessions themselves.
+{{- end }}
+{{- if include "meerkat.combinedTlsKey" . }}
+
+WARNING: certs.fullChainWithKey also serves HTTPS: certs.fullChain and certs.privKey are ignored.
+{{- else if (.Values.certs).fullChainWithKey }}
+
+WARNING: certs.fullChainWithKey is ignored: name the files of tlsCertSecret in certs.fullChain and certs.privKey.
 {{- end }}
 {{- if or .Values.service.type .Values.service.port }}
 
