@@ -13,9 +13,6 @@ pub enum ConvertError {
     /// The text is invalid. The second field is the parser's message.
     #[error("{0}: {1}")]
     Syntax(Position, String),
-    /// A Lua statement has an effect that only running it would show.
-    #[error("{0}: Lua code is not executed: replace this statement with plain assignments")]
-    Code(Position),
     /// The limit on nesting is exceeded.
     #[error("{0}: values, macros or includes are nested too deeply, or refer to themselves")]
     TooDeep(Position),
@@ -44,6 +41,15 @@ pub struct Position {
     pub line: usize,
 }
 
+impl Position {
+    pub(crate) fn on_line(&self, line: usize) -> Position {
+        Position {
+            file: self.file.clone(),
+            line,
+        }
+    }
+}
+
 impl fmt::Display for Position {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}:{}", self.file.display(), self.line)
@@ -62,6 +68,13 @@ pub struct Note {
 }
 
 impl Note {
+    pub(crate) fn about_line(position: &Position, message: &str) -> Note {
+        Note {
+            position: Some(position.clone()),
+            ..Note::about_setting("", message)
+        }
+    }
+
     pub(crate) fn about_setting(key: &str, message: &str) -> Note {
         Note {
             position: None,
@@ -76,6 +89,9 @@ impl fmt::Display for Note {
         if let Some(position) = &self.position {
             write!(f, "{position}: ")?;
         }
-        write!(f, "{}: {}", self.key, self.message)
+        if !self.key.is_empty() {
+            write!(f, "{}: ", self.key)?;
+        }
+        f.write_str(&self.message)
     }
 }

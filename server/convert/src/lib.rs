@@ -9,6 +9,7 @@
 mod access;
 mod draft;
 mod ejabberd;
+mod environment;
 mod error;
 mod files;
 mod mongooseim;
@@ -21,6 +22,7 @@ mod unread;
 use std::fmt;
 use std::path::Path;
 
+pub use environment::Environment;
 pub use error::{ConvertError, Note, Position};
 pub use files::read_text;
 
@@ -33,6 +35,15 @@ pub enum Format {
     Ejabberd,
     /// `prosody.cfg.lua`.
     Prosody,
+}
+
+/// The inputs of a conversion besides the file.
+#[derive(Default)]
+pub struct Options {
+    /// The old server's environment variables.
+    pub environment: Environment,
+    /// Bind the metrics, which have no authentication, to loopback.
+    pub local_metrics: bool,
 }
 
 /// A converted configuration.
@@ -74,27 +85,22 @@ impl Format {
 
     /// Converts `text`, the content of `file`. Includes and certificates are found relative to
     /// `file`.
-    pub fn convert(self, text: &str, file: &Path) -> Result<Conversion, ConvertError> {
-        self.draft(text, file)?.finish(self, file)
-    }
-
-    /// Like [`Format::convert`], but opens no port without authentication to the network.
-    pub fn convert_with_local_metrics(
+    pub fn convert(
         self,
         text: &str,
         file: &Path,
+        options: &Options,
     ) -> Result<Conversion, ConvertError> {
-        let mut draft = self.draft(text, file)?;
-        draft.keep_metrics_local();
-        draft.finish(self, file)
-    }
-
-    fn draft(self, text: &str, file: &Path) -> Result<draft::Draft, ConvertError> {
-        match self {
-            Format::Mongooseim => mongooseim::convert(text, file),
-            Format::Ejabberd => ejabberd::convert(text, file),
-            Format::Prosody => prosody::convert(text, file),
+        let convert = match self {
+            Format::Mongooseim => mongooseim::convert,
+            Format::Ejabberd => ejabberd::convert,
+            Format::Prosody => prosody::convert,
+        };
+        let mut draft = convert(text, file, &options.environment)?;
+        if options.local_metrics {
+            draft.keep_metrics_local();
         }
+        draft.finish(self, file)
     }
 }
 

@@ -38,8 +38,8 @@ pub enum Content {
     Scalar(String),
     /// A table or a list. Lua mixes the two, and ejabberd accepts either for most options.
     Children(Vec<Node>),
-    /// A Lua expression that cannot be evaluated.
-    Code,
+    /// A Lua expression that cannot be evaluated, with the reason.
+    Code(String),
 }
 
 impl Node {
@@ -110,7 +110,7 @@ impl Node {
 
     /// Returns the last child of this name. Unlike in `get`, a dot is part of the name.
     pub fn child(&self, name: &str) -> &Node {
-        if matches!(self.content, Content::Scalar(_) | Content::Code) {
+        if matches!(self.content, Content::Scalar(_) | Content::Code(_)) {
             self.invalid.raise();
         }
         // ejabberd accepts a list of single mappings in place of a mapping.
@@ -214,7 +214,7 @@ impl Node {
                 self.read.raise();
                 children
             }
-            Content::Scalar(_) | Content::Code => std::slice::from_ref(self),
+            Content::Scalar(_) | Content::Code(_) => std::slice::from_ref(self),
         }
     }
 

@@ -23,11 +23,9 @@ impl UnreadKeys {
             if node.is_invalid() {
                 draft.refuse(
                     node,
-                    match node.content {
-                        Content::Code => {
-                            "Lua code is not executed: replace the expression with its value"
-                        }
-                        _ => "the value is not valid for this key",
+                    &match &node.content {
+                        Content::Code(reason) => format!("Lua code is not executed, and {reason}: replace the expression with its value"),
+                        _ => "the value is not valid for this key".to_owned(),
                     },
                 );
             } else if was_touched(node) || (node.name.is_empty() && node.children().len() == 1) {

@@ -6,7 +6,7 @@ use std::process::ExitCode;
 
 use clap::{Subcommand, ValueEnum};
 use meerkat_admin::{Code, Refusal};
-use meerkat_convert::{Conversion, ConvertError, Format};
+use meerkat_convert::{Conversion, ConvertError, Environment, Format, Options};
 use serde_json::json;
 
 use super::failure::Failure;
@@ -21,6 +21,9 @@ pub enum ConfigCommand {
         /// The server that the file belongs to [default: detected from the content]
         #[arg(long, value_enum, value_name = "SERVER")]
         from: Option<OldServer>,
+        /// The old server's environment variables, as NAME=VALUE lines. They override this process's
+        #[arg(long, value_name = "FILE")]
+        env_file: Option<PathBuf>,
     },
 }
 
@@ -37,10 +40,15 @@ pub fn run(
     path: &ResultPath,
     out: &mut impl Write,
 ) -> Result<ExitCode, Failure> {
-    let ConfigCommand::Convert { file, from } = command;
-    let Conversion { toml, notes } = convert(file, *from).map_err(|error| {
-        Failure::Refused(Refusal::new(Code::BadConfiguration, error.to_string()))
-    })?;
+    let ConfigCommand::Convert {
+        file,
+        from,
+        env_file,
+    } = command;
+    let Conversion { toml, notes } =
+        convert(file, *from, env_file.as_deref()).map_err(|error| {
+            Failure::Refused(Refusal::new(Code::BadConfiguration, error.to_string()))
+        })?;
     if as_json {
         let notes: Vec<String> = notes.iter().map(ToString::to_string).collect();
         super::json::done(out, path, &json!({ "toml": toml, "notes": notes }))
@@ -59,7 +67,11 @@ pub fn run(
     Ok(ExitCode::SUCCESS)
 }
 
-fn convert(file: &Path, from: Option<OldServer>) -> Result<Conversion, ConvertError> {
+fn convert(
+    file: &Path,
+    from: Option<OldServer>,
+    env_file: Option<&Path>,
+) -> Result<Conversion, ConvertError> {
     let text = meerkat_convert::read_text(file)?;
     let format = match from {
         Some(OldServer::Mongooseim) => Format::Mongooseim,
@@ -69,9 +81,12 @@ fn convert(file: &Path, from: Option<OldServer>) -> Result<Conversion, ConvertEr
             Format::detect(&text).ok_or_else(|| ConvertError::UnknownFormat(file.to_owned()))?
         }
     };
-    if meerkat_installation::container::is_inside() {
-        format.convert(&text, file)
-    } else {
-        format.convert_with_local_metrics(&text, file)
+    let mut options = Options {
+        environment: Environment::of_process(),
+        local_metrics: !meerkat_installation::container::is_inside(),
+    };
+    if let Some(env_file) = env_file {
+        options.environment.read(env_file)?;
     }
+    format.convert(&text, file, &options)
 }

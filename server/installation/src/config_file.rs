@@ -4,7 +4,7 @@ use std::ffi::OsString;
 use std::path::Path;
 
 use meerkat_config::{Config, ConfigError, ConfigErrorKind, ConfigErrors, Origin};
-use meerkat_convert::{Format, Note};
+use meerkat_convert::{Environment, Format, Note, Options};
 
 /// Like [`meerkat_config::load`], but converts MongooseIM's configuration first.
 pub fn load(
@@ -26,8 +26,12 @@ pub fn load_with_notes(
     match Format::detect(&text) {
         None => Ok((meerkat_config::parse(&text, file, environment)?, Vec::new())),
         Some(format @ Format::Mongooseim) => {
+            let options = Options {
+                environment: Environment::of_process(),
+                local_metrics: false,
+            };
             let conversion = format
-                .convert(&text, file)
+                .convert(&text, file, &options)
                 .map_err(|error| unreadable("MongooseIM's configuration", &error.to_string()))?;
             let name = format!("{name} (converted)");
             let config = meerkat_config::parse(&conversion.toml, Path::new(&name), environment)?;

@@ -173,6 +173,10 @@ impl Draft {
         );
     }
 
+    pub fn add_errors(&mut self, errors: impl IntoIterator<Item = Note>) {
+        self.errors.extend(errors);
+    }
+
     pub fn has_errors(&self) -> bool {
         !self.errors.is_empty()
     }

@@ -12,12 +12,12 @@ mod yaml;
 
 use std::path::Path;
 
-use crate::ConvertError;
 use crate::access::Audience;
 use crate::draft::Draft;
 use crate::files::directory_of;
 use crate::tree::{ABSENT, Node};
 use crate::unread::UnreadKeys;
+use crate::{ConvertError, Environment};
 
 const UNREAD: UnreadKeys = UnreadKeys {
     irrelevant: "*db_type default_db default_ram_db *use_cache *cache_size *cache_missed *cache_life_time *queue_type \
@@ -33,8 +33,8 @@ const IMAGE_CA_FILES: [&str; 2] = [
     "/home/ejabberd/conf/cacert.pem",
 ];
 
-pub fn convert(text: &str, file: &Path) -> Result<Draft, ConvertError> {
-    let root = preprocess::load(text, file)?;
+pub fn convert(text: &str, file: &Path, environment: &Environment) -> Result<Draft, ConvertError> {
+    let root = preprocess::load(text, file, environment)?;
     let domains = root.get("hosts").texts();
     let mut draft = Draft::new(&domains, file)?;
     draft.log_level(root.get("loglevel").text().unwrap_or("info"));

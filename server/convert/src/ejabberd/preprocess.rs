@@ -6,9 +6,9 @@ use std::path::{Path, PathBuf};
 use super::{pairs, yaml};
 use crate::files::{directory_of, expand, read_text};
 use crate::tree::{Budget, Content, Node};
-use crate::{ConvertError, Position};
+use crate::{ConvertError, Environment, Position};
 
-pub fn load(text: &str, file: &Path) -> Result<Node, ConvertError> {
+pub fn load(text: &str, file: &Path, environment: &Environment) -> Result<Node, ConvertError> {
     let start = Position {
         file: file.into(),
         line: 1,
@@ -22,6 +22,11 @@ pub fn load(text: &str, file: &Path) -> Result<Node, ConvertError> {
     loader
         .macros
         .insert("CONFIG_PATH".into(), Node::new(start.clone(), directory));
+    // These override the file's definitions, because the first one applies.
+    for (name, value) in environment.below("EJABBERD_MACRO_") {
+        let value = Node::new(start.clone(), Content::Scalar(value.to_owned()));
+        loader.macros.insert(name.to_owned(), value);
+    }
     let mut options = loader.options(text, file, 0)?;
     // Debian's package loads the settings of additional modules from this directory.
     for file in expand(&loader.directory.join("modules.d/mod_*.y*ml"))? {
@@ -134,7 +139,7 @@ impl Loader {
                 }
                 Ok(())
             }
-            Content::Absent | Content::Code => Ok(()),
+            Content::Absent | Content::Code(_) => Ok(()),
         }
     }
 }

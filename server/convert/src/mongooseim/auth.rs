@@ -163,8 +163,8 @@ fn convert_jwt(host: &Host<'_>, jwt: &Node, draft: &mut Draft) {
     let secret = source
         .get("value")
         .text()
+        .or_else(|| host.environment.get(source.get("env").text()?))
         .map(str::to_owned)
-        .or_else(|| std::env::var(source.get("env").text()?).ok())
         .or_else(|| crate::read_text(&host.path(source.get("file"))?).ok());
     match secret {
         Some(secret) => draft.set("auth.jwt.secret", secret),

@@ -11,12 +11,12 @@ mod syntax;
 
 use std::path::{Path, PathBuf};
 
-use crate::ConvertError;
 use crate::access::{Audience, Rule};
 use crate::draft::Draft;
 use crate::files::directory_of;
 use crate::tree::{ABSENT, Node};
 use crate::unread::UnreadKeys;
+use crate::{ConvertError, Environment};
 
 const UNREAD: UnreadKeys = UnreadKeys {
     irrelevant: "backend *_backend iqdisc internal_databases num_acceptors workers wpool scope strategy call_timeout \
@@ -30,7 +30,7 @@ const UNREAD: UnreadKeys = UnreadKeys {
 /// The directory of the release in MongooseIM's image, against which it resolves relative paths.
 const IMAGE_ROOT: &str = "/usr/lib/mongooseim";
 
-pub fn convert(text: &str, file: &Path) -> Result<Draft, ConvertError> {
+pub fn convert(text: &str, file: &Path, environment: &Environment) -> Result<Draft, ConvertError> {
     let root = syntax::parse(text, file)?;
     let mut domains = root.get("general.hosts").texts();
     let default_domain = root.get("general.default_server_domain").text();
@@ -49,6 +49,7 @@ pub fn convert(text: &str, file: &Path) -> Result<Draft, ConvertError> {
         root: &root,
         own: &ABSENT,
         directory: &directory,
+        environment,
     };
     let types = root.get("general.host_types").texts();
     let mut hosts: Vec<Host<'_>> = types
@@ -86,6 +87,7 @@ struct Host<'a> {
     /// The entry of `host_config`.
     own: &'a Node,
     directory: &'a Path,
+    environment: &'a Environment,
 }
 
 impl<'a> Host<'a> {

@@ -3,20 +3,19 @@
 mod access;
 mod auth;
 mod components;
-mod expressions;
 mod host;
+mod lua;
 mod modules;
 mod network;
-mod statements;
 
 use std::path::Path;
 
 use self::host::Host;
-use crate::ConvertError;
 use crate::draft::Draft;
 use crate::files::directory_of;
-use crate::tree::ABSENT;
+use crate::tree::{ABSENT, Node};
 use crate::unread::UnreadKeys;
+use crate::{ConvertError, Environment, Note};
 
 const UNREAD: UnreadKeys = UnreadKeys {
     irrelevant: "pidfile daemonize posix prosody_user prosody_group run_as_root plugin_paths plugin_server installer_* \
@@ -27,8 +26,34 @@ const UNREAD: UnreadKeys = UnreadKeys {
         deny_* host_guard* remove_permissions s2s_auth_fingerprint",
 };
 
-pub fn convert(text: &str, file: &Path) -> Result<Draft, ConvertError> {
-    let sections = statements::parse(text, file)?;
+pub fn convert(text: &str, file: &Path, environment: &Environment) -> Result<Draft, ConvertError> {
+    let source = lua::read(text, file, environment)?;
+    let mut draft = match convert_sections(&source.sections, file) {
+        Err(_) if !source.problems.is_empty() || !source.unset_variables.is_empty() => {
+            let mut draft = Draft::default();
+            draft.add_errors([Note::about_setting(
+                "VirtualHost",
+                "no domain is configured",
+            )]);
+            draft
+        }
+        result => result?,
+    };
+    draft.add_errors(source.problems);
+    if !source.unset_variables.is_empty() {
+        let names = Vec::from_iter(source.unset_variables).join(", ");
+        let message = format!(
+            "these variables are not set; if Prosody had any of them, supply them with --env-file: {names}"
+        );
+        if draft.has_errors() {
+            draft.add_errors([Note::about_setting("environment", &message)]);
+        }
+        draft.note_setting("environment", &format!("action needed: {message}"));
+    }
+    Ok(draft)
+}
+
+fn convert_sections(sections: &[Node], file: &Path) -> Result<Draft, ConvertError> {
     let global = Host {
         root: &sections[0],
         own: &ABSENT,
@@ -61,7 +86,7 @@ pub fn convert(text: &str, file: &Path) -> Result<Draft, ConvertError> {
         (Some(host.name()), draft)
     });
     draft.merge_hosts(drafts.collect());
-    for section in &sections {
+    for section in sections {
         UNREAD.report(section, &mut draft);
     }
     Ok(draft)

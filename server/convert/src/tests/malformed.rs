@@ -6,7 +6,7 @@ use proptest::test_runner::RngSeed;
 
 use super::{assert_refused, convert, convert_files, ejabberd, mongooseim, prosody};
 use crate::draft::Draft;
-use crate::{ConvertError, Format, read_text};
+use crate::{ConvertError, Format, Options, read_text};
 
 const SAMPLES: [&str; 3] = [mongooseim::BASE, ejabberd::BASE, prosody::BASE];
 
@@ -64,6 +64,16 @@ fn expansion_is_bounded() {
         &format!("VirtualHost 'a' x = 'a' {}", "x = x .. x ".repeat(64)),
         "too large",
     );
+    let loops = "for _ in ipairs(t) do ".repeat(9) + &"end ".repeat(9);
+    assert_refused(
+        &format!("VirtualHost 'a' t = {{1, 2, 3, 4, 5, 6, 7, 8, 9}} {loops}"),
+        "too large",
+    );
+    assert_refused("VirtualHost 'a' t = {} t.t = t", "too deeply");
+    assert_refused(
+        &format!("VirtualHost 'a' {}", "do ".repeat(10_000)),
+        "too deeply",
+    );
     assert_refused("hosts: A\ndefine_macro: {A: [A]}", "too deeply");
     for opening in ["{", "(", "- ", "f(", "2^"] {
         assert_refused(
@@ -97,7 +107,7 @@ proptest! {
         let start = start.index(sample.len() - removed);
         let text = [&sample[..start], &inserted, &sample[start + removed..]].concat();
         let file = Path::new("/nonexistent/old");
-        if let Ok(result) = Format::detect(sample).unwrap().convert(&text, file) {
+        if let Ok(result) = Format::detect(sample).unwrap().convert(&text, file, &Options::default()) {
             prop_assert!(Draft::is_supported(&result.toml));
         }
     }

@@ -1,6 +1,7 @@
 //! Tests of whole conversions, from text to validated settings.
 
 mod ejabberd;
+mod lua;
 mod malformed;
 mod mongooseim;
 mod prosody;
@@ -9,15 +10,17 @@ use std::path::Path;
 
 use toml::{Table, Value};
 
-use crate::{Conversion, ConvertError, Format};
+use crate::{Conversion, ConvertError, Format, Options};
 
 fn convert(text: &str) -> Result<Conversion, ConvertError> {
-    Format::detect(text)
-        .expect("a known format")
-        .convert(text, Path::new("/nonexistent/old"))
+    Format::detect(text).expect("a known format").convert(
+        text,
+        Path::new("/nonexistent/old"),
+        &Options::default(),
+    )
 }
 
-/// Converts the first of several files in one directory.
+/// Converts the first of several files in one directory. A file named `env` has the environment.
 fn convert_files(files: &[(&str, &str)]) -> Result<Conversion, ConvertError> {
     let directory = tempfile::tempdir().unwrap();
     for (name, text) in files {
@@ -25,10 +28,14 @@ fn convert_files(files: &[(&str, &str)]) -> Result<Conversion, ConvertError> {
         std::fs::create_dir_all(file.parent().unwrap()).unwrap();
         std::fs::write(file, text).unwrap();
     }
+    let mut options = Options::default();
+    if files.iter().any(|(name, _)| *name == "env") {
+        options.environment.read(&directory.path().join("env"))?;
+    }
     let (name, text) = files[0];
     Format::detect(text)
         .unwrap()
-        .convert(text, &directory.path().join(name))
+        .convert(text, &directory.path().join(name), &options)
 }
 
 #[track_caller]

@@ -220,11 +220,11 @@ fn code_and_restrictions_are_errors() {
         ),
         ("print('hello')", "old:6: Lua code"),
         (
-            "authentication = ENV_AUTH or 'ldap'",
+            "authentication = choose() or 'ldap'",
             "authentication: Lua code",
         ),
         (
-            "modules_enabled = { ENV_MODULE }",
+            "modules_enabled = { choose() }",
             "modules_enabled[0]: Lua code",
         ),
         (
