@@ -2,7 +2,7 @@
 //!
 //! Each ejabberd module selects its own storage, so a source may have any subset of the tables.
 
-mod account;
+pub(crate) mod account;
 mod compressed;
 mod message;
 mod mnesia;

@@ -7,17 +7,33 @@ use xmpp_core::sasl::ScramHash;
 
 use super::document::Document;
 use super::index::{SectionKind, User};
-use super::{child, required};
+use super::{PLAIN_NAMESPACE, attributes, child, required};
 use crate::record::{Account, Credential, Record};
 use crate::{Loss, RecordSink, RowError, SourceError};
 
+const NAME_AS_PASSWORD: &str = "the password equals the user name, which Openfire exports when it \
+                                has only a hash; set a new password";
+
 pub fn read(user: &User, sink: &mut dyn RecordSink) -> Result<(), SourceError> {
     let password = user.head.attribute("password");
-    let password = password.filter(|text| !text.is_empty());
+    let mut password = password.filter(|text| !text.is_empty());
+    // Nothing identifies an export as Openfire's, so this applies to all.
+    if password == user.head.attribute("name") {
+        password = None;
+        sink.loss(Loss::new(
+            "passwords",
+            NAME_AS_PASSWORD,
+            user.location.clone(),
+        ))?;
+    }
     let mut credentials = Vec::from_iter(password.map(password_attribute));
     for section in user.sections(SectionKind::Credentials) {
         let (mut document, tag) = Document::open(&section.bookmark)?;
-        match document.element(&tag)?.and_then(|element| scram(&element)) {
+        let parse = match tag.head.ns() {
+            PLAIN_NAMESPACE => plain,
+            _ => scram,
+        };
+        match document.element(&tag)?.and_then(|element| parse(&element)) {
             Ok(credential) => credentials.push(credential),
             Err(error) => sink.loss(Loss::new("credentials", error, tag.bookmark.location()))?,
         }
@@ -25,7 +41,7 @@ pub fn read(user: &User, sink: &mut dyn RecordSink) -> Result<(), SourceError> {
     let account = Account {
         jid: user.jid.clone(),
         credentials,
-        created: None,
+        created: attributes::creation_time(&user.head),
     };
     sink.record(Record::Account(account), user.location.clone())
 }
@@ -41,6 +57,10 @@ fn password_attribute(text: &str) -> Credential {
         return Credential::ScramColumns([stored_key, server_key, salt, iterations.to_owned()]);
     }
     Credential::Password(text.to_owned())
+}
+
+fn plain(element: &Element) -> Result<Credential, RowError> {
+    decode(child(element, "password")?.content().trim()).map(Credential::Password)
 }
 
 fn scram(element: &Element) -> Result<Credential, RowError> {
@@ -68,9 +88,8 @@ fn scram(element: &Element) -> Result<Credential, RowError> {
     Ok(Credential::Scram(rfc_5803))
 }
 
-/// Removes the outer of two Base64 encodings.
 fn decode(text: &str) -> Result<String, RowError> {
     let bytes = BASE64.decode(text).ok();
     let inner = bytes.and_then(|bytes| String::from_utf8(bytes).ok());
-    inner.ok_or_else(|| RowError::unexpected("scram-credentials", "a set of Base64 keys"))
+    inner.ok_or_else(|| RowError::unexpected("credentials", "text in Base64"))
 }

@@ -103,6 +103,15 @@ impl Document {
         }
     }
 
+    /// Returns the next top-level element of a file that may have several.
+    pub fn next_root(&mut self) -> Result<Option<Tag>, SourceError> {
+        match self.next_tag(&Scope::default())? {
+            Step::Start(tag) => Ok(Some(*tag)),
+            // The parser rejects an end tag without a start tag.
+            Step::End | Step::Eof => Ok(None),
+        }
+    }
+
     /// Checks that no element follows the root.
     pub fn finish(mut self) -> Result<(), SourceError> {
         match self.next_tag(&Scope::default())? {

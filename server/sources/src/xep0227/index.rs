@@ -8,7 +8,10 @@ use percent_encoding::percent_decode_str;
 use xmpp_core::{BareJid, Element, ns};
 
 use super::document::{Bookmark, Document, Tag};
-use super::{ARCHIVE_NAMESPACE, SCRAM_NAMESPACE, XINCLUDE, required, unknown_element};
+use super::{
+    ARCHIVE_NAMESPACE, PLAIN_NAMESPACE, SCRAM_NAMESPACE, XINCLUDE, attributes, required,
+    unknown_element,
+};
 use crate::{FileWatch, Location, Loss, RowError, SourceError, value};
 
 /// The maximum nesting of includes and of the elements that contain them.
@@ -20,6 +23,8 @@ enum LayoutError {
     NotAnExport,
     #[error("the include {0:?} is outside the export's directory")]
     OutsideDirectory(String),
+    #[error("the included file {0:?} does not exist")]
+    MissingInclude(String),
     #[error("an include needs `href`, and must have no `parse` or `xpointer`")]
     UnsupportedInclude,
     #[error("includes are nested more than {MAX_NESTING} levels deep")]
@@ -120,6 +125,12 @@ impl Scan {
         }
         let (mut document, root) = Document::open(&Bookmark::start_of(path))?;
         self.element(&mut document, root, parent, depth)?;
+        // Tigase writes both `<pubsub/>` sections of a user to one file.
+        while matches!(parent, Parent::User(_))
+            && let Some(root) = document.next_root()?
+        {
+            self.element(&mut document, root, parent, depth)?;
+        }
         document.finish()
     }
 
@@ -181,6 +192,7 @@ impl Scan {
         mut parent: Parent,
         depth: usize,
     ) -> Result<(), SourceError> {
+        self.index.losses.extend(attributes::unknown(tag));
         while let Some(child) = document.next_child(tag)? {
             self.element(document, child, &mut parent, depth + 1)?;
         }
@@ -194,13 +206,18 @@ impl Scan {
         else {
             return Err(error(LayoutError::UnsupportedInclude));
         };
-        let mut path = tag.bookmark.path.with_file_name(href);
         // `href` is a URI, but ejabberd writes and reads it as a file name.
-        if !may_exist(&path) {
-            let decoded = percent_decode_str(href).decode_utf8_lossy();
-            path = tag.bookmark.path.with_file_name(&*decoded);
-        }
-        let path = canonical(&path)?;
+        let decoded = percent_decode_str(href).decode_utf8_lossy();
+        let candidates = [
+            tag.bookmark.path.with_file_name(href),
+            tag.bookmark.path.with_file_name(&*decoded),
+            // Tigase writes file names relative to the top of the export.
+            self.directory.join(href),
+        ];
+        let Some(path) = candidates.iter().find(|path| may_exist(path)) else {
+            return Err(error(LayoutError::MissingInclude(href.to_owned())));
+        };
+        let path = canonical(path)?;
         if !path.starts_with(&self.directory) {
             return Err(error(LayoutError::OutsideDirectory(href.to_owned())));
         }
@@ -215,7 +232,9 @@ fn user_jid(host: &Element, user: &Element) -> Result<BareJid, RowError> {
 
 fn section_kind(head: &Element) -> SectionKind {
     match (head.name(), head.ns()) {
-        ("scram-credentials", SCRAM_NAMESPACE) => SectionKind::Credentials,
+        ("scram-credentials", SCRAM_NAMESPACE) | ("plain-credentials", PLAIN_NAMESPACE) => {
+            SectionKind::Credentials
+        }
         ("archive", ARCHIVE_NAMESPACE) => SectionKind::Archive,
         ("pubsub", ns::PUBSUB_OWNER) => SectionKind::NodeSettings,
         ("pubsub", ns::PUBSUB) => SectionKind::NodeItems,

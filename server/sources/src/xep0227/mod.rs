@@ -1,7 +1,9 @@
-//! Reads the Portable Import/Export Format (XEP-0227), as Prosody, ejabberd and Meerkat write it.
+//! Reads the Portable Import/Export Format (XEP-0227), as Prosody, ejabberd, Tigase, Openfire and
+//! Meerkat write it.
 
 mod account;
 mod archive;
+mod attributes;
 mod document;
 mod index;
 mod pep;
@@ -31,6 +33,8 @@ pub const PROSODY_NAMESPACE: &str = "http://prosody.im/protocol/extended-xep0227
 pub const XINCLUDE: &str = "http://www.w3.org/2001/XInclude";
 /// The namespace of the XEP's first versions, which ejabberd still accepts.
 const LEGACY_NAMESPACE: &str = "http://www.xmpp.org/extensions/xep-0227.html#ns";
+/// The namespace of Tigase's `<plain-credentials/>`.
+const PLAIN_NAMESPACE: &str = "tigase:xep-0227:sasl:0#plain";
 
 /// Opens a file with its includes, or a directory of such files.
 pub fn open(location: &str, options: &SourceOptions) -> Result<Box<dyn Source>, SourceError> {

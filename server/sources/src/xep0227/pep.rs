@@ -6,7 +6,7 @@ use xmpp_core::{Element, ns};
 
 use super::document::{Document, Tag};
 use super::index::{SectionKind, User};
-use super::{child, required, unknown_element};
+use super::{ARCHIVE_NAMESPACE, child, required, unknown_element};
 use crate::record::{FormFields, Node, NodeItem, Record};
 use crate::{Loss, RecordSink, RowError, SourceError, value};
 
@@ -21,14 +21,19 @@ const PRIVATE_NODES: [&str; 6] = [
     "urn:xmpp:openpgp:0:secret-key",
 ];
 
+#[derive(Debug, thiserror::Error)]
+enum SettingError {
+    #[error("pubsub#domains is not supported; the node gets \"whitelist\"")]
+    Domains,
+}
+
 pub fn read(user: &User, sink: &mut dyn RecordSink) -> Result<(), SourceError> {
     let mut nodes = settings(user, sink)?;
     for section in user.sections(SectionKind::NodeItems) {
         let (mut document, pubsub) = Document::open(&section.bookmark)?;
         while let Some(items) = document.next_child(&pubsub)? {
             let ("items", Some(name)) = (items.head.name(), items.head.attribute("node")) else {
-                document.skip()?;
-                sink.loss(unknown_element(&items))?;
+                skip(&mut document, &items, sink)?;
                 continue;
             };
             let node = nodes.remove(name).unwrap_or_else(|| new_node(user, name));
@@ -39,6 +44,20 @@ pub fn read(user: &User, sink: &mut dyn RecordSink) -> Result<(), SourceError> {
         sink.record(Record::Node(node), user.location.clone())?;
     }
     Ok(())
+}
+
+/// Reports an element beside the items. Tigase writes an archive for each node, even an empty one.
+fn skip(document: &mut Document, tag: &Tag, sink: &mut dyn RecordSink) -> Result<(), SourceError> {
+    match (tag.head.is("archive", ARCHIVE_NAMESPACE), document.skip()?) {
+        (false, _) => sink.loss(unknown_element(tag)),
+        (true, 0) => Ok(()),
+        (true, events) => {
+            let reason = "nodes keep their items, but have no archive";
+            sink.loss(
+                Loss::new("archived PubSub events", reason, tag.bookmark.location()).times(events),
+            )
+        }
+    }
 }
 
 fn read_node(
@@ -108,7 +127,7 @@ fn default_access(name: &str) -> FormFields {
 fn apply(setting: &Element, node: &mut Node) -> Result<Vec<RowError>, RowError> {
     if setting.name() == "configure" {
         node.config.extend(form_fields(child(setting, "x")?));
-        return Ok(Vec::new());
+        return Ok(Vec::from_iter(close_if_restricted(&mut node.config)));
     }
     let entries = setting.elements();
     Ok(entries
@@ -116,11 +135,22 @@ fn apply(setting: &Element, node: &mut Node) -> Result<Vec<RowError>, RowError> 
         .collect())
 }
 
+/// Makes a node private if Tigase opened it only to certain domains.
+fn close_if_restricted(config: &mut FormFields) -> Option<RowError> {
+    let domains = config.get("pubsub#domains")?;
+    if domains.iter().all(String::is_empty) || *config.get(ACCESS_MODEL)? != ["open"] {
+        return None;
+    }
+    config.insert(ACCESS_MODEL.to_owned(), vec!["whitelist".to_owned()]);
+    Some(RowError::format(SettingError::Domains))
+}
+
 fn add_entry(entry: &Element, node: &mut Node) -> Result<(), RowError> {
     let jid = value::jid(required(entry, "jid")?)?;
     if entry.name() == "affiliation" {
-        let affiliation = required(entry, "affiliation")?;
-        node.affiliations.push((jid.bare(), affiliation.to_owned()));
+        // Tigase writes `publish_only`.
+        let affiliation = required(entry, "affiliation")?.replace('_', "-");
+        node.affiliations.push((jid.bare(), affiliation));
     } else {
         // Prosody names the attribute `subscribed`.
         let state = required(entry, "subscribed").or_else(|_| required(entry, "subscription"))?;

@@ -6,16 +6,16 @@ use xmpp_core::{BareJid, Element, ns};
 use super::archive::{addressed, delay_of};
 use super::document::{Document, Tag};
 use super::index::{SectionKind, User};
-use super::{PROSODY_NAMESPACE, child, required, unknown_element};
+use super::{attributes, child, required, unknown_element};
+use crate::ejabberd::account::private_xml;
 use crate::record::{AccountData, Contact, Record};
 use crate::{Loss, RecordSink, RowError, SourceError, value};
 
 type Converted = Result<AccountData, RowError>;
 
 pub fn read(user: &User, sink: &mut dyn RecordSink) -> Result<(), SourceError> {
-    if user.head.attribute_ns("disabled", PROSODY_NAMESPACE) == Some("true") {
-        let ban = Record::Data(user.jid.clone(), AccountData::Ban(String::new()));
-        sink.record(ban, user.location.clone())?;
+    if let Some(ban) = attributes::ban(&user.head) {
+        sink.record(Record::Data(user.jid.clone(), ban), user.location.clone())?;
     }
     for section in user.sections(SectionKind::Other) {
         let (document, tag) = Document::open(&section.bookmark)?;
@@ -42,7 +42,7 @@ impl SectionReader<'_> {
         match (tag.head.name(), tag.head.ns()) {
             ("query", ns::ROSTER) => self.each_child(tag, "contacts", contact),
             ("query", ns::PRIVATE) => {
-                self.each_child(tag, "private XML", |xml| Ok(AccountData::PrivateXml(xml)))
+                self.each_child(tag, "private XML", |xml| Ok(private_xml(xml)))
             }
             ("query", ns::PRIVACY) => self.privacy_lists(tag),
             ("blocklist", ns::BLOCKING) => self.each_child(tag, "blocked JIDs", |item| {
