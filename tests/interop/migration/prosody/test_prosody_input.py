@@ -1,12 +1,15 @@
 """Damaged data, unusual combinations of sources, and the formats that Debian's Prosody does not write."""
 import sqlite3
 from base64 import b64decode
+from collections.abc import Callable
 from contextlib import closing
+from pathlib import Path
 
 import pytest
 from meerkat_tests.server import DOMAIN
-from meerkat_tests.xmpp import MUC, StanzaError, form_values
+from meerkat_tests.xmpp import MUC, Session, StanzaError, form_values
 from moving.mongooseim.content import ITERATIONS, PASSWORD, scram
+from moving.target import Target
 
 pytestmark = pytest.mark.long
 
@@ -247,3 +250,21 @@ def test_a_vcard_follows_changes_of_the_imported_profile(data, new_target, log_i
     assert romeo.get(empty).findtext("{*}FN") == "Romeo"
     romeo.set(empty)
     assert romeo.get(empty).find("{*}FN") is None
+
+
+@pytest.mark.parametrize(("access", "readers"), [("open", ["romeo", "juliet", "tybalt"]), ("presence", ["juliet"])])
+def test_a_vcard_has_the_nickname_for_its_readers(data: Callable[..., Path], new_target: Callable[..., Target],
+                                                  log_in: Callable[..., Session], access: str, readers: list[str]) -> None:
+    nick, target = "http://jabber.org/protocol/nick", new_target()
+    target.import_from("prosody", "--finish", data({
+        f"{HOST}/accounts/juliet.dat": ACCOUNT,
+        f"{HOST}/accounts/tybalt.dat": ACCOUNT,
+        f"{HOST}/roster/romeo.dat": f'return {{ ["{JULIET}"] = {{ subscription = "from"; groups = {{}} }} }};',
+        f"{HOST}/pep/romeo.dat": f'return {{ ["{nick}"] = {{ config = {{ access_model = "{access}" }} }} }};',
+        f"{HOST}/pep_http%3a%2f%2fjabber%2eorg%2fprotocol%2fnick/romeo.list":
+            f'item({{ "Pilgrim"; name = "nick"; key = "current"; when = 1700000000; attr = {{ xmlns = "{nick}" }} }});',
+    }))
+    target.start()
+    for name in ("romeo", "juliet", "tybalt"):
+        reply = log_in(target, f"{name}@{DOMAIN}", "confidential").ask("get", "<vCard xmlns='vcard-temp'/>", ROMEO)
+        assert reply.xml.findtext("{*}vCard/{*}NICKNAME") == ("Pilgrim" if name in readers else None), name

@@ -53,7 +53,7 @@ impl Request {
             }
             Some(stored)
         } else {
-            self.public_profile().await?
+            self.derived_vcard().await?
         };
         let Some(info) = self
             .readable(ns::AVATAR_METADATA, None)

@@ -1,5 +1,5 @@
 //! Exposes a public vCard4 as a vcard-temp card (XEP-0292, "Mapping from vcard-temp to vCard4").
-//! The card's photo comes from the avatar nodes.
+//! Without one, the card has the User Nickname (XEP-0172). Its photo comes from the avatar nodes.
 
 use xmpp_core::{Element, StanzaError, ns};
 
@@ -7,6 +7,7 @@ use crate::pubsub::Request;
 use crate::pubsub::config::Field;
 use crate::pubsub::node::payload_of;
 
+const NICK: &str = "http://jabber.org/protocol/nick";
 const NAME_PARTS: [(&str, &str); 5] = [
     ("surname", "FAMILY"),
     ("given", "GIVEN"),
@@ -25,11 +26,18 @@ const ADDRESS_PARTS: [(&str, &str); 7] = [
 ];
 
 impl Request {
+    /// Returns the card of an account that has stored none.
+    pub(super) async fn derived_vcard(&mut self) -> Result<Option<Element>, StanzaError> {
+        match self.public_profile().await? {
+            None => self.nickname_card().await,
+            profile => Ok(profile),
+        }
+    }
+
     /// Returns the account's vCard4 as a vcard-temp card, if its node is open. Not even the owner
     /// gets a restricted one: a client would publish it by writing it back with a new photo.
-    pub(super) async fn public_profile(&mut self) -> Result<Option<Element>, StanzaError> {
-        let node = self.find(ns::VCARD4_NODE).await?;
-        if node.is_none_or(|node| node.config.text(Field::AccessModel) != "open") {
+    async fn public_profile(&mut self) -> Result<Option<Element>, StanzaError> {
+        if !self.is_open(ns::VCARD4_NODE).await? {
             return Ok(None);
         }
         let item = self.readable(ns::VCARD4_NODE, None).await?;
@@ -38,6 +46,23 @@ impl Request {
             profile
                 .map(|profile| element("vCard").children(profile.elements().filter_map(convert))),
         )
+    }
+
+    /// Returns a card with the nickname, if the sender may read it. As with the profile, the owner
+    /// gets only a public one.
+    async fn nickname_card(&mut self) -> Result<Option<Element>, StanzaError> {
+        if self.from.bare() == self.service && !self.is_open(NICK).await? {
+            return Ok(None);
+        }
+        let item = self.readable(NICK, None).await?;
+        let nick = item.as_ref().and_then(payload_of);
+        let nick = nick.filter(|nick| nick.is("nick", NICK) && !nick.nodes().is_empty());
+        Ok(nick.map(|nick| element("vCard").child(element("NICKNAME").text(&nick.content()))))
+    }
+
+    async fn is_open(&self, name: &str) -> Result<bool, StanzaError> {
+        let node = self.find(name).await?;
+        Ok(node.is_some_and(|node| node.config.text(Field::AccessModel) == "open"))
     }
 }
 
