@@ -14,8 +14,13 @@ def accounts_csv(count: int) -> bytes:
 
 def scram(variant: int) -> str:
     """Returns credentials (RFC 5803) with one iteration. In a SCRAM login, only the client's work depends on that count."""
+    return "SCRAM-SHA-{}$1:{}${}:{}".format(variant, *scram_keys(variant))
+
+
+def scram_keys(variant: int) -> list[str]:
+    """Returns the salt, StoredKey and ServerKey for one iteration, in Base64."""
     name, salt = f"sha{variant}", os.urandom(16)
     salted = hashlib.pbkdf2_hmac(name, os.environ.get("MEERKAT_LOAD_PASSWORD", "load-secret").encode(), salt, 1)
     stored = hashlib.new(name, hmac.digest(salted, b"Client Key", name)).digest()
     server = hmac.digest(salted, b"Server Key", name)
-    return "SCRAM-SHA-{}$1:{}${}:{}".format(variant, *(base64.b64encode(part).decode() for part in (salt, stored, server)))
+    return [base64.b64encode(part).decode() for part in (salt, stored, server)]

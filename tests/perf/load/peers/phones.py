@@ -19,7 +19,7 @@ Phase = dict[str, Any]
 ACCOUNTS = 60
 ROWS = {"phones-start": "app start", "phones-chat": "chat", "phones-group": "group"}
 # The default rate of app starts would saturate a peer's core, and its latency would be mostly queueing.
-START_RATES = {"prosody": 2, "ejabberd": 4}
+START_RATES = {"prosody": 2, "ejabberd": 4, "mongooseim": 4}
 FIGURES: dict[str, Callable[[Phase], float | None]] = {
     "CPU, ms": lambda phase: thousands(phase["server"]["cpu_us_per_operation"]),
     "median latency, ms": lambda phase: thousands((phase["latency_us"] or {}).get("p50")),

@@ -13,12 +13,15 @@ from credentials import accounts_csv
 HERE = Path(__file__).resolve().parent
 POSTGRES = Path("/usr/lib/postgresql/15/bin")
 CHECKOUT = HERE.parents[3]
-CONFIGURATIONS = {"prosody": "prosody.cfg.lua", "ejabberd": "ejabberd.yml", "meerkat": "meerkat.toml"}
+CONFIGURATIONS = {"prosody": "prosody.cfg.lua", "ejabberd": "ejabberd.yml", "meerkat": "meerkat.toml",
+                  "mongooseim": "mongooseim.toml"}
 START_SECONDS = 60
 STOP_SECONDS = 30
 # Only for the rows that need it: it costs the peers something at each presence.
 PEP = {"prosody": '"pep"; "bookmarks";', "ejabberd": "mod_pubsub: {plugins: [flat, pep]}",
-       "meerkat": '[modules.pubsub]\npublishes_per_second = "none"'}
+       "meerkat": '[modules.pubsub]\npublishes_per_second = "none"', "mongooseim": "mod_caps = {}\nmod_pubsub = {}"}
+# Erlang's busy waiting would count as work that the server does not do.
+NO_BUSY_WAITING = ["+sbwt", "none", "+sbwtdcpu", "none", "+sbwtdio", "none"]
 
 
 # What is filled in for @ARCHIVE@.
@@ -34,6 +37,9 @@ ARCHIVES = {
         "postgres": "  mod_mam: {default: always, db_type: sql}\n"
                     "sql_type: pgsql\nsql_server: 127.0.0.1\nsql_port: @DATABASE_PORT@\nsql_database: bench\n"
                     "sql_username: postgres\nsql_password: '@PASSWORD@'\n",
+    },
+    "mongooseim": {
+        "postgres": "mod_mam = { pm = {}, muc = {} }",
     },
     "meerkat": {
         None: "[modules.mam]\nenabled = false\n",
@@ -169,8 +175,8 @@ class Server:
         environment = {"EJABBERD_CONFIG_PATH": str(configuration), "ERL_CRASH_DUMP_BYTES": "0",
                        "EJABBERD_LOG_PATH": str(self.folder / "ejabberd.log"),
                        "ERL_LIBS": str(Path(beams[0]).parents[2])}
-        # ejabberdctl's own flags, and no busy waiting: it would count as work that the server does not do.
-        flags = ["+K", "true", "+P", "250000", "+sbwt", "none", "+sbwtdcpu", "none", "+sbwtdio", "none"]
+        # ejabberdctl's own flags.
+        flags = ["+K", "true", "+P", "250000", *NO_BUSY_WAITING]
         return ["erl", "-noinput", *flags, "-mnesia", "dir", f'"{self.folder}/data"', "-s", "ejabberd"], environment
 
     def meerkat(self, configuration):
@@ -186,7 +192,7 @@ class Server:
             try:
                 for port in self.listening_ports:
                     socket.create_connection((self.address, port), 1).close()
-                if self.kind in ("prosody", "ejabberd"):
+                if self.kind in ("prosody", "ejabberd", "mongooseim"):
                     # They may listen before all their modules have started.
                     time.sleep(1)
                 if self.kind != "meerkat" or (self.folder / "data/ctl.sock").exists():

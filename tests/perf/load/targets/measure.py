@@ -24,6 +24,8 @@ def add_arguments(parser):
     group.add_argument("--before", type=Path, metavar="PATH", help="with --targets: also measure this earlier meerkat binary")
     group.add_argument("--without", type=lambda names: names.split(","), default=[], metavar="COLUMNS",
                        help="with --targets: skip these columns of --servers, comma-separated")
+    group.add_argument("--also", type=lambda names: names.split(","), default=[], metavar="COLUMNS",
+                       help="with --targets: also measure these columns in every workload; no target depends on them")
     group.add_argument("--arrivals", choices=SPACING, default="even",
                        help="with --targets: the spacing of messages at a fixed rate (%(default)s)")
     group.add_argument("--idle-sessions", type=int, default=2000, help="with --targets: sessions to hold (%(default)s)")
@@ -32,7 +34,7 @@ def add_arguments(parser):
 def run(options, folder, measure):
     """Returns the tables and all reports. `measure(workload, column, options, folder)` returns the report of one run."""
     chosen = choose(options)
-    steps = plan(chosen, bool(options.before))
+    steps = plan(chosen, bool(options.before), options.also)
     options_before = with_earlier_binary(options, folder) if options.before else None
     earlier_columns = {earlier(target.meerkat): target.meerkat for targets in chosen.values() for target in targets}
     reports = {}
@@ -70,15 +72,15 @@ def choose(options):
     return {title: targets for title, targets in every.items() if any(target.workload.name in names for target in targets)}
 
 
-def plan(chosen, with_before):
+def plan(chosen, with_before, also=()):
     """Returns the columns to measure for each workload. Targets share their measurements."""
     steps = {}
     for target in (target for targets in chosen.values() for target in targets):
         as_sum = target.floor == DURABLE_FLOOR and target.workload.name not in phones.ROWS
         floors = [FLOOR, DURABLE_FLOOR] if as_sum else [target.floor]
-        columns = [*floors, earlier(target.meerkat) if with_before else None, target.meerkat, *target.peers]
+        columns = [*floors, earlier(target.meerkat) if with_before else None, target.meerkat, *target.peers, *also]
         planned = steps.setdefault(target.workload, [])
-        planned += [column for column in columns if column and column not in planned]
+        planned += [column for column in dict.fromkeys(columns) if column and column not in planned]
     return steps
 
 
@@ -100,7 +102,7 @@ def method(options, reports):
     text = (f"Runs per figure: {options.runs}, of {options.duration:g} s each. The server is on core {options.server_core}, "
             f"and the load tool on core {options.tool_core}.\nMessages at a fixed rate are {SPACING[options.arrivals]}. "
             "The floor at 500/s is the relay plus one write and `fdatasync`.\n"
-            "The peers keep archives only for phones, whose operations are always at random intervals.\n")
+            "The targets' peers keep archives only for phones, whose operations are always at random intervals.\n")
     disturbed = [name for name, runs in reports.items()
                  if any(report.get("scenario") not in (None, "idle") and disturbance(report) > options.quiet_percent
                         for report in runs)]

@@ -18,6 +18,7 @@ class Quantity(Enum):
     """A figure of a report. The value is its name and its unit."""
 
     CPU = "CPU time", "µs"
+    DATABASE_CPU = "database CPU time", "µs"
     P50 = "p50", "ms"
     P99 = "p99", "ms"
     MEMORY = "memory", "KB"

@@ -65,6 +65,9 @@ def figure(workload, report, quantity):
     if quantity is Quantity.DISK:
         # A file system in memory reports no writes, which must not meet a target.
         return phones.disk_kilobytes(phase) or None
+    if quantity is Quantity.DATABASE_CPU:
+        time = phase["server"].get("database_us_per_operation")
+        return time and time / workload.operations
     if quantity is Quantity.STATEMENTS:
         return phase.get("statements_per_operation")
     if quantity in (Quantity.P50, Quantity.P99):
@@ -98,8 +101,10 @@ def details(plan, results):
         quantities = [Quantity.MEMORY] if workload.about_memory else [Quantity.CPU]
         quantities += [Quantity.P50, Quantity.P99] if "--rate" in workload.command else []
         for column in columns:
+            has_database = not workload.about_memory and results.figures(workload, column, Quantity.DATABASE_CPU)
+            shown = [*quantities, Quantity.DATABASE_CPU] if has_database else quantities
             cells = [f"{quantity.label} {spread(results.figures(workload, column, quantity), quantity)}"
-                     for quantity in quantities]
+                     for quantity in shown]
             lines.append([workload.name, column, "; ".join(cells)])
     return markdown(["workload", "server", "median (minimum to maximum)"], lines)
 

@@ -11,7 +11,7 @@ import phones  # noqa: E402
 from runs import faults  # noqa: E402
 
 from .measure import DEFAULTS, choose, plan  # noqa: E402
-from .table import Results, summary  # noqa: E402
+from .table import Results, details, summary  # noqa: E402
 
 
 def chosen(names):
@@ -71,6 +71,14 @@ class Table(unittest.TestCase):
         self.assertEqual(table("subscribe", reports),
                          [["", "365", "2,850 (ejabberd)", "0.128", "0.08 of the peer", "**missed**"]])
 
+    def test_details_have_the_cpu_time_of_a_database(self) -> None:
+        on_postgres = report(800)
+        on_postgres["phases"][0]["server"]["database_us_per_operation"] = 600
+        results = Results({"subscribe/meerkat-archive": [report(400)], "subscribe/mongooseim-archive": [on_postgres]})
+        lines = details(plan(chosen("subscribe"), with_before=False, also=["mongooseim-archive"]), results).splitlines()
+        self.assertEqual([line.split("|")[3].strip() for line in (lines[2], lines[-1])],
+                         ["CPU time 200 µs", "CPU time 400 µs; database CPU time 300 µs"])
+
     def test_memory_has_absolute_targets(self):
         reports = {"meerkat-archive": [report(memory=3001)], "idle-tls/meerkat-archive": [report(memory=9900)]}
         self.assertEqual(table("idle", reports), [["", "3.00 KB; 9.90 KB", "", "", "3 KB; 10 KB", "**missed**; met"]])
@@ -106,6 +114,10 @@ class Plan(unittest.TestCase):
             "room": ["meerkat-archive", "prosody", "ejabberd"],
             "idle": ["meerkat-archive"],
             "idle-tls": ["meerkat-archive"]})
+
+    def test_additional_servers_run_once_in_every_workload(self) -> None:
+        steps = plan(chosen("room,idle"), with_before=False, also=["prosody", "ejabberd", "mongooseim-archive"])
+        self.assertEqual(list(steps.values()), [["meerkat-archive", "prosody", "ejabberd", "mongooseim-archive"]] * 3)
 
     def test_the_chosen_operations_of_phones_share_one_command(self) -> None:
         steps = plan(chosen("phones-start,phones-group"), with_before=False)

@@ -2,6 +2,10 @@
 //!
 //! The sessions send no initial presence, which spares the server all broadcasts.
 
+use std::time::{Duration, Instant};
+
+use tokio::time::sleep;
+
 use super::app::{Answer, App};
 use super::population::{CONTACTS, ROOMS_PER_PHONE};
 use super::stanzas::{
@@ -10,6 +14,10 @@ use super::stanzas::{
 };
 use crate::error::Result;
 use crate::xmpp::scan;
+
+/// MongooseIM writes a message to its archive up to two seconds after it has acknowledged it.
+const ARCHIVE_TIMEOUT: Duration = Duration::from_secs(5);
+const ARCHIVE_POLL_INTERVAL: Duration = Duration::from_millis(250);
 
 /// Only the fields that a server offers are submitted. The name for archiving differs by server.
 const ROOM_CONFIGURATION: Fields = &[
@@ -56,7 +64,11 @@ impl App {
             Stage::Inspect => {
                 let roster = self.request("roster", stanzas::roster()).await?;
                 missing.contacts = roster.mutual_contacts() < population.contacts(phone).count();
-                missing.history = self.shared.history && self.archived(None).await? < ACCOUNT_PAGE;
+                missing.history = if missing.history {
+                    !self.wait_for_archive(None, ACCOUNT_PAGE).await?
+                } else {
+                    self.shared.history && self.archived(None).await? < ACCOUNT_PAGE
+                };
             }
             Stage::Subscribe if missing.contacts => self.send_to_contacts("subscribe").await?,
             Stage::Subscribe => {}
@@ -173,8 +185,22 @@ impl App {
             for _ in self.archived(to).await?..ROOM_PAGE {
                 self.send_history(&Conversation::Group(room.clone()));
             }
+            // The first app start reports a page that stays incomplete.
+            self.wait_for_archive(to, ROOM_PAGE).await?;
         }
         self.settle().await
+    }
+
+    /// Returns whether the archive has this many messages before the timeout.
+    async fn wait_for_archive(&mut self, room: Option<&str>, messages: usize) -> Result<bool> {
+        let deadline = Instant::now() + ARCHIVE_TIMEOUT;
+        while self.archived(room).await? < messages {
+            if Instant::now() > deadline {
+                return Ok(false);
+            }
+            sleep(ARCHIVE_POLL_INTERVAL).await;
+        }
+        Ok(true)
     }
 
     async fn archived(&mut self, room: Option<&str>) -> Result<usize> {
