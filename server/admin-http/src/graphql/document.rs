@@ -3,11 +3,12 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
+use apollo_compiler::ast::{self, Definition, Type};
 use apollo_compiler::diagnostic::{Diagnostic, ToCliReport};
 use apollo_compiler::executable::{Argument, Field, Selection};
 use apollo_compiler::parser::{Parser, SourceSpan};
 use apollo_compiler::validation::{DiagnosticData, Valid};
-use apollo_compiler::{ExecutableDocument, Schema};
+use apollo_compiler::{ExecutableDocument, Schema, name};
 use apollo_parser::cst::{self, CstNode};
 
 use super::error::RequestError;
@@ -50,7 +51,7 @@ fn parse(schema: &Valid<Schema>, text: &str) -> Result<Document, RequestError> {
     let mut parser = Parser::new()
         .token_limit(MAX_TOKENS)
         .recursion_limit(MAX_NESTING);
-    let syntax = match parser.parse_ast(text, "query") {
+    let mut syntax = match parser.parse_ast(text, "query") {
         Ok(syntax) => syntax,
         Err(_) if parser.tokens_reached() > MAX_TOKENS => {
             return Err(RequestError::TooComplex(MAX_TOKENS, "tokens"));
@@ -72,6 +73,7 @@ fn parse(schema: &Valid<Schema>, text: &str) -> Result<Document, RequestError> {
             locations: Vec::from_iter(sources.filter_map(|file| file.get_line_column(offset))),
         });
     }
+    standardize_variable_types(&mut syntax);
     let invalid = match syntax.to_executable_validate(schema) {
         Ok(document) => return Ok(Arc::new(document)),
         Err(invalid) => invalid,
@@ -101,6 +103,31 @@ fn find_missing_value(text: &str) -> Option<usize> {
             || cst::ObjectField::cast(node.clone()).is_some_and(|field| field.value().is_none())
     })?;
     Some(node.text_range().start().into())
+}
+
+/// Replaces MongooseIM's other names for the built-in scalars (`g_ty` in `graphql_parser.yrl`). Its
+/// introspection reports `Boolean` as `Bool`, so generated clients use that name.
+fn standardize_variable_types(document: &mut ast::Document) {
+    for definition in &mut document.definitions {
+        if let Definition::OperationDefinition(operation) = definition {
+            for variable in &mut operation.make_mut().variables {
+                standardize_type(variable.make_mut().ty.make_mut());
+            }
+        }
+    }
+}
+
+fn standardize_type(ty: &mut Type) {
+    match ty {
+        Type::List(item) | Type::NonNullList(item) => standardize_type(item),
+        Type::Named(scalar) | Type::NonNullNamed(scalar) => match scalar.as_str() {
+            "Bool" | "bool" | "boolean" => *scalar = name!("Boolean"),
+            "string" => *scalar = name!("String"),
+            "int" => *scalar = name!("Int"),
+            // No argument is a `Float` or an `ID`.
+            _ => {}
+        },
+    }
 }
 
 /// Returns the list arguments whose value is a variable of the item type. The specification forbids
@@ -144,13 +171,16 @@ fn code(error: &DiagnosticData) -> Option<&'static str> {
         // Members of a union may have different types under one key, because each is planned alone.
         "ConflictingFieldType" => return None,
         "UndefinedField" => "unknown_field",
-        "UndefinedArgument" => "unknown_argument",
+        "UndefinedArgument" => "excess_args",
         "UndefinedDirective" => "unknown_directive",
         "UndefinedFragment" => "unknown_fragment",
         "UndefinedVariable" => "unbound_variable",
-        "UndefinedEnumValue" => "enum_not_found",
+        "UndefinedEnumValue" => "unknown_enum",
         "UndefinedInputValue" => "excess_fields_in_object",
-        "UndefinedDefinition" => "type_not_found",
+        "UndefinedDefinition"
+        | "UndefinedTypeInNamedFragmentTypeCondition"
+        | "UndefinedTypeInInlineFragmentTypeCondition" => "not_found",
+        "InvalidFragmentSpread" => "fragment_spread",
         "RequiredArgument" | "RequiredField" => "missing_non_null_param",
         "UnsupportedValueType" | "DisallowedVariableUsage" => "type_mismatch",
         "IntCoercionError" | "FloatCoercionError" => "input_coercion",
@@ -158,9 +188,10 @@ fn code(error: &DiagnosticData) -> Option<&'static str> {
         "SubselectionOnScalarType" => "selection_on_scalar",
         "SubselectionOnEnumType" => "selection_on_enum",
         "RecursiveFragmentDefinition" => "cycles_in_fragments",
-        "OperationNameCollision" | "FragmentNameCollision" | "AmbiguousAnonymousOperation" => {
-            "not_unique"
-        }
+        "UniqueArgument"
+        | "OperationNameCollision"
+        | "FragmentNameCollision"
+        | "AmbiguousAnonymousOperation" => "not_unique",
         "RecursionError" | "RecursionLimitError" | "DeeplyNestedType" => "limit",
         _ => "validation_error",
     })

@@ -150,7 +150,7 @@ impl<'a> Inputs<'a> {
                     return Ok(value);
                 }
                 let why = format!("it must be one of {}", Vec::from_iter(known()).join(", "));
-                Err(invalid("enum_not_found", &why))
+                Err(invalid("unknown_enum", &why))
             }
             (Some(ExtendedType::Scalar(_)), value) => scalar::coerce_input(name, value)
                 .map_err(|why| invalid("input_coercion", &why.to_string())),

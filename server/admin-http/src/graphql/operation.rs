@@ -6,6 +6,9 @@ use serde_json::{Value, json};
 use super::api::Category;
 use super::error::field_error;
 
+/// The arguments that select a page of a list.
+const PAGING_ARGUMENTS: [&str; 3] = ["limit", "pageSize", "index"];
+
 /// Builds a JSON value from the arguments of an operation.
 type FromArguments = fn(&Value) -> Value;
 
@@ -166,7 +169,11 @@ impl Operation {
 
     /// Returns the arguments for the operation's command.
     pub(super) fn command_arguments(&self, arguments: &Value) -> Value {
-        let adjusted = self.without_resources(arguments);
+        let mut adjusted = self.without_resources(arguments);
+        // MongooseIM's integers are unbounded, so a backend may pass its largest one for "all".
+        for name in PAGING_ARGUMENTS {
+            clamp(&mut adjusted, name, u32::MAX);
+        }
         match self.arguments {
             Some(build) => build(&adjusted),
             None => adjusted,
@@ -223,6 +230,13 @@ impl Operation {
         };
         let extensions = self.extensions.map(|build| build(arguments));
         field_error(&code, &refusal.message, extensions.unwrap_or_default())
+    }
+}
+
+/// Lowers an integer argument to `max`, if it is larger.
+pub fn clamp(arguments: &mut Value, name: &str, max: u32) {
+    if arguments[name].as_u64() > Some(max.into()) {
+        arguments[name] = max.into();
     }
 }
 

@@ -118,9 +118,9 @@ pub fn write_output(scalar: &str, value: &Value, out: &mut Vec<u8>) -> Option<()
         ("Boolean", _) => value.is_boolean().then_some(value)?,
         // Many mutations return only the message of a command's result.
         ("String", Value::Object(result)) => result.get("message")?,
-        // Backends parse MongooseIM's format, which has microseconds.
-        ("DateTime", _) => {
-            let mut time = Timestamp::parse(value.as_str()?)?;
+        // Backends parse MongooseIM's format, in which a fraction has six digits.
+        ("DateTime", Value::String(text)) if text.contains('.') => {
+            let mut time = Timestamp::parse(text)?;
             time.micros.get_or_insert(0);
             converted = Value::from(time.to_string());
             &converted

@@ -13,7 +13,7 @@ use crate::rule::Target::Scope;
 use crate::{Admin, Code, Dispatcher, Refusal};
 
 /// One week, the longest validity of a presigned S3 URL.
-const MAX_TIMEOUT_SECONDS: i64 = 7 * 86_400;
+pub const MAX_TIMEOUT_SECONDS: u32 = 7 * 86_400;
 
 /// The commands of `meerkatctl httpUpload`.
 #[derive(Serialize, Deserialize, clap::Subcommand)]
@@ -45,7 +45,7 @@ pub struct GetUrl {
     pub content_type: Option<String>,
     /// The time within which the upload must start; modules.upload.slot_seconds if omitted
     #[arg(long, value_name = "SECONDS")]
-    #[arg(value_parser = clap::value_parser!(u32).range(1..=MAX_TIMEOUT_SECONDS))]
+    #[arg(value_parser = clap::value_parser!(u32).range(1..=i64::from(MAX_TIMEOUT_SECONDS)))]
     pub timeout: Option<u32>,
 }
 

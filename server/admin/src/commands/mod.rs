@@ -27,7 +27,7 @@ pub mod group;
 mod group_sync;
 pub mod history;
 mod host_types;
-mod http_upload;
+pub mod http_upload;
 mod inbox;
 mod inbox_conversations;
 pub mod invite;

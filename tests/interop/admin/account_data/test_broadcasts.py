@@ -61,7 +61,9 @@ def test_online_and_offline_accounts_of_the_domain_get_the_message(server, log_i
     assert archived(server, [sender, online, offline, stranger]) == [1, 1, 1, 0]
 
     broadcast = GraphQL(server).query("broadcast.getBroadcast", FIELDS, domain=DOMAIN, id=number).value
-    assert broadcast.pop("createTimestamp") <= broadcast.pop("startTimestamp") <= broadcast.pop("stopTimestamp")
+    assert broadcast in GraphQL(server).query("broadcast.getBroadcasts", FIELDS, domain=DOMAIN).value
+    times = [datetime.strptime(broadcast.pop(f"{step}Timestamp"), "%Y-%m-%dT%H:%M:%S%z") for step in ("create", "start", "stop")]
+    assert times == sorted(times)
     assert broadcast == {**specification(sender), "id": number, "executionState": "FINISHED", "abortionReason": None,
                          "recipientCount": 3, "recipientsProcessed": 3, "ownerNode": server.call("server/status")["node"]}
 

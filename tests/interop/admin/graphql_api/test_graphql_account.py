@@ -41,7 +41,8 @@ def test_an_account_is_registered_checked_and_removed(api):
     again = api.mutate("account.registerUser", "jid", domain=DOMAIN, username=name, password="x")
     assert again.extensions == {"code": "exists", "jid": jid}
     assert api.query("account.checkUser", "exist", user=f"{jid}/desk").value == {"exist": True}
-    assert api.mutate("account.removeUser", "jid", user=f"{jid}/desk").value == {"jid": jid}
+    assert api.mutate("account.changeUserPassword", "jid", user=f"{jid}/desk", newPassword="x").value == {"jid": f"{jid}/desk"}
+    assert api.mutate("account.removeUser", "jid", user=f"{jid}/desk").value == {"jid": f"{jid}/desk"}
     for user in (jid, FOREIGNER):
         assert api.query("account.checkUser", "exist", user=user).value == {"exist": False}
 
@@ -92,7 +93,7 @@ def test_a_ban_lasts_until_the_password_is_changed(server, api, log_in):
     juliet = server.account()
     log_in(juliet)
     assert has_session(server, juliet) and is_password(api, juliet, juliet.password)
-    assert api.mutate("account.banUser", "jid", user=f"{juliet.jid}/desk", reason="spam").value == {"jid": juliet.jid}
+    assert api.mutate("account.banUser", "jid", user=f"{juliet.jid}/desk", reason="spam").value == {"jid": f"{juliet.jid}/desk"}
     assert not is_password(api, juliet, juliet.password)
     eventually(lambda: not has_session(server, juliet), "the session to end")
     assert api.mutate("account.changeUserPassword", "jid", user=juliet.jid, newPassword="").code == "empty_password"

@@ -12,9 +12,10 @@ from urllib.parse import urlencode
 import graphql
 import pytest
 from meerkat_tests import http
-from meerkat_tests.server import BACKEND, DOMAIN, unique
+from meerkat_tests.server import BACKEND, DOMAIN, Server, unique
 from support import graphql_shapes
 from support.graphql import PATH, GraphQL
+from support.rooms import MUC_SERVICE, light_room, muc_room
 
 CHECK_AUTH = "{ checkAuth { domain authType authStatus } }"
 CHECK_USER = "query Check($user: JID!) { account { checkUser(user: $user) { exist } } }"
@@ -177,6 +178,32 @@ def test_a_variable_of_the_item_type_is_a_list_with_one_item(api):
     assert rejection(api.post(query % "Int!", {"key": 1})) == (400, "type_mismatch")
 
 
+@pytest.mark.parametrize("boolean", ["Bool", "bool", "boolean"])
+def test_variables_may_have_mongooseims_names_for_scalars(server: Server, api: GraphQL, boolean: str) -> None:
+    """`g_ty` in src/graphql_parser.yrl"""
+    query = f"""mutation($room: BareJID!, $public: {boolean}!, $roles: [string!], $unused: int) {{ muc {{
+        changeRoomConfiguration(room: $room, config: {{public: $public, mayGetMemberList: $roles}}) {{ public }}
+    }} }}"""
+    variables = {"room": muc_room(server, server.account()), "public": False, "roles": ["moderator"]}
+    assert api.post(query, variables).json == {"data": {"muc": {"changeRoomConfiguration": {"public": False}}}}
+    assert rejection(api.post(query, variables | {"public": "no"})) == (400, "input_coercion")
+
+
+def test_paging_arguments_may_exceed_32_bits(server: Server, api: GraphQL) -> None:
+    juliet, huge = server.account(), 2**53 - 1
+    room = muc_room(server, juliet)
+    assert juliet.jid in api.query("account.listUsers", domain=DOMAIN, limit=huge).value
+    rooms = {"mucDomain": MUC_SERVICE, "from": juliet.jid, "limit": huge}
+    assert {"jid": room} in api.query("muc.listRooms", "rooms { jid }", **rooms).value["rooms"]
+    assert api.query("muc.listRooms", "rooms { jid }", index=huge, **rooms).value["rooms"] == []
+    assert api.query("stanza.getLastMessages", "limit", caller=juliet.jid, limit=huge).value == {"limit": 250}
+    for category, jid in (("muc", room), ("muc_light", light_room(server, juliet))):
+        assert api.query(f"{category}.getRoomMessages", "limit", room=jid, pageSize=huge).value == {"limit": 50}
+    lists = {"account.listUsers": "", "blocklist.listBlockedUsers": "jid", "broadcast.getBroadcasts": "id"}
+    for operation, fields in lists.items():
+        assert api.query(operation, fields, domain=DOMAIN, limit=huge, index=huge).value == []
+
+
 def test_global_info_is_empty(api):
     """The example in doc/graphql-api/Admin-GraphQL.md"""
     response = api.post("{ server { hostTypes { name } globalInfo { services { name } internalDatabases } } }").json
@@ -195,13 +222,18 @@ def test_global_info_is_empty(api):
     ({"query": "{ checkAuth { "}, "parser_error"),
     ({"query": "{ account { nothing } }"}, "unknown_field"),
     ({"query": "{ account }"}, "fieldless_object"),
-    ({"query": "{ server { getLoglevel(a: 1) } }"}, "unknown_argument"),
+    ({"query": "{ server { getLoglevel(a: 1) } }"}, "excess_args"),
+    ({"query": '{ account { countUsers(domain: "a", domain: "a") } }'}, "not_unique"),
+    ({"query": "query($d: Nothing) { account { countUsers(domain: $d) } }"}, "not_found"),
+    ({"query": "{ checkAuth { ... on Nothing { domain } } }"}, "not_found"),
+    ({"query": "{ checkAuth { ... on Domain { domain } } }"}, "fragment_spread"),
+    ({"query": "mutation { server { setLoglevel(level: loud) } }"}, "unknown_enum"),
     ({"query": "{ account { countUsers } }"}, "missing_non_null_param"),
     ({"query": "{ account { countUsers(domain: $d) } }"}, "unbound_variable"),
     ({"query": "query($d: String!) { account { countUsers(domain: $d) } }"}, "type_mismatch"),
     ({"query": "{ ...A } fragment A on AdminQuery { ...A }"}, "cycles_in_fragments"),
     ({"query": "query A { __typename } query A { __typename }"}, "not_unique"),
-    ({"query": "mutation($l: LogLevel!) { server { setLoglevel(level: $l) } }", "variables": {"l": "loud"}}, "enum_not_found"),
+    ({"query": "mutation($l: LogLevel!) { server { setLoglevel(level: $l) } }", "variables": {"l": "loud"}}, "unknown_enum"),
     ({"query": 'subscription { stanza { subscribeForMessages(caller: "a@b") { stanza } } }'}, "unsupported_operation"),
 ])
 def test_a_bad_request_has_mongooseims_code(api, body, code):

@@ -30,6 +30,8 @@ def test_check_auth(server):
     """src/graphql/user/mongoose_graphql_user_auth_info.erl"""
     juliet, anonymous = server.account(), GraphQL(server, {}, "graphql-user")
     assert as_user(juliet).post(CHECK_AUTH).json["data"]["checkAuth"] == {"username": juliet.jid, "authStatus": "AUTHORIZED"}
+    with_resource = GraphQL(server, http.basic(f"{juliet.jid}/desk", juliet.password), "graphql-user")
+    assert with_resource.post(CHECK_AUTH).json["data"]["checkAuth"]["username"] == f"{juliet.jid}/desk"
     assert anonymous.post(CHECK_AUTH).json["data"]["checkAuth"] == {"username": None, "authStatus": "UNAUTHORIZED"}
     assert contacts(anonymous).rejection == (401, "no_permissions")
 

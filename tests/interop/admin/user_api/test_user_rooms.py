@@ -135,6 +135,8 @@ def test_muc_light(server):
     assert member.mutate("muc_light.kickUser", room=room, user=alice.jid).code == "not_allowed"
     assert member.mutate("muc_light.deleteRoom", room=room).code == "not_allowed"
     assert member.mutate("muc_light.kickUser", room=room).value
+    assert member.mutate("muc_light.kickUser", room=room).code == "not_room_member"
+    assert owner.mutate("muc_light.kickUser", room=room, user=bob.jid).value.startswith("No effect")
 
     item = {"entityType": Enum("USER"), "entity": alice.jid, "action": Enum("DENY")}
     assert member.mutate("muc_light.setBlockingList", items=[item]).value

@@ -44,6 +44,7 @@ pub const CATEGORY: Category = Category {
             .extensions(new_jid),
         Operation::command("account/removeUser")
             .bare(&["user"])
+            .result(with_given_jid)
             .errors(&[on(NotFound, "not_allowed"), on(NotServed, "not_allowed")])
             .extensions(jid),
         // MongooseIM's ban is a random password, which `changeUserPassword` undoes. Meerkat's own
@@ -54,13 +55,14 @@ pub const CATEGORY: Category = Category {
             .bare(&["user"])
             .arguments(|a| json!({ "user": a["user"], "newPassword": random_password() }))
             .around("session/kickUser", super::session::with_conflict)
-            .result(|changed, _| {
+            .result(|_, a| {
                 let message = "The account was banned until its password is changed";
-                json!({ "jid": changed["jid"], "message": message })
+                json!({ "jid": a["user"], "message": message })
             })
             .extensions(jid),
         Operation::command("account/changeUserPassword")
             .bare(&["user"])
+            .result(with_given_jid)
             .errors(&[
                 on(NotFound, "not_allowed"),
                 on(NotServed, "not_allowed"),
@@ -73,6 +75,12 @@ pub const CATEGORY: Category = Category {
         ),
     ],
 };
+
+/// MongooseIM returns the JID as it was given, with its resource.
+fn with_given_jid(mut result: Value, arguments: &Value) -> Value {
+    result["jid"] = arguments["user"].clone();
+    result
+}
 
 fn domain(arguments: &Value) -> Value {
     json!({ "domain": arguments["domain"] })

@@ -17,8 +17,19 @@ pub const CATEGORY: Category = Category {
         on(Unavailable, "temporarily_unavailable"),
     ],
     operations: &[
-        Operation::command("broadcast/getBroadcasts").extensions(domain),
-        Operation::command("broadcast/getBroadcast").extensions(Value::clone),
+        Operation::command("broadcast/getBroadcasts")
+            .result(|mut page, _| {
+                let items = page.as_array_mut().into_iter().flatten();
+                items.for_each(truncate_times);
+                page
+            })
+            .extensions(domain),
+        Operation::command("broadcast/getBroadcast")
+            .result(|mut broadcast, _| {
+                truncate_times(&mut broadcast);
+                broadcast
+            })
+            .extensions(Value::clone),
         Operation::command("broadcast/startBroadcast")
             .errors(&[
                 on(NotFound, "sender_not_found"),
@@ -34,3 +45,14 @@ pub const CATEGORY: Category = Category {
         Operation::command("broadcast/deleteInactiveBroadcastsByDomain").extensions(domain),
     ],
 };
+
+/// Unlike its other times, MongooseIM writes those of a broadcast without a fraction.
+fn truncate_times(broadcast: &mut Value) {
+    for name in ["createTimestamp", "startTimestamp", "stopTimestamp"] {
+        if let Some(Value::String(time)) = broadcast.get_mut(name)
+            && let Some(fraction) = time.find('.')
+        {
+            time.replace_range(fraction.., "Z");
+        }
+    }
+}

@@ -2,7 +2,7 @@
 //! `mod_extdisco_api.erl`.
 
 use meerkat_admin::Code::NotServed;
-use serde_json::Value;
+use serde_json::json;
 
 use super::schema_file;
 use crate::graphql::api::Category;
@@ -13,5 +13,6 @@ pub const CATEGORY: Category = Category {
     schema: schema_file!("external_services"),
     module: Some("mod_extdisco"),
     errors: &[on(NotServed, "domain_not_found")],
-    operations: &[Operation::command("externalServices/getServices").extensions(Value::clone)],
+    operations: &[Operation::command("externalServices/getServices")
+        .extensions(|a| json!({ "domain": a["domain"], "type": a["type"] }))],
 };

@@ -32,7 +32,7 @@ pub const HTTP_UPLOAD: Category = Category {
     operations: &[http_upload::CATEGORY
         .row("httpUpload/getUrl")
         .user_as("user")
-        .arguments(|given| with_domain(&http_upload::without_invalid_type(given)))],
+        .arguments(|given| with_domain(&http_upload::slot_arguments(given)))],
     ..http_upload::CATEGORY
 };
 

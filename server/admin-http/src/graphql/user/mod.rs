@@ -68,10 +68,11 @@ fn authenticate<'a>(
             Credentials::Bearer(_) | Credentials::Invalid => return Err(AuthFailure::Wrong),
         };
         let jid = Jid::parse(&name).ok().filter(|jid| jid.local().is_some());
-        let account = jid.ok_or(AuthFailure::Wrong)?.bare();
+        let jid = jid.ok_or(AuthFailure::Wrong)?;
+        let account = jid.bare();
         let login = site.check_account(request, &account, &password).await?;
         Ok(Identity {
-            auth_info: json!({ "authStatus": "AUTHORIZED", "username": account.as_str() }),
+            auth_info: json!({ "authStatus": "AUTHORIZED", "username": jid.as_str() }),
             caller: Some(Caller::user(
                 account,
                 login,

@@ -140,6 +140,15 @@ impl Target<'_> {
         }
     }
 
+    /// Returns the result of a command that succeeds although it had nothing to do.
+    pub fn no_change(&self, reason: &Refusal) -> RoomChange {
+        RoomChange {
+            jid: self.jid.to_string(),
+            missing: Default::default(),
+            message: format!("No effect: {reason}"),
+        }
+    }
+
     pub(super) async fn occupants(&self) -> Result<Vec<RoomUserEntry>, Refusal> {
         let mut occupants = Vec::new();
         for role in Role::PRESENT {

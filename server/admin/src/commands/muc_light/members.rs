@@ -127,7 +127,14 @@ pub(super) async fn kick(admin: &Admin, arguments: Kick) -> Result<RoomChange, R
         if admin.user.is_none() && admin.node.router.is_served(user.domain()) {
             find_user(admin, user.as_str()).await?;
         }
-        return Err(not_a_member(Code::NotFound, &room, &user));
+        let refusal = not_a_member(Code::NotFound, &room, &user);
+        // In MongooseIM's user API, the owner can repeat a kick without an error.
+        if let Some(caller) = &admin.user
+            && affiliation(&room, caller).await? == Affiliation::Owner
+        {
+            return Ok(room.no_change(&refusal));
+        }
+        return Err(refusal);
     }
     let request = affiliation_request(&user, Affiliation::None);
     room.request(None, request).await?;
@@ -168,8 +175,12 @@ fn explain_to_member(refusal: Refusal, room: &Target<'_>, user: &BareJid) -> Ref
 }
 
 async fn is_member(room: &Target<'_>, user: &BareJid) -> Result<bool, Refusal> {
+    Ok(affiliation(room, user).await? >= Affiliation::Member)
+}
+
+async fn affiliation(room: &Target<'_>, user: &BareJid) -> Result<Affiliation, Refusal> {
     let stored = room.stored().await?;
-    Ok(stored.affiliation_of(room.store(), user).await? >= Affiliation::Member)
+    Ok(stored.affiliation_of(room.store(), user).await?)
 }
 
 fn not_a_member(code: Code, room: &Target<'_>, user: &BareJid) -> Refusal {
