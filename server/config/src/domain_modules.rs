@@ -2,7 +2,7 @@
 
 use xmpp_core::BareJid;
 
-use crate::{DomainReach, Limit, ServiceDomain};
+use crate::{Archiving, DomainReach, Limit, ServiceDomain, Uri};
 
 settings! {
     /// Module settings for one domain.
@@ -29,6 +29,8 @@ settings! {
 settings! {
     /// Archive settings for one domain.
     pub struct DomainMam {
+        /// Overrides `modules.mam.default`.
+        now default: Option<Archiving> = None, like "\"never\"";
         /// Overrides `modules.mam.retention_days`.
         now retention_days: Option<Limit> = None, like "365";
         /// Overrides `modules.mam.enforce`.
@@ -76,6 +78,8 @@ settings! {
     pub struct DomainUpload {
         /// Overrides `modules.upload.domain`.
         restart domain: Option<ServiceDomain> = None, like "\"share.example.com\"";
+        /// Overrides `modules.upload.base_url`.
+        now base_url: Option<Uri> = None, like "\"https://share.example.com\"";
     }
 }
 

@@ -237,7 +237,8 @@ settings! {
         /// The storage for new uploads: "disk" (`storage.disk`) or "s3" (`storage.s3`). Existing
         /// files are served from the storage that they were uploaded to.
         restart store: UploadStore = UploadStore::Disk;
-        /// The public base URL for uploads. Overrides `general.http_url`.
+        /// The public base URL for uploads, in which @HOST@ stands for the account's domain.
+        /// Overrides `general.http_url`.
         now base_url: Option<Uri> = None, like "\"https://files.example.com\"";
         /// The URL paths below which a previous server offered the files that `meerkatctl import`
         /// has copied, such as "/file_share" or "/upload".

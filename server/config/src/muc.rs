@@ -31,6 +31,10 @@ settings! {
         now non_anonymous: bool = false;
         /// Let the members of new members-only rooms invite others.
         now members_invite: bool = false;
+        /// The occupants who may invite to a room that is not members-only: "anyone",
+        /// "participants" (not visitors), or "configured" (the room's `allowinvites` applies, as in
+        /// a members-only room). The room's admins always may.
+        now inviters: RoomInviters = RoomInviters::Anyone;
         /// Let the participants of new rooms change the subject.
         now participants_change_subject: bool = false;
         /// The occupants of new rooms who may send private messages: "anyone", "participants",
@@ -101,6 +105,15 @@ words! {
         Participants = "participants",
         Moderators = "moderators",
         None = "none",
+    }
+}
+
+words! {
+    /// The occupants who may invite to an open room.
+    pub enum RoomInviters {
+        Anyone = "anyone",
+        Participants = "participants",
+        Configured = "configured",
     }
 }
 

@@ -4,10 +4,10 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
 use crate::{
-    Acme, AdminSettings, AnonymousSettings, AuthBackend, ClientCertificateSettings, Cluster,
-    Component, Domain, DomainModules, Fast, HttpAuthSettings, JwtSettings, LdapSettings, Limit,
-    Limits, Listen, LogFilter, Modules, OidcSettings, OutboxSettings, S2s, Secret, Storage, Tables,
-    Tracing, Uri, Webhook, words,
+    Acme, AdminSettings, AnonymousSettings, Archiving, AuthBackend, ClientCertificateSettings,
+    Cluster, Component, Domain, DomainModules, Fast, HttpAuthSettings, JwtSettings, LdapSettings,
+    Limit, Limits, Listen, LogFilter, Modules, OidcSettings, OutboxSettings, S2s, Secret, Storage,
+    Tables, Tracing, Uri, Webhook, words,
 };
 
 settings! {
@@ -91,6 +91,19 @@ impl Config {
             .messages
             .save
             .unwrap_or(self.messages.save)
+    }
+
+    /// Returns the archiving mode of this domain's accounts that have set no preferences.
+    pub fn default_archiving(&self, domain: &str) -> Archiving {
+        let own = self.domain.iter().find(|own| own.name.as_str() == domain);
+        (own.and_then(|own| own.modules.mam.default)).unwrap_or(self.modules.mam.default)
+    }
+
+    /// Returns the configured base URL for this domain's uploads, which may contain `@HOST@`.
+    pub fn upload_url(&self, domain: &str) -> Option<&Uri> {
+        let own = self.domain.iter().find(|own| own.name.as_str() == domain);
+        own.and_then(|own| own.modules.upload.base_url.as_ref())
+            .or(self.modules.upload.base_url.as_ref())
     }
 
     /// Whether the accounts and rooms of this domain cannot avoid the archive.
@@ -340,6 +353,9 @@ settings! {
         /// The action when a new session requests a resource that is in use: "replace" closes the
         /// old session, "refuse" rejects the new one, and "rename" assigns it another resource.
         new conflict: Conflict = Conflict::Replace;
+        /// The accounts that cannot open a session, whether or not they exist yet. Unlike a ban,
+        /// this does not affect the HTTP APIs.
+        restart denied_accounts: Vec<xmpp_core::BareJid> = vec![];
         /// Respond to data that cannot start a stream with the RFC 3920 error
         /// `xml-not-well-formed`, which health checks expect, instead of RFC 6120's
         /// `not-well-formed`.

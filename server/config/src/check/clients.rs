@@ -129,6 +129,12 @@ impl Check<'_> {
                 self.report(key, ConfigErrorKind::Malformed { wanted });
             }
         }
+        for (index, account) in config.c2s.denied_accounts.iter().enumerate() {
+            if account.is_domain() {
+                let wanted = "a JID such as root@example.com";
+                self.malformed(&format!("c2s.denied_accounts[{index}]"), wanted);
+            }
+        }
         for (index, account) in auth.local_accounts.iter().enumerate() {
             if account.is_domain() || config.account_backend(account) != AuthBackend::Internal {
                 let wanted = "a JID such as bot@example.com, in a domain that is not anonymous";

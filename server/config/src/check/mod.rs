@@ -523,15 +523,20 @@ impl Check<'_> {
 
     /// A path is appended to `base_url`, so it must not have a query.
     fn upload(&mut self, config: &Config) {
-        let Some(base) = &config.modules.upload.base_url else {
-            return;
-        };
-        if !is_base_url(base.as_str()) {
-            let wanted = "an http or https URL, such as \"https://files.example.com\"";
-            self.report(
-                "modules.upload.base_url".into(),
-                ConfigErrorKind::Malformed { wanted },
-            );
+        let own = config.domain.iter().enumerate();
+        let own =
+            own.map(|(index, own)| (format!("domain[{index}]."), &own.modules.upload.base_url));
+        for (prefix, base) in own.chain([(String::new(), &config.modules.upload.base_url)]) {
+            if base
+                .as_ref()
+                .is_some_and(|base| !is_base_url(base.as_str()))
+            {
+                let wanted = "an http or https URL, such as \"https://files.example.com\"";
+                self.report(
+                    format!("{prefix}modules.upload.base_url"),
+                    ConfigErrorKind::Malformed { wanted },
+                );
+            }
         }
     }
 }

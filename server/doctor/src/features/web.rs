@@ -25,12 +25,11 @@ async fn uploads(context: &Context<'_>, domain: &str) -> Vec<Finding> {
     if !settings.enabled {
         return vec![Finding::ok(check, DISABLED)];
     }
-    if settings.base_url.is_none() && config.listen.http.is_empty() {
+    if config.upload_url(domain).is_none() && config.listen.http.is_empty() {
         return vec![Finding::ok(check, NO_LISTENER)];
     }
-    let configured = settings
-        .base_url
-        .as_ref()
+    let configured = config
+        .upload_url(domain)
         .map(|url| ("modules.upload.base_url", url));
     let site = Site::new(context, domain, configured.or(http_url(context)));
     let visit = site.visit(probe::UPLOADS).await;

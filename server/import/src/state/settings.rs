@@ -176,8 +176,8 @@ pub fn write_archive_preferences(
         jid,
         always.len() + never.len(),
     );
-    let element =
-        Preferences::from_parts(default, always, never).element(pass.config.modules.mam.default);
+    let element = Preferences::from_parts(default, always, never)
+        .element(pass.config.default_archiving(jid.domain()));
     let key = (preferences::COLLECTION, preferences::KEY);
     pass.target
         .set_item(pass.owners.number(jid), key, element.to_xml())

@@ -49,7 +49,11 @@ impl Mam {
     }
 
     fn should_archive(&self, account: &AccountInfo, peer: &Jid) -> bool {
-        account.archives(peer, self.live.load().modules.mam.default) || self.is_enforced(account)
+        account.archives(peer, self.default_mode(account)) || self.is_enforced(account)
+    }
+
+    fn default_mode(&self, account: &AccountInfo) -> Archiving {
+        self.live.load().default_archiving(account.jid.domain())
     }
 
     fn is_enforced(&self, account: &AccountInfo) -> bool {
@@ -62,7 +66,7 @@ impl Mam {
             .recipient
             .as_ref()
             .filter(|account| !account.has_roster())?;
-        (self.live.load().modules.mam.default == Archiving::Roster).then(|| recipient.clone())
+        (self.default_mode(recipient) == Archiving::Roster).then(|| recipient.clone())
     }
 
     fn archive_sent<'a>(

@@ -23,9 +23,7 @@ impl Mam {
             );
         }
         translate(
-            &account
-                .archive
-                .element(self.live.load().modules.mam.default),
+            &account.archive.element(self.default_mode(account)),
             namespace,
         )
     }
@@ -37,10 +35,8 @@ impl Mam {
         prefs: &Element,
         router: &Router,
     ) -> IqResult {
-        let (default, limit) = {
-            let mam = &self.live.load().modules.mam;
-            (mam.default, mam.preference_addresses as usize)
-        };
+        let default = self.default_mode(account);
+        let limit = self.live.load().modules.mam.preference_addresses as usize;
         let element = Preferences::parse(&translate(prefs, ns::MAM), limit)?.element(default);
         // The result has the preferences in effect, which may differ from the request.
         if self.is_enforced(account) {

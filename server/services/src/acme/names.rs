@@ -1,9 +1,13 @@
 //! The names that each certificate should have.
 
+use std::collections::BTreeSet;
+
 use hyper::Uri;
 use meerkat_config::{Config, Domain, HostedService, Secret};
 use meerkat_net::tls::{ascii, is_public_name};
 use sha2::{Digest, Sha256};
+
+use crate::uploads::PublicUrl;
 
 /// The maximum number of names per certificate. This is Let's Encrypt's lowest limit, that of its
 /// short-lived profile.
@@ -113,21 +117,22 @@ fn for_domain(config: &Config, domain: &Domain) -> Wanted {
 
 /// Returns the hosts of the configured `https` URLs, or none if this server does not terminate TLS
 /// for HTTP.
-fn http_hosts(config: &Config) -> Vec<String> {
+fn http_hosts(config: &Config) -> BTreeSet<String> {
     if config
         .listen
         .http
         .iter()
         .all(|listener| listener.tls != meerkat_config::HttpTls::Direct)
     {
-        return Vec::new();
+        return BTreeSet::new();
     }
-    let urls = config
-        .general
-        .http_url
-        .iter()
-        .chain(&config.modules.upload.base_url);
-    let urls = urls.filter_map(|url| url.as_str().parse::<Uri>().ok());
+    let public = PublicUrl::configured(config);
+    let uploads = (config.general.hosts.iter())
+        .filter_map(|domain| Some(public.base(Some(config.upload_url(domain)?), domain)));
+    let urls = config.general.http_url.iter().map(ToString::to_string);
+    let urls = urls
+        .chain(uploads)
+        .filter_map(|url| url.parse::<Uri>().ok());
     let hosts = urls.filter(|url| url.scheme_str() == Some("https"));
     hosts
         .filter_map(|url| Some(ascii(url.host()?).into_owned()))
@@ -156,6 +161,23 @@ mod tests {
             names(hosts),
             [["xn--bcher-kva.example", "pubsub.xn--bcher-kva.example"]]
         );
+    }
+
+    #[test]
+    fn each_domain_gets_its_own_upload_host() {
+        let hosts = r#"general.hosts = ["a.example", "b.example", "c.example"]
+            domain = [{name = "c.example", modules.upload.base_url = "https://share.c.example"}]
+            [modules]
+            upload.base_url = "https://up.@HOST@:5443"
+            muc.enabled = false
+            muc_light.enabled = false
+            pubsub.enabled = false"#;
+        let expected = [
+            ["a.example", "up.a.example"],
+            ["b.example", "up.b.example"],
+            ["c.example", "share.c.example"],
+        ];
+        assert_eq!(names(hosts), expected);
     }
 
     #[test]

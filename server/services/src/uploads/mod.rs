@@ -398,18 +398,18 @@ impl Uploads {
         }
     }
 
+    /// Returns the base URL of a domain's uploads.
+    pub fn base_url(&self, domain: &str) -> String {
+        let config = self.config.load();
+        let configured = config
+            .upload_url(domain)
+            .or(config.general.http_url.as_ref());
+        self.public_url.load().base(configured, domain)
+    }
+
     /// Returns the download URL of a file.
     pub fn url(&self, domain: &str, file: &UploadedFile) -> String {
-        let config = self.config.load();
-        let base = self.public_url.load().base(
-            config
-                .modules
-                .upload
-                .base_url
-                .as_ref()
-                .or(config.general.http_url.as_ref()),
-            domain,
-        );
+        let base = self.base_url(domain);
         format!(
             "{base}/upload/{}/{}",
             file.name,
@@ -423,7 +423,7 @@ impl Uploads {
     pub fn for_local_page(&self, slot: Slot, domain: &str, origin: LocalOrigin) -> Slot {
         let config = self.config.load();
         let is_configured =
-            config.modules.upload.base_url.is_some() || config.general.http_url.is_some();
+            config.upload_url(domain).is_some() || config.general.http_url.is_some();
         if is_configured || !(domain == "localhost" || domain.ends_with(".localhost")) {
             return slot;
         }

@@ -44,11 +44,11 @@ impl PublicUrl {
 
     /// Returns the base URL, without a trailing slash.
     pub fn base(&self, configured: Option<&Uri>, domain: &str) -> String {
-        if let Some(base) = configured {
-            return base.base().to_owned();
-        }
         // XEP-0363 section 4 requires an ASCII host (RFC 3986 section 3.2.2).
         let host = idna::domain_to_ascii(domain).unwrap_or_else(|_| domain.to_owned());
+        if let Some(base) = configured {
+            return base.base().replace("@HOST@", &host);
+        }
         let (scheme, usual) = if self.tls {
             ("https", 443)
         } else {

@@ -94,6 +94,9 @@ async fn open(
     peer: ClientConnection,
     credentials: Credentials,
 ) -> Result<BoundSession, StanzaError> {
+    if config.c2s.denied_accounts.contains(&account.jid) {
+        return Err(StanzaError::not_allowed().with_text("this account may not log in"));
+    }
     let entries = router.cluster().find(&account.jid);
     let jid = resolve_conflict(wanted, by_server, config.c2s.conflict, &entries)?;
     enforce_session_limit(

@@ -145,7 +145,7 @@ impl Room {
             .child(boolean_field(
                 &var("allowinvites"),
                 "Occupants may invite",
-                !config.members_only || config.members_invite,
+                self.lets_occupants_invite(),
             ))
             .children(pubsub.into_iter().flatten())
             .children(subject.map(|subject| text_field("muc#roominfo_subject", "Subject", subject)))

@@ -6,11 +6,12 @@ use std::sync::Arc;
 use futures_util::future::join_all;
 use meerkat_base::random::random_id;
 use meerkat_base::time::Millis;
+use meerkat_config::RoomInviters;
 use xmpp_core::{BareJid, Condition, Element, Jid, Kind, Stanza, StanzaError, Type, ns};
 
 use super::stored::MemberChanges;
 use super::{Actor, Room, parse_jid, reason_in};
-use crate::muc::affiliation::Affiliation;
+use crate::muc::affiliation::{Affiliation, Role};
 use crate::muc::occupant::PresenceDetails;
 use crate::muc::store_unavailable;
 
@@ -97,12 +98,22 @@ impl Room {
         }
     }
 
+    pub(super) fn lets_occupants_invite(&self) -> bool {
+        let room = &self.record.config;
+        let owner_decides = self.config().modules.muc.inviters == RoomInviters::Configured;
+        room.members_invite || !(room.members_only || owner_decides)
+    }
+
     fn check_inviter(&self, actor: &Actor) -> Result<(), StanzaError> {
         if actor.affiliation < Affiliation::Admin {
             actor.require_occupant()?;
-            if self.record.config.members_only && !self.record.config.members_invite {
+            if !self.lets_occupants_invite() {
                 return Err(StanzaError::forbidden()
                     .with_text("only admins and owners may invite users to this room"));
+            }
+            let needs_voice = self.config().modules.muc.inviters == RoomInviters::Participants;
+            if needs_voice && actor.role < Role::Participant {
+                return Err(StanzaError::forbidden().with_text("visitors may not invite users"));
             }
         }
         Ok(())

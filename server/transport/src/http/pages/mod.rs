@@ -145,7 +145,7 @@ async fn settings(visit: Visit) -> Response {
         "registration": on.register.enabled && on.register.open,
         "rooms": config.service_domain(HostedService::Muc, domain),
         "push": on.push.enabled,
-        "uploads": on.upload.base_url.as_ref().map(ToString::to_string).or_else(|| site.uploads.http_url(domain)),
+        "uploads": site.uploads.base_url(domain),
     });
     page(JSON, settings.to_string())
 }
