@@ -1,8 +1,10 @@
-//! Errors and notes, with their positions in the source.
+//! Errors, with their positions in the source.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::{fmt, io};
+
+use crate::Note;
 
 /// The reason why a configuration cannot be converted.
 #[derive(Debug, thiserror::Error)]
@@ -53,45 +55,5 @@ impl Position {
 impl fmt::Display for Position {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}:{}", self.file.display(), self.line)
-    }
-}
-
-/// A remark about one setting. It never contains a secret.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Note {
-    /// The position of the key, or `None` if it is one of Meerkat's.
-    pub position: Option<Position>,
-    /// The full key.
-    pub key: String,
-    /// The consequence, and the remedy if there is one.
-    pub message: String,
-}
-
-impl Note {
-    pub(crate) fn about_line(position: &Position, message: &str) -> Note {
-        Note {
-            position: Some(position.clone()),
-            ..Note::about_setting("", message)
-        }
-    }
-
-    pub(crate) fn about_setting(key: &str, message: &str) -> Note {
-        Note {
-            position: None,
-            key: key.to_owned(),
-            message: message.to_owned(),
-        }
-    }
-}
-
-impl fmt::Display for Note {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if let Some(position) = &self.position {
-            write!(f, "{position}: ")?;
-        }
-        if !self.key.is_empty() {
-            write!(f, "{}: ", self.key)?;
-        }
-        f.write_str(&self.message)
     }
 }

@@ -13,6 +13,7 @@ mod environment;
 mod error;
 mod files;
 mod mongooseim;
+mod note;
 mod prosody;
 #[cfg(test)]
 mod tests;
@@ -23,8 +24,9 @@ use std::fmt;
 use std::path::Path;
 
 pub use environment::Environment;
-pub use error::{ConvertError, Note, Position};
+pub use error::{ConvertError, Position};
 pub use files::read_text;
+pub use note::{Consequence, Note};
 
 /// A server whose configuration can be converted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -51,8 +53,10 @@ pub struct Options {
 pub struct Conversion {
     /// A valid configuration file, with the notes as comments.
     pub toml: String,
-    /// The settings that are lost, or that behave differently.
+    /// The settings that are lost, or that behave differently, sorted by consequence.
     pub notes: Vec<Note>,
+    /// Shell commands for the settings that Meerkat keeps in its database.
+    pub commands: Vec<String>,
 }
 
 impl Format {
@@ -60,8 +64,13 @@ impl Format {
     pub fn detect(text: &str) -> Option<Format> {
         let (table, errors) = toml::de::DeTable::parse_recoverable(text);
         let general = table.get_ref().get("general");
-        // MongooseIM requires this key, and Meerkat does not have it.
-        if general.is_some_and(|general| general.get_ref().get("default_server_domain").is_some()) {
+        // MongooseIM requires this key since version 5.0, and Meerkat does not have it.
+        let has_domain =
+            general.is_some_and(|general| general.get_ref().get("default_server_domain").is_some());
+        let has_rules = ["acl", "access", "shaper"]
+            .into_iter()
+            .all(|name| table.get_ref().get(name).is_some());
+        if has_domain || (general.is_some() && has_rules) {
             return Some(Format::Mongooseim);
         }
         let has_line = |starts: &[&str]| {
@@ -97,9 +106,7 @@ impl Format {
             Format::Prosody => prosody::convert,
         };
         let mut draft = convert(text, file, &options.environment)?;
-        if options.local_metrics {
-            draft.keep_metrics_local();
-        }
+        draft.place_metrics(options.local_metrics);
         draft.finish(self, file)
     }
 }

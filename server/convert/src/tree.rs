@@ -2,6 +2,7 @@
 
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
+use crate::note::Label;
 use crate::{ConvertError, Note, Position};
 
 const MAX_DEPTH: usize = 32;
@@ -16,6 +17,7 @@ pub static ABSENT: Node = Node {
     key: String::new(),
     read: Flag::new(),
     invalid: Flag::new(),
+    overridden: Flag::new(),
 };
 
 #[derive(Debug, Clone)]
@@ -29,6 +31,8 @@ pub struct Node {
     read: Flag,
     /// An accessor could not interpret the value.
     invalid: Flag,
+    /// A domain has its own value in place of this one.
+    overridden: Flag,
 }
 
 #[derive(Debug, Clone)]
@@ -72,8 +76,9 @@ impl Node {
         }
     }
 
-    pub fn note(&self, message: &str) -> Note {
+    pub fn note(&self, label: Label, message: &str) -> Note {
         Note {
+            label,
             position: self.position.clone(),
             key: self.key.clone(),
             message: message.to_owned(),
@@ -130,6 +135,18 @@ impl Node {
 
     pub fn or<'a>(&'a self, other: &'a Node) -> &'a Node {
         if self.is_set() { self } else { other }
+    }
+
+    /// Like `or`, for a domain's own value and the global one.
+    pub fn or_inherited<'a>(&'a self, global: &'a Node) -> &'a Node {
+        if self.is_set() {
+            global.overridden.raise();
+        }
+        self.or(global)
+    }
+
+    pub fn is_overridden(&self) -> bool {
+        self.overridden.is_raised()
     }
 
     /// Marks a section as read, but not its keys. Returns whether it is set.

@@ -2,44 +2,103 @@
 
 use crate::draft::Draft;
 use crate::files::is_match;
+use crate::note::Label;
 use crate::tree::{Content, Node};
 
 /// Names that indicate an access rule on any server, also in third-party modules.
 const RESTRICTIVE: &str = "access access_* *_access *_acl *allowlist* *whitelist* *blacklist* *firewall* \
     *isolat* *restrict* *block_*";
+/// Restrictive options that do nothing if they are false, or an empty list.
+const OPTIONAL: &str =
+    "*blacklist* *blocklist* *denylist* *firewall* *restrict* *block_* require_* *_only";
+/// Names that suggest a limit or a protection.
+const PROTECTIVE: &str = "*limit* *quota* *max* min_* *_per_* *shaper* *throttle* *allow* *deny* *disabl* *only* \
+    *hid* *priva* *secur* *verif* *auth* *password* *polic* *enforce* *encrypt* *anonym* *expir* *filter* *ttl* \
+    *spam* *ban* *permi* *archiv* *members* *cors* exclude_* use_ipv4";
 
-/// Classifies unread keys by name. Each field is a list of patterns, separated by spaces. A key that
-/// matches neither is reported as lost.
+/// Classifies unread keys by name. A string of patterns separates them by spaces, and the first
+/// match in the order of the fields applies.
 pub struct UnreadKeys {
-    /// Keys that only concern the old server's internals.
+    /// Keys whose effect is known, with their note.
+    pub known: &'static [(&'static str, Label, &'static str)],
+    /// Keys that concern only the old server's internals, or a module that is not loaded.
     pub irrelevant: &'static str,
-    /// Further keys that restrict access.
-    pub restrictive: &'static str,
+    /// Keys that restrict access, with the missing feature and the consequence of removing them.
+    pub restrictive: &'static [(&'static str, &'static str, &'static str)],
 }
 
 impl UnreadKeys {
     pub fn report(&self, parent: &Node, draft: &mut Draft) {
         for node in parent.children().iter().filter(|node| node.is_set()) {
             if node.is_invalid() {
-                draft.refuse(
-                    node,
-                    &match &node.content {
-                        Content::Code(reason) => format!("Lua code is not executed, and {reason}: replace the expression with its value"),
-                        _ => "the value is not valid for this key".to_owned(),
-                    },
-                );
+                draft.refuse(node, &match &node.content {
+                    Content::Code(reason) => format!("Lua code is not executed, and {reason}: replace the expression with its value"),
+                    _ => "the value is not valid for this key".to_owned(),
+                });
             } else if was_touched(node) || (node.name.is_empty() && node.children().len() == 1) {
                 self.report(node, draft);
-            } else if is_listed(self.irrelevant, &node.name) {
+            } else if node.is_overridden() {
                 draft.ignore(node);
-            } else if is_listed(RESTRICTIVE, &node.name) || is_listed(self.restrictive, &node.name)
-            {
-                draft.refuse_rule(node, "do without it");
             } else {
-                draft.note(node, "lost: not converted");
+                self.classify(
+                    node,
+                    is_listed("modules modules_enabled", &parent.name)
+                        || node.name.starts_with("mod_"),
+                    draft,
+                );
             }
         }
     }
+
+    fn classify(&self, node: &Node, is_module: bool, draft: &mut Draft) {
+        let matches = |patterns| is_listed(patterns, &node.name);
+        let is_empty = matches!(&node.content, Content::Children(list) if list.is_empty());
+        let is_off = !is_module && (is_empty || node.scalar() == Some("false"));
+        // A wildcard must not hide an access rule.
+        let mut irrelevant = self.irrelevant.split_whitespace();
+        let is_irrelevant = irrelevant.any(|pattern| {
+            matches(pattern) && (!matches(RESTRICTIVE) || is_listed(RESTRICTIVE, pattern))
+        });
+        if let Some((_, label, message)) =
+            self.known.iter().find(|(patterns, ..)| matches(patterns))
+        {
+            draft.note(node, *label, message);
+        } else if is_irrelevant || (is_off && matches(OPTIONAL)) {
+            draft.ignore(node);
+        } else if let Some((_, feature, consequence)) = self
+            .restrictive
+            .iter()
+            .find(|(patterns, ..)| matches(patterns))
+        {
+            draft.refuse_rule(node, feature, consequence);
+        } else if matches(RESTRICTIVE) {
+            draft.refuse_rule(
+                node,
+                "access rule of this name",
+                "do without it, or to leave it to a message filter (`modules.filter`)",
+            );
+        } else if is_module {
+            draft.note(
+                node,
+                Label::Unknown,
+                "unknown module; check whether it restricted access",
+            );
+        } else if is_protective(node) {
+            draft.note(
+                node,
+                Label::Unknown,
+                "not converted; check whether it was a limit or a protection",
+            );
+        } else {
+            draft.note(node, Label::Lost, "not converted");
+        }
+    }
+}
+
+fn is_protective(node: &Node) -> bool {
+    is_listed(PROTECTIVE, &node.name)
+        || is_listed(RESTRICTIVE, &node.name)
+        || node.children().iter().any(is_protective)
 }
 
 pub fn is_listed(patterns: &str, name: &str) -> bool {

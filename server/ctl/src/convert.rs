@@ -45,13 +45,17 @@ pub fn run(
         from,
         env_file,
     } = command;
-    let Conversion { toml, notes } =
-        convert(file, *from, env_file.as_deref()).map_err(|error| {
-            Failure::Refused(Refusal::new(Code::BadConfiguration, error.to_string()))
-        })?;
+    let Conversion {
+        toml,
+        notes,
+        commands,
+    } = convert(file, *from, env_file.as_deref()).map_err(|error| {
+        Failure::Refused(Refusal::new(Code::BadConfiguration, error.to_string()))
+    })?;
+    let attention = notes.iter().filter(|note| note.needs_attention()).count();
     if as_json {
         let notes: Vec<String> = notes.iter().map(ToString::to_string).collect();
-        super::json::done(out, path, &json!({ "toml": toml, "notes": notes }))
+        super::json::done(out, path, &json!({ "toml": toml, "notes": notes, "needAttention": attention, "commands": commands }))
             .map_err(Failure::Output)?;
     } else {
         out.write_all(toml.as_bytes())
@@ -59,8 +63,8 @@ pub fn run(
             .map_err(Failure::Output)?;
         if !notes.is_empty() {
             eprintln!(
-                "Differences to review, listed at the top of the output: {}",
-                notes.len()
+                "Notes that need your attention, at the top of the output: {attention}. Other notes: {}.",
+                notes.len() - attention
             );
         }
     }

@@ -1,6 +1,9 @@
 //! The parts of authentication that are the same for several servers.
 
+use std::path::Path;
+
 use super::Draft;
+use crate::note::Label;
 use crate::tree::Node;
 
 /// The hash functions of Meerkat's SCRAM mechanisms, strongest first.
@@ -36,15 +39,80 @@ impl Draft {
             if chosen.is_none() {
                 self.refuse(
                     node,
-                    "this authentication method cannot be converted: select the internal one, \
-                                   and set up `auth.directory` in the result",
+                    &format!("Meerkat has no authentication backend like {name:?}: select the internal one, and then set \
+                    `auth.directory` in the result; with \"http\", a service of yours checks the passwords"),
                 );
             } else if backend(name) != chosen {
-                self.note(node, "lost: a domain has only one authentication backend, so logins with this method fail");
+                self.note(
+                    node,
+                    Label::ActionNeeded,
+                    "a domain has only one authentication backend, so logins with this method fail",
+                );
             }
         }
         self.set_some("auth.directory", chosen);
         chosen
+    }
+
+    /// Whether no listener has another file as `ca` or `crl` for client certificates.
+    pub fn can_share_certificate_file(&self, name: &str, file: &Path) -> bool {
+        self.get(&format!("auth.certificates.{name}"))
+            .is_none_or(|other| other.as_str() == file.to_str())
+    }
+
+    pub fn client_certificate_file(&mut self, name: &str, file: &Path, node: &Node) {
+        let key = format!("auth.certificates.{name}");
+        if !self.can_share_certificate_file(name, file) {
+            self.refuse(node, &format!("Meerkat has one file for all listeners (`{key}`): join the files, and name only that one"));
+        }
+        self.set(&key, file.display().to_string());
+    }
+
+    /// Reports what differs from a server that has no passwords, and needs no accounts.
+    pub fn certificates_replace_passwords(&mut self, node: &Node) {
+        self.note(
+            node,
+            Label::ActionNeeded,
+            "a certificate logs in only to an existing account, so create the accounts with random \
+             passwords: WebSocket, BOSH and the listeners that require no certificate accept passwords",
+        );
+    }
+
+    /// Converts `mod_shared_roster_ldap`, whose options have a `prefix`, if it applies to all domains.
+    pub fn ldap_groups(&mut self, module: &Node, prefix: &str, is_global: bool) {
+        let option = |name| module.child(&format!("{prefix}{name}")).text();
+        let base = option("base")
+            .map(Into::into)
+            .or(self.get("auth.ldap.base").cloned());
+        let is_possible =
+            is_global && self.get("auth.ldap.url").is_some() && option("servers").is_none();
+        let filter =
+            option("rfilter")
+                .filter(|_| is_possible)
+                .map(|groups| match option("filter") {
+                    None | Some("") => groups.to_owned(),
+                    Some(all) => format!("(&{groups}{all})"),
+                });
+        let Some(filter) = filter.filter(|filter| !filter.contains('%')) else {
+            return self.note(
+                module,
+                Label::ActionNeeded,
+                "set `sync_minutes` and `group_base` in [auth.ldap]",
+            );
+        };
+        self.set("auth.ldap.sync_minutes", 15);
+        self.set("auth.ldap.group_filter", filter);
+        self.set_some("auth.ldap.group_base", base);
+        self.set(
+            "auth.ldap.name_attribute",
+            option("userdesc").unwrap_or("cn"),
+        );
+        self.note(
+            module,
+            Label::ActionNeeded,
+            "the members now come from `member`, `uniqueMember` and `memberUid`; check them with \
+             `meerkatctl group sync --dry-run`",
+        );
     }
 
     /// Sets the attribute that identifies an LDAP user, from a pattern with `%u` and `%d`.

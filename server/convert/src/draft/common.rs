@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use super::{Draft, Entry};
+use crate::note::Label;
 use crate::tree::Node;
 
 const CONTACT_ROLES: [&str; 7] = [
@@ -43,7 +44,8 @@ impl Draft {
     pub fn old_database(&mut self, node: &Node) {
         self.note(
             node,
-            "not used: Meerkat has its own database; move the data with `meerkatctl import`",
+            Label::NotUsed,
+            "Meerkat has its own database; move the data with `meerkatctl import`",
         );
     }
 
@@ -53,7 +55,8 @@ impl Draft {
             "none" => self.set("auth.plain_without_tls", true),
             "starttls-optional" => self.note_setting(
                 "listen.c2s",
-                "stricter: PLAIN is offered only after STARTTLS",
+                Label::Stricter,
+                "PLAIN is offered only after STARTTLS",
             ),
             _ => {}
         }
@@ -63,8 +66,17 @@ impl Draft {
     pub fn unencrypted_web_logins(&mut self) {
         self.note_setting(
             "listen.http",
-            "stricter: PLAIN needs TLS; a proxy that terminates it must be in `trusted_proxies`, \
+            Label::Stricter,
+            "PLAIN needs TLS; a proxy that terminates it must be in `trusted_proxies`, \
              and send X-Forwarded-Proto",
+        );
+    }
+
+    pub fn encrypted_components(&mut self, listener: &Node) {
+        self.note(
+            listener,
+            Label::ActionNeeded,
+            "component listeners have no TLS; use one on loopback behind a TLS proxy",
         );
     }
 
@@ -72,7 +84,8 @@ impl Draft {
         if node.flag() {
             self.note(
                 node,
-                "action needed: list the proxies in this listener's `proxy_protocol_from`",
+                Label::ActionNeeded,
+                "list the proxies in this listener's `proxy_protocol_from`",
             );
         }
     }
@@ -96,10 +109,12 @@ impl Draft {
         self.set("s2s.remote", remotes);
     }
 
+    pub(super) fn refuses_all_servers(&self) -> bool {
+        self.get("s2s.policy") == Some(&"refuse".into()) && self.list("s2s.remote").is_empty()
+    }
+
     pub fn is_federated(&self) -> bool {
-        let is_refused = self.settings.get("s2s.policy") == Some(&"refuse".into())
-            && self.list("s2s.remote").is_empty();
-        !is_refused && !self.list("listen.s2s").is_empty()
+        !self.refuses_all_servers() && !self.list("listen.s2s").is_empty()
     }
 
     /// Names a service. A subdomain of `host` becomes a pattern, which domains can share.
@@ -116,7 +131,8 @@ impl Draft {
         match path.trim_matches('/') {
             "" => self.note(
                 node,
-                "lost: the path / is reserved; clients must use /ws-xmpp or /http-bind",
+                Label::Lost,
+                "the path / is reserved; clients must use /ws-xmpp or /http-bind",
             ),
             "ws-xmpp" | "http-bind" => {}
             path => self.push(&format!("modules.{module}.extra_paths"), format!("/{path}")),
@@ -144,9 +160,41 @@ impl Draft {
         );
     }
 
+    /// Converts the options of `mod_register` that MongooseIM inherited from ejabberd.
+    pub fn registration_options(&mut self, module: &Node, interval: i64) {
+        self.registration_rate(1, interval);
+        self.set_some(
+            "modules.register.welcome_message",
+            module.get("welcome_message.body").text(),
+        );
+        self.ignore(module.get("welcome_message.subject"));
+        let watchers = module.get("registration_watchers");
+        self.registration_watchers(watchers, &watchers.texts());
+        let strength = module.get("password_strength");
+        if let Some(bits @ 1..) = strength.integer() {
+            // A letter of either case, or a digit, has about six bits.
+            self.set("modules.register.min_password_length", (bits - 1) / 6 + 1);
+            self.note(
+                strength,
+                Label::MoreOpen,
+                "`modules.register.min_password_length` checks only the length",
+            );
+        }
+    }
+
+    /// Reserves usernames or JIDs. An invalid one cannot be registered anyway.
+    pub fn reserve_names(&mut self, names: &[&str]) {
+        const KEY: &str = "modules.register.reserved_names";
+        let mut names = names.to_vec();
+        if !self.accepts(KEY, names.clone()) {
+            names.retain(|name| self.accepts(KEY, vec![*name]));
+        }
+        self.set_some(KEY, (!names.is_empty()).then_some(names));
+    }
+
     /// Lets only administrators create the rooms or nodes of a module.
     pub fn restrict_creation(&mut self, module: &str) {
-        self.restrict(&format!("modules.{module}.creators"), "admins");
+        self.set(&format!("modules.{module}.creators"), "admins");
     }
 
     /// Checks that new PubSub nodes were no more restricted than with the access model `ours`.
@@ -156,12 +204,22 @@ impl Draft {
             Some(theirs) if theirs == ours => {}
             Some("open") => self.note(
                 model,
-                "stricter: clients choose the access model of their nodes",
+                Label::Stricter,
+                "clients choose the access model of their nodes",
             ),
-            Some(_) => {
-                self.refuse_rule(model, "let clients choose the access model of their nodes")
-            }
+            Some(_) => self.refuse_rule(
+                model,
+                "configurable access model for new nodes",
+                "let clients choose the access model of their nodes",
+            ),
             None => {}
+        }
+    }
+
+    /// By default, none of the old servers tells subscribers who published an item.
+    pub fn publishers(&mut self, were_named: bool) {
+        if !were_named {
+            self.note_setting("modules.pubsub", Label::LessPrivate, "a new node names the publisher of each item, unless its owner sets `pubsub#itemreply`");
         }
     }
 
@@ -169,7 +227,7 @@ impl Draft {
     pub fn node_types(&mut self, plugins: &Node) {
         for plugin in plugins.items() {
             if !matches!(plugin.text(), Some("flat" | "pep" | "push")) {
-                self.note(plugin, "lost: this type of node is not supported");
+                self.note(plugin, Label::Lost, "this type of node is not supported");
             }
         }
         // The other types allow nodes only at an account, or below its home path.
@@ -181,7 +239,8 @@ impl Draft {
             self.restrict_creation("pubsub");
             self.note(
                 plugins,
-                "changed: only `general.admins` create nodes on the service; \
+                Label::Changed,
+                "only `general.admins` create nodes on the service; \
                  see `modules.pubsub.creators`",
             );
         }
@@ -193,53 +252,56 @@ impl Draft {
         self.push("modules.spam.list", entry);
     }
 
-    /// Converts a module that blocks strangers, if it is enabled.
-    pub fn refuse_strangers(&mut self, module: &Node) {
-        if module.is_set() {
-            self.restrict("modules.spam.strangers", "refuse");
+    /// Converts the JIDs that are notified of registrations, if that tells no other admin.
+    pub fn registration_watchers(&mut self, key: &Node, watchers: &[&str]) {
+        let admins = self.texts("general.admins");
+        let is_enabled = !admins.is_empty()
+            && admins
+                .iter()
+                .all(|admin| watchers.contains(&admin.as_str()));
+        self.set("modules.register.notify_admins", is_enabled);
+        if watchers.len() > if is_enabled { admins.len() } else { 0 } {
             self.note(
-                module,
-                "changed: only strangers on other servers are refused, on all domains; \
-                 local accounts can write to each other, and subscription requests pass",
+                key,
+                Label::Changed,
+                "only `general.admins` can be notified, with `modules.register.notify_admins`",
             );
         }
     }
 
-    /// Checks a default of new rooms that keeps strangers out.
-    pub fn closed_room_default(&mut self, node: &Node) {
-        if node.flag() {
-            self.refuse_rule(
-                node,
-                "leave new rooms open until their owners configure them",
+    /// Checks an option that starts archiving only when a client first uses the archive.
+    pub fn archive_on_request(&mut self, option: &Node) {
+        if option.flag() {
+            self.note(
+                option,
+                Label::LessPrivate,
+                "`modules.mam.default` also applies to accounts that never use their archives",
             );
         }
     }
 
-    /// Converts the MUC options that MongooseIM inherited from ejabberd.
-    pub fn room_options(&mut self, module: &Node, defaults: &Node) {
-        self.set(
-            "modules.muc.occupants",
-            module.get("max_users").integer().unwrap_or(200),
+    pub fn missing_turn_secret(&mut self, node: &Node) {
+        self.note(
+            node,
+            Label::ActionNeeded,
+            "clients get no credentials for this relay; set its `secret` in [[modules.external_services.services]], \
+             or use `modules.turn` instead",
         );
-        self.set_some("modules.muc.history", module.get("history_size").integer());
-        self.set_some(
-            "modules.muc.rooms_per_session",
-            module.get("max_user_conferences").integer(),
-        );
-        self.set("modules.muc.persistent", defaults.get("persistent").flag());
-        self.set(
-            "modules.muc.public",
-            defaults.get("public").boolean().unwrap_or(true),
-        );
-        self.closed_room_default(defaults.get("members_only"));
-        self.closed_room_default(defaults.get("password_protected"));
-        self.closed_room_default(defaults.get("captcha_protected"));
-        // Rooms are moderated by default, but that silences newcomers only if this is false.
-        let has_voice = defaults.get("members_by_default");
-        if has_voice.boolean() == Some(false) && defaults.get("moderated").boolean() != Some(false)
-        {
-            self.refuse_rule(has_voice, "let all occupants speak in new rooms");
+    }
+
+    /// Sets the lifetime of TURN credentials, rounded up to hours.
+    pub fn credential_lifetime(&mut self, seconds: i64) {
+        if seconds < 3600 {
+            self.note_setting(
+                "modules.external_services.hours",
+                Label::MoreOpen,
+                "credentials are valid for at least an hour",
+            );
         }
+        self.set(
+            "modules.external_services.hours",
+            (seconds.max(1) - 1) / 3600 + 1,
+        );
     }
 
     /// Converts the contact addresses (XEP-0157) for a role such as "abuse" or "abuse-addresses".
@@ -252,7 +314,7 @@ impl Draft {
                 Some(uri) if uri.contains(':') => {
                     self.push(&format!("modules.contact.{role}"), uri)
                 }
-                _ => self.note(address, "lost: the address is not a URI"),
+                _ => self.note(address, Label::Lost, "the address is not a URI"),
             }
         }
     }
@@ -261,11 +323,16 @@ impl Draft {
     pub fn external_service(&mut self, service: &Node, defaults: Entry) {
         let kind = service.get("type").text().unwrap_or("stun");
         if !matches!(kind, "stun" | "stuns" | "turn" | "turns") {
-            return self.note(service, "lost: only STUN and TURN services are supported");
+            return self.note(
+                service,
+                Label::Lost,
+                "only STUN and TURN services are supported",
+            );
         }
         self.note(
             service.get("password"),
-            "action needed: static TURN credentials are not supported; set the service's `secret`",
+            Label::ActionNeeded,
+            "static TURN credentials are not supported; set the service's `secret`",
         );
         let entry = defaults
             .with("kind", kind)
@@ -287,7 +354,8 @@ impl Draft {
         if has_body && !has_sender {
             self.note_setting(
                 "modules.push.content",
-                "stricter: \"body\" would also disclose the sender",
+                Label::Stricter,
+                "\"body\" would also disclose the sender",
             );
         }
     }

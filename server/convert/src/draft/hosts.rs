@@ -1,135 +1,146 @@
-//! Combines the settings of several domains. The old servers can set almost any key for one domain,
-//! and Meerkat only a few.
+//! Combines the drafts of several domains. The old servers can set almost any key for one domain.
+//! Where `[[domain]]` can keep the difference, it does; the other keys become [shared](super::shared).
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use toml::Value;
 
-use super::reach::REACH_LEVEL;
-use super::{Draft, Entry, Settings};
-use crate::Note;
+use super::reach::{REACH_EXCEPTIONS, REACH_LEVEL};
+use super::rooms::ROOM_CREATORS;
+use super::{Draft, Entry, split_url};
 use crate::unread::is_listed;
 
-/// The keys that `[[domain]]` can override.
-const PER_DOMAIN: &str = "auth.directory auth.mechanisms auth.downgrade_protection modules.mam.retention_days modules.*.domain";
-/// Keys for which one domain's value could grant access to another domain.
-const MUST_AGREE: &str = "auth.directory auth.ldap.* auth.http.* auth.jwt.* s2s.policy s2s.remote \
-    s2s.ca modules.filter.url webhook";
-/// Keys for which a lower value would delete data earlier, or reject what a domain's users could do.
-const TAKE_HIGHEST: &str = "limits.* c2s.resume_seconds modules.upload.* modules.muc.occupants";
+/// The keys for which the first domain provides the default, and `[[domain]]` the other values.
+const PER_DOMAIN: &str = "auth.directory auth.mechanisms auth.downgrade_protection modules.mam.default \
+    modules.mam.retention_days modules.*.domain";
+const UPLOAD_URL: &str = "modules.upload.base_url";
 
-/// The values of one key, with their domains.
-pub(super) type HostValues<'a> = Vec<(Option<&'a str>, Value)>;
+/// The domains to which a draft applies.
+#[derive(Clone, Copy)]
+pub enum Scope<'a> {
+    Domain(&'a str),
+    /// A host type of MongooseIM, whose domains are added at run time.
+    HostType(&'a str),
+}
+
+impl<'a> Scope<'a> {
+    pub(super) fn domain(self) -> Option<&'a str> {
+        match self {
+            Scope::Domain(name) => Some(name),
+            Scope::HostType(_) => None,
+        }
+    }
+}
+
+/// The values of one key for the domains that it affects. `None` is Meerkat's default.
+pub(super) type HostValues<'a> = Vec<(Scope<'a>, Option<Value>)>;
+type Overrides<'a> = Vec<(&'a str, Value)>;
 
 impl Draft {
-    /// Returns an empty draft for the settings of one domain.
+    /// Returns a draft for the settings of one domain, with the global ones that they depend on.
     pub fn for_host(&self) -> Draft {
         let mut draft = Draft::default();
-        draft.set("listen.s2s", self.list("listen.s2s").to_vec());
+        for key in ["general.hosts", "general.admins", "listen.s2s"] {
+            draft.set_some(key, self.get(key).cloned());
+        }
         draft
     }
 
-    /// Merges the drafts of the domains. The first provides the defaults. A draft without a domain
-    /// is for domains that are added at run time.
-    pub fn merge_hosts(&mut self, hosts: Vec<(Option<&str>, Draft)>) {
-        let mut by_key = BTreeMap::<String, HostValues<'_>>::new();
-        let count = hosts.len();
-        for (domain, mut host) in hosts {
-            self.restrictions.append(&mut host.restrictions);
-            self.notes.append(&mut host.notes);
-            self.ignored.append(&mut host.ignored);
-            self.errors.append(&mut host.errors);
-            for (key, value) in without_unused_registration(host.settings) {
-                by_key.entry(key).or_default().push((domain, value));
-            }
-        }
-        restrict_partial_invitations(&mut by_key);
-        let mut overrides = BTreeMap::<&str, Entry>::new();
-        let levels = by_key.remove(REACH_LEVEL).unwrap_or_default();
-        for (domain, level) in self.merge_reach(levels, count) {
-            overrides.insert(domain, Entry::default().with(REACH_LEVEL, level));
-        }
-        for (key, mut values) in by_key {
-            // These services would receive the messages of the other domains too.
-            if values.len() < count && is_listed("webhook modules.filter.url", &key) {
-                self.refuse_difference(&key);
-            }
-            for (domain, value) in take_overrides(&key, &mut values) {
-                overrides
+    /// Merges the drafts of the domains.
+    pub fn merge_hosts(&mut self, mut hosts: Vec<(Scope<'_>, Draft)>) {
+        keep_missing_features_off(&mut hosts);
+        let keys = BTreeSet::from_iter(hosts.iter().flat_map(|(_, host)| host.settings.keys()));
+        let mut entries = BTreeMap::<&str, Entry>::new();
+        for key in keys {
+            let affected = hosts
+                .iter()
+                .filter(|(scope, host)| host.is_affected_by(key, *scope));
+            let mut values: HostValues<'_> = affected
+                .map(|(scope, host)| (*scope, host.get(key).cloned()))
+                .collect();
+            let overrides = match key.as_str() {
+                "webhook" => {
+                    limit_webhooks(&mut values);
+                    Vec::new()
+                }
+                UPLOAD_URL => take_upload_urls(&mut values),
+                REACH_LEVEL | REACH_EXCEPTIONS => take_unless_equal(&mut values),
+                ROOM_CREATORS => take_creators(&mut values, self.list("general.hosts")),
+                _ if is_listed(PER_DOMAIN, key) => take_overrides(key, &mut values),
+                _ => Vec::new(),
+            };
+            for (domain, value) in overrides {
+                entries
                     .entry(domain)
                     .or_default()
                     .0
                     .insert(key.clone(), value);
             }
-            self.merge_values(&key, values.into_iter().map(|(_, value)| value).collect());
+            self.share(key, &values);
         }
-        for (domain, entry) in overrides {
+        for (domain, entry) in entries {
             self.push("domain", entry.with("name", domain));
         }
-    }
-
-    fn refuse_difference(&mut self, key: &str) {
-        let message = "differs between domains, but Meerkat has one value for all: \
-                           make them equal, or convert the domains for separate servers";
-        self.errors.insert(Note::about_setting(key, message));
-    }
-
-    fn merge_values(&mut self, key: &str, mut values: Vec<Value>) {
-        values.dedup();
-        if values.len() > 1 && is_listed(MUST_AGREE, key) {
-            self.refuse_difference(key);
-        } else if values.len() > 1
-            && !is_listed("tls.certificates *_paths *.aliases modules.spam.list", key)
-        {
-            let preferred = Some(preferred_value(key)).filter(|value| values.contains(value));
-            let highest = values
-                .iter()
-                .filter_map(Value::as_integer)
-                .max()
-                .filter(|_| is_listed(TAKE_HIGHEST, key));
-            let preferred = preferred.or(highest.map(Value::from));
-            values = vec![preferred.unwrap_or_else(|| values[0].clone())];
-            self.note_setting(
-                key,
-                "changed: the domains had different values, and now share one",
-            );
+        for (_, mut host) in hosts {
+            self.commands.append(&mut host.commands);
+            self.notes.append(&mut host.notes);
+            self.ignored.append(&mut host.ignored);
+            self.errors.append(&mut host.errors);
         }
-        for value in values {
-            match value {
-                Value::Array(list) if !list.is_empty() => {
-                    list.into_iter().for_each(|item| self.push(key, item))
-                }
-                value => self.set(key, value),
+    }
+
+    /// Whether the value of a key matters to this domain, even if the domain does not set it.
+    fn is_affected_by(&self, key: &str, scope: Scope<'_>) -> bool {
+        let backend = self.get("auth.directory").and_then(Value::as_str);
+        let is_anonymous = backend == Some("anonymous");
+        match key.split('.').collect::<Vec<_>>()[..] {
+            // Anonymous users have no accounts.
+            ["modules", "register", ..] if is_anonymous => false,
+            _ if self.get(key).is_some() => true,
+            ["modules", "reach" | "filter", ..] | ["webhook"] | [.., "base_url"] => true,
+            // The packaged files define "localhost" beside the real domains.
+            _ if scope.domain() == Some("localhost") => false,
+            ["auth", ..] | ["modules", "invites", ..] if is_anonymous => false,
+            ["auth", section @ ("ldap" | "http" | "jwt"), _] => backend == Some(section),
+            ["s2s", ..] => self.get("s2s.policy").is_some(),
+            ["storage", ..] | ["tls", "certificates"] => false,
+            ["modules", module, ..] => {
+                self.get(&format!("modules.{module}.enabled")) != Some(&false.into())
+            }
+            _ => true,
+        }
+    }
+}
+
+/// A feature that any domain has becomes enabled for all, but must do nothing on the others.
+fn keep_missing_features_off(hosts: &mut [(Scope<'_>, Draft)]) {
+    for (module, key, value) in [("mam", "default", "never"), ("invites", "who", "admins")] {
+        let switch = format!("modules.{module}.enabled");
+        let is_used = hosts.iter().any(|(_, host)| host.is_enabled(module));
+        for (_, host) in hosts.iter_mut() {
+            if is_used && host.get(&switch) == Some(&false.into()) {
+                host.set(&format!("modules.{module}.{key}"), value);
+            }
+        }
+    }
+    if hosts
+        .iter()
+        .any(|(_, host)| host.get("s2s.policy").is_some() && !host.refuses_all_servers())
+    {
+        for (scope, host) in hosts {
+            if let Some(domain) = scope.domain().filter(|_| host.refuses_all_servers()) {
+                host.leave_federation(domain);
             }
         }
     }
 }
 
-/// Anonymous users have no accounts, so their domain has no say in the registration settings.
-fn without_unused_registration(mut settings: Settings) -> Settings {
-    if settings.get("auth.directory") == Some(&"anonymous".into()) {
-        settings.retain(|key, _| !key.starts_with("modules.register."));
-    }
-    settings
-}
-
-/// Invitations become enabled for all domains, but the users of a domain that had none must not
-/// gain the right to create accounts.
-fn restrict_partial_invitations(by_key: &mut BTreeMap<String, HostValues<'_>>) {
-    let mut switches = by_key.get("modules.invites.enabled").into_iter().flatten();
-    if switches.any(|(_, value)| value.as_bool() == Some(false))
-        && let Some(inviters) = by_key.get_mut("modules.invites.who")
-    {
-        inviters.push((None, "admins".into()));
-    }
-}
-
-/// Removes and returns the values that belong in `[[domain]]`.
-fn take_overrides<'a>(key: &str, values: &mut HostValues<'a>) -> Vec<(&'a str, Value)> {
+/// Removes and returns the values that differ from the first.
+fn take_overrides<'a>(key: &str, values: &mut HostValues<'a>) -> Overrides<'a> {
     let mut overrides = Vec::new();
     let mut full_names = BTreeSet::new();
-    for (domain, value) in std::mem::take(values) {
-        let domain = domain.filter(|_| is_listed(PER_DOMAIN, key));
+    for (scope, value) in std::mem::take(values) {
+        let Some(value) = value else { continue };
         let full_name = value
             .as_str()
             .filter(|name| key.ends_with(".domain") && !name.contains('@'));
@@ -141,22 +152,85 @@ fn take_overrides<'a>(key: &str, values: &mut HostValues<'a>) -> Vec<(&'a str, V
         let is_anonymous = key == "auth.directory" && value.as_str() == Some("anonymous");
         let is_own = is_anonymous
             || full_name.is_some()
-            || values.first().is_some_and(|(_, first)| *first != value);
-        match domain {
+            || values
+                .iter()
+                .any(|(_, other)| other.as_ref() != Some(&value));
+        match scope.domain() {
             Some(domain) if is_own => overrides.push((domain, value)),
-            _ => values.push((domain, value)),
+            _ => values.push((scope, Some(value))),
         }
     }
     overrides
 }
 
-/// Returns the value that neither widens access nor makes data unavailable.
-fn preferred_value(key: &str) -> Value {
-    match key {
-        "modules.invites.who" => "admins".into(),
-        "modules.push.content" => "count".into(),
-        "modules.upload.expire_after_days" => "none".into(),
-        "modules.register.enabled" => false.into(),
-        _ => is_listed("*.enabled *.captcha *.archive *.lock_new_rooms", key).into(),
+pub(super) fn are_equal(values: &HostValues<'_>) -> bool {
+    values.windows(2).all(|pair| pair[0].1 == pair[1].1)
+}
+
+/// For a key whose value no other domain may inherit. That of a host type has to be shared.
+fn take_unless_equal<'a>(values: &mut HostValues<'a>) -> Overrides<'a> {
+    if are_equal(values) {
+        return Vec::new();
     }
+    let own = values.extract_if(.., |(scope, value)| {
+        scope.domain().is_some() && value.is_some()
+    });
+    own.filter_map(|(scope, value)| scope.domain().zip(value))
+        .collect()
+}
+
+/// If the domains have different webhooks, limits each to the events of its domain.
+fn limit_webhooks(values: &mut HostValues<'_>) {
+    if are_equal(values) {
+        return;
+    }
+    let mut all = Vec::new();
+    for (scope, list) in values.iter() {
+        for hook in list
+            .iter()
+            .filter_map(Value::as_array)
+            .flatten()
+            .filter_map(Value::as_table)
+        {
+            let Some(domain) = scope.domain() else { return };
+            let name = format!("mongooseim-{}", all.len() + 1);
+            all.push(
+                Entry(hook.clone())
+                    .with("name", name)
+                    .with("domains", vec![domain]),
+            );
+        }
+    }
+    values.truncate(1);
+    values[0].1 = Some(all.into());
+}
+
+/// Prefers one URL with `@HOST@` to a URL for each domain.
+fn take_upload_urls<'a>(values: &mut HostValues<'a>) -> Overrides<'a> {
+    let pattern = |scope: Scope<'_>, url: &Option<Value>| {
+        let (origin, path) = split_url(url.as_ref()?.as_str()?);
+        Some((origin.replace(scope.domain()?, "@HOST@") + path).into())
+    };
+    let patterns = values
+        .iter()
+        .map(|(scope, url)| (*scope, pattern(*scope, url)))
+        .collect();
+    if !are_equal(values) && are_equal(&patterns) {
+        *values = patterns;
+    }
+    take_unless_equal(values)
+}
+
+/// Only admins create rooms by default, and `[[domain]]` lists the further accounts and domains.
+fn take_creators<'a>(values: &mut HostValues<'a>, all: &[Value]) -> Overrides<'a> {
+    let mut overrides = Vec::new();
+    for (scope, value) in values {
+        if let Some(domain) = scope.domain() {
+            let creators = value
+                .replace("admins".into())
+                .unwrap_or_else(|| all.to_vec().into());
+            overrides.extend(creators.is_array().then_some((domain, creators)));
+        }
+    }
+    overrides
 }

@@ -3,8 +3,11 @@
 mod auth;
 mod common;
 mod hosts;
+mod metrics;
 mod reach;
 mod render;
+mod rooms;
+mod shared;
 mod validate;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -14,6 +17,8 @@ use toml::{Table, Value};
 
 pub use self::auth::mechanisms;
 pub use self::common::split_url;
+pub use self::hosts::Scope;
+use crate::note::Label;
 use crate::tree::Node;
 use crate::{Conversion, ConvertError, Format, Note};
 
@@ -23,15 +28,14 @@ type Settings = BTreeMap<String, Value>;
 #[derive(Default)]
 pub struct Draft {
     settings: Settings,
-    /// Settings that stand in for access rules. They override `settings`.
-    restrictions: Settings,
+    commands: Vec<String>,
     notes: BTreeSet<Note>,
     ignored: BTreeSet<String>,
     errors: BTreeSet<Note>,
 }
 
 /// An entry of a list of tables, such as a listener.
-#[derive(Clone, Default)]
+#[derive(Clone, Default, PartialEq)]
 pub struct Entry(Table);
 
 impl Entry {
@@ -104,30 +108,17 @@ impl Draft {
             .map_or(&[], Vec::as_slice)
     }
 
-    /// Binds the metrics listeners to loopback. By default they listen on all addresses.
-    pub fn keep_metrics_local(&mut self) {
-        const KEY: &str = "listen.metrics";
-        let mut listeners = self.list(KEY).to_vec();
-        if listeners.is_empty() {
-            listeners.push(Table::new().into());
-        }
-        self.settings.remove(KEY);
-        for mut listener in listeners {
-            let ip = listener.get("ip").and_then(Value::as_str);
-            let is_local = ip.map(|ip| {
-                ip.parse()
-                    .is_ok_and(|ip: std::net::IpAddr| ip.is_loopback())
-            });
-            if is_local == Some(false) {
-                let note = "action needed: the metrics have no authentication, so they listen on 127.0.0.1; \
-                    to scrape them from another machine, set `ip`";
-                self.note_setting(KEY, note);
-            }
-            if let Some(table) = listener.as_table_mut().filter(|_| is_local != Some(true)) {
-                table.insert("ip".to_owned(), "127.0.0.1".into());
-            }
-            self.push(KEY, listener);
-        }
+    pub fn get(&self, key: &str) -> Option<&Value> {
+        self.settings.get(key)
+    }
+
+    pub fn texts(&self, key: &str) -> Vec<String> {
+        let texts = self.list(key).iter().filter_map(Value::as_str);
+        texts.map(str::to_owned).collect()
+    }
+
+    pub fn is_enabled(&self, module: &str) -> bool {
+        self.get(&format!("modules.{module}.enabled")) == Some(&true.into())
     }
 
     /// Enables or disables a module, and returns `is_enabled`.
@@ -136,40 +127,47 @@ impl Draft {
         is_enabled
     }
 
-    /// Sets a value that no other domain can override.
-    pub fn restrict(&mut self, key: &str, value: impl Into<Value>) {
-        self.restrictions.insert(key.to_owned(), value.into());
-    }
-
-    /// Reports a source key, if it is set, as lost or changed. This covers its descendants.
-    pub fn note(&mut self, node: &Node, message: &str) {
+    /// Reports a difference in a source key, if it is set. This covers its descendants.
+    pub fn note(&mut self, node: &Node, label: Label, message: &str) {
         node.consume();
-        self.notes.extend(node.is_set().then(|| node.note(message)));
+        self.notes
+            .extend(node.is_set().then(|| node.note(label, message)));
     }
 
     /// Adds a note about one of Meerkat's keys.
-    pub fn note_setting(&mut self, key: &str, message: &str) {
-        self.notes.insert(Note::about_setting(key, message));
+    pub fn note_setting(&mut self, key: &str, label: Label, message: &str) {
+        self.notes.insert(Note::about_setting(key, label, message));
     }
 
-    /// Lists a source key, if it is set, as having no meaning here.
+    /// Lists a source key, if it is set, as having no effect.
     pub fn ignore(&mut self, node: &Node) {
         node.consume();
         self.ignored
-            .extend(node.is_set().then(|| node.note("").key));
+            .extend(node.is_set().then(|| node.note(Label::NotUsed, "").key));
+    }
+
+    /// Adds a `meerkatctl` command that the operator runs after the import.
+    pub fn command(&mut self, words: &str, options: &[(&str, &str)]) {
+        let options = options.iter().map(|(name, value)| {
+            let value = value.replace(char::is_control, " ").replace('\'', "'\\''");
+            format!(" --{name}='{value}'")
+        });
+        self.commands
+            .push(format!("meerkatctl {words}{}", String::from_iter(options)));
     }
 
     /// Fails the conversion. It still continues, so that all errors are reported at once.
     pub fn refuse(&mut self, node: &Node, message: &str) {
         node.consume();
-        self.errors.insert(node.note(message));
+        self.errors.insert(node.note(Label::Error, message));
     }
 
-    /// Fails the conversion for an access rule. `consequence` completes "remove it to".
-    pub fn refuse_rule(&mut self, node: &Node, consequence: &str) {
+    /// Fails the conversion for an access rule that needs a `feature` that Meerkat lacks.
+    /// `consequence` completes "remove it to".
+    pub fn refuse_rule(&mut self, node: &Node, feature: &str, consequence: &str) {
         self.refuse(
             node,
-            &format!("Meerkat cannot enforce this restriction: remove it to {consequence}"),
+            &format!("Meerkat cannot enforce this restriction, because it has no {feature}: remove it to {consequence}"),
         );
     }
 
@@ -182,16 +180,14 @@ impl Draft {
     }
 
     pub fn finish(mut self, format: Format, file: &Path) -> Result<Conversion, ConvertError> {
-        self.settings.append(&mut self.restrictions);
-        if self.errors.is_empty() {
-            self.validate();
-        }
+        self.validate();
         if !self.errors.is_empty() {
             return Err(ConvertError::Refused(self.errors.into_iter().collect()));
         }
         Ok(Conversion {
             toml: self.render(format, file),
             notes: self.notes.into_iter().collect(),
+            commands: self.commands,
         })
     }
 }

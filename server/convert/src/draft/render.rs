@@ -1,11 +1,13 @@
 //! Writes a draft as TOML.
 
+use std::collections::BTreeMap;
 use std::path::Path;
 
 use toml::Value;
 
 use super::{Draft, Settings};
-use crate::Format;
+use crate::files::directory_of;
+use crate::{Format, Note};
 
 /// The order of the sections, as in the reference file.
 const SECTIONS: &str =
@@ -20,25 +22,55 @@ impl Draft {
             "#",
             &format!("Converted from {format}'s {}.", file.display()),
         );
-        if !self.notes.is_empty() {
-            text += "#\n# Review these differences:\n";
-            text.extend(
-                self.notes
-                    .iter()
-                    .map(|note| comment("# *", &note.to_string())),
-            );
+        let notes = Vec::from_iter(&self.notes);
+        for section in notes.chunk_by(|one, other| one.consequence() == other.consequence()) {
+            text += &format!("#\n# {}:\n", section[0].consequence().heading());
+            text += &list(section, file);
         }
         text += &settings(&self.settings);
+        if !self.commands.is_empty() {
+            text += "\n# After the import, run these commands with: sed -n 's/^#[$] //p' meerkat.toml | sh\n";
+            text.extend(
+                self.commands
+                    .iter()
+                    .map(|command| format!("#$ {command}\n")),
+            );
+        }
         if !self.ignored.is_empty() {
             let keys: Vec<&str> = self.ignored.iter().map(String::as_str).collect();
             text += "\n";
             text += &comment(
                 "#",
-                &format!("These keys have no meaning in Meerkat: {}", keys.join(", ")),
+                &format!("These keys have no effect in Meerkat: {}", keys.join(", ")),
             );
         }
         text
     }
+}
+
+/// Writes one item for all keys with the same message. Paths are relative to the main `file`.
+fn list(notes: &[&Note], file: &Path) -> String {
+    let directory = directory_of(file);
+    let mut items = BTreeMap::<_, (usize, Vec<String>)>::new();
+    for (index, note) in notes.iter().enumerate() {
+        let place = note.position.as_ref().map_or_else(String::new, |at| {
+            let path = at.file.strip_prefix(&directory).unwrap_or(&at.file);
+            format!("{}:{}: ", path.display(), at.line)
+        });
+        let (_, keys) = items
+            .entry((note.label, &note.message))
+            .or_insert((index, Vec::new()));
+        keys.push(place + &note.key);
+    }
+    let mut items = Vec::from_iter(items);
+    items.sort_by_key(|(_, (first, _))| *first);
+    let lines = items.iter().map(|((label, message), (_, keys))| {
+        comment(
+            "# *",
+            &format!("{}: {}{message}", keys.join(", "), label.prefix()),
+        )
+    });
+    lines.collect()
 }
 
 pub(super) fn settings(settings: &Settings) -> String {

@@ -7,6 +7,11 @@ use toml::Value;
 
 use super::{Draft, render};
 use crate::Note;
+use crate::note::Label;
+use crate::unread::is_listed;
+
+/// Keys whose invalid value is no reason to refuse a file.
+const DISPENSABLE: &str = "modules.*name modules.muc.language modules.turn.relay_ports";
 
 impl Draft {
     /// Whether this binary accepts a setting, which may need a Cargo feature.
@@ -14,10 +19,26 @@ impl Draft {
         problems_of(setting).is_empty()
     }
 
+    /// Whether a value is valid for the served domains. An optional feature is left out otherwise.
+    pub fn accepts(&self, key: &str, value: impl Into<Value>) -> bool {
+        let mut trial = Draft::default();
+        trial.set("general.hosts", self.list("general.hosts").to_vec());
+        trial.set(key, value);
+        trial.problems().is_empty()
+    }
+
     pub(super) fn validate(&mut self) {
         for problem in self.problems() {
             if let ConfigErrorKind::OutOfRange { min, max, .. } = problem.kind {
                 self.clamp(&problem.key, signed(min), signed(max));
+            } else if is_listed(DISPENSABLE, &problem.key)
+                && self.settings.remove(&problem.key).is_some()
+            {
+                self.note_setting(
+                    &problem.key,
+                    Label::Changed,
+                    &format!("left out, because it {}", problem.kind),
+                );
             }
         }
         // The queues must be able to hold a stanza of the converted size.
@@ -26,9 +47,21 @@ impl Draft {
                 self.set(&problem.key, signed(value));
             }
         }
+        let is_incomplete = self.has_errors();
         for ConfigError { key, kind, .. } in self.problems() {
+            // A refused setting leaves a gap, which is not a further problem.
+            let is_gap = matches!(
+                kind,
+                ConfigErrorKind::Missing
+                    | ConfigErrorKind::Empty
+                    | ConfigErrorKind::RequiredBy { .. }
+            );
+            if is_incomplete && is_gap {
+                continue;
+            }
             self.errors.insert(Note::about_setting(
                 &key,
+                Label::Error,
                 &format!("invalid after the conversion: {kind}"),
             ));
         }
@@ -48,9 +81,15 @@ impl Draft {
             } else {
                 number.to_string()
             };
+            let is_weaker = (*number < min) != is_listed(super::shared::PROTECTIVE, key);
+            let label = if is_weaker {
+                Label::MoreOpen
+            } else {
+                Label::Changed
+            };
             *number = (*number).clamp(min, max);
-            let message = format!("changed: {old} is out of range, so the value is {number}");
-            self.note_setting(key, &message);
+            let message = format!("{old} is out of range, so the value is {number}");
+            self.note_setting(key, label, &message);
         }
     }
 

@@ -2,6 +2,7 @@
 
 use super::{Host, pairs};
 use crate::draft::{Draft, mechanisms};
+use crate::note::Label;
 use crate::tree::ABSENT;
 
 pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
@@ -36,7 +37,17 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
             .option("disable_sasl_scram_downgrade_protection")
             .flag(),
     );
-    draft.set("auth.fast.enabled", host.module("mod_auth_fast").visit());
+    let tokens = host.module("mod_auth_fast");
+    draft.set("auth.fast.enabled", tokens.visit());
+    for (theirs, ours, unit) in [
+        ("token_lifetime", "days", 86_400),
+        ("token_refresh_age", "rotate_hours", 3600),
+    ] {
+        draft.set_some(
+            &format!("auth.fast.{ours}"),
+            tokens.get(theirs).seconds().map(|seconds| seconds / unit),
+        );
+    }
 }
 
 /// Returns the forms in which all accounts have their passwords.
@@ -61,7 +72,11 @@ fn convert_ldap(host: &Host<'_>, draft: &mut Draft) {
     let encryption = option("encrypt").word(&["none", "tls", "starttls"]);
     let verifies = matches!(option("tls_verify").text(), Some("hard" | "true"));
     if matches!(encryption, Some("tls" | "starttls")) && !verifies {
-        draft.note_setting("auth.ldap.ca", "stricter: logins fail unless the LDAP server's certificate is trusted and matches its name");
+        draft.note_setting(
+            "auth.ldap.ca",
+            Label::ActionNeeded,
+            "logins fail unless the LDAP server's certificate is trusted and matches its name",
+        );
     }
     let servers = [
         option("servers").texts_or(&["localhost"]),

@@ -4,12 +4,26 @@ use std::path::{Path, PathBuf};
 
 use crate::draft::Draft;
 use crate::files::{expand, read_text};
+use crate::note::Label;
 use crate::tree::Node;
 
 pub(super) fn convert(root: &Node, directory: &Path, draft: &mut Draft) {
     let mut certificates = Vec::new();
     let mut keys = Vec::new();
-    for node in root.get("certfiles").items() {
+    // Versions before 17.11 name a file for each listener.
+    let listeners = root
+        .get("listen")
+        .items()
+        .iter()
+        .map(|listener| listener.get("certfile"));
+    let options = [
+        "certfiles",
+        "c2s_certfile",
+        "s2s_certfile",
+        "domain_certfile",
+    ]
+    .map(|name| root.get(name));
+    for node in options.into_iter().chain(listeners).flat_map(Node::items) {
         for (file, text) in read_files(node, directory, draft) {
             let has_certificate = text.contains("CERTIFICATE-----");
             match (has_certificate, text.contains("PRIVATE KEY-----")) {
@@ -21,7 +35,11 @@ pub(super) fn convert(root: &Node, directory: &Path, draft: &mut Draft) {
         }
     }
     pair_keys(&keys, &certificates, draft);
-    convert_acme(root.get("acme"), draft);
+    convert_acme(
+        root.get("acme"),
+        options.iter().any(|files| !files.items().is_empty()),
+        draft,
+    );
 }
 
 /// Returns the path and text of each readable file that matches a pattern.
@@ -34,7 +52,8 @@ fn read_files(pattern: &Node, directory: &Path, draft: &mut Draft) -> Vec<(PathB
     if readable.len() < files.len().max(1) {
         draft.note(
             pattern,
-            "action needed: a file cannot be read; add its certificate to [[tls.certificates]]",
+            Label::ActionNeeded,
+            "a file cannot be read; add its certificate to [[tls.certificates]], or enable `tls.acme`",
         );
     }
     readable
@@ -55,23 +74,29 @@ fn pair_keys(keys: &[(PathBuf, &Node)], certificates: &[PathBuf], draft: &mut Dr
             Some(certificate) => draft.certificate(certificate, key),
             None => draft.note(
                 node,
-                "action needed: pair this key with its certificate in [[tls.certificates]]",
+                Label::ActionNeeded,
+                "pair this key with its certificate in [[tls.certificates]]",
             ),
         }
     }
 }
 
 /// Leaves ACME disabled, because enabling it accepts the CA's terms.
-fn convert_acme(acme: &Node, draft: &mut Draft) {
+fn convert_acme(acme: &Node, names_files: bool, draft: &mut Draft) {
     draft.set_some("tls.acme.directory", acme.get("ca_url").text());
     draft.set_some(
         "tls.acme.contact",
         acme.get("contact").items().first().and_then(Node::text),
     );
-    if acme.get("auto").boolean().unwrap_or(true) && draft.list("tls.certificates").is_empty() {
+    // A file that cannot be used has a note of its own.
+    if acme.get("auto").boolean().unwrap_or(true)
+        && !names_files
+        && draft.list("tls.certificates").is_empty()
+    {
         draft.note_setting(
             "tls.acme.enabled",
-            "action needed: enable it if ejabberd ordered your certificates",
+            Label::ActionNeeded,
+            "enable it if ejabberd ordered your certificates",
         );
     }
 }

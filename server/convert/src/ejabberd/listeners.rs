@@ -1,7 +1,9 @@
 //! `listen`, with the components and the HTTP handlers.
 
 use super::{Host, pairs};
+use crate::access::is_loopback;
 use crate::draft::{Draft, Entry};
+use crate::note::Label;
 use crate::tree::Node;
 
 pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
@@ -9,7 +11,7 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
     draft.enable("websocket", false);
     // Meerkat serves both on every HTTP listener, also on one that was only for ACME or uploads.
     draft.set("modules.websocket.require_tls", true);
-    let mut components = Vec::new();
+    let (mut components, mut web) = (Vec::new(), Vec::new());
     for listener in host.root.get("listen").items() {
         draft.proxy_protocol(listener.get("use_proxy_protocol"));
         let is_unix = listener
@@ -17,17 +19,25 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
             .scalar()
             .is_some_and(|port| port.starts_with("unix:"));
         match listener.get("module").text().unwrap_or_default() {
-            _ if is_unix => draft.note(listener, "lost: Unix sockets are not supported"),
+            _ if is_unix => draft.note(listener, Label::Lost, "Unix sockets are not supported"),
             "ejabberd_c2s" => convert_c2s(host, listener, draft),
             "ejabberd_s2s_in" => convert_s2s(host, listener, draft),
             "ejabberd_service" => components.push(listener),
-            "ejabberd_http" => convert_http(host, listener, draft),
-            "ejabberd_stun" => draft.note(
-                listener,
-                "lost: not converted; enable `modules.turn` for calls",
+            "ejabberd_http" => web.extend(
+                convert_http(host, listener, draft).map(|has_sessions| (listener, has_sessions)),
             ),
-            module => draft.note(listener, &format!("lost: {module} is not supported")),
+            "ejabberd_stun" => {}
+            module => draft.note(listener, Label::Lost, &format!("{module} is not supported")),
         }
+    }
+    check_exposure(&web, draft);
+    let protocols = host.option("s2s_protocol_options");
+    if requires_tls_1_3(protocols) && draft.get("tls.min_version").is_none() {
+        draft.note(
+            protocols,
+            Label::MoreOpen,
+            "TLS 1.2 is accepted; `tls.min_version` would also apply to clients",
+        );
     }
     // Their access rules depend on whether there is an s2s listener.
     for listener in components {
@@ -49,6 +59,13 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
     );
 }
 
+fn requires_tls_1_3(options: &Node) -> bool {
+    options
+        .texts()
+        .iter()
+        .any(|option| option.contains("no_tlsv1_2"))
+}
+
 fn address(listener: &Node) -> Entry {
     Entry::default()
         .with("ip", listener.get("ip").text().unwrap_or("0.0.0.0"))
@@ -56,19 +73,57 @@ fn address(listener: &Node) -> Entry {
 }
 
 /// Returns the rate and the burst size of a listener's shaper.
-fn shaper(host: &Host<'_>, listener: &Node, draft: &mut Draft) -> (Option<i64>, Option<i64>) {
-    let name = host
-        .shaper_rule(
-            listener.get("shaper_rule").or(listener.get("shaper")),
-            "none",
-        )
-        .common_value(draft);
-    let shaper = host.entry("shaper", name.unwrap_or("none"));
-    let rate = shaper.get("rate").or(shaper).integer();
+pub(super) fn shaper(
+    host: &Host<'_>,
+    listener: &Node,
+    draft: &mut Draft,
+) -> (Option<i64>, Option<i64>) {
+    let rate = |name: &str| {
+        let shaper = host.entry("shaper", name);
+        shaper.get("rate").or(shaper).integer().unwrap_or(i64::MAX)
+    };
+    let rule = host.shaper_rule(
+        listener.get("shaper_rule").or(listener.get("shaper")),
+        "none",
+    );
+    let name = rule.common_value(rate, draft).unwrap_or("none");
     (
-        rate.filter(|rate| *rate != i64::MAX),
-        shaper.get("burst_size").integer(),
+        Some(rate(name)).filter(|rate| *rate != i64::MAX),
+        host.entry("shaper", name).get("burst_size").integer(),
     )
+}
+
+/// With `tls_verify`, ejabberd offers SASL EXTERNAL besides the other mechanisms.
+fn client_certificates(
+    host: &Host<'_>,
+    listener: &Node,
+    draft: &mut Draft,
+) -> Option<&'static str> {
+    let ca = host.option("c2s_cafile").or(listener.get("cafile"));
+    let file = ca.text().map(|file| host.directory.join(file));
+    let is_disabled = |host: Host<'_>| {
+        let names = host.option("disable_sasl_mechanisms").texts();
+        names
+            .iter()
+            .any(|name| name.eq_ignore_ascii_case("external"))
+    };
+    if !listener.get("tls_verify").flag() {
+        return None;
+    }
+    let is_shared = host.all_domains().all(|other| {
+        !is_disabled(other) && std::ptr::eq(other.option("c2s_cafile"), host.option("c2s_cafile"))
+    });
+    let Some(file) = file.filter(|file| is_shared && draft.can_share_certificate_file("ca", file))
+    else {
+        draft.note(
+            listener.get("tls_verify"),
+            Label::ActionNeeded,
+            "set `client_certificates` here, and one CA for all domains in `auth.certificates.ca`",
+        );
+        return None;
+    };
+    draft.client_certificate_file("ca", &file, ca);
+    Some("optional")
 }
 
 fn convert_c2s(host: &Host<'_>, listener: &Node, draft: &mut Draft) {
@@ -79,20 +134,11 @@ fn convert_c2s(host: &Host<'_>, listener: &Node, draft: &mut Draft) {
         _ => "none",
     };
     draft.unencrypted_logins(mode);
-    if listener.get("tls_verify").flag() {
-        draft.note(
-            listener.get("tls_verify"),
-            "lost: clients cannot log in with certificates",
-        );
-    }
+    let certificates = client_certificates(host, listener, draft).filter(|_| mode != "none");
     let protocols = listener
         .get("protocol_options")
         .or(host.option("c2s_protocol_options"));
-    if protocols
-        .texts()
-        .iter()
-        .any(|option| option.contains("no_tlsv1_2"))
-    {
+    if requires_tls_1_3(protocols) {
         draft.set("tls.min_version", "1.3");
     }
     draft.raise(
@@ -104,6 +150,7 @@ fn convert_c2s(host: &Host<'_>, listener: &Node, draft: &mut Draft) {
         .with("tls", mode)
         .with_some("bytes_per_second", rate)
         .with_some("burst_bytes", burst)
+        .with_some("client_certificates", certificates)
         .with_some("backlog", listener.get("backlog").integer());
     draft.push("listen.c2s", entry);
 }
@@ -126,10 +173,7 @@ fn convert_s2s(host: &Host<'_>, listener: &Node, draft: &mut Draft) {
 
 fn convert_components(host: &Host<'_>, listener: &Node, draft: &mut Draft) {
     if listener.get("tls").flag() {
-        return draft.note(
-            listener,
-            "lost: component listeners have no TLS; use one on loopback behind a TLS proxy",
-        );
+        return draft.encrypted_components(listener);
     }
     let (rate, _) = shaper(host, listener, draft);
     draft.push(
@@ -142,7 +186,8 @@ fn convert_components(host: &Host<'_>, listener: &Node, draft: &mut Draft) {
     if components.is_empty() {
         draft.note(
             listener.get("password"),
-            "stricter: each component needs a [[component]] with its name and secret",
+            Label::ActionNeeded,
+            "each component needs a [[component]] with its name and secret",
         );
     }
     for component in components {
@@ -160,7 +205,30 @@ fn convert_components(host: &Host<'_>, listener: &Node, draft: &mut Draft) {
     }
 }
 
-fn convert_http(host: &Host<'_>, listener: &Node, draft: &mut Draft) {
+/// Takes each HTTP listener, and whether it served WebSocket or BOSH.
+fn check_exposure(listeners: &[(&Node, bool)], draft: &mut Draft) {
+    let ip = |listener: &Node| listener.get("ip").text().unwrap_or("::").to_owned();
+    let before: Vec<_> = listeners
+        .iter()
+        .filter(|(_, has_sessions)| *has_sessions)
+        .map(|(listener, _)| ip(listener))
+        .collect();
+    for (listener, _) in listeners {
+        let was_served = before
+            .iter()
+            .any(|other| *other == ip(listener) || other == "::" || other == "0.0.0.0");
+        if !before.is_empty() && !was_served && !is_loopback(&ip(listener)) {
+            draft.note(
+                listener.get("port"),
+                Label::MoreOpen,
+                "every HTTP listener serves WebSocket and BOSH",
+            );
+        }
+    }
+}
+
+/// Returns whether the listener served WebSocket or BOSH, or `None` if it is left out.
+fn convert_http(host: &Host<'_>, listener: &Node, draft: &mut Draft) -> Option<bool> {
     let mut entry = address(listener).with(
         "tls",
         if listener.get("tls").flag() {
@@ -173,7 +241,8 @@ fn convert_http(host: &Host<'_>, listener: &Node, draft: &mut Draft) {
     if proxies.scalar() == Some("all") {
         draft.note(
             proxies,
-            "stricter: list the proxies in `trusted_proxies` of the HTTP listeners",
+            Label::ActionNeeded,
+            "list the proxies in `trusted_proxies` of the HTTP listeners",
         );
     } else if proxies.is_set() {
         entry = entry.with("trusted_proxies", proxies.texts());
@@ -181,7 +250,8 @@ fn convert_http(host: &Host<'_>, listener: &Node, draft: &mut Draft) {
     if listener.get("tls_verify").flag() {
         draft.refuse_rule(
             listener.get("tls_verify"),
-            "accept clients without a certificate",
+            "client certificates for HTTP",
+            "accept all clients, or to let a reverse proxy check them",
         );
     }
     let mut has_sessions = listener.get("http_bind").flag() && draft.enable("bosh", true);
@@ -200,6 +270,7 @@ fn convert_http(host: &Host<'_>, listener: &Node, draft: &mut Draft) {
     if serves_clients {
         draft.push("listen.http", entry);
     }
+    serves_clients.then_some(has_sessions)
 }
 
 /// Returns whether the handler needs an HTTP listener.
@@ -207,16 +278,22 @@ fn convert_handler(handler: &Node, draft: &mut Draft) -> bool {
     match handler.text().unwrap_or_default() {
         "mod_bosh" | "mod_http_bind" => draft.http_path("bosh", &handler.name, handler),
         "ejabberd_http_ws" => draft.http_path("websocket", &handler.name, handler),
-        "mod_conversejs" => draft.note(handler, "changed: the web client is at /"),
+        "mod_conversejs" => draft.note(handler, Label::Changed, "the web client is at /"),
         "mod_http_upload" | "mod_host_meta" | "mod_invites" | "ejabberd_acme"
         | "ejabberd_captcha" => {}
         other => {
-            draft.note(handler, match other {
+            let (label, message) = match other {
                 // `api_permissions` can limit callers by address and by command, which roles cannot.
-                "mod_http_api" => "stricter: to serve this API, add a [[listen.admin]] with `serves = [\"ejabberd\"]`",
-                "ejabberd_web_admin" => "changed: `meerkatctl console` opens the web console",
-                _ => "lost: this handler is not supported",
-            });
+                "mod_http_api" => (
+                    Label::Stricter,
+                    "to serve this API, add a [[listen.admin]] with `serves = [\"ejabberd\"]`",
+                ),
+                "ejabberd_web_admin" => {
+                    (Label::Changed, "`meerkatctl console` opens the web console")
+                }
+                _ => (Label::Lost, "this handler is not supported"),
+            };
+            draft.note(handler, label, message);
             return false;
         }
     }

@@ -1,31 +1,27 @@
 //! ejabberd's `ejabberd.yml`.
 
 mod auth;
+mod calls;
 mod certificates;
 mod listeners;
 mod modules;
 mod preprocess;
+mod register;
 mod rules;
 mod services;
 mod spam;
+mod unread;
 mod yaml;
 
 use std::path::Path;
 
-use crate::access::Audience;
-use crate::draft::Draft;
+use self::unread::UNREAD;
+use crate::access::{Audience, convert_logins};
+use crate::draft::{Draft, Scope};
 use crate::files::directory_of;
+use crate::note::Label;
 use crate::tree::{ABSENT, Node};
-use crate::unread::UnreadKeys;
 use crate::{ConvertError, Environment};
-
-const UNREAD: UnreadKeys = UnreadKeys {
-    irrelevant: "*db_type default_db default_ram_db *use_cache *cache_size *cache_missed *cache_life_time *queue_type \
-        queue_dir max_fsm_queue oom_* net_ticktime rpc_timeout log_rotate_* log_burst_* sql_* *_sql_schema redis_* *dhfile \
-        *ciphers *protocol_options iqdisc language versioning store_current_id assume_mam_usage resend_on_timeout \
-        custom_headers file_mode dir_mode oauth_access",
-    restrictive: "ldap_dn_filter jwt_auth_only_rule mod_filter mod_spam_filter regexp_room_id",
-};
 
 /// The copies of the public CAs in ejabberd's two container images.
 const IMAGE_CA_FILES: [&str; 2] = [
@@ -34,31 +30,53 @@ const IMAGE_CA_FILES: [&str; 2] = [
 ];
 
 pub fn convert(text: &str, file: &Path, environment: &Environment) -> Result<Draft, ConvertError> {
-    let root = preprocess::load(text, file, environment)?;
+    let (root, problems) = preprocess::load(text, file, environment)?;
     let domains = root.get("hosts").texts();
+    if domains.is_empty() && !problems.is_empty() {
+        return Err(ConvertError::Refused(problems));
+    }
     let mut draft = Draft::new(&domains, file)?;
+    draft.add_errors(problems);
     draft.log_level(root.get("loglevel").text().unwrap_or("info"));
     let global = Host {
         name: domains[0],
         domains: &domains,
         root: &root,
+        directory: &directory_of(file),
         own: &ABSENT,
         appended: &ABSENT,
     };
     listeners::convert(&global, &mut draft);
-    certificates::convert(&root, &directory_of(file), &mut draft);
+    certificates::convert(&root, global.directory, &mut draft);
     global.convert_admins(&mut draft);
+    calls::convert_relay(&global, &mut draft);
     let drafts = domains.iter().map(|name| {
         let host = global.for_domain(name);
-        (Some(*name), host.convert(draft.for_host()))
+        (Scope::Domain(name), host.convert(draft.for_host()))
     });
     draft.merge_hosts(drafts.collect());
-    draft.note(
-        root.get("api_permissions"),
-        "changed: the admin API accepts `general.admins` and tokens with roles",
-    );
+    check_api_permissions(root.get("api_permissions"), &mut draft);
     UNREAD.report(&root, &mut draft);
     Ok(draft)
+}
+
+fn check_api_permissions(permissions: &Node, draft: &mut Draft) {
+    fn mentions(node: &Node, word: &str) -> bool {
+        node.scalar() == Some(word) || node.children().iter().any(|child| mentions(child, word))
+    }
+    let grants_all = |permission: &Node| mentions(permission, "admin") && mentions(permission, "*");
+    let is_same =
+        draft.list("general.admins").is_empty() || permissions.children().iter().any(grants_all);
+    let label = if is_same {
+        Label::Changed
+    } else {
+        Label::MoreOpen
+    };
+    draft.note(
+        permissions,
+        label,
+        "`general.admins` can run all commands; tokens have roles",
+    );
 }
 
 /// Returns the entries of a mapping, which ejabberd also accepts as a list of mappings.
@@ -79,6 +97,7 @@ struct Host<'a> {
     name: &'a str,
     domains: &'a [&'a str],
     root: &'a Node,
+    directory: &'a Path,
     /// The domain's `host_config`, whose options replace the global ones.
     own: &'a Node,
     /// The domain's `append_host_config`, whose options extend them.
@@ -87,7 +106,12 @@ struct Host<'a> {
 
 impl<'a> Host<'a> {
     fn for_domain(&self, name: &'a str) -> Host<'a> {
-        let section = |key| self.root.get(key).child(name);
+        let section = |key| {
+            let mut sections = self.root.get(key).children().iter();
+            sections
+                .rfind(|own| own.name.to_lowercase() == name.to_lowercase())
+                .unwrap_or(&ABSENT)
+        };
         Host {
             name,
             own: section("host_config"),
@@ -99,40 +123,52 @@ impl<'a> Host<'a> {
     fn option(&self, name: &str) -> &'a Node {
         self.appended
             .child(name)
-            .or(self.own.child(name))
-            .or(self.root.child(name))
+            .or_inherited(self.own.child(name))
+            .or_inherited(self.root.child(name))
     }
 
     /// Returns the entries of a list or mapping, with the appended ones last.
     fn entries(&self, option: &str) -> Vec<&'a Node> {
-        let base = self.own.child(option).or(self.root.child(option));
+        let base = self.own.child(option).or_inherited(self.root.child(option));
         [pairs(base), pairs(self.appended.child(option))].concat()
     }
 
     fn entry(&self, option: &str, name: &str) -> &'a Node {
         self.entries(option)
             .into_iter()
-            .rfind(|entry| entry.name == name)
-            .unwrap_or(&ABSENT)
+            .filter(|entry| entry.name == name)
+            .fold(&ABSENT, |earlier, entry| entry.or_inherited(earlier))
     }
 
     fn module(&self, name: &str) -> &'a Node {
         self.entry("modules", name)
     }
 
+    fn listeners(&self, module: &str) -> Vec<&'a Node> {
+        let all = self.root.get("listen").items().iter();
+        all.filter(|listener| listener.get("module").text() == Some(module))
+            .collect()
+    }
+
+    fn all_domains(&self) -> impl Iterator<Item = Host<'a>> {
+        self.domains.iter().map(|name| self.for_domain(name))
+    }
+
     fn convert(&self, mut draft: Draft) -> Draft {
         self.own.visit();
         self.appended.visit();
-        for listener in self.root.get("listen").items() {
-            if listener.get("module").text() == Some("ejabberd_c2s") {
-                self.access_rule(listener.get("access"), "all")
-                    .require_local("log in", &mut draft);
-            }
-        }
+        let clients = self.listeners("ejabberd_c2s");
+        let rules = Vec::from_iter(clients.iter().map(|listener| {
+            self.access_rule(listener.get("access"), "all")
+                .within(self.name)
+        }));
+        convert_logins(&rules, &mut draft);
         draft.old_database(self.option("sql_type"));
         auth::convert(self, &mut draft);
         self.convert_federation(&mut draft);
         modules::convert(self, &mut draft);
+        register::convert(self, &mut draft);
+        calls::convert(self, &mut draft);
         services::convert(self, &mut draft);
         spam::convert(self, &mut draft);
         self.explain_replaced_rules(&mut draft);
@@ -152,7 +188,8 @@ impl<'a> Host<'a> {
         if !is_unrestricted {
             draft.note(
                 dialback.get("access"),
-                "stricter: dialback is disabled; allow it for single domains in [[s2s.remote]]",
+                Label::Stricter,
+                "dialback is disabled; allow it for single domains in [[s2s.remote]]",
             );
         }
         // With this deprecated value, ejabberd unloads the dialback module.
@@ -162,7 +199,8 @@ impl<'a> Host<'a> {
         } else {
             "verified"
         };
-        let rule = self.access_rule(self.option("s2s_access"), "all");
+        let key = self.option("s2s_access").or(self.option("s2s_policy"));
+        let rule = self.access_rule(key, "all");
         let mut default = "refuse";
         let mut exceptions = Vec::new();
         for (audience, value) in &rule.clauses {

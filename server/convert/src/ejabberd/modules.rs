@@ -1,12 +1,12 @@
 //! The modules that serve accounts and sessions.
 
 use super::Host;
-use crate::access::convert_registration;
-use crate::draft::{Draft, Entry};
+use crate::draft::Draft;
+use crate::note::Label;
 use crate::tree::ABSENT;
 
 /// Modules whose features Meerkat always has, or that a listener enables.
-const BUILT_IN: [&str; 19] = [
+const BUILT_IN: [&str; 20] = [
     "mod_adhoc",
     "mod_adhoc_api",
     "mod_admin_extra",
@@ -18,6 +18,7 @@ const BUILT_IN: [&str; 19] = [
     "mod_fail2ban",
     "mod_host_meta",
     "mod_http_api",
+    "mod_http_bind",
     "mod_muc_admin",
     "mod_muc_occupantid",
     "mod_push_keepalive",
@@ -53,7 +54,6 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
     );
     convert_options(host, draft);
     convert_sessions(host, draft);
-    convert_register(host, draft);
     convert_archive(host, draft);
     convert_push(host, draft);
     convert_discovery(host, draft);
@@ -74,45 +74,47 @@ fn convert_options(host: &Host<'_>, draft: &mut Draft) {
     );
     draft.note(
         option("mod_fail2ban", "access"),
-        "stricter: the limits on failed logins have no exceptions",
+        Label::Stricter,
+        "the limits on failed logins have no exceptions",
     );
-    draft.note(
-        host.module("mod_shared_roster"),
-        "changed: the import creates the groups; manage them with `meerkatctl group`",
+    if host.module("mod_fail2ban").is_set() {
+        let failures = option("mod_fail2ban", "c2s_max_auth_failures").integer();
+        let period = option("mod_fail2ban", "c2s_auth_ban_lifetime").seconds();
+        draft.set("auth.failed_logins_per_address", failures.unwrap_or(20));
+        draft.set(
+            "auth.failed_logins_per_address_seconds",
+            period.unwrap_or(3600),
+        );
+    }
+    draft.set_some(
+        "modules.bosh.inactivity_seconds",
+        option("mod_bosh", "max_inactivity").seconds(),
     );
-    draft.note(
-        host.module("mod_announce"),
-        "changed: send announcements with `meerkatctl broadcast`",
-    );
-    for name in ["mod_privilege", "mod_delegation"] {
+    let groups = host.module("mod_shared_roster_ldap");
+    let is_global = host
+        .all_domains()
+        .all(|other| std::ptr::eq(other.module("mod_shared_roster_ldap"), groups));
+    draft.ldap_groups(groups, "ldap_", is_global);
+    draft.isolate_domain(host.module("mod_isolation"));
+    if host.option("hide_sensitive_log_data").flag() {
         draft.note(
-            host.module(name),
-            "stricter: grant `privileges` and `delegate` in each [[component]]",
+            host.option("hide_sensitive_log_data"),
+            Label::LessPrivate,
+            "the log has IP addresses; see `general.log_level`",
         );
     }
     if option("mod_vcard", "search").flag() {
         draft.note(
             option("mod_vcard", "search"),
-            "lost: the vCard search service (XEP-0055) is not supported",
+            Label::Lost,
+            "the vCard search service (XEP-0055) is not supported",
         );
     }
     if option("mod_vcard", "db_type").text() == Some("ldap") {
         draft.note(
             option("mod_vcard", "db_type"),
-            "lost: vCards are not read from LDAP",
-        );
-    }
-    if draft.enable("invites", host.module("mod_invites").visit()) {
-        let inviters = host
-            .access_rule(option("mod_invites", "access_create_account"), "none")
-            .allowed();
-        draft.set(
-            "modules.invites.who",
-            if inviters.includes_local() {
-                "everybody"
-            } else {
-                "admins"
-            },
+            Label::Changed,
+            "vCards get only the name from LDAP, with `auth.ldap.sync_minutes`",
         );
     }
 }
@@ -160,48 +162,6 @@ fn convert_sessions(host: &Host<'_>, draft: &mut Draft) {
     }
 }
 
-fn convert_register(host: &Host<'_>, draft: &mut Draft) {
-    let module = host.module("mod_register");
-    let timeout = host.option("registration_timeout").seconds().unwrap_or(600);
-    let rule = |name| host.access_rule(module.get(name), "all");
-    let may_remove = rule("access_remove").allowed().includes_local();
-    draft.set(
-        "modules.register.self_service",
-        module.is_set() && may_remove,
-    );
-    if !draft.enable("register", module.visit()) {
-        return;
-    }
-    if !may_remove {
-        draft.note(
-            module.get("access_remove"),
-            "stricter: users can neither delete their accounts nor change their passwords",
-        );
-    }
-    convert_registration(&[rule("ip_access"), rule("access")], draft);
-    let allowed = module.get("allow_modules").texts_or(&["all"]);
-    if module.get("redirect_url").is_set()
-        || !allowed
-            .iter()
-            .any(|name| matches!(*name, "all" | "mod_register"))
-    {
-        draft.enable("register", false);
-    }
-    draft.note(
-        module.get("access_from"),
-        "lost: accounts cannot register other accounts",
-    );
-    draft.registration_rate(1, timeout);
-    draft.set(
-        "modules.register.captcha",
-        module.get("captcha_protected").flag(),
-    );
-    draft.set_some(
-        "modules.register.welcome_message",
-        module.get("welcome_message.body").text(),
-    );
-}
-
 fn convert_archive(host: &Host<'_>, draft: &mut Draft) {
     let module = host.module("mod_mam");
     draft.enable("inbox", false);
@@ -213,6 +173,7 @@ fn convert_archive(host: &Host<'_>, draft: &mut Draft) {
         module.get("default").text().unwrap_or("never"),
     );
     draft.set("modules.mam.retention_days", "none");
+    draft.archive_on_request(module.get("request_activates_archiving"));
     host.access_rule(module.get("access_preferences"), "all")
         .require_local("set their archiving preferences", draft);
 }
@@ -236,18 +197,5 @@ fn convert_discovery(host: &Host<'_>, draft: &mut Draft) {
             info.get("name").text().unwrap_or_default(),
             info.get("urls"),
         );
-    }
-    let module = host.module("mod_stun_disco");
-    if module.get("services").is_set() || module.get("access").is_set() {
-        host.require_local_access(module, "get TURN credentials", draft);
-    }
-    for service in module.get("services").items() {
-        let is_relay = service
-            .get("type")
-            .text()
-            .is_some_and(|kind| kind.starts_with("turn"));
-        let is_restricted = service.get("restricted").boolean().unwrap_or(is_relay);
-        let secret = module.get("secret").text().filter(|_| is_restricted);
-        draft.external_service(service, Entry::default().with_some("secret", secret));
     }
 }

@@ -5,10 +5,16 @@ use std::path::{Path, PathBuf};
 
 use super::{pairs, yaml};
 use crate::files::{directory_of, expand, read_text};
+use crate::note::Label;
 use crate::tree::{Budget, Content, Node};
-use crate::{ConvertError, Environment, Position};
+use crate::{ConvertError, Environment, Note, Position};
 
-pub fn load(text: &str, file: &Path, environment: &Environment) -> Result<Node, ConvertError> {
+/// Also returns the problems of included files.
+pub fn load(
+    text: &str,
+    file: &Path,
+    environment: &Environment,
+) -> Result<(Node, Vec<Note>), ConvertError> {
     let start = Position {
         file: file.into(),
         line: 1,
@@ -17,6 +23,7 @@ pub fn load(text: &str, file: &Path, environment: &Environment) -> Result<Node, 
         directory: directory_of(file),
         budget: Budget::default(),
         macros: BTreeMap::new(),
+        problems: Vec::new(),
     };
     let directory = Content::Scalar(loader.directory.display().to_string());
     loader
@@ -45,13 +52,14 @@ pub fn load(text: &str, file: &Path, environment: &Environment) -> Result<Node, 
     }
     let mut root = Node::new(start, Content::Children(options));
     root.assign_keys("");
-    Ok(root)
+    Ok((root, loader.problems))
 }
 
 struct Loader {
     directory: PathBuf,
     budget: Budget,
     macros: BTreeMap<String, Node>,
+    problems: Vec<Note>,
 }
 
 impl Loader {
@@ -81,9 +89,20 @@ impl Loader {
                 }
                 "include_config_file" => {
                     for include in pairs(&option) {
-                        options.extend(self.include(include, depth + 1)?);
+                        match self.include(include, depth + 1) {
+                            Err(
+                                error @ (ConvertError::Unreadable(..) | ConvertError::Syntax(..)),
+                            ) => {
+                                self.problems
+                                    .push(include.note(Label::Error, &error.to_string()));
+                            }
+                            included => options.extend(included?),
+                        }
                     }
                 }
+                "access" => options.extend(
+                    ["access_rules", "shaper_rules"].map(|name| modernize(&option).named(name)),
+                ),
                 _ => options.push(option),
             }
         }
@@ -142,6 +161,23 @@ impl Loader {
             Content::Absent | Content::Code(_) => Ok(()),
         }
     }
+}
+
+/// Before version 16.06, `access` had both kinds of rules, with clauses of the form `ACL: VALUE`.
+fn modernize(access: &Node) -> Node {
+    let with_content = |node: &Node, content| {
+        let mut copy = node.clone();
+        copy.content = content;
+        copy
+    };
+    let rules = pairs(access).into_iter().map(|rule| {
+        let clauses = pairs(rule).into_iter().map(|clause| {
+            with_content(clause, Content::Scalar(clause.name.clone()))
+                .named(clause.scalar().unwrap_or("deny"))
+        });
+        with_content(rule, Content::Children(clauses.collect()))
+    });
+    with_content(access, Content::Children(rules.collect()))
 }
 
 /// Concatenates the lists and mappings of an option that occurs several times, also in `levels`

@@ -3,6 +3,7 @@
 use super::{Host, pairs};
 use crate::access::{Audience, Rule};
 use crate::draft::Draft;
+use crate::note::Label;
 use crate::tree::Node;
 
 impl<'a> Host<'a> {
@@ -25,7 +26,8 @@ impl<'a> Host<'a> {
         // An undefined rule makes the loaded module useless, which is no intended restriction.
         draft.note_setting(
             "access_rules.local",
-            &format!("changed: all accounts can {action}; without this rule, none could"),
+            Label::MoreOpen,
+            &format!("all accounts can {action}; without this rule, none could"),
         );
     }
 
@@ -84,8 +86,10 @@ impl<'a> Host<'a> {
             // All of several conditions must match.
             _ => vec![Audience::Selected],
         };
+        let is_undefined = |audience: &Audience| matches!(audience, Audience::User(jid) if jid.split('@').next().is_some_and(is_macro));
         audiences
             .into_iter()
+            .filter(|audience| clause.name == "deny" || !is_undefined(audience))
             .map(|audience| (audience, clause.name.as_str()))
             .collect()
     }
@@ -120,54 +124,76 @@ impl<'a> Host<'a> {
     }
 
     fn audiences(&self, pattern: &Node) -> Vec<Audience> {
+        if pattern.name == "user" {
+            let users = pairs(pattern)
+                .into_iter()
+                .flat_map(|user| self.jids(pattern, user));
+            return users.map(Audience::User).collect();
+        }
         let audience = |value: &Node| match (pattern.name.as_str(), value.scalar()) {
-            // Debian's package writes an empty name if no administrator was chosen.
-            ("user", Some("")) => Audience::Nobody,
             ("user_regexp", Some("" | ".*")) | ("user_glob", Some("*")) => Audience::Local,
             ("ip", Some(network)) => Audience::of_network(network),
             ("server", Some(domain)) if self.domains == [domain] => Audience::Local,
             ("server" | "server_glob", Some(domain))
                 if !domain.trim_start_matches("*.").contains(['*', '?', '[']) =>
             {
-                Audience::Domain(domain.to_owned())
+                Audience::Domain(domain.replace("@HOST@", self.name))
             }
             _ => Audience::Selected,
         };
         pattern.items().iter().map(audience).collect()
     }
 
+    /// Returns the JIDs of one entry of a `user` pattern.
+    fn jids(&self, pattern: &Node, user: &Node) -> Vec<String> {
+        match user
+            .text()
+            .unwrap_or_default()
+            .replace("@HOST@", self.name)
+            .as_str()
+        {
+            // Debian's package writes an empty name if no administrator was chosen.
+            "" => Vec::new(),
+            domain if pattern.scalar().is_none() && !user.name.is_empty() => {
+                vec![format!("{}@{domain}", user.name)]
+            }
+            jid if jid.contains('@') => vec![jid.to_owned()],
+            name => self
+                .domains
+                .iter()
+                .map(|domain| format!("{name}@{domain}"))
+                .collect(),
+        }
+    }
+
     /// Converts the users of the global ACL `admin`. Those of one domain would gain the others.
     pub(super) fn convert_admins(&self, draft: &mut Draft) {
         let are_allowed = self
-            .domains
-            .iter()
-            .all(|name| self.for_domain(name).admins_may_configure(draft));
+            .all_domains()
+            .all(|host| host.admins_may_configure(draft));
         for pattern in self
             .acl_patterns("admin")
             .into_iter()
             .filter(|_| are_allowed)
         {
             if pattern.name != "user" {
-                draft.note(pattern, "stricter: `general.admins` takes only JIDs");
+                draft.note(pattern, Label::Stricter, "`general.admins` takes only JIDs");
                 continue;
             }
             for user in pairs(pattern) {
                 match user.text().unwrap_or_default() {
-                    "" => {}
                     name if is_macro(name) => draft.note(
                         user,
+                        Label::ActionNeeded,
                         &format!(
-                            "action needed: the macro {name} is not defined; list the \
+                            "the macro {name} is not defined; list the \
                              administrators in `general.admins`"
                         ),
                     ),
-                    domain if pattern.scalar().is_none() && !user.name.is_empty() => {
-                        draft.push("general.admins", format!("{}@{domain}", user.name));
-                    }
-                    jid if jid.contains('@') => draft.push("general.admins", jid),
-                    name => self.domains.iter().for_each(|domain| {
-                        draft.push("general.admins", format!("{name}@{domain}"))
-                    }),
+                    _ => self
+                        .jids(pattern, user)
+                        .into_iter()
+                        .for_each(|jid| draft.push("general.admins", jid)),
                 }
             }
         }
@@ -175,7 +201,8 @@ impl<'a> Host<'a> {
             for host in section.items() {
                 draft.note(
                     host.get("acl.admin"),
-                    "stricter: not converted, because `general.admins` administer all domains",
+                    Label::ActionNeeded,
+                    "not converted, because `general.admins` administer all domains",
                 );
             }
         }
@@ -198,7 +225,8 @@ impl<'a> Host<'a> {
         if !are_allowed {
             draft.note(
                 origin,
-                "action needed: list the users whom this rule allows in `general.admins`",
+                Label::ActionNeeded,
+                "list the users whom this rule allows in `general.admins`",
             );
         }
         are_allowed

@@ -1,8 +1,8 @@
 //! The modules that have domains of their own: MUC, PubSub, uploads and the proxy.
 
 use super::{Host, pairs};
-use crate::access::Audience;
 use crate::draft::{Draft, split_url};
+use crate::note::Label;
 use crate::tree::Node;
 
 type Converter = fn(&Host<'_>, &Node, &mut Draft);
@@ -33,6 +33,7 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
                 .first()
                 .unwrap_or(module.get("host"));
             draft.service_domain(ours, name.text().unwrap_or(default), host.name);
+            draft.set_some(&format!("modules.{ours}.name"), module.get("name").text());
             convert(host, module, draft);
         }
     }
@@ -52,21 +53,19 @@ fn convert_muc(host: &Host<'_>, module: &Node, draft: &mut Draft) {
     if create.allowed().includes_local() {
         persistent.require_local("create persistent rooms", draft);
         archive.require_local("enable the archives of their rooms", draft);
+    } else {
+        persistent.compare_with_creation(&create, draft);
+        archive.compare_with_creation(&create, draft);
     }
     nicks.require_local("register nicks", draft);
-    if host
-        .access_rule(module.get("access_admin"), "none")
-        .allowed()
-        != Audience::Nobody
-    {
-        draft.note(
-            module.get("access_admin"),
-            "lost: administer rooms with `meerkatctl muc`",
-        );
-    }
+    host.access_rule(module.get("access_admin"), "none")
+        .convert_room_admins(draft);
     let defaults = module.get("default_room_options");
     draft.room_options(module, defaults);
-    draft.set("modules.muc.archive", defaults.get("mam").flag());
+    draft.set(
+        "modules.muc.archive",
+        defaults.get("mam").flag() && draft.is_enabled("mam"),
+    );
     draft.set("modules.muc.lock_new_rooms", false);
     draft.set_some(
         "modules.muc.visible_occupants",
@@ -77,6 +76,11 @@ fn convert_muc(host: &Host<'_>, module: &Node, draft: &mut Draft) {
 fn convert_pubsub(host: &Host<'_>, module: &Node, draft: &mut Draft) {
     host.access_rule(module.get("access_createnode"), "all")
         .convert_node_creation(module.get("plugins"), draft);
+    draft.set_some(
+        "modules.pubsub.subscribers",
+        module.get("max_subscriptions_node").integer(),
+    );
+    draft.publishers(module.get("default_node_config.itemreply").text() == Some("publisher"));
     draft.node_types(module.get("plugins"));
     draft.node_defaults(module.get("default_node_config"), "open");
     for node in pairs(module.get("force_node_config")) {
@@ -103,23 +107,36 @@ fn convert_upload(host: &Host<'_>, module: &Node, draft: &mut Draft) {
     );
     draft.note(
         module.get("docroot"),
-        "not used: give this directory to `meerkatctl import`",
+        Label::NotUsed,
+        "give this directory to `meerkatctl import`",
     );
     let quota = host.module("mod_http_upload_quota");
     draft.optional_limit(
         "modules.upload.expire_after_days",
         quota.get("max_days").integer().unwrap_or(i64::MAX),
     );
-    for name in ["access_soft_quota", "access_hard_quota"] {
+    for (name, default) in [
+        ("access_soft_quota", "soft_upload_quota"),
+        ("access_hard_quota", "hard_upload_quota"),
+    ] {
         draft.note(
-            quota.get(name),
-            "changed: `modules.upload.bytes_per_day` limits uploads",
+            if quota.is_set() {
+                host.shaper_rule(quota.get(name), default).key
+            } else {
+                quota
+            },
+            Label::MoreOpen,
+            "uploads are limited by `bytes_per_day` and `total_bytes` in [modules.upload]",
         );
     }
     if module.get("external_secret").is_set() {
+        ["put_url", "get_url"]
+            .into_iter()
+            .for_each(|url| draft.ignore(module.get(url)));
         return draft.note(
             module.get("external_secret"),
-            "changed: Meerkat stores and serves new files itself",
+            Label::ActionNeeded,
+            "Meerkat stores and serves new files itself, so clients must reach `listen.http`",
         );
     }
     let put_url = module
@@ -136,12 +153,17 @@ fn convert_upload(host: &Host<'_>, module: &Node, draft: &mut Draft) {
         "modules.upload.former_paths",
         if path.is_empty() { "/" } else { path.as_str() },
     );
-    draft.set("modules.upload.base_url", expand(split_url(put_url).0));
+    draft.set(
+        "modules.upload.base_url",
+        split_url(put_url).0.replace("@HOST_URL_ENCODE@", "@HOST@"),
+    );
 }
 
 fn convert_proxy(host: &Host<'_>, module: &Node, draft: &mut Draft) {
     host.access_rule(module.get("access"), "all")
         .require_local("use the proxy", draft);
+    let (rate, _) = super::listeners::shaper(host, module, draft);
+    draft.set_some("modules.proxy.bytes_per_second", rate);
     draft.set_some("modules.proxy.ip", module.get("ip").text());
     draft.set_some("modules.proxy.port", module.get("port").integer());
     draft.set_some(

@@ -2,6 +2,7 @@
 
 use super::{Host, pairs};
 use crate::draft::{Draft, Entry};
+use crate::note::Label;
 use crate::tree::ABSENT;
 
 const PUBLIC_SERVICE: &str = "xmppbl.org";
@@ -18,17 +19,45 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
     }
     convert_strangers(host, draft);
     convert_antispam(host, draft);
+    let counter = host.module("mod_pres_counter");
+    if counter.is_set() {
+        let count = counter.get("count").integer().unwrap_or(5);
+        let seconds = counter.get("interval").seconds().unwrap_or(60).max(1);
+        draft.set(
+            "modules.spam.first_contacts_per_hour",
+            count.saturating_mul(3600) / seconds,
+        );
+        draft.note(
+            counter,
+            Label::MoreOpen,
+            "`modules.spam.first_contacts_per_hour` limits only the users of other servers",
+        );
+    }
 }
 
 fn convert_strangers(host: &Host<'_>, draft: &mut Draft) {
     let module = host.module("mod_block_strangers");
     let is_off = |option| module.get(option).boolean() == Some(false);
     if is_off("drop") {
-        draft.note(module, "lost: messages from strangers are not logged");
+        draft.note(
+            module,
+            Label::Lost,
+            "messages from strangers are not logged",
+        );
     } else if is_off("allow_local_users") {
         draft.limit_to_contacts(module);
-    } else {
-        draft.refuse_strangers(module);
+    } else if module.is_set() {
+        draft.set("modules.spam.strangers", "refuse");
+        let label = if module.get("captcha").flag() {
+            Label::MoreOpen
+        } else {
+            Label::Changed
+        };
+        draft.note(
+            module,
+            label,
+            "only strangers on other servers are refused, and their subscription requests pass",
+        );
     }
 }
 
@@ -58,14 +87,20 @@ fn convert_antispam(host: &Host<'_>, draft: &mut Draft) {
     }
     let urls = module.get("spam_urls_file");
     if urls.text().is_some_and(|file| file != "none") {
-        draft.refuse_rule(urls, "accept messages with these URLs");
+        draft.refuse_rule(
+            urls,
+            "list of blocked URLs",
+            "accept these messages, or to check them with `modules.filter`",
+        );
     }
     draft.note(
         module.get("whitelist_domains_file"),
-        "changed: exempt each of its domains with `meerkatctl spam allow`",
+        Label::ActionNeeded,
+        "exempt each of its domains with `meerkatctl spam allow`",
     );
     draft.note(
         module.get("access_spam"),
-        "changed: the lists protect all accounts",
+        Label::Changed,
+        "the lists protect all accounts",
     );
 }

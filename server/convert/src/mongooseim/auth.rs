@@ -4,6 +4,7 @@ use base64::prelude::{BASE64_STANDARD, Engine};
 
 use super::{Host, integrations};
 use crate::draft::{Draft, mechanisms};
+use crate::note::Label;
 use crate::tree::{ABSENT, Node};
 
 /// Without `auth.methods`, MongooseIM tries the configured methods in this order.
@@ -20,17 +21,28 @@ const METHODS: [&str; 10] = [
     "riak",
 ];
 
+pub(super) fn method_names(auth: &Node) -> Vec<&str> {
+    let configured = METHODS.into_iter().filter(|name| auth.child(name).is_set());
+    auth.get("methods").texts_or(&Vec::from_iter(configured))
+}
+
 pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
     let auth = host.section("auth");
-    let configured: Vec<&str> = METHODS
-        .into_iter()
-        .filter(|name| auth.child(name).is_set())
-        .collect();
-    let names = auth.get("methods").texts_or(&configured);
+    let names = method_names(auth);
     let mut methods: Vec<_> = names
         .iter()
         .map(|name| (*name, auth.child(name).or(auth.get("methods"))))
         .collect();
+    if let Some(index) = methods.iter().position(|(name, _)| *name == "pki") {
+        let (_, pki) = methods.remove(index);
+        if methods.is_empty() && !auth.get("sasl_mechanisms").texts().contains(&"external") {
+            draft.refuse(
+                pki,
+                "no client could log in: add \"external\" to `auth.sasl_mechanisms`",
+            );
+        }
+        draft.certificates_replace_passwords(pki);
+    }
     if methods.is_empty() {
         methods.push(("internal", &ABSENT));
     }
@@ -75,7 +87,9 @@ fn convert_mechanisms(auth: &Node, has_scram: bool, draft: &mut Draft) {
     };
     let mut offered = mechanisms(|hash| has_scram && is_stored(hash));
     let listed = auth.get("sasl_mechanisms");
-    if listed.is_set() {
+    if listed.texts() == ["external"] && auth.get("pki").is_set() {
+        draft.certificates_replace_passwords(listed);
+    } else if listed.is_set() {
         let available = std::mem::take(&mut offered);
         for node in listed.items() {
             let name = node
@@ -86,8 +100,8 @@ fn convert_mechanisms(auth: &Node, has_scram: bool, draft: &mut Draft) {
                 .replace('_', "-");
             if available.contains(&name) {
                 offered.push(name);
-            } else {
-                draft.note(node, "lost: this mechanism is not offered");
+            } else if name != "EXTERNAL" || auth.get("http").is_set() {
+                draft.note(node, Label::Lost, "this mechanism is not offered");
             }
         }
         if offered.is_empty() {
@@ -118,7 +132,8 @@ fn convert_http(host: &Host<'_>, http: &Node, draft: &mut Draft) {
     host.convert_ca(pool.get("tls"), "auth.http.ca", draft);
     draft.note_setting(
         "auth.http",
-        "changed: only PLAIN is offered, and `check_password` gets the plain password",
+        Label::LessPrivate,
+        "only PLAIN is offered, and `check_password` gets the plain password",
     );
 }
 

@@ -2,6 +2,7 @@
 
 use super::{Host, listeners};
 use crate::draft::Draft;
+use crate::note::Label;
 use crate::tree::Node;
 
 pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
@@ -13,7 +14,9 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
     convert_ca(host, &verifiers, draft);
     check_routing(host.root.get("general.routing_modules"), draft);
 
+    listeners::convert_certificate(host, s2s, draft);
     let outgoing = s2s.get("outgoing");
+    outgoing.visit();
     listeners::convert_certificate(host, outgoing.get("tls"), draft);
     draft.ignore(outgoing.get("tls.mode"));
     draft.set_some(
@@ -25,7 +28,8 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
     }
     draft.note(
         outgoing.get("address").or(s2s.get("address")),
-        "action needed: add these as `addresses` in [[s2s.remote]]",
+        Label::ActionNeeded,
+        "add these as `addresses` in [[s2s.remote]]",
     );
 }
 
@@ -64,9 +68,11 @@ fn convert_ca(host: &Host<'_>, verifiers: &[&Node], draft: &mut Draft) {
     for file in files.filter(|file| file.is_set()) {
         match host.path(file) {
             Some(path) if chosen.as_ref().is_none_or(|first| *first == path) => chosen = Some(path),
-            _ if !draft.is_federated() => {
-                draft.note(file, "lost: set `s2s.ca` if you enable federation")
-            }
+            _ if !draft.is_federated() => draft.note(
+                file,
+                Label::NotUsed,
+                "set `s2s.ca` if you enable federation",
+            ),
             Some(_) => draft.refuse(
                 file,
                 "Meerkat has one CA file for federation: \
@@ -90,6 +96,6 @@ fn check_routing(modules: &Node, draft: &mut Draft) {
              set `s2s.default_policy` to \"deny\" and remove `s2s.host_policy`",
         );
     } else {
-        draft.note(modules, "lost: Meerkat has no routing modules");
+        draft.note(modules, Label::Unknown, "Meerkat has no routing modules");
     }
 }

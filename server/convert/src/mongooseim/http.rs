@@ -3,9 +3,10 @@
 use std::collections::HashMap;
 
 use super::Host;
-use super::listeners::{address, convert_tls, ip, max_connections};
-use crate::access::Audience;
+use super::listeners::{address, convert_tls, ip, max_connections, requires_certificate};
+use crate::access::is_loopback;
 use crate::draft::{Draft, Entry};
+use crate::note::Label;
 use crate::tree::Node;
 
 const DEFAULT_METRICS_PORT: i64 = 9100;
@@ -70,12 +71,24 @@ fn convert_listener(host: &Host<'_>, listener: &Node, draft: &mut Draft) {
     } else {
         return draft.note(
             listener,
-            "lost: the handlers of this listener are not supported",
+            Label::Lost,
+            "the handlers of this listener are not supported",
         );
     };
-    convert_tls(host, listener.get("tls"), draft);
+    let tls = listener.get("tls");
+    convert_tls(host, tls, draft);
+    if requires_certificate(tls) {
+        draft.refuse(
+            tls.get("verify_mode").or(tls),
+            "Meerkat has no client certificates for HTTP: let a reverse proxy check them, and set `verify_mode` to \"none\"",
+        );
+    }
     for handler in displaced {
-        draft.note(handler, "lost: this handler needs a listener of its own");
+        draft.note(
+            handler,
+            Label::ActionNeeded,
+            "this handler needs a listener of its own",
+        );
     }
 }
 
@@ -84,7 +97,8 @@ fn check_path(handler: &Node, fixed: &str, draft: &mut Draft) {
     if handler.get("path").text() != Some(fixed) {
         draft.note(
             handler.get("path"),
-            &format!("changed: the path is {fixed}"),
+            Label::Changed,
+            &format!("the path is {fixed}"),
         );
     }
 }
@@ -106,11 +120,19 @@ fn convert_apis(listener: &Node, apis: &[&Node], mut entry: Entry, draft: &mut D
         let extended = [serves.as_slice(), services].concat();
         if Draft::is_supported(&format!("[[listen.admin]]\nserves = {extended:?}")) {
             serves = extended;
+            if is_exposed(listener) && handler.get("host").scalar() != Some("_") {
+                draft.note(
+                    handler.get("host"),
+                    Label::MoreOpen,
+                    "the API answers requests for any host name",
+                );
+            }
             check_path(handler, path, draft);
         } else {
             draft.note(
                 handler,
-                "lost: a GraphQL API needs a listener of its own, and the Cargo feature `graphql`",
+                Label::ActionNeeded,
+                "a GraphQL API needs a listener of its own, and the Cargo feature `graphql`",
             );
         }
     }
@@ -122,7 +144,8 @@ fn convert_apis(listener: &Node, apis: &[&Node], mut entry: Entry, draft: &mut D
     if apis.iter().any(is_open) && (is_exposed(listener) || !are_all_open) {
         draft.note(
             listener.get("port"),
-            "stricter: callers need credentials, or an entry in `without_password_from`",
+            Label::ActionNeeded,
+            "callers need credentials, or an entry in `without_password_from`",
         );
     }
     if !serves.is_empty() {
@@ -131,7 +154,7 @@ fn convert_apis(listener: &Node, apis: &[&Node], mut entry: Entry, draft: &mut D
 }
 
 fn is_exposed(listener: &Node) -> bool {
-    Audience::of_network(ip(listener)) != Audience::Loopback
+    !is_loopback(ip(listener))
 }
 
 /// Meerkat's admin users are valid on all listeners, so the sample password of a loopback listener
@@ -149,9 +172,17 @@ fn convert_admin_users(listeners: &[Node], draft: &mut Draft) {
             continue;
         };
         if has_exposed_api && meerkat_config::is_well_known(password) {
-            draft.note(node, "stricter: a well-known password is not accepted for an exposed admin API; change it");
+            draft.note(
+                node,
+                Label::ActionNeeded,
+                "a well-known password is not accepted for an exposed admin API; change it",
+            );
         } else if *passwords.entry(name).or_insert(password) != password {
-            draft.note(node, "action needed: an admin user has one password on all listeners; give this one another `username`");
+            draft.note(
+                node,
+                Label::ActionNeeded,
+                "an admin user has one password on all listeners; give this one another `username`",
+            );
         } else {
             draft.push(
                 "admin.users",

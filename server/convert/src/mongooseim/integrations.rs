@@ -2,6 +2,7 @@
 
 use super::Host;
 use crate::draft::{Draft, Entry, split_url};
+use crate::note::Label;
 use crate::tree::Node;
 
 pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
@@ -34,7 +35,8 @@ fn convert_upload(host: &Host<'_>, draft: &mut Draft) {
     ) {
         return draft.note(
             module,
-            "lost: this binary was built without the Cargo feature `s3`",
+            Label::ActionNeeded,
+            "this binary was built without the Cargo feature `s3`",
         );
     }
     draft.service_domain(
@@ -70,8 +72,12 @@ fn convert_upload(host: &Host<'_>, draft: &mut Draft) {
             "storage.s3.prefix",
             format!("{prefix}/uploads/").trim_start_matches('/'),
         );
-        draft.note(url, "changed: new files pass through `listen.http`, which clients must reach; the key also needs \
-                         GetObject, DeleteObject and ListBucket");
+        draft.note(
+            url,
+            Label::ActionNeeded,
+            "new files pass through `listen.http`, which clients must reach; the key also needs \
+                         GetObject, DeleteObject and ListBucket",
+        );
     }
 }
 
@@ -114,7 +120,7 @@ fn convert_push(host: &Host<'_>, draft: &mut Draft) {
     }
     draft.note(
         host.module("mod_push_service_mongoosepush"),
-        "action needed: Meerkat replaces MongoosePush; set its credentials in [modules.push.apns] and [modules.push.fcm]",
+        Label::ActionNeeded, "Meerkat replaces MongoosePush; set its credentials in [modules.push.apns] and [modules.push.fcm]",
     );
 }
 
@@ -134,7 +140,8 @@ fn convert_webhooks(host: &Host<'_>, draft: &mut Draft) {
         else {
             draft.note(
                 handler,
-                "lost: a webhook needs an HTTP pool and the default callback module",
+                Label::Lost,
+                "a webhook needs an HTTP pool and the default callback module",
             );
             continue;
         };
@@ -146,6 +153,11 @@ fn convert_webhooks(host: &Host<'_>, draft: &mut Draft) {
         let entry = Entry::default()
             .with("name", format!("mongooseim-{}", index + 1))
             .with("url", format!("{url}/{path}"))
+            .with_some(
+                "ca",
+                host.path(pool.get("tls.cacertfile"))
+                    .map(|file| file.display().to_string()),
+            )
             .with("format", "mongooseim");
         handler.visit();
         draft.push("webhook", entry);

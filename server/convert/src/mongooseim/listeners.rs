@@ -2,12 +2,13 @@
 
 use super::Host;
 use crate::draft::{Draft, Entry};
+use crate::note::Label;
 use crate::tree::Node;
 
-pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
+pub(super) fn convert(host: &Host<'_>, all: &[Host<'_>], draft: &mut Draft) {
     let listeners = |kind| host.root.get("listen").child(kind).items();
     for listener in listeners("c2s") {
-        convert_c2s(host, listener, draft);
+        convert_c2s(host, all, listener, draft);
     }
     for listener in listeners("s2s") {
         let tls = listener.get("tls");
@@ -17,6 +18,7 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
             "starttls"
         };
         convert_certificate(host, tls, draft);
+        tls.visit();
         // It selects the federation policy.
         tls.get("verify_mode").consume();
         draft.push("listen.s2s", address(listener).with("tls", mode));
@@ -27,6 +29,10 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
         draft.raise("s2s.bytes_per_second", rate(host, listener));
     }
     for listener in listeners("component").iter().chain(listeners("service")) {
+        if listener.get("tls").is_set() {
+            draft.encrypted_components(listener);
+            continue;
+        }
         draft.push(
             "listen.component",
             address(listener).with_some("bytes_per_second", rate(host, listener)),
@@ -35,7 +41,8 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
             .require_everyone("reach the components", draft);
         draft.note(
             listener.get("password"),
-            "stricter: each component needs a [[component]] with its name and secret",
+            Label::ActionNeeded,
+            "each component needs a [[component]] with its name and secret",
         );
     }
 }
@@ -72,13 +79,14 @@ fn rate(host: &Host<'_>, listener: &Node) -> Option<i64> {
         .integer()
 }
 
-fn convert_c2s(host: &Host<'_>, listener: &Node, draft: &mut Draft) {
+fn convert_c2s(host: &Host<'_>, all: &[Host<'_>], listener: &Node, draft: &mut Draft) {
     let tls = listener.get("tls");
+    let certificates = super::client_certificates::convert(host, all, tls, draft);
     let mode = match tls.get("mode").text() {
         _ if !tls.visit() => "none",
         Some("tls") => "direct",
-        Some("starttls") | None => "starttls-optional",
-        Some(_) => "starttls",
+        Some("starttls") | None if certificates != Some("required") => "starttls-optional",
+        _ => "starttls",
     };
     draft.unencrypted_logins(mode);
     convert_tls(host, tls, draft);
@@ -90,6 +98,7 @@ fn convert_c2s(host: &Host<'_>, listener: &Node, draft: &mut Draft) {
     let entry = address(listener)
         .with("tls", mode)
         .with_some("bytes_per_second", rate(host, listener))
+        .with_some("client_certificates", certificates)
         .with_some("backlog", listener.get("backlog").integer())
         .with_some("max_connections", max_connections(listener));
     draft.push("listen.c2s", entry);
@@ -110,19 +119,21 @@ pub(super) fn verifies_peers(tls: &Node) -> bool {
         || tls.get("verify_peer").flag()
 }
 
+pub(super) fn requires_certificate(tls: &Node) -> bool {
+    tls.get("disconnect_on_failure").boolean().unwrap_or(true) && verifies_peers(tls)
+}
+
 pub(super) fn convert_tls(host: &Host<'_>, tls: &Node, draft: &mut Draft) {
     convert_certificate(host, tls, draft);
     let mode = tls.get("verify_mode");
-    if tls.is_set() && !mode.is_set() {
-        draft.note_setting("listen", "changed: client certificates are not verified, although `verify_mode` defaults to \"peer\"");
-    }
-    if tls.get("disconnect_on_failure").boolean().unwrap_or(true) && verifies_peers(tls) {
-        draft.refuse(
-            mode.or(tls),
-            "required client certificates are not converted: set `verify_mode` to \"none\", \
-             and then use `client_certificates` in `[[listen.c2s]]`, or a proxy",
+    if tls.is_set() && !mode.is_set() && !verifies_peers(tls) {
+        draft.note_setting(
+            "listen",
+            Label::MoreOpen,
+            "client certificates are not verified, although `verify_mode` defaults to \"peer\"",
         );
     }
+    tls.get("cacertfile").consume();
     if tls.get("versions").texts() == ["tlsv1.3"] {
         draft.set("tls.min_version", "1.3");
     }
@@ -138,9 +149,9 @@ pub(super) fn convert_certificate(host: &Host<'_>, tls: &Node, draft: &mut Draft
         _ => {
             if let Some(path) = certificate.text() {
                 let message = format!(
-                    "lost: {path} or its key does not exist; the default is a self-signed certificate"
+                    "{path} or its key does not exist; the default is a self-signed certificate"
                 );
-                draft.note_setting("tls.certificates", &message);
+                draft.note_setting("tls.certificates", Label::ActionNeeded, &message);
             }
         }
     }
@@ -151,7 +162,8 @@ pub(super) fn convert_certificate(host: &Host<'_>, tls: &Node, draft: &mut Draft
     {
         draft.note(
             tls.get("password"),
-            "action needed: remove the passphrase from the key with `openssl pkey`",
+            Label::ActionNeeded,
+            "remove the passphrase from the key with `openssl pkey`",
         );
     }
 }

@@ -1,6 +1,7 @@
-//! MongooseIM's `mongooseim.toml`, versions 5 and 6.
+//! MongooseIM's `mongooseim.toml`, versions 4 to 6.
 
 mod auth;
+mod client_certificates;
 mod federation;
 mod http;
 mod integrations;
@@ -8,24 +9,17 @@ mod listeners;
 mod modules;
 mod register;
 mod syntax;
+mod unread;
 
 use std::path::{Path, PathBuf};
 
-use crate::access::{Audience, Rule};
-use crate::draft::Draft;
+use self::unread::UNREAD;
+use crate::access::{Audience, Rule, convert_logins};
+use crate::draft::{Draft, Scope};
 use crate::files::directory_of;
+use crate::note::Label;
 use crate::tree::{ABSENT, Node};
-use crate::unread::UnreadKeys;
 use crate::{ConvertError, Environment};
-
-const UNREAD: UnreadKeys = UnreadKeys {
-    irrelevant: "backend *_backend iqdisc internal_databases num_acceptors workers wpool scope strategy call_timeout \
-        max_fsm_queue hibernate* cache cache_* mod_cache_users async_writer db_message_format user_prefs_store \
-        rdbms_server_type all_metrics_are_global users_number_estimate dhfile shared versioning store_current_id \
-        service_mongoose_system_metrics service_admin_extra service_domain_db language transport \
-        users_can_see_hidden_services add_acl",
-    restrictive: "allowed_* dn_filter local_filter http_auth_pool handlers",
-};
 
 /// The directory of the release in MongooseIM's image, against which it resolves relative paths.
 const IMAGE_ROOT: &str = "/usr/lib/mongooseim";
@@ -60,11 +54,15 @@ pub fn convert(text: &str, file: &Path, environment: &Environment) -> Result<Dra
     if hosts.is_empty() {
         hosts.push(global);
     }
-    listeners::convert(&global, &mut draft);
+    listeners::convert(&global, &hosts, &mut draft);
     http::convert(&global, &mut draft);
     let drafts = hosts.iter().map(|host| {
-        let domain = domains.contains(&host.name).then_some(host.name);
-        (domain, host.convert(draft.for_host()))
+        let scope = if host.is_domain() {
+            Scope::Domain
+        } else {
+            Scope::HostType
+        };
+        (scope(host.name), host.convert(draft.for_host()))
     });
     draft.merge_hosts(drafts.collect());
 
@@ -73,7 +71,8 @@ pub fn convert(text: &str, file: &Path, environment: &Environment) -> Result<Dra
     draft.old_database(root.get("outgoing_pools.rdbms"));
     draft.note(
         root.get("instrumentation"),
-        "changed: Meerkat has its own Prometheus metrics",
+        Label::Changed,
+        "Meerkat has its own Prometheus metrics",
     );
     UNREAD.report(&root, &mut draft);
     Ok(draft)
@@ -93,8 +92,13 @@ struct Host<'a> {
 impl<'a> Host<'a> {
     fn named(&self, name: &'a str) -> Host<'a> {
         let mut entries = self.root.get("host_config").items().iter();
-        let own =
-            entries.find(|entry| entry.get("host").or(entry.get("host_type")).text() == Some(name));
+        let own = entries.find(|entry| {
+            entry
+                .get("host")
+                .or(entry.get("host_type"))
+                .text()
+                .is_some_and(|own| own.to_lowercase() == name.to_lowercase())
+        });
         Host {
             name,
             own: own.unwrap_or(&ABSENT),
@@ -102,11 +106,16 @@ impl<'a> Host<'a> {
         }
     }
 
+    fn is_domain(&self) -> bool {
+        self.root.get("general.hosts").texts().contains(&self.name)
+    }
+
     fn convert(&self, mut draft: Draft) -> Draft {
-        for listener in self.root.get("listen.c2s").items() {
-            self.rule(listener.get("access"), "all")
-                .require_local("log in", &mut draft);
-        }
+        let clients = self.root.get("listen.c2s").items().iter();
+        convert_logins(
+            &Vec::from_iter(clients.map(|listener| self.rule(listener.get("access"), "all"))),
+            &mut draft,
+        );
         self.implicit_rule("max_user_sessions")
             .convert_limit("limits.sessions_per_account", &mut draft);
         auth::convert(self, &mut draft);
@@ -125,7 +134,7 @@ impl<'a> Host<'a> {
 
     /// Returns a section. One in `host_config` replaces the global one as a whole.
     fn section(&self, name: &str) -> &'a Node {
-        let section = self.own.get(name).or(self.root.get(name));
+        let section = self.own.get(name).or_inherited(self.root.get(name));
         section.visit();
         section
     }
@@ -165,7 +174,8 @@ impl<'a> Host<'a> {
             Some(path) => draft.set(key, path.display().to_string()),
             None => draft.note(
                 node,
-                "lost: the file does not exist, so the system's CAs are trusted",
+                Label::MoreOpen,
+                "the file does not exist, so the system's CAs are trusted",
             ),
         }
     }
@@ -213,6 +223,32 @@ impl<'a> Host<'a> {
         clauses
     }
 
+    /// Returns the account that a pattern names, if it has no other condition.
+    fn user(&self, pattern: &Node) -> Option<Audience> {
+        let mut conditions = pattern.items().iter();
+        let is_plain = conditions
+            .all(|condition| matches!(condition.name.as_str(), "user" | "server" | "match"));
+        let user = pattern.get("user").text().filter(|_| is_plain)?;
+        let is_current = matches!(pattern.get("match").text(), None | Some("current_domain"));
+        Some(
+            match pattern
+                .get("server")
+                .text()
+                .or(self.is_domain().then_some(self.name))
+            {
+                Some(domain)
+                    if is_current
+                        && self.is_domain()
+                        && domain.to_lowercase() != self.name.to_lowercase() =>
+                {
+                    Audience::Nobody
+                }
+                Some(domain) => Audience::User(format!("{user}@{domain}")),
+                None => Audience::User(user.to_owned()),
+            },
+        )
+    }
+
     fn audience(&self, pattern: &Node) -> Audience {
         let is_trivial = |condition: &Node| match (condition.name.as_str(), condition.text()) {
             ("match", _) | ("user_regexp", Some("" | ".*")) | ("user_glob", Some("*")) => true,
@@ -221,7 +257,9 @@ impl<'a> Host<'a> {
         };
         match pattern.get("match").text() {
             Some("none") => Audience::Nobody,
-            _ if !pattern.items().iter().all(is_trivial) => Audience::Selected,
+            _ if !pattern.items().iter().all(is_trivial) => {
+                self.user(pattern).unwrap_or(Audience::Selected)
+            }
             Some("all") if !pattern.get("server").is_set() => Audience::Everyone,
             _ => Audience::Local,
         }

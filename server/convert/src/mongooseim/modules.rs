@@ -3,7 +3,8 @@
 use super::Host;
 use crate::access::Audience;
 use crate::draft::{Draft, Entry};
-use crate::tree::ABSENT;
+use crate::note::Label;
+use crate::tree::{ABSENT, Node};
 
 /// Modules whose features Meerkat always has.
 const BUILT_IN: [&str; 10] = [
@@ -45,6 +46,11 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
     draft.enable("web_client", false);
     draft.enable("invites", false);
     draft.isolate_domain(host.module("mod_domain_isolation"));
+    draft.ldap_groups(
+        host.module("mod_shared_roster_ldap"),
+        "",
+        !host.root.get("host_config").is_set(),
+    );
     convert_options(host, draft);
     convert_archive(host, draft);
     convert_muc(host, draft);
@@ -90,12 +96,24 @@ fn convert_options(host: &Host<'_>, draft: &mut Draft) {
     );
     draft.note(
         option("mod_vcard.host"),
-        "lost: the vCard search service (XEP-0055) is not supported",
+        Label::Lost,
+        "the vCard search service (XEP-0055) is not supported",
     );
     if option("mod_vcard.backend").text() == Some("ldap") {
         draft.note(
             option("mod_vcard.backend"),
-            "lost: vCards are not read from LDAP",
+            Label::Changed,
+            "vCards get only the name from LDAP, with `auth.ldap.sync_minutes`",
+        );
+    }
+    if option("mod_inbox").is_set()
+        && !option("mod_inbox.groupchat").texts().contains(&"muc")
+        && option("mod_muc").is_set()
+    {
+        draft.note_setting(
+            "modules.inbox",
+            Label::Changed,
+            "the inbox also lists MUC rooms",
         );
     }
     for name in option("mod_inbox.boxes").texts() {
@@ -117,13 +135,20 @@ fn convert_archive(host: &Host<'_>, draft: &mut Draft) {
     let module = host.module("mod_mam").or(host.module("mod_mam_meta"));
     let has_inbox = host.module("mod_inbox").is_set();
     if !draft.enable("mam", module.visit() || has_inbox) {
-        return;
+        return draft.set_some(
+            "modules.muc.archive",
+            host.module("mod_muc")
+                .or(host.module("mod_muc_light"))
+                .is_set()
+                .then_some(false),
+        );
     }
     let has_chats = module.get("pm").visit();
     if has_inbox && !has_chats {
         draft.note_setting(
             "modules.mam",
-            "changed: chats are archived, because the inbox is derived from the archive",
+            Label::LessPrivate,
+            "chats are archived, because the inbox is derived from the archive",
         );
     }
     let option = |name| module.get("pm").child(name).or(module.child(name));
@@ -151,17 +176,44 @@ fn convert_archive(host: &Host<'_>, draft: &mut Draft) {
         option("max_result_limit").integer().unwrap_or(50),
     );
     draft.set("modules.muc.archive", module.get("muc").visit());
-    draft.ignore(module.get("muc.host"));
+    if !has_chats && !has_inbox {
+        draft.note_setting(
+            "modules.mam",
+            Label::LessPrivate,
+            "rooms need this module, so users can turn on their own archives",
+        );
+    }
+    check_room_archives(host, module.get("muc"), draft);
     if option("db_jid_format")
         .text()
         .is_some_and(|format| format.starts_with("mam_jid_rfc"))
     {
         draft.note(
             option("db_jid_format"),
-            "action needed: run `meerkatctl import` with --plain-archive-jids",
+            Label::ActionNeeded,
+            "run `meerkatctl import` with --plain-archive-jids",
         );
     }
     check_archive_rules(host, draft);
+}
+
+/// MongooseIM answers archive queries only for the service in `host`.
+fn check_room_archives(host: &Host<'_>, rooms: &Node, draft: &mut Draft) {
+    let archived = rooms.get("host").text().unwrap_or("conference.@HOST@");
+    for (name, default) in [
+        ("mod_muc", "conference.@HOST@"),
+        ("mod_muc_light", "muclight.@HOST@"),
+    ] {
+        let module = host.module(name);
+        let service = module.get("host").text().unwrap_or(default);
+        if rooms.is_set() && module.is_set() && service != archived {
+            draft.note_setting(
+                "modules.muc.archive",
+                Label::LessPrivate,
+                &format!("the rooms of {service} also have archives that users can query"),
+            );
+        }
+    }
 }
 
 /// MongooseIM finds these rules by name. An undefined one restricts nothing.
@@ -191,16 +243,31 @@ fn convert_muc(host: &Host<'_>, draft: &mut Draft) {
     let rule = |name| host.rule(module.get(name), "all");
     rule("access").require_everyone("join rooms", draft);
     rule("access_create").convert_creation("muc", draft);
+    if !host.is_domain() && !draft.list("modules.muc.creators").is_empty() {
+        draft.restrict_creation("muc");
+        draft.note(
+            module.get("access_create"),
+            Label::ActionNeeded,
+            "on domains that are added at run time, only `general.admins` can have this right",
+        );
+    }
+    // By default, an ACL matches only the accounts of the service's own domain.
+    let has_tenants = draft.list("general.hosts").len() > 1
+        || !host.root.get("general.host_types").items().is_empty();
+    for rule in ["access", "access_create"].map(rule) {
+        if has_tenants
+            && rule.allowed() == Audience::Local
+            && !host.module("mod_domain_isolation").is_set()
+        {
+            draft.note(rule.key, Label::MoreOpen, "the accounts of all served domains have this right, unless `modules.reach` isolates them");
+        }
+    }
     if rule("access_create").allowed().includes_local() {
         rule("access_persistent").require_local("create persistent rooms", draft);
     }
-    module.get("access_persistent").consume();
-    if host.rule(module.get("access_admin"), "none").allowed() != Audience::Nobody {
-        draft.note(
-            module.get("access_admin"),
-            "lost: administer rooms with `meerkatctl muc`",
-        );
-    }
+    rule("access_persistent").compare_with_creation(&rule("access_create"), draft);
+    host.rule(module.get("access_admin"), "none")
+        .convert_room_admins(draft);
     if module.get("http_auth_pool").scalar() == Some("none") {
         module.get("http_auth_pool").consume();
     }
@@ -219,7 +286,21 @@ fn convert_muc_light(host: &Host<'_>, draft: &mut Draft) {
     );
     // The two services share this limit.
     let members = module.get("max_occupants").integer();
-    draft.raise("modules.muc.occupants", members.or(Some(i64::MAX)));
+    let members = members.unwrap_or(i64::MAX);
+    let occupants = draft
+        .get("modules.muc.occupants")
+        .and_then(|limit| limit.as_integer());
+    if occupants.is_some_and(|occupants| occupants != members) {
+        draft.note_setting(
+            "modules.muc.occupants",
+            Label::MoreOpen,
+            "MUC and MUC Light share the higher of their limits",
+        );
+    }
+    if draft.get("modules.muc.default_occupants").is_none() {
+        draft.set_some("modules.muc.default_occupants", occupants);
+    }
+    draft.raise("modules.muc.occupants", Some(members));
     for name in ["all_can_invite", "all_can_configure"] {
         draft.set(
             &format!("modules.muc_light.{name}"),
@@ -251,10 +332,12 @@ fn convert_pubsub(host: &Host<'_>, draft: &mut Draft) {
         "pep",
         plugins.contains(&"pep") | (ambiguous.visit() && !has_old_keys),
     );
-    if ambiguous.is_set() && !old.is_set() {
+    // The old module cannot serve host types.
+    if ambiguous.is_set() && !old.is_set() && host.is_domain() {
         draft.note_setting(
             "modules.pubsub.enabled",
-            "action needed: enable it if your MongooseIM is older than 6.8",
+            Label::ActionNeeded,
+            "enable it if your MongooseIM is older than 6.8",
         );
     }
     if !has_old_keys {
@@ -268,6 +351,7 @@ fn convert_pubsub(host: &Host<'_>, draft: &mut Draft) {
         old.get("host").text().unwrap_or("pubsub.@HOST@"),
         host.name,
     );
+    draft.publishers(old.get("item_publisher").flag());
     draft.node_types(old.get("plugins"));
     draft.node_defaults(old.get("default_node_config"), "open");
     host.rule(old.get("access_createnode"), "all")

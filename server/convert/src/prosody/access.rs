@@ -2,6 +2,7 @@
 
 use super::Host;
 use crate::draft::Draft;
+use crate::note::Label;
 
 pub(super) fn refuse_restricted_roles(hosts: &[Host<'_>], draft: &mut Draft) {
     for host in hosts {
@@ -14,7 +15,11 @@ pub(super) fn refuse_restricted_roles(hosts: &[Host<'_>], draft: &mut Draft) {
             let option = host.option(name);
             match option.text() {
                 None | Some("prosody:registered" | "prosody:member") => draft.ignore(option),
-                Some(_) => draft.refuse_rule(option, "give these accounts ordinary rights"),
+                Some(_) => draft.refuse_rule(
+                    option,
+                    "roles for accounts",
+                    "give these accounts ordinary rights",
+                ),
             }
         }
     }
@@ -29,7 +34,11 @@ pub(super) fn refuse_closed_hosts(hosts: &[Host<'_>], draft: &mut Draft) {
     }
     for host in closed {
         let consequence = format!("let the accounts of {} log in", host.name());
-        draft.refuse_rule(host.option("modules_disabled"), &consequence);
+        draft.refuse_rule(
+            host.option("modules_disabled"),
+            "domains without client connections",
+            &consequence,
+        );
     }
 }
 
@@ -46,10 +55,88 @@ pub(super) fn refuse_isolated_components(
     for component in components {
         if let Some(option) = component.federation_ban()
             && is_federated
+            && !hosts
+                .iter()
+                .any(|host| has_reach_level(host, component, hosts))
             && component.has_any(&["muc", "pubsub", "component"])
         {
             let consequence = format!("let other servers reach {}", component.name());
-            draft.refuse_rule(option, &consequence);
+            draft.refuse_rule(option, "federation policy for one service", &consequence);
         }
+    }
+}
+
+/// A host without federation gets a reach level, which also covers its MUC and PubSub services.
+fn has_reach_level(host: &Host<'_>, component: &Host<'_>, hosts: &[Host<'_>]) -> bool {
+    let is_parent = component
+        .name()
+        .split_once('.')
+        .is_some_and(|(_, parent)| parent == host.name());
+    is_parent
+        && !component.has("component")
+        && host.decides_federation(hosts)
+        && host.federation_ban().is_some()
+}
+
+/// Options that narrow federation restrict nothing on a server without it.
+pub(super) fn refuse_limited_federation(all: &[Host<'_>], draft: &mut Draft) {
+    const WITHOUT_TOR: &str =
+        "federate directly, which reveals the server's address, or disable `s2s`";
+    for host in all {
+        for (name, feature, consequence) in [
+            (
+                "muc_local_only",
+                "rooms for local users only",
+                "let other servers' users join, and make these rooms members-only",
+            ),
+            ("onions_only", "federation through Tor", WITHOUT_TOR),
+            ("onions_tor_all", "federation through Tor", WITHOUT_TOR),
+        ] {
+            let option = host.option(name);
+            if option.is_set() {
+                host.has(name);
+            }
+            if draft.is_federated()
+                && !option.items().is_empty()
+                && option.scalar() != Some("false")
+            {
+                draft.refuse_rule(option, feature, consequence);
+            } else {
+                draft.ignore(option);
+            }
+        }
+    }
+}
+
+/// Runs after the conversion, which marks the periods that have an effect as read.
+pub(super) fn note_lost_limits(host: &Host<'_>, draft: &mut Draft) {
+    for name in [
+        "archive_expires_after",
+        "muc_log_expires_after",
+        "http_file_share_expires_after",
+        "http_upload_expire_after",
+        "invite_expiry",
+    ] {
+        let period = host.option(name);
+        let is_rounded = |seconds| seconds != i64::MAX && (seconds == 0 || seconds % 86_400 > 0);
+        if period.was_read() && period.seconds().is_some_and(is_rounded) {
+            draft.note(
+                period,
+                Label::LessPrivate,
+                "the period is rounded up to whole days",
+            );
+        }
+    }
+    for module in ["message", "presence", "iq", "roster", "saslauth", "disco"] {
+        if !host.is_component() && host.disables(module) {
+            draft.note(
+                host.option("modules_disabled"),
+                Label::MoreOpen,
+                &format!("`{module}` cannot be disabled"),
+            );
+        }
+    }
+    if host.option("authorization").scalar() == Some("internal") {
+        draft.ignore(host.option("authorization"));
     }
 }

@@ -1,19 +1,22 @@
-//! Authentication and registration.
+//! Authentication.
+
+use std::path::Path;
 
 use super::Host;
-use crate::access::{Audience, Rule, convert_registration};
 use crate::draft::{Draft, mechanisms};
+use crate::note::Label;
 
 pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
     let node = host.option("authentication");
-    let method = node.text().unwrap_or("internal_hashed");
+    let method = host.authentication();
     match draft.auth_backend(
         &[(method, node)],
-        &["internal_hashed", "internal_plain"],
+        &["internal_hashed", "internal_plain", "ccert"],
         &["ldap"],
     ) {
         Some("ldap") => convert_ldap(host, draft),
         Some("anonymous") => return,
+        _ if method == "ccert" => draft.certificates_replace_passwords(node),
         _ => {}
     }
     let stored = host.option("password_hash").text().unwrap_or("SHA-1");
@@ -35,7 +38,18 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
         host.has_any(&["sasl2", "sasl2_bind2", "sasl2_sm", "sasl2_fast"]),
     );
     draft.set("auth.fast.enabled", host.has("sasl2_fast"));
-    convert_register(host, draft);
+    if host.has("limit_auth") {
+        let option = |name, default| host.option(name).integer().unwrap_or(default);
+        draft.set(
+            "auth.failed_logins_per_address",
+            option("limit_auth_max", 5),
+        );
+        draft.set(
+            "auth.failed_logins_per_address_seconds",
+            option("limit_auth_period", 30),
+        );
+    }
+    super::register::convert(host, draft);
 }
 
 fn convert_ldap(host: &Host<'_>, draft: &mut Draft) {
@@ -62,7 +76,11 @@ fn convert_ldap(host: &Host<'_>, draft: &mut Draft) {
         .text()
         .is_some_and(|scope| scope != "subtree")
     {
-        draft.refuse_rule(option("scope"), "search the whole subtree");
+        draft.refuse_rule(
+            option("scope"),
+            "other LDAP scope",
+            "search the whole subtree",
+        );
     }
     let filter = option("filter").text().unwrap_or("(uid=$user)");
     let filter = filter
@@ -86,108 +104,42 @@ fn convert_ldap(host: &Host<'_>, draft: &mut Draft) {
     draft.set("auth.ldap.filter", filter.replace(value, "*"));
 }
 
-fn convert_register(host: &Host<'_>, draft: &mut Draft) {
-    let has_invites = host.has("invites_register");
-    if draft.enable(
-        "invites",
-        host.has_any(&["invites", "invites_adhoc"]) || has_invites,
-    ) {
-        // Users invite others to register only through the command that invites a contact.
-        let command = host.option("allow_contact_invites");
-        let has_command = command.boolean().unwrap_or(true);
-        if !has_command {
-            draft.note(
-                command,
-                "changed: users can create invitations that only add a contact",
-            );
-        }
-        let can_invite = has_invites && has_command && host.has("invites_adhoc");
-        let who = if host.option("allow_user_invites").flag() && can_invite {
-            "everybody"
-        } else {
-            "admins"
-        };
-        draft.set("modules.invites.who", who);
-        draft.set("modules.invites.days", host.retention_days("invite_expiry"));
-    }
-    draft.set(
-        "modules.register.self_service",
-        host.has_any(&["register", "user_account_management"]),
-    );
-    let is_invite_only = host
-        .option("registration_invite_only")
-        .boolean()
-        .unwrap_or(true)
-        && has_invites;
-    let is_allowed = (host.option("allow_registration").flag() && host.has("register"))
-        | host.has("register_ibr");
-    let is_redirected = host.has("register_redirect");
-    let networks = registration_networks(host);
-    if has_invites && networks.allowed() != Audience::Everyone {
-        draft.refuse_rule(networks.key, "let invited users register from any address");
-    }
-    if draft.enable("register", is_allowed && !is_invite_only && !is_redirected) {
-        convert_registration(&[networks], draft);
-    }
-    if host.has("block_registrations") {
-        convert_reserved_names(host, is_allowed || has_invites, draft);
-    }
-    let period = host
-        .option("registration_throttle_period")
-        .or(host.option("min_seconds_between_registrations"));
-    if let Some(seconds) = period.seconds() {
-        draft.registration_rate(
-            host.option("registration_throttle_max")
-                .integer()
-                .unwrap_or(1),
-            seconds,
-        );
-    }
-    if host.has("welcome") {
-        let text = host.option("welcome_message").text();
-        match text.filter(|text| !text.contains('$')) {
-            Some(text) => draft.set("modules.register.welcome_message", text),
-            None => draft.note_setting(
-                "modules.register.welcome_message",
-                "lost: variables are not supported",
+/// Converts `auth_ccert`, and returns the `client_certificates` of the client listeners.
+pub(super) fn convert_client_certificates(
+    all: &[Host<'_>],
+    directory: &Path,
+    draft: &mut Draft,
+) -> Option<&'static str> {
+    let hosts = all.iter().filter(|host| !host.is_component());
+    let (with, without): (Vec<&Host<'_>>, Vec<_>) =
+        hosts.partition(|host| host.uses_certificates());
+    for host in &with {
+        let ca = host
+            .option("c2s_ssl")
+            .get("cafile")
+            .or(host.option("ssl").get("cafile"));
+        match ca.text() {
+            Some(file) => draft.client_certificate_file("ca", &directory.join(file), ca),
+            None => draft.refuse(
+                host.option("authentication"),
+                "Meerkat does not trust the system's CAs for clients: set `cafile` in `c2s_ssl`",
             ),
         }
-    }
-}
-
-/// Reserved names restrict nothing while no user can register.
-fn convert_reserved_names(host: &Host<'_>, can_register: bool, draft: &mut Draft) {
-    for name in ["users", "matching", "require"] {
-        draft.ignore(host.option(&format!("block_registrations_{name}")));
-    }
-    if can_register {
-        draft.refuse_rule(
-            host.module_entry("block_registrations"),
-            "let users register any name",
+        draft.ignore(host.option("c2s_ssl").get("capath"));
+        let is_email = host.option("certificate_match").text() == Some("email");
+        draft.push(
+            "auth.certificates.identity",
+            if is_email { "email" } else { "xmpp_addr" },
         );
     }
-}
-
-fn registration_networks<'a>(host: &Host<'a>) -> Rule<'a> {
-    let option = |name, former| host.option(name).or(host.option(former));
-    let only = option("allowlist_registration_only", "whitelist_registration_only");
-    let denied = option("registration_blocklist", "registration_blacklist");
-    let listed =
-        option("registration_allowlist", "registration_whitelist").texts_or(&["127.0.0.1"]);
-    let (key, allowed) = if only.flag() {
-        (only, listed)
-    } else {
-        (denied, vec!["::/0"])
-    };
-    let clauses = [(denied.texts(), "deny"), (allowed, "allow")]
-        .into_iter()
-        .flat_map(|(networks, value)| {
-            networks
-                .into_iter()
-                .map(move |network| (Audience::of_network(network), value))
-        });
-    Rule {
-        key,
-        clauses: clauses.collect(),
+    if with.is_empty() || without.is_empty() {
+        return (!with.is_empty()).then_some("required");
     }
+    let others = Vec::from_iter(without.iter().map(|host| host.name())).join(", ");
+    draft.note_setting(
+        "auth.certificates",
+        Label::MoreOpen,
+        &format!("this CA's certificates also log in on {others}"),
+    );
+    Some("optional")
 }

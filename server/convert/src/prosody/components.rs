@@ -1,175 +1,131 @@
-//! The `Component` sections.
+//! The services of a host: MUC, PubSub, uploads and the proxy.
 
 use super::Host;
-use crate::draft::{Draft, Entry};
-use crate::tree::Node;
+use crate::draft::Draft;
+use crate::note::Label;
 
 /// Takes the `VirtualHost` and its component.
 type Converter = fn(&Host<'_>, &Host<'_>, &mut Draft);
 
 const SERVICES: [(&[&str], &str, Converter); 4] = [
-    (&["muc"], "muc", convert_muc),
+    (&["muc"], "muc", super::rooms::convert),
     (&["pubsub"], "pubsub", convert_pubsub),
     (
-        &["http_file_share", "http_upload"],
+        &["http_file_share", "http_upload", "http_upload_external"],
         "upload",
         convert_upload,
     ),
     (&["proxy65"], "proxy", convert_proxy),
 ];
 
-/// Converts the components that are not one of `SERVICES`.
-pub(super) fn convert_external(components: &[Host<'_>], draft: &mut Draft) {
-    for component in components {
-        if component.has("component") {
-            let replaces =
-                component.option("component_conflict_resolve").text() == Some("kick_old");
-            let entry = Entry::default()
-                .with("name", component.name())
-                .with_some("secret", component.option("component_secret").text())
-                .with("several", if replaces { "replace" } else { "standby" });
-            draft.push("component", entry);
-        } else if !SERVICES
+pub(super) fn is_service(component: &Host<'_>) -> bool {
+    !component.has("component")
+        && SERVICES
             .iter()
             .any(|(modules, ..)| component.has_any(modules))
-        {
-            draft.note(
-                component.own,
-                "lost: this kind of component is not supported",
-            );
-        }
-    }
 }
 
-/// Converts the services of one host. A component without a parent domain belongs to the first.
+/// Returns the host to which a component belongs. One without a parent domain belongs to the first.
+pub(super) fn parent<'a>(component: &Host<'a>, domains: &[&'a str]) -> &'a str {
+    let named = component
+        .option("parent_host")
+        .text()
+        .filter(|name| domains.contains(name));
+    let above = domains
+        .iter()
+        .copied()
+        .filter(|domain| component.name().ends_with(&format!(".{domain}")));
+    named
+        .or(above.max_by_key(|domain| domain.len()))
+        .unwrap_or(domains[0])
+}
+
+/// Converts the services of one host. `components` has each with its parent.
 pub(super) fn convert_services(
     host: &Host<'_>,
-    components: &[Host<'_>],
-    domains: &[&str],
+    components: &[(&str, Host<'_>)],
     draft: &mut Draft,
 ) {
-    let is_own = |component: &&Host<'_>| {
-        let parents = domains
-            .iter()
-            .filter(|domain| component.name().ends_with(&format!(".{domain}")));
-        parents
-            .max_by_key(|domain| domain.len())
-            .or(domains.first())
-            == Some(&host.name())
-    };
     for (modules, ours, convert) in SERVICES {
         let mut services = components
             .iter()
-            .filter(is_own)
-            .filter(|component| component.has_any(modules));
+            .filter(|(parent, component)| *parent == host.name() && component.has_any(modules))
+            .map(|(_, component)| component);
         let service = services.next();
         draft.enable(ours, service.is_some() | host.has_any(modules));
         if let Some(service) = service {
             draft.service_domain(ours, service.name(), host.name());
+            draft.set_some(
+                &format!("modules.{ours}.name"),
+                service.own.get("name").scalar(),
+            );
+            service.own.get("name").consume();
             convert(host, service, draft);
         } else if host.has_any(modules) {
+            convert_on_host(host, modules[0], ours, draft);
             convert(host, host, draft);
         }
         for other in services {
             draft.note(
                 other.own,
-                "lost: a domain has only one service of this kind",
+                Label::ActionNeeded, "this service is left out, because a domain has one of each kind; give it a VirtualHost of its own",
             );
         }
     }
 }
 
-fn convert_muc(host: &Host<'_>, muc: &Host<'_>, draft: &mut Draft) {
-    let creation = muc.option("restrict_room_creation");
-    let is_restricted = !matches!(creation.text(), None | Some("false" | "local"));
-    if is_restricted {
-        draft.restrict_creation("muc");
-    }
-    for name in ["muc_room_allow_public", "muc_room_allow_persistent"] {
-        let option = muc.option(name);
-        match option.boolean() {
-            Some(false) if is_restricted => draft.note(
-                option,
-                "changed: the owners whom an admin appoints can also choose this",
-            ),
-            Some(false) => draft.refuse_rule(option, "let room owners choose"),
-            _ => {}
-        }
-    }
-    if muc.has("muc_rtbl") {
-        let node = muc
-            .option("muc_rtbl_node")
-            .text()
-            .unwrap_or("muc_bans_sha256");
-        match muc.option("muc_rtbl_jid").text() {
-            Some(service) => draft.block_list(service, node),
-            None => draft.refuse(
-                muc.module_entry("muc_rtbl"),
-                "this module needs muc_rtbl_jid",
-            ),
-        }
-    }
-    muc.has_any(&["vcard", "vcard_muc", "muc_moderation"]);
-    draft.closed_room_default(muc.option("muc_room_default_members_only"));
-    draft.closed_room_default(muc.option("muc_room_default_moderated"));
+/// A module on a `VirtualHost` has the host's own address, which Meerkat's services cannot share.
+/// Clients discover uploads and the proxy, but they store the addresses of nodes and rooms.
+fn convert_on_host(host: &Host<'_>, theirs: &str, ours: &str, draft: &mut Draft) {
+    let prefix = if ours == "muc" { "conference" } else { ours };
     draft.set(
-        "modules.muc.public",
-        muc.option("muc_room_default_public").flag(),
+        &format!("modules.{ours}.domain"),
+        format!("{prefix}.@HOST@"),
     );
-    draft.set(
-        "modules.muc.persistent",
-        muc.option("muc_room_default_persistent").flag(),
-    );
-    draft.set(
-        "modules.muc.lock_new_rooms",
-        muc.option("muc_room_locking").boolean().unwrap_or(true),
-    );
-    draft.set_some(
-        "modules.muc.history",
-        muc.option("muc_room_default_history_length").integer(),
-    );
-    let by_default = muc.option("muc_log_by_default").boolean().unwrap_or(true);
-    let all_rooms = muc.option("muc_log_all_rooms");
-    if all_rooms.flag() {
-        draft.note(
-            all_rooms,
-            "changed: the archiving setting of each room applies",
+    if matches!(ours, "muc" | "pubsub") {
+        let message = format!(
+            "the service moves from {0} to {prefix}.{0}; change the address in its clients",
+            host.name()
         );
-    }
-    draft.set(
-        "modules.muc.archive",
-        muc.has("muc_mam") && (by_default || all_rooms.flag()),
-    );
-    if muc.has("muc_mam") {
-        convert_room_archive(host, muc.retention_days("muc_log_expires_after"), draft);
+        draft.note(host.module_entry(theirs), Label::ActionNeeded, &message);
     }
 }
 
-fn convert_room_archive(host: &Host<'_>, mut days: i64, draft: &mut Draft) {
-    const KEY: &str = "modules.mam.retention_days";
-    if host.has("mam") {
-        let account_days = host.retention_days("archive_expires_after");
-        if account_days != days {
-            draft.note_setting(
-                KEY,
-                "changed: accounts and rooms share the longer of their retention periods",
-            );
-        }
-        days = days.max(account_days);
-    } else {
-        draft.enable("mam", true);
-        draft.set("modules.mam.default", "never");
+/// Meerkat replaces the external service, whose expiry is not known.
+fn convert_external_upload(host: &Host<'_>, upload: &Host<'_>, draft: &mut Draft) {
+    let size = upload
+        .option("http_upload_external_file_size_limit")
+        .integer();
+    draft.set("modules.upload.max_file_bytes", size.unwrap_or(100 << 20));
+    if !upload
+        .option("http_upload_external_access")
+        .texts_or(&[host.name()])
+        .contains(&host.name())
+    {
+        draft.enable("upload", false);
     }
-    draft.optional_limit(KEY, days);
+    draft.note_setting(
+        "modules.upload",
+        Label::ActionNeeded,
+        "Meerkat stores new files itself, in place of `http_upload_external`: check `enabled`, `base_url` and \
+         `expire_after_days`, and keep the old service for existing links",
+    );
 }
 
 /// Prosody lets only administrators create nodes.
-fn convert_pubsub(_: &Host<'_>, _: &Host<'_>, draft: &mut Draft) {
+fn convert_pubsub(_: &Host<'_>, pubsub: &Host<'_>, draft: &mut Draft) {
+    draft.publishers(pubsub.option("expose_publisher").scalar() == Some("true"));
     draft.restrict_creation("pubsub");
 }
 
 fn convert_upload(host: &Host<'_>, upload: &Host<'_>, draft: &mut Draft) {
+    if !upload.has_any(&["http_file_share", "http_upload"]) {
+        return convert_external_upload(host, upload, draft);
+    }
     let (name, size, days) = if upload.has("http_file_share") {
+        if let Some(total) = upload.option("http_file_share_global_quota").integer() {
+            draft.optional_limit("modules.upload.total_bytes", total);
+        }
         let size = upload
             .option("http_file_share_size_limit")
             .integer()
@@ -203,9 +159,15 @@ fn convert_upload(host: &Host<'_>, upload: &Host<'_>, draft: &mut Draft) {
     draft.set("modules.upload.max_file_bytes", size);
     draft.optional_limit("modules.upload.expire_after_days", days);
     require_whole_domain(host, upload, "http_file_share_access", draft);
-    let types = upload.option("http_file_share_allowed_file_types");
+    let types = upload
+        .option("http_file_share_allowed_file_types")
+        .or(upload.option("http_upload_allowed_file_types"));
     if !types.texts().is_empty() {
-        draft.refuse_rule(types, "allow files of all types");
+        draft.refuse_rule(
+            types,
+            "list of allowed file types",
+            "allow files of all types",
+        );
     }
     let path = upload
         .option("http_paths")
@@ -237,20 +199,11 @@ fn convert_upload(host: &Host<'_>, upload: &Host<'_>, draft: &mut Draft) {
 
 fn convert_proxy(host: &Host<'_>, proxy: &Host<'_>, draft: &mut Draft) {
     require_whole_domain(host, proxy, "proxy65_acl", draft);
-    let first = |name| proxy.option(name).items().first();
-    draft.set(
-        "modules.proxy.port",
-        first("proxy65_ports")
-            .and_then(Node::integer)
-            .unwrap_or(5000),
-    );
-    let interface = first("proxy65_interfaces")
-        .or(first("interfaces"))
-        .and_then(Node::text);
-    draft.set_some(
-        "modules.proxy.ip",
-        interface.filter(|interface| *interface != "*"),
-    );
+    let Some(&(ip, port)) = super::network::addresses(proxy, "proxy65", Some(5000)).first() else {
+        return draft.set("modules.proxy.enabled", false);
+    };
+    draft.set("modules.proxy.ip", ip);
+    draft.set("modules.proxy.port", port);
     draft.set(
         "modules.proxy.host",
         proxy
@@ -260,18 +213,44 @@ fn convert_proxy(host: &Host<'_>, proxy: &Host<'_>, draft: &mut Draft) {
     );
     draft.note(
         proxy.option("proxy65_open_access"),
-        "stricter: only local accounts can use the proxy",
+        Label::Stricter,
+        "only local accounts can use the proxy",
     );
 }
 
-fn require_whole_domain(host: &Host<'_>, service: &Host<'_>, option: &str, draft: &mut Draft) {
+pub(super) fn require_whole_domain(
+    host: &Host<'_>,
+    service: &Host<'_>,
+    option: &str,
+    draft: &mut Draft,
+) {
     let node = service.option(option);
-    if node.texts().contains(&host.name()) {
+    let allowed = node.texts();
+    let mut others = draft.texts("general.hosts");
+    others.retain(|domain| !allowed.contains(&domain.as_str()));
+    if allowed.is_empty() {
+        return;
+    }
+    if !allowed.contains(&host.name()) {
+        draft.refuse_rule(
+            node,
+            "list of the accounts that may use a service",
+            "allow all accounts",
+        );
+    } else if !others.is_empty() {
         draft.note(
             node,
-            "changed: the accounts of all served domains can use this service, and no others",
+            Label::MoreOpen,
+            &format!(
+                "the accounts of {} also get this service",
+                others.join(", ")
+            ),
         );
-    } else if !node.texts().is_empty() {
-        draft.refuse_rule(node, "let all accounts use this service");
+    } else if allowed.iter().any(|jid| !jid.ends_with(host.name())) {
+        draft.note(
+            node,
+            Label::Stricter,
+            "users of other servers cannot use this service",
+        );
     }
 }

@@ -19,7 +19,7 @@ impl<'a> Host<'a> {
     }
 
     pub fn option(&self, name: &str) -> &'a Node {
-        self.own.child(name).or(self.root.child(name))
+        self.own.child(name).or_inherited(self.root.child(name))
     }
 
     /// Whether a module is loaded. A host adds to the global list, and a component has only its own.
@@ -60,11 +60,23 @@ impl<'a> Host<'a> {
             .then(|| self.option("modules_disabled"))
     }
 
+    pub fn authentication(&self) -> &'a str {
+        let method = self.option("authentication").text();
+        if self.option("anonymous_login").flag() {
+            "anonymous"
+        } else {
+            method.unwrap_or("internal_hashed")
+        }
+    }
+
+    pub fn uses_certificates(&self) -> bool {
+        self.option("authentication").scalar() == Some("ccert")
+    }
+
     /// Anonymous users cannot reach other servers, so their host's policy counts only if all
     /// `hosts` are anonymous.
     pub fn decides_federation(&self, hosts: &[Host<'_>]) -> bool {
-        let is_anonymous =
-            |host: &Host<'_>| host.option("authentication").text() == Some("anonymous");
+        let is_anonymous = |host: &Host<'_>| host.authentication() == "anonymous";
         !is_anonymous(self) || hosts.iter().all(is_anonymous)
     }
 
@@ -72,7 +84,7 @@ impl<'a> Host<'a> {
     pub fn retention_days(&self, option: &str) -> i64 {
         let node = self.option(option);
         match node.seconds().or_else(|| node.boolean().map(|_| i64::MAX)) {
-            Some(..=0 | i64::MAX) => i64::MAX,
+            Some(..0 | i64::MAX) => i64::MAX,
             Some(seconds) => (seconds - 1) / 86_400 + 1,
             None => 7,
         }

@@ -3,28 +3,26 @@
 mod access;
 mod auth;
 mod components;
+mod external;
+mod groups;
 mod host;
 mod lua;
 mod modules;
 mod network;
+mod register;
+mod rooms;
+mod storage;
+mod unread;
 
 use std::path::Path;
 
 use self::host::Host;
-use crate::draft::Draft;
+use self::unread::UNREAD;
+use crate::draft::{Draft, Scope};
 use crate::files::directory_of;
-use crate::tree::{ABSENT, Node};
-use crate::unread::UnreadKeys;
+use crate::note::Label;
+use crate::tree::{ABSENT, Content, Node};
 use crate::{ConvertError, Environment, Note};
-
-const UNREAD: UnreadKeys = UnreadKeys {
-    irrelevant: "pidfile daemonize posix prosody_user prosody_group run_as_root plugin_paths plugin_server installer_* \
-        use_libevent network_backend network_settings gc *storage *_cache_size admin_socket cross_domain_* dhparam \
-        statistics* require_encryption s2s_require_encryption access_control_allow_methods access_control_allow_headers \
-        access_control_allow_credentials access_control_max_age",
-    restrictive: "*_blocklist *_denylist *captcha* register_dnsbl* limit_auth require_* e2e_policy muc_access_control \
-        deny_* host_guard* remove_permissions s2s_auth_fingerprint",
-};
 
 pub fn convert(text: &str, file: &Path, environment: &Environment) -> Result<Draft, ConvertError> {
     let source = lua::read(text, file, environment)?;
@@ -33,6 +31,7 @@ pub fn convert(text: &str, file: &Path, environment: &Environment) -> Result<Dra
             let mut draft = Draft::default();
             draft.add_errors([Note::about_setting(
                 "VirtualHost",
+                Label::Error,
                 "no domain is configured",
             )]);
             draft
@@ -46,9 +45,9 @@ pub fn convert(text: &str, file: &Path, environment: &Environment) -> Result<Dra
             "these variables are not set; if Prosody had any of them, supply them with --env-file: {names}"
         );
         if draft.has_errors() {
-            draft.add_errors([Note::about_setting("environment", &message)]);
+            draft.add_errors([Note::about_setting("environment", Label::Error, &message)]);
         }
-        draft.note_setting("environment", &format!("action needed: {message}"));
+        draft.note_setting("environment", Label::ActionNeeded, &message);
     }
     Ok(draft)
 }
@@ -61,7 +60,7 @@ fn convert_sections(sections: &[Node], file: &Path) -> Result<Draft, ConvertErro
     let (enabled, disabled): (Vec<_>, Vec<_>) = sections[1..]
         .iter()
         .map(|own| Host { own, ..global })
-        .partition(|host| host.own.get("enabled").boolean() != Some(false));
+        .partition(|host| host.option("enabled").boolean() != Some(false));
     let (components, mut hosts): (Vec<_>, Vec<_>) =
         enabled.into_iter().partition(Host::is_component);
     // The packaged files define "localhost" beside the real domains.
@@ -76,16 +75,26 @@ fn convert_sections(sections: &[Node], file: &Path) -> Result<Draft, ConvertErro
     access::refuse_restricted_roles(&all, &mut draft);
     access::refuse_closed_hosts(&hosts, &mut draft);
     access::refuse_isolated_components(&hosts, &components, &mut draft);
-    components::convert_external(&components, &mut draft);
+    external::convert(&hosts, &components, &mut draft);
+    all.iter().for_each(|host| storage::check(host, &mut draft));
+    let services = Vec::from_iter(
+        components
+            .iter()
+            .map(|component| (components::parent(component, &domains), *component)),
+    );
     let drafts = hosts.iter().map(|host| {
         let mut draft = draft.for_host();
         auth::convert(host, &mut draft);
         network::convert_federation(host, &hosts, &mut draft);
         modules::convert(host, &mut draft);
-        components::convert_services(host, &components, &domains, &mut draft);
-        (Some(host.name()), draft)
+        groups::convert(host, &directory_of(file), &mut draft);
+        components::convert_services(host, &services, &mut draft);
+        (Scope::Domain(host.name()), draft)
     });
     draft.merge_hosts(drafts.collect());
+    access::refuse_limited_federation(&all, &mut draft);
+    all.iter()
+        .for_each(|host| access::note_lost_limits(host, &mut draft));
     for section in sections {
         UNREAD.report(section, &mut draft);
     }
@@ -103,20 +112,34 @@ fn convert_general(global: &Host<'_>, hosts: &[Host<'_>], draft: &mut Draft) {
         } else {
             draft.note(
                 host.own.get("admins"),
-                "stricter: not converted, because `general.admins` administer all domains",
+                Label::ActionNeeded,
+                "not converted, because `general.admins` administer all domains",
             );
         }
         draft.old_database(host.option("sql"));
     }
     draft.set("general.admins", admins);
     draft.old_database(global.option("data_path"));
-    let log = global.option("log");
+    convert_log(global.option("log"), draft);
+}
+
+fn convert_log(log: &Node, draft: &mut Draft) {
+    let is_logged = |level: &&str| {
+        log.children().iter().any(|sink| {
+            let levels = sink.get("levels");
+            sink.name == *level
+                || levels.texts().contains(level)
+                || (*level == "info" && sink.name.is_empty() && !levels.is_set())
+        })
+    };
+    let is_silent = matches!(&log.content, Content::Children(sinks) if sinks.is_empty());
     let level = ["debug", "info", "warn", "error"]
         .into_iter()
-        .find(|level| log.child(level).is_set());
-    draft.log_level(level.unwrap_or("info"));
+        .find(is_logged);
+    draft.log_level(level.unwrap_or(if is_silent { "none" } else { "info" }));
     draft.note(
         log,
-        "changed: Meerkat writes no log files; the service manager collects its output",
+        Label::Changed,
+        "Meerkat writes no log files; the service manager collects its output",
     );
 }

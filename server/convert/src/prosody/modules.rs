@@ -2,6 +2,7 @@
 
 use super::Host;
 use crate::draft::{Draft, Entry};
+use crate::note::Label;
 
 /// Modules whose features Meerkat always has.
 const BUILT_IN: [&str; 19] = [
@@ -26,18 +27,26 @@ const BUILT_IN: [&str; 19] = [
     "vcard4",
 ];
 const SWITCHES: [(&[&str], &str); 11] = [
-    (&["blocklist"], "blocking"),
+    (
+        &["blocklist", "blocking", "privacy", "privacy_lists"],
+        "blocking",
+    ),
     (&["carbons"], "carbons"),
     (&["conversejs"], "web_client"),
     (&["csi", "csi_simple", "csi_battery_saver"], "csi"),
-    (&["lastactivity", "uptime"], "last_activity"),
-    (&["pep", "pep_simple", "bookmarks", "vcard_legacy"], "pep"),
+    (&["lastactivity"], "last_activity"),
+    (
+        &["pep", "pep_simple", "pep_plus", "bookmarks", "vcard_legacy"],
+        "pep",
+    ),
     (&["ping"], "ping"),
     (&["private"], "private"),
     (&["time"], "time"),
     (&["vcard", "vcard_legacy"], "vcard"),
     (&["version"], "version"),
 ];
+
+const CREDENTIAL_SECONDS: i64 = 86_400;
 
 pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
     host.has_any(&BUILT_IN);
@@ -71,16 +80,11 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
     for role in host.option("contact_info").items() {
         draft.contact_addresses(&role.name, role);
     }
-    if host.has("tombstones") {
-        draft.note(
-            host.module_entry("tombstones"),
-            "changed: the import keeps the existing tombstones, \
-             but deleting an account creates none",
-        );
+    if host.has("uptime") && !host.has("lastactivity") {
+        draft.note(host.module_entry("uptime"), Label::Stricter, "`modules.last_activity` is off, because it also tells contacts when a user was last online");
     }
-    if host.has("block_strangers") {
-        draft.refuse_strangers(host.module_entry("block_strangers"));
-    }
+    convert_sessions(host, draft);
+    convert_restrictions(host, draft);
     convert_archive(host, draft);
     convert_web(host, draft);
     for module in ["turn_external", "turncredentials"] {
@@ -89,14 +93,62 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
         }
     }
     if host.has_any(&["external_services", "turn_external"]) {
+        super::components::require_whole_domain(host, host, "external_service_access", draft);
         convert_external_services(host, draft);
     }
 }
 
-fn convert_archive(host: &Host<'_>, draft: &mut Draft) {
-    if !draft.enable("mam", host.has("mam")) {
-        return draft.ignore(host.option("archive_expires_after"));
+fn convert_sessions(host: &Host<'_>, draft: &mut Draft) {
+    if host.has("c2s_limit_sessions") {
+        draft.set(
+            "limits.sessions_per_account",
+            host.option("max_resources").integer().unwrap_or(10),
+        );
     }
+    let conflict = host.option("conflict_resolve").text();
+    draft.set_some(
+        "c2s.conflict",
+        conflict.map(|action| match action {
+            "kick_new" => "refuse",
+            "random" | "increment" => "rename",
+            _ => "replace",
+        }),
+    );
+}
+
+fn convert_restrictions(host: &Host<'_>, draft: &mut Draft) {
+    if host.has("block_strangers") {
+        draft.set("modules.spam.strangers", "refuse");
+        draft.note(
+            host.module_entry("block_strangers"),
+            Label::MoreOpen,
+            "only strangers on other servers are refused; `modules.reach.level = \"contacts\"` also stops local ones",
+        );
+    }
+    if host.has("anti_spam") {
+        for service in host.option("anti_spam_services").texts() {
+            draft.block_list(service, "spam_source_domains");
+            draft.block_list(service, "spam_source_jids_sha256");
+        }
+        draft.note(
+            host.module_entry("anti_spam"),
+            Label::MoreOpen,
+            "`modules.spam.list` has the lists of domains and JIDs, but none of IP addresses",
+        );
+    }
+    if host.has("isolate_host") {
+        let exceptions =
+            [host.root, host.own].map(|section| section.get("isolate_except_domains").texts());
+        draft.isolate_host(host.module_entry("isolate_host"), &exceptions.concat());
+    }
+}
+
+fn convert_archive(host: &Host<'_>, draft: &mut Draft) {
+    let has_archive = host.has_archive(draft);
+    if !draft.enable("mam", has_archive) {
+        return;
+    }
+    draft.archive_on_request(host.option("mam_smart_enable"));
     draft.set(
         "modules.mam.default",
         match host.option("default_archive_policy").text() {
@@ -130,7 +182,8 @@ fn convert_web(host: &Host<'_>, draft: &mut Draft) {
         if option.flag() {
             draft.note(
                 option,
-                "changed: the proxy must be in `trusted_proxies`, and send X-Forwarded-Proto",
+                Label::Changed,
+                "the proxy must be in `trusted_proxies`, and send X-Forwarded-Proto",
             );
         }
     }
@@ -156,6 +209,8 @@ fn convert_web(host: &Host<'_>, draft: &mut Draft) {
 fn convert_external_services(host: &Host<'_>, draft: &mut Draft) {
     let option = |name: &str| host.option(&format!("external_service_{name}"));
     for service in host.option("external_services").items() {
+        let lifetime = service.get("ttl").or(option("ttl")).seconds();
+        draft.credential_lifetime(lifetime.unwrap_or(CREDENTIAL_SECONDS));
         let secret = match service.get("secret").text() {
             Some("true") => option("secret").text(),
             Some("false") => None,
@@ -173,6 +228,10 @@ fn convert_external_services(host: &Host<'_>, draft: &mut Draft) {
 fn convert_turn(host: &Host<'_>, module: &str, draft: &mut Draft) {
     let option = |name: &str| host.option(&format!("{module}_{name}"));
     let port = option("port").integer().unwrap_or(3478);
+    draft.credential_lifetime(option("ttl").seconds().unwrap_or(CREDENTIAL_SECONDS));
+    if !option("secret").is_set() {
+        draft.missing_turn_secret(host.module_entry(module));
+    }
     let mut services = vec![("stun", "udp", port), ("turn", "udp", port)];
     if option("tcp").flag() || module == "turncredentials" {
         services.extend([("stun", "tcp", port), ("turn", "tcp", port)]);

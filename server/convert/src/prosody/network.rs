@@ -5,6 +5,7 @@ use std::path::Path;
 use super::Host;
 use crate::draft::{Draft, Entry};
 use crate::files::expand;
+use crate::note::Label;
 
 const HTTP_MODULES: [&str; 6] = [
     "http",
@@ -29,34 +30,61 @@ const SERVICES: [(&str, Option<i64>, &str, Option<&str>); 8] = [
 
 /// `all` has the hosts and the components.
 pub(super) fn convert(global: &Host<'_>, all: &[Host<'_>], directory: &Path, draft: &mut Draft) {
-    convert_listeners(global, all, draft);
-    convert_limits(global, draft);
+    let client_certificates = super::auth::convert_client_certificates(all, directory, draft);
+    convert_listeners(global, all, client_certificates, draft);
+    if global.option("tls_profile").text() == Some("modern") {
+        draft.set("tls.min_version", "1.3");
+    }
+    convert_limits(global, all, draft);
     for host in all.iter().chain([global]) {
-        convert_certificates(host, directory, draft);
+        convert_certificates(
+            host,
+            directory,
+            client_certificates == Some("required"),
+            draft,
+        );
     }
     if draft.list("tls.certificates").is_empty() {
         draft.note_setting(
             "tls.certificates",
-            "action needed: no certificate was found; the default is a self-signed one",
+            Label::ActionNeeded,
+            "no certificate was found; the default is a self-signed one",
         );
     }
-    if global.has("http_openmetrics") {
+    if all.iter().any(|host| host.has("http_openmetrics")) {
         draft.push("listen.metrics", Entry::default().with("ip", "127.0.0.1"));
         draft.note_setting(
             "listen.metrics",
-            "changed: Meerkat has its own metrics, on port 9100",
+            Label::Changed,
+            "Meerkat has its own metrics, on port 9100",
         );
     }
 }
 
-fn convert_listeners(global: &Host<'_>, all: &[Host<'_>], draft: &mut Draft) {
+fn convert_listeners(
+    global: &Host<'_>,
+    all: &[Host<'_>],
+    client_certificates: Option<&str>,
+    draft: &mut Draft,
+) {
     let hosts = || all.iter().filter(|host| !host.is_component());
-    let is_tls_optional = hosts().all(|host| {
-        host.option("c2s_require_encryption")
-            .or(host.option("require_encryption"))
-            .boolean()
-            == Some(false)
-    });
+    let is_tls_optional = client_certificates.is_none()
+        && hosts().all(|host| {
+            host.option("c2s_require_encryption")
+                .or(host.option("require_encryption"))
+                .boolean()
+                == Some(false)
+        });
+    for host in hosts().filter(|_| !is_tls_optional) {
+        let option = host.option("c2s_require_encryption");
+        if option.boolean() == Some(false) {
+            draft.note(
+                option,
+                Label::Stricter,
+                &format!("{} requires TLS, like the other domains", host.name()),
+            );
+        }
+    }
     let is_behind_proxy = hosts().any(|host| {
         host.option("consider_bosh_secure").flag()
             || host.option("consider_websocket_secure").flag()
@@ -81,6 +109,10 @@ fn convert_listeners(global: &Host<'_>, all: &[Host<'_>], draft: &mut Draft) {
         });
         let entry = Entry::default()
             .with_some("tls", tls)
+            .with_some(
+                "client_certificates",
+                client_certificates.filter(|_| kind == "c2s"),
+            )
             .with_some("trusted_proxies", proxies);
         for (ip, port) in addresses(global, service, default_port)
             .into_iter()
@@ -94,7 +126,7 @@ fn convert_listeners(global: &Host<'_>, all: &[Host<'_>], draft: &mut Draft) {
     }
 }
 
-fn addresses<'a>(
+pub(super) fn addresses<'a>(
     global: &Host<'a>,
     service: &str,
     default_port: Option<i64>,
@@ -125,7 +157,7 @@ fn addresses<'a>(
     addresses
 }
 
-fn convert_limits(global: &Host<'_>, draft: &mut Draft) {
+fn convert_limits(global: &Host<'_>, all: &[Host<'_>], draft: &mut Draft) {
     draft.set_some(
         "limits.stanza_bytes",
         global.option("c2s_stanza_size_limit").integer(),
@@ -138,12 +170,15 @@ fn convert_limits(global: &Host<'_>, draft: &mut Draft) {
         "limits.unauthenticated_seconds",
         global.option("c2s_timeout").seconds(),
     );
-    if !global.has("limits") {
+    // The module is global, wherever it is loaded.
+    if all.iter().filter(|host| host.has("limits")).count() == 0 {
         return draft.ignore(global.option("limits"));
     }
     for (theirs, ours) in [("c2s", "limits"), ("s2sin", "s2s")] {
         let limit = global.option("limits").child(theirs);
         if let Some(rate) = limit.get("rate").parse(parse_rate) {
+            // Prosody ignores a burst that is not a time.
+            limit.get("burst").consume();
             let burst = limit
                 .get("burst")
                 .seconds()
@@ -164,16 +199,29 @@ fn parse_rate(text: &str) -> Option<i64> {
         .checked_mul(1000_i64.pow(exponent as u32))
 }
 
-fn convert_certificates(host: &Host<'_>, directory: &Path, draft: &mut Draft) {
+fn convert_certificates(
+    host: &Host<'_>,
+    directory: &Path,
+    requires_certificates: bool,
+    draft: &mut Draft,
+) {
     for ssl in [
         "ssl",
         "c2s_ssl",
         "c2s_direct_tls_ssl",
         "legacy_ssl_ssl",
+        "s2s_ssl",
         "https_ssl",
     ]
     .map(|name| host.option(name))
-    {
+    .into_iter()
+    // A table can have settings for each port.
+    .flat_map(|ssl| {
+        ssl.children()
+            .iter()
+            .filter(|port| port.name.parse::<u16>().is_ok())
+            .chain([ssl])
+    }) {
         if let (Some(certificate), Some(key)) =
             (ssl.get("certificate").text(), ssl.get("key").text())
         {
@@ -186,11 +234,22 @@ fn convert_certificates(host: &Host<'_>, directory: &Path, draft: &mut Draft) {
         {
             draft.set("tls.min_version", "1.3");
         }
-        if ssl.get("verify").texts().contains(&"fail_if_no_peer_cert") {
-            draft.refuse_rule(ssl.get("verify"), "accept clients without a certificate");
+        if ssl.get("verify").texts().contains(&"fail_if_no_peer_cert") && !requires_certificates {
+            draft.refuse_rule(
+                ssl.get("verify"),
+                "login with both a certificate and a password",
+                "accept passwords alone, or set `authentication = \"ccert\"` on all hosts",
+            );
         }
     }
     let folder = directory.join(host.option("certificates").text().unwrap_or("certs"));
+    if let [Some(certificate), Some(key)] = ["https_certificate", "https_key"]
+        .map(|name| Some(directory.join(host.option(name).text()?)))
+        && certificate.exists()
+        && key.exists()
+    {
+        draft.certificate(&certificate, &key);
+    }
     let mut files: Vec<_> = ["certificate", "https_certificate"]
         .into_iter()
         .filter_map(|name| Some(directory.join(host.option(name).text()?)))
@@ -201,7 +260,7 @@ fn convert_certificates(host: &Host<'_>, directory: &Path, draft: &mut Draft) {
         match expand(&folder.join(pattern)) {
             Ok(found) => files.extend(found),
             Err(error) => {
-                draft.note_setting("tls.certificates", &format!("action needed: {error}"))
+                draft.note_setting("tls.certificates", Label::ActionNeeded, &error.to_string())
             }
         }
     }
@@ -258,7 +317,8 @@ pub(super) fn convert_federation(host: &Host<'_>, hosts: &[Host<'_>], draft: &mu
         for key in ["cafile", "capath"] {
             draft.note(
                 host.option(option).get(key),
-                "action needed: put all CAs that federation needs in one file, and set `s2s.ca`",
+                Label::ActionNeeded,
+                "put all CAs that federation needs in one file, and set `s2s.ca`",
             );
         }
     }

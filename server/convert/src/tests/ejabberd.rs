@@ -114,10 +114,10 @@ fn first_matching_federation_clause_wins() {
 fn restrictions_without_a_counterpart_are_errors() {
     for (more, expected) in [
         (
-            "host_config: {a.example: {acl: {banned: {user: tybalt}}}}\nhost_config: {a.example: {acl: {}}}",
+            "host_config: {a.example: {acl: {banned: {user_glob: ty*}}}}\nhost_config: {a.example: {acl: {}}}",
             "listen[0].access",
         ),
-        ("acl: {banned: {user: tybalt}}", "listen[0].access"),
+        ("acl: {banned: {user_glob: ty*}}", "listen[0].access"),
         (
             "s2s_access: [deny: {server_regexp: bad}, allow]",
             "old:14: s2s_access",
@@ -131,11 +131,11 @@ fn restrictions_without_a_counterpart_are_errors() {
             "access_future",
         ),
         (
-            "modules: {mod_register: {access: [deny: admin, allow]}}",
+            "modules: {mod_register: {access: [deny: {user_regexp: adm}, allow]}}",
             "mod_register.access",
         ),
         (
-            "modules: {mod_register: [ip_access: {allow: {ip: 10.0.0.0/8}}]}",
+            "modules: {mod_register: [ip_access: {allow: {ip: 10.0.0.0/8, user: nurse}}]}",
             "ip_access",
         ),
         (
@@ -185,7 +185,7 @@ fn uploads_and_turn_default_to_the_rule_named_local() {
         convert(&text("local: {allow: ours}")).unwrap();
         assert_refused(&text("local: {allow: admin}"), "access_rules.local");
         let undefined = convert(&text("")).unwrap();
-        undefined.assert_notes("access_rules.local: changed");
+        undefined.assert_notes("access_rules.local: more open");
     }
 }
 
@@ -212,9 +212,9 @@ acl:
 modules: {mod_register: {ip_access: {allow: loopback}}}";
     let converted = convert(text).unwrap();
     converted.assert_sets("general.admins = ['nurse@a.example']");
-    converted.assert_sets("modules.register.enabled = false");
+    converted.assert_sets("modules.register.networks = ['127.0.0.0/8', '::1/128']");
     converted.assert_notes("the macro ADMIN is not defined");
-    assert_refused(&text.replace("0.1/128", "0.1/96"), "ip_access");
+    assert_refused(&text.replace("0.1/128", "0.1/95"), "ip_access");
 }
 
 #[test]
@@ -254,7 +254,7 @@ fn causes_of_failing_logins_are_noted() {
     ))
     .unwrap();
     result.assert_sets("modules.websocket.require_tls = false");
-    result.assert_notes("auth.ldap.ca: stricter");
+    result.assert_notes("auth.ldap.ca: action needed");
     result.assert_notes("listen.http: stricter");
 }
 

@@ -16,7 +16,7 @@ if os.getenv("SIGNUP") == "1" then
   table.insert(modules_enabled, "register")
   allow_registration = true
 elseif not ENV_QUIET then
-  modules_enabled:append(words "ping, time")
+  modules_enabled(words "ping, time")
 end
 archive_expires_after = ("%dd"):format(days * 2)
 for _, name in ipairs(words(Lua.assert(ENV_HOSTS, "no hosts"))) do VirtualHost(name) end
@@ -114,6 +114,9 @@ fn all_problems_are_reported_in_one_run() {
         "if prosody.process_type == 'prosody' then allow_registration = false end",
         "local function close() s2s_ports = {} end local done = close()",
         "local last = table.remove(modules_enabled)",
+        "local ok = pcall(Include, 'more.lua')",
+        "local ok = io.open('more') and Include 'more/*'",
+        "Component 'irc.example'",
         "VirtualHost(hostname())",
         "authentication = 'internal_' .. ENV_KIND",
     ];

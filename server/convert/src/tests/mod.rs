@@ -1,16 +1,20 @@
 //! Tests of whole conversions, from text to validated settings.
 
+mod domains;
 mod ejabberd;
+mod features;
 mod lua;
 mod malformed;
 mod mongooseim;
+mod notes;
+mod privacy;
 mod prosody;
 
 use std::path::Path;
 
 use toml::{Table, Value};
 
-use crate::{Conversion, ConvertError, Format, Options};
+use crate::{Conversion, ConvertError, Format, Note, Options};
 
 fn convert(text: &str) -> Result<Conversion, ConvertError> {
     Format::detect(text).expect("a known format").convert(
@@ -42,6 +46,26 @@ fn convert_files(files: &[(&str, &str)]) -> Result<Conversion, ConvertError> {
 fn assert_refused(text: &str, expected: &str) {
     let error = convert(text).unwrap_err().to_string();
     assert!(error.contains(expected), "expected {expected} in: {error}");
+}
+
+/// Converts `base` with each addition, and checks the settings of the result.
+#[track_caller]
+fn assert_each_sets(base: &str, cases: &[(&str, &str)]) {
+    for (more, expected) in cases {
+        convert(&format!("{base}{more}"))
+            .unwrap()
+            .assert_sets(expected);
+    }
+}
+
+/// Converts `base` with each addition, and checks that a note asks for attention.
+#[track_caller]
+fn assert_each_warns(base: &str, cases: &[(&str, &str)]) {
+    for (more, expected) in cases {
+        let mut result = convert(&format!("{base}{more}")).unwrap();
+        result.notes.retain(Note::needs_attention);
+        result.assert_notes(expected);
+    }
 }
 
 impl Conversion {

@@ -53,7 +53,7 @@ fn old_defaults_are_written_out() {
          modules = {mam.enabled = false, register.self_service = false}",
     );
     result.assert_notes("auth.scram_iterations: changed: 64");
-    result.assert_notes("tls.certificates: lost: priv/ssl/missing.pem");
+    result.assert_notes("tls.certificates: action needed: priv/ssl/missing.pem");
 }
 
 #[test]
@@ -71,7 +71,7 @@ fn unread_keys_are_named_and_the_database_is_not_taken_over() {
 }
 
 #[test]
-fn registration_is_open_only_without_restrictions() {
+fn registration_keeps_its_networks() {
     let limited_to = |network: &str| {
         with(&format!(
             "[modules.mod_register]
@@ -81,13 +81,11 @@ fn registration_is_open_only_without_restrictions() {
     convert(&with("[modules.mod_register]"))
         .unwrap()
         .assert_sets("modules.register.enabled = true");
-    convert(&limited_to("127.0.0.1"))
-        .unwrap()
-        .assert_sets("modules.register = {enabled = false, self_service = true}");
-    assert_refused(
-        &limited_to("10.0.0.0/8"),
-        "mod_register.ip_access: Meerkat cannot",
-    );
+    for network in ["127.0.0.1/32", "10.0.0.0/8"] {
+        convert(&limited_to(network)).unwrap().assert_sets(&format!(
+            "modules.register = {{enabled = true, self_service = true, networks = ['{network}']}}"
+        ));
+    }
     let one_host = with("[[host_config]]\nhost = 'b.example'\nmodules.mod_register = {}");
     convert(&one_host)
         .unwrap()
@@ -98,7 +96,7 @@ fn registration_is_open_only_without_restrictions() {
 fn restrictions_without_a_counterpart_are_errors() {
     for (more, expected) in [
         (
-            "banned = [{user = 'tybalt'}]",
+            "banned = [{user_regexp = 'ty'}]",
             "old:6: listen.c2s[0].access",
         ),
         (
@@ -112,8 +110,8 @@ fn restrictions_without_a_counterpart_are_errors() {
         ),
         ("[modules.mod_tenant_isolation]", "mod_tenant_isolation"),
         (
-            "[modules.mod_muc]\ndefault_room.members_by_default = false",
-            "members_by_default: Meerkat cannot",
+            "[modules.mod_muc]\ndefault_room.password_protected = true",
+            "password_protected: Meerkat cannot",
         ),
         (
             "[modules.mod_mam.muc]
@@ -127,7 +125,7 @@ fn restrictions_without_a_counterpart_are_errors() {
         (
             "[modules.mod_register]
              ip_access = [{address = '::/0', policy = 'allow'},
-                          {address = '192.0.2.0/24', policy = 'deny'}]",
+                          {address = '192.0.2.0/33', policy = 'deny'}]",
             "ip_access: Meerkat cannot",
         ),
         (
@@ -145,7 +143,7 @@ fn restrictions_without_a_counterpart_are_errors() {
             "client certificates",
         ),
         (
-            "[[host_config]]\nhost = 'a.example'\ns2s.default_policy = 'deny'",
+            "[[host_config]]\nhost = 'a.example'\ns2s.use_starttls = 'required_trusted'",
             "s2s.policy: differs",
         ),
     ] {

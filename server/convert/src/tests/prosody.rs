@@ -83,7 +83,7 @@ fn implicit_restrictions_are_kept() {
         ),
         (
             "whitelist_registration_only = true",
-            "modules.register.enabled = false",
+            "modules.register.networks = ['127.0.0.1/32', '::1/128']",
         ),
         (
             "Component 'news.a.example' 'pubsub'",
@@ -178,8 +178,8 @@ fn code_and_restrictions_are_errors() {
             "reach c.a.example",
         ),
         (
-            "Component 'c.a.example' 'muc' {muc_room_default_moderated = true}",
-            "moderated: Meerkat cannot",
+            "Component 'c.a.example' 'muc' {muc_room_allow_public = false}",
+            "public: Meerkat cannot",
         ),
         (
             "default_user_role = 'prosody:guest'",
@@ -218,6 +218,11 @@ fn code_and_restrictions_are_errors() {
             "c2s_direct_tls_ssl = {verify = {'peer', 'fail_if_no_peer_cert'}}",
             "verify: Meerkat cannot",
         ),
+        (
+            "modules_enabled = {'external_services'} external_service_access = {'x@a.example'}",
+            "access: Meerkat cannot",
+        ),
+        ("smacks_access = {'x@a.example'}", "access: Meerkat cannot"),
         ("print('hello')", "old:6: Lua code"),
         (
             "authentication = choose() or 'ldap'",
@@ -232,7 +237,7 @@ fn code_and_restrictions_are_errors() {
             "firewall: Meerkat cannot",
         ),
         (
-            "allow_registration = true; registration_blocklist = { '192.0.2.1' }",
+            "allow_registration = true; registration_blocklist = { 'nowhere' }",
             "registration_blocklist",
         ),
     ] {
@@ -241,13 +246,13 @@ fn code_and_restrictions_are_errors() {
 }
 
 #[test]
-fn reserved_names_matter_only_with_registration() {
+fn patterns_for_names_matter_only_with_registration() {
     let closed =
-        with("modules_enabled = {'block_registrations'}; block_registrations_users = {'root'}");
+        with("modules_enabled = {'block_registrations'}; block_registrations_matching = {'^root'}");
     convert(&closed).unwrap();
     assert_refused(
         &format!("allow_registration = true\n{closed}"),
-        "block_registrations: Meerkat cannot",
+        "block_registrations_matching: Meerkat cannot",
     );
 }
 
@@ -275,7 +280,7 @@ fn uploads_get_the_longest_expiry_of_all_domains() {
 #[test]
 fn modules_with_imported_data_are_not_lost() {
     let result = convert(&with("modules_enabled = {'lastlog2', 'tombstones'}")).unwrap();
-    result.assert_notes("tombstones: changed");
+    result.assert_sets("modules.register.keep_deleted_days = 36500");
     assert!(!result.toml.contains("lastlog2"));
 }
 

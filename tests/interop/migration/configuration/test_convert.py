@@ -67,6 +67,8 @@ def test_packaged_configuration_converts(name, tmp_path):
     converted = Path(tmp_path, "meerkat.toml")
     converted.write_text(done.stdout)
     assert check(converted).returncode == 0
+    report = json.loads(run(MEERKATCTL, "config", "convert", "--json", name).stdout)
+    assert report["data"]["config"]["convert"]["needAttention"] <= 3
 
 
 def test_refused_conversion_prints_no_configuration(tmp_path):

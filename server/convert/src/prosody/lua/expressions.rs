@@ -50,9 +50,9 @@ impl Reader<'_> {
         if let Some(name) = name.strip_prefix("ENV_") {
             return Ok(self.environment_variable(name));
         }
-        let option = self
-            .get(self.current, name)?
-            .or(self.get(GLOBAL_SECTION, name)?);
+        // A section does not see the global options as variables.
+        let hidden = self.get(GLOBAL_SECTION, name)?.map(|_| Value::Nil);
+        let option = self.get(self.current, name)?.or(hidden);
         Ok(option.unwrap_or_else(|| Value::Global(name.into())))
     }
 
@@ -80,7 +80,14 @@ impl Reader<'_> {
             let result = match (operator.as_str(), left.truth()) {
                 ("and", Some(false)) | ("or", Some(true)) => left,
                 ("and" | "or", Some(_)) => self.value(right)?,
-                ("and" | "or", None) => left.unusable(),
+                ("and" | "or", None) => {
+                    let effects = self.effects;
+                    self.value(right)?;
+                    if self.effects != effects {
+                        self.report_code(&left.reason());
+                    }
+                    left.unusable()
+                }
                 _ => left.apply(operator, &self.value(right)?),
             };
             left = self.charged(result)?;
@@ -89,6 +96,11 @@ impl Reader<'_> {
     }
 
     pub(super) fn suffixed(&mut self, first: &Expression, suffixes: &[Suffix]) -> Folded<Value> {
+        if let (Expression::Name(option), [suffix]) = (first, suffixes)
+            && let Some(result) = self.append(option, suffix)?
+        {
+            return Ok(result);
+        }
         let mut value = self.value(first)?;
         for suffix in suffixes {
             let result = match suffix {
@@ -99,14 +111,7 @@ impl Reader<'_> {
                 }
                 Suffix::Method(name, arguments) => {
                     let arguments = [vec![value], self.values(arguments)?].concat();
-                    match (first, name.as_str(), &arguments[..]) {
-                        (Expression::Name(option), "append", [Value::Table(list), more])
-                            if suffixes.len() == 1 =>
-                        {
-                            self.append(option, *list, more)?
-                        }
-                        _ => self.call_library(&format!("string.{name}"), &arguments)?,
-                    }
+                    self.call_library(&format!("string.{name}"), &arguments)?
                 }
             };
             value = self.charged(result)?;

@@ -1,5 +1,6 @@
 //! The functions of Lua's standard library whose results follow from their arguments.
 
+use super::statements::CONFIGURING;
 use super::value::Value;
 use super::{Folded, Reader};
 use crate::unread::is_listed;
@@ -29,6 +30,7 @@ impl Reader<'_> {
             }
             ("assert", [value, ..]) => Some(value.clone()),
             ("table.insert", [Value::Table(table), value]) => {
+                self.effects += 1;
                 self.set(*table, self.field(None, value.clone()))?;
                 Some(Value::Nil)
             }
@@ -61,10 +63,12 @@ impl Reader<'_> {
                 || format!("this call of `{name}` is not supported"),
                 Value::reason,
             );
-            if is_listed(
-                "table.insert table.remove table.move rawset RunScript",
-                name,
-            ) {
+            // A function that is passed on, as to `pcall`, may be called.
+            let may_configure = |value: &Value| match value {
+                Value::Global(name) => is_listed(CONFIGURING, name),
+                other => matches!(other, Value::Function(_)),
+            };
+            if is_listed(CONFIGURING, name) || arguments.iter().any(may_configure) {
                 self.report_code(&reason);
             }
             Value::unknown(reason)

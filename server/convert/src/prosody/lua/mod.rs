@@ -53,6 +53,7 @@ pub fn read(text: &str, file: &Path, environment: &Environment) -> Folded<Source
         }],
         current: GLOBAL_SECTION,
         scopes: Vec::new(),
+        effects: 0,
         problems: BTreeSet::new(),
         unset_variables: BTreeSet::new(),
     };
@@ -87,6 +88,8 @@ struct Reader<'a> {
     current: usize,
     /// The local variables, innermost last.
     scopes: Vec<BTreeMap<String, Value>>,
+    /// The number of calls that have changed the configuration.
+    effects: usize,
     problems: BTreeSet<Note>,
     unset_variables: BTreeSet<String>,
 }

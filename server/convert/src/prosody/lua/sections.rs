@@ -1,5 +1,6 @@
 //! The functions that Prosody adds for its configuration: sections, includes and secrets in files.
 
+use super::syntax::Suffix;
 use super::value::Value;
 use super::{Folded, GLOBAL_SECTION, Reader};
 use crate::ConvertError;
@@ -21,9 +22,16 @@ impl Reader<'_> {
                 self.set_module(section, "component".into())?
             }
             ("Include" | "include", [Value::Text(pattern)]) => {
+                self.effects += 1;
                 self.include(pattern)?;
                 Value::Nil
             }
+            ("Credential", [Value::Text(file)]) => match self
+                .environment_variable("CREDENTIALS_DIRECTORY")
+            {
+                Value::Text(directory) => self.read_file(name, &format!("{directory}/{file}"))?,
+                unset => unset.unusable(),
+            },
             ("FileContents" | "FileLine" | "FileLines", [Value::Text(path)]) => {
                 self.read_file(name, path)?
             }
@@ -38,6 +46,7 @@ impl Reader<'_> {
             format!("line-{}.invalid", self.at.line).into()
         });
         let key = Some(name.to_lowercase().into());
+        self.effects += 1;
         self.charge(self.sections.len())?;
         let existing = self.sections.iter().find(|section| section.key == key);
         if let Some(Value::Table(table)) = existing.map(|section| &section.value) {
@@ -76,17 +85,31 @@ impl Reader<'_> {
         }
     }
 
-    /// Applies Prosody 13's `OPTION:append { ... }`, which changes only the current section.
-    pub(super) fn append(&mut self, option: &str, list: usize, more: &Value) -> Folded<Value> {
-        let Value::Table(more) = more else {
-            return Ok(more.unusable());
+    /// Applies Prosody 13's `OPTION:append { ... }` or `OPTION { ... }`, which change only the
+    /// current section. Returns `None` for any other call.
+    pub(super) fn append(&mut self, option: &str, call: &Suffix) -> Folded<Option<Value>> {
+        let arguments = match call {
+            Suffix::Method(name, arguments) if name == "append" => arguments,
+            Suffix::Call(arguments) => arguments,
+            _ => return Ok(None),
         };
-        let joined = self.new_table([&self.tables[list][..], &self.tables[*more]].concat())?;
+        let list = self
+            .get(self.current, option)?
+            .or(self.get(GLOBAL_SECTION, option)?);
+        let (Some(Value::Table(list)), [more]) = (list, &arguments[..]) else {
+            return Ok(None);
+        };
+        let more = match self.value(more)? {
+            Value::Table(more) => more,
+            other => return Ok(Some(other.unusable())),
+        };
+        self.effects += 1;
+        let joined = self.new_table([&self.tables[list][..], &self.tables[more]].concat())?;
         self.set(
             self.current,
             self.field(Some(option.into()), Value::Table(joined)),
         )?;
-        Ok(Value::Nil)
+        Ok(Some(Value::Nil))
     }
 
     fn include(&mut self, pattern: &str) -> Folded<()> {

@@ -8,8 +8,8 @@ use super::{Folded, Reader};
 use crate::unread::is_listed;
 
 /// The names through which code can change the configuration without an assignment.
-const CONFIGURING: &str =
-    "VirtualHost Host host Component component Include include RunScript _ENV rawset set";
+pub(super) const CONFIGURING: &str = "VirtualHost Host host Component component Include include RunScript _ENV rawset set \
+    table.insert table.remove table.move";
 
 impl Reader<'_> {
     /// Applies a block, with `names` bound to `values`. Returns the value of its `return`, if any.

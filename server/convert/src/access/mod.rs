@@ -1,0 +1,252 @@
+//! The access rules of MongooseIM and ejabberd, reduced to the cases that Meerkat can express.
+
+mod network;
+mod registration;
+
+use self::network::Network;
+pub use self::network::{intersect_networks, is_loopback};
+use crate::draft::Draft;
+use crate::note::Label;
+use crate::tree::{Node, parse_integer};
+
+/// The entities that a clause matches, or that a rule allows.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Audience {
+    Everyone,
+    /// The accounts of this server.
+    Local,
+    Network(Network),
+    /// A JID, or a username on the domains that are added at run time.
+    User(String),
+    /// A domain, or its subdomains as `*.DOMAIN`.
+    Domain(String),
+    /// Any other subset.
+    Selected,
+    Nobody,
+}
+
+impl Audience {
+    pub fn of_network(network: &str) -> Audience {
+        Network::parse(network).map_or(Audience::Selected, Audience::Network)
+    }
+
+    pub fn includes_local(&self) -> bool {
+        matches!(self, Audience::Everyone | Audience::Local)
+    }
+}
+
+/// A rule, whose result is the value of the first matching clause.
+pub struct Rule<'a> {
+    /// The key that refers to the rule.
+    pub key: &'a Node,
+    pub clauses: Vec<(Audience, &'a str)>,
+}
+
+impl<'a> Rule<'a> {
+    /// Leaves out the accounts of other domains, for a rule that only a domain's own accounts meet.
+    pub fn within(mut self, domain: &str) -> Rule<'a> {
+        let suffix = format!("@{}", domain.to_lowercase());
+        self.clauses.retain(|(audience, _)| !matches!(audience, Audience::User(jid) if !jid.to_lowercase().ends_with(&suffix)));
+        self
+    }
+
+    /// Returns the entities that the rule allows.
+    pub fn allowed(&self) -> Audience {
+        let mut allowed = Audience::Nobody;
+        let mut has_denial = false;
+        for (audience, value) in &self.clauses {
+            let is_any_address = matches!(audience, Audience::Network(network) if network.is_all());
+            match (
+                if is_any_address {
+                    &Audience::Everyone
+                } else {
+                    audience
+                },
+                allows(value),
+            ) {
+                (Audience::Nobody, _) => {}
+                (Audience::Everyone, false) => break,
+                (_, false) => has_denial = true,
+                (Audience::Everyone, true) if !has_denial => return Audience::Everyone,
+                (_, true) if allowed == Audience::Local => {}
+                (Audience::Local, true) if !has_denial => allowed = Audience::Local,
+                (_, true) => allowed = Audience::Selected,
+            }
+        }
+        allowed
+    }
+
+    /// Returns the value for an ordinary account, and notes the exceptions, which `size` compares.
+    pub fn common_value(&self, size: impl Fn(&str) -> i64, draft: &mut Draft) -> Option<&'a str> {
+        for (audience, value) in &self.clauses {
+            if audience.includes_local() {
+                return Some(value);
+            } else if *audience != Audience::Nobody {
+                let mut common = self
+                    .clauses
+                    .iter()
+                    .filter(|(audience, _)| audience.includes_local());
+                let common = common.next().map_or(i64::MAX, |(_, value)| size(value));
+                let label = if size(value) < common {
+                    Label::MoreOpen
+                } else {
+                    Label::Stricter
+                };
+                draft.note(
+                    self.key,
+                    label,
+                    "the exceptions of this rule do not apply; all accounts have the same limit",
+                );
+            }
+        }
+        None
+    }
+
+    pub fn convert_limit(&self, key: &str, draft: &mut Draft) {
+        let limit = self
+            .common_value(|value| parse_integer(value).unwrap_or(i64::MAX), draft)
+            .and_then(parse_integer);
+        draft.set_some(key, limit);
+    }
+
+    /// Returns the accounts and domains that the rule allows, if it only lists some.
+    fn listed(&self) -> Option<Vec<&str>> {
+        let mut names = Vec::new();
+        for (audience, value) in &self.clauses {
+            match (audience, allows(value)) {
+                (Audience::Nobody, _) => {}
+                (Audience::Everyone, false) => break,
+                (Audience::User(jid), true) if jid.contains('@') => names.push(jid.as_str()),
+                (Audience::Domain(domain), true) if !domain.contains('*') => names.push(domain),
+                _ => return None,
+            }
+        }
+        Some(names)
+    }
+
+    /// Returns the accounts that the rule denies, if it allows all other local ones.
+    pub fn denied_users(&self) -> Option<Vec<&str>> {
+        let (mut denied, mut exempt) = (Vec::new(), Vec::new());
+        for (audience, value) in &self.clauses {
+            match (audience, allows(value)) {
+                (Audience::User(jid), true) => exempt.push(jid),
+                (Audience::User(jid), false) => {
+                    denied.extend((!exempt.contains(&jid)).then_some(jid.as_str()))
+                }
+                (_, true) if audience.includes_local() => return Some(denied),
+                (Audience::Nobody, _) | (_, true) => {}
+                (_, false) => return None,
+            }
+        }
+        None
+    }
+
+    /// Fails the conversion unless all local accounts may perform `action`.
+    pub fn require_local(&self, action: &str, draft: &mut Draft) {
+        if !self.allowed().includes_local() {
+            draft.refuse_rule(
+                self.key,
+                &format!("rule for who may {action}"),
+                "allow all accounts",
+            );
+        }
+    }
+
+    /// Like `require_local`, for a service that users of other servers can also reach.
+    pub fn require_everyone(&self, action: &str, draft: &mut Draft) {
+        match self.allowed() {
+            Audience::Everyone => {}
+            Audience::Local if !draft.is_federated() => {}
+            _ => draft.refuse_rule(
+                self.key,
+                &format!("rule for who may {action}"),
+                "allow all users, also those of other servers",
+            ),
+        }
+    }
+
+    /// Converts `access_createnode`, which also applies to PEP if that is among the `plugins`.
+    pub fn convert_node_creation(&self, plugins: &Node, draft: &mut Draft) {
+        if plugins.texts().contains(&"pep") {
+            self.require_local(
+                "create PEP nodes (`modules.pubsub.creators` is for the service)",
+                draft,
+            );
+        }
+        self.convert_creation("pubsub", draft);
+    }
+
+    /// Checks a rule for a room setting, which all who may `create` rooms get.
+    pub fn compare_with_creation(&self, create: &Rule<'_>, draft: &mut Draft) {
+        if !self.allowed().includes_local() && self.clauses != create.clauses {
+            draft.note(
+                self.key,
+                Label::MoreOpen,
+                "the owner of any room can choose this",
+            );
+        }
+    }
+
+    /// Converts the rule for who administers all rooms, unless an admin would gain that right.
+    pub fn convert_room_admins(&self, draft: &mut Draft) {
+        let admins = draft.texts("general.admins");
+        let listed = self.listed().unwrap_or_default();
+        let is_granted =
+            !admins.is_empty() && admins.iter().all(|admin| listed.contains(&admin.as_str()));
+        draft.set("modules.muc.admins_manage_rooms", is_granted);
+        if self.allowed() != Audience::Nobody && !(is_granted && listed.len() == admins.len()) {
+            draft.note(
+                self.key,
+                Label::Stricter,
+                "only `general.admins` can have this right, with `modules.muc.admins_manage_rooms`",
+            );
+        }
+    }
+
+    /// Converts a rule for creating the rooms or nodes of a module.
+    pub fn convert_creation(&self, module: &str, draft: &mut Draft) {
+        if let Some(creators) = self.listed().filter(|_| module == "muc") {
+            draft.room_creators(creators);
+        } else if !self.allowed().includes_local() {
+            draft.restrict_creation(module);
+            draft.note(
+                self.key,
+                Label::Changed,
+                &format!(
+                    "only `general.admins` have this right; \
+                     see `modules.{module}.creators`"
+                ),
+            );
+        }
+    }
+}
+
+/// Converts the rules of the client listeners, as they apply to one domain.
+pub fn convert_logins(rules: &[Rule<'_>], draft: &mut Draft) {
+    const KEY: &str = "c2s.denied_accounts";
+    for rule in rules.iter().filter(|rule| !rule.allowed().includes_local()) {
+        let denied = rule.denied_users();
+        match denied
+            .as_ref()
+            .filter(|jids| draft.accepts(KEY, jids.to_vec()))
+        {
+            Some(jids) => jids.iter().for_each(|jid| draft.push(KEY, *jid)),
+            None => draft.refuse_rule(
+                rule.key,
+                "login rules except a list of denied JIDs",
+                "let all accounts log in, or deny each by its name and domain",
+            ),
+        }
+        if rules.iter().any(|other| other.denied_users() != denied) {
+            draft.note(
+                rule.key,
+                Label::Stricter,
+                "`c2s.denied_accounts` applies to all listeners",
+            );
+        }
+    }
+}
+
+fn allows(value: &str) -> bool {
+    matches!(value, "allow" | "default")
+}

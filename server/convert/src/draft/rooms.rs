@@ -1,0 +1,141 @@
+//! The MUC options that MongooseIM inherited from ejabberd.
+
+use super::Draft;
+use crate::note::Label;
+use crate::tree::Node;
+
+pub(super) const ROOM_CREATORS: &str = "modules.muc.creators";
+
+/// A default of new rooms, its value if it is not set, and our key.
+const SWITCHES: [(&str, bool, &str); 5] = [
+    ("persistent", false, "persistent"),
+    ("public", true, "public"),
+    ("members_only", false, "members_only"),
+    ("allow_user_invites", false, "members_invite"),
+    ("allow_change_subj", true, "participants_change_subject"),
+];
+/// Defaults that Meerkat does not have, with what is possible if they are true.
+const PERMISSIONS: [(&str, &str); 5] = [
+    ("allow_query_users", "occupants can send IQs to each other"),
+    ("allow_visitor_status", "visitors can show a status text"),
+    (
+        "allow_visitor_nickchange",
+        "visitors can change their nicknames",
+    ),
+    ("allow_voice_requests", "visitors can request voice"),
+    (
+        "allow_multiple_sessions",
+        "several sessions of an account can share a nickname",
+    ),
+];
+
+impl Draft {
+    /// Lets these local accounts and domains create rooms, besides the administrators.
+    pub fn room_creators(&mut self, mut creators: Vec<&str>) {
+        let admins = self.texts("general.admins");
+        creators.retain(|creator| !admins.iter().any(|admin| admin == creator));
+        // A text that is not a JID matches no account.
+        creators.retain(|creator| self.accepts("general.admins", vec![*creator]));
+        if creators.is_empty() {
+            self.restrict_creation("muc");
+        } else {
+            self.set(ROOM_CREATORS, creators);
+        }
+    }
+
+    pub fn room_options(&mut self, module: &Node, defaults: &Node) {
+        self.set(
+            "modules.muc.occupants",
+            module.get("max_users").integer().unwrap_or(200),
+        );
+        self.set_some("modules.muc.history", module.get("history_size").integer());
+        self.set_some(
+            "modules.muc.rooms_per_session",
+            module.get("max_user_conferences").integer(),
+        );
+        let interval = module.get("min_message_interval");
+        if let Some(seconds) = interval
+            .parse(|text| text.parse::<f64>().ok())
+            .filter(|seconds| *seconds > 0.0)
+        {
+            self.set("modules.muc.messages_per_second", seconds.recip() as i64);
+        }
+        self.set("modules.muc.inviters", "configured");
+        self.room_defaults(defaults);
+        self.private_messages(defaults);
+    }
+
+    fn room_defaults(&mut self, defaults: &Node) {
+        let is_off = |name| defaults.get(name).boolean() == Some(false);
+        defaults.visit();
+        for (theirs, default, ours) in SWITCHES {
+            self.set(
+                &format!("modules.muc.{ours}"),
+                defaults.get(theirs).boolean().unwrap_or(default),
+            );
+        }
+        // Their rooms are moderated by default, but that silences newcomers only if they are not members.
+        self.set(
+            "modules.muc.moderated",
+            !is_off("moderated") & is_off("members_by_default"),
+        );
+        self.set("modules.muc.non_anonymous", is_off("anonymous"));
+        self.set_some(
+            "modules.muc.default_occupants",
+            defaults.get("max_users").integer(),
+        );
+        self.set_some("modules.muc.language", defaults.get("lang").text());
+        for (name, feature) in [
+            ("password_protected", "default password for rooms"),
+            ("captcha_protected", "CAPTCHA for rooms"),
+        ] {
+            if defaults.get(name).flag() {
+                self.refuse_rule(
+                    defaults.get(name),
+                    feature,
+                    "leave new rooms open, or use `members_only`",
+                );
+            }
+        }
+        for (name, message) in PERMISSIONS.into_iter().filter(|(name, _)| is_off(name)) {
+            self.note(defaults.get(name), Label::MoreOpen, message);
+        }
+        if is_off("public_list") && !is_off("public") {
+            self.note(
+                defaults.get("public_list"),
+                Label::LessPrivate,
+                "anyone who may join a public room can list its nicknames",
+            );
+        }
+        self.presence_broadcast(defaults.get("presence_broadcast"));
+    }
+
+    /// Checks the roles whose presence a new room broadcasts.
+    pub fn presence_broadcast(&mut self, roles: &Node) {
+        roles.consume();
+        if roles
+            .items()
+            .iter()
+            .filter(|role| role.scalar() != Some("false"))
+            .count()
+            < 3
+        {
+            self.note(
+                roles,
+                Label::LessPrivate,
+                "a new room shows all occupants until its owner changes that",
+            );
+        }
+    }
+
+    fn private_messages(&mut self, defaults: &Node) {
+        let visitors = defaults.get("allow_private_messages_from_visitors").text();
+        let is_allowed = defaults.get("allow_private_messages").boolean();
+        let senders = match defaults.get("allowpm").text().unwrap_or("anyone") {
+            _ if is_allowed == Some(false) => "none",
+            "anyone" if !matches!(visitors, None | Some("anyone")) => "participants",
+            senders => senders,
+        };
+        self.set("modules.muc.private_messages", senders);
+    }
+}

@@ -1,0 +1,106 @@
+//! The options and modules of ejabberd that have no conversion of their own.
+
+use crate::note::Label;
+use crate::unread::UnreadKeys;
+
+pub const UNREAD: UnreadKeys = UnreadKeys {
+    known: &[
+        (
+            "define_keyword define_macro",
+            Label::ActionNeeded,
+            "a domain's own definitions are not applied; write out their values, and convert again",
+        ),
+        (
+            "outgoing_s2s_timeout",
+            Label::Changed,
+            "`s2s.connect_seconds` applies",
+        ),
+        (
+            "mod_shared_roster",
+            Label::NotUsed,
+            "`meerkatctl import` creates the groups",
+        ),
+        (
+            "mod_announce",
+            Label::Changed,
+            "send announcements with `meerkatctl broadcast`",
+        ),
+        (
+            "web_admin",
+            Label::Changed,
+            "`meerkatctl console` opens the web console",
+        ),
+        (
+            "mod_stats mod_metrics mod_prometheus",
+            Label::Changed,
+            "Meerkat has its own metrics (`listen.metrics`)",
+        ),
+        (
+            "conversejs_* bosh_service_url websocket_url default_domain",
+            Label::Changed,
+            "the URLs follow from `listen.http` or `general.http_url`",
+        ),
+        (
+            "max_items_node max_nodes_discoitems",
+            Label::Changed,
+            "the limits of `modules.pubsub` apply",
+        ),
+        (
+            "mod_privilege mod_delegation",
+            Label::ActionNeeded,
+            "grant `privileges` and `delegate` in each [[component]]",
+        ),
+        ("mod_mqtt*", Label::Lost, "mod_mqtt is not supported"),
+        (
+            "mod_register_web",
+            Label::Lost,
+            "there is no registration page; users can register in their apps, or with invitations",
+        ),
+        (
+            "allow_subscription *mucsub*",
+            Label::Lost,
+            "MUC/Sub is not supported",
+        ),
+        (
+            "mod_sic mod_sip mod_mix* mod_matrix_gw mod_irc mod_echo mod_multicast mod_jidprep mod_legacy_auth mod_providers \
+             mod_http_fileserver mod_muc_log mod_service_log mod_pubsub_serverinfo",
+            Label::Lost,
+            "not supported",
+        ),
+    ],
+    irrelevant: "*db_type default_db default_ram_db *use_cache *cache_size *cache_missed *cache_life_time *queue_type \
+        queue_dir max_fsm_queue oom_* net_ticktime rpc_timeout log_rotate_* log_burst_* log_rate_limit sql_* *_sql_schema \
+        redis_* *dhfile *ciphers *protocol_options *tls_compression iqdisc language versioning store_current_id \
+        assume_mam_usage resend_on_timeout custom_headers file_mode dir_mode oauth_* oauth_access captcha captcha_cmd captcha_url \
+        captcha_host captcha_limit *_contrib_modules last_item_cache ignore_pep_from_offline compress_xml backlog \
+        timeout_action ping_interval ping_ack_timeout websocket_timeout send_timeout hibernation_timeout preload_rooms \
+        mod_admin_update_sql mod_http_upload_quota trusted_proxies c2s_cafile auth_password_format auth_scram_hash \
+        disable_sasl_mechanisms queue_presence queue_chat_states queue_pep secret_length jid_in_url",
+    restrictive: &[
+        (
+            "ldap_dn_filter",
+            "second LDAP search for each login",
+            "rely on `ldap_filter`, for example with `memberOf`",
+        ),
+        (
+            "jwt_auth_only_rule",
+            "second authentication backend for a domain",
+            "let these accounts use passwords",
+        ),
+        (
+            "mod_filter mod_spam_filter",
+            "such filter",
+            "use `modules.spam`, `modules.reach` or `modules.filter` instead",
+        ),
+        (
+            "regexp_room_id",
+            "pattern for the names of rooms",
+            "allow all names",
+        ),
+        (
+            "s2s_default_policy",
+            "such option",
+            "use `s2s_access` instead",
+        ),
+    ],
+};

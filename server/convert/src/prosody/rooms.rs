@@ -1,0 +1,162 @@
+//! A `Component` of type `muc`.
+
+use super::Host;
+use crate::draft::Draft;
+use crate::note::Label;
+
+/// The suffix of `muc_room_default_`, and our key. All are false by default.
+const SWITCHES: [(&str, &str); 7] = [
+    ("public", "public"),
+    ("persistent", "persistent"),
+    ("members_only", "members_only"),
+    ("moderated", "moderated"),
+    ("public_jids", "non_anonymous"),
+    ("allow_member_invites", "members_invite"),
+    ("change_subject", "participants_change_subject"),
+];
+const DEFAULT_HISTORY: i64 = 20;
+
+pub(super) fn convert(host: &Host<'_>, muc: &Host<'_>, draft: &mut Draft) {
+    muc.has_any(&["vcard", "vcard_muc", "muc_moderation"]);
+    convert_rights(host, muc, draft);
+    convert_defaults(muc, draft);
+    convert_archive(host, muc, draft);
+    if muc.has("muc_rtbl") {
+        let node = muc
+            .option("muc_rtbl_node")
+            .text()
+            .unwrap_or("muc_bans_sha256");
+        match muc.option("muc_rtbl_jid").text() {
+            Some(service) => draft.block_list(service, node),
+            None => draft.refuse(
+                muc.module_entry("muc_rtbl"),
+                "this module needs muc_rtbl_jid",
+            ),
+        }
+    }
+}
+
+fn convert_rights(host: &Host<'_>, muc: &Host<'_>, draft: &mut Draft) {
+    let creation = muc.option("restrict_room_creation").text();
+    let is_restricted = !matches!(creation, None | Some("false" | "local"));
+    let admins = muc.own.get("admins");
+    if is_restricted {
+        draft.room_creators(admins.texts());
+    } else if creation == Some("local") && draft.list("general.hosts").len() > 1 {
+        draft.room_creators(vec![host.name()]);
+    }
+    for name in ["muc_room_allow_public", "muc_room_allow_persistent"] {
+        let option = muc.option(name);
+        match option.boolean() {
+            Some(false) if is_restricted => draft.note(
+                option,
+                Label::MoreOpen,
+                "the owners whom an admin appoints can also choose this",
+            ),
+            Some(false) => draft.refuse_rule(
+                option,
+                "room settings that only admins can change",
+                "let room owners choose",
+            ),
+            _ => {}
+        }
+    }
+    // Prosody 0.12 does this by default, and Prosody 13 does not.
+    let are_owners = muc.option("component_admins_as_room_owners").boolean();
+    draft.set("modules.muc.admins_manage_rooms", are_owners == Some(true));
+    if are_owners.is_none() && !draft.list("general.admins").is_empty() {
+        draft.note_setting(
+            "modules.muc.admins_manage_rooms",
+            Label::Stricter,
+            "enable it to make admins owners of all rooms, as before Prosody 13",
+        );
+    }
+    draft.set("modules.muc.inviters", "participants");
+}
+
+fn convert_defaults(muc: &Host<'_>, draft: &mut Draft) {
+    let default = |name| muc.option(&format!("muc_room_default_{name}"));
+    // These only widen access, so false is safe.
+    for option in ["public_jids", "allow_member_invites", "change_subject"].map(default) {
+        if option.boolean().is_none() {
+            draft.note(
+                option,
+                Label::Stricter,
+                "this is not a Boolean, and counts as false",
+            );
+        }
+    }
+    for (theirs, ours) in SWITCHES {
+        draft.set(&format!("modules.muc.{ours}"), default(theirs).flag());
+    }
+    draft.set(
+        "modules.muc.lock_new_rooms",
+        muc.option("muc_room_locking").boolean().unwrap_or(true),
+    );
+    draft.set_some("modules.muc.language", default("language").text());
+    draft.set(
+        "modules.muc.private_messages",
+        match default("allow_pm").text() {
+            None | Some("visitor") => "anyone",
+            Some("participant") => "participants",
+            Some("moderator") => "moderators",
+            Some(_) => "none",
+        },
+    );
+    draft.presence_broadcast(default("presence_broadcast"));
+    let limit = muc.option("max_history_messages");
+    let history = default("history_length")
+        .integer()
+        .unwrap_or(DEFAULT_HISTORY);
+    draft.set(
+        "modules.muc.history",
+        history.min(limit.integer().unwrap_or(history)),
+    );
+    if limit.integer().is_some_and(|limit| limit < DEFAULT_HISTORY) {
+        draft.note(
+            limit,
+            Label::LessPrivate,
+            "`modules.muc.history` is a default, which a room's owner can raise",
+        );
+    }
+}
+
+fn convert_archive(host: &Host<'_>, muc: &Host<'_>, draft: &mut Draft) {
+    const KEY: &str = "modules.mam.retention_days";
+    if !muc.has_room_archive(draft) {
+        return draft.set("modules.muc.archive", false);
+    }
+    let by_default = muc.option("muc_log_by_default").boolean().unwrap_or(true);
+    let all_rooms = muc.option("muc_log_all_rooms");
+    if all_rooms.flag() {
+        draft.note(
+            all_rooms,
+            Label::Changed,
+            "each room's setting applies, unless you set `modules.mam.enforce`",
+        );
+    }
+    draft.set("modules.muc.archive", by_default || all_rooms.flag());
+    let mut days = muc.retention_days("muc_log_expires_after");
+    if host.has_archive(draft) {
+        let account_days = host.retention_days("archive_expires_after");
+        if account_days != days {
+            let shorter = if days < account_days { muc } else { host };
+            let message = format!(
+                "the messages of {} had the shorter period ({}); accounts and rooms now share the longer one",
+                shorter.name(),
+                days.min(account_days)
+            );
+            draft.note_setting(KEY, Label::LessPrivate, &message);
+        }
+        days = days.max(account_days);
+    } else {
+        draft.enable("mam", true);
+        draft.set("modules.mam.default", "never");
+        let message = format!(
+            "rooms need this module, so the users of {} can turn on their own archives",
+            host.name()
+        );
+        draft.note_setting("modules.mam", Label::LessPrivate, &message);
+    }
+    draft.optional_limit(KEY, days);
+}

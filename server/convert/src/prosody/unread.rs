@@ -1,0 +1,228 @@
+//! The options and modules of Prosody that have no conversion of their own.
+
+use crate::note::Label;
+use crate::unread::UnreadKeys;
+
+pub const UNREAD: UnreadKeys = UnreadKeys {
+    known: &[
+        (
+            "net_proxy proxy_port* proxy_trusted_proxies",
+            Label::ActionNeeded,
+            "add these listeners, with `proxy_protocol_from`",
+        ),
+        (
+            "net_multiplex ports ssl_ports",
+            Label::ActionNeeded,
+            "a port serves one protocol; add a listener for each",
+        ),
+        (
+            "extdisco",
+            Label::ActionNeeded,
+            "list the servers in [[modules.external_services.services]]",
+        ),
+        (
+            "http_file_share_base_url http_file_share_secret",
+            Label::ActionNeeded,
+            "Meerkat stores new files itself; check [modules.upload], and keep the old service for existing links",
+        ),
+        (
+            "announce broadcast*",
+            Label::Changed,
+            "send announcements with `meerkatctl broadcast`",
+        ),
+        (
+            "admin_telnet console_* admin_web admin_rest* http_admin_api rest invites_api list_inactive listusers register_json http_xep227",
+            Label::Changed,
+            "use `meerkatctl`, the web console or the admin API (`listen.admin`)",
+        ),
+        (
+            "measure_* prometheus openmetrics_* stanza_counter* server_status* s2s_status http_health",
+            Label::Changed,
+            "Meerkat has its own metrics (`listen.metrics`)",
+        ),
+        (
+            "default_bookmarks groups_* group_* invites_*group*",
+            Label::Changed,
+            "`meerkatctl group` creates groups, with bookmarks for their rooms",
+        ),
+        (
+            "invites_page* invites_register_* register_apps site_logo",
+            Label::Changed,
+            "Meerkat has its own invitation pages (`modules.invites`)",
+        ),
+        (
+            "conversejs_*",
+            Label::Changed,
+            "the web client has its own settings (`modules.web_client`)",
+        ),
+        (
+            "disco_items",
+            Label::Changed,
+            "a domain lists its own services, and the components that have it in `hosts`",
+        ),
+        (
+            "pep_max_items pubsub_max_items",
+            Label::Changed,
+            "`modules.pubsub.items_per_node` applies",
+        ),
+        (
+            "muc_tombstone*",
+            Label::Changed,
+            "the address of a destroyed room is reserved for 30 days",
+        ),
+        (
+            "http_upload_path",
+            Label::NotUsed,
+            "`meerkatctl import` copies the files",
+        ),
+        (
+            "omemo_all_access",
+            Label::Stricter,
+            "clients choose the access model of their OMEMO nodes",
+        ),
+        (
+            "unlimited_jids",
+            Label::Stricter,
+            "`limits.bytes_per_second` has no exceptions",
+        ),
+        (
+            "admins add_permissions",
+            Label::Stricter,
+            "only `general.admins` have further rights",
+        ),
+        (
+            "admin_blocklist",
+            Label::MoreOpen,
+            "block these domains with `meerkatctl spam block`",
+        ),
+        (
+            "mimicking",
+            Label::MoreOpen,
+            "users can register names that look like existing ones",
+        ),
+        (
+            "muc_ban_ip",
+            Label::MoreOpen,
+            "a room's bans do not extend to IP addresses",
+        ),
+        (
+            "muc_limits muc_event_rate muc_burst_factor muc_max_nick_length muc_max_*_count",
+            Label::MoreOpen,
+            "set `messages_per_second` and `message_bytes` in [modules.muc], which apply to each client",
+        ),
+        (
+            "http_upload_quota",
+            Label::MoreOpen,
+            "uploads are limited by `bytes_per_day` and `total_bytes` in [modules.upload]",
+        ),
+        (
+            "dont_archive_namespaces",
+            Label::LessPrivate,
+            "messages are archived with these elements",
+        ),
+        (
+            "register_web* register_oob_url registration_url registration_text captcha_options no_registration_whitelist",
+            Label::Lost,
+            "there is no registration page; users can register in their apps, or with invitations",
+        ),
+        ("http_files*", Label::Lost, "Meerkat serves no static files"),
+        ("motd*", Label::Lost, "there is no message at each login"),
+        (
+            "vjud*",
+            Label::Lost,
+            "the vCard search service (XEP-0055) is not supported",
+        ),
+        (
+            "legacyauth",
+            Label::Lost,
+            "logins without SASL (XEP-0078) are not supported",
+        ),
+        (
+            "onions onions_map onions_socks5_*",
+            Label::Lost,
+            "Meerkat does not connect through Tor",
+        ),
+        (
+            "webpresence pastebin* http_muc_log* muc_log_http muc_badge muc_markers muc_rai muc_offline_delivery* \
+             server_info serverinfo pubsub_serverinfo* idlecompat ipcheck unified_push* push2 http_oauth2 *oauth2_* \
+             cloud_notify_* push_notification_important_body autocreate_on_subscribe",
+            Label::Lost,
+            "not supported",
+        ),
+    ],
+    irrelevant: concat!(
+        // Prosody's internals.
+        "pidfile daemonize posix prosody_user prosody_group run_as_root plugin_paths plugin_server installer_* use_lib* \
+         network_backend network_settings gc *storage *_cache_size admin_socket admin_shell* cross_domain_* dhparam \
+         ciphers options curve* depth prefer_server_ciphers protocols unbound statistics* require_encryption \
+         s2s_require_encryption access_control_allow_methods access_control_allow_headers \
+         access_control_allow_credentials access_control_max_age http_default_host http_max_*_size reload_*modules \
+         *_cleanup_interval smacks_* update_check* update_notify* migrate_* compat_* compression* \
+         blacklist_on_* blocklist_on_* registration_notification* s2sout ",
+        // Features that Meerkat always has.
+        "carbons_* mam_adhoc log_auth throttle_presence filter_chatstates presence_cache s2s_keepalive* ping_muc \
+         spam_reporting watch_spam_reports client_management muc_mention_notifications muc_moderation vcard_muc \
+         register_limits tokenauth http_libjs autocreate_on_publish expose_publisher muc_log_presences hide_os_type \
+         disco dialback ping s2s tls muc muc_mam mam_muc http bosh websocket bidi bookmarks2 pep_vcard_avatar message \
+         presence iq cron s2s_auth_certs storage_sql storage_internal auth_internal_* ",
+        // Options that are converted wherever they have an effect.
+        "authentication allow_registration registration_invite_only *_between_registrations registration_throttle_* \
+         registration_watchers block_registrations_* welcome_message invite_expiry allow_*_invites password_hash \
+         limit_auth_* limits c2s_*ports s2s_*ports http*_ports component_ports \
+         *_interfaces trusted_proxies c2s_require_encryption name site_name http_host http_paths \
+         http_external_url default_archive_policy archive_expires_after archive_store \
+         max_archive_query_results max_history_messages muc_log_* \
+         muc_room_default_* muc_room_lock* muc_rtbl_* restrict_room_creation turn_external_* turncredentials_* external_service* \
+         push_notification_with_* push_max_* \
+         proxy65_* *_size_limit *_daily_quota *_global_quota http_file_share_expires_after http_upload_expire_after \
+         http_upload_external_base_url http_upload_external_secret http_upload_external_protocol \
+         proxy65_acl external_service_access parent_host isolate_except_* user_tombstone_expiry privilege privileged_entities delegation* max_resources",
+    ),
+    restrictive: &[
+        (
+            "*firewall*",
+            "firewall scripts",
+            "do without them; `modules.spam`, `modules.reach` and `modules.filter` replace common rules",
+        ),
+        (
+            "register_dnsbl* registration_rbl",
+            "DNS block lists",
+            "let listed addresses register; `modules.register.captcha` stops most bots",
+        ),
+        (
+            "require_* e2e_policy",
+            "rule for the encryption of messages",
+            "allow all messages, or check them with `modules.filter`",
+        ),
+        (
+            "muc_restrict* muc_block* muc_access_control",
+            "such rule for all rooms",
+            "leave the rules to each room's owner",
+        ),
+        (
+            "deny_* remove_permissions restrict_federation snikket_restricted_users",
+            "roles for accounts",
+            "give all accounts the same rights; `meerkatctl group setReach` limits whom some can reach",
+        ),
+        (
+            "host_guard*",
+            "federation policy for one host",
+            "apply `s2s.policy` and `s2s.remote` to all",
+        ),
+        (
+            "s2s_auth_fingerprint",
+            "certificate pinning",
+            "verify certificates with `s2s.ca` or `s2s.dane`",
+        ),
+        (
+            "*captcha*",
+            "other CAPTCHA than its own",
+            "use `modules.register.captcha`",
+        ),
+        (
+            "*_blocklist *_denylist",
+            "such block list",
+            "use `modules.spam.list`",
+        ),
+    ],
+};
