@@ -7,6 +7,8 @@ use xmpp_core::{Element, Kind, Stanza, Type, ns};
 pub const JINGLE_MESSAGE: &str = "urn:xmpp:jingle-message:0";
 /// The namespace of Jingle Message Initiation (XEP-0353), version 1.
 pub const JINGLE_MESSAGE_1: &str = "urn:xmpp:jingle-message:1";
+/// Message Fastening (XEP-0422), which carried retractions until version 0.4 of XEP-0424.
+pub const FASTENING: &str = "urn:xmpp:fasten:0";
 /// MUC Mention Notifications (XEP-0452).
 pub const FORWARDED_MENTIONS: &str = "urn:xmpp:mmn:0";
 /// The namespaces that apps display without a body.
@@ -73,6 +75,7 @@ fn is_archivable_child(name: &str, of: &str) -> bool {
         ns::RECEIPTS => name == "received",
         ns::CHAT_MARKERS => matches!(name, "received" | "displayed" | "acknowledged"),
         ns::RETRACTION
+        | FASTENING
         | ns::REACTIONS
         | ns::REPLY
         | ns::ENCRYPTION
@@ -182,6 +185,8 @@ mod tests {
             "<encrypted xmlns='eu.siacs.conversations.axolotl'/>",
             "<reactions xmlns='urn:xmpp:reactions:0' id='1'/>",
             "<retract xmlns='urn:xmpp:message-retract:1' id='1'/>",
+            "<apply-to xmlns='urn:xmpp:fasten:0' id='1'>\
+             <retract xmlns='urn:xmpp:message-retract:0'/></apply-to>",
         ];
         for payload in kept {
             assert!(

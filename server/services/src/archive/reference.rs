@@ -1,12 +1,17 @@
 //! Messages that refer to an earlier message: corrections, retractions, reactions and read markers.
 
+pub use meerkat_router::storable::FASTENING;
 use xmpp_core::{Stanza, ns};
 
 /// Last Message Correction (XEP-0308).
 pub const CORRECTION: &str = "urn:xmpp:message-correct:0";
-/// Message Fastening (XEP-0422), which carried retractions until version 0.4 of XEP-0424.
-pub const FASTENING: &str = "urn:xmpp:fasten:0";
 const RETRACTION_0: &str = "urn:xmpp:message-retract:0";
+/// The namespaces of `<retracted/>`. The last two occur in archives imported from MongooseIM.
+const TOMBSTONES: [&str; 3] = [
+    ns::RETRACTION,
+    RETRACTION_0,
+    "urn:esl:message-retract-by-stanza-id:0",
+];
 
 /// The relation of a message to an earlier one, with the id of the earlier one.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -82,7 +87,8 @@ pub fn has_content(stanza: &Stanza) -> bool {
 
 /// Returns true if this is the tombstone of a retracted message (XEP-0424 section 4).
 pub fn is_tombstone(stanza: &Stanza) -> bool {
-    stanza.payload.has("retracted", ns::RETRACTION) && !has_content(stanza)
+    let has_mark = |namespace| stanza.payload.has("retracted", namespace);
+    !has_content(stanza) && TOMBSTONES.into_iter().any(has_mark)
 }
 
 /// Returns the `id` and the origin id of a message. Clients refer to it by either (XEP-0359

@@ -306,7 +306,7 @@ impl Room {
 
     pub(super) fn add_to_history(&mut self, message: &Arc<Message>) {
         let payload = &message.stanza.payload;
-        let is_visible = payload.has("body", ns::CLIENT) || payload.has_ns(ns::RETRACTION);
+        let is_visible = payload.has("body", ns::CLIENT) || is_retraction(&message.stanza);
         if let Some(history) = self
             .history
             .as_mut()
