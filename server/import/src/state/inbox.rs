@@ -100,7 +100,8 @@ fn ensure_message(
     latest.map(drop).ok_or(reason)
 }
 
-/// Keeps the newest of the members' copies as the room's last message.
+/// Keeps the newest of the members' copies as the room's last message, in the first place of the
+/// list. All notifications are kept, because each names only the member who received it.
 fn add_to_light_room(
     pass: &Pass<'_>,
     archives: &mut Archives,
@@ -108,6 +109,7 @@ fn add_to_light_room(
     stanza: Stanza,
 ) -> Result<(), LossReason> {
     let (room, time) = (&entry.peer, entry.time);
+    let is_notification = !is_from_member(&stanza);
     let nick = stanza.from.as_ref().and_then(Jid::resource);
     let sender = nick.and_then(|nick| Jid::parse(nick).ok());
     let message =
@@ -115,8 +117,21 @@ fn add_to_light_room(
             .encoder
             .encode(&pass.owners, room, stanza, sender.as_ref(), None, time)?;
     let messages = archives.inbox_messages(room);
-    if messages.iter().all(|known| known.time < time) {
-        *messages = vec![message];
+    if is_notification {
+        messages.push(message);
+        return Ok(());
+    }
+    let last = messages
+        .first_mut()
+        .filter(|first| Stanza::read(&first.stanza).is_ok_and(|first| is_from_member(&first)));
+    match last {
+        Some(last) if last.time < time => *last = message,
+        Some(_) => {}
+        None => messages.insert(0, message),
     }
     Ok(())
+}
+
+fn is_from_member(stanza: &Stanza) -> bool {
+    stanza.from.as_ref().is_some_and(Jid::is_full)
 }

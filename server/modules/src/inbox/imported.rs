@@ -14,7 +14,7 @@ use super::replay::EventKind;
 /// Returns whether the inbox can show a stanza as the last message of a conversation.
 pub fn is_shown_in_inbox(stanza: &Stanza) -> bool {
     EventKind::of(stanza).is_some_and(|kind| match kind {
-        EventKind::Message | EventKind::Tombstone => true,
+        EventKind::Message | EventKind::Tombstone | EventKind::Notice => true,
         EventKind::Reference(reference) => matches!(reference, Reference::Correction(_)),
     })
 }

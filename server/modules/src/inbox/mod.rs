@@ -95,15 +95,15 @@ async fn list(iq: &Iq<'_>, conversations: &Conversations<'_>) -> IqResult {
         .attr("unread", unread)
         .attr("all-unread", all_unread)
         .child(set);
-    let entry = |conversation: &Conversation, id: String, last: Element| {
+    let entry = |conversation: &Conversation, last: LastMessage| {
         let entry = Element::new("entry", INBOX)
             .attr("unread", conversation.unread.to_string())
             .attr("jid", conversation.peer.as_str())
-            .attr("id", &id);
+            .attr("id", &last.stanza_id);
         let result = Element::new("result", ns::MAM)
             .attr_opt("queryid", iq.stanza.id.as_deref())
-            .attr("id", id)
-            .child(last);
+            .attr("id", last.stanza_id)
+            .child(forwarded::with_delay(&last.stanza, conversation.time));
         [entry]
             .into_iter()
             .chain(with_messages.then_some(result))
@@ -140,12 +140,12 @@ fn paginate(
 }
 
 /// Sends one message per conversation, followed by the IQ result. `entry` builds the children of
-/// each message from its stanza ID and its `<forwarded/>` element.
+/// each message.
 async fn send(
     iq: &Iq<'_>,
     conversations: &Conversations<'_>,
     page: &[Conversation],
-    entry: impl Fn(&Conversation, String, Element) -> Vec<Element>,
+    entry: impl Fn(&Conversation, LastMessage) -> Vec<Element>,
     fin: Element,
 ) -> IqResult {
     let session = iq.session.ok_or_else(StanzaError::service_unavailable)?;
@@ -166,13 +166,9 @@ async fn send(
             .with_from(iq.from.to_bare())
             .with_to(iq.from.clone())
             .with_id(&random_id());
-        let message = entry(
-            conversation,
-            last.stanza_id,
-            forwarded::with_delay(&last.stanza, conversation.time),
-        )
-        .iter()
-        .fold(message, Stanza::with_child);
+        let message = entry(conversation, last)
+            .iter()
+            .fold(message, Stanza::with_child);
         results.push(Arc::new(Delivery::result(
             message,
             conversations.router.now(),

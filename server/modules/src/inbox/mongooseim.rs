@@ -1,12 +1,12 @@
 //! MongooseIM's inbox protocol, for apps that were written for it.
 
 use meerkat_base::time::Millis;
-use meerkat_router::forwarded;
 use meerkat_router::hooks::{Iq, IqResult};
+use meerkat_router::{StanzaIds, forwarded};
 use xmpp_core::forms::{self, Submitted, field, option, parse_boolean, unreadable, value};
 use xmpp_core::{Element, Jid, Stanza, StanzaError, Type, date};
 
-use super::conversations::{self, ARCHIVE, BIN, Conversation, Conversations};
+use super::conversations::{self, ARCHIVE, BIN, Conversation, Conversations, LastMessage};
 use super::{counts, flush_bin, paginate, send};
 
 pub const INBOX: &str = "erlang-solutions.com:xmpp:inbox:0";
@@ -104,13 +104,25 @@ async fn list(iq: &Iq<'_>, conversations: &Conversations<'_>, boxes: &[&str]) ->
     let fin = Element::new("fin", INBOX)
         .child(set)
         .children(counts.map(|(name, count)| Element::new(name, INBOX).text(&count)));
-    let entry = |one: &Conversation, _, last| {
+    let entry = |one: &Conversation, last| {
+        let last = forward(conversations, one, last);
         let result = Element::new("result", INBOX)
             .attr("unread", one.unread.to_string())
             .attr_opt("queryid", query_id(iq));
         vec![result.child(last).children(properties(INBOX, one, now))]
     };
     send(iq, conversations, &page, entry, fin).await
+}
+
+/// Wraps the last message. Apps read its archive ID from its `<stanza-id/>`.
+fn forward(
+    conversations: &Conversations<'_>,
+    conversation: &Conversation,
+    mut last: LastMessage,
+) -> Element {
+    let archive = conversations.archive_jid(conversation);
+    StanzaIds::replace(&mut last.stanza, archive, Some(&last.stanza_id));
+    forwarded::with_delay(&last.stanza, conversation.time)
 }
 
 /// Reads a form field. The error text is the one that MongooseIM clients expect.
@@ -137,8 +149,7 @@ async fn show(
         _ => None,
     };
     let query = Element::new("query", CONVERSATION).attr("jid", conversation.peer.as_str());
-    let query =
-        query.children(last.map(|last| forwarded::with_delay(&last.stanza, conversation.time)));
+    let query = query.children(last.map(|last| forward(conversations, &conversation, last)));
     Ok(Some(query.children(properties(
         CONVERSATION,
         &conversation,

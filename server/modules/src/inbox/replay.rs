@@ -5,16 +5,9 @@
 use std::collections::{HashMap, HashSet};
 
 use meerkat_base::time::Millis;
-use meerkat_services::archive::reference::{Reference, has_content, sender_ids};
+use meerkat_services::archive::reference::{Reference, has_content, is_tombstone, sender_ids};
 use meerkat_storage::MessageId;
-use xmpp_core::{BareJid, Stanza, ns};
-
-/// The namespaces of `<retracted/>`. The last two occur in archives imported from MongooseIM.
-const TOMBSTONES: [&str; 3] = [
-    ns::RETRACTION,
-    "urn:xmpp:message-retract:0",
-    "urn:esl:message-retract-by-stanza-id:0",
-];
+use xmpp_core::{BareJid, Stanza};
 
 /// An archived stanza, reduced to the parts that the inbox needs.
 pub struct Event {
@@ -32,6 +25,9 @@ pub enum EventKind {
     Message,
     /// A retracted message: it keeps its place, and is never unread.
     Tombstone,
+    /// A MUC Light notification that does not name the account. It is never unread, and is shown
+    /// only if the room has no message.
+    Notice,
     Reference(Reference),
 }
 
@@ -69,10 +65,7 @@ impl EventKind {
         match Reference::of(stanza) {
             Some(reference) => Some(EventKind::Reference(reference)),
             None if has_content(stanza) => Some(EventKind::Message),
-            None => TOMBSTONES
-                .iter()
-                .any(|namespace| stanza.payload.has("retracted", namespace))
-                .then_some(EventKind::Tombstone),
+            None => is_tombstone(stanza).then_some(EventKind::Tombstone),
         }
     }
 }
@@ -118,6 +111,7 @@ impl Replay {
         for event in events {
             let index = match &event.kind {
                 EventKind::Message | EventKind::Tombstone => Some(replay.add(event, &mut messages)),
+                EventKind::Notice => None,
                 EventKind::Reference(Reference::Correction(id)) => {
                     if let Some(&index) = by_author.get(&(&event.author, id.as_str())) {
                         if !messages[index].is_retracted {

@@ -1,10 +1,12 @@
 """Inbox entries whose last message differs from the archive's."""
+from collections.abc import Callable
+
 import pytest
 from meerkat_tests.messages import send
 from meerkat_tests.server import DOMAIN
 from moving.mongooseim import content as c
 from moving.mongooseim import sql
-from moving.mongooseim.checks import conversations
+from moving.mongooseim.checks import LIGHT, conversations
 
 pytestmark = pytest.mark.long
 
@@ -66,6 +68,36 @@ def test_archives_get_no_duplicates_and_nothing_from_a_binned_room(move):
     binned = entry("<body>of a destroyed room</body>", AN_HOUR_LATER, f"{c.FAMILY}/{c.NURSE}", "bin")
     juliet = move([entry("<body>once</body>", 5), binned], ["<body>once</body>"])
     assert (juliet.mam().bodies, juliet.mam(c.FAMILY).bodies) == (["once"], ["dinner"])
+
+
+@pytest.mark.parametrize("order", [1, -1])
+def test_new_member_of_an_unarchived_room_does_not_displace_its_last_message(
+    source: Callable, new_target: Callable, log_in: Callable, order: int,
+) -> None:
+    joined = f"<body/><x xmlns='{LIGHT}#affiliations'><user affiliation='owner'>{c.NURSE}</user></x>"
+    entries = [entry("<body>tea</body>", AN_HOUR_LATER, f"{c.FAMILY}/{c.ROMEO}"),
+               ("няня", *entry(joined, AN_HOUR_LATER + 1, c.FAMILY)[1:])]
+    target = new_target(c.SETTINGS)
+    target.import_from("mongooseim", source(entries[::order], ["<body>old</body>"]), "--finish")
+    target.start()
+    for member, body in (c.JULIET, "tea"), (c.NURSE, ""):
+        assert conversations(log_in(target, member, c.PASSWORD)) == [(body, "2", "inbox", False)]
+
+
+@pytest.mark.parametrize("change", [
+    f"<x xmlns='{LIGHT}#affiliations'><user affiliation='none'>{c.ROMEO}</user></x>",
+    f"<x xmlns='{LIGHT}#configuration'><subject>Plans</subject></x>",
+])
+@pytest.mark.parametrize(("kept", "shown"), [(True, "dinner"), (False, "")])
+def test_archived_notification_is_shown_only_in_a_room_without_messages(
+    postgres: object, new_target: Callable, log_in: Callable, change: str, kept: bool, shown: str,
+) -> None:
+    tables, target = sql.tables(), new_target(c.SETTINGS)
+    columns, *rows = tables["mam_muc_message"]
+    notification = c.row_id(20), 5, 5, "", message(f"<body/>{change}", c.FAMILY)
+    tables["mam_muc_message"] = [columns, *(rows if kept else []), notification]
+    target.import_from("mongooseim", sql.create(postgres, tables).url, "--finish")
+    assert (shown, "1", "inbox", False) in conversations(log_in(target.start(), c.JULIET, c.PASSWORD))
 
 
 def test_conversation_without_any_body_is_a_loss(source, new_target):

@@ -61,6 +61,7 @@ impl Activity {
                 self.pending = event.id;
                 true
             }
+            EventKind::Notice => false,
             EventKind::Reference(Reference::Retraction(_)) => true,
             EventKind::Reference(Reference::Displayed(_) | Reference::Reaction(_)) => {
                 if event.is_own {

@@ -5,12 +5,11 @@ use meerkat_base::future::Fut;
 use meerkat_router::stanza_error;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{MessageId, StoreError, StoredMessage};
-use xmpp_core::{BareJid, Element, Jid, Stanza, StanzaError};
+use xmpp_core::{Jid, Stanza, StanzaError};
 
+use super::light_notifications::{LIGHT_AFFILIATIONS, keep_own_affiliation};
 use super::{Conversation, Conversations};
 use crate::muc::log::Message;
-
-const LIGHT_AFFILIATIONS: &str = "urn:xmpp:muclight:0#affiliations";
 
 /// The message that the inbox shows for a conversation.
 pub struct LastMessage {
@@ -109,23 +108,5 @@ impl Conversations<'_> {
             from
         };
         Some((stanza.with_to(own.jid()), sender))
-    }
-}
-
-/// MUC Light archives one notification with all affiliation changes, but sends a new member only
-/// its own. The inbox shows the notification as the member received it.
-fn keep_own_affiliation(stanza: &mut Stanza, account: &BareJid) {
-    let Some(all) = stanza.payload.get("x", LIGHT_AFFILIATIONS) else {
-        return;
-    };
-    let own = all
-        .elements()
-        .filter(|child| child.name() != "user" || child.content() == account.as_str());
-    let own = Element::new("x", LIGHT_AFFILIATIONS).children(own.cloned());
-    if own.find("user", LIGHT_AFFILIATIONS).is_some() {
-        stanza
-            .payload
-            .retain(|child| child.ns != LIGHT_AFFILIATIONS);
-        stanza.payload.push(&own);
     }
 }

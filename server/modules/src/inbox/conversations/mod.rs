@@ -6,6 +6,7 @@
 
 mod activity;
 mod last_message;
+mod light_notifications;
 mod listing;
 mod marking;
 mod preferences;
@@ -172,7 +173,7 @@ impl Conversations<'_> {
     }
 
     /// Returns the JID of the archive that contains a conversation.
-    fn archive_jid<'a>(&'a self, conversation: &'a Conversation) -> &'a BareJid {
+    pub(super) fn archive_jid<'a>(&'a self, conversation: &'a Conversation) -> &'a BareJid {
         if conversation.archive == self.account.number {
             &self.account.jid
         } else {

@@ -53,12 +53,15 @@ impl Conversations<'_> {
         }
         for saved in &page {
             // Any other stanza, even a hidden one, may have changed an earlier message.
-            let event = self.room_event(saved, room.number, true).filter(|event| {
-                matches!(
-                    event.kind,
-                    EventKind::Message | EventKind::Reference(Reference::Displayed(_))
-                )
-            });
+            let event =
+                self.room_event(saved, room.number, true)
+                    .filter(|event| match event.kind {
+                        EventKind::Message | EventKind::Reference(Reference::Displayed(_)) => true,
+                        EventKind::Notice => {
+                            activity.last > MessageId(0) && !known.is_last_provisional
+                        }
+                        _ => false,
+                    });
             if event.is_none_or(|event| activity.add(&event)) {
                 return Ok(None);
             }

@@ -9,6 +9,7 @@ use xmpp_core::{BareJid, Jid, Stanza, ns};
 
 use super::Conversations;
 use super::activity::Activity;
+use super::light_notifications::is_notice;
 use super::summary::UnsavedWork;
 use crate::inbox::read_position::ReadPosition;
 use crate::inbox::replay::{Event, EventKind, Replay};
@@ -102,7 +103,11 @@ impl Conversations<'_> {
         {
             return None;
         }
-        Event::of(saved.id, saved.time, &stanza, author, is_own)
+        let mut event = Event::of(saved.id, saved.time, &stanza, author, is_own)?;
+        if is_notice(&stanza, &self.account.jid) {
+            event.kind = EventKind::Notice;
+        }
+        Some(event)
     }
 
     pub(super) fn chat_tail(
@@ -181,6 +186,13 @@ impl Conversations<'_> {
             if is_at_room_limit || (is_complete && !replay.has_unresolved_after(read_to)) {
                 break;
             }
+        }
+        if replay.last.is_none() {
+            let notice = events
+                .iter()
+                .rfind(|event| matches!(event.kind, EventKind::Notice));
+            replay.last = notice.map(|notice| (notice.id, notice.time));
+            is_last_provisional |= notice.is_some();
         }
         (replay.scanned, replay.is_last_provisional) = (scanned, is_last_provisional);
         Ok((replay, is_complete))
