@@ -27,9 +27,10 @@ const READING_PUBLISHERS: TableUse = TableUse::Lost(
 /// The options that describe the storage backend, and are no part of a node's form.
 const INTERNAL_OPTIONS: [&str; 4] = ["sql", "odbc", "rdbms", "rsm"];
 /// The defaults for PEP and for a service. Meerkat's own depend on the node's name.
-const DEFAULTS: [(&str, &str, &str); 6] = [
+const DEFAULTS: [(&str, &str, &str); 7] = [
     ("pubsub#access_model", "presence", "open"),
     ("pubsub#publish_model", "publishers", "publishers"),
+    ("pubsub#itemreply", "none", "none"),
     ("pubsub#max_items", "1", "max"),
     ("pubsub#notify_delete", "0", "0"),
     ("pubsub#notify_retract", "0", "1"),

@@ -126,6 +126,6 @@ def _pubsub(users):
     with pytest.raises(StanzaError, match="forbidden"):
         users.paris.items(c.PUBSUB_HOST, "news")
     [[newest]] = users.romeo.get(f"<pubsub xmlns='{PUBSUB}'><items node='news' max_items='1'/></pubsub>", c.PUBSUB_HOST)
-    assert newest.get("id") == "edited"
+    assert newest.attrib == {"id": "edited"}, "MongooseIM does not reveal the publisher"
     [[subscription]] = users.romeo.get(f"<pubsub xmlns='{PUBSUB}'><subscriptions/></pubsub>", c.PUBSUB_HOST)
     assert (subscription.get("node"), subscription.get("subscription")) == ("news", "subscribed")
