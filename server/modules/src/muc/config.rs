@@ -253,6 +253,22 @@ impl RoomConfig {
             ))
     }
 
+    /// Applies the fields that apps written for MongooseIM or ejabberd submit. There, a moderated
+    /// room withholds voice only without `members_by_default`.
+    fn apply_vendor_fields(&mut self, form: Submitted) -> Result<(), StanzaError> {
+        if let Some(gives_voice) = form.boolean("members_by_default")? {
+            self.moderated = !gives_voice && form.boolean(&var("moderatedroom"))? != Some(false);
+        }
+        if let Some(is_allowed) = form.boolean("allow_private_messages")? {
+            let senders = self.private_messages.unwrap_or(Role::Visitor);
+            self.private_messages = is_allowed.then_some(senders);
+        }
+        if let Some(is_anonymous) = form.boolean("anonymous")? {
+            self.non_anonymous = !is_anonymous;
+        }
+        Ok(())
+    }
+
     /// Applies a submitted form. Omitted fields keep their value, and unknown fields are ignored
     /// (XEP-0004 sections 3.2 and 3.5).
     pub fn with_form(self, form: Submitted) -> Result<RoomConfig, StanzaError> {
@@ -283,6 +299,7 @@ impl RoomConfig {
                 *slot(&mut new) = is_set;
             }
         }
+        new.apply_vendor_fields(form)?;
         // Clients treat `enablelogging` as a public web log. They turn it off for every private
         // group, but still rely on the archive.
         if let Some(is_set) = form
@@ -314,7 +331,7 @@ impl RoomConfig {
         };
         new.non_anonymous = form
             .read(&var("whois"), whois)?
-            .unwrap_or(self.non_anonymous);
+            .unwrap_or(new.non_anonymous);
         let private = |word: &str| {
             PRIVATE_MESSAGES
                 .iter()
@@ -323,7 +340,7 @@ impl RoomConfig {
         };
         new.private_messages = form
             .read(&var("allowpm"), private)?
-            .unwrap_or(self.private_messages);
+            .unwrap_or(new.private_messages);
         let max = |text: &str| {
             if matches!(text, "none" | "0") {
                 Some(None)
