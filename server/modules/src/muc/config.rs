@@ -94,11 +94,9 @@ const BOOLEAN_FIELDS: [Field<bool>; 8] = [
     ("membersonly", "Admit members only", |config| {
         &mut config.members_only
     }),
-    (
-        "allowinvites",
-        "Members may invite to a members-only room",
-        |config| &mut config.members_invite,
-    ),
+    ("allowinvites", "Members may invite others", |config| {
+        &mut config.members_invite
+    }),
     (
         "moderatedroom",
         "Moderated: new occupants must be granted voice",
