@@ -1,7 +1,7 @@
 //! Messages that refer to an earlier message: corrections, retractions, reactions and read markers.
 
 pub use meerkat_router::storable::FASTENING;
-use xmpp_core::{Stanza, ns};
+use xmpp_core::{ChildRef, Stanza, Type, ns};
 
 /// Last Message Correction (XEP-0308).
 pub const CORRECTION: &str = "urn:xmpp:message-correct:0";
@@ -88,7 +88,20 @@ pub fn has_content(stanza: &Stanza) -> bool {
 /// Returns true if this is the tombstone of a retracted message (XEP-0424 section 4).
 pub fn is_tombstone(stanza: &Stanza) -> bool {
     let has_mark = |namespace| stanza.payload.has("retracted", namespace);
-    !has_content(stanza) && TOMBSTONES.into_iter().any(has_mark)
+    // A sender can add the mark to other content, which must remain removable. A room removes a
+    // message regardless of its mark.
+    let identifying = [
+        ns::STANZA_ID,
+        CORRECTION,
+        ns::OCCUPANT_ID,
+        ns::MUC_USER,
+        ns::DELAY,
+    ];
+    let is_remainder =
+        |child: ChildRef| identifying.contains(&child.ns) || TOMBSTONES.contains(&child.ns);
+    !has_content(stanza)
+        && TOMBSTONES.into_iter().any(has_mark)
+        && (stanza.type_ == Type::Groupchat || stanza.payload.children().all(is_remainder))
 }
 
 /// Returns the `id` and the origin id of a message. Clients refer to it by either (XEP-0359
