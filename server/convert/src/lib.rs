@@ -82,7 +82,9 @@ impl Format {
         };
         if errors.is_empty() || general.is_some() {
             None
-        } else if has_line(&["VirtualHost", "modules_enabled", "Include"]) {
+        } else if has_line(&["VirtualHost", "modules_enabled", "Include"])
+            || (text.contains(" VirtualHost") && !text.contains("hosts"))
+        {
             Some(Format::Prosody)
         } else {
             // Generated YAML may be JSON.

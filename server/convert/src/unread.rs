@@ -10,7 +10,7 @@ const RESTRICTIVE: &str = "access access_* *_access *_acl *allowlist* *whitelist
     *isolat* *restrict* *block_*";
 /// Restrictive options that do nothing if they are false, or an empty list.
 const OPTIONAL: &str =
-    "*blacklist* *blocklist* *denylist* *firewall* *restrict* *block_* require_* *_only";
+    "*blacklist* *blocklist* *denylist* *firewall* *restrict* *block_* require_* enforce_* *_only";
 /// Names that suggest a limit or a protection.
 const PROTECTIVE: &str = "*limit* *quota* *max* min_* *_per_* *shaper* *throttle* *allow* *deny* *disabl* *only* \
     *hid* *priva* *secur* *verif* *auth* *password* *polic* *enforce* *encrypt* *anonym* *expir* *filter* *ttl* \

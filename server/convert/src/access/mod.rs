@@ -129,9 +129,9 @@ impl<'a> Rule<'a> {
         let (mut denied, mut exempt) = (Vec::new(), Vec::new());
         for (audience, value) in &self.clauses {
             match (audience, allows(value)) {
-                (Audience::User(jid), true) => exempt.push(jid),
+                (Audience::User(jid), true) => exempt.push(jid.to_lowercase()),
                 (Audience::User(jid), false) => {
-                    denied.extend((!exempt.contains(&jid)).then_some(jid.as_str()))
+                    denied.extend((!exempt.contains(&jid.to_lowercase())).then_some(jid.as_str()))
                 }
                 (_, true) if audience.includes_local() => return Some(denied),
                 (Audience::Nobody, _) | (_, true) => {}

@@ -113,6 +113,16 @@ fn choose(key: &str, values: &[&Value]) -> Option<(Label, Value)> {
         .find(|word| values.iter().any(|value| value.as_str() == Some(word)));
     let (label, value) = match key {
         "modules.register.enabled" => (Label::ActionNeeded, lowest),
+        "modules.external_services.services" => {
+            // The users of other domains can neither reach an onion service, nor should they learn of it.
+            let public = values
+                .iter()
+                .find(|services| !services.to_string().contains(".onion"));
+            (
+                Label::ActionNeeded,
+                public.map_or(Value::Array(Vec::new()), |services| (*services).clone()),
+            )
+        }
         "modules.mam.enabled"
         | "modules.upload.expire_after_days"
         | "modules.mam.retention_days" => (Label::LessPrivate, highest),
@@ -175,14 +185,14 @@ fn describe(key: &str, value: &Value, all: &[&Value]) -> String {
         + 1;
     if is_listed(SECRET, key) {
         format!("value {place}")
-    } else if key.ends_with(".services") {
+    } else if key.ends_with(".services") && !items(value).is_empty() {
         let mut hosts = Vec::from_iter(
             items(value)
                 .iter()
                 .filter_map(|service| service.get("host").cloned()),
         );
         hosts.dedup();
-        format!("{} with settings {place}", Value::from(hosts))
+        format!("{} (list {place})", Value::from(hosts))
     } else if value.as_integer() == Some(i64::MAX) {
         "unlimited".to_owned()
     } else {

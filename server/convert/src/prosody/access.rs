@@ -93,9 +93,7 @@ pub(super) fn refuse_limited_federation(all: &[Host<'_>], draft: &mut Draft) {
             ("onions_tor_all", "federation through Tor", WITHOUT_TOR),
         ] {
             let option = host.option(name);
-            if option.is_set() {
-                host.has(name);
-            }
+            host.has(name);
             if draft.is_federated()
                 && !option.items().is_empty()
                 && option.scalar() != Some("false")

@@ -6,6 +6,27 @@ use crate::unread::UnreadKeys;
 pub const UNREAD: UnreadKeys = UnreadKeys {
     known: &[
         (
+            "audit audit_*",
+            Label::Changed,
+            "Meerkat has its own audit log, and sends `account` events to a [[webhook]]",
+        ),
+        (
+            "muc_auto_reserve_nicks",
+            Label::MoreOpen,
+            "a nickname is reserved only when its user registers it",
+        ),
+        (
+            "muc_defaults default_mucs",
+            Label::Changed,
+            "the import keeps existing rooms; `meerkatctl muc` creates new ones",
+        ),
+        (
+            "snikket_client_id snikket_ios_preserve_push snikket_server_vcard snikket_version snikket_deprecate_general_muc \
+             http_host_status_check email protect_last_admin invites_tracking invites_bootstrap*",
+            Label::Lost,
+            "this part of Snikket's service is not supported",
+        ),
+        (
             "net_proxy proxy_port* proxy_trusted_proxies",
             Label::ActionNeeded,
             "add these listeners, with `proxy_protocol_from`",

@@ -137,7 +137,7 @@ fn notes_name_each_domain_and_value_but_no_secret() {
             ),
             (
                 relays,
-                r#"a.example = ["a.example"] with settings 1, b.example = the default"#,
+                r#"a.example = ["a.example"] (list 1), b.example = the default"#,
             ),
         ],
     );
@@ -180,4 +180,17 @@ host_config: {b.example: {modules: {mod_register: {ip_access: {allow: {ip: 10.1.
             "modules.register.networks = ['10.1.0.0/16']",
         )],
     );
+}
+
+#[test]
+fn onion_relay_is_not_announced_to_other_domains() {
+    let result = convert(
+        "modules_enabled = {'turn_external'} turn_external_secret = 'shared'
+         VirtualHost 'hidden.onion' VirtualHost 'b.example'",
+    )
+    .unwrap();
+    result.assert_sets(
+        "modules.external_services.services = [{host = 'b.example'}, {host = 'b.example'}]",
+    );
+    result.assert_notes("services: action needed");
 }

@@ -65,7 +65,7 @@ fn denied_accounts_and_reserved_names() {
                 "c2s.denied_accounts = ['tybalt@a.example', 'tybalt@b.example']",
             ),
             (
-                "modules: {mod_register: {access: [allow: {user: friar}, deny: admin, allow]}}",
+                "modules: {mod_register: {access: [allow: {user: Friar}, deny: admin, allow]}}",
                 "modules.register = {enabled = true, reserved_names = ['nurse@a.example']}",
             ),
         ],

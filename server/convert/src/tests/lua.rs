@@ -69,6 +69,13 @@ fn environment_selects_values_branches_and_sections() {
 }
 
 #[test]
+fn file_of_one_line_is_recognized() {
+    convert("c2s_ports = {1} VirtualHost 'a.example'")
+        .unwrap()
+        .assert_sets("listen.c2s = [{port = 1}]");
+}
+
+#[test]
 fn operators_follow_lua() {
     for (condition, is_true) in [
         ("'false'", true),

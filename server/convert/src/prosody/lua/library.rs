@@ -60,7 +60,12 @@ impl Reader<'_> {
         Ok(result.unwrap_or_else(|| {
             let unknown = arguments.iter().find(|value| value.truth().is_none());
             let reason = unknown.map_or_else(
-                || format!("this call of `{name}` is not supported"),
+                || {
+                    format!(
+                        "the call of `{name}` in line {} is not supported",
+                        self.at.line
+                    )
+                },
                 Value::reason,
             );
             // A function that is passed on, as to `pcall`, may be called.
