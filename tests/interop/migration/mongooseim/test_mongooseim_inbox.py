@@ -12,6 +12,7 @@ pytestmark = pytest.mark.long
 
 AN_HOUR_LATER = 3_600
 RETRACTION = "<apply-to xmlns='urn:xmpp:fasten:0' id='o1'><retract xmlns='urn:xmpp:message-retract:0'/></apply-to>"
+TOMBSTONES = ["urn:xmpp:message-retract:0", "urn:esl:message-retract-by-stanza-id:0"]
 
 
 def message(children, sender=c.ROMEO):
@@ -48,11 +49,19 @@ def move(source, new_target, log_in):
     return run
 
 
-@pytest.mark.parametrize("namespace", ["urn:xmpp:message-retract:0", "urn:esl:message-retract-by-stanza-id:0"])
+@pytest.mark.parametrize("namespace", TOMBSTONES)
 def test_conversation_whose_only_message_was_retracted(move, namespace):
     juliet = move([entry(RETRACTION, AN_HOUR_LATER)], [f"<retracted xmlns='{namespace}'/>", RETRACTION])
     assert conversations(juliet) == [(None, "2", "inbox", False)]
     assert len(juliet.mam().ids) == 2
+
+
+@pytest.mark.parametrize("namespace", TOMBSTONES)
+def test_operator_cannot_edit_a_message_that_was_retracted_before_the_import(source, new_target, namespace):
+    target = new_target(c.SETTINGS)
+    target.import_from("mongooseim", source([entry(RETRACTION, AN_HOUR_LATER)], [f"<retracted xmlns='{namespace}'/>"]), "--finish")
+    edit = target.start().run_ctl("message", "edit", "--archive", c.JULIET, "--id", "last", "--body", "Back")
+    assert edit.returncode != 0 and "was removed" in edit.stderr, edit
 
 
 def test_inbox_that_is_newer_than_the_archives(move):
