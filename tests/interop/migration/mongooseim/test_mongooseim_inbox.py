@@ -59,7 +59,8 @@ def test_conversation_whose_only_message_was_retracted(move, namespace):
 @pytest.mark.parametrize("namespace", TOMBSTONES)
 def test_operator_cannot_edit_a_message_that_was_retracted_before_the_import(source, new_target, namespace):
     target = new_target(c.SETTINGS)
-    target.import_from("mongooseim", source([entry(RETRACTION, AN_HOUR_LATER)], [f"<retracted xmlns='{namespace}'/>"]), "--finish")
+    tombstone = f"<retracted xmlns='{namespace}'/>"
+    target.import_from("mongooseim", source([entry(RETRACTION, AN_HOUR_LATER)], [tombstone]), "--finish")
     edit = target.start().run_ctl("message", "edit", "--archive", c.JULIET, "--id", "last", "--body", "Back")
     assert edit.returncode != 0 and "was removed" in edit.stderr, edit
 
