@@ -24,6 +24,7 @@ modules.external_services.services = [{ kind = "stun", host = "stun.localhost" }
 const OTHER_FEATURES: &[&str] = &[
     "urn:xmpp:muclight:0",
     "erlang-solutions.com:xmpp:inbox:0",
+    "urn:esl:message-retract-by-stanza-id:0",
     "tigase:push:*",
     "muc_*",
 ];

@@ -6,12 +6,10 @@ use xmpp_core::{ChildRef, Stanza, Type, ns};
 /// Last Message Correction (XEP-0308).
 pub const CORRECTION: &str = "urn:xmpp:message-correct:0";
 const RETRACTION_0: &str = "urn:xmpp:message-retract:0";
+/// MongooseIM's variant of the older form, which names the message's stanza ID.
+pub const RETRACTION_BY_STANZA_ID: &str = "urn:esl:message-retract-by-stanza-id:0";
 /// The namespaces of `<retracted/>`. The last two occur in archives imported from MongooseIM.
-const TOMBSTONES: [&str; 3] = [
-    ns::RETRACTION,
-    RETRACTION_0,
-    "urn:esl:message-retract-by-stanza-id:0",
-];
+const TOMBSTONES: [&str; 3] = [ns::RETRACTION, RETRACTION_0, RETRACTION_BY_STANZA_ID];
 
 /// The relation of a message to an earlier one, with the id of the earlier one.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -41,7 +39,10 @@ impl Reference {
         let fastening = || {
             let fastening = payload.get("apply-to", FASTENING)?;
             let id = fastening.attribute("id")?.to_owned();
-            Some(match fastening.find("retract", RETRACTION_0) {
+            let retract = [RETRACTION_0, RETRACTION_BY_STANZA_ID]
+                .into_iter()
+                .find_map(|namespace| fastening.find("retract", namespace));
+            Some(match retract {
                 Some(_) => Reference::Retraction(id),
                 None => Reference::Reaction(id),
             })

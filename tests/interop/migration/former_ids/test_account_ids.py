@@ -4,6 +4,7 @@ import subprocess
 import uuid
 
 import pytest
+from meerkat_tests.messages import send
 from meerkat_tests.programs import MEERKAT
 from meerkat_tests.waiting import TIMEOUT
 from meerkat_tests.xmpp import MAM, PUBSUB, StanzaError
@@ -106,6 +107,14 @@ def test_retraction_replaces_every_copy_and_keeps_its_id(moved, log_in, store):
     for client, id in [(juliet, IDS[7]), (romeo, "sent-7")]:
         page = client.mam(fields={"ids": id})
         assert (page.ids, page.bodies) == ([id], [None])
+
+
+@pytest.mark.long
+def test_retraction_may_name_a_former_id(moved, log_in):
+    romeo = log_in(moved("sqlite"), ROMEO, PASSWORD)
+    retraction = "<retract xmlns='urn:esl:message-retract-by-stanza-id:0'/>"
+    send(romeo, JULIET, f"<apply-to xmlns='urn:xmpp:fasten:0' id='sent-3'>{retraction}</apply-to>")
+    assert romeo.mam().bodies[2:5] == ["old 2", None, "old 4"]
 
 
 @pytest.mark.long

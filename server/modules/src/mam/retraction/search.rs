@@ -241,11 +241,14 @@ impl<'a> Search<'a> {
             // retract.
             Some(_) => return,
         };
-        let ids = sender_ids(&stanza);
+        let mut ids = sender_ids(&stanza);
         let remainder = tombstone_payload(&stanza, self.router.stanza_ids().is_imported(saved.id));
         if remainder.len_bytes() + ids.iter().map(String::len).sum::<usize>() > TOMBSTONE_MAX_BYTES
         {
             return;
+        }
+        if self.is_named_by_stanza_id(saved.id, &stanza, owner) {
+            ids.push(self.target.clone());
         }
         let remainder = (!is_tombstone(&stanza)).then_some(Stanza {
             payload: remainder,
@@ -261,6 +264,16 @@ impl<'a> Search<'a> {
                 time: saved.time,
             },
         );
+    }
+
+    /// Returns whether the retraction names the message's stanza ID, as MongooseIM's apps may.
+    fn is_named_by_stanza_id(&self, id: MessageId, stanza: &Stanza, owner: AccountNumber) -> bool {
+        let ids = self.router.stanza_ids();
+        if ids.is_imported(id) {
+            former_ids(stanza).any(|former| former.attribute("id") == Some(&self.target))
+        } else {
+            ids.decode(owner, &self.target) == Some(id)
+        }
     }
 
     /// Returns whether the stanza has the retraction's sender, which means the same bare JID

@@ -1,6 +1,7 @@
 //! Service discovery for a room (sections 6.4, 6.5 and 7.12).
 
 use meerkat_router::storable::FORWARDED_MENTIONS;
+use meerkat_services::archive::reference::RETRACTION_BY_STANZA_ID;
 use xmpp_core::forms::{self, boolean_field, field, text_field, value};
 use xmpp_core::{Element, StanzaError, ns};
 
@@ -9,7 +10,7 @@ use crate::muc::archive_features;
 use crate::muc::config::var;
 use crate::muc::discovery::STABLE_ID;
 
-const FEATURES: [&str; 20] = [
+const FEATURES: [&str; 21] = [
     ns::DISCO_INFO,
     ns::DISCO_ITEMS,
     ns::MUC,
@@ -22,6 +23,7 @@ const FEATURES: [&str; 20] = [
     ns::STANZA_ID,
     ns::RETRACTION,
     "urn:xmpp:message-retract:1#tombstone",
+    RETRACTION_BY_STANZA_ID,
     ns::MODERATION,
     moderate::MODERATION_0,
     ns::MUC_VERSIONS,

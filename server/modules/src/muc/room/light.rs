@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use meerkat_services::archive::reference::RETRACTION_BY_STANZA_ID;
 use xmpp_core::{BareJid, Element, Jid, Kind, Stanza, StanzaError, Type, ns};
 
 use super::message::new_message;
@@ -78,7 +79,13 @@ impl Room {
                     .map_or("", String::as_str);
                 return Ok(Reply::Element(self.disco_info_with_features(
                     name,
-                    [ns::DISCO_INFO, LIGHT, ns::STANZA_ID, ns::RETRACTION],
+                    [
+                        ns::DISCO_INFO,
+                        LIGHT,
+                        ns::STANZA_ID,
+                        ns::RETRACTION,
+                        RETRACTION_BY_STANZA_ID,
+                    ],
                 )));
             }
             // The operator's commands are the same for both kinds of rooms.

@@ -41,7 +41,8 @@ impl Room {
         }
         let missing =
             || StanzaError::item_not_found().with_text("the room has no message with that id");
-        let original = self.find_message(query).await?.ok_or_else(missing)?;
+        let id = query.attribute("id").ok_or_else(missing)?;
+        let original = self.find_message(id).await?.ok_or_else(missing)?;
         let text = reason_in(requested)?;
         let by = actor.occupant.as_ref().map(|own| own.address.as_str());
         let own_id = self.moderator_id(actor).await.map_err(store_unavailable)?;

@@ -28,45 +28,25 @@ impl Room {
         let message = self.accept(actor, request)?;
         let retracted =
             Element::new("retracted", ns::RETRACTION).attr_opt("id", stanza.id.as_deref());
-        // Siskin sends the form of XEP-0424 version 0.3, which names the origin id.
-        if !stanza.payload.has_ns(ns::RETRACTION)
-            && let Some(Reference::Retraction(id)) = Reference::of(stanza)
+        if let Some(id) = retracted_id(stanza)?
+            && let Some(original) = self.find_retracted(actor, &id).await?
         {
-            if let Some(original) = self.find_own(&actor.jid.bare(), &id).await? {
-                self.check_author(actor, &original, "retract").await?;
-                self.replace_with_tombstone(original, retracted).await?;
-            }
-            return self.post_message(message).await;
-        }
-        let requested: Vec<Element> = stanza
-            .payload
-            .children()
-            .filter(|child| child.ns == ns::RETRACTION)
-            .map(|child| child.element())
-            .collect();
-        let retract = match &requested[..] {
-            [one]
-                if one.name() == "retract"
-                    && one.elements().all(|inner| inner.ns() != ns::MODERATION) =>
-            {
-                one
-            }
-            _ => {
-                return Err(StanzaError::bad_request().with_text(
-                    "a retraction must name exactly one message and must not contain <moderated/>",
-                ));
-            }
-        };
-        let original = match (self.find_message(retract).await?, retract.attribute("id")) {
-            // Some clients refer to the ID that they assigned, as in a one-to-one chat.
-            (None, Some(id)) => self.find_own(&actor.jid.bare(), id).await?,
-            (found, _) => found,
-        };
-        if let Some(original) = original {
             self.check_author(actor, &original, "retract").await?;
             self.replace_with_tombstone(original, retracted).await?;
         }
         self.post_message(message).await
+    }
+
+    async fn find_retracted(
+        &self,
+        actor: &Actor,
+        id: &str,
+    ) -> Result<Option<Message>, StanzaError> {
+        match self.find_message(id).await? {
+            // Some clients refer to the ID that they assigned, as in a one-to-one chat.
+            None => self.find_own(&actor.jid.bare(), id).await,
+            found => Ok(found),
+        }
     }
 
     pub(super) async fn check_author(
@@ -87,14 +67,8 @@ impl Room {
         authorship.map_err(store_unavailable)
     }
 
-    /// Returns the message whose stanza ID is the element's `id`.
-    pub(super) async fn find_message(
-        &self,
-        naming: &Element,
-    ) -> Result<Option<Message>, StanzaError> {
-        let Some(text) = naming.attribute("id") else {
-            return Ok(None);
-        };
+    /// Returns the message with this stanza ID.
+    pub(super) async fn find_message(&self, text: &str) -> Result<Option<Message>, StanzaError> {
         let lookup = IdLookup {
             owner: &self.jid,
             number: self.number(),
@@ -189,5 +163,32 @@ impl Room {
             .for_each(|log| log.replace(&message));
         self.publish(Entry::Retracted(message));
         Ok(())
+    }
+}
+
+/// Returns the ID of the message that a retraction names, if it has one.
+fn retracted_id(stanza: &Stanza) -> Result<Option<String>, StanzaError> {
+    // Siskin and MongooseIM's apps send the form of XEP-0424 version 0.3.
+    if !stanza.payload.has_ns(ns::RETRACTION)
+        && let Some(Reference::Retraction(id)) = Reference::of(stanza)
+    {
+        return Ok(Some(id));
+    }
+    let requested: Vec<Element> = stanza
+        .payload
+        .children()
+        .filter(|child| child.ns == ns::RETRACTION)
+        .map(|child| child.element())
+        .collect();
+    match &requested[..] {
+        [one]
+            if one.name() == "retract"
+                && one.elements().all(|inner| inner.ns() != ns::MODERATION) =>
+        {
+            Ok(one.attribute("id").map(str::to_owned))
+        }
+        _ => Err(StanzaError::bad_request().with_text(
+            "a retraction must name exactly one message and must not contain <moderated/>",
+        )),
     }
 }
