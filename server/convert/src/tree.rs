@@ -8,6 +8,7 @@ use crate::{ConvertError, Note, Position};
 const MAX_DEPTH: usize = 32;
 const MAX_TREE_BYTES: usize = 32 << 20;
 const MAX_KEY_CHARS: usize = 200;
+const MONTH_SECONDS: i64 = 31 * 86_400;
 
 /// The result of looking up a key that is not set, so that lookups can be chained.
 pub static ABSENT: Node = Node {
@@ -198,15 +199,26 @@ impl Node {
         self.boolean().unwrap_or(false)
     }
 
-    /// Reads a duration in seconds, or with a unit: "10 min", "1w". A bare "m" is Prosody's month.
+    /// Reads one of ejabberd's durations in seconds. A bare "m" is a minute.
     pub fn seconds(&self) -> Option<i64> {
-        const UNITS: [(&str, i64); 7] = [
+        self.duration(60)
+    }
+
+    /// Reads one of Prosody's periods in seconds. A bare "m" is a month.
+    pub fn period(&self) -> Option<i64> {
+        self.duration(MONTH_SECONDS)
+    }
+
+    /// Reads a number of seconds, or a number with a unit: "10 min", "1w".
+    fn duration(&self, bare_m_seconds: i64) -> Option<i64> {
+        let units = [
             ("s", 1),
             ("mi", 60),
             ("h", 3600),
             ("d", 86_400),
             ("w", 604_800),
-            ("m", 31 * 86_400),
+            ("mo", MONTH_SECONDS),
+            ("m", bare_m_seconds),
             ("y", 365 * 86_400),
         ];
         self.integer().or_else(|| {
@@ -217,7 +229,7 @@ impl Node {
                 if unit.starts_with("ms") || unit.starts_with("mil") {
                     return Some(count / 1000);
                 }
-                let (_, seconds) = UNITS.iter().find(|(start, _)| unit.starts_with(start))?;
+                let (_, seconds) = units.iter().find(|(start, _)| unit.starts_with(start))?;
                 Some(count.saturating_mul(*seconds))
             })
         })

@@ -6,6 +6,7 @@ mod registration;
 use self::network::Network;
 pub use self::network::{intersect_networks, is_loopback};
 use crate::draft::Draft;
+use crate::files::is_match;
 use crate::note::Label;
 use crate::tree::{Node, parse_integer};
 
@@ -43,10 +44,19 @@ pub struct Rule<'a> {
 }
 
 impl<'a> Rule<'a> {
-    /// Leaves out the accounts of other domains, for a rule that only a domain's own accounts meet.
+    /// Leaves out other domains and their accounts, for a rule that only a domain's own accounts meet.
     pub fn within(mut self, domain: &str) -> Rule<'a> {
-        let suffix = format!("@{}", domain.to_lowercase());
-        self.clauses.retain(|(audience, _)| !matches!(audience, Audience::User(jid) if !jid.to_lowercase().ends_with(&suffix)));
+        let domain = domain.to_lowercase();
+        let suffix = format!("@{domain}");
+        self.clauses.retain_mut(|(audience, _)| match audience {
+            Audience::User(jid) => jid.to_lowercase().ends_with(&suffix),
+            Audience::Domain(pattern) => {
+                let is_own = is_match(&pattern.to_lowercase(), &domain);
+                *audience = Audience::Local;
+                is_own
+            }
+            _ => true,
+        });
         self
     }
 
@@ -144,10 +154,10 @@ impl<'a> Rule<'a> {
     /// Fails the conversion unless all local accounts may perform `action`.
     pub fn require_local(&self, action: &str, draft: &mut Draft) {
         if !self.allowed().includes_local() {
-            draft.refuse_rule(
-                self.key,
+            self.refuse(
                 &format!("rule for who may {action}"),
                 "allow all accounts",
+                draft,
             );
         }
     }
@@ -157,12 +167,21 @@ impl<'a> Rule<'a> {
         match self.allowed() {
             Audience::Everyone => {}
             Audience::Local if !draft.is_federated() => {}
-            _ => draft.refuse_rule(
-                self.key,
+            _ => self.refuse(
                 &format!("rule for who may {action}"),
                 "allow all users, also those of other servers",
+                draft,
             ),
         }
+    }
+
+    fn refuse(&self, feature: &str, consequence: &str, draft: &mut Draft) {
+        let hint = if self.clauses.is_empty() {
+            ". It allows nobody, so check that the rule and its ACL are defined"
+        } else {
+            ""
+        };
+        draft.refuse_rule(self.key, feature, &format!("{consequence}{hint}"));
     }
 
     /// Converts `access_createnode`, which also applies to PEP if that is among the `plugins`.
@@ -231,10 +250,10 @@ pub fn convert_logins(rules: &[Rule<'_>], draft: &mut Draft) {
             .filter(|jids| draft.accepts(KEY, jids.to_vec()))
         {
             Some(jids) => jids.iter().for_each(|jid| draft.push(KEY, *jid)),
-            None => draft.refuse_rule(
-                rule.key,
+            None => rule.refuse(
                 "login rules except a list of denied JIDs",
                 "let all accounts log in, or deny each by its name and domain",
+                draft,
             ),
         }
         if rules.iter().any(|other| other.denied_users() != denied) {

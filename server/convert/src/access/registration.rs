@@ -17,9 +17,12 @@ impl Rule<'_> {
             _ if !draft.is_enabled("register") => {}
             Some([]) => draft.set("modules.register.enabled", false),
             Some(networks) => {
-let message = "a client behind a proxy counts as that proxy, unless its listener has the proxy in \
-                    `trusted_proxies` or `proxy_protocol_from`";
-draft.note_setting("modules.register.networks", Label::Changed, message);
+                draft.note_setting(
+                    "modules.register.networks",
+                    Label::Changed,
+                    "a client behind a proxy counts as that proxy, unless its listener has the \
+                     proxy in `trusted_proxies` or `proxy_protocol_from`",
+                );
                 draft.set(
                     "modules.register.networks",
                     Vec::from_iter(networks.iter().map(Network::to_string)),

@@ -36,7 +36,13 @@ impl Draft {
         };
         let chosen = methods.iter().find_map(|(name, _)| backend(name));
         for (name, node) in methods {
-            if chosen.is_none() {
+            if chosen.is_none() && *name == "jwt" {
+                self.refuse(
+                    node,
+                    "these settings are not converted: select the internal method, and then set \
+                     `auth.directory = \"jwt\"` and [auth.jwt] in the result",
+                );
+            } else if chosen.is_none() {
                 self.refuse(
                     node,
                     &format!("Meerkat has no authentication backend like {name:?}: select the internal one, and then set \
@@ -64,6 +70,11 @@ impl Draft {
         let key = format!("auth.certificates.{name}");
         if !self.can_share_certificate_file(name, file) {
             self.refuse(node, &format!("Meerkat has one file for all listeners (`{key}`): join the files, and name only that one"));
+        }
+        if !file.exists() {
+            let message =
+                format!("the file does not exist, and the server needs it to start (`{key}`)");
+            self.note(node, Label::ActionNeeded, &message);
         }
         self.set(&key, file.display().to_string());
     }

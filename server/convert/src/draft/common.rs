@@ -41,6 +41,37 @@ impl Draft {
         self.push("tls.certificates", entry);
     }
 
+    pub fn missing_certificate(&mut self, path: &str) {
+        self.missing_certificates.insert(path.to_owned());
+    }
+
+    pub(super) fn note_missing_certificates(&mut self) {
+        let paths = Vec::from_iter(std::mem::take(&mut self.missing_certificates)).join(", ");
+        if !paths.is_empty() {
+            let message = format!(
+                "{paths}: the file or its key does not exist; the default is a self-signed certificate"
+            );
+            self.note_setting("tls.certificates", Label::ActionNeeded, &message);
+        }
+    }
+
+    /// An HTTP listener that served no logins, but only uploads for example, gets no password form.
+    pub(super) fn close_account_page(&mut self) {
+        let had_logins = self.is_enabled("bosh") || self.is_enabled("websocket");
+        if !had_logins && !self.list("listen.http").is_empty() {
+            self.set("modules.devices.account_page", false);
+        }
+    }
+
+    /// Adds an administrator. The old servers accept a text that is not a JID, which matches nobody.
+    pub fn admin(&mut self, jid: &str, source: &Node) {
+        if self.accepts("general.admins", vec![jid]) {
+            self.push("general.admins", jid);
+        } else {
+            self.note(source, Label::NotUsed, "this is not a bare JID");
+        }
+    }
+
     pub fn old_database(&mut self, node: &Node) {
         self.note(
             node,
@@ -161,7 +192,7 @@ impl Draft {
     }
 
     /// Converts the options of `mod_register` that MongooseIM inherited from ejabberd.
-    pub fn registration_options(&mut self, module: &Node, interval: i64) {
+    pub fn registration_options(&mut self, module: &Node, interval: i64, domain: &str) {
         self.registration_rate(1, interval);
         self.set_some(
             "modules.register.welcome_message",
@@ -169,7 +200,13 @@ impl Draft {
         );
         self.ignore(module.get("welcome_message.subject"));
         let watchers = module.get("registration_watchers");
-        self.registration_watchers(watchers, &watchers.texts());
+        let jids = Vec::from_iter(
+            watchers
+                .texts()
+                .iter()
+                .map(|jid| jid.replace("@HOST@", domain)),
+        );
+        self.registration_watchers(watchers, &Vec::from_iter(jids.iter().map(String::as_str)));
         let strength = module.get("password_strength");
         if let Some(bits @ 1..) = strength.integer() {
             // A letter of either case, or a digit, has about six bits.

@@ -85,6 +85,8 @@ impl Draft {
             self.commands.append(&mut host.commands);
             self.notes.append(&mut host.notes);
             self.ignored.append(&mut host.ignored);
+            self.missing_certificates
+                .append(&mut host.missing_certificates);
             self.errors.append(&mut host.errors);
         }
     }
@@ -221,16 +223,24 @@ fn take_upload_urls<'a>(values: &mut HostValues<'a>) -> Overrides<'a> {
     take_unless_equal(values)
 }
 
-/// Only admins create rooms by default, and `[[domain]]` lists the further accounts and domains.
+/// `[[domain]]` lists who may create rooms besides the admins. A domain without a restriction
+/// inherits "everybody", unless a host type needs "admins" as the default.
 fn take_creators<'a>(values: &mut HostValues<'a>, all: &[Value]) -> Overrides<'a> {
+    let is_open = values.iter().any(|(_, value)| value.is_none())
+        && values
+            .iter()
+            .all(|(scope, value)| scope.domain().is_some() || value.is_none());
     let mut overrides = Vec::new();
     for (scope, value) in values {
-        if let Some(domain) = scope.domain() {
-            let creators = value
-                .replace("admins".into())
-                .unwrap_or_else(|| all.to_vec().into());
-            overrides.extend(creators.is_array().then_some((domain, creators)));
-        }
+        let Some(domain) = scope.domain() else {
+            continue;
+        };
+        let listed = match std::mem::replace(value, (!is_open).then(|| "admins".into())) {
+            Some(Value::Array(creators)) => Some(creators),
+            Some(_) => is_open.then(Vec::new),
+            None => (!is_open).then(|| all.to_vec()),
+        };
+        overrides.extend(listed.map(|creators| (domain, creators.into())));
     }
     overrides
 }

@@ -20,6 +20,7 @@ pub use self::common::split_url;
 pub use self::hosts::Scope;
 use crate::note::Label;
 use crate::tree::Node;
+use crate::unread::is_listed;
 use crate::{Conversion, ConvertError, Format, Note};
 
 /// Values by their full, dotted keys.
@@ -31,6 +32,8 @@ pub struct Draft {
     commands: Vec<String>,
     notes: BTreeSet<Note>,
     ignored: BTreeSet<String>,
+    /// These share one note.
+    missing_certificates: BTreeSet<String>,
     errors: BTreeSet<Note>,
 }
 
@@ -98,6 +101,23 @@ impl Draft {
             && !list.contains(&value)
         {
             list.push(value);
+        }
+    }
+
+    /// Replaces a placeholder in the values of the keys that match `patterns`.
+    pub fn replace_in(&mut self, patterns: &str, placeholder: &str, replacement: &str) {
+        let matching = self
+            .settings
+            .iter_mut()
+            .filter(|(key, _)| is_listed(patterns, key));
+        let mut pending = Vec::from_iter(matching.map(|(_, value)| value));
+        while let Some(value) = pending.pop() {
+            match value {
+                Value::String(text) => *text = text.replace(placeholder, replacement),
+                Value::Array(list) => pending.extend(list),
+                Value::Table(table) => pending.extend(table.iter_mut().map(|(_, value)| value)),
+                _ => {}
+            }
         }
     }
 
@@ -171,6 +191,10 @@ impl Draft {
         );
     }
 
+    pub fn add_notes(&mut self, notes: impl IntoIterator<Item = Note>) {
+        self.notes.extend(notes);
+    }
+
     pub fn add_errors(&mut self, errors: impl IntoIterator<Item = Note>) {
         self.errors.extend(errors);
     }
@@ -180,6 +204,8 @@ impl Draft {
     }
 
     pub fn finish(mut self, format: Format, file: &Path) -> Result<Conversion, ConvertError> {
+        self.note_missing_certificates();
+        self.close_account_page();
         self.validate();
         if !self.errors.is_empty() {
             return Err(ConvertError::Refused(self.errors.into_iter().collect()));

@@ -33,7 +33,7 @@ impl Draft {
         self.set(REACH_LEVEL, "contacts");
         self.note(
             module,
-            Label::Changed,
+            Label::ActionNeeded,
             "accounts reach only their domain's services and mutual contacts, which only \
              a group or an admin command can add; list exempt JIDs and transports in \
              modules.reach.except",
@@ -61,9 +61,16 @@ impl Draft {
             .or_insert("server".into());
         // An exception would let the domain reach another server.
         self.settings.remove(REACH_EXCEPTIONS);
-        let message = format!(
-            "this level keeps other servers away from the accounts and services of {domain}"
-        );
-        self.note_setting(REACH_LEVEL, Label::Changed, &message);
+        if self.get(REACH_LEVEL) == Some(&"contacts".into()) {
+            let message = format!(
+                "the accounts of {domain} can reach their mutual contacts on other servers"
+            );
+            self.note_setting(REACH_LEVEL, Label::MoreOpen, &message);
+        } else {
+            let message = format!(
+                "this level keeps other servers away from the accounts and services of {domain}"
+            );
+            self.note_setting(REACH_LEVEL, Label::Changed, &message);
+        }
     }
 }

@@ -43,6 +43,20 @@ impl Draft {
         }
     }
 
+    /// Converts a service whose rooms could not have archives on disk. `has_module` means that
+    /// `modules.mam` is enabled for the accounts.
+    pub fn rooms_without_archives(&mut self, service: &str, has_module: bool) {
+        const KEY: &str = "modules.muc.archive";
+        self.set(KEY, false);
+        if has_module {
+            let message = format!(
+                "this is the default of new rooms; on {service}, an owner can now enable an archive \
+                 on disk, and an imported room that had one in memory gets one"
+            );
+            self.note_setting(KEY, Label::LessPrivate, &message);
+        }
+    }
+
     pub fn room_options(&mut self, module: &Node, defaults: &Node) {
         self.set(
             "modules.muc.occupants",

@@ -4,6 +4,7 @@ use toml::Value;
 
 use super::Draft;
 use super::hosts::{HostValues, Scope, are_equal};
+use super::reach::REACH_LEVEL;
 use crate::Note;
 use crate::access::intersect_networks;
 use crate::note::Label;
@@ -74,6 +75,11 @@ impl Draft {
                 &format!("{shown} now applies to all domains. They had: {before}"),
             );
             self.add(key, &value);
+        } else if key == "modules.register.networks" {
+            self.enable("register", false);
+            let message =
+                format!("registration is disabled, because the domains share no network: {before}");
+            self.note_setting(key, Label::ActionNeeded, &message);
         } else {
             let message = format!(
                 "differs between domains ({before}), but Meerkat has one value for all: \
@@ -113,6 +119,11 @@ fn choose(key: &str, values: &[&Value]) -> Option<(Label, Value)> {
         .find(|word| values.iter().any(|value| value.as_str() == Some(word)));
     let (label, value) = match key {
         "modules.register.enabled" => (Label::ActionNeeded, lowest),
+        // Only host types share these keys, and the others lose their archives or their contacts.
+        "modules.mam.default" | REACH_LEVEL => (
+            Label::ActionNeeded,
+            word.map_or_else(|| first.clone(), Value::from),
+        ),
         "modules.external_services.services" => {
             // The users of other domains can neither reach an onion service, nor should they learn of it.
             let public = values

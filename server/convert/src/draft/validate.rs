@@ -21,8 +21,14 @@ impl Draft {
 
     /// Whether a value is valid for the served domains. An optional feature is left out otherwise.
     pub fn accepts(&self, key: &str, value: impl Into<Value>) -> bool {
+        let value = value.into();
+        let text = value.to_string().to_lowercase();
+        // Each domain calls this, so a trial with all domains would take quadratic time.
+        let mut hosts = self.texts("general.hosts");
+        let named = hosts.split_off(1).into_iter();
+        hosts.extend(named.filter(|host| text.contains(&host.to_lowercase())));
         let mut trial = Draft::default();
-        trial.set("general.hosts", self.list("general.hosts").to_vec());
+        trial.set("general.hosts", hosts);
         trial.set(key, value);
         trial.problems().is_empty()
     }

@@ -23,12 +23,14 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
             types.contains(&"plain") || types.contains(&format!("scram_sha{hash}").as_str())
         };
         let mut offered = mechanisms(|hash| backend == Some("internal") && is_stored(hash));
-        let disabled = host.option("disable_sasl_mechanisms").texts();
-        offered.retain(|name| {
-            !disabled
-                .iter()
-                .any(|other| other.eq_ignore_ascii_case(name))
-        });
+        offered.retain(|name| !host.disables_mechanism(name));
+        if offered.is_empty() {
+            draft.refuse(
+                host.option("disable_sasl_mechanisms"),
+                "Meerkat needs a mechanism for passwords: allow one, and to accept only \
+                 certificates, set `client_certificates = \"required\"` in the result",
+            );
+        }
         draft.set("auth.mechanisms", offered);
     }
     draft.set(

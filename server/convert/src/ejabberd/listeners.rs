@@ -31,14 +31,7 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
         }
     }
     check_exposure(&web, draft);
-    let protocols = host.option("s2s_protocol_options");
-    if requires_tls_1_3(protocols) && draft.get("tls.min_version").is_none() {
-        draft.note(
-            protocols,
-            Label::MoreOpen,
-            "TLS 1.2 is accepted; `tls.min_version` would also apply to clients",
-        );
-    }
+    check_protocols(host, draft);
     // Their access rules depend on whether there is an s2s listener.
     for listener in components {
         convert_components(host, listener, draft);
@@ -57,6 +50,21 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
             .seconds()
             .filter(|seconds| *seconds > 0),
     );
+}
+
+/// Meerkat has one minimum version of TLS, which the client listeners decide.
+fn check_protocols(host: &Host<'_>, draft: &mut Draft) {
+    let listeners = host.root.get("listen").items().iter();
+    let own = listeners.map(|listener| listener.get("protocol_options"));
+    for protocols in own.chain([host.option("s2s_protocol_options")]) {
+        if requires_tls_1_3(protocols) && draft.get("tls.min_version").is_none() {
+            draft.note(
+                protocols,
+                Label::MoreOpen,
+                "TLS 1.2 is accepted; `tls.min_version` would also apply to clients",
+            );
+        }
+    }
 }
 
 fn requires_tls_1_3(options: &Node) -> bool {
@@ -101,17 +109,12 @@ fn client_certificates(
 ) -> Option<&'static str> {
     let ca = host.option("c2s_cafile").or(listener.get("cafile"));
     let file = ca.text().map(|file| host.directory.join(file));
-    let is_disabled = |host: Host<'_>| {
-        let names = host.option("disable_sasl_mechanisms").texts();
-        names
-            .iter()
-            .any(|name| name.eq_ignore_ascii_case("external"))
-    };
     if !listener.get("tls_verify").flag() {
         return None;
     }
     let is_shared = host.all_domains().all(|other| {
-        !is_disabled(other) && std::ptr::eq(other.option("c2s_cafile"), host.option("c2s_cafile"))
+        !other.disables_mechanism("external")
+            && std::ptr::eq(other.option("c2s_cafile"), host.option("c2s_cafile"))
     });
     let Some(file) = file.filter(|file| is_shared && draft.can_share_certificate_file("ca", file))
     else {
@@ -135,15 +138,19 @@ fn convert_c2s(host: &Host<'_>, listener: &Node, draft: &mut Draft) {
     };
     draft.unencrypted_logins(mode);
     let certificates = client_certificates(host, listener, draft).filter(|_| mode != "none");
-    let protocols = listener
-        .get("protocol_options")
-        .or(host.option("c2s_protocol_options"));
+    let protocols = host
+        .option("c2s_protocol_options")
+        .or(listener.get("protocol_options"));
     if requires_tls_1_3(protocols) {
         draft.set("tls.min_version", "1.3");
     }
     draft.raise(
         "limits.stanza_bytes",
         listener.get("max_stanza_size").integer(),
+    );
+    draft.raise(
+        "limits.stanza_elements",
+        listener.get("max_stanza_elements").integer(),
     );
     let (rate, burst) = shaper(host, listener, draft);
     let entry = address(listener)
@@ -208,15 +215,19 @@ fn convert_components(host: &Host<'_>, listener: &Node, draft: &mut Draft) {
 /// Takes each HTTP listener, and whether it served WebSocket or BOSH.
 fn check_exposure(listeners: &[(&Node, bool)], draft: &mut Draft) {
     let ip = |listener: &Node| listener.get("ip").text().unwrap_or("::").to_owned();
+    let has_tls = |listener: &Node| listener.get("tls").flag();
     let before: Vec<_> = listeners
         .iter()
         .filter(|(_, has_sessions)| *has_sessions)
-        .map(|(listener, _)| ip(listener))
+        .map(|(listener, _)| (ip(listener), has_tls(listener)))
         .collect();
+    let allows_plain = before.iter().any(|(_, has_tls)| !has_tls);
     for (listener, _) in listeners {
-        let was_served = before
-            .iter()
-            .any(|other| *other == ip(listener) || other == "::" || other == "0.0.0.0");
+        let is_plain = allows_plain && !has_tls(listener);
+        let was_served = before.iter().any(|(other, had_tls)| {
+            (*other == ip(listener) || other == "::" || other == "0.0.0.0")
+                && !(is_plain && *had_tls)
+        });
         if !before.is_empty() && !was_served && !is_loopback(&ip(listener)) {
             draft.note(
                 listener.get("port"),
@@ -266,6 +277,17 @@ fn convert_http(host: &Host<'_>, listener: &Node, draft: &mut Draft) -> Option<b
     if has_sessions && !listener.get("tls").flag() {
         draft.set("modules.websocket.require_tls", false);
         draft.unencrypted_web_logins();
+    }
+    // WebSocket and BOSH sessions have the shaper of the first client listener.
+    if let Some(clients) = host
+        .listeners("ejabberd_c2s")
+        .first()
+        .filter(|_| has_sessions)
+    {
+        let (rate, burst) = shaper(host, clients, draft);
+        entry = entry
+            .with_some("bytes_per_second", rate)
+            .with_some("burst_bytes", burst);
     }
     if serves_clients {
         draft.push("listen.http", entry);

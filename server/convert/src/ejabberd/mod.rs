@@ -29,6 +29,10 @@ const IMAGE_CA_FILES: [&str; 2] = [
     "/home/ejabberd/conf/cacert.pem",
 ];
 
+/// ejabberd expands `@HOST@` in all options of modules, but Meerkat does not in these keys.
+const KEYS_WITHOUT_KEYWORD: &str = "modules.contact.* modules.*.*name modules.*.welcome_message \
+    modules.external_services.services modules.spam.list";
+
 pub fn convert(text: &str, file: &Path, environment: &Environment) -> Result<Draft, ConvertError> {
     let (root, problems) = preprocess::load(text, file, environment)?;
     let domains = root.get("hosts").texts();
@@ -133,6 +137,14 @@ impl<'a> Host<'a> {
         [pairs(base), pairs(self.appended.child(option))].concat()
     }
 
+    fn disables_mechanism(&self, mechanism: &str) -> bool {
+        let disabled = self.entries("disable_sasl_mechanisms").into_iter();
+        // All are read, so that all are marked as read.
+        Vec::from_iter(disabled.filter_map(Node::text))
+            .iter()
+            .any(|name| name.eq_ignore_ascii_case(mechanism))
+    }
+
     fn entry(&self, option: &str, name: &str) -> &'a Node {
         self.entries(option)
             .into_iter()
@@ -171,6 +183,7 @@ impl<'a> Host<'a> {
         calls::convert(self, &mut draft);
         services::convert(self, &mut draft);
         spam::convert(self, &mut draft);
+        draft.replace_in(KEYS_WITHOUT_KEYWORD, "@HOST@", self.name);
         self.explain_replaced_rules(&mut draft);
         // A definition has an effect only through the keys that refer to it.
         for scope in [self.root, self.own, self.appended] {
@@ -211,7 +224,8 @@ impl<'a> Host<'a> {
                     break;
                 }
                 Audience::Domain(domain) => exceptions.push((domain.as_str(), policy)),
-                Audience::Nobody | Audience::Local => {}
+                // A server's JID has no local part.
+                Audience::Nobody | Audience::Local | Audience::User(_) => {}
                 _ => draft.refuse(
                     rule.key,
                     "Meerkat matches remote servers only by domain or as *.DOMAIN: rewrite the ACL",

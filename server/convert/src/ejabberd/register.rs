@@ -1,6 +1,7 @@
 //! `mod_register` and `mod_invites`.
 
 use super::Host;
+use crate::access::Audience;
 use crate::draft::Draft;
 use crate::note::Label;
 use crate::tree::Node;
@@ -37,12 +38,12 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
         "modules.register.captcha",
         module.get("captcha_protected").flag(),
     );
-    draft.registration_options(module, timeout);
+    draft.registration_options(module, timeout, host.name);
 }
 
 fn convert_access(host: &Host<'_>, module: &Node, draft: &mut Draft) {
     let rule = |name| host.access_rule(module.get(name), "all");
-    let allowed = module.get("allow_modules").texts_or(&["all"]);
+    let names = rule("access").within(host.name);
     let redirect = module.get("redirect_url");
     draft.note(
         redirect,
@@ -51,10 +52,8 @@ fn convert_access(host: &Host<'_>, module: &Node, draft: &mut Draft) {
     );
     draft.enable(
         "register",
-        !redirect.is_set()
-            && allowed
-                .iter()
-                .any(|name| matches!(*name, "all" | "mod_register")),
+        !redirect.is_set() & may_register(host, "mod_register")
+            && names.allowed() != Audience::Nobody,
     );
     let is_limited = rule("ip_access").convert_registration_networks(draft);
     // Meerkat would see the address of a proxy that it does not trust, which the rule may allow.
@@ -69,7 +68,6 @@ fn convert_access(host: &Host<'_>, module: &Node, draft: &mut Draft) {
             "enable it after you have set `trusted_proxies`",
         );
     }
-    let names = rule("access").within(host.name);
     names.convert_registration_names(draft);
     if draft.is_enabled("invites") {
         for (key, is_lost) in [
@@ -87,6 +85,13 @@ fn convert_access(host: &Host<'_>, module: &Node, draft: &mut Draft) {
     }
 }
 
+/// Whether `mod_register` lets a module create accounts.
+fn may_register(host: &Host<'_>, module: &str) -> bool {
+    let allowed = host.module("mod_register").get("allow_modules");
+    let names = allowed.texts_or(&["all"]);
+    names.contains(&"all") || names.contains(&module)
+}
+
 fn convert_invites(host: &Host<'_>, draft: &mut Draft) {
     let module = host.module("mod_invites");
     if !draft.enable("invites", module.visit()) {
@@ -97,7 +102,7 @@ fn convert_invites(host: &Host<'_>, draft: &mut Draft) {
         .allowed();
     draft.set(
         "modules.invites.who",
-        if inviters.includes_local() {
+        if inviters.includes_local() && may_register(host, "mod_invites") {
             "everybody"
         } else {
             "admins"

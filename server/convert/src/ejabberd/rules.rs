@@ -193,9 +193,17 @@ impl<'a> Host<'a> {
                     _ => self
                         .jids(pattern, user)
                         .into_iter()
-                        .for_each(|jid| draft.push("general.admins", jid)),
+                        .for_each(|jid| draft.admin(&jid, user)),
                 }
             }
+        }
+        let is_implied = |host: Host<'_>| !host.configure_rule().0.is_set();
+        if !draft.list("general.admins").is_empty() && self.all_domains().any(is_implied) {
+            draft.note_setting(
+                "general.admins",
+                Label::MoreOpen,
+                "the ACL `admin` administers the server from a client, although no rule `configure` allowed that",
+            );
         }
         for section in ["host_config", "append_host_config"].map(|key| self.root.get(key)) {
             for host in section.items() {
@@ -208,19 +216,25 @@ impl<'a> Host<'a> {
         }
     }
 
-    /// Whether the ACL `admin` administers the server, and not only its rooms or announcements.
-    /// Without a rule it does, as in the default of `api_permissions`.
-    fn admins_may_configure(&self, draft: &mut Draft) -> bool {
+    /// Returns the key that decides who administers the server from a client, and its rule.
+    fn configure_rule(&self) -> (&'a Node, &'a Node) {
         let key = self.module("mod_configure").get("access");
         key.consume();
         let rule = self.definition("access_rules", key, "configure");
+        // A rule that `host_config` hides allows nobody.
+        let origin = key.or(rule).or(self.root.get("access_rules.configure"));
+        (origin, rule)
+    }
+
+    /// Whether the ACL `admin` administers the server, and not only its rooms or announcements.
+    /// Without a rule it does, as in the default of `api_permissions`.
+    fn admins_may_configure(&self, draft: &mut Draft) -> bool {
+        let (origin, rule) = self.configure_rule();
         let mut grants = pairs(rule)
             .into_iter()
             .take_while(|clause| clause.name == "allow");
         let is_granted = grants
             .any(|clause| matches!(pairs(clause)[..], [only] if only.scalar() == Some("admin")));
-        // A rule that `host_config` hides allows nobody.
-        let origin = key.or(rule).or(self.root.get("access_rules.configure"));
         let are_allowed = is_granted || !origin.is_set();
         if !are_allowed {
             draft.note(

@@ -1,6 +1,7 @@
 //! The modules that have domains of their own: MUC, PubSub, uploads and the proxy.
 
 use super::{Host, pairs};
+use crate::access::Audience;
 use crate::draft::{Draft, split_url};
 use crate::note::Label;
 use crate::tree::Node;
@@ -58,9 +59,17 @@ fn convert_muc(host: &Host<'_>, module: &Node, draft: &mut Draft) {
         archive.compare_with_creation(&create, draft);
     }
     nicks.require_local("register nicks", draft);
+    if nicks.allowed() == Audience::Local && draft.is_federated() {
+        draft.note(
+            nicks.key,
+            Label::MoreOpen,
+            "the users of other servers can also register nicks",
+        );
+    }
     host.access_rule(module.get("access_admin"), "none")
         .convert_room_admins(draft);
     let defaults = module.get("default_room_options");
+    draft.set("modules.muc.rooms_per_session", 100);
     draft.room_options(module, defaults);
     draft.set(
         "modules.muc.archive",

@@ -16,6 +16,21 @@ pub const UNREAD: UnreadKeys = UnreadKeys {
             "`s2s.connect_seconds` applies",
         ),
         (
+            "max_stanza_size",
+            Label::MoreOpen,
+            "`s2s.stanza_bytes` also applies to components",
+        ),
+        (
+            "landing_page templates_dir",
+            Label::Changed,
+            "Meerkat has its own invitation pages (`modules.invites`)",
+        ),
+        (
+            "mod_vcard_ldap",
+            Label::Changed,
+            "enable `modules.vcard`; vCards get only the name from LDAP, with `auth.ldap.sync_minutes`",
+        ),
+        (
             "mod_shared_roster",
             Label::NotUsed,
             "`meerkatctl import` creates the groups",

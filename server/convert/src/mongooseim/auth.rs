@@ -71,10 +71,31 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
         "auth.sasl2",
         host.module("mod_sasl2").visit() | host.module("mod_bind2").visit(),
     );
-    draft.set(
-        "auth.fast.enabled",
-        host.module("mod_fast_auth_token").visit(),
-    );
+    convert_tokens(host.module("mod_fast_auth_token"), draft);
+}
+
+fn convert_tokens(module: &Node, draft: &mut Draft) {
+    draft.set("auth.fast.enabled", module.visit());
+    if !module.is_set() {
+        return;
+    }
+    let seconds = |name| {
+        let period = module.get("validity_period").child(name);
+        let unit = match period
+            .get("unit")
+            .word(&["days", "hours", "minutes", "seconds"])?
+        {
+            "days" => 86_400,
+            "hours" => 3600,
+            "minutes" => 60,
+            _ => 1,
+        };
+        Some(period.get("value").integer()?.saturating_mul(unit))
+    };
+    let days = seconds("access").map_or(3, |lifetime| lifetime / 86_400);
+    let margin = seconds("rotate_before_expire").map_or(6, |margin| margin / 3600);
+    draft.set("auth.fast.days", days);
+    draft.set("auth.fast.rotate_hours", (days * 24 - margin).max(0));
 }
 
 fn convert_mechanisms(auth: &Node, has_scram: bool, draft: &mut Draft) {

@@ -24,7 +24,7 @@ pub(super) fn convert(
     let fits = |name, node| {
         global
             .path(node)
-            .is_some_and(|file| draft.can_share_certificate_file(name, &file))
+            .is_some_and(|file| file.exists() && draft.can_share_certificate_file(name, &file))
     };
     let is_usable = is_required
         || (fits("ca", ca) && lists.len() < 2 && lists.iter().all(|list| fits("crl", list)));

@@ -12,6 +12,9 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
     let needs_certificate = s2s.get("use_starttls").text() == Some("required_trusted");
     convert_policy(s2s, needs_certificate || !verifiers.is_empty(), draft);
     convert_ca(host, &verifiers, draft);
+    if !needs_certificate && verifiers.is_empty() && draft.is_federated() {
+        check_default_verification(host, draft);
+    }
     check_routing(host.root.get("general.routing_modules"), draft);
 
     listeners::convert_certificate(host, s2s, draft);
@@ -44,6 +47,19 @@ fn verifying_sections<'a>(host: &Host<'a>, s2s: &'a Node) -> Vec<&'a Node> {
         .filter(|tls| listeners::verifies_peers(tls))
         .chain(outgoing)
         .collect()
+}
+
+fn check_default_verification(host: &Host<'_>, draft: &mut Draft) {
+    let mut listeners = host.root.get("listen.s2s").items().iter();
+    if listeners
+        .any(|listener| listener.get("tls").is_set() && !listener.get("tls.verify_mode").is_set())
+    {
+        draft.note_setting(
+            "s2s.policy",
+            Label::MoreOpen,
+            "dialback is accepted, although `verify_mode` defaults to \"peer\"; \"verified\" requires certificates",
+        );
+    }
 }
 
 fn convert_policy(s2s: &Node, verifies: bool, draft: &mut Draft) {

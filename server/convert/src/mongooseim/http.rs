@@ -160,9 +160,10 @@ fn is_exposed(listener: &Node) -> bool {
 /// Meerkat's admin users are valid on all listeners, so the sample password of a loopback listener
 /// must not reach an exposed one.
 fn convert_admin_users(listeners: &[Node], draft: &mut Draft) {
-    let has_exposed_api = listeners.iter().any(|listener| {
-        is_exposed(listener) && api_handlers(listener).into_iter().any(is_global_admin)
-    });
+    let exposed = listeners.iter().filter(|listener| is_exposed(listener));
+    let mut exposed_apis = Vec::from_iter(exposed.flat_map(api_handlers));
+    exposed_apis.retain(|handler| is_global_admin(handler));
+    let has_exposed_api = !exposed_apis.is_empty();
     let mut passwords = HashMap::new();
     // MongooseIM ignores the credentials of the other endpoints.
     let apis = listeners.iter().flat_map(api_handlers);
@@ -184,6 +185,14 @@ fn convert_admin_users(listeners: &[Node], draft: &mut Draft) {
                 "an admin user has one password on all listeners; give this one another `username`",
             );
         } else {
+            let is_new = |api: &&Node| api.get("username").scalar() != Some(name);
+            if exposed_apis.iter().any(is_new) {
+                draft.note(
+                    handler.get("username"),
+                    Label::MoreOpen,
+                    "this user is also valid on the other admin listeners, of which one is exposed",
+                );
+            }
             draft.push(
                 "admin.users",
                 Entry::default()

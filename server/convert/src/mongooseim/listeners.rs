@@ -148,10 +148,7 @@ pub(super) fn convert_certificate(host: &Host<'_>, tls: &Node, draft: &mut Draft
         (Some(certificate), Some(key)) => draft.certificate(&certificate, &key),
         _ => {
             if let Some(path) = certificate.text() {
-                let message = format!(
-                    "{path} or its key does not exist; the default is a self-signed certificate"
-                );
-                draft.note_setting("tls.certificates", Label::ActionNeeded, &message);
+                draft.missing_certificate(path);
             }
         }
     }

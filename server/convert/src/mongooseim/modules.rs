@@ -176,6 +176,9 @@ fn convert_archive(host: &Host<'_>, draft: &mut Draft) {
         option("max_result_limit").integer().unwrap_or(50),
     );
     draft.set("modules.muc.archive", module.get("muc").visit());
+    if !module.get("muc").is_set() && host.module("mod_muc").is_set() {
+        draft.rooms_without_archives(host.name, true);
+    }
     if !has_chats && !has_inbox {
         draft.note_setting(
             "modules.mam",
@@ -224,6 +227,12 @@ fn check_archive_rules(host: &Host<'_>, draft: &mut Draft) {
             rule.require_local("use their archives", draft);
         }
     }
+    // A shaper delays queries, and Meerkat's limit would fail those of an app that catches up.
+    draft.note(
+        host.implicit_rule("mam_lookup_messages_shaper").key,
+        Label::MoreOpen,
+        "archive queries are not throttled; `modules.mam.queries_per_minute` rejects excess ones",
+    );
     let rule = host.implicit_rule("muc_mam_lookup_messages");
     if rule.key.is_set() {
         rule.require_everyone("read the archives of their rooms", draft);
@@ -270,6 +279,13 @@ fn convert_muc(host: &Host<'_>, draft: &mut Draft) {
         .convert_room_admins(draft);
     if module.get("http_auth_pool").scalar() == Some("none") {
         module.get("http_auth_pool").consume();
+    }
+    if !module.get("max_user_conferences").is_set() {
+        draft.note_setting(
+            "modules.muc.rooms_per_session",
+            Label::MoreOpen,
+            "MongooseIM's default was 10",
+        );
     }
     draft.room_options(module, module.get("default_room"));
 }

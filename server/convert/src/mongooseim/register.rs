@@ -46,7 +46,7 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
             "a domain can have any number of accounts",
         );
     }
-    draft.registration_options(module, timeout.unwrap_or(600));
+    draft.registration_options(module, timeout.unwrap_or(600), host.name);
 }
 
 fn network_rule(key: &Node) -> Rule<'_> {

@@ -42,6 +42,18 @@ pub(super) fn refuse_closed_hosts(hosts: &[Host<'_>], draft: &mut Draft) {
     }
 }
 
+pub(super) fn note_hosts_without_logins(hosts: &[Host<'_>], draft: &mut Draft) {
+    let (open, closed): (Vec<&Host<'_>>, Vec<_>) =
+        hosts.iter().partition(|host| host.has("saslauth"));
+    for host in closed.iter().filter(|_| !open.is_empty()) {
+        let message = format!(
+            "the accounts of {} can log in, although it did not load `saslauth`",
+            host.name()
+        );
+        draft.note_setting("general.hosts", Label::MoreOpen, &message);
+    }
+}
+
 /// Meerkat's federation policy applies to all domains. Uploads and the proxy are not affected,
 /// because they serve only local accounts.
 pub(super) fn refuse_isolated_components(
@@ -91,6 +103,12 @@ pub(super) fn refuse_limited_federation(all: &[Host<'_>], draft: &mut Draft) {
             ),
             ("onions_only", "federation through Tor", WITHOUT_TOR),
             ("onions_tor_all", "federation through Tor", WITHOUT_TOR),
+            ("darknet_only", "federation through I2P or Tor", WITHOUT_TOR),
+            (
+                "darknet_force_all",
+                "federation through I2P or Tor",
+                WITHOUT_TOR,
+            ),
         ] {
             let option = host.option(name);
             host.has(name);
@@ -117,7 +135,7 @@ pub(super) fn note_lost_limits(host: &Host<'_>, draft: &mut Draft) {
     ] {
         let period = host.option(name);
         let is_rounded = |seconds| seconds != i64::MAX && (seconds == 0 || seconds % 86_400 > 0);
-        if period.was_read() && period.seconds().is_some_and(is_rounded) {
+        if period.was_read() && period.period().is_some_and(is_rounded) {
             draft.note(
                 period,
                 Label::LessPrivate,

@@ -3,6 +3,7 @@
 use super::Host;
 use crate::draft::Draft;
 use crate::note::Label;
+use crate::tree::ABSENT;
 
 /// Takes the `VirtualHost` and its component.
 type Converter = fn(&Host<'_>, &Host<'_>, &mut Draft);
@@ -202,7 +203,16 @@ fn convert_proxy(host: &Host<'_>, proxy: &Host<'_>, draft: &mut Draft) {
     let Some(&(ip, port)) = super::network::addresses(proxy, "proxy65", Some(5000)).first() else {
         return draft.set("modules.proxy.enabled", false);
     };
-    draft.set("modules.proxy.ip", ip);
+    // Prosody reads only the global interfaces, so those of a component must not widen them.
+    let global = Host {
+        own: &ABSENT,
+        ..*proxy
+    };
+    let mut bound = super::network::addresses(&global, "proxy65", Some(port)).into_iter();
+    let narrow = bound
+        .next()
+        .filter(|(ip, _)| !matches!(*ip, "::" | "0.0.0.0"));
+    draft.set("modules.proxy.ip", narrow.map_or(ip, |(ip, _)| ip));
     draft.set("modules.proxy.port", port);
     draft.set(
         "modules.proxy.host",
@@ -235,7 +245,11 @@ pub(super) fn require_whole_domain(
         draft.refuse_rule(
             node,
             "list of the accounts that may use a service",
-            "allow all accounts",
+            if option == "http_file_share_access" {
+                "allow all accounts, as Prosody 13 does with this option"
+            } else {
+                "allow all accounts"
+            },
         );
     } else if !others.is_empty() {
         draft.note(

@@ -2,6 +2,17 @@
 
 use crate::tree::Node;
 
+/// Modules, with one that they depend on. Prosody fails to load them if that one is disabled.
+const DEPENDENCIES: [(&str, &str); 7] = [
+    ("bookmarks", "pep"),
+    ("csi_simple", "csi"),
+    ("invites_adhoc", "adhoc"),
+    ("invites_adhoc", "invites"),
+    ("invites_register", "invites"),
+    ("turn_external", "external_services"),
+    ("vcard_legacy", "pep"),
+];
+
 /// The configuration as one `VirtualHost` or `Component` sees it.
 #[derive(Clone, Copy)]
 pub struct Host<'a> {
@@ -22,11 +33,18 @@ impl<'a> Host<'a> {
         self.own.child(name).or_inherited(self.root.child(name))
     }
 
+    /// Returns the global entries of a list, and this host's, for a module that joins the two.
+    pub fn joined_list(&self, name: &str) -> Vec<&'a Node> {
+        let lists = [self.root, self.own].map(|section| section.child(name).items());
+        lists.into_iter().flatten().collect()
+    }
+
     /// Whether a module is loaded. A host adds to the global list, and a component has only its own.
     pub fn has(&self, module: &str) -> bool {
         let is_inherited = !self.is_component() && enables(self.root, module);
         let is_listed = enables(self.own, module) || is_inherited;
-        let is_disabled = self.disables(module);
+        let lacks = |(dependent, needed)| dependent == module && self.disables(needed);
+        let is_disabled = self.disables(module) || DEPENDENCIES.into_iter().any(lacks);
         self.own.get("component_module").text() == Some(module) || (is_listed && !is_disabled)
     }
 
@@ -83,7 +101,7 @@ impl<'a> Host<'a> {
     /// Reads a retention period in whole days, rounded up. The default is one week.
     pub fn retention_days(&self, option: &str) -> i64 {
         let node = self.option(option);
-        match node.seconds().or_else(|| node.boolean().map(|_| i64::MAX)) {
+        match node.period().or_else(|| node.boolean().map(|_| i64::MAX)) {
             Some(..0 | i64::MAX) => i64::MAX,
             Some(seconds) => (seconds - 1) / 86_400 + 1,
             None => 7,

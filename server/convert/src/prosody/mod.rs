@@ -4,6 +4,7 @@ mod access;
 mod auth;
 mod components;
 mod external;
+mod federation;
 mod groups;
 mod host;
 mod lua;
@@ -21,7 +22,7 @@ use self::unread::UNREAD;
 use crate::draft::{Draft, Scope};
 use crate::files::directory_of;
 use crate::note::Label;
-use crate::tree::{ABSENT, Content, Node};
+use crate::tree::{ABSENT, Node};
 use crate::{ConvertError, Environment, Note};
 
 pub fn convert(text: &str, file: &Path, environment: &Environment) -> Result<Draft, ConvertError> {
@@ -39,6 +40,7 @@ pub fn convert(text: &str, file: &Path, environment: &Environment) -> Result<Dra
         result => result?,
     };
     draft.add_errors(source.problems);
+    draft.add_notes(source.notes);
     if !source.unset_variables.is_empty() {
         let names = Vec::from_iter(source.unset_variables).join(", ");
         let message = format!(
@@ -74,6 +76,7 @@ fn convert_sections(sections: &[Node], file: &Path) -> Result<Draft, ConvertErro
     network::convert(&global, &all, &directory_of(file), &mut draft);
     access::refuse_restricted_roles(&all, &mut draft);
     access::refuse_closed_hosts(&hosts, &mut draft);
+    access::note_hosts_without_logins(&hosts, &mut draft);
     access::refuse_isolated_components(&hosts, &components, &mut draft);
     external::convert(&hosts, &components, &mut draft);
     all.iter().for_each(|host| storage::check(host, &mut draft));
@@ -85,7 +88,7 @@ fn convert_sections(sections: &[Node], file: &Path) -> Result<Draft, ConvertErro
     let drafts = hosts.iter().map(|host| {
         let mut draft = draft.for_host();
         auth::convert(host, &mut draft);
-        network::convert_federation(host, &hosts, &mut draft);
+        federation::convert(host, &hosts, &mut draft);
         modules::convert(host, &mut draft);
         groups::convert(host, &directory_of(file), &mut draft);
         components::convert_services(host, &services, &mut draft);
@@ -102,13 +105,13 @@ fn convert_sections(sections: &[Node], file: &Path) -> Result<Draft, ConvertErro
 }
 
 fn convert_general(global: &Host<'_>, hosts: &[Host<'_>], draft: &mut Draft) {
-    let mut admins = global.option("admins").texts();
+    let mut admins = Vec::from_iter(global.option("admins").items());
     for host in hosts {
         if hosts
             .iter()
             .all(|other| other.name() == host.name() || other.name() == "localhost")
         {
-            admins.extend(host.own.get("admins").texts());
+            admins.extend(host.own.get("admins").items());
         } else {
             draft.note(
                 host.own.get("admins"),
@@ -118,21 +121,28 @@ fn convert_general(global: &Host<'_>, hosts: &[Host<'_>], draft: &mut Draft) {
         }
         draft.old_database(host.option("sql"));
     }
-    draft.set("general.admins", admins);
+    draft.set("general.admins", Vec::<&str>::new());
+    for admin in admins {
+        if let Some(jid) = admin.text() {
+            draft.admin(jid, admin);
+        }
+    }
     draft.old_database(global.option("data_path"));
     convert_log(global.option("log"), draft);
 }
 
 fn convert_log(log: &Node, draft: &mut Draft) {
+    let is_kept = |sink: &&Node| sink.get("filename").or(sink).scalar() != Some("/dev/null");
+    let sinks = Vec::from_iter(log.items().iter().filter(is_kept));
     let is_logged = |level: &&str| {
-        log.children().iter().any(|sink| {
+        sinks.iter().any(|sink| {
             let levels = sink.get("levels");
             sink.name == *level
                 || levels.texts().contains(level)
                 || (*level == "info" && sink.name.is_empty() && !levels.is_set())
         })
     };
-    let is_silent = matches!(&log.content, Content::Children(sinks) if sinks.is_empty());
+    let is_silent = log.is_set() && sinks.is_empty();
     let level = ["debug", "info", "warn", "error"]
         .into_iter()
         .find(is_logged);

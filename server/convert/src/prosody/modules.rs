@@ -3,6 +3,7 @@
 use super::Host;
 use crate::draft::{Draft, Entry};
 use crate::note::Label;
+use crate::tree::Node;
 
 /// Modules whose features Meerkat always has.
 const BUILT_IN: [&str; 19] = [
@@ -58,7 +59,7 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
     draft.enable("muc_light", false);
     let hibernation = host
         .option("smacks_hibernation_time")
-        .seconds()
+        .period()
         .unwrap_or(600);
     draft.set(
         "c2s.resume_seconds",
@@ -75,6 +76,10 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
         draft.set_some(
             "modules.push.per_account",
             host.option("push_max_devices").integer(),
+        );
+        draft.set_some(
+            "modules.push.hibernation_seconds",
+            host.option("push_max_hibernation_timeout").period(),
         );
     }
     for role in host.option("contact_info").items() {
@@ -99,6 +104,10 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
 }
 
 fn convert_sessions(host: &Host<'_>, draft: &mut Draft) {
+    draft.set_some(
+        "modules.csi.held_stanzas",
+        host.option("csi_queue_size").integer(),
+    );
     if host.has("c2s_limit_sessions") {
         draft.set(
             "limits.sessions_per_account",
@@ -137,9 +146,9 @@ fn convert_restrictions(host: &Host<'_>, draft: &mut Draft) {
         );
     }
     if host.has("isolate_host") {
-        let exceptions =
-            [host.root, host.own].map(|section| section.get("isolate_except_domains").texts());
-        draft.isolate_host(host.module_entry("isolate_host"), &exceptions.concat());
+        let exceptions = host.joined_list("isolate_except_domains").into_iter();
+        let domains = Vec::from_iter(exceptions.filter_map(Node::text));
+        draft.isolate_host(host.module_entry("isolate_host"), &domains);
     }
 }
 
@@ -187,7 +196,10 @@ fn convert_web(host: &Host<'_>, draft: &mut Draft) {
             );
         }
     }
-    for origin in host.option("access_control_allow_origins").texts() {
+    // Prosody reads only the global list. Without one, a host's list can only restrict.
+    let [global, own] =
+        [host.root, host.own].map(|section| section.child("access_control_allow_origins"));
+    for origin in global.or_inherited(own).texts() {
         draft.push("modules.websocket.origins", origin);
     }
     draft.set_some(
@@ -198,18 +210,18 @@ fn convert_web(host: &Host<'_>, draft: &mut Draft) {
     );
     draft.set_some(
         "modules.bosh.inactivity_seconds",
-        host.option("bosh_max_inactivity").seconds(),
+        host.option("bosh_max_inactivity").period(),
     );
     draft.set_some(
         "modules.bosh.wait_seconds",
-        host.option("bosh_max_wait").seconds(),
+        host.option("bosh_max_wait").period(),
     );
 }
 
 fn convert_external_services(host: &Host<'_>, draft: &mut Draft) {
     let option = |name: &str| host.option(&format!("external_service_{name}"));
     for service in host.option("external_services").items() {
-        let lifetime = service.get("ttl").or(option("ttl")).seconds();
+        let lifetime = service.get("ttl").or(option("ttl")).period();
         draft.credential_lifetime(lifetime.unwrap_or(CREDENTIAL_SECONDS));
         let secret = match service.get("secret").text() {
             Some("true") => option("secret").text(),
@@ -228,7 +240,7 @@ fn convert_external_services(host: &Host<'_>, draft: &mut Draft) {
 fn convert_turn(host: &Host<'_>, module: &str, draft: &mut Draft) {
     let option = |name: &str| host.option(&format!("{module}_{name}"));
     let port = option("port").integer().unwrap_or(3478);
-    draft.credential_lifetime(option("ttl").seconds().unwrap_or(CREDENTIAL_SECONDS));
+    draft.credential_lifetime(option("ttl").period().unwrap_or(CREDENTIAL_SECONDS));
     if !option("secret").is_set() {
         draft.missing_turn_secret(host.module_entry(module));
     }

@@ -1,4 +1,4 @@
-//! Ports, certificates, rate limits and federation.
+//! Ports, certificates and rate limits.
 
 use std::path::Path;
 
@@ -168,7 +168,7 @@ fn convert_limits(global: &Host<'_>, all: &[Host<'_>], draft: &mut Draft) {
     );
     draft.set_some(
         "limits.unauthenticated_seconds",
-        global.option("c2s_timeout").seconds(),
+        global.option("c2s_timeout").period(),
     );
     // The module is global, wherever it is loaded.
     if all.iter().filter(|host| host.has("limits")).count() == 0 {
@@ -181,7 +181,7 @@ fn convert_limits(global: &Host<'_>, all: &[Host<'_>], draft: &mut Draft) {
             limit.get("burst").consume();
             let burst = limit
                 .get("burst")
-                .seconds()
+                .period()
                 .map(|seconds| seconds.saturating_mul(rate));
             draft.set(&format!("{ours}.bytes_per_second"), rate);
             draft.set_some(&format!("{ours}.burst_bytes"), burst);
@@ -274,53 +274,4 @@ fn convert_certificates(
             draft.certificate(&file, &key);
         }
     }
-}
-
-pub(super) fn convert_federation(host: &Host<'_>, hosts: &[Host<'_>], draft: &mut Draft) {
-    let weak = if host.has("dialback") {
-        "dialback"
-    } else {
-        "verified"
-    };
-    let mut default = if host.option("s2s_secure_auth").flag() {
-        "verified"
-    } else {
-        weak
-    };
-    let domains = |option, policy| {
-        host.option(option)
-            .texts()
-            .into_iter()
-            .map(move |domain| (domain, policy))
-    };
-    let has_denials = host.has("s2s_blacklist");
-    let mut exceptions: Vec<_> = domains("s2s_blacklist", "refuse")
-        .filter(|_| has_denials)
-        .chain(domains("s2s_secure_domains", "verified"))
-        .chain(domains("s2s_insecure_domains", weak))
-        .collect();
-    let allowed = host.option("s2s_whitelist").texts();
-    if host.has("s2s_whitelist") {
-        exceptions.retain(|(domain, _)| allowed.contains(domain));
-        exceptions.extend(domains("s2s_whitelist", default));
-        default = "refuse";
-    }
-    if host.federation_ban().is_some() {
-        exceptions.clear();
-        default = "refuse";
-    }
-    if host.decides_federation(hosts) {
-        draft.federation(default, &exceptions);
-    }
-    // Prosody adds `cafile` to the CAs in `capath`, while `s2s.ca` replaces the system's.
-    for option in ["ssl", "s2s_ssl"] {
-        for key in ["cafile", "capath"] {
-            draft.note(
-                host.option(option).get(key),
-                Label::ActionNeeded,
-                "put all CAs that federation needs in one file, and set `s2s.ca`",
-            );
-        }
-    }
-    draft.set_some("s2s.dane", host.option("use_dane").boolean());
 }

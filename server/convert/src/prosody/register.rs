@@ -15,14 +15,17 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
     convert_invites(host, has_invites, draft);
     draft.set(
         "modules.register.self_service",
-        host.has_any(&["register", "user_account_management"]),
+        host.has_any(&["register", "user_account_management"])
+            && !host.disables("user_account_management"),
     );
     let is_invite_only = host
         .option("registration_invite_only")
         .boolean()
         .unwrap_or(true)
         && has_invites;
-    let is_allowed = (host.option("allow_registration").flag() && host.has("register"))
+    let is_allowed = (host.option("allow_registration").flag()
+        && host.has("register")
+        && !host.disables("register_ibr"))
         | host.has("register_ibr");
     let is_redirected = host.has("register_redirect");
     if is_redirected {
@@ -65,7 +68,10 @@ fn convert_invites(host: &Host<'_>, has_invites: bool, draft: &mut Draft) {
                 "users can create invitations that only add a contact",
             );
         }
-        let can_invite = has_invites && has_command && host.has("invites_adhoc");
+        let can_invite = has_invites
+            && has_command
+            && host.has("invites_adhoc")
+            && !host.disables("register_ibr");
         let who = if host.option("allow_user_invites").flag() && can_invite {
             "everybody"
         } else {
@@ -84,7 +90,7 @@ fn convert_limits(host: &Host<'_>, draft: &mut Draft) {
     let period = host
         .option("registration_throttle_period")
         .or(host.option("min_seconds_between_registrations"));
-    if let Some(seconds) = period.seconds() {
+    if let Some(seconds) = period.period() {
         draft.registration_rate(
             host.option("registration_throttle_max")
                 .integer()

@@ -38,7 +38,14 @@ pub(super) fn convert(host: &Host<'_>, muc: &Host<'_>, draft: &mut Draft) {
 
 fn convert_rights(host: &Host<'_>, muc: &Host<'_>, draft: &mut Draft) {
     let creation = muc.option("restrict_room_creation").text();
-    let is_restricted = !matches!(creation, None | Some("false" | "local"));
+    // "Local" means the domain directly above the component, unless `parent_host` names another.
+    let above = muc.name().split_once('.').map(|(_, domain)| domain);
+    let has_local_users = muc.option("parent_host").scalar().or(above) == Some(host.name());
+    let is_restricted = match creation {
+        None | Some("false") => false,
+        Some("local") => !has_local_users,
+        Some(_) => true,
+    };
     let admins = muc.own.get("admins");
     if is_restricted {
         draft.room_creators(admins.texts());
@@ -124,7 +131,8 @@ fn convert_defaults(muc: &Host<'_>, draft: &mut Draft) {
 fn convert_archive(host: &Host<'_>, muc: &Host<'_>, draft: &mut Draft) {
     const KEY: &str = "modules.mam.retention_days";
     if !muc.has_room_archive(draft) {
-        return draft.set("modules.muc.archive", false);
+        let has_module = host.has_archive(draft);
+        return draft.rooms_without_archives(muc.name(), has_module);
     }
     let by_default = muc.option("muc_log_by_default").boolean().unwrap_or(true);
     let all_rooms = muc.option("muc_log_all_rooms");

@@ -34,7 +34,7 @@ impl<'a> Host<'a> {
         let driver = self.driver(store);
         if is_volatile(driver) {
             let message = format!(
-                "this archive is not known to be on disk, so it is off; `{key}` enables one on disk"
+                "this archive is not known to be on disk, so it is off by default; `{key}` enables one on disk"
             );
             draft.note(driver, Label::ActionNeeded, &message);
         }

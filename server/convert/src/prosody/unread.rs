@@ -87,6 +87,31 @@ pub const UNREAD: UnreadKeys = UnreadKeys {
             "`modules.pubsub.items_per_node` applies",
         ),
         (
+            "s2s_connect_overrides s2soutinjection",
+            Label::ActionNeeded,
+            "add these as `addresses` in [[s2s.remote]]",
+        ),
+        (
+            "s2s_auth_dane*",
+            Label::ActionNeeded,
+            "set `s2s.dane`, which needs a validating resolver",
+        ),
+        (
+            "s2s_idle_timeout",
+            Label::Changed,
+            "`s2s.idle_seconds` applies",
+        ),
+        (
+            "muc_max_occupants",
+            Label::MoreOpen,
+            "set `modules.muc.occupants`",
+        ),
+        (
+            "throttle_unsolicited unsolicited_*",
+            Label::MoreOpen,
+            "set `modules.spam.first_contacts_per_hour`, which limits only the users of other servers",
+        ),
+        (
             "muc_tombstone*",
             Label::Changed,
             "the address of a destroyed room is reserved for 30 days",
@@ -159,9 +184,9 @@ pub const UNREAD: UnreadKeys = UnreadKeys {
             "logins without SASL (XEP-0078) are not supported",
         ),
         (
-            "onions onions_map onions_socks5_*",
+            "onions onions_map onions_socks5_* darknet darknet_map darknet_socks5_*",
             Label::Lost,
-            "Meerkat does not connect through Tor",
+            "Meerkat does not connect through Tor or I2P",
         ),
         (
             "webpresence pastebin* http_muc_log* muc_log_http muc_badge muc_markers muc_rai muc_offline_delivery* \
@@ -185,7 +210,8 @@ pub const UNREAD: UnreadKeys = UnreadKeys {
          spam_reporting watch_spam_reports client_management muc_mention_notifications muc_moderation vcard_muc \
          register_limits tokenauth http_libjs autocreate_on_publish expose_publisher muc_log_presences hide_os_type \
          disco dialback ping s2s tls muc muc_mam mam_muc http bosh websocket bidi bookmarks2 pep_vcard_avatar message \
-         presence iq cron s2s_auth_certs storage_sql storage_internal auth_internal_* ",
+         presence iq cron s2s_auth_certs storage_sql storage_internal auth_internal_* authz_internal http_errors \
+         muc_unique flags ",
         // Options that are converted wherever they have an effect.
         "authentication allow_registration registration_invite_only *_between_registrations registration_throttle_* \
          registration_watchers block_registrations_* welcome_message invite_expiry allow_*_invites password_hash \

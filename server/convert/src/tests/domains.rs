@@ -99,7 +99,7 @@ fn restrictions_stay_with_their_domains() {
             ),
             (
                 "Component 'c.a.example' 'muc' restrict_room_creation = true VirtualHost 'b.example' Component 'c.b.example' 'muc'",
-                "modules.muc.creators = 'admins'\ndomain = [{name = 'b.example', modules.muc.creators = ['a.example', 'b.example']}]",
+                "domain = [{name = 'a.example', modules.muc.creators = []}]",
             ),
         ],
     );
@@ -193,4 +193,45 @@ fn onion_relay_is_not_announced_to_other_domains() {
         "modules.external_services.services = [{host = 'b.example'}, {host = 'b.example'}]",
     );
     result.assert_notes("services: action needed");
+}
+
+#[test]
+fn one_restricted_domain_does_not_list_all_domains_for_each() {
+    let hosts =
+        (0..50).map(|n| format!("VirtualHost 'h{n}.example' Component 'c.h{n}.example' 'muc' "));
+    let result = convert(&(String::from_iter(hosts) + "restrict_room_creation = true")).unwrap();
+    result.assert_sets("domain = [{name = 'h49.example', modules.muc.creators = []}]");
+    assert_eq!(result.toml.matches("creators").count(), 1);
+}
+
+#[test]
+fn shared_values_that_disable_a_feature_need_action() {
+    let base =
+        "[general]\nhosts = []\nhost_types = ['paid', 'free']\ndefault_server_domain = 'a.example'
+        [[host_config]]\nhost_type = 'paid'\n";
+    let network = |address| {
+        format!(
+            "modules.mod_register.ip_access = [{{address = '{address}', policy = 'allow'}}, {{address = '0.0.0.0/0', policy = 'deny'}}]\n"
+        )
+    };
+    let disjoint = format!(
+        "{}[[host_config]]\nhost_type = 'free'\n{}",
+        network("192.0.2.0/24"),
+        network("127.0.0.0/8")
+    );
+    assert_each_warns(
+        base,
+        &[
+            (
+                "modules.mod_mam.pm = {}",
+                "modules.mam.default: action needed: \"never\"",
+            ),
+            (
+                "modules.mod_domain_isolation = {}",
+                "modules.reach.level: action needed",
+            ),
+            (&disjoint, "the domains share no network"),
+        ],
+    );
+    assert_each_sets(base, &[(&disjoint, "modules.register.enabled = false")]);
 }

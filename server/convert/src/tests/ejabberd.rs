@@ -279,11 +279,11 @@ modules: {mod_register: {access: signup}, mod_muc: {access_create: {allow: ours}
         ),
         (
             "host_config: {b.example: {acl: {ours: {user: nurse}}}}",
-            "modules.muc.creators = 'admins'",
+            "domain = [{name = 'b.example', modules.muc.creators = ['nurse@b.example']}]",
         ),
         (
             "append_host_config: {b.example: {acl: {ours: {user: nurse}}}}",
-            "modules.muc.creators = 'admins'",
+            "domain = [{name = 'b.example', modules.muc.creators = ['nurse@b.example']}]",
         ),
     ] {
         convert(&format!("{global}\n{more}"))

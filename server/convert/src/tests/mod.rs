@@ -1,5 +1,6 @@
 //! Tests of whole conversions, from text to validated settings.
 
+mod dialects;
 mod domains;
 mod ejabberd;
 mod features;

@@ -156,8 +156,14 @@ impl Reader<'_> {
         Ok(Value::Table(self.new_table(fields)?))
     }
 
-    pub(super) fn new_table(&mut self, fields: Vec<Field>) -> Folded<usize> {
+    pub(super) fn new_table(&mut self, mut fields: Vec<Field>) -> Folded<usize> {
         self.charge(size_of_val(fields.as_slice()))?;
+        // A list has no final nil, so the next entry takes its place.
+        let last = fields
+            .iter()
+            .rposition(|field| field.key.is_none() && !field.is_gap());
+        let rest = fields.split_off(last.unwrap_or(0));
+        fields.extend(rest.into_iter().filter(|field| !field.is_gap()));
         self.tables.push(fields);
         Ok(self.tables.len() - 1)
     }
@@ -181,7 +187,7 @@ impl Reader<'_> {
     pub(super) fn set(&mut self, table: usize, field: Field) -> Folded<()> {
         self.charge(self.tables[table].len())?;
         self.tables[table].retain(|earlier| earlier.key.is_none() || earlier.key != field.key);
-        self.tables[table].push(field);
+        self.tables[table].extend((!field.is_gap()).then_some(field));
         Ok(())
     }
 

@@ -17,6 +17,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use self::value::{Field, Value};
+use crate::note::Label;
 use crate::tree::{Budget, Content, Node};
 use crate::{ConvertError, Environment, Note, Position};
 
@@ -31,6 +32,8 @@ pub struct Source {
     pub sections: Vec<Node>,
     /// The statements that could not be evaluated.
     pub problems: BTreeSet<Note>,
+    /// The statements and values that are left out.
+    pub notes: BTreeSet<Note>,
     /// The environment variables that were read, but have no value.
     pub unset_variables: BTreeSet<String>,
 }
@@ -55,12 +58,13 @@ pub fn read(text: &str, file: &Path, environment: &Environment) -> Folded<Source
         scopes: Vec::new(),
         effects: 0,
         problems: BTreeSet::new(),
+        notes: BTreeSet::new(),
         unset_variables: BTreeSet::new(),
     };
     reader.file(text, file)?;
     let mut sections = Vec::new();
-    for field in &reader.sections {
-        let mut section = to_node(field, &reader.tables, &mut reader.budget, 0)?;
+    for field in std::mem::take(&mut reader.sections) {
+        let mut section = reader.build_node(&field, 0)?;
         section.assign_keys(
             &field
                 .key
@@ -72,6 +76,7 @@ pub fn read(text: &str, file: &Path, environment: &Environment) -> Folded<Source
     Ok(Source {
         sections,
         problems: reader.problems,
+        notes: reader.notes,
         unset_variables: reader.unset_variables,
     })
 }
@@ -91,6 +96,7 @@ struct Reader<'a> {
     /// The number of calls that have changed the configuration.
     effects: usize,
     problems: BTreeSet<Note>,
+    notes: BTreeSet<Note>,
     unset_variables: BTreeSet<String>,
 }
 
@@ -134,38 +140,53 @@ impl Reader<'_> {
             "Lua code is not executed, and {reason}: replace this statement with plain assignments"
         ));
     }
-}
 
-fn to_node(
-    field: &Field,
-    tables: &[Vec<Field>],
-    budget: &mut Budget,
-    depth: usize,
-) -> Folded<Node> {
-    let name = field.key.as_deref().unwrap_or_default();
-    let text = field.value.text();
-    budget.charge(
-        name.len() + text.as_deref().map_or(0, str::len),
-        depth,
-        &field.position,
-    )?;
-    let content = match (&field.value, text) {
-        (_, Some(text)) => Content::Scalar(text.to_string()),
-        (Value::Boolean(value), _) => Content::Scalar(value.to_string()),
-        (Value::Nil, _) => Content::Absent,
-        (Value::Table(table), _) => {
-            let mut children = Vec::new();
-            for field in &tables[*table] {
-                let mut child = to_node(field, tables, budget, depth + 1)?;
+    fn note(&mut self, at: &Position, key: &str, label: Label, message: &str) {
+        self.notes.insert(Note {
+            position: Some(at.clone()),
+            ..Note::about_setting(key, label, message)
+        });
+    }
+
+    fn build_node(&mut self, field: &Field, depth: usize) -> Folded<Node> {
+        let name = field.key.as_deref().unwrap_or_default();
+        let text = field.value.text();
+        let bytes = name.len() + text.as_deref().map_or(0, str::len);
+        self.budget.charge(bytes, depth, &field.position)?;
+        let content = match (&field.value, text) {
+            // Prosody does not parse this option, and any string is true in Lua.
+            (_, Some(text)) if name == "restrict_room_creation" && &*text == "false" => {
+                Content::Scalar(true.to_string())
+            }
+            (_, Some(text)) => Content::Scalar(text.to_string()),
+            (Value::Boolean(value), _) => Content::Scalar(value.to_string()),
+            (Value::Nil, _) => Content::Absent,
+            (Value::Table(table), _) => {
+                Content::Children(self.build_children(name, *table, depth + 1)?)
+            }
+            (other, _) => Content::Code(other.reason()),
+        };
+        Ok(Node::new(field.position.clone(), content).named(name))
+    }
+
+    fn build_children(&mut self, name: &str, table: usize, depth: usize) -> Folded<Vec<Node>> {
+        let mut children = Vec::new();
+        let mut has_list_ended = false;
+        for field in self.tables[table].clone() {
+            let mut child = self.build_node(&field, depth)?;
+            if !child.is_set() {
+                has_list_ended |= field.is_gap();
+            } else if field.key.is_none() && has_list_ended {
+                let message = "left out, because Prosody reads a list only up to its first nil";
+                self.note(&field.position, name, Label::ActionNeeded, message);
+            } else {
                 // A module is looked up and reported by its name, like a key.
                 if name == "modules_enabled" {
                     child.name = child.scalar().unwrap_or_default().to_owned();
                 }
-                children.extend(child.is_set().then_some(child));
+                children.push(child);
             }
-            Content::Children(children)
         }
-        (other, _) => Content::Code(other.reason()),
-    };
-    Ok(Node::new(field.position.clone(), content).named(name))
+        Ok(children)
+    }
 }

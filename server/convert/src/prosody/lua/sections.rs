@@ -1,10 +1,13 @@
 //! The functions that Prosody adds for its configuration: sections, includes and secrets in files.
 
+use meerkat_base::path_status::may_be_dir;
+
 use super::syntax::Suffix;
 use super::value::Value;
 use super::{Folded, GLOBAL_SECTION, Reader};
 use crate::ConvertError;
 use crate::files::{directory_of, expand, read_text};
+use crate::note::Label;
 
 impl Reader<'_> {
     /// Returns `None` if the function is not one of Prosody's.
@@ -113,7 +116,16 @@ impl Reader<'_> {
     }
 
     fn include(&mut self, pattern: &str) -> Folded<()> {
-        for file in expand(&directory_of(&self.at.file).join(pattern))? {
+        let path = directory_of(&self.at.file).join(pattern);
+        let files = expand(&path)?;
+        // Prosody would not start, so the file was copied without that directory.
+        if files.is_empty() && !path.parent().is_some_and(may_be_dir) {
+            let message = format!(
+                "the directory of {pattern} does not exist, so its settings and rules are missing"
+            );
+            self.note(&self.at.clone(), "Include", Label::ActionNeeded, &message);
+        }
+        for file in files {
             match read_text(&file).and_then(|text| self.file(&text, &file)) {
                 Err(error @ (ConvertError::Unreadable(..) | ConvertError::Syntax(..))) => {
                     self.report(&error.to_string());

@@ -36,6 +36,13 @@ pub struct Field {
     pub value: Value,
 }
 
+impl Field {
+    /// Whether this is a nil in a list.
+    pub fn is_gap(&self) -> bool {
+        self.key.is_none() && matches!(self.value, Value::Nil)
+    }
+}
+
 impl From<&str> for Value {
     fn from(text: &str) -> Value {
         Value::Text(text.into())
