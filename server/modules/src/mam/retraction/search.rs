@@ -191,6 +191,9 @@ impl<'a> Search<'a> {
             if Some(id) == original || (Some(id) > original && is_correction) {
                 ids.extend(&candidate.ids);
                 versions.push(id);
+            } else if original.is_some_and(|original| id > original) {
+                // A later message has taken over these ids, and their corrections.
+                ids.retain(|known| !candidate.ids.contains(known));
             }
         }
         versions
