@@ -104,6 +104,7 @@ impl Draft {
             _ if scope.domain() == Some("localhost") => false,
             ["auth", ..] | ["modules", "invites", ..] if is_anonymous => false,
             ["auth", section @ ("ldap" | "http" | "jwt"), _] => backend == Some(section),
+            ["auth", "fast", _] => self.get("auth.fast.enabled") != Some(&false.into()),
             ["s2s", ..] => self.get("s2s.policy").is_some(),
             ["storage", ..] | ["tls", "certificates"] => false,
             ["modules", module, ..] => {

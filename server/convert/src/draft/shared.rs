@@ -24,7 +24,7 @@ const LIMITS: &str = "limits.* c2s.resume_seconds modules.upload.*bytes* modules
 pub(super) const PROTECTIVE: &str = "*.captcha *.lock_new_rooms *.members_only *.moderated *.min_password_length \
     *.keep_deleted_days *_per_address_seconds auth.scram_iterations auth.downgrade_protection";
 /// Keys that affect neither access nor privacy.
-const NEUTRAL: &str = "*.name *.language *.domain c2s.* *_page *.full_text *.history modules.bosh.*_seconds \
+const NEUTRAL: &str = "*.name *.language *.domain c2s.* *_page *.full_text *.history modules.bosh.*_seconds *.hibernation_seconds \
     modules.carbons.* modules.csi.* modules.ping.* modules.time.* modules.blocking.* modules.private.*";
 /// The words of several keys, from the most restrictive.
 const STRICTEST_FIRST: [&str; 12] = [

@@ -148,10 +148,6 @@ fn convert_c2s(host: &Host<'_>, listener: &Node, draft: &mut Draft) {
         "limits.stanza_bytes",
         listener.get("max_stanza_size").integer(),
     );
-    draft.raise(
-        "limits.stanza_elements",
-        listener.get("max_stanza_elements").integer(),
-    );
     let (rate, burst) = shaper(host, listener, draft);
     let entry = address(listener)
         .with("tls", mode)

@@ -134,6 +134,8 @@ impl<'a> Host<'a> {
             ("user_regexp", Some("" | ".*")) | ("user_glob", Some("*")) => Audience::Local,
             ("ip", Some(network)) => Audience::of_network(network),
             ("server", Some(domain)) if self.domains == [domain] => Audience::Local,
+            // Only `server_glob` has wildcards.
+            ("server", Some(domain)) if domain.contains('*') => Audience::Nobody,
             ("server" | "server_glob", Some(domain))
                 if !domain.trim_start_matches("*.").contains(['*', '?', '[']) =>
             {

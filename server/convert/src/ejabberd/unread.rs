@@ -21,6 +21,11 @@ pub const UNREAD: UnreadKeys = UnreadKeys {
             "`s2s.stanza_bytes` also applies to components",
         ),
         (
+            "max_stanza_elements",
+            Label::MoreOpen,
+            "set `limits.stanza_elements`, which affects all clients and other servers",
+        ),
+        (
             "landing_page templates_dir",
             Label::Changed,
             "Meerkat has its own invitation pages (`modules.invites`)",

@@ -6,14 +6,14 @@ use crate::unread::UnreadKeys;
 pub const UNREAD: UnreadKeys = UnreadKeys {
     known: &[
         (
+            "same_mam_id_for_peers",
+            Label::Lost,
+            "the sender and the recipient know a message by different stanza IDs",
+        ),
+        (
             "plugin_module",
             Label::LessPrivate,
             "notifications have the sender and the text; see `modules.push.content`",
-        ),
-        (
-            "validity_period",
-            Label::MoreOpen,
-            "set the lifetime of tokens in `auth.fast.days`",
         ),
         (
             "mod_*commands",

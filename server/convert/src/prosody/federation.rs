@@ -17,7 +17,8 @@ pub(super) fn convert(host: &Host<'_>, hosts: &[Host<'_>], draft: &mut Draft) {
     let verifies = is_secure(host.root) | hosts.iter().all(|host| is_secure(host.own));
     let mut default = if verifies { "verified" } else { weak };
     draft.ignore(host.own.child("s2s_insecure_domains"));
-    if !verifies {
+    draft.ignore(host.own.child("s2s_timeout"));
+    if !verifies || is_secure(host.root) {
         draft.ignore(host.own.child("s2s_secure_auth"));
     }
     let denied = domain_names(host.joined_list("s2s_blacklist"), draft);
@@ -53,7 +54,10 @@ pub(super) fn convert(host: &Host<'_>, hosts: &[Host<'_>], draft: &mut Draft) {
         }
     }
     draft.set_some("s2s.dane", host.option("use_dane").boolean());
-    draft.set_some("s2s.connect_seconds", host.option("s2s_timeout").period());
+    draft.set_some(
+        "s2s.connect_seconds",
+        host.root.child("s2s_timeout").period(),
+    );
 }
 
 /// Prosody compares whole names, so a wildcard matches nothing there.

@@ -3,14 +3,18 @@
 use crate::tree::Node;
 
 /// Modules, with one that they depend on. Prosody fails to load them if that one is disabled.
-const DEPENDENCIES: [(&str, &str); 7] = [
+const DEPENDENCIES: [(&str, &str); 11] = [
     ("bookmarks", "pep"),
+    ("bosh", "http"),
+    ("conversejs", "http"),
     ("csi_simple", "csi"),
+    ("http_file_share", "http"),
     ("invites_adhoc", "adhoc"),
     ("invites_adhoc", "invites"),
     ("invites_register", "invites"),
     ("turn_external", "external_services"),
     ("vcard_legacy", "pep"),
+    ("websocket", "http"),
 ];
 
 /// The configuration as one `VirtualHost` or `Component` sees it.
@@ -44,8 +48,9 @@ impl<'a> Host<'a> {
         let is_inherited = !self.is_component() && enables(self.root, module);
         let is_listed = enables(self.own, module) || is_inherited;
         let lacks = |(dependent, needed)| dependent == module && self.disables(needed);
-        let is_disabled = self.disables(module) || DEPENDENCIES.into_iter().any(lacks);
-        self.own.get("component_module").text() == Some(module) || (is_listed && !is_disabled)
+        let is_disabled = self.disables(module);
+        let is_own = self.own.get("component_module").text() == Some(module);
+        (is_own || (is_listed && !is_disabled)) && !DEPENDENCIES.into_iter().any(lacks)
     }
 
     pub fn has_any(&self, modules: &[&str]) -> bool {

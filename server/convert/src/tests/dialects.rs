@@ -80,6 +80,10 @@ fn prosodys_modules_are_off_without_their_dependencies() {
             ),
             ("{'invites'}", "modules.invites.enabled = false"),
             ("{'pep'}", "modules.pep.enabled = false"),
+            (
+                "{'http'} modules_enabled = {'bosh', 'websocket', 'http_file_share'}",
+                "listen.http = []\nmodules = {bosh.enabled = false, upload.enabled = false}",
+            ),
         ],
     );
 }
@@ -262,6 +266,10 @@ listen:
 fn ejabberds_refusals_name_their_cause() {
     for (more, expected) in [
         ("auth_method: jwt", "[auth.jwt]"),
+        (
+            "listen: [{module: ejabberd_c2s, port: 1, access: {allow: {server: '*.example'}}}]",
+            "login rules",
+        ),
         (
             "auth_method: ldap\ndisable_sasl_mechanisms: [PLAIN]",
             "needs a mechanism for passwords",

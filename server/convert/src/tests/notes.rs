@@ -31,6 +31,10 @@ fn overridden_unused_and_supported_keys_are_not_lost() {
          VirtualHost 'a.example' authentication = 'internal_hashed' allow_registration = false
          Component 'c.a.example' 'muc' max_history_messages = 50 muc_room_default_language = 'en_US'"
             .to_owned(),
+        "s2s_secure_auth = true VirtualHost 'a.example' s2s_secure_auth = false s2s_timeout = 5
+         VirtualHost 'b.example' s2s_secure_auth = false"
+            .to_owned(),
+        format!("{}[[host_config]]\nhost = 'b.example'\nmodules.mod_fast_auth_token = {{}}", mongooseim::BASE),
         format!("{}modules: {{mod_mam: {{}}}}\nhost_config: {{a.example: {{modules: {{}}}}, b.example: {{modules: {{}}}}}}", ejabberd::BASE),
         mongooseim::BASE.replace(r#""a.example", "#, "") + "[auth.ldap]\n[[host_config]]\nhost = 'b.example'\nauth.internal = {}",
     ] {
