@@ -177,7 +177,7 @@ impl<'a> Rule<'a> {
 
     fn refuse(&self, feature: &str, consequence: &str, draft: &mut Draft) {
         let hint = if self.clauses.is_empty() {
-            ". It allows nobody, so check that the rule and its ACL are defined"
+            ". It allows no user, so check that the rule and its ACL are defined"
         } else {
             ""
         };

@@ -63,9 +63,13 @@ impl Draft {
         }
     }
 
-    /// Adds an administrator. The old servers accept a text that is not a JID, which matches nobody.
+    /// The old servers accept any text in place of a JID. It then matches no account.
+    pub(super) fn is_bare_jid(&self, text: &str) -> bool {
+        self.accepts("general.admins", vec![text])
+    }
+
     pub fn admin(&mut self, jid: &str, source: &Node) {
-        if self.accepts("general.admins", vec![jid]) {
+        if self.is_bare_jid(jid) {
             self.push("general.admins", jid);
         } else {
             self.note(source, Label::NotUsed, "this is not a bare JID");

@@ -223,7 +223,7 @@ impl<'a> Host<'a> {
         let key = self.module("mod_configure").get("access");
         key.consume();
         let rule = self.definition("access_rules", key, "configure");
-        // A rule that `host_config` hides allows nobody.
+        // A rule that `host_config` hides allows no user.
         let origin = key.or(rule).or(self.root.get("access_rules.configure"));
         (origin, rule)
     }

@@ -141,10 +141,10 @@ impl Reader<'_> {
         ));
     }
 
-    fn note(&mut self, at: &Position, key: &str, label: Label, message: &str) {
+    fn request_action(&mut self, at: &Position, key: &str, message: &str) {
         self.notes.insert(Note {
             position: Some(at.clone()),
-            ..Note::about_setting(key, label, message)
+            ..Note::about_setting(key, Label::ActionNeeded, message)
         });
     }
 
@@ -178,7 +178,7 @@ impl Reader<'_> {
                 has_list_ended |= field.is_gap();
             } else if field.key.is_none() && has_list_ended {
                 let message = "left out, because Prosody reads a list only up to its first nil";
-                self.note(&field.position, name, Label::ActionNeeded, message);
+                self.request_action(&field.position, name, message);
             } else {
                 // A module is looked up and reported by its name, like a key.
                 if name == "modules_enabled" {

@@ -7,7 +7,6 @@ use super::value::Value;
 use super::{Folded, GLOBAL_SECTION, Reader};
 use crate::ConvertError;
 use crate::files::{directory_of, expand, read_text};
-use crate::note::Label;
 
 impl Reader<'_> {
     /// Returns `None` if the function is not one of Prosody's.
@@ -123,7 +122,7 @@ impl Reader<'_> {
             let message = format!(
                 "the directory of {pattern} does not exist, so its settings and rules are missing"
             );
-            self.note(&self.at.clone(), "Include", Label::ActionNeeded, &message);
+            self.request_action(&self.at.clone(), "Include", &message);
         }
         for file in files {
             match read_text(&file).and_then(|text| self.file(&text, &file)) {
