@@ -17,13 +17,16 @@ def main():
     arguments = argparse.ArgumentParser(prog="tests/deploy/docker/run")
     arguments.add_argument("--list", action="store_true", help="what there is")
     arguments.add_argument("--short", action="store_true", help="only what the short form of the tests has")
+    arguments.add_argument("--except", action="append", default=[], dest="others", metavar="CHECK", help="leave out this check")
+    arguments.add_argument("--prepare", action="store_true", help="only build and download what the checks use")
     arguments.add_argument("checks", nargs="*", metavar="CHECK")
     wanted = arguments.parse_args()
-    if unknown := set(wanted.checks) - {check.name for check in checks.ALL}:
+    if unknown := {*wanted.checks, *wanted.others} - {check.name for check in checks.ALL}:
         arguments.error(f"no check is named {', '.join(sorted(unknown))}; --list tells their names")
     chosen = [
         check for check in checks.ALL
         if (check.name in wanted.checks or not wanted.checks) and (check.is_short or not wanted.short)
+        and check.name not in wanted.others
     ]
     if wanted.list:
         for check in chosen:
@@ -33,6 +36,10 @@ def main():
     images.build_meerkat()
     print(f"the image is built ({time.monotonic() - begun:.1f} s)", flush=True)
     try:
+        if wanted.prepare:
+            images.postgres()
+            contents.validator()
+            return 0
         failed = len([check for check in chosen if not run(check)])
     finally:
         images.remove_meerkat()

@@ -2,6 +2,7 @@
 """Runs docs/install/debian.md as written, on a clean Debian in a network with its own DNS and ACME CA.
 
     tests/deploy/guides/install.py [SCENARIO...]
+    tests/deploy/guides/install.py --prepare       only downloads what the scenarios need
 
 Needs root, the tools of `tests/deploy/packaging/run all`, and unbound, prosody, nginx, iptables, go-sendxmpp and zbar-tools.
 

@@ -29,12 +29,15 @@ LONG = [
 def main():
     parser = argparse.ArgumentParser(prog="tests/faults/failover/run")
     parser.add_argument("--long", action="store_true", help="run every case")
+    parser.add_argument("--others", action="store_true", help="run the cases that only --long has")
     parser.add_argument("--jobs", type=int, default=1 if "MEERKAT_SPEED" in os.environ else 2, metavar="N",
                         help="cases that run at the same time (default: 2, or 1 with MEERKAT_SPEED)")
     parser.add_argument("--keep", type=Path, metavar="FOLDER", help="keep the logs in this directory")
     parser.add_argument("names", nargs="*", metavar="MODE|FAULT", help="run only the cases with these modes and faults")
     arguments = parser.parse_intermixed_args()
     cases = select(arguments.names) if arguments.names else LONG if arguments.long else SHORT
+    if arguments.others:
+        cases = [case for case in LONG if case not in SHORT]
     if not cases:
         parser.error(f"no such case; the cases are: {', '.join(' '.join(case) for case in LONG)}")
 

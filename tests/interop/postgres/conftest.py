@@ -13,6 +13,8 @@ from meerkat_tests.waiting import TIMEOUT
 @pytest.fixture(scope="session")
 def newest_programs():
     """conda-forge's newest PostgreSQL. It is not in the tests' cache, which the user `postgres` may be unable to reach."""
+    if not shutil.which("micromamba"):
+        pytest.skip("no micromamba")
     folder = Path(tempfile.mkdtemp(prefix="postgresql-"))
     folder.chmod(0o755)
     subprocess.run(["micromamba", "create", "--quiet", "--yes", "--prefix", folder / "conda", "--channel", "conda-forge",

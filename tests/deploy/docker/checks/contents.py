@@ -59,13 +59,13 @@ def bill_of_materials(lab):
         text = file.read_text()
     components = {component["name"] for component in json.loads(text)["components"]}
     assert {"libc6", "libssl3", "ca-certificates", "tini", "tokio", "rustls"} <= components, components
-    validated = subprocess.run([_python(), "-c", VALIDATE], input=text, text=True, capture_output=True)
+    validated = subprocess.run([validator(), "-c", VALIDATE], input=text, text=True, capture_output=True)
     assert validated.returncode == 0, validated.stderr or validated.stdout
     return f"{len(components)} components"
 
 
-def _python():
-    """One that has the validator, in the folder that keeps what need not be made again."""
+def validator():
+    """A Python that has the validator, in the folder that keeps what need not be made again."""
     place = images.installed("cache") / f"cyclonedx-{CYCLONEDX}"
     python, whole = place / "bin/python", place / ".whole"
     if not whole.exists():

@@ -13,6 +13,7 @@ from .paths import BUILD, CHECKOUT, PAGE
 
 # certbot is installed beforehand, because the test's network has no Debian mirror. debootstrap misses its cffi dependency.
 PACKAGES = ["sudo", "certbot", "python3-cffi-backend"]
+MAKE_ROOT = CHECKOUT / "tests/deploy/packaging/make-root"
 
 
 def make_release(work):
@@ -28,11 +29,13 @@ def make_release(work):
 
 
 def main():
+    if sys.argv[1:] == ["--prepare"]:
+        return subprocess.call([MAKE_ROOT, "--prepare", *PACKAGES])
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     with tempfile.TemporaryDirectory(prefix="meerkat-install-guide-") as name:
         work = Path(name)
         release = Path(os.environ.get("MEERKAT_RELEASE") or make_release(work))
-        subprocess.check_call([CHECKOUT / "tests/deploy/packaging/make-root", work / "root", *PACKAGES])
+        subprocess.check_call([MAKE_ROOT, work / "root", *PACKAGES])
         command = [sys.executable, "-B", "-m", "installation.scenarios", work / "root", release.resolve(), *sys.argv[1:]]
         # Clients trust the CAs that the test puts here later. A directory is searched at each handshake; a file is read once.
         (work / "trusted").mkdir()

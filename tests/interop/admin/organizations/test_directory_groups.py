@@ -1,5 +1,6 @@
 """Users, names and groups from real LDAP servers, and local accounts beside them."""
 
+import os
 import re
 import sqlite3
 import subprocess
@@ -296,9 +297,10 @@ def test_active_directory(tmp_path, start_server, settings, log_in):
 
 
 @pytest.mark.long
-def test_twenty_thousand_users_are_synchronized_in_time(tmp_path, start_server, settings, log_in):
-    names = [f"citizen{number}" for number in range(20_000)]
-    groups = [group(f"Street {number}", *map(dn_of, names[number::1_000])) for number in range(1_000)]
+def test_a_large_directory_is_synchronized_in_time(tmp_path, start_server, settings, log_in):
+    streets = int(os.environ.get("MEERKAT_DIRECTORY_USERS", 20_000)) // 20
+    names = [f"citizen{number}" for number in range(20 * streets)]
+    groups = [group(f"Street {number}", *map(dn_of, names[number::streets])) for number in range(streets)]
     with Slapd(tmp_path / "ldap", *map(person, names), *groups) as slapd:
         server, start = start_server(settings(slapd.settings())), time.monotonic()
         subprocess.run(server.ctl_command("group", "sync"), check=True)
@@ -311,4 +313,4 @@ def test_twenty_thousand_users_are_synchronized_in_time(tmp_path, start_server, 
         assert writes_during(server, lambda: synchronize(server)) <= {"admin tokens", "meerkat_schema", "progress"}
         assert len(roster(log_in(user(server, names[-1])))) == 19
     assert peak < 200
-    speed.assert_under("the first synchronization", applied, 600)
+    speed.assert_under("the first synchronization", applied, 600 * len(names) / 20_000)

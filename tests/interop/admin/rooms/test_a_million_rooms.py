@@ -7,7 +7,7 @@ import pytest
 from support.large_database import add_copies, copy_jid, resident_megabytes, timed_call
 from support.rooms import LIGHT_SERVICE, MUC_SERVICE, light_room, muc_room
 
-ROOMS = 1_000_000
+ROOMS = int(os.environ.get("MEERKAT_ROOMS", 1_000_000))
 PAGE = 100
 SAMPLES = 20
 LIMIT_MS = 50
