@@ -29,7 +29,7 @@ def run_jobs(jobs):
     with tempfile.TemporaryDirectory() as logs, contextlib.redirect_stdout(io.StringIO()):
         schedule = Schedule(Path(logs), cores=len(jobs))
         schedule.run(jobs)
-        return [done.log.read_text() for done in schedule.done]
+        return [(Path(logs) / f"{done.name}.log").read_text() for done in schedule.done]
 
 
 class Reservations(unittest.TestCase):

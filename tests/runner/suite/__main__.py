@@ -1,29 +1,34 @@
 """Runs the tests; `tests/run` starts it, and docs/development/testing.md says what there is."""
 import argparse
 import os
-import shutil
 import subprocess
 import sys
-import time
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[2] / "support/python"))
 
+import budgets
 import cache
+import forms
 import packages
 import parts
+import summary
 from build import C, ENVIRONMENT, BuildFailed
-from schedule import Schedule
+from progress import Progress, interrupt_on_signals
+from results import Records
 
-SLOWEST = 10
-NAMED_FAILURES = 15
+INTERRUPTED = 130
 
 
 def main():
     arguments = argparse.ArgumentParser(
         prog="tests/run", formatter_class=argparse.RawDescriptionHelpFormatter, epilog=parts.described(),
         description="Without arguments: what decides whether a change lands.")
-    arguments.add_argument("parts", nargs="*", metavar="PART", help="only these, or `all` for the long form of all")
+    arguments.add_argument("parts", nargs="*", metavar="PART",
+                           help="only these; `all` selects the long form, and `soak` the same with many more seeds and longer faults")
+    arguments.add_argument("--continue", action="store_true", dest="continues",
+                           help="run only the jobs that have not passed since the last whole run of this form began")
+    arguments.add_argument("--seed", type=int, help="with `soak`: the first seed (default: a new one)")
     arguments.add_argument("--cargo", action="store_true",
                            help="instead of tests: Cargo with what follows, on what the tests have compiled already")
     arguments.add_argument("--install", nargs="+", metavar=("NAME", "COMMIT"),
@@ -31,18 +36,21 @@ def main():
     # Cargo's arguments are its own, `--` included.
     words = sys.argv[1:]
     own = words.index("--cargo") + 1 if "--cargo" in words else len(words)
-    given = arguments.parse_args(words[:own])
-    is_long = "all" in given.parts
-    chosen = [part for part in given.parts if part != "all"]
+    given = arguments.parse_intermixed_args(words[:own])
+    form = forms.SOAK if "soak" in given.parts else forms.LONG if "all" in given.parts else forms.SHORT
+    chosen = [part for part in given.parts if part not in ("all", "soak")]
+    if given.seed is not None and (form is not forms.SOAK or not 0 < given.seed < 2**31):
+        arguments.error("--seed needs `soak`, and a number from 1 to 2147483647")
     if unknown := set(chosen) - set(parts.PARTS):
         arguments.error(f"no part is named {', '.join(sorted(unknown))}; there are: {' '.join(parts.PARTS)}")
 
     folder = cache.folder()
     with cache.locked(folder):
-        began = time.monotonic()
+        if not (given.cargo or given.install):
+            form, progress = begin(form, chosen, given, folder)
         # A test run installs the packages of the other parts while it compiles.
         wanted = chosen or parts.PARTS
-        packages.install(wanted if given.cargo or given.install else {"lint"} & set(wanted), is_long)
+        packages.install(wanted if given.cargo or given.install else {"lint"} & set(wanted), form.is_long)
         target = folder / f"target-{compiler()}"
         cache.clean(folder, target)
         cache.seed(target, Path(os.environ.get("CARGO_TARGET_DIR", cache.CHECKOUT / "target")))
@@ -53,44 +61,53 @@ def main():
                                    env={**os.environ, **ENVIRONMENT, "MEERKAT_CHECKOUT": str(cache.CHECKOUT)})
         if given.install:
             return subprocess.call([cache.CHECKOUT / "tests/install", *given.install], env={**os.environ, **C})
-        return run(chosen, is_long, folder, began)
+        return run(form, parts.wanted_parts(chosen, form), folder / "source", progress)
 
 
 def compiler():
     return subprocess.check_output(["rustc", "--version"], text=True).split()[1]
 
 
-def run(chosen, is_long, folder, began):
-    logs = folder / "logs"
-    shutil.rmtree(logs, ignore_errors=True)
-    logs.mkdir()
-    schedule = Schedule(logs)
+def commit():
+    def git(*words):
+        return subprocess.run(["git", *words], cwd=cache.CHECKOUT, capture_output=True, text=True).stdout.strip()
+
+    return git("rev-parse", "--short=8", "HEAD") + " with local changes" * bool(git("--no-optional-locks", "status", "--porcelain"))
+
+
+def begin(form, chosen, given, folder):
+    """Returns the form with its seed, and the progress of the new run."""
+    # Each form has its own directory, so that the short form can check a fix before the long one continues.
+    records = Records(folder / (f"logs-{form.name}" if form.is_long else "logs"))
+    if not given.continues and not (chosen and form.is_long):
+        records.clear()
+    if form is forms.SOAK:
+        form = forms.soak(given.seed or (records.load_seed() if given.continues else None))
+        records.store_seed(form.seed)
+        print(f"tests/run: {seed_note(form)}", flush=True)
+    return form, Progress(records, commit(), given.continues)
+
+
+def seed_note(form):
+    return f"`tests/run soak --seed {form.seed}` repeats the seeds of this run"
+
+
+def run(form, wanted, source, progress):
+    interrupt_on_signals()
+    is_interrupted = False
     try:
-        parts.run(chosen, is_long, folder / "source", schedule)
+        parts.run(wanted, form, source, progress)
     except BuildFailed:
         print("tests/run: it does not compile, or Clippy has something to say (above)", flush=True)
         return 1
-    return report(schedule.done, time.monotonic() - began, logs)
-
-
-def report(done, seconds, logs):
-    slowest = sorted((test for one in done for test in one.tests), reverse=True)[:SLOWEST]
-    if slowest:
-        print(f"\nThe {len(slowest)} slowest tests:")
-        for took, name in slowest:
-            print(f"{took:8.1f} s  {name}")
-    told = [line for one in done for line in one.told]
-    print("\n" + "\n".join(told) if told else "")
-    print(f"\n{'part':28}{'seconds':>8}{'busy':>8}{'passed':>8}{'failed':>8}")
-    for one in sorted(done, key=lambda one: -one.seconds):
-        print(f"{one.job.name:28}{one.seconds:8.0f}{one.busy:8.0f}{one.passed:8}{one.failed:8}")
-    passed, failed = sum(one.passed for one in done), sum(one.failed for one in done)
-    print(f"\n{seconds:.0f} seconds in all; what each part printed is in {logs}\n")
-    # CI services often keep only the end of the output.
-    for test in [test for one in done for test in one.failed_tests()][:NAMED_FAILURES]:
-        print(f"FAILED {test}")
-    print(f"{passed} passed, {failed} failed", flush=True)
-    return int(failed > 0 or passed == 0)
+    except KeyboardInterrupt:
+        is_interrupted = True
+        progress.stop("interrupted")
+    notes = [seed_note(form)] if form.seed else []
+    if is_interrupted or progress.has_failed:
+        notes.append("Add --continue to run only the jobs that have not passed")
+    code = summary.report(progress, budgets.seconds() if form is forms.LONG else {}, notes)
+    return INTERRUPTED if is_interrupted else code
 
 
 if __name__ == "__main__":

@@ -1,16 +1,20 @@
-"""The parts of the tests: what each runs, in the short form and in the long one."""
+"""The parts of the tests: what each runs, in each form (forms.py)."""
 import functools
 import os
 import subprocess
 import threading
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from pathlib import Path
 
+import budgets
 import cache
+import libtest
 import packages
 import rust_suites
 import thresholds
 from build import C, build
+from forms import Form
+from prerequisites import docker_daemon, micromamba, namespaces, root
 from schedule import Job
 from services import Services
 
@@ -35,7 +39,7 @@ PARTS = {
     "helm": "the chart in a real control plane of Kubernetes, as an operator uses it (needs root)",
     "count": "the work per routed message and per operation of a phone, against the numbers kept in tests/perf",
     "storms": "the simulation of many nodes and the model of access, with many seeds",
-    "fuzz": "each fuzz target for a minute",
+    "fuzz": "each fuzz target, for a fixed time",
     "speed": "the tests that have speed thresholds, one at a time, after all other parts",
 }
 LONG_ONLY = {"upgrade", "guides", "helm", "storms", "fuzz", "speed"}
@@ -45,20 +49,28 @@ TOOLS = {"unit": ["kafka", "s3"], "interop": ["python", "node", "s3"], "admin": 
          "federation": ["python", "node", "pebble"], "chart": ["helm"],
          "helm": ["helm", "helm4", "kubectl", "kubernetes"], "guides": ["python", "pebble"], "failover": ["python"],
          "speed": ["kafka", "s3", "admin", "node", "python"]}
-# The commits from which a cluster must upgrade. `helm` uses only the first.
-RELEASES = ["2544951", "6676382", "e7a1fcc9"]
-LONG = {"MEERKAT_OUTAGE_SECONDS": "60"}
+TOOLS_OF_LONG_PARTS = {"admin": ["keycloak", "smack", "web_client"], "migration": ["omemo"],
+                       "federation": ["slidge", "web_client"], "docker": ["python", "pebble", "kafka", "minio"],
+                       "packaging": ["helm"]}
+TOOLS_FROM_CONDA_FORGE = {"keycloak", "minio"}
+# The commits from which a cluster must upgrade, oldest first. `helm` uses only the first.
+RELEASES = (cache.CHECKOUT / "tests/compat/releases.txt").read_text().split()
+# The load of a fault job that is not timed. It leaves most of the machine to the jobs beside it.
+SEND_INTERVAL_MS = 40
+# The tests that `storms` runs with more seeds, by suite.
+STORM_TESTS = {"cluster/simulation": [""], "tests/access": ["_the_model_on_"],
+               "tests/nodes": ["rooms_survive", "notifications_survive", "messages_survive"]}
 
+# The long form has its own order (budgets.py).
 # What takes longest, in the order in which it begins, with how many processors it keeps busy, databases included. Everything
 # else takes one, for seconds. With more at a time all of it takes as long, and time limits are reached.
 LONGEST = {
     # A job that needs more than one core must be first, or it finds room only at the end, and runs alone.
     "federation": 1.5, "cluster": 0.5, "nodes": 1, "meerkat_modules": 1, "meerkat_backends": 1,
     "interop": 0.5, "admin": 1, "kafka": 0.5, "outages": 0.5, "stores": 1, "postgres": 1, "scenarios": 1,
-    "scenarios-replicas": 1, "scenarios-replica": 1, "chaos-sqlite": 1.5,
-    "helm": 1, "docker-guides": 1, "guides": 1, "failover": 1, "chaos": 1, **{f"upgrade-{commit}": 1 for commit in RELEASES},
+    "helm": 1, "guides": 1, "failover": 1, "chaos": 1,
     "migration": 1, "meerkatctl": 1, "compat": 1, "chart": 1, "cold": 1, "count": 1, "access": 1, "redis": 0.5,
-    "upgrade-differing": 1, "store_faults": 0.5, "phones": 0.5,
+    "store_faults": 0.5, "phones": 0.5,
     "docker": 0.5, "uploads": 0.5, "timely": 0.5, "monitoring": 0.5, "links": 0.5, "diagnostics": 0.5,
 }
 # Rust tests that only the long form runs, by suite. Keep the summary in docs/development/testing.md current.
@@ -127,39 +139,68 @@ def described():
     return "parts:\n" + "\n".join(f"  {name:12}{about}" for name, about in PARTS.items())
 
 
-def run(chosen, is_long, source, schedule):
+@dataclass
+class Plan:
+    """The input from which each part creates its jobs."""
+    form: Form
+    wanted: list
+    source: Path
+    programs: list
+
+    @functools.cached_property
+    def binaries(self):
+        return {program.name: program.path for program in self.programs if not program.is_test}
+
+    @functools.cached_property
+    def suites(self):
+        return rust_suites.find(self.programs)
+
+    def jobs(self):
+        """Returns the jobs that run in parallel, in their order, and those that run alone."""
+        parallel = [job for part in self.wanted if part not in ("lint", "speed") for job in globals()[part](self)]
+        alone = []
+        if "speed" in self.wanted:
+            timed = [job for part in timed_parts(self.form) for job in globals()[part](self) if self.form.is_timed(job.name)]
+            parallel = [job for job in parallel if job not in timed]
+            alone = [replace(job, name=f"speed/{job.name}", environment={**job.environment, "MEERKAT_SPEED": "1"})
+                     for job in speed(self) + timed]
+        order = list(LONGEST)
+        parallel.sort(key=lambda job: order.index(job.short_name) if job.short_name in LONGEST else len(order))
+        if self.form.is_long:
+            parallel = budgets.arrange(parallel)
+        return [[replace(job, limit=job.limit * self.form.patience) for job in jobs] for jobs in (parallel, alone)]
+
+
+def wanted_parts(chosen, form):
     """`chosen`: the parts that are wanted, or none for all of the form."""
-    wanted = [part for part in PARTS if part in chosen or not chosen and (is_long or part not in LONG_ONLY)]
-    os.environ.update(LONG if is_long else {})
+    return [part for part in PARTS if part in chosen or not chosen and (form.is_long or part not in LONG_ONLY)]
+
+
+def run(wanted, form, source, progress):
+    progress.pending = [part for part in wanted if part != "lint"]
     if "lint" in wanted:
-        schedule.run(lint(source))
-        if any(done.failed for done in schedule.done):
-            return
+        progress.run(lint(source))
+        if progress.has_failed:
+            return progress.stop("lint failed")
     # Not beside the build: both leave a program `meerkat` in the same folder. The copy has no history.
-    if "helm" in wanted:
+    if "helm" in wanted and not root():
         install(cache.CHECKOUT, "released", C)
-    if "upgrade" in wanted or "speed" in wanted and is_long:
+    if ("upgrade" in wanted or "speed" in wanted and "upgrade" in timed_parts(form)) and not root():
         for commit in RELEASES:
             released(commit)
     services = Services(source)
-    preparing = Preparing(source, wanted, is_long, services)
+    preparing = Preparing(source, wanted, form.is_long, services)
     preparing.start()
     try:
         # Nothing runs examples and benchmarks: the long form has Clippy look at them.
-        programs, artifacts = build(source, "--all-targets" if is_long else "--tests")
+        programs, artifacts = build(source, "--all-targets" if form.is_long else "--tests")
         cache.thin(Path(os.environ["CARGO_TARGET_DIR"]), artifacts)
         preparing.finish()
-        binaries = {program.name: program.path for program in programs if not program.is_test}
-        os.environ["MEERKAT_BIN"] = str(binaries["meerkat"])
-        # `speed` runs these parts itself, so they need not run twice.
-        alone = ["speed", *whole_parts(is_long)] if "speed" in wanted else []
-        parts = [globals()[part] for part in wanted if part not in ("lint", *alone)]
-        jobs = [job for part in parts for job in part(source, programs, binaries, is_long)]
-        order = list(LONGEST)
-        jobs.sort(key=lambda job: order.index(job.short_name) if job.short_name in LONGEST else len(order))
-        schedule.run(jobs)
-        if alone:
-            schedule.run_alone(speed(source, programs, binaries, is_long))
+        plan = Plan(form, wanted, source, programs)
+        os.environ["MEERKAT_BIN"] = str(plan.binaries["meerkat"])
+        parallel, alone = plan.jobs()
+        progress.pending = []
+        progress.run(parallel, alone)
     finally:
         # Where this ends early, they end with this process.
         if not preparing.is_alive():
@@ -188,7 +229,9 @@ class Preparing(threading.Thread):
         super().__init__(daemon=True)
         self._source, self._services, self._failure = source, services, None
         self._parts, self._is_long = parts, is_long
-        self._tools = dict.fromkeys(tool for part in parts for tool in TOOLS.get(part, []))
+        tables = [TOOLS, *[TOOLS_OF_LONG_PARTS] * is_long]
+        self._tools = dict.fromkeys(tool for table in tables for part in parts for tool in table.get(part, [])
+                                    if not (tool in TOOLS_FROM_CONDA_FORGE and micromamba()))
         self._with_services = "unit" in parts or "speed" in parts
 
     def run(self):
@@ -219,174 +262,236 @@ def lint(source):
     ]
 
 
-def job(name, command, **more):
-    return Job(name, command, LONGEST.get(name.rpartition("/")[2], 1), **more)
+def job(plan, name, command, **more):
+    return Job(name, command, LONGEST.get(name.rpartition("/")[2], 1), **{"folder": plan.source, **more})
 
 
-def unit(_source, programs, _binaries, is_long):
-    # Rust's test runner tells how long each test took only to those who may use what is not stable yet.
-    environment = {"RUSTC_BOOTSTRAP": "1"}
-    jobs = []
-    suites = rust_suites.find(programs)
+def rust_job(plan, name, suite, tests, *options, variables=None, **more):
+    outage = {"MEERKAT_OUTAGE_SECONDS": str(plan.form.outage_seconds)} if plan.form.outage_seconds else {}
+    return job(plan, name, suite.command(*libtest.OPTIONS, *options, tests=tests), folder=suite.program.package,
+               environment={**libtest.ENVIRONMENT, **outage, **(variables or {})}, **more)
+
+
+def preparation(plan, name, command, **more):
+    return job(plan, f"build/{name}", command, limit=4 * 3600, **more)
+
+
+def dist_build(plan):
+    """One build for all three programs. `route` adds the features of the tests' crates to some dependencies."""
+    return preparation(plan, "dist", ["cargo", "build", "--locked", "--workspace", "--profile", "dist",
+                                      "--bin", "meerkat", "--bin", "meerkatctl", "--bin", "route"])
+
+
+def dist_program(name):
+    return Path(os.environ["CARGO_TARGET_DIR"]) / "dist" / name
+
+
+def as_shipped(plan, job):
+    """In the long form, the job gets the programs that ship."""
+    if not plan.form.is_long:
+        return job
+    return replace(job, environment={**job.environment, "MEERKAT_BIN": str(dist_program("meerkat"))},
+                   builds=(dist_build(plan), *job.builds))
+
+
+def unit(plan):
     # In both forms, so that both report a stale entry.
-    short_form = rust_suites.without(suites, SLOW_TESTS, GATE_TESTS)
-    for name, suite in (suites if is_long else short_form).items():
-        program, command = suite.program, suite.command("-Zunstable-options", "--report-time")
+    short_form = rust_suites.without(plan.suites, SLOW_TESTS, GATE_TESTS)
+    storm_tests = {name: plan.suites[name].matching(patterns) for name, patterns in STORM_TESTS.items()}
+    jobs = []
+    for name, suite in (plan.suites if plan.form.is_long else short_form).items():
+        elsewhere = {*thresholds.rust_tests(suite) * ("speed" in plan.wanted), *storm_tests.get(name, []) * ("storms" in plan.wanted)}
         # The cluster tests run one at a time, so their slow ones add up.
         longer = {}
         if name == "tests/cluster":
-            longer = {"limit": 1800, "port_shares": 4} if is_long else {"port_shares": 2}
-        jobs.append(job(name, command, environment=environment, folder=program.package, **longer))
-        if is_long and name == "tests/scenarios":
-            jobs += [job(f"{name}-{short}", [program.path, "--replicated", cases], folder=program.package, limit=5400)
-                     for short, cases in (("replica", "on one replica"), ("replicas", "on three replicas"))]
-    return jobs
+            longer = {"limit": 1800, "port_shares": 4} if plan.form.is_long else {"port_shares": 2}
+        if tests := [test for test in suite.tests if test not in elsewhere]:
+            jobs.append(rust_job(plan, name, suite, tests, **longer))
+    return jobs + replicated_scenarios(plan) if plan.form.is_long else jobs
 
 
-def interop(source, _programs, _binaries, _is_long):
-    return [job("interop", ["tests/interop/clients/run"], folder=source, uses_standard_ports=True)]
+def replicated_scenarios(plan):
+    suite = plan.suites["tests/scenarios"]
+    cases = rust_suites.listing(suite.program.path, "--replicated")
+    one, three = ([case for case in cases if case.endswith(end)] for end in (" on one replica", " on three replicas"))
+    return [rust_job(plan, f"{suite.name}-{name}", suite, tests, "--replicated", limit=1800)
+            for name, tests in (("replica", one), ("replicas", three[::plan.form.three_replicas_stride]))]
 
 
-def admin(source, _programs, _binaries, is_long):
-    command = ["tests/interop/admin/run", *["--long"] * is_long]
+def interop(plan):
+    return [job(plan, "interop", ["tests/interop/clients/run"], uses_standard_ports=True)]
+
+
+def pytest_job(plan, name, suite, long_shares, short_shares, *options, **more):
+    command = [f"tests/interop/{suite}/run", *["--long"] * plan.form.is_long, *options]
+    return job(plan, name, command, limit=3600, port_shares=long_shares if plan.form.is_long else short_shares, **more)
+
+
+def admin_sizes(plan):
+    return {"MEERKAT_DIRECTORY_USERS": str(plan.form.directory_users), "MEERKAT_ROOMS": str(plan.form.rooms)}
+
+
+def admin_thresholds(plan):
+    """Returns an expression for pytest's option -k."""
+    return " or ".join(thresholds.python_tests(plan.source / "tests/interop/admin"))
+
+
+def docker_thresholds(plan):
+    return [name.replace("_", "-") for name in thresholds.python_tests(plan.source / "tests/deploy/docker")]
+
+
+def admin(plan):
+    selection = ["-k", f"not ({admin_thresholds(plan)})"] if "speed" in plan.wanted else []
     # Each of its servers has eight listeners.
-    return [job("admin", command, folder=source, limit=3600, port_shares=8 if is_long else 2)]
+    return [pytest_job(plan, "admin", "admin", 8, 2, *selection, environment=admin_sizes(plan))]
 
 
-def migration(source, _programs, _binaries, is_long):
-    command = ["tests/interop/migration/run", *["--long"] * is_long]
-    return [job("migration", command, folder=source, limit=3600, port_shares=8 if is_long else 2)]
+def migration(plan):
+    return [pytest_job(plan, "migration", "migration", 8, 2)]
 
 
-def postgres(source, _programs, _binaries, is_long):
-    command = ["tests/interop/postgres/run", *["--long"] * is_long]
-    return [job("postgres-interop", command, folder=source, limit=3600, port_shares=4 if is_long else 1)]
+def postgres(plan):
+    return [pytest_job(plan, "postgres-interop", "postgres", 4, 1)]
 
 
-def kill(_source, _programs, binaries, is_long):
+def kill(plan):
+    binaries, seed = plan.binaries, plan.form.seed or 1
     return [
-        job(f"kill/{store}", [binaries["kill"], binaries["meerkat"], kills, seed, store], limit=3600,
+        job(plan, f"kill/{store}", [binaries["kill"], binaries["meerkat"], kills, seed, store], limit=3600,
             tells="^kill: sent.*")
-        for store, kills, seed in (("sqlite", 200 if is_long else 20, 1), ("postgres", 50 if is_long else 5, 2))
+        for store, kills, seed in (("sqlite", plan.form.sqlite_kills, seed), ("postgres", plan.form.postgres_kills, seed + 1))
     ]
 
 
-def operators(_source, _programs, binaries, is_long):
-    firsts, seeds = (range(1, 501, 100), 100) if is_long else ([1], 3)
-    return [job(f"operators/{first}", [binaries["operators"], first, seeds], limit=3600) for first in firsts]
+def operators(plan):
+    first, count = plan.form.seed or 1, plan.form.operator_seeds
+    return [job(plan, f"operators/{done + 1}", [plan.binaries["operators"], first + done, min(100, count - done)], limit=3600)
+            for done in range(0, count, 100)]
 
 
-def chaos(source, _programs, binaries, is_long):
-    faults = [] if is_long else ["kill-leader", "minority"]
-    jobs = in_networks("chaos", faults, 60 if is_long else 10, source, binaries)
-    if is_long:
-        jobs += in_networks("chaos-sqlite", ["--store", "sqlite"], 60, source, binaries)
-        jobs += in_networks("chaos-one-node", ["--store", "sqlite", "--nodes", "1"], 20, source, binaries)
-    return jobs
+def chaos(plan):
+    form = plan.form
+    if not form.is_long:
+        return [chaos_job(plan, "chaos", form.fault_seconds, "kill-leader", "minority")]
+    return [chaos_job(plan, "chaos", form.fault_seconds),
+            chaos_job(plan, "chaos-sqlite", form.fault_seconds, "--store", "sqlite"),
+            chaos_job(plan, "chaos-one-node", form.one_node_fault_seconds, "--store", "sqlite", "--nodes", "1")]
 
 
-def upgrade(source, _programs, binaries, _is_long):
-    rolling = [job for commit in RELEASES
-               for job in in_networks(f"upgrade-{commit}", ["--released", released(commit), "upgrade"], 60, source, binaries)]
-    rolling += in_networks("upgrade-differing", ["--released", released("e7a1fcc9"), "--store", "sqlite", "upgrade-differing"],
-                           30, source, binaries)
-    tokens = job("upgrade-tokens", ["tests/interop/network/run", "tokens_of_the_well_known_cookie_end_with_the_upgrade"],
-                 folder=source, environment={"MEERKAT_RELEASED": str(released("e7a1fcc9"))})
-    return [*rolling, tokens] if rolling else []
+def upgrade(plan):
+    def rolling(name, commit, store, fault="upgrade", seconds=plan.form.upgrade_seconds):
+        return chaos_job(plan, f"upgrade-{name}", seconds, "--released", released(commit), "--store", store, fault)
+
+    # The releases are compiled only for a user who can run them.
+    if root():
+        return [job(plan, "upgrade", [], needs=(root,))]
+    tokens = job(plan, "upgrade-tokens", ["tests/interop/network/run", "tokens_of_the_well_known_cookie_end_with_the_upgrade"],
+                 environment={"MEERKAT_RELEASED": str(released("e7a1fcc9"))}, needs=(namespaces,))
+    return [*(rolling(commit, commit, "postgres") for commit in RELEASES), rolling("sqlite", RELEASES[-1], "sqlite"),
+            rolling("differing", "e7a1fcc9", "sqlite", "upgrade-differing", plan.form.upgrade_seconds // 2), tokens]
 
 
-def federation(source, _programs, _binaries, is_long):
-    command = ["tests/interop/network/run", *["--long"] * is_long]
-    return [job("federation", command, folder=source, limit=3600)] if has_networks("federation") else []
+def chaos_job(plan, name, seconds, *arguments):
+    rate = [] if plan.form.is_timed(name) else ["--send-interval-ms", SEND_INTERVAL_MS]
+    return job(plan, name, ["tests/faults/chaos/run", *rate, *arguments], limit=3600, needs=(namespaces,),
+               tells=r"^(?:\| [a-z]|chaos: upgrade from ).*",
+               environment={"MEERKAT_CHAOS": str(plan.binaries["chaos"]), "SECONDS_EACH": str(seconds)})
 
 
-def failover(source, _programs, _binaries, is_long):
-    if not has_networks("failover"):
-        return []
-    return [job("failover", ["tests/faults/failover/run", *["--long"] * is_long], folder=source, limit=3600, tells=r"^\| [a-z].*")]
+def federation(plan):
+    return [job(plan, "federation", ["tests/interop/network/run", *["--long"] * plan.form.is_long], limit=3600, needs=(namespaces,))]
 
 
-def has_networks(name):
-    probe = ["unshare", "--net", "--mount", "ip", "link", "add", "meerkats", "type", "bridge"]
-    if subprocess.run(probe, capture_output=True).returncode:
-        print(f"tests/run: no network namespaces may be made here (root is needed): {name} is left out", flush=True)
-        return False
-    return True
+def failover(plan):
+    selections = {"failover": [], "failover-others": ["--others"]} if plan.form.is_long else {"failover": []}
+    return [job(plan, name, ["tests/faults/failover/run", *options], limit=3600, tells=r"^\| [a-z].*", needs=(namespaces,))
+            for name, options in selections.items()]
 
 
-def in_networks(name, arguments, seconds, source, binaries):
-    if not has_networks(name):
-        return []
-    return [job(name, ["tests/faults/chaos/run", *arguments], folder=source, limit=3600, tells=r"^(?:\| [a-z]|chaos: upgrade from ).*",
-                environment={"MEERKAT_CHAOS": str(binaries["chaos"]), "SECONDS_EACH": str(seconds)})]
+def packaging(plan):
+    files = job(plan, "packaging", ["tests/deploy/packaging/run"], limit=3600)
+    if not plan.form.is_long:
+        return [files]
+    whole = replace(files, command=[*files.command, "all"], needs=(namespaces,),
+                    builds=(preparation(plan, "debian", ["tests/deploy/packaging/make-root", "--prepare"]),))
+    return [files, replace(whole, name="packaging/release")] if namespaces() else [whole]
 
 
-def packaging(source, _programs, _binaries, is_long):
-    return [job("packaging", ["tests/deploy/packaging/run", *["all"] * is_long], folder=source, limit=3600)]
+def monitoring(plan):
+    return [job(plan, "monitoring", ["tests/deploy/monitoring/run", plan.binaries["meerkat"]])]
 
 
-def monitoring(source, _programs, binaries, _is_long):
-    return [job("monitoring", ["tests/deploy/monitoring/run", binaries["meerkat"]], folder=source)]
+def chart(plan):
+    return [job(plan, "chart", ["tests/deploy/helm/run"])]
 
 
-def chart(source, _programs, _binaries, _is_long):
-    return [job("chart", ["tests/deploy/helm/run"], folder=source)]
+def docker_job(plan, *arguments):
+    images = preparation(plan, "images", ["tests/deploy/docker/run", "--prepare"])
+    return as_shipped(plan, job(plan, "docker", ["tests/deploy/docker/run", *arguments], limit=3600, needs=(docker_daemon,),
+                                builds=(images,) * plan.form.is_long))
 
 
-def docker(source, _programs, _binaries, is_long):
-    image = job("docker", ["tests/deploy/docker/run", *["--short"] * (not is_long)], folder=source, limit=3600)
-    as_written = job("docker-guides", ["tests/deploy/docker/guides"], folder=source, limit=3600)
-    return [image, as_written] if is_long else [image]
+def docker(plan):
+    if not plan.form.is_long:
+        return [docker_job(plan, "--short")]
+    elsewhere = [f"--except={name}" for name in docker_thresholds(plan) if "speed" in plan.wanted]
+    as_written = job(plan, "docker-guides", ["tests/deploy/docker/guides"], limit=3600, needs=(namespaces, micromamba),
+                     builds=(preparation(plan, "stand-ins", ["tests/deploy/docker/guides", "--prepare"]),))
+    return [docker_job(plan, *elsewhere), as_shipped(plan, as_written)]
 
 
-def guides(source, _programs, _binaries, _is_long):
-    return [job("guides", ["tests/deploy/guides/run"], folder=source, limit=3600)] if has_networks("guides") else []
+def guides(plan):
+    machine = preparation(plan, "guide-machine", ["tests/deploy/guides/install.py", "--prepare"])
+    return [as_shipped(plan, job(plan, "guides", ["tests/deploy/guides/run"], limit=3600, needs=(namespaces,), builds=(machine,)))]
 
 
-def helm(source, _programs, _binaries, _is_long):
-    return [job("helm", ["tests/deploy/kubernetes/run"], folder=source, limit=3600, tells=r"^\S+ +(?:passed|failed) .*")]
+def helm(plan):
+    return [as_shipped(plan, job(plan, "helm", ["tests/deploy/kubernetes/run"], limit=3600, needs=(namespaces,),
+                                 tells=r"^\S+ +(?:passed|failed) .*"))]
 
 
-def count(source, _programs, binaries, is_long):
-    more = {"folder": source, "limit": 3600, "tells": "^callgrind: .*"}
-    tested = job("count", ["tests/perf/callgrind/run", "dev", binaries["route"]], **more)
-    heap = job("count/heap", ["tests/perf/callgrind/heap", "dev", binaries["route"]], **{**more, "tells": "^heap: .*"})
-    phones = job("count/phones", ["tests/perf/counts/run", Path(binaries["counted-server"]).parent], folder=source)
-    shipped = Job("count/dist", ["tests/perf/callgrind/run", "dist"], 2, **more)
-    return [tested, phones, heap, shipped] if is_long else [tested, phones]
+def count(plan):
+    route, instructions = plan.binaries["route"], {"limit": 3600, "tells": "^callgrind: .*"}
+    tested = job(plan, "count", ["tests/perf/callgrind/run", "dev", route], **instructions)
+    phones = job(plan, "count/phones", ["tests/perf/counts/run", Path(plan.binaries["counted-server"]).parent])
+    if not plan.form.is_long:
+        return [tested, phones]
+    heap = job(plan, "count/heap", ["tests/perf/callgrind/heap", "dev", route], limit=3600, tells="^heap: .*")
+    shipped = job(plan, "count/dist", ["tests/perf/callgrind/run", "dist", dist_program("route")], builds=(dist_build(plan),),
+                  **instructions)
+    return [tested, phones, heap, shipped]
 
 
-def storms(_source, programs, _binaries, _is_long):
-    suites = rust_suites.find(programs)
+def storms(plan):
+    form = plan.form
 
-    def storm(name, suite, seeds, *patterns):
-        command = suite.command(tests=suite.matching(patterns))
-        return Job(name, command, 2, {"MEERKAT_SEEDS": str(seeds)}, suite.program.package, limit=3600)
+    def storm(name, suite_name, seeds):
+        suite, first = plan.suites[suite_name], {"MEERKAT_FIRST_SEED": str(form.seed)} if form.seed else {}
+        # One thread keeps the job to the one core that the schedule gives it.
+        return rust_job(plan, name, suite, suite.matching(STORM_TESTS[suite_name]), "--test-threads=1", limit=3600,
+                        variables={"MEERKAT_SEEDS": str(seeds), **first})
 
-    return [storm("storms", suites["cluster/simulation"], 100),
-            storm("storms/access", suites["tests/access"], 200),
-            storm("storms/servers", suites["tests/nodes"], 60, "rooms_survive", "notifications_survive", "messages_survive")]
-
-
-def speed(source, programs, binaries, is_long):
-    jobs = [Job(name, suite.command("--test-threads=1", tests=tests), folder=suite.program.package, limit=3600)
-            for name, suite in rust_suites.find(programs).items() if (tests := thresholds.rust_tests(suite))]
-    for suite, part in thresholds.PYTHON_SUITES.items():
-        tests = thresholds.python_tests(source / suite)
-        is_pytest = (source / suite / "pytest.ini").exists()
-        selection = ["--long", "-k", " or ".join(tests)] if is_pytest else [name.replace("_", "-") for name in tests]
-        if tests:
-            jobs.append(Job(part, [f"{suite}/run", *selection], folder=source, limit=3600))
-    jobs += [job for part in whole_parts(is_long) for job in globals()[part](source, programs, binaries, is_long)]
-    return [replace(job, name=f"speed/{job.name}", environment={**job.environment, "MEERKAT_SPEED": "1"}) for job in jobs]
+    return [storm("storms", "cluster/simulation", form.simulation_seeds),
+            storm("storms/access", "tests/access", form.access_seeds),
+            storm("storms/servers", "tests/nodes", form.server_seeds)]
 
 
-def whole_parts(is_long):
-    """Returns the parts that `speed` runs in full. `upgrade` uses the program of `chaos`, and has its thresholds."""
-    return [*thresholds.WHOLE_PARTS.values(), *["upgrade"] * is_long]
+def speed(plan):
+    jobs = [rust_job(plan, name, suite, tests, "--test-threads=1", limit=3600)
+            for name, suite in plan.suites.items() if (tests := thresholds.rust_tests(suite))]
+    jobs.append(job(plan, "admin", ["tests/interop/admin/run", "--long", "-k", admin_thresholds(plan)], limit=3600,
+                    environment=admin_sizes(plan)))
+    return [*jobs, docker_job(plan, *docker_thresholds(plan))]
 
 
-def fuzz(source, _programs, _binaries, _is_long):
-    # The same chance each time: what fails, fails again. Long runs by hand take another each time.
-    environment = {"FUZZ_SEED": "1", "FUZZ_TARGET_DIR": os.environ["CARGO_TARGET_DIR"] + "/fuzz"}
-    return [Job("fuzz", ["tests/fuzz/run", "60"], 2, environment, source, limit=3600, tells="^[a-z]+: [0-9]+s .*")]
+def timed_parts(form):
+    """Returns the parts of which `speed` runs whole jobs. `upgrade` uses the program of `chaos`, and has its thresholds."""
+    return [*thresholds.WHOLE_PARTS.values(), *["upgrade"] * form.is_timed("upgrade")]
+
+
+def fuzz(plan):
+    # With the same seed, a failure repeats.
+    directory = {"FUZZ_TARGET_DIR": os.environ["CARGO_TARGET_DIR"] + "/fuzz"}
+    return [job(plan, "fuzz", ["tests/fuzz/run", plan.form.fuzz_seconds], limit=3600, tells="^[a-z0-9]+: [0-9]+s .*",
+                environment={**directory, "FUZZ_SEED": str(plan.form.seed or 1), "FUZZ_JOBS": "1"},
+                builds=(preparation(plan, "fuzz", ["tests/fuzz/run", "--build"], environment=directory),))]

@@ -53,5 +53,5 @@ def without(suites, slow, kept):
 
 
 @functools.cache
-def listing(path):
-    return re.findall(r"^(.*): test$", subprocess.check_output([path, "--list"], text=True), re.M)
+def listing(path, *options):
+    return re.findall(r"^(.*): test$", subprocess.check_output([path, *options, "--list"], text=True), re.M)

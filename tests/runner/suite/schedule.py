@@ -1,21 +1,20 @@
 """Runs programs side by side, as far as the machine has something to do, and says how long each took."""
+import hashlib
 import os
 import re
-import signal
 import subprocess
 import threading
 import time
-from dataclasses import dataclass, field, replace
+import uuid
+from dataclasses import dataclass, field
 from pathlib import Path
 
+import libtest
+import processes
 from ports import split_range
+from results import Result, file_stem
 
-# A test as Rust's runner and the scenarios' tell it.
-TEST = re.compile(r"^test (.+?) \.\.\. (ok|FAILED)(?: <([0-9.]+)s>)?$", re.M)
-# The line with which each of the test runners names a failed test.
-FAILED_TEST = re.compile(r"^(?:test (.+?) \.\.\. FAILED|FAIL(?:ED)?:? +(\w.*)|ERROR:? (\S*test_.*))", re.M)
-PASSED_TEST = re.compile(r"(?:PASS|ok) ")
-CLOSING = re.compile(r"\b(\d+) passed[;,] (\d+) failed")
+PASSED_TEST = re.compile(r"(?:PASS|ok) |test .* \.\.\. ok")
 
 
 @dataclass
@@ -34,56 +33,54 @@ class Job:
     uses_standard_ports: bool = False
     # Its port range, as a multiple of an ordinary job's. A port stays reserved until the job ends.
     port_shares: int = 1
+    # Functions of prerequisites.py. The job is skipped if one returns a reason.
+    needs: tuple = ()
+    # The jobs that compile or download what this one uses. They run before all tests.
+    builds: tuple = ()
 
     @property
     def short_name(self):
         return self.name.rpartition("/")[2]
 
-
-@dataclass
-class Done:
-    job: Job
-    seconds: float
-    # Of processors, by it and what it started.
-    busy: float
-    passed: int
-    failed: int
-    tests: list
-    told: list
-    log: Path
-
-    def failed_tests(self) -> list[str]:
-        """Returns a line for each failed test, or the job's last line if it names none."""
-        if not self.failed:
-            return []
-        text = self.log.read_text(errors="replace")
-        names = ["".join(groups) for groups in FAILED_TEST.findall(text)] or [text.rstrip().rpartition("\n")[2]]
-        return [f"{self.job.name}: {name:.300}" for name in names]
+    @property
+    def fingerprint(self):
+        """Changes with the job's tests and parameters, so that a continued run repeats the job."""
+        parts = [*self.command, *sorted(self.environment.items())]
+        return hashlib.sha256("\0".join(map(str, parts)).encode()).hexdigest()[:16]
 
 
 class Schedule:
-    """Begins jobs in their order, each as soon as there is room for it. Each job gets its own port range."""
+    """Begins jobs in their order, each as soon as there is room for it. Each job gets its own port range.
 
-    def __init__(self, logs, cores=os.cpu_count()):
-        self._logs, self._free, self._all = logs, cores, cores
+    `on_done` gets each result as its job ends. After an interruption, the running jobs are ended and count as failed.
+    """
+
+    def __init__(self, logs, cores=os.cpu_count(), on_done=lambda result: None):
+        self._logs, self._free, self._all, self._on_done = logs, cores, cores, on_done
         self._standard_ports_in_use = False
-        self._changed = threading.Condition()
+        self._changed, self._interrupted = threading.Condition(), threading.Event()
         self.done = []
 
     def run(self, jobs):
         threads = []
-        waiting = [replace(job, environment={**job.environment, "MEERKAT_PORTS": ports})
-                   for job, ports in zip(jobs, split_range([job.port_shares for job in jobs]))]
-        while waiting:
+        waiting = list(zip(jobs, split_range([job.port_shares for job in jobs])))
+        try:
             with self._changed:
-                while not (fits := next((job for job in waiting if self._has_room(job)), None)):
-                    self._changed.wait()
-                self._occupy(fits)
-            waiting.remove(fits)
-            threads.append(threading.Thread(target=self._run, args=[fits]))
-            threads[-1].start()
-        for thread in threads:
-            thread.join()
+                while waiting or self._free < self._all:
+                    if not (fits := next((entry for entry in waiting if self._has_room(entry[0])), None)):
+                        self._changed.wait()
+                        continue
+                    waiting.remove(fits)
+                    self._occupy(fits[0])
+                    thread = threading.Thread(target=self._run, args=fits)
+                    thread.start()
+                    threads.append(thread)
+        except BaseException:
+            self._interrupted.set()
+            raise
+        finally:
+            for thread in threads:
+                thread.join()
 
     def run_alone(self, jobs):
         """Runs one job at a time, however many cores are free."""
@@ -96,52 +93,63 @@ class Schedule:
         return job.cores <= self._free or self._free == self._all
 
     def _occupy(self, job):
-        self._free -= job.cores
+        self._free = round(self._free - job.cores, 3)
         self._standard_ports_in_use |= job.uses_standard_ports
 
     def _release(self, job):
-        self._free += job.cores
+        self._free = round(self._free + job.cores, 3)
         self._standard_ports_in_use &= not job.uses_standard_ports
 
-    def _run(self, job):
-        done = run(job, self._logs / f"{job.name.replace('/', '-')}.log")
+    def _run(self, job, ports):
+        try:
+            result, text = run(job, ports, self._logs / f"{file_stem(job.name)}.log", self._interrupted)
+        except Exception as error:
+            text = f"failed to run the job: {error!r}"
+            result = Result(job.name, failed=1, failures=[text])
         with self._changed:
             self._release(job)
-            self.done.append(done)
-            _say(done)
+            self.done.append(result)
             self._changed.notify_all()
+            self._on_done(result)
+            _say(result, text)
 
 
-def run(job, log):
-    began = time.monotonic()
+def run(job, ports, log, interrupted):
+    """Returns the job's result and output."""
+    began, mark = time.monotonic(), uuid.uuid4().hex
+    # A killed Python program would lose its buffered output.
+    environment = {**os.environ, **job.environment, "MEERKAT_PORTS": ports, "PYTHONUNBUFFERED": "1", processes.MARK: mark}
     with open(log, "wb") as output:
         process = subprocess.Popen(
-            [str(word) for word in job.command], cwd=job.folder, env={**os.environ, **job.environment},
+            [str(word) for word in job.command], cwd=job.folder, env=environment,
             stdin=subprocess.DEVNULL, stdout=output, stderr=subprocess.STDOUT, start_new_session=True)
-        timer = threading.Timer(job.limit, _end, [process.pid, output, f"{job.name} did not end within {job.limit} s"])
-        timer.start()
-        _, status, usage = os.wait4(process.pid, 0)
-        timer.cancel()
-    process.returncode = code = os.waitstatus_to_exitcode(status)
-    text = log.read_text(errors="replace")
-    closing = [(int(passed), int(failed)) for passed, failed in CLOSING.findall(text)]
-    passed, failed = (sum(column) for column in zip(*closing)) if closing else (int(code == 0), 0)
-    return Done(
-        job, time.monotonic() - began, usage.ru_utime + usage.ru_stime, passed, max(failed, int(code != 0)),
-        [(float(seconds), f"{job.name}: {name}") for name, _, seconds in TEST.findall(text) if seconds],
-        re.findall(job.tells, text, re.M) if job.tells else [], log)
+    if stop := _wait(process.pid, job.limit, interrupted):
+        processes.end(process.pid, mark)
+    _, status, usage = os.wait4(process.pid, 0)
+    process.returncode = os.waitstatus_to_exitcode(status)
+    text = libtest.to_text(log.read_text(errors="replace")) + f"\ntests/run: {job.name} {stop}\n" * bool(stop)
+    log.write_text(text)
+    result = Result(job.name, job.fingerprint, time.monotonic() - began, usage.ru_utime + usage.ru_stime)
+    result.read(text, process.returncode, stop)
+    result.told = re.findall(job.tells, text, re.M) if job.tells else []
+    return result, text
 
 
-def _end(process, output, why):
-    os.killpg(process, signal.SIGKILL)
-    output.write(f"\ntests/run: {why}\n".encode())
-    output.flush()
+def _wait(pid, limit, interrupted):
+    """Waits for the process to exit, and does not reap it. Returns the reason if it must be ended instead."""
+    deadline = time.monotonic() + limit
+    while not os.waitid(os.P_PID, pid, os.WEXITED | os.WNOHANG | os.WNOWAIT):
+        if interrupted.wait(0.1):
+            return "was interrupted"
+        if time.monotonic() > deadline:
+            return f"did not end within {limit} s"
+    return ""
 
 
-def _say(done):
-    print(f"{'FAILED' if done.failed else 'ok':6} {done.job.name:24} {done.seconds:6.1f} s  {done.passed:5} passed", flush=True)
-    if done.failed:
-        print("\n".join(_reason(done.log.read_text(errors="replace"))), flush=True)
+def _say(result, text):
+    print(f"{'FAILED' if result.failed else 'ok':6} {result.name:24} {result.seconds:6.1f} s  {result.passed:5} passed", flush=True)
+    if result.failed:
+        print("\n".join(_reason(text)), flush=True)
 
 
 def _reason(text):

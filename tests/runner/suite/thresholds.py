@@ -3,7 +3,7 @@ import re
 
 from speed import SUFFIX
 
-# The parts that have thresholds in every case, so that `speed` runs all of them, by directory.
+# The parts that have thresholds in every case, by directory. `speed` runs their jobs that the form names as `timed`.
 WHOLE_PARTS = {"tests/faults/chaos": "chaos", "tests/faults/failover": "failover"}
 # The Python suites in which `speed` runs single tests, and their parts.
 PYTHON_SUITES = {"tests/interop/admin": "admin", "tests/deploy/docker": "docker"}
