@@ -56,7 +56,7 @@ use meerkat_base::task::{Task, panic_on_request};
 use meerkat_base::time::{Clock, Millis};
 use meerkat_config::ServiceDomains;
 use meerkat_storage::idempotency::NewKey;
-use meerkat_storage::{Store, StoreError};
+use meerkat_storage::{Capabilities, Store, StoreError};
 use meerkat_telemetry::metrics::Metrics;
 use meerkat_telemetry::traces::Tracer;
 use tokio::sync::{Semaphore, mpsc, watch};
@@ -89,6 +89,8 @@ pub struct Router {
     store: Arc<dyn Store>,
     /// The session table, and the links to other nodes.
     cluster: Arc<dyn Cluster>,
+    /// The features that the state of the upgrade permits.
+    capabilities: Capabilities,
     /// The sessions of this node.
     sessions: Sessions,
     /// The account cache.
@@ -179,6 +181,7 @@ impl Router {
         let node = cluster.this_node().0;
         let router = Arc::new(Router {
             accounts,
+            capabilities: Capabilities::new(store.clone(), cluster.clone()),
             store,
             cluster,
             sessions: Sessions::default(),
@@ -257,6 +260,12 @@ impl Router {
     #[inline]
     pub fn cluster(&self) -> &dyn Cluster {
         &*self.cluster
+    }
+
+    /// Returns the features that the state of the upgrade permits.
+    #[inline]
+    pub fn capabilities(&self) -> &Capabilities {
+        &self.capabilities
     }
 
     /// Returns the sessions of this node.

@@ -12,6 +12,7 @@ pub mod archive;
 pub mod authenticator;
 pub mod blobs;
 pub mod cache;
+mod capability;
 mod cold;
 pub mod cold_archive;
 pub mod comparison;
@@ -69,6 +70,7 @@ pub use blobs::{
     PendingUpload, PendingUploadPage, PutError, Usage,
 };
 pub use cache::{Cache, CacheError, CacheObserver};
+pub use capability::{Capabilities, Capability, CapabilityError};
 pub use cold::{Catalogue, ColdCandidate, ColdChange, ColdFile, ColdFiles, ColdPart, ColdUsage};
 pub use error::{Space, StoreError, StoreLimit};
 pub use failover::{Failover, Lineage, Mismatch};

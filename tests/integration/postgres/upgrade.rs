@@ -1,12 +1,15 @@
 //! Servers of two releases that use one database at the same time (docs/operate/upgrade.md), which
 //! only PostgreSQL allows.
 
+use std::sync::Arc;
 use std::time::Duration;
 
+use cluster::{Boot, SingleNode};
 use meerkat_backends::postgres::{Postgres, tools};
-use meerkat_storage::{Finish, SchemaStatus, Store, StoreError, Upgrade};
-use meerkat_tests::released;
+use meerkat_storage::{Capabilities, Capability, Finish, SchemaStatus, Store, StoreError, Upgrade};
 use meerkat_tests::services::postgres::PostgresServer;
+use meerkat_tests::wait::TIMEOUT;
+use meerkat_tests::{released, wait_until};
 use sqlx::postgres::PgConnection;
 use sqlx::{AssertSqlSafe, Connection};
 use tokio::task::JoinSet;
@@ -173,4 +176,20 @@ async fn read_only_user_can_query_the_schema_status() {
     );
     let SchemaStatus { version, .. } = store.schema().await.expect("reads");
     assert_eq!(version, 9);
+}
+
+#[tokio::test]
+async fn restore_of_an_earlier_schema_withdraws_a_capability() {
+    let url = PostgresServer::prepared().await;
+    let node = Capabilities::new(open(&url).await, Arc::new(SingleNode::new(Boot(1))));
+    assert_eq!(node.check(Capability::Groups).await, Ok(true));
+    // The data now seems to come from another server.
+    let restore = "UPDATE meerkat_schema SET version = 18; UPDATE lineage SET instance = 'backup'";
+    execute(&mut connect(&url).await, restore).await;
+    wait_until!(
+        TIMEOUT,
+        node.check(Capability::Groups).await == Ok(false),
+        "the node notices the restore"
+    );
+    assert_eq!(node.check(Capability::PrivacyLists).await, Ok(true));
 }
