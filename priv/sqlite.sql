@@ -315,7 +315,7 @@ CREATE TABLE former_id (
 
 CREATE INDEX former_id_by_hash ON former_id (owner, hash, id);
 -- Finishing this migration permits the items that earlier releases would not honor
--- (`ACCESS_RECORDS_SCHEMA` in server/storage/src/schema.rs).
+-- (server/storage/src/capability.rs).
 
 -- Finds the accounts that share their presence with a name, when it is deleted or registered.
 CREATE INDEX IF NOT EXISTS roster_by_approved_contact ON roster (contact, owner)

@@ -105,8 +105,8 @@ impl Admin {
         let writer = audit.clone().write_continuously();
         Task::job("audit log").spawn(writer);
         let token_uses = Arc::new(TokenUses::default());
-        let store = node.router.shared_store();
-        Task::job("token uses").spawn(token_uses.clone().write_continuously(store));
+        let router = Arc::downgrade(&node.router);
+        Task::job("token uses").spawn(token_uses.clone().write_continuously(router));
         let admin = Arc::new(Admin {
             node,
             audit,
@@ -139,7 +139,7 @@ impl Admin {
 
     /// Stores the queued audit records and token uses. Call it before the node closes its store.
     pub async fn stop(&self) {
-        let uses = self.token_uses.flush(self.node.router.store());
+        let uses = self.token_uses.flush(&self.node.router);
         let flush = futures_util::future::join(self.audit.flush(), Box::pin(uses));
         // The records are in the server's log in any case.
         let _ = tokio::time::timeout(AUDIT_FLUSH_TIMEOUT, flush).await;

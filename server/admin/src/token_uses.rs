@@ -2,14 +2,14 @@
 //! request causes no write.
 
 use std::collections::HashMap;
-use std::sync::Arc;
+use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use meerkat_base::task::job;
 use meerkat_base::time::Millis;
+use meerkat_router::Router;
 use meerkat_services::admin_tokens;
-use meerkat_storage::schema::ACCESS_RECORDS_SCHEMA;
-use meerkat_storage::{Store, StoreError};
+use meerkat_storage::{Capability, StoreError};
 use parking_lot::Mutex;
 
 use crate::tokens::NamedToken;
@@ -36,12 +36,13 @@ impl TokenUses {
     }
 
     /// Stores the pending times, or discards them while an upgrade is unfinished.
-    pub async fn flush(&self, store: &dyn Store) -> Result<(), StoreError> {
+    pub async fn flush(&self, router: &Router) -> Result<(), StoreError> {
         let uses = self.0.lock().clone();
         if uses.is_empty() {
             return Ok(());
         }
-        let is_upgraded = store.schema().await?.version >= ACCESS_RECORDS_SCHEMA;
+        let (store, capabilities) = (router.store(), router.capabilities());
+        let is_upgraded = capabilities.check(Capability::TokenLastUse).await?;
         for (hash, (name, time)) in uses {
             if is_upgraded {
                 admin_tokens::record_use(store, &name, &hash, time).await?;
@@ -54,11 +55,14 @@ impl TokenUses {
         Ok(())
     }
 
-    /// Stores the times at intervals. It never returns.
-    pub async fn write_continuously(self: Arc<Self>, store: Arc<dyn Store>) {
+    /// Stores the times at intervals, until the router is dropped.
+    pub async fn write_continuously(self: Arc<Self>, router: Weak<Router>) {
         loop {
             tokio::time::sleep(WRITE_INTERVAL).await;
-            if let Err(error) = self.flush(&*store).await {
+            let Some(router) = router.upgrade() else {
+                return;
+            };
+            if let Err(error) = self.flush(&router).await {
                 job::record_error(&error);
             }
         }

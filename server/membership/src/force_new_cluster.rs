@@ -18,7 +18,7 @@ use std::time::Duration;
 
 use cluster::links::ConnectError;
 use cluster::{Disk, NodeAddress, NodeId};
-use meerkat_storage::{ClusterRow, NodeRow, NodeState, Store, StoreError};
+use meerkat_storage::{Capability, ClusterRow, NodeRow, NodeState, Store, StoreError};
 
 use super::cluster_directory::{ClusterDirectory, JoinState, NodeFile};
 use super::opening::{accepts_connections, random_identity};
@@ -50,7 +50,8 @@ impl Membership {
             self.name
         );
         // Greetings are more exact than `led`, but an earlier release's do not show its quorum.
-        let is_mixed = self.cluster.version() < cluster::wire::HASHED;
+        #[expect(clippy::disallowed_methods, reason = "a capability compares it")]
+        let is_mixed = !Capability::QuorumInGreetings.is_in_cluster_version(self.cluster.version());
         if let Some(surveyor) = self
             .surveyor
             .as_ref()

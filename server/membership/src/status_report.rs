@@ -159,6 +159,7 @@ impl Membership {
             elections: 0,
             queued_messages: 0,
             queued_bytes: 0,
+            #[expect(clippy::disallowed_methods, reason = "reports the version")]
             cluster_version: is_alone.then(|| self.cluster.version()),
             members: Vec::new(),
             upgrade_waits_for: Vec::new(),

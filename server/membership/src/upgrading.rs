@@ -36,6 +36,7 @@ pub async fn run(inner: Arc<ClusterNode>) {
 
 /// Returns whether the database upgrade is finished, so that no server of an earlier release can
 /// return.
+#[expect(clippy::disallowed_methods, reason = "drives the upgrade")]
 async fn is_database_upgraded(store: &dyn Store) -> Result<bool, StoreError> {
     Ok(store.schema().await?.is_finished())
 }

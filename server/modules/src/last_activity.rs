@@ -260,7 +260,7 @@ impl OnSession for LastActivity {
         let time = router.now();
         let write = async move {
             if is_hidden {
-                last_logout::hide(owner, time, router.store()).await?;
+                last_logout::hide(owner, time, router).await?;
             }
             router
                 .store()

@@ -8,8 +8,7 @@ use std::time::Duration;
 use cluster::{Entry, Presence, RESERVED_DOMAIN, SessionId};
 use meerkat_base::task::{Task, job};
 use meerkat_router::Router;
-use meerkat_router::federation::WIRE_VERSION;
-use meerkat_storage::{Failover, Lineage, StoreError};
+use meerkat_storage::{Capability, Failover, Lineage, StoreError};
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout};
 use xmpp_core::{BareJid, Jid};
@@ -146,9 +145,8 @@ async fn agree_on_database(router: Weak<Router>, stopping: watch::Receiver<bool>
         }
         let is_up = cluster.hears_leader() && cluster.nodes().contains(&router.node());
         // A cluster of the first release has no claims.
-        if claimed.and_then(Statement::lineage).is_some()
-            || (is_up && cluster.version() < WIRE_VERSION)
-        {
+        let has_claims = router.capabilities().has(Capability::Claims);
+        if claimed.and_then(Statement::lineage).is_some() || (is_up && !has_claims) {
             router.set_database_agreed(true);
             is_starting = false;
         }
@@ -160,7 +158,7 @@ async fn agree_on_database(router: Weak<Router>, stopping: watch::Receiver<bool>
             _ if last_connected.elapsed() > DISCONNECTED => Statement::Disconnected(lineage),
             _ => Statement::Connected(lineage),
         };
-        if claimed != Some(statement) && is_up && cluster.version() >= WIRE_VERSION {
+        if claimed != Some(statement) && is_up && has_claims {
             let announced = timeout(CLAIM_LIMIT, announce(&router, &mut own, statement)).await;
             if announced == Ok(true) {
                 drop(router);

@@ -7,11 +7,10 @@ use cluster::{CANDIDATES, Presence};
 use meerkat_base::task::{Task, job};
 use meerkat_base::time;
 use meerkat_config::{AuthBackend, Config};
-use meerkat_router::federation::WIRE_VERSION;
 use meerkat_router::session::End;
 use meerkat_storage::cold_archive::TieredStore;
 use meerkat_storage::jobs::lease::JobLease;
-use meerkat_storage::{Finish, Job};
+use meerkat_storage::{Capability, Finish, Job};
 use xmpp_core::Jid;
 
 use super::Node;
@@ -122,6 +121,7 @@ impl Node {
         {
             let finished = match self.config().storage.finish_after() {
                 Some(time) => store.finish_schema(Finish::After(time)).await,
+                #[expect(clippy::disallowed_methods, reason = "drives the upgrade")]
                 None => store.schema().await,
             };
             match finished {
@@ -154,7 +154,7 @@ impl Node {
         let candidate = self.candidate();
         let mut closing = self.closing.subscribe();
         let work = async {
-            cluster.until_version(WIRE_VERSION).await;
+            self.router.capabilities().until(Capability::Claims).await;
             while !cluster.hears_leader()
                 || cluster
                     .claim(&candidate, self.candidacy, Presence::Willing)

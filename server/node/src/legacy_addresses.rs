@@ -1,38 +1,36 @@
 //! Rejects JIDs that the previous release cannot parse, until the upgrade is finished
 //! (docs/operate/upgrade.md).
 
-use std::sync::{Arc, Weak};
-use std::time::Duration;
-
 use meerkat_base::task::Task;
-use meerkat_storage::Store;
+use meerkat_storage::{Capability, Store};
 use xmpp_core::jid::LegacyAddresses;
 
-use super::has_schema;
+use super::Node;
 
-/// Every release that supports this schema version can parse JIDs with current Unicode, and all
-/// JIDs of other servers.
-const FIRST_SCHEMA: u32 = 15;
-const CHECK_EVERY: Duration = Duration::from_secs(3);
-
-pub(super) async fn enforce_until_upgraded(store: &Arc<dyn Store>) {
-    if !has_schema(&**store, FIRST_SCHEMA).await {
-        tracing::info!("addresses are limited to Unicode 6.3 until the upgrade is finished");
-        Task::job("legacy addresses").spawn(lift_when_upgraded(
-            LegacyAddresses::enforce(),
-            Arc::downgrade(store),
-        ));
+/// Enforces the restriction, unless the upgrade is known to be finished.
+pub(super) async fn enforce_during_upgrade(store: &dyn Store) -> Option<LegacyAddresses> {
+    if Capability::CurrentJids.is_in_schema_of(store).await == Ok(true) {
+        return None;
     }
+    tracing::info!("addresses are limited to Unicode 6.3 until the upgrade is finished");
+    Some(LegacyAddresses::enforce())
 }
 
-async fn lift_when_upgraded(legacy: LegacyAddresses, store: Weak<dyn Store>) {
-    loop {
-        tokio::time::sleep(CHECK_EVERY).await;
-        let Some(store) = store.upgrade() else { return };
-        if has_schema(&*store, FIRST_SCHEMA).await {
-            drop(legacy);
-            tracing::info!("addresses are no longer limited to Unicode 6.3");
-            return;
-        }
+impl Node {
+    /// Keeps the restriction until the upgrade is finished, or the node is dropped. A node that is
+    /// stopping still has sessions.
+    pub(super) fn lift_after_upgrade(&self, legacy: LegacyAddresses) {
+        let capabilities = self.router.capabilities().clone();
+        let mut stopping = self.stopping.subscribe();
+        Task::job("legacy addresses").spawn(async move {
+            let dropped = async { while stopping.changed().await.is_ok() {} };
+            tokio::select! {
+                () = dropped => {}
+                () = capabilities.until(Capability::CurrentJids) => {
+                    drop(legacy);
+                    tracing::info!("addresses are no longer limited to Unicode 6.3");
+                }
+            }
+        });
     }
 }

@@ -281,7 +281,7 @@ impl Node {
                 store: store.clone(),
             });
         }
-        legacy_addresses::enforce_until_upgraded(&store).await;
+        let legacy = legacy_addresses::enforce_during_upgrade(&*store).await;
         let cluster = ClusterParts::planned(&config, data_dir, plan, &store, monitoring).await?;
         let node = Node::build(
             config,
@@ -292,6 +292,9 @@ impl Node {
             cluster,
         )
         .await?;
+        if let Some(legacy) = legacy {
+            node.lift_after_upgrade(legacy);
+        }
         // A removed node replicates nothing, and keeps reading its last copy.
         if let Some(replica) = store
             .replica()
@@ -465,12 +468,6 @@ impl Node {
     pub fn failing_push_services(&self) -> Vec<(PushService, ServiceFailure)> {
         self.push.health.failing(self.router.now())
     }
-}
-
-/// Returns true if the upgrade to this schema version is finished, and false if that is unknown.
-async fn has_schema(store: &dyn Store, version: u32) -> bool {
-    let schema = store.schema().await;
-    schema.is_ok_and(|schema| schema.version >= version)
 }
 
 fn create_data_dir(folder: &Path) -> Result<(), StartError> {

@@ -5,12 +5,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use meerkat_router::peers::{GeneratedKey, NodeCommand};
-use meerkat_storage::schema::ACCESS_RECORDS_SCHEMA;
+use meerkat_storage::Capability;
 
-use super::{Node, has_schema};
+use super::Node;
 
-/// The interval at which a node checks whether the upgrade is finished.
-const UPGRADE_INTERVAL: Duration = Duration::from_secs(3);
 /// The interval at which a node that joins looks for the others. Its first clients need their key.
 const JOINING_INTERVAL: Duration = Duration::from_millis(100);
 /// The interval at which a member looks for nodes that have returned.
@@ -19,11 +17,9 @@ const MEMBER_INTERVAL: Duration = Duration::from_secs(5);
 impl Node {
     /// Exchanges keys once with each node that comes up, as soon as the upgrade is finished.
     pub(super) async fn share_token_key(self: Arc<Self>) {
-        while !has_schema(self.router.store(), ACCESS_RECORDS_SCHEMA).await {
-            let stopped = tokio::time::timeout(UPGRADE_INTERVAL, self.until_stop_requested());
-            if stopped.await.is_ok() {
-                return;
-            }
+        tokio::select! {
+            () = self.until_stop_requested() => return,
+            () = self.router.capabilities().until(Capability::SharedTokenKey) => {}
         }
         let (key, own) = (self.devices.token_key(), self.router.node());
         // This ends the use of a well-known cookie, also in a cluster of one node.

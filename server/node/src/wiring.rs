@@ -21,8 +21,7 @@ use meerkat_services::uploads::{BlobStores, Uploads};
 use meerkat_storage::cold_archive::{ColdFileLimits, TieredStore};
 use meerkat_storage::jobs::expiry_clock::ExpiryClock;
 use meerkat_storage::replicated_blobs::ReplicatedBlobs;
-use meerkat_storage::schema::ACCESS_RECORDS_SCHEMA;
-use meerkat_storage::{BlobKind, Cache, Store, StoreError};
+use meerkat_storage::{BlobKind, Cache, Capability, Store, StoreError};
 use meerkat_telemetry::metrics::Metrics;
 use sha2::{Digest, Sha256};
 
@@ -239,7 +238,7 @@ pub(super) async fn devices(
     membership: &Membership,
     data_dir: &Path,
 ) -> Result<Arc<Devices>, StartError> {
-    let key = token_key(&live.load_full(), router.store(), membership, data_dir).await?;
+    let key = token_key(&live.load_full(), router, membership, data_dir).await?;
     let devices = Devices::new(router, directory.clone(), live.clone(), key);
     Ok(Arc::new(devices))
 }
@@ -248,11 +247,11 @@ pub(super) async fn devices(
 /// is enough to derive tokens, so a cluster keeps it only while it may have older nodes.
 async fn token_key(
     config: &Config,
-    store: &dyn Store,
+    router: &Router,
     membership: &Membership,
     data_dir: &Path,
 ) -> Result<TokenKey, StartError> {
-    let stored = shared_key::<32>(store, "auth.devices").await?;
+    let stored = shared_key::<32>(router.store(), "auth.devices").await?;
     let cluster = plan(config, data_dir).ok().and_then(|plan| plan.cluster);
     let is_well_known = cluster
         .as_ref()
@@ -265,8 +264,9 @@ async fn token_key(
     if let Some(secret) = config.auth.fast.key.as_ref().or(own_cookie) {
         return Ok(TokenKey::configured(&stored, secret.reveal()));
     }
+    let capabilities = router.capabilities();
     let may_have_older_nodes =
-        !membership.is_standalone() && store.schema().await?.version < ACCESS_RECORDS_SCHEMA;
+        !membership.is_standalone() && !capabilities.check(Capability::SharedTokenKey).await?;
     let former = cookie.as_ref().filter(|_| may_have_older_nodes);
     let file = data_dir.join(TOKEN_KEY_FILE);
     TokenKey::generated(&stored, &file, former.map(Secret::reveal))

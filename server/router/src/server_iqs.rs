@@ -8,12 +8,12 @@ use std::time::Duration;
 
 use ahash::HashMap;
 use cluster::NodeId;
+use meerkat_storage::Capability;
 use parking_lot::Mutex;
 use tokio::sync::oneshot;
 use xmpp_core::{Element, Jid, Kind, Stanza, Type};
 
 use crate::Router;
-use crate::federation::WIRE_VERSION;
 use crate::peers::PeerMessage;
 use crate::session::{Delivery, PutResult, Session, report_wait_for_peer};
 
@@ -157,7 +157,9 @@ impl Router {
     pub(crate) fn take_answer(self: &Arc<Self>, stanza: &Stanza) -> bool {
         match awaiting_node(stanza) {
             None => return false,
-            Some(node) if node == self.node || self.cluster.version() < WIRE_VERSION => {
+            Some(node)
+                if node == self.node || !self.capabilities.has(Capability::ForwardedIqReplies) =>
+            {
                 self.server_iqs.answer(stanza)
             }
             Some(node) => {

@@ -13,9 +13,8 @@ use meerkat_router::peers::NodeCommand;
 use meerkat_router::{Router, stanza_error};
 use meerkat_storage::invites::{Invite, PasswordReset};
 use meerkat_storage::records::Collection;
-use meerkat_storage::schema::ACCESS_RECORDS_SCHEMA;
 use meerkat_storage::subscription::SubscriptionType;
-use meerkat_storage::{Account, RosterLimits, Store, StoreError, Write};
+use meerkat_storage::{Account, Capability, RosterLimits, Store, StoreError, Write};
 use sha2::{Digest, Sha256};
 use xmpp_core::{BareJid, Stanza, StanzaError, Type, ns};
 
@@ -86,13 +85,15 @@ impl Invites {
     pub async fn check_reset(&self, jid: &BareJid) -> Result<(), StanzaError> {
         let domain = jid.domain();
         let config = self.config.load_full();
-        let schema = self.store.schema().await;
+        let failed = |error: StoreError| stanza_error(&error);
+        let router = self.router().map_err(failed)?;
+        let is_available = router.capabilities().check(Capability::ResetLinks).await;
         let reason = if !config.modules.invites.enabled {
             "modules.invites is not enabled".to_owned()
         } else if config.account_backend(jid) != AuthBackend::Internal {
             format!("the passwords of {domain} are managed by an external backend")
-        } else if schema.map_err(|error| stanza_error(&error))?.version < ACCESS_RECORDS_SCHEMA {
-            "reset links are unavailable until the upgrade is finished".to_owned()
+        } else if !is_available.map_err(failed)? {
+            Capability::ResetLinks.unavailable().to_string()
         } else {
             return Ok(());
         };

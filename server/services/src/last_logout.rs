@@ -4,16 +4,15 @@
 //! finds inactive accounts by it. An item then keeps the earlier logout for the contacts.
 
 use meerkat_base::time::Millis;
+use meerkat_router::Router;
 use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::account_cache::privacy::Traffic;
 use meerkat_storage::records::Collection;
-use meerkat_storage::{AccountNumber, Store, StoreError};
+use meerkat_storage::{AccountNumber, Capability, Store, StoreError};
 use serde::{Deserialize, Serialize};
 use xmpp_core::Jid;
 
 const COLLECTION: &str = "visible logout";
-/// The schema version from which the item is written.
-const VISIBLE_LOGOUT_SCHEMA: u32 = 19;
 
 /// The time and the status text of a logout.
 pub type Logout = (Millis, String);
@@ -39,8 +38,9 @@ pub async fn shown_to(
 }
 
 /// Hides the logout that is about to be stored with this time.
-pub async fn hide(owner: AccountNumber, time: Millis, store: &dyn Store) -> Result<(), StoreError> {
-    if store.schema().await?.version < VISIBLE_LOGOUT_SCHEMA {
+pub async fn hide(owner: AccountNumber, time: Millis, router: &Router) -> Result<(), StoreError> {
+    let (store, capabilities) = (router.store(), router.capabilities());
+    if !capabilities.check(Capability::VisibleLogouts).await? {
         return Ok(());
     }
     let shown = visible(owner, store).await?;

@@ -9,9 +9,6 @@ use serde::{Deserialize, Serialize};
 
 use crate::{SmallTableWrite, Store, StoreError, Write, WriteResult};
 
-/// From this cluster version on, every node has the table, and decodes saves and room requests that
-/// carry keys.
-pub const CLUSTER_VERSION: u8 = 6;
 /// The number of expired keys that one write deletes.
 const EXPIRY_BATCH: u32 = 500;
 

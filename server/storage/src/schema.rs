@@ -5,6 +5,8 @@
 //! *prepares* the migration. Changes that would break the previous release are deferred until the
 //! migration is *finished*.
 
+#![expect(clippy::disallowed_methods, reason = "wrappers forward the call")]
+
 use std::time::Duration;
 
 use meerkat_base::time::Millis;
@@ -12,12 +14,6 @@ use serde::{Deserialize, Serialize};
 
 use crate::StoreFut;
 use crate::wrapper::store_trait;
-
-/// From this schema version on, every node enforces privacy lists, and reads avatars and bookmarks
-/// from PEP.
-pub const PEP_AND_PRIVACY_SCHEMA: u32 = 18;
-/// From this schema version on, every node honors the items that record the end of a right.
-pub const ACCESS_RECORDS_SCHEMA: u32 = 19;
 
 /// The migration status of a database, as seen by this binary. For a binary whose newest migration
 /// is 10:
@@ -116,6 +112,7 @@ store_trait! {
     #[wrapper(WrapUpgrade)]
     pub trait Upgrade {
         /// Returns the current migration status. Another node may finish a migration at any time.
+        /// Features check a [`Capability`](crate::Capability) instead.
         #[forward(Local)]
         fn schema<'a>(&'a self) -> StoreFut<'a, SchemaStatus>;
         /// Finishes the prepared migrations that this binary supports, and returns the resulting

@@ -18,11 +18,9 @@ use meerkat_net::xml_stream::{
     NEGOTIATION_TIMEOUT, SENDING_TIMEOUT, StreamEnd, XmlStream, set_tcp_timeout,
 };
 use meerkat_router::federation::destination::{component_account, instance_address};
-use meerkat_router::federation::{
-    Route, RouteEvent, Signal, WIRE_VERSION, component_unavailable_error,
-};
+use meerkat_router::federation::{Route, RouteEvent, Signal, component_unavailable_error};
 use meerkat_router::{Router, forwarded};
-use meerkat_storage::StoreError;
+use meerkat_storage::{Capability, StoreError};
 use meerkat_telemetry::federation::StreamKind;
 use parking_lot::Mutex;
 use tokio::sync::oneshot;
@@ -155,9 +153,10 @@ impl Components {
     async fn claim(&self, component: &Component) -> Result<Arc<Route>, StreamEnd> {
         let router = &self.router;
         let temporary_error =
-            |reason: &'static str| StreamEnd::fault(StreamCondition::ResourceConstraint, reason);
-        if router.cluster().version() < WIRE_VERSION {
-            return Err(temporary_error("this server is being upgraded"));
+            |reason: String| StreamEnd::fault(StreamCondition::ResourceConstraint, reason);
+        if !router.capabilities().has(Capability::Components) {
+            let reason = Capability::Components.unavailable().to_string();
+            return Err(temporary_error(reason));
         }
         let session = router.cluster().next_session();
         let address = instance_address(&component.name, router.now(), session);
@@ -178,7 +177,9 @@ impl Components {
         {
             route.queue(|queue| queue.remove_live(|_| true));
             router.federation().end_route(&route).await;
-            return Err(temporary_error("this server's cluster has no quorum"));
+            return Err(temporary_error(
+                "this server's cluster has no quorum".into(),
+            ));
         }
         Ok(route)
     }

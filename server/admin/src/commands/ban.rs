@@ -2,6 +2,7 @@
 
 use meerkat_base::time::Millis;
 use meerkat_services::accounts::{AccountBan, AccountError};
+use meerkat_storage::Capability;
 use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
 
@@ -44,7 +45,7 @@ pub(super) async fn ban(admin: &Admin, arguments: BanUser) -> Result<NewBan, Ref
     let jid = args::account(&arguments.user)?;
     let until = end_after(admin, arguments.seconds)?;
     if until.is_some() {
-        admin.check_schema_upgraded("a ban with a duration").await?;
+        admin.require(Capability::TimedBans).await?;
     }
     account_lookup::provision(admin, &jid.jid()).await?;
     let access = &admin.node.access;

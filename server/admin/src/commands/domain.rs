@@ -8,9 +8,9 @@ use futures_util::TryFutureExt;
 use meerkat_config::{Domain, HostedService};
 use meerkat_net::tls::pem::{self, PemContent};
 use meerkat_node::Node;
-use meerkat_router::federation::WIRE_VERSION;
 use meerkat_services::admin_tokens;
 use meerkat_services::domains::{self, DomainState, SealedPair, StoredDomain, StoredDomains};
+use meerkat_storage::Capability;
 use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
 
@@ -385,12 +385,8 @@ async fn store(
     mut stored: StoredDomain,
     outcome: &str,
 ) -> Result<StoredChange, Refusal> {
-    if node.router.cluster().version() < WIRE_VERSION {
-        return Err(Refusal::new(
-            Code::Unavailable,
-            "the cluster upgrade is not finished: see `cluster status`",
-        ));
-    }
+    let capabilities = node.router.capabilities();
+    capabilities.require(Capability::DynamicDomains).await?;
     stored.changed = node.router.now();
     domains::write(&node.router, name, Some(&stored)).await?;
     let mut message = format!("The domain {name} {outcome}");

@@ -250,7 +250,7 @@ impl From<GroupError> for Refusal {
             GroupError::Exists(_) => Code::Exists,
             GroupError::Missing(_) | GroupError::NoMember(..) => Code::NotFound,
             GroupError::TooManyContacts { .. } | GroupError::TooLarge => Code::Limit,
-            GroupError::Upgrading => Code::Unavailable,
+            GroupError::Capability(error) => return error.into(),
             GroupError::Store(error) => return error.into(),
         };
         Refusal::new(code, error.to_string())

@@ -83,10 +83,9 @@ impl From<SyncError> for Refusal {
     fn from(error: SyncError) -> Refusal {
         let code = match error {
             SyncError::NoDirectory(_) | SyncError::TooManyRemovals { .. } => Code::NotAllowed,
-            SyncError::Directory(_) | SyncError::Timeout | SyncError::Upgrading => {
-                Code::Unavailable
-            }
+            SyncError::Directory(_) | SyncError::Timeout => Code::Unavailable,
             SyncError::TooManyGroups => Code::Limit,
+            SyncError::Capability(error) => return error.into(),
             SyncError::Account(error) => return error.into(),
             SyncError::Store(error) => return error.into(),
         };

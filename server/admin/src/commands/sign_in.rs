@@ -1,6 +1,7 @@
 //! `meerkatctl account approveSignIn` and `releaseSignIn`: who gets an account with single sign-on.
 
 use meerkat_services::access::sign_in::SignInError;
+use meerkat_storage::Capability;
 use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
 
@@ -48,7 +49,7 @@ pub(super) async fn release(admin: &Admin, user: String) -> Result<SignInChange,
 fn refusal(jid: &BareJid, error: SignInError) -> Refusal {
     match error {
         SignInError::Account(error) => error.into(),
-        SignInError::Upgrading => Refusal::new(Code::Unavailable, error.to_string()),
+        SignInError::Upgrading => Capability::SingleSignOn.unavailable().into(),
         _ => Refusal::new(Code::NotAllowed, format!("{jid}: {error}")),
     }
 }

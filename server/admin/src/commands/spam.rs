@@ -5,6 +5,7 @@ use std::fmt;
 use meerkat_services::spam::Standing;
 use meerkat_services::spam::entries::MAX_ENTRIES;
 use meerkat_services::spam::stored::{OwnEntry, StoredLists};
+use meerkat_storage::Capability;
 use serde::{Deserialize, Serialize};
 use xmpp_core::Jid;
 use xmpp_core::date::format_utc;
@@ -142,7 +143,7 @@ async fn change(
                 format!("{jid} belongs to this server; ban an account with `account banUser`");
             return Err(Refusal::new(Code::BadAddress, why));
         }
-        admin.check_schema_upgraded("this list").await?;
+        admin.require(Capability::OwnSpamList).await?;
         let own = &spam.lists.snapshot().own;
         if own.len() >= MAX_ENTRIES && !own.contains_key(&jid) {
             let why = format!("the list may have at most {MAX_ENTRIES} entries");

@@ -21,7 +21,8 @@ use std::time::Duration;
 use meerkat_base::future::Fut;
 use meerkat_base::random::random_id;
 use meerkat_base::time::Millis;
-use meerkat_storage::idempotency::{CLUSTER_VERSION, KeyHash, NewKey};
+use meerkat_storage::Capability;
+use meerkat_storage::idempotency::{KeyHash, NewKey};
 use parking_lot::Mutex;
 use serde::Serialize;
 use serde_json::Value;
@@ -56,7 +57,7 @@ impl Admin {
         output: &mut dyn Output,
     ) -> Result<Completion, Refusal> {
         let router = &self.node.router;
-        self.check_cluster_version(CLUSTER_VERSION, "an idempotency key")?;
+        self.require(Capability::IdempotencyKeys).await?;
         let hash = key.next_hash(&caller.name)?;
         let request = key::fingerprint(hash, call, &self.node.directory.passwords).await?;
         let attempt = Arc::new(Attempt::new(router.clone(), hash, request, call));

@@ -58,6 +58,7 @@ const WRITERS: &str = "SELECT virtualtransaction FROM pg_locks
 const WRITERS_POLL: Backoff = Backoff::new(Duration::from_millis(5), Duration::from_millis(250));
 
 impl ShardedOutbox for Postgres {
+    #[expect(clippy::disallowed_methods, reason = "the backend's own tables")]
     fn can_be_shared<'a>(&'a self) -> StoreFut<'a, bool> {
         Box::pin(async { Ok(self.schema().await?.version >= FIRST_WITH_SHARDS) })
     }

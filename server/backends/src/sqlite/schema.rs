@@ -184,6 +184,7 @@ impl Upgrade for Sqlite {
         })
     }
 
+    #[expect(clippy::disallowed_methods, reason = "returns the status")]
     fn finish_schema<'a>(&'a self, when: Finish) -> StoreFut<'a, SchemaStatus> {
         Box::pin(async move {
             let schema = self.schema().await?;

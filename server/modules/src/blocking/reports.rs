@@ -12,6 +12,7 @@ use meerkat_router::Router;
 use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::account_cache::reports::{self, Report};
 use meerkat_services::events::report_event;
+use meerkat_storage::Capability;
 use parking_lot::Mutex;
 use xmpp_core::{BareJid, Element, Jid, Stanza, Type, ns};
 
@@ -25,9 +26,6 @@ pub const FEATURES: [&str; 4] = [
     "urn:xmpp:reporting:reason:spam:0",
     "urn:xmpp:reporting:reason:abuse:0",
 ];
-
-/// The first cluster version in which every node can decode the event of a report.
-const EVENTS_VERSION: u8 = 6;
 
 /// Longer values are truncated: a report must not make its block request fail.
 const TEXT_CHARS: usize = 1_000;
@@ -77,7 +75,8 @@ impl Reports {
             return;
         }
         let mut events = Vec::new();
-        if config.wants_events(Topic::Report) && router.cluster().version() >= EVENTS_VERSION {
+        if config.wants_events(Topic::Report) && router.capabilities().has(Capability::ReportEvents)
+        {
             for (item, report) in items.into_iter().zip(&reports) {
                 let archive = |id: &str| archive_of(id, item, account, router);
                 events.push(report_event(&account.jid, report, archive));

@@ -18,6 +18,7 @@ use meerkat_config::FilterCheck;
 use meerkat_router::Router;
 use meerkat_router::hooks::RoutedStanza;
 use meerkat_services::archive::MAM_1;
+use meerkat_storage::Capability;
 use xmpp_core::{BareJid, Element, Jid, Kind, Stanza, StanzaError, Type, ns};
 
 use super::affiliation::Affiliation;
@@ -30,8 +31,6 @@ use super::wire::{Action, Effects, Outcome, Reply};
 use super::{Rooms, nick, store_unavailable, temporary_error};
 use crate::filter::{CheckedAction, MessageFilter, Requester, RoomJoin, RoomMembers};
 
-/// The first cluster version whose nodes can decode [`Action::Unapproved`].
-const APPROVAL_VERSION: u8 = 6;
 /// Maximum number of requests to the room for one stanza. Two suffice unless the room changes.
 const MAX_ROUNDS: usize = 4;
 
@@ -80,7 +79,7 @@ impl Rooms {
         router: &Arc<Router>,
     ) -> Outcome {
         let room = approval.room;
-        if router.cluster().version() < APPROVAL_VERSION {
+        if !router.capabilities().has(Capability::RoomApproval) {
             // The store answers in place of the room. It misses a room that ends before the stanza
             // arrives, and the service is also asked about present occupants and members.
             let mut assumed = std::mem::take(&mut approval.unapproved);

@@ -5,9 +5,6 @@ use xmpp_core::{BareJid, Element, Jid, Stanza, ns};
 
 use super::log::STORED;
 
-/// From this cluster version on, every room honors an [`Author`].
-pub const CLUSTER_VERSION: u8 = 6;
-
 /// The sender of a message, as the occupants see it.
 pub struct Author {
     address: Jid,

@@ -10,8 +10,6 @@ use xmpp_core::{BareJid, Element, Kind, Stanza, StanzaError, Type};
 
 use super::log::STORED;
 
-/// The first cluster version whose nodes know these requests.
-pub const MANAGEMENT_VERSION: u8 = 6;
 const ELEMENT: &str = "manage";
 const FIELD_NAME_BYTES: usize = 64;
 

@@ -48,10 +48,10 @@ use meerkat_base::rate_limit::window::RateLimit;
 use meerkat_base::task::Task;
 use meerkat_base::topic::Topic;
 use meerkat_config::{Config, HostedService, ServiceDomains};
-use meerkat_router::federation::WIRE_VERSION;
 use meerkat_router::{Router, retry_later_error};
 use meerkat_services::archive::{ArchiveQueries, RoomPages};
 use meerkat_services::spam::SpamLists;
+use meerkat_storage::Capability;
 use parking_lot::Mutex;
 use tokio::sync::{Notify, Semaphore, oneshot};
 use tokio::time::Instant;
@@ -75,8 +75,6 @@ const IDLE_TIMEOUT: Duration = Duration::from_secs(60);
 const MAX_REPLICAS: usize = 500_000;
 /// Maximum number of relayed IQs that await an occupant's reply.
 const MAX_RELAYED_IQS: usize = 16_384;
-/// The first cluster version whose nodes can decode room events.
-const EVENTS_VERSION: u8 = 5;
 
 type RoomInbox = Inbox<(NodeId, ToOwner)>;
 
@@ -203,7 +201,8 @@ impl Rooms {
 
     /// Returns whether changes to rooms are recorded as events.
     fn has_events(&self, router: &Router) -> bool {
-        self.config.load().wants_events(Topic::Room) && router.cluster().version() >= EVENTS_VERSION
+        self.config.load().wants_events(Topic::Room)
+            && router.capabilities().has(Capability::RoomEvents)
     }
 
     fn is_stopped(&self) -> bool {
@@ -215,8 +214,8 @@ impl Rooms {
         let mut replicas = self.replicas.lock();
         let refusal = match () {
             _ if self.is_stopped() => "the server is shutting down",
-            _ if router.cluster().version() < WIRE_VERSION => {
-                "rooms are unavailable until the server's upgrade is finished"
+            _ if !router.capabilities().has(Capability::Rooms) => {
+                &Capability::Rooms.unavailable().to_string()
             }
             _ if replicas.len() >= MAX_REPLICAS && !replicas.contains_key(room) => {
                 "too many rooms are in use"

@@ -12,8 +12,7 @@ use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use meerkat_base::random::random_bytes;
 use meerkat_router::Router;
-use meerkat_storage::schema::ACCESS_RECORDS_SCHEMA;
-use meerkat_storage::{AccountNumber, Store, StoreError};
+use meerkat_storage::{AccountNumber, Capability, Store, StoreError};
 use tokio::time::timeout;
 use xmpp_core::{BareJid, Element, Stanza, ns};
 
@@ -70,8 +69,9 @@ impl OccupantIds {
     /// Gives numbered IDs to all accounts that are created from now on. Does nothing during an
     /// upgrade, because nodes of the earlier release would compute other IDs.
     pub(super) async fn number_new_accounts(&self, router: &Router) -> Result<(), StoreError> {
+        let capabilities = router.capabilities();
         if self.marker.get().is_none()
-            && router.store().schema().await?.version >= ACCESS_RECORDS_SCHEMA
+            && capabilities.check(Capability::NumberedOccupantIds).await?
         {
             let _ = self.marker.set(router.reserved_account(&marker()).await?);
         }

@@ -11,7 +11,7 @@ use meerkat_base::task::job;
 use meerkat_base::time::Millis;
 use meerkat_router::Router;
 use meerkat_storage::push::PushRecord;
-use meerkat_storage::{AccountNumber, StoreError};
+use meerkat_storage::{AccountNumber, Capability, StoreError};
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 use tokio::time::{Instant, sleep};
@@ -27,9 +27,6 @@ const PAGE: usize = 100;
 /// Time for devices to reconnect on their own, and for nodes to agree on which of them are up.
 const SETTLE_DELAY: Duration = Duration::from_secs(2);
 const RETRY_DELAY: Duration = Duration::from_secs(60);
-/// The first cluster version in which one node scans for all. Earlier releases scan only the
-/// accounts for which they are the owner node.
-const SINGLE_SCAN_VERSION: u8 = 4;
 /// How long a node that left a scan to another one takes it over if that one stops.
 const TAKEOVER_PERIOD: Duration = Duration::from_secs(60);
 /// Maximum accounts that have been handed over and are not recovered yet.
@@ -120,7 +117,7 @@ impl Recovery {
         if !work.after_crash {
             return None;
         }
-        if router.cluster().version() < SINGLE_SCAN_VERSION {
+        if !router.capabilities().has(Capability::SinglePushScan) {
             return Some(Scope::Owned);
         }
         // The lock is held, so that `after_node_down` sees the decision for an earlier departure.

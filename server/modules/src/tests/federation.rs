@@ -5,7 +5,7 @@ use meerkat_base::time::DAY;
 use meerkat_router::Router;
 use meerkat_router::federation::*;
 use meerkat_router::hooks::{MaybeReady, OnReceived, RoutedStanza, Verdict};
-use meerkat_storage::Users;
+use meerkat_storage::{Capability, Users};
 use parking_lot::Mutex;
 use xmpp_core::{Stanza, Type};
 
@@ -133,7 +133,8 @@ async fn sweep_opens_routes_with_queued_stanzas_and_removes_unused_accounts() {
 
 #[tokio::test(start_paused = true)]
 async fn federation_fails_with_an_explanation_until_the_cluster_is_upgraded() {
-    let cluster = TestCluster::with_max_version(2, WIRE_VERSION - 1).await;
+    let earlier = Capability::Federation.cluster_version() - 1;
+    let cluster = TestCluster::with_max_version(2, earlier).await;
     let _opened = cluster.nodes[0].router.federation().enable();
     let mut juliet = cluster.login(0, "juliet@example.com/a").await;
     juliet

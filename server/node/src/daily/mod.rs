@@ -11,7 +11,9 @@ use meerkat_services::archive::retention;
 use meerkat_services::offline_retention;
 use meerkat_storage::archive::MaintenanceReport;
 use meerkat_storage::jobs::lease::{self, JobLease};
-use meerkat_storage::{AccountNumber, Job, StoreError, Write, WriteResult, idempotency, jobs};
+use meerkat_storage::{
+    AccountNumber, Capability, Job, StoreError, Write, WriteResult, idempotency, jobs,
+};
 use tokio::time::{Instant, timeout};
 
 use super::Node;
@@ -179,7 +181,7 @@ impl Node {
                 names::remove_expired_tombstones(self.router.store(), config, now).await?
             }
             Step::IdempotencyKeys => {
-                if self.router.cluster().version() >= idempotency::CLUSTER_VERSION {
+                if self.router.capabilities().has(Capability::IdempotencyKeys) {
                     idempotency::remove_expired(self.router.store(), now).await?
                 }
             }

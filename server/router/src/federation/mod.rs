@@ -40,8 +40,6 @@ pub use recent::{RecentMessages, fingerprint};
 use route::EnqueueError;
 pub use route::{Route, Signal};
 
-/// The first cluster version that supports routes.
-pub const WIRE_VERSION: u8 = 3;
 /// How long a remote occupant stays in our MUC rooms, with its stanzas queued, while its server is
 /// unreachable.
 pub const REMOTE_OCCUPANT_TIMEOUT: Duration = Duration::from_secs(300);

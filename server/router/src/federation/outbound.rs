@@ -10,13 +10,13 @@ use cluster::Presence;
 use lru::LruCache;
 use meerkat_base::time::Millis;
 use meerkat_config::Policy;
-use meerkat_storage::AccountNumber;
+use meerkat_storage::{AccountNumber, Capability};
 use meerkat_telemetry::limit::LimitKind;
 use parking_lot::Mutex;
 use xmpp_core::{Condition, ErrorType, Jid, Kind, Stanza, StanzaError, Type};
 
 use super::destination::{component_account, route_address};
-use super::{Federation, Receipt, WIRE_VERSION, component_unavailable_error};
+use super::{Federation, Receipt, component_unavailable_error};
 use crate::commit::PendingStanza;
 use crate::hooks::{RoutedStanza, Sender, Verdict};
 use crate::session::Delivery;
@@ -57,10 +57,8 @@ impl Federation<'_> {
         if config.s2s.policy(to) == Policy::Refuse {
             return Err(refused_by_policy(to));
         }
-        if self.router.cluster.version() < WIRE_VERSION {
-            return Err(not_found(
-                "federation is unavailable until this server's upgrade is finished",
-            ));
+        if !self.router.capabilities().has(Capability::Federation) {
+            return Err(not_found(&Capability::Federation.unavailable().to_string()));
         }
         // Never relay, and never query DNS for one of this server's own names.
         if !self.router.is_ours(from)

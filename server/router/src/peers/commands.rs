@@ -8,12 +8,12 @@ use cluster::NodeId;
 use futures_util::future::join_all;
 use meerkat_base::future::Fut;
 use meerkat_base::time::Millis;
+use meerkat_storage::Capability;
 use meerkat_telemetry::logging::recent::LogQuery;
 use serde::{Deserialize, Serialize};
 use xmpp_core::{BareJid, Jid};
 
 use super::{PeerReply, PeerRequest, Peers, PresenceChange, SessionNumber};
-use crate::federation::WIRE_VERSION;
 
 /// A command that one node sends to another, or to itself.
 #[derive(Serialize, Deserialize)]
@@ -121,7 +121,7 @@ impl<'a> Peers<'a> {
     ) -> Vec<(NodeId, Option<String>)> {
         let nodes = self.router.cluster.nodes();
         let others = nodes.iter().copied().filter(|node| {
-            *node != self.router.node && self.router.cluster.version() >= WIRE_VERSION
+            *node != self.router.node && self.router.capabilities().has(Capability::NodeCommands)
         });
         let asked = std::iter::once(self.router.node)
             .chain(others)
@@ -140,7 +140,7 @@ impl<'a> Peers<'a> {
             let request = PeerRequest::Command(serde_json::to_string(command).ok()?);
             let reply = if node == self.router.node {
                 self.answer_request(request).await
-            } else if self.router.cluster.version() < WIRE_VERSION {
+            } else if !self.router.capabilities().has(Capability::NodeCommands) {
                 return None;
             } else {
                 self.request_from(node, request, limit).await?

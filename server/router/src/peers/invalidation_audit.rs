@@ -12,15 +12,13 @@ use std::time::Duration;
 
 use cluster::NodeId;
 use meerkat_base::task::job;
-use meerkat_storage::{StoreError, WriteCounts, WriterId};
+use meerkat_storage::{Capability, StoreError, WriteCounts, WriterId};
 use tokio::time::Instant;
 
 use super::{PeerReply, PeerRequest, Peers};
 use crate::Router;
 use crate::account_cache::renewal::AUDIT_INTERVAL;
 
-/// The first cluster version with `PeerRequest::ConfirmInvalidations`.
-const WIRE_VERSION: u8 = 4;
 const REPLY_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The observations of one audit.
@@ -99,8 +97,8 @@ impl Peers<'_> {
 
     /// Returns the writer IDs of those `nodes` that confirm their invalidations.
     async fn confirmed_writers(self, mut nodes: Vec<NodeId>) -> BTreeSet<WriterId> {
-        let own = self.router.node;
-        if !nodes.contains(&own) || self.router.cluster.version() < WIRE_VERSION {
+        let (own, capabilities) = (self.router.node, self.router.capabilities());
+        if !nodes.contains(&own) || !capabilities.has(Capability::InvalidationAudit) {
             return BTreeSet::new();
         }
         nodes.retain(|node| *node != own);

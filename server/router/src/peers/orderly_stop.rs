@@ -19,15 +19,13 @@ use std::time::Duration;
 use ahash::HashMap;
 use cluster::{Boot, LostSession, NodeId};
 use futures_util::future::{join_all, try_join_all};
-use meerkat_storage::StoreError;
+use meerkat_storage::{Capability, StoreError};
 use parking_lot::Mutex;
 use tokio::time::{sleep, timeout};
 use xmpp_core::BareJid;
 
 use super::{PeerReply, PeerRequest, Peers};
 
-/// The first cluster version with the requests of an orderly stop.
-const WIRE_VERSION: u8 = 4;
 /// Timeout for all steps together.
 const TIMEOUT: Duration = Duration::from_secs(2);
 const POLL_INTERVAL: Duration = Duration::from_millis(5);
@@ -95,7 +93,7 @@ impl Peers<'_> {
         let mut others = cluster.nodes().to_vec();
         let notices = &self.state().stop_notices;
         others.retain(|node| *node != self.router.node && !notices.has_stopped(*node));
-        if others.is_empty() || cluster.version() < WIRE_VERSION {
+        if others.is_empty() || !self.router.capabilities().has(Capability::OrderlyStop) {
             return;
         }
         let announced = timeout(TIMEOUT, self.announce_stop_to(&others)).await;

@@ -206,10 +206,7 @@ impl Peers<'_> {
     /// Sends a peer message, or queues it if the link is busy. Returns `false` if it was neither
     /// sent nor queued.
     pub(crate) fn send_or_queue(self, to: NodeId, peer_message: &PeerMessage) -> bool {
-        let bytes = peer_message.encode(
-            self.router.cluster.version(),
-            self.router.cluster.this_node().1.0,
-        );
+        let bytes = self.encode(peer_message);
         if !self.state().retry_queue.has_items_for(to)
             && self
                 .router
@@ -311,13 +308,7 @@ impl Peers<'_> {
                 }
             };
             if let Some(peer_message) = peer_message {
-                return Some((
-                    peer_message.encode(
-                        self.router.cluster.version(),
-                        self.router.cluster.this_node().1.0,
-                    ),
-                    due,
-                ));
+                return Some((self.encode(&peer_message), due));
             }
         }
     }

@@ -2,11 +2,11 @@
 
 use bytes::Bytes;
 use cluster::{EncodedMessage, Entry, NodeId, SessionId};
+use meerkat_storage::Capability;
 use smallvec::SmallVec;
 use xmpp_core::BareJid;
 
 use super::{PeerMessage, Peers, RemoteDelivery};
-use crate::federation::WIRE_VERSION;
 use crate::hooks::Delivered;
 
 /// Sessions on other nodes, grouped by node.
@@ -80,10 +80,7 @@ impl Peers<'_> {
                 .map(|given| given.session)
                 .collect(),
         }));
-        let bytes = peer_message.encode(
-            self.router.cluster.version(),
-            self.router.cluster.this_node().1.0,
-        );
+        let bytes = self.encode(&peer_message);
         nodes.retain(|node| {
             // The node may have failed since the table lookup.
             let message = EncodedMessage(bytes.clone());
@@ -116,14 +113,21 @@ impl Peers<'_> {
 
     /// Like [`Peers::send_to_rooms`], for PubSub. Lost events are recovered by reading the store.
     pub fn send_to_pubsub(self, node: NodeId, message: Bytes) -> bool {
-        self.router.cluster.version() >= WIRE_VERSION
+        self.router.capabilities().has(Capability::PubsubEvents)
             && self.send_once(node, PeerMessage::Pubsub(message))
     }
 
     /// Sends a message if the link accepts it now. It is never queued.
     fn send_once(self, node: NodeId, message: PeerMessage) -> bool {
+        let message = EncodedMessage(self.encode(&message));
+        self.router.cluster.send(node, message).is_ok()
+    }
+
+    /// Encodes a message in the cluster version, with this node's boot.
+    #[inline]
+    #[expect(clippy::disallowed_methods, reason = "encodes in the version")]
+    pub(super) fn encode(self, message: &PeerMessage) -> Bytes {
         let cluster = &self.router.cluster;
-        let bytes = message.encode(cluster.version(), cluster.this_node().1.0);
-        cluster.send(node, EncodedMessage(bytes)).is_ok()
+        message.encode(cluster.version(), cluster.this_node().1.0)
     }
 }

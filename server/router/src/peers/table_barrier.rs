@@ -8,13 +8,12 @@
 use std::time::Duration;
 
 use cluster::{CANDIDATES, ClusterError};
+use meerkat_storage::Capability;
 use tokio::sync::Mutex;
 use tokio::time::{Instant, sleep};
 
 use super::Peers;
 
-/// The first cluster version in which messages go only to the nodes concerned.
-const TARGETING_VERSION: u8 = 4;
 /// Delay before each barrier. All callers share one, so a node asks the leader at most twice a second.
 const INTERVAL: Duration = Duration::from_millis(500);
 
@@ -27,7 +26,7 @@ impl Peers<'_> {
     /// Returns whether every node expects only the events, room messages and confirmation requests
     /// that concern it. Until an upgrade is finished, they go to all nodes.
     pub fn supports_targeting(self) -> bool {
-        self.router.cluster.version() >= TARGETING_VERSION
+        self.router.capabilities().has(Capability::TargetedMessages)
     }
 
     /// Waits until the local session table includes every change that any node had applied at

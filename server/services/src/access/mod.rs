@@ -22,8 +22,7 @@ use meerkat_router::Router;
 use meerkat_router::access::{ClosedSessions, Credentials, Denial, SaltDigest, Stage};
 use meerkat_router::session::Session;
 use meerkat_storage::push::PushRecord;
-use meerkat_storage::schema::ACCESS_RECORDS_SCHEMA;
-use meerkat_storage::{Account, StoreError};
+use meerkat_storage::{Account, Capability, StoreError};
 use xmpp_core::BareJid;
 
 use crate::accounts::{AccountError, AccountManager};
@@ -126,7 +125,7 @@ impl Access {
         self.ban_until(jid, reason, None).await
     }
 
-    /// Like [`Access::ban`], with an optional end, which needs [`ACCESS_RECORDS_SCHEMA`].
+    /// Like [`Access::ban`], with an optional end, which needs [`Capability::TimedBans`].
     pub async fn ban_until(
         self: &Arc<Self>,
         jid: &BareJid,
@@ -234,7 +233,8 @@ impl Access {
     async fn record_recovery(&self, account: &Account) -> Result<bool, StoreError> {
         // It is always counted, because another node may accept client certificates.
         let router = self.router()?;
-        if router.store().schema().await?.version < ACCESS_RECORDS_SCHEMA {
+        let capabilities = router.capabilities();
+        if !capabilities.check(Capability::RecoveryCounts).await? {
             let has_certificates = self.config.load().auth.certificates.ca.is_some();
             return Ok(!has_certificates && !self.counts_recoveries(&account.jid));
         }

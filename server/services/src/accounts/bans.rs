@@ -15,8 +15,7 @@ use meerkat_router::Router;
 use meerkat_router::access::Denial;
 use meerkat_router::peers::NodeCommand;
 use meerkat_storage::records::Collection;
-use meerkat_storage::schema::ACCESS_RECORDS_SCHEMA;
-use meerkat_storage::{StoreError, Write};
+use meerkat_storage::{Capability, StoreError, Write};
 use serde::{Deserialize, Serialize};
 use tokio::time::{Instant, timeout_at};
 use xmpp_core::BareJid;
@@ -55,7 +54,7 @@ impl AccountBan {
 
 impl AccountManager {
     /// Stores a ban, which replaces an earlier one and rejects further logins. `Access` closes the
-    /// sessions. A ban with an end needs [`ACCESS_RECORDS_SCHEMA`].
+    /// sessions. A ban with an end needs [`Capability::TimedBans`].
     pub(crate) async fn set_ban(
         &self,
         jid: &BareJid,
@@ -149,7 +148,7 @@ impl AccountManager {
             return Ok(None);
         };
         let router = self.router()?;
-        if router.store().schema().await?.version >= ACCESS_RECORDS_SCHEMA {
+        if router.capabilities().check(Capability::KeptBans).await? {
             let ban = AccountBan::abridged(&reason, self.ban_end(jid).await?);
             match write(&router, KEPT, jid, &ban).await {
                 Ok(()) => return Ok(None),

@@ -8,8 +8,7 @@ use meerkat_base::time::{DAY, Millis};
 use meerkat_config::Config;
 use meerkat_router::Router;
 use meerkat_storage::records::Collection;
-use meerkat_storage::schema::ACCESS_RECORDS_SCHEMA;
-use meerkat_storage::{AccountNumber, Store, StoreError};
+use meerkat_storage::{AccountNumber, Capability, Store, StoreError};
 use sha2::{Digest, Sha256};
 use xmpp_core::BareJid;
 
@@ -58,7 +57,8 @@ pub(super) async fn keep_deleted(
     if !is_wanted || store.account(jid).await?.is_none() {
         return Ok(());
     }
-    if store.schema().await?.version < ACCESS_RECORDS_SCHEMA {
+    let capabilities = router.capabilities();
+    if !capabilities.check(Capability::DeletedNames).await? {
         tracing::warn!(%jid, "failed to reserve a deleted name: the upgrade is not finished");
         return Ok(());
     }

@@ -7,8 +7,7 @@ use std::time::Duration;
 use futures_util::future::join_all;
 use meerkat_base::future::Fut;
 use meerkat_storage::authenticator::{Listing, SkipReason};
-use meerkat_storage::schema::ACCESS_RECORDS_SCHEMA;
-use meerkat_storage::{AccountNumber, AccountPager, StoreError};
+use meerkat_storage::{AccountNumber, AccountPager, Capability, CapabilityError, StoreError};
 use serde::{Deserialize, Serialize};
 use tokio::time::timeout;
 use xmpp_core::BareJid;
@@ -79,9 +78,9 @@ pub enum SyncError {
         /// All memberships that have come from the directory.
         before: u64,
     },
-    /// Nodes of an earlier release would let users remove the contacts.
-    #[error("groups are unavailable until the upgrade is finished; see `meerkatctl db status`")]
-    Upgrading,
+    /// The upgrade is not known to be finished.
+    #[error(transparent)]
+    Capability(#[from] CapabilityError),
     /// An account could not be created.
     #[error(transparent)]
     Account(#[from] AccountError),
@@ -103,8 +102,9 @@ impl Groups {
             let is_dry_run = mode == SyncMode::DryRun;
             let unsupported = || SyncError::NoDirectory(domain.to_owned());
             let listing = accounts.list_directory(domain).ok_or_else(unsupported)?;
-            if !is_dry_run && self.store.schema().await?.version < ACCESS_RECORDS_SCHEMA {
-                return Err(SyncError::Upgrading);
+            if !is_dry_run {
+                let router = self.router()?;
+                router.capabilities().require(Capability::Groups).await?;
             }
             let read = async { (self.synchronizing.lock().await, listing.await) };
             let outcome = match timeout(READ_TIMEOUT, read).await {

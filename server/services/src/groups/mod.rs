@@ -18,8 +18,9 @@ use meerkat_router::Router;
 use meerkat_router::peers::NodeCommand;
 use meerkat_router::reach::ReachPolicy;
 use meerkat_storage::records::Collection;
-use meerkat_storage::schema::ACCESS_RECORDS_SCHEMA;
-use meerkat_storage::{Account, AccountNumber, Store, StoreError, Write};
+use meerkat_storage::{
+    Account, AccountNumber, Capability, CapabilityError, Store, StoreError, Write,
+};
 use meerkat_telemetry::limit::LimitKind;
 use serde::{Deserialize, Serialize};
 use tokio::sync::Notify;
@@ -107,9 +108,9 @@ pub enum GroupError {
     /// The change would exceed a fixed limit.
     #[error("a domain may have {MAX_GROUPS} groups, each with {MAX_MEMBERS} listed members")]
     TooLarge,
-    /// Nodes of an earlier release would let users remove the contacts.
-    #[error("groups are unavailable until the upgrade is finished; see `meerkatctl db status`")]
-    Upgrading,
+    /// The upgrade is not known to be finished.
+    #[error(transparent)]
+    Capability(#[from] CapabilityError),
     /// The store failed.
     #[error(transparent)]
     Store(#[from] StoreError),
@@ -192,9 +193,8 @@ impl Groups {
         name: &str,
         group: &Group,
     ) -> Result<(), GroupError> {
-        if self.store.schema().await?.version < ACCESS_RECORDS_SCHEMA {
-            return Err(GroupError::Upgrading);
-        }
+        let router = self.router()?;
+        router.capabilities().require(Capability::Groups).await?;
         let accounts = self.store.count_accounts(domain).await?;
         self.insert(&mut self.read(domain).await?, name, group, accounts)
     }

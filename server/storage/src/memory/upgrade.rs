@@ -5,8 +5,7 @@ use tokio::time::Instant;
 use super::MemoryStore;
 use crate::*;
 
-/// The schema versions after and before the simulated upgrade. Features wait for a version.
-const NEWEST: u32 = crate::schema::ACCESS_RECORDS_SCHEMA;
+/// The schema version before the simulated upgrade. The one after it has every capability.
 const EARLIER: u32 = 9;
 
 impl MemoryStore {
@@ -19,19 +18,17 @@ impl MemoryStore {
 impl Upgrade for MemoryStore {
     fn schema<'a>(&'a self) -> StoreFut<'a, SchemaStatus> {
         self.read(|state| {
-            let version = if state.prepared.is_some() {
-                EARLIER
-            } else {
-                NEWEST
-            };
+            let needed = Capability::ALL.iter().map(|it| it.schema_version());
+            let newest = needed.fold(EARLIER, u32::max);
             Ok(SchemaStatus {
-                version,
-                prepared: NEWEST,
-                newest: NEWEST,
+                version: state.prepared.map_or(newest, |_| EARLIER),
+                prepared: newest,
+                newest,
             })
         })
     }
 
+    #[expect(clippy::disallowed_methods, reason = "returns the status")]
     fn finish_schema<'a>(&'a self, when: Finish) -> StoreFut<'a, SchemaStatus> {
         Box::pin(async move {
             self.change(|state| {

@@ -134,8 +134,10 @@ async fn browser_session_ends_after_twelve_hours() {
 
 #[tokio::test(start_paused = true)]
 async fn sign_in_waits_for_the_finished_upgrade() {
-    let organization = Box::pin(Organization::start(1)).await;
+    let mut organization = Box::pin(Organization::start(1)).await;
     organization.server.store.begin_upgrade();
+    let restarted = Box::pin(organization.server.restart()).await;
+    restarted.expect("a restart");
     for user in [User::Member, User::Local] {
         assert!(matches!(
             organization.sign_in(0, user).await,

@@ -1,6 +1,7 @@
 //! Sends a command's message to a MUC or MUC Light room, with an ID and the idempotency key.
 
-use meerkat_modules::muc::author::{self, Author};
+use meerkat_modules::muc::author::Author;
+use meerkat_storage::Capability;
 use serde::{Deserialize, Serialize};
 use xmpp_core::{Element, Jid, Stanza, Type, ns};
 
@@ -63,8 +64,10 @@ impl Target<'_> {
 
     /// Makes the room publish an operator's message under the name of `author`.
     pub fn signed(&self, message: Stanza, author: Author) -> Result<Stanza, Refusal> {
-        self.admin
-            .check_cluster_version(author::CLUSTER_VERSION, "this command")?;
+        let router = &self.admin.node.router;
+        if !router.capabilities().has(Capability::RoomAuthors) {
+            return Err(Capability::RoomAuthors.unavailable().into());
+        }
         Ok(message.with_child(&author.into_element()))
     }
 

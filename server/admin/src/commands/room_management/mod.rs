@@ -3,7 +3,8 @@
 pub(super) mod members;
 pub(super) mod moderation;
 
-use meerkat_modules::muc::management::{MANAGEMENT_VERSION, RoomOperation};
+use meerkat_modules::muc::management::RoomOperation;
+use meerkat_storage::Capability;
 use xmpp_core::Element;
 
 use super::muc::target::{self, Target};
@@ -29,7 +30,6 @@ impl RoomKind {
 }
 
 async fn execute(room: &Target<'_>, operation: RoomOperation) -> Result<Option<Element>, Refusal> {
-    room.admin
-        .check_cluster_version(MANAGEMENT_VERSION, "this command")?;
+    room.admin.require(Capability::RoomManagement).await?;
     room.request(None, operation.to_stanza()).await
 }

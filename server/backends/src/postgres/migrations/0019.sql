@@ -1,5 +1,5 @@
 -- Finishing this migration permits the items that earlier releases would not honor
--- (`ACCESS_RECORDS_SCHEMA` in server/storage/src/schema.rs).
+-- (server/storage/src/capability.rs).
 
 -- Finds the accounts that share their presence with a name, when it is deleted or registered.
 -- An operator with a large roster table can build it before the upgrade, with CONCURRENTLY.

@@ -12,11 +12,10 @@ mod verification;
 
 use std::sync::Arc;
 
-use cluster::wire::HASHED;
 use cluster::{ClusterStatus, NodeId};
 use meerkat_storage::comparison::{Comparison, ScanSpeed};
 use meerkat_storage::replica::{PeerCallHandler, PeerService, Replica, ReplicaParts};
-use meerkat_storage::{Store, StoreError, Write};
+use meerkat_storage::{Capability, Store, StoreError, Write};
 
 use super::{ReplicatedStore, since_epoch};
 use crate::sqlite::replica::entry::ReplicatedChange;
@@ -58,12 +57,8 @@ impl ReplicatedStore {
                 ..Comparison::default()
             });
         }
-        if status.version < HASHED {
-            let reason = format!(
-                "the cluster is at version {}, and comparisons need version {HASHED}: upgrade all nodes, and finish \
-                 the upgrade",
-                status.version
-            );
+        if !Capability::CopyComparisons.is_in_cluster_version(status.version) {
+            let reason = Capability::CopyComparisons.unavailable().to_string();
             return Ok(Comparison::impossible(names(&status), &reason));
         }
         self.commit_marker(cluster).await?;

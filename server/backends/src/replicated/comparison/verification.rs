@@ -3,11 +3,10 @@
 
 use std::time::Duration;
 
-use cluster::wire::HASHED;
 use meerkat_base::task::job;
-use meerkat_storage::StoreError;
 use meerkat_storage::comparison::ScanSpeed;
 use meerkat_storage::replica::{Replica, ReplicaParts};
+use meerkat_storage::{Capability, StoreError};
 use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 use xmpp_core::backoff::Backoff;
@@ -38,10 +37,11 @@ pub(super) async fn until_divergence(store: &ReplicatedStore, cluster: &ReplicaP
     // The markers that were replayed until now are too old.
     let mut markers = store.scans.latest.subscribe();
     let status = log.cluster_status();
-    if status.version < HASHED || status.nodes.len() == 1 {
+    let can_compare = |version| Capability::CopyComparisons.is_in_cluster_version(version);
+    if !can_compare(status.version) || status.nodes.len() == 1 {
         log.mark_ready();
     }
-    while log.cluster_status().version < HASHED {
+    while !can_compare(log.cluster_status().version) {
         let mut next = store.scans.latest.subscribe();
         let _ = timeout(VERSION_POLL, next.changed()).await;
     }

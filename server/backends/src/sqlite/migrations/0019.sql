@@ -1,5 +1,5 @@
 -- Finishing this migration permits the items that earlier releases would not honor
--- (`ACCESS_RECORDS_SCHEMA` in server/storage/src/schema.rs).
+-- (server/storage/src/capability.rs).
 
 -- Finds the accounts that share their presence with a name, when it is deleted or registered.
 CREATE INDEX IF NOT EXISTS roster_by_approved_contact ON roster (contact, owner)

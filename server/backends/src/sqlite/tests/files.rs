@@ -106,6 +106,7 @@ async fn interrupted_upgrade_leaves_the_previous_schema() {
             .await,
         0
     );
+    #[expect(clippy::disallowed_methods, reason = "tests the status")]
     let schema = place.open().await.schema().await.expect("reads");
     assert_eq!((schema.version, schema.prepared), (9, schema.newest));
 }

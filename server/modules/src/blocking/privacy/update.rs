@@ -8,8 +8,7 @@ use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::account_cache::privacy::{COLLECTION, KEY, PrivacyLists};
 use meerkat_router::{Router, retry_later_error, stanza_error};
 use meerkat_storage::records::{decode, encode};
-use meerkat_storage::schema::PEP_AND_PRIVACY_SCHEMA;
-use meerkat_storage::{SmallTableWrite, StoreError, Write};
+use meerkat_storage::{Capability, SmallTableWrite, StoreError, Write};
 use meerkat_telemetry::limit::LimitKind;
 use xmpp_core::{Jid, StanzaError};
 
@@ -87,14 +86,12 @@ async fn store(
         if after == before {
             return Ok(());
         }
-        // Nodes of an older release would not enforce the lists, and would leave them out of the
-        // shared cache.
-        if expected.is_none()
-            && router.store().schema().await.map_err(failed)?.version < PEP_AND_PRIVACY_SCHEMA
-        {
-            return Err(retry_later_error().with_text(
-                "privacy lists are unavailable until the server's upgrade is finished",
-            ));
+        if expected.is_none() {
+            let is_available = router.capabilities().check(Capability::PrivacyLists).await;
+            if !is_available.map_err(failed)? {
+                let reason = Capability::PrivacyLists.unavailable().to_string();
+                return Err(retry_later_error().with_text(reason));
+            }
         }
         let old: BTreeSet<Jid> = blocked.into_iter().collect();
         let new = after.block_list();

@@ -7,8 +7,7 @@ use futures_util::future::try_join;
 use meerkat_base::time::Millis;
 use meerkat_storage::archive::{ArchiveEnds, PageEnd};
 use meerkat_storage::records::{decode, encode};
-use meerkat_storage::schema::ACCESS_RECORDS_SCHEMA;
-use meerkat_storage::{AccountNumber, MessageId, StoreError};
+use meerkat_storage::{AccountNumber, Capability, MessageId, StoreError};
 use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_64;
 
@@ -181,8 +180,9 @@ impl Conversations<'_> {
     }
 
     pub(super) async fn store_room_summary(&self, summary: &RoomSummary) -> Result<(), StoreError> {
+        let capabilities = self.router.capabilities();
         if summary.unsaved.justifies_writing(summary.rooms.len())
-            && self.router.store().schema().await?.version >= ACCESS_RECORDS_SCHEMA
+            && capabilities.check(Capability::RoomSummaries).await?
         {
             self.write(SUMMARY, KEY, summary).await?;
         }

@@ -14,8 +14,7 @@ mod tests;
 
 use std::collections::BTreeMap;
 
-use meerkat_storage::schema::PEP_AND_PRIVACY_SCHEMA;
-use meerkat_storage::{AccountNumber, StoreError, Write};
+use meerkat_storage::{AccountNumber, Capability, StoreError, Write};
 use serde::{Deserialize, Serialize};
 use xmpp_core::{Element, ErrorType, StanzaError, ns};
 
@@ -142,12 +141,14 @@ impl Request {
         whole: &Element,
         rest: Option<Element>,
     ) -> Result<(), StanzaError> {
-        let store = self.router.store();
+        let (store, capabilities) = (self.router.store(), self.router.capabilities());
         let value = match rest {
             Some(rest)
                 if *whole == rest
-                    || store.schema().await.map_err(store_error)?.version
-                        >= PEP_AND_PRIVACY_SCHEMA =>
+                    || capabilities
+                        .check(Capability::PepViews)
+                        .await
+                        .map_err(store_error)? =>
             {
                 rest.to_xml()
             }

@@ -44,13 +44,12 @@ async fn assert_delivery_between_nodes(cluster: &TestCluster, version: u8, descr
     for client in clients {
         client.end().await;
     }
-    assert!(
-        cluster
-            .members
-            .iter()
-            .all(|member| member.version() == version),
-        "{description}"
-    );
+    #[expect(clippy::disallowed_methods, reason = "tests the version")]
+    let has_version = cluster
+        .members
+        .iter()
+        .all(|member| member.version() == version);
+    assert!(has_version, "{description}");
 }
 
 #[tokio::test(start_paused = true)]

@@ -15,8 +15,7 @@ use meerkat_config::Config;
 use meerkat_router::Router;
 use meerkat_storage::push::PushRecord;
 use meerkat_storage::records::{Collection, decode, encode};
-use meerkat_storage::schema::ACCESS_RECORDS_SCHEMA;
-use meerkat_storage::{AccountNumber, StoreError};
+use meerkat_storage::{AccountNumber, Capability, StoreError};
 use xmpp_core::BareJid;
 
 use super::Access;
@@ -70,8 +69,8 @@ pub enum SignInError {
     /// The name of an app password is empty or too long, or has control characters.
     #[error("the name of the app password is not valid")]
     BadName,
-    /// A recovery on a node of an earlier release would not end these credentials.
-    #[error("signing in is unavailable until the upgrade is finished; see `meerkatctl db status`")]
+    /// Nodes of an earlier release may use the database.
+    #[error("{}", Capability::SingleSignOn.unavailable())]
     Upgrading,
     /// The store or the backend failed.
     #[error(transparent)]
@@ -179,7 +178,9 @@ impl Access {
     }
 
     async fn check_upgraded(&self) -> Result<(), SignInError> {
-        if self.router()?.store().schema().await?.version < ACCESS_RECORDS_SCHEMA {
+        let router = self.router()?;
+        let capabilities = router.capabilities();
+        if !capabilities.check(Capability::SingleSignOn).await? {
             return Err(SignInError::Upgrading);
         }
         Ok(())
