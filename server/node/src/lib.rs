@@ -422,6 +422,7 @@ impl Node {
         }
         self.router.peers().announce_stop().await;
         self.membership.stop().await;
+        self.router.jobs().stop();
         self.router.store().close().await;
         self.router.tracer().stop().await;
     }

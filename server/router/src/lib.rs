@@ -52,7 +52,7 @@ use arc_swap::ArcSwap;
 use cluster::{Cluster, NodeId};
 use meerkat_base::future::MaybeReady;
 use meerkat_base::memory_pressure::MemoryPressure;
-use meerkat_base::task::{Task, panic_on_request};
+use meerkat_base::task::{JobRunner, Task, panic_on_request};
 use meerkat_base::time::{Clock, Millis};
 use meerkat_config::ServiceDomains;
 use meerkat_storage::idempotency::NewKey;
@@ -129,6 +129,7 @@ pub struct Router {
     committing: tokio::sync::Mutex<()>,
     /// Whether the node has verified that it uses the cluster's database, or does not need to.
     is_database_agreed: watch::Sender<bool>,
+    jobs: JobRunner,
 }
 
 /// The components that a router is built from.
@@ -204,6 +205,7 @@ impl Router {
             commits,
             committing: Default::default(),
             is_database_agreed: watch::Sender::new(true),
+            jobs: JobRunner::default(),
         });
         router.accounts.set_peers(PeerInvalidation::of(&router));
         Task::job("commit queue").spawn(commit::run(Arc::downgrade(&router), pending));
@@ -230,6 +232,11 @@ impl Router {
     /// Returns this node's ID.
     pub fn node(&self) -> NodeId {
         self.node
+    }
+
+    /// Returns the runner of this node's background jobs.
+    pub fn jobs(&self) -> &JobRunner {
+        &self.jobs
     }
 
     /// Returns the part of the router that deals with the other nodes of the cluster.

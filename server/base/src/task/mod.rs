@@ -8,6 +8,7 @@
 
 pub mod job;
 mod panics;
+mod runner;
 mod runtime_thread;
 #[cfg(test)]
 mod tests;
@@ -21,6 +22,7 @@ use panics::Supervised;
 pub use panics::{
     Catch, Panicked, fatal_panic, panic_on_request, supervise_threads, until_fatal_panic,
 };
+pub use runner::{JobBuilder, JobRunner, NextStep, StepError, StepResult, Worker};
 pub use runtime_thread::RuntimeThread;
 
 /// The name and the panic policy of a task that is about to be spawned. Every panic is logged with

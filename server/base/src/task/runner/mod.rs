@@ -1,0 +1,290 @@
+//! The loop of a background job. A job supplies one step and its triggers. The runner waits, stops,
+//! backs off after errors, and records runs and errors for `meerkatctl server jobs`.
+//!
+//! The runner logs nothing: a step logs its own errors, so that they have its module's target.
+
+#[cfg(test)]
+mod tests;
+
+use std::fmt::Display;
+use std::future::{pending, ready};
+use std::sync::{Arc, Weak};
+use std::time::Duration;
+
+use tokio::sync::{Notify, watch};
+use tokio::task::JoinHandle;
+
+use super::{Task, job};
+use crate::future::Fut;
+
+/// The result of one step of a job.
+pub type StepResult = Result<NextStep, StepError>;
+
+/// The time of the step that follows a successful one. A notification can make it earlier.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum NextStep {
+    /// After the job's interval, if it has one.
+    Regular,
+    /// After this delay.
+    After(Duration),
+    /// The job is complete.
+    Never,
+}
+
+/// The error of a step, as the list of jobs shows it. `?` converts any error.
+#[derive(Debug)]
+pub struct StepError(String);
+
+impl<E: Display> From<E> for StepError {
+    fn from(error: E) -> StepError {
+        StepError(error.to_string())
+    }
+}
+
+/// A job that keeps state between its steps. It should hold no strong reference to its owner `O`.
+pub trait Worker<O>: Send + 'static {
+    /// Performs one step, which counts as a run.
+    fn step<'a>(&'a mut self, owner: &'a Arc<O>) -> Fut<'a, StepResult>;
+
+    /// Decides whether a trigger leads to a step. If not, the job waits for its regular interval.
+    fn is_due<'a>(&'a mut self, _owner: &'a Arc<O>) -> Fut<'a, Result<bool, StepError>> {
+        Box::pin(ready(Ok(true)))
+    }
+
+    /// Waits for a trigger that is neither an interval nor a `Notify`. It must be cancel safe.
+    fn until_triggered(&mut self) -> Fut<'_, ()> {
+        Box::pin(pending())
+    }
+
+    /// Cleans up after the last step.
+    fn finish(&mut self) -> Fut<'_, ()> {
+        Box::pin(ready(()))
+    }
+}
+
+/// Runs the jobs of one node or store. They end when it is stopped or dropped.
+#[derive(Debug, Default)]
+pub struct JobRunner {
+    is_stopped: watch::Sender<bool>,
+    recoveries: watch::Sender<()>,
+}
+
+impl JobRunner {
+    /// Begins the declaration of a job. `meerkatctl server jobs` lists it under this name.
+    pub fn job(&self, name: &'static str) -> JobBuilder {
+        let mut is_stopped = self.is_stopped.subscribe();
+        JobBuilder {
+            name,
+            schedule: Schedule {
+                first: None,
+                interval: None,
+                retry: None,
+                notify: None,
+                recoveries: self.recoveries.subscribe(),
+                end: Box::pin(pending()),
+            },
+            cancellation: Box::pin(async move { _ = is_stopped.wait_for(|it| *it).await }),
+        }
+    }
+
+    /// Retries every job whose last step failed. Call it when the database or the quorum returns.
+    pub fn retry_failed(&self) {
+        self.recoveries.send_replace(());
+    }
+
+    /// Ends all jobs, and cancels the steps in progress.
+    pub fn stop(&self) {
+        self.is_stopped.send_replace(true);
+    }
+}
+
+/// The declaration of a job that is about to be spawned.
+#[must_use]
+pub struct JobBuilder {
+    name: &'static str,
+    schedule: Schedule,
+    /// Ends the job even during a step.
+    cancellation: Fut<'static, ()>,
+}
+
+struct Schedule {
+    first: Option<Duration>,
+    interval: Option<Duration>,
+    /// The first and the longest delay after errors.
+    retry: Option<(Duration, Duration)>,
+    notify: Option<Arc<Notify>>,
+    recoveries: watch::Receiver<()>,
+    /// Ends the job between two steps.
+    end: Fut<'static, ()>,
+}
+
+impl JobBuilder {
+    /// Runs a step this long after the start, and after the end of each step.
+    pub fn every(mut self, interval: Duration) -> JobBuilder {
+        self.schedule.interval = Some(interval);
+        self
+    }
+
+    /// Runs the first step at once.
+    pub fn at_start(self) -> JobBuilder {
+        self.first_after(Duration::ZERO)
+    }
+
+    /// Replaces the delay before the first step.
+    pub fn first_after(mut self, delay: Duration) -> JobBuilder {
+        self.schedule.first = Some(delay);
+        self
+    }
+
+    /// Runs a step after `notify_one`, also during a backoff. Any number of notifications during a
+    /// step cause one more step.
+    pub fn on(mut self, notify: &Arc<Notify>) -> JobBuilder {
+        self.schedule.notify = Some(notify.clone());
+        self
+    }
+
+    /// Retries a failed step after `first`, and doubles the delay up to `limit`. By default, the
+    /// job waits for its interval.
+    pub fn backoff(mut self, first: Duration, limit: Duration) -> JobBuilder {
+        self.schedule.retry = Some((first, limit));
+        self
+    }
+
+    /// Starts no more steps once `end` resolves. A step in progress continues.
+    pub fn until(mut self, end: impl Future<Output = ()> + Send + 'static) -> JobBuilder {
+        self.schedule.end = Box::pin(end);
+        self
+    }
+
+    /// Ends the job once `end` resolves, and cancels a step in progress.
+    pub fn cancel_on(mut self, end: impl Future<Output = ()> + Send + 'static) -> JobBuilder {
+        self.cancellation = Box::pin(first_of(self.cancellation, Box::pin(end)));
+        self
+    }
+
+    /// Spawns a job without state. It holds `owner` only during a step, and ends at the first
+    /// trigger after the owner has been dropped.
+    pub fn spawn<O, F>(
+        self,
+        owner: &Arc<O>,
+        step: impl FnMut(Arc<O>) -> F + Send + 'static,
+    ) -> JoinHandle<()>
+    where
+        O: Send + Sync + 'static,
+        F: Future<Output = StepResult> + Send + 'static,
+    {
+        self.spawn_worker(owner, Stateless(step))
+    }
+
+    /// Spawns a job with state, like [`JobBuilder::spawn`].
+    pub fn spawn_worker<O: Send + Sync + 'static>(
+        self,
+        owner: &Arc<O>,
+        worker: impl Worker<O>,
+    ) -> JoinHandle<()> {
+        let task = Task::scheduled_job(self.name);
+        task.spawn(self.run(Arc::downgrade(owner), Box::new(worker)))
+    }
+
+    async fn run<O: Send + Sync + 'static>(self, owner: Weak<O>, mut worker: Box<dyn Worker<O>>) {
+        let steps = self.schedule.run(owner, &mut *worker);
+        first_of(self.cancellation, Box::pin(steps)).await;
+        worker.finish().await;
+    }
+}
+
+impl Schedule {
+    async fn run<O: Send + Sync + 'static>(mut self, owner: Weak<O>, worker: &mut dyn Worker<O>) {
+        let mut delay = self.first.or(self.interval);
+        let mut failures = 0_u32;
+        while self
+            .wait(delay, failures > 0, worker.until_triggered())
+            .await
+        {
+            let Some(owner) = owner.upgrade() else { return };
+            // A recovery during the step still counts, because the step may have failed before it.
+            self.recoveries.mark_unchanged();
+            let outcome = match worker.is_due(&owner).await {
+                Ok(true) => {
+                    job::record_run();
+                    worker.step(&owner).await
+                }
+                Ok(false) => Ok(NextStep::Regular),
+                Err(error) => Err(error),
+            };
+            (delay, failures) = match outcome {
+                Ok(NextStep::Regular) => (self.interval, 0),
+                Ok(NextStep::After(delay)) => (Some(delay), 0),
+                Ok(NextStep::Never) => return,
+                Err(StepError(error)) => {
+                    job::record_error(&error);
+                    (self.retry_delay(failures), failures.saturating_add(1))
+                }
+            };
+            drop(owner);
+            // A step that never waits must not occupy its thread.
+            tokio::task::coop::consume_budget().await;
+        }
+    }
+
+    fn retry_delay(&self, earlier_failures: u32) -> Option<Duration> {
+        let factor = 2_u32.saturating_pow(earlier_failures);
+        let doubled =
+            |(first, limit): (Duration, Duration)| first.saturating_mul(factor).min(limit);
+        self.retry.map(doubled).or(self.interval)
+    }
+
+    /// Waits for the next trigger. Returns false if the job must end.
+    fn wait<'a>(
+        &'a mut self,
+        delay: Option<Duration>,
+        has_failed: bool,
+        triggered: Fut<'a, ()>,
+    ) -> Fut<'a, bool> {
+        let notify = self.notify.as_deref();
+        let (end, recoveries) = (&mut self.end, &mut self.recoveries);
+        let notified = async move {
+            match notify {
+                Some(notify) => notify.notified().await,
+                None => pending().await,
+            }
+        };
+        let elapsed = async move {
+            match delay {
+                Some(delay) if delay.is_zero() => {}
+                Some(delay) => tokio::time::sleep(delay).await,
+                None => pending().await,
+            }
+        };
+        Box::pin(async move {
+            tokio::select! {
+                biased;
+                () = end => false,
+                () = notified => true,
+                () = triggered => true,
+                recovery = recoveries.changed(), if has_failed => recovery.is_ok(),
+                () = elapsed => true,
+            }
+        })
+    }
+}
+
+async fn first_of(preferred: Fut<'_, ()>, other: Fut<'_, ()>) {
+    tokio::select! {
+        biased;
+        () = preferred => {}
+        () = other => {}
+    }
+}
+
+struct Stateless<S>(S);
+
+impl<O, S, F> Worker<O> for Stateless<S>
+where
+    S: FnMut(Arc<O>) -> F + Send + 'static,
+    F: Future<Output = StepResult> + Send + 'static,
+{
+    fn step<'a>(&'a mut self, owner: &'a Arc<O>) -> Fut<'a, StepResult> {
+        Box::pin((self.0)(owner.clone()))
+    }
+}
