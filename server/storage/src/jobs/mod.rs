@@ -3,6 +3,7 @@
 pub mod expired_owners;
 pub mod expiry_clock;
 pub mod lease;
+pub mod leased;
 
 use std::time::Duration;
 

@@ -20,24 +20,35 @@ use crate::future::Fut;
 /// The result of one step of a job.
 pub type StepResult = Result<NextStep, StepError>;
 
-/// The time of the step that follows a successful one. A notification can make it earlier.
+/// The time of a job's next step. Another trigger can make it earlier.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum NextStep {
     /// After the job's interval, if it has one.
     Regular,
     /// After this delay.
     After(Duration),
+    /// After this delay, which a notification does not shorten.
+    Pause(Duration),
     /// The job is complete.
     Never,
 }
 
+impl NextStep {
+    /// Fails the step if there is an error, but keeps this time instead of backing off. It suits a
+    /// step that continues after an error, or that computes its own delay.
+    pub fn despite(self, error: Option<impl Display>) -> StepResult {
+        let failure = error.map(|error| StepError(error.to_string(), Some(self)));
+        failure.map_or(Ok(self), Err)
+    }
+}
+
 /// The error of a step, as the list of jobs shows it. `?` converts any error.
 #[derive(Debug)]
-pub struct StepError(String);
+pub struct StepError(String, Option<NextStep>);
 
 impl<E: Display> From<E> for StepError {
     fn from(error: E) -> StepError {
-        StepError(error.to_string())
+        StepError(error.to_string(), None)
     }
 }
 
@@ -76,10 +87,11 @@ impl JobRunner {
         JobBuilder {
             name,
             schedule: Schedule {
-                first: None,
+                first: NextStep::Regular,
                 interval: None,
                 retry: None,
                 notify: None,
+                debounce: Duration::ZERO,
                 recoveries: self.recoveries.subscribe(),
                 end: Box::pin(pending()),
             },
@@ -96,6 +108,12 @@ impl JobRunner {
     pub fn stop(&self) {
         self.is_stopped.send_replace(true);
     }
+
+    /// Stops the jobs, and waits until no step is in progress.
+    pub async fn shut_down(&self) {
+        self.stop();
+        self.recoveries.closed().await;
+    }
 }
 
 /// The declaration of a job that is about to be spawned.
@@ -108,11 +126,12 @@ pub struct JobBuilder {
 }
 
 struct Schedule {
-    first: Option<Duration>,
+    first: NextStep,
     interval: Option<Duration>,
     /// The first and the longest delay after errors.
     retry: Option<(Duration, Duration)>,
     notify: Option<Arc<Notify>>,
+    debounce: Duration,
     recoveries: watch::Receiver<()>,
     /// Ends the job between two steps.
     end: Fut<'static, ()>,
@@ -132,7 +151,7 @@ impl JobBuilder {
 
     /// Replaces the delay before the first step.
     pub fn first_after(mut self, delay: Duration) -> JobBuilder {
-        self.schedule.first = Some(delay);
+        self.schedule.first = NextStep::After(delay);
         self
     }
 
@@ -140,6 +159,12 @@ impl JobBuilder {
     /// step cause one more step.
     pub fn on(mut self, notify: &Arc<Notify>) -> JobBuilder {
         self.schedule.notify = Some(notify.clone());
+        self
+    }
+
+    /// Delays the step after a notification, so that it handles related events together.
+    pub fn debounce(mut self, delay: Duration) -> JobBuilder {
+        self.schedule.debounce = delay;
         self
     }
 
@@ -195,10 +220,9 @@ impl JobBuilder {
 
 impl Schedule {
     async fn run<O: Send + Sync + 'static>(mut self, owner: Weak<O>, worker: &mut dyn Worker<O>) {
-        let mut delay = self.first.or(self.interval);
-        let mut failures = 0_u32;
+        let (mut next, mut failures) = (self.first, 0_u32);
         while self
-            .wait(delay, failures > 0, worker.until_triggered())
+            .wait(next, failures > 0, worker.until_triggered())
             .await
         {
             let Some(owner) = owner.upgrade() else { return };
@@ -212,13 +236,12 @@ impl Schedule {
                 Ok(false) => Ok(NextStep::Regular),
                 Err(error) => Err(error),
             };
-            (delay, failures) = match outcome {
-                Ok(NextStep::Regular) => (self.interval, 0),
-                Ok(NextStep::After(delay)) => (Some(delay), 0),
-                Ok(NextStep::Never) => return,
-                Err(StepError(error)) => {
+            (next, failures) = match outcome {
+                Ok(next) => (next, 0),
+                Err(StepError(error, next)) => {
                     job::record_error(&error);
-                    (self.retry_delay(failures), failures.saturating_add(1))
+                    let next = next.unwrap_or_else(|| self.retry_after(failures));
+                    (next, failures.saturating_add(1))
                 }
             };
             drop(owner);
@@ -227,45 +250,53 @@ impl Schedule {
         }
     }
 
-    fn retry_delay(&self, earlier_failures: u32) -> Option<Duration> {
+    fn retry_after(&self, earlier_failures: u32) -> NextStep {
         let factor = 2_u32.saturating_pow(earlier_failures);
-        let doubled =
-            |(first, limit): (Duration, Duration)| first.saturating_mul(factor).min(limit);
-        self.retry.map(doubled).or(self.interval)
+        self.retry.map_or(NextStep::Regular, |(first, limit)| {
+            NextStep::After(first.saturating_mul(factor).min(limit))
+        })
     }
 
     /// Waits for the next trigger. Returns false if the job must end.
     fn wait<'a>(
         &'a mut self,
-        delay: Option<Duration>,
+        next: NextStep,
         has_failed: bool,
         triggered: Fut<'a, ()>,
     ) -> Fut<'a, bool> {
-        let notify = self.notify.as_deref();
-        let (end, recoveries) = (&mut self.end, &mut self.recoveries);
-        let notified = async move {
-            match notify {
-                Some(notify) => notify.notified().await,
-                None => pending().await,
-            }
+        let (delay, notify) = match next {
+            NextStep::Regular => (self.interval, self.notify.as_deref()),
+            NextStep::After(delay) => (Some(delay), self.notify.as_deref()),
+            NextStep::Pause(delay) => (Some(delay), None),
+            NextStep::Never => return Box::pin(ready(false)),
         };
-        let elapsed = async move {
-            match delay {
-                Some(delay) if delay.is_zero() => {}
-                Some(delay) => tokio::time::sleep(delay).await,
-                None => pending().await,
-            }
-        };
+        let (end, recoveries, debounce) = (&mut self.end, &mut self.recoveries, self.debounce);
         Box::pin(async move {
+            let notified = async {
+                match notify {
+                    Some(notify) => notify.notified().await,
+                    None => pending().await,
+                }
+                sleep_for(Some(debounce)).await;
+            };
             tokio::select! {
                 biased;
                 () = end => false,
                 () = notified => true,
                 () = triggered => true,
                 recovery = recoveries.changed(), if has_failed => recovery.is_ok(),
-                () = elapsed => true,
+                () = sleep_for(delay) => true,
             }
         })
+    }
+}
+
+/// A zero delay sets no timer, which would fire only at the next millisecond.
+async fn sleep_for(delay: Option<Duration>) {
+    match delay {
+        Some(delay) if delay.is_zero() => {}
+        Some(delay) => tokio::time::sleep(delay).await,
+        None => pending().await,
     }
 }
 

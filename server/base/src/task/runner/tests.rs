@@ -83,6 +83,28 @@ async fn notifications_during_a_step_cause_one_more_step() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn notification_is_debounced_and_does_not_shorten_a_pause() {
+    let (runner, notify) = (JobRunner::default(), Arc::new(Notify::new()));
+    let probe = Probe::new(Duration::ZERO, vec![Ok(NextStep::Pause(10 * SECOND))]);
+    let job = runner.job("pausing").on(&notify).debounce(2 * SECOND);
+    job.at_start().spawn(&probe, Probe::step);
+    assert_eq!(probe.ends_by(1).await, [0]);
+    notify.notify_one();
+    assert_eq!(probe.ends_by(60).await, [0, 10, 12]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn failed_step_can_keep_its_own_delay() {
+    let runner = JobRunner::default();
+    let script = [Some("partly failed"), None].map(|it| NextStep::After(7 * SECOND).despite(it));
+    let probe = Probe::new(Duration::ZERO, script.into());
+    let job = runner.job("partial").at_start().backoff(SECOND, SECOND);
+    job.spawn(&probe, Probe::step);
+    assert_eq!(probe.ends_by(60).await, [0, 7, 14]);
+    assert_eq!(history("partial").last_error.unwrap().1, "partly failed");
+}
+
+#[tokio::test(start_paused = true)]
 async fn backoff_doubles_up_to_its_limit_until_a_success() {
     let runner = JobRunner::default();
     let mut script = failures(4);
@@ -132,7 +154,7 @@ async fn only_until_lets_a_step_finish() {
     let probe = Probe::new(5 * SECOND, vec![]);
     let tasks = jobs.map(|job| job.every(SECOND).at_start().spawn(&probe, Probe::step));
     assert!(probe.ends_by(1).await.is_empty());
-    stopped.stop();
+    stopped.shut_down().await;
     drop(dropped);
     assert!(probe.ends_by(2).await.is_empty());
     let finished = tasks.each_ref().map(JoinHandle::is_finished);
