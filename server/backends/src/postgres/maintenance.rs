@@ -5,7 +5,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use meerkat_base::task::{Task, job};
+use meerkat_base::future::Fut;
+use meerkat_base::task::{JobRunner, NextStep, StepResult, Task, Worker, job};
 use meerkat_storage::StoreError;
 use tokio::sync::{Notify, watch};
 use tokio::task::JoinSet;
@@ -37,6 +38,7 @@ const CLOSE_FLUSH_TIMEOUT: Duration = Duration::from_secs(5);
 pub struct Maintenance {
     pool: Arc<Pool>,
     tasks: JoinSet<()>,
+    jobs: JobRunner,
     closing: watch::Sender<bool>,
 }
 
@@ -49,23 +51,21 @@ impl Maintenance {
             &mut tasks,
             write_acks(pool.clone(), write_state, due, closing.subscribe()),
         );
-        Task::job("database cleanup").spawn_in(
-            &mut tasks,
-            until_closed(closing.subscribe(), sweep(pool.clone())),
-        );
         Task::essential("database pool").spawn_in(
             &mut tasks,
             until_closed(closing.subscribe(), pool.clone().shrink_regularly()),
         );
+        let jobs = JobRunner::default();
+        let cleanup = jobs.job("database cleanup").every(SWEEP_EVERY).at_start();
+        cleanup.spawn_worker(&pool, Cleanup { has_run: false });
         if pool.options.full_text {
-            Task::job("full-text index").spawn_in(
-                &mut tasks,
-                until_closed(closing.subscribe(), index_words(pool.clone())),
-            );
+            let index = jobs.job("full-text index").every(TEXT_EVERY).at_start();
+            index.spawn(&pool, index_words);
         }
         Maintenance {
             pool,
             tasks,
+            jobs,
             closing,
         }
     }
@@ -73,6 +73,7 @@ impl Maintenance {
     /// Writes the remaining acknowledgements, and closes the pool.
     pub async fn close(mut self) {
         self.closing.send_replace(true);
+        self.jobs.shut_down().await;
         // `join_all` would panic for a task that the runtime cancels as it shuts down.
         let ended = async { while self.tasks.join_next().await.is_some() {} };
         let _ = timeout(CLOSE_FLUSH_TIMEOUT, ended).await;
@@ -137,53 +138,54 @@ async fn write_batch_of_acks(pool: &Pool, write_state: &WriteState) -> Result<()
     Ok(())
 }
 
-async fn index_words(pool: Arc<Pool>) {
-    loop {
-        let has_more = text::fill(&pool).await.unwrap_or_else(|error| {
-            job::record_error(&error);
-            tracing::debug!(%error, "failed to update the full-text index");
-            false
-        });
-        sleep(if has_more {
-            BETWEEN_BATCHES
-        } else {
-            TEXT_EVERY
+async fn index_words(pool: Arc<Pool>) -> StepResult {
+    let has_more = text::fill(&pool)
+        .await
+        .inspect_err(|error| tracing::debug!(%error, "failed to update the full-text index"))?;
+    Ok(after_batch(has_more))
+}
+
+fn after_batch(has_more: bool) -> NextStep {
+    if has_more {
+        NextStep::After(BETWEEN_BATCHES)
+    } else {
+        NextStep::Regular
+    }
+}
+
+/// Deletes old commit records in its first step, and then the messages of removed accounts.
+struct Cleanup {
+    has_run: bool,
+}
+
+impl Worker<Pool> for Cleanup {
+    fn step<'a>(&'a mut self, pool: &'a Arc<Pool>) -> Fut<'a, StepResult> {
+        Box::pin(async move {
+            if std::mem::replace(&mut self.has_run, true) {
+                return sweep(pool).await;
+            }
+            delete_old_commit_records(pool).await.inspect_err(
+                |error| tracing::debug!(%error, "failed to delete old commit records"),
+            )?;
+            Ok(NextStep::Regular)
         })
-        .await;
     }
 }
 
 /// Deletes the messages of removed accounts. Only one node works on an account at a time, and only
 /// after every save that saw the account has ended.
-async fn sweep(pool: Arc<Pool>) {
+async fn sweep(pool: &Pool) -> StepResult {
     const FORGET: &str = "SELECT meerkat_forget(number, $1) FROM (
             SELECT number FROM account_removed WHERE removed < now() - interval '1 minute'
             ORDER BY number LIMIT 1 FOR UPDATE SKIP LOCKED
         ) AS gone";
-    if let Err(error) = delete_old_commit_records(&pool).await {
-        job::record_error(&error);
-        tracing::debug!(%error, "failed to delete old commit records");
-    }
-    let mut has_more = false;
-    loop {
-        sleep(if has_more {
-            BETWEEN_BATCHES
-        } else {
-            SWEEP_EVERY
-        })
-        .await;
-        has_more = match pool
-            .one(&|| sqlx::query_as::<_, (bool,)>(FORGET).bind(SWEEP_BATCH_SIZE))
-            .await
-        {
-            Ok(swept) => swept.is_some(),
-            Err(error) => {
-                job::record_error(&error);
-                tracing::debug!(%error, "failed to delete the messages of a removed account");
-                false
-            }
-        };
-    }
+    let swept = pool
+        .one(&|| sqlx::query_as::<_, (bool,)>(FORGET).bind(SWEEP_BATCH_SIZE))
+        .await
+        .inspect_err(|error| {
+            tracing::debug!(%error, "failed to delete the messages of a removed account");
+        })?;
+    Ok(after_batch(swept.is_some()))
 }
 
 /// Deletes commit records that are older than seven days.

@@ -163,7 +163,7 @@ impl Writer {
         self.connection = None;
         maintenance.close().await;
         monitors.shutdown().await;
-        primary.save_state().await;
+        let _ = primary.save_state().await;
         let _ = self.closer.map(|closer| closer.send(()));
     }
 

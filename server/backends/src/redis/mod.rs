@@ -11,13 +11,14 @@ mod options;
 mod scripts;
 mod sentinel;
 
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
-use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use arc_swap::ArcSwapOption;
 use bytes::Bytes;
-use meerkat_base::task::{Task, job};
+use meerkat_base::future::Fut;
+use meerkat_base::task::{JobRunner, NextStep, StepResult, Worker};
 use meerkat_storage::cache::{
     Attempt, Cache, CacheAction, CacheError, CacheFut, CacheIdentity, CacheOutcome, FailureCounter,
     FailureCounts, Lookup, Token,
@@ -27,7 +28,6 @@ use redis::aio::MultiplexedConnection;
 use redis::{FromRedisValue, RedisError, Script, ScriptInvocation, Value, cmd, pipe};
 use tokio::sync::Notify;
 use tokio::time::Instant;
-use xmpp_core::backoff::Backoff;
 
 use link::Link;
 pub use options::Options;
@@ -36,8 +36,8 @@ use sentinel::Sentinels;
 const PING_EVERY: Duration = Duration::from_millis(100);
 /// The interval at which the Sentinels are queried for a new primary.
 const FOLLOW_EVERY: Duration = Duration::from_secs(1);
-/// The minimum and maximum delay between connection attempts.
-const RETRY: Backoff = Backoff::new(Duration::from_millis(50), Duration::from_secs(1));
+/// The longest delay between connection attempts. The first is half of `PING_EVERY`.
+const MAX_RETRY_DELAY: Duration = Duration::from_secs(1);
 /// The number of consecutive timeouts after which Redis is bypassed.
 const MAX_TIMEOUTS: u32 = 3;
 /// The time after which an unresponsive connection is replaced.
@@ -56,7 +56,8 @@ pub struct Redis {
     is_bypassed: AtomicBool,
     timeouts: AtomicU32,
     /// Notified when the connection is dropped.
-    lost: Notify,
+    lost: Arc<Notify>,
+    jobs: JobRunner,
 }
 
 struct Scripts {
@@ -83,11 +84,25 @@ impl Redis {
             link: ArcSwapOption::empty(),
             is_bypassed: AtomicBool::new(false),
             timeouts: AtomicU32::new(0),
-            lost: Notify::new(),
+            lost: Arc::default(),
+            jobs: JobRunner::default(),
         });
-        Task::job("Redis connection").spawn(maintain_connection(Arc::downgrade(&redis)));
+        let connection = redis
+            .jobs
+            .job("Redis connection")
+            .at_start()
+            .every(PING_EVERY)
+            .on(&redis.lost);
+        connection
+            .backoff(PING_EVERY / 2, MAX_RETRY_DELAY)
+            .spawn_worker(&redis, Connector::default());
         if let Some(sentinels) = Sentinels::of(&redis.options) {
-            Task::job("Redis Sentinel").spawn(follow_primary(Arc::downgrade(&redis), sentinels));
+            let follower = PrimaryFollower {
+                sentinels,
+                is_failing: false,
+            };
+            let job = redis.jobs.job("Redis Sentinel").every(FOLLOW_EVERY);
+            job.spawn_worker(&redis, follower);
         }
         redis
     }
@@ -338,94 +353,108 @@ impl Cache for Redis {
     }
 }
 
-/// Connects, pings and reconnects until the cache is dropped.
-async fn maintain_connection(redis: Weak<Redis>) {
-    let mut backoff = RETRY;
-    let mut told = false;
-    let mut silent_since = None;
-    while let Some(redis) = redis.upgrade() {
-        let Some(link) = redis.link.load_full() else {
-            let watch: Arc<dyn StoreObserver> = redis.options.watch.clone();
-            let scripts = redis.scripts.all();
-            let connecting = Link::connect(&redis.options, &scripts);
-            match observe(&watch, Operation::RedisConnect, connecting).await {
-                Ok(link) => {
-                    let (host, port) = &link.address;
-                    tracing::info!(%host, port, "connected to {}", redis.place());
-                    redis.timeouts.store(0, Ordering::Relaxed);
-                    redis.is_bypassed.store(false, Ordering::Relaxed);
-                    redis.link.store(Some(Arc::new(link)));
-                    backoff.reset();
-                    (told, silent_since) = (false, None);
-                }
-                Err(why) => {
-                    job::record_error(&why);
-                    if !std::mem::replace(&mut told, true) {
-                        tracing::warn!(
-                            "{} is unavailable: {why}; falling back to the database",
-                            redis.place()
-                        );
-                    }
-                    drop(redis);
-                    tokio::time::sleep(backoff.next_delay()).await;
-                }
+/// Connects, pings and reconnects.
+#[derive(Default)]
+struct Connector {
+    has_warned: bool,
+    silent_since: Option<Instant>,
+}
+
+impl Worker<Redis> for Connector {
+    fn step<'a>(&'a mut self, redis: &'a Arc<Redis>) -> Fut<'a, StepResult> {
+        Box::pin(async move {
+            match redis.link.load_full() {
+                Some(link) => self.check(redis, &link).await,
+                None => return self.connect(redis).await,
             }
-            continue;
-        };
-        match ping(&redis, &link).await {
+            Ok(NextStep::Regular)
+        })
+    }
+}
+
+impl Connector {
+    async fn connect(&mut self, redis: &Redis) -> StepResult {
+        let watch: Arc<dyn StoreObserver> = redis.options.watch.clone();
+        let scripts = redis.scripts.all();
+        let connecting = Link::connect(&redis.options, &scripts);
+        let link = observe(&watch, Operation::RedisConnect, connecting)
+            .await
+            .inspect_err(|why| {
+                if !std::mem::replace(&mut self.has_warned, true) {
+                    tracing::warn!(
+                        "{} is unavailable: {why}; falling back to the database",
+                        redis.place()
+                    );
+                }
+            })?;
+        let (host, port) = &link.address;
+        tracing::info!(%host, port, "connected to {}", redis.place());
+        redis.timeouts.store(0, Ordering::Relaxed);
+        redis.is_bypassed.store(false, Ordering::Relaxed);
+        redis.link.store(Some(Arc::new(link)));
+        *self = Connector::default();
+        Ok(NextStep::After(Duration::ZERO))
+    }
+
+    async fn check(&mut self, redis: &Redis, link: &Arc<Link>) {
+        match ping(redis, link).await {
             Ok(()) => {
-                silent_since = None;
+                self.silent_since = None;
                 redis.timeouts.store(0, Ordering::Relaxed);
                 if redis.is_bypassed.swap(false, Ordering::Relaxed) {
                     tracing::info!("{} responds in time again", redis.place());
                 }
             }
             Err(CacheError::Timeout) => {
-                let since = *silent_since.get_or_insert_with(Instant::now);
+                let since = *self.silent_since.get_or_insert_with(Instant::now);
                 redis.bypass();
                 if since.elapsed() > MAX_SILENCE {
-                    redis.disconnect(&link, "it does not respond");
-                    silent_since = None;
+                    redis.disconnect(link, "it does not respond");
+                    self.silent_since = None;
                 }
             }
             Err(_) => {}
         }
-        let lost = async { redis.lost.notified().await };
-        let _ = tokio::time::timeout(PING_EVERY, lost).await;
     }
 }
 
 /// Drops the connection after a failover. The old primary may still be reachable and accept writes,
 /// so a failover need not cause a connection error. The connection is kept while no Sentinel
 /// responds.
-async fn follow_primary(redis: Weak<Redis>, mut sentinels: Sentinels) {
-    let mut is_failing = false;
-    loop {
-        tokio::time::sleep(FOLLOW_EVERY).await;
-        let Some(redis) = redis.upgrade() else { return };
-        let Some(link) = redis.link.load_full() else {
-            continue;
-        };
-        let candidates = sentinels.candidates().await;
-        let was_failing = std::mem::replace(&mut is_failing, candidates.is_err());
-        match candidates {
-            Ok(candidates) => {
-                if let Some((host, port)) = link.successor(&redis.options, candidates).await {
-                    redis.disconnect(&link, &format!("the primary is now {host}:{port}"));
-                    continue;
+struct PrimaryFollower {
+    sentinels: Sentinels,
+    is_failing: bool,
+}
+
+impl Worker<Redis> for PrimaryFollower {
+    fn step<'a>(&'a mut self, redis: &'a Arc<Redis>) -> Fut<'a, StepResult> {
+        Box::pin(async move {
+            let Some(link) = redis.link.load_full() else {
+                return Ok(NextStep::Regular);
+            };
+            let candidates = self.sentinels.candidates().await;
+            let failure = candidates.as_ref().err().map(ToString::to_string);
+            let was_failing = std::mem::replace(&mut self.is_failing, failure.is_some());
+            match candidates {
+                Ok(candidates) => {
+                    if let Some((host, port)) = link.successor(&redis.options, candidates).await {
+                        redis.disconnect(&link, &format!("the primary is now {host}:{port}"));
+                        return Ok(NextStep::Regular);
+                    }
                 }
+                Err(error) if !was_failing => {
+                    tracing::warn!(
+                        error = error.to_string(),
+                        "failed to query Redis Sentinel; keeping the current primary"
+                    );
+                }
+                _ => {}
             }
-            Err(error) if !was_failing => {
-                tracing::warn!(
-                    error = error.to_string(),
-                    "failed to query Redis Sentinel; keeping the current primary"
-                );
+            if link.has_new_history().await {
+                redis.disconnect(&link, "its replication ID has changed");
             }
-            _ => {}
-        }
-        if link.has_new_history().await {
-            redis.disconnect(&link, "its replication ID has changed");
-        }
+            NextStep::Regular.despite(failure)
+        })
     }
 }
 

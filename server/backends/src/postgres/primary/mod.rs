@@ -19,7 +19,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use meerkat_base::future::Fut;
-use meerkat_base::task::Task;
+use meerkat_base::task::{JobRunner, Task};
 use meerkat_storage::{Failover, Lineage, StoreError};
 use parking_lot::Mutex;
 use sqlx::postgres::PgConnection;
@@ -110,7 +110,18 @@ pub struct Backend {
 }
 
 /// The monitor tasks, which stop when this is dropped.
-pub type Monitors = JoinSet<()>;
+#[derive(Default)]
+pub struct Monitors {
+    tasks: JoinSet<()>,
+    jobs: JobRunner,
+}
+
+impl Monitors {
+    pub async fn shutdown(&mut self) {
+        self.jobs.shut_down().await;
+        self.tasks.shutdown().await;
+    }
+}
 
 impl Primary {
     /// Selects the first target and starts the monitors. `session` is connected to a primary with
@@ -151,20 +162,16 @@ impl Primary {
         primary.select_first(&mut session).await?;
         let first = session.host;
         let mut session = Some(session);
-        let mut monitors = JoinSet::new();
+        let mut monitors = Monitors::default();
         for (host, offers) in receivers.into_iter().enumerate() {
             let session = session.take_if(|_| host == first);
             Task::job("database monitor").spawn_in(
-                &mut monitors,
+                &mut monitors.tasks,
                 monitor::run(primary.clone(), host, session, offers),
             );
-            Task::job("database name check").spawn_in(
-                &mut monitors,
-                moved_name::check_regularly(primary.clone(), host),
-            );
+            primary.check_name(monitors.jobs.job("database name check"), host);
         }
-        Task::job("database state file")
-            .spawn_in(&mut monitors, primary.clone().save_state_regularly());
+        primary.save_state_regularly(monitors.jobs.job("database state file"));
         Ok((primary, monitors))
     }
 

@@ -4,12 +4,13 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use meerkat_base::task::job;
+use meerkat_base::future::Fut;
+use meerkat_base::task::{JobBuilder, NextStep, StepResult, Worker};
 use meerkat_storage::StoreError;
 use tokio::time::sleep;
 
 use super::Primary;
-use crate::postgres::connect::{self, OpenError, Session};
+use crate::postgres::connect::{self, OpenError, Server, Session};
 
 /// The interval between checks while there is a target.
 const CHECK_EVERY: Duration = Duration::from_secs(3);
@@ -18,43 +19,56 @@ const SEARCH_EVERY: Duration = Duration::from_secs(1);
 /// The further pause after a pooler had no backend for a check.
 const POOLER_FULL_PAUSE: Duration = Duration::from_secs(30);
 
-/// Opens a short-lived connection to the host at intervals, since a node with a warm pool opens no
-/// other. The monitor keeps its own connection, which a full database or pooler might not give back.
-pub async fn check_regularly(primary: Arc<Primary>, host: usize) {
-    let options = &primary.options;
-    let mut reported = None;
-    loop {
-        sleep(SEARCH_EVERY).await;
-        if primary.current_target().is_some() {
-            sleep(CHECK_EVERY - SEARCH_EVERY).await;
-        }
-        let known = primary.current_target().map(|target| target.server);
-        let opening = Box::pin(connect::open_other_primary(options, host, known));
-        // A failure says nothing about the open connections. The monitor detects outages.
-        let session = match opening.await {
-            Ok(Some(session)) => session,
-            // With a silent target, it is the database that hangs, and the name may move at any time.
-            Err(OpenError::NoBackend(_)) if primary.is_responsive() => {
-                sleep(POOLER_FULL_PAUSE).await;
-                continue;
+struct NameCheck {
+    host: usize,
+    reported: Option<Server>,
+}
+
+impl Worker<Primary> for NameCheck {
+    fn step<'a>(&'a mut self, primary: &'a Arc<Primary>) -> Fut<'a, StepResult> {
+        Box::pin(async move {
+            if primary.current_target().is_some() {
+                sleep(CHECK_EVERY - SEARCH_EVERY).await;
             }
-            _ => continue,
-        };
-        let found = session.server;
-        // The monitors report the hosts that are not the target.
-        if let Err(error) = Box::pin(primary.consider(session)).await
-            && primary.is_target(host)
-        {
-            job::record_error(&error);
-            if reported != found {
-                reported = found;
-                tracing::warn!(%error, "new database connections do not reach the primary in use");
+            let known = primary.current_target().map(|target| target.server);
+            let opening = Box::pin(connect::open_other_primary(
+                &primary.options,
+                self.host,
+                known,
+            ));
+            // A failure says nothing about the open connections. The monitor detects outages.
+            let session = match opening.await {
+                Ok(Some(session)) => session,
+                // With a silent target, it is the database that hangs, and the name may move.
+                Err(OpenError::NoBackend(_)) if primary.is_responsive() => {
+                    return Ok(NextStep::After(POOLER_FULL_PAUSE + SEARCH_EVERY));
+                }
+                _ => return Ok(NextStep::Regular),
+            };
+            let found = session.server;
+            // The monitors report the hosts that are not the target.
+            if let Err(error) = Box::pin(primary.consider(session)).await
+                && primary.is_target(self.host)
+            {
+                if std::mem::replace(&mut self.reported, found) != found {
+                    tracing::warn!(%error, "new database connections do not reach the primary in use");
+                }
+                return Err(error.into());
             }
-        }
+            Ok(NextStep::Regular)
+        })
     }
 }
 
 impl Primary {
+    /// Opens a short-lived connection to the host at intervals, since a node with a warm pool opens
+    /// no other. The monitor keeps its own, which a full database or pooler might not give back.
+    pub(super) fn check_name(self: &Arc<Self>, job: JobBuilder, host: usize) {
+        let reported = None;
+        job.every(SEARCH_EVERY)
+            .spawn_worker(self, NameCheck { host, reported });
+    }
+
     /// Inspects a session that did not reach the target. Fails unless its server may become the
     /// target, or has just become it.
     ///

@@ -5,10 +5,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use meerkat_base::atomic_file;
-use meerkat_base::task::job;
+use meerkat_base::future::Fut;
+use meerkat_base::task::{JobBuilder, NextStep, StepResult, Worker};
 use meerkat_storage::{Lineage, StoreError};
 use serde::{Deserialize, Serialize};
-use tokio::time::timeout;
+use tokio::sync::watch;
 
 use super::Primary;
 use super::history::LastCommits;
@@ -44,23 +45,32 @@ impl State {
     }
 }
 
-impl Primary {
-    /// Saves the state periodically and whenever the lineage changes.
-    pub(super) async fn save_state_regularly(self: Arc<Self>) {
-        let mut lineage = self.lineage.subscribe();
-        loop {
-            self.save_state().await;
-            let _ = timeout(SAVE_EVERY, lineage.changed()).await;
-        }
+struct Saver(watch::Receiver<Lineage>);
+
+impl Worker<Primary> for Saver {
+    fn step<'a>(&'a mut self, primary: &'a Arc<Primary>) -> Fut<'a, StepResult> {
+        Box::pin(async move { NextStep::Regular.despite(primary.save_state().await.err()) })
     }
 
-    /// Saves the state. A failure is only logged, because the other nodes still announce the
-    /// lineage.
-    pub async fn save_state(&self) {
+    fn until_triggered(&mut self) -> Fut<'_, ()> {
+        Box::pin(async move { _ = self.0.changed().await })
+    }
+}
+
+impl Primary {
+    /// Saves the state periodically and whenever the lineage changes.
+    pub(super) fn save_state_regularly(self: &Arc<Self>, job: JobBuilder) {
+        let saver = Saver(self.lineage.subscribe());
+        job.every(SAVE_EVERY).at_start().spawn_worker(self, saver);
+    }
+
+    /// Saves the state. A failure is logged, and is not fatal, because the other nodes still
+    /// announce the lineage.
+    pub async fn save_state(&self) -> std::io::Result<()> {
         /// Writes share a temporary file, and one may outlive the task that started it.
         static WRITING: parking_lot::Mutex<()> = parking_lot::Mutex::new(());
         let Some(file) = self.options.state_file.clone() else {
-            return;
+            return Ok(());
         };
         let lineage = *self.lineage.borrow();
         let state = State {
@@ -74,8 +84,6 @@ impl Primary {
                 tracing::warn!(file = %file.display(), %error, "failed to record which database this node uses");
             })
         };
-        if let Ok(Err(error)) = tokio::task::spawn_blocking(write).await {
-            job::record_error(&error);
-        }
+        tokio::task::spawn_blocking(write).await.unwrap_or(Ok(()))
     }
 }
