@@ -7,6 +7,7 @@ use std::time::Duration;
 use cluster::NodeId;
 use cluster::links::{Links, ProbeReply};
 use futures_util::future::join_all;
+use meerkat_base::task::NextStep;
 use meerkat_storage::Store;
 
 use crate::cluster_directory::NodeFile;
@@ -38,13 +39,14 @@ pub async fn find(
 
 /// Covers a clone that could not reach its original when it started. The members link to only one
 /// of the two, so the other has no quorum.
-pub async fn run(node: Arc<ClusterNode>) {
-    while !node.progress.borrow().is_over() {
-        tokio::time::sleep(CHECK_INTERVAL).await;
+pub fn spawn(node: &Arc<ClusterNode>) {
+    let job = node.job("clone check").every(CHECK_INTERVAL);
+    job.spawn(node, |node| async move {
         if !node.member.status().has_quorum {
             node.exit_if_duplicate(node.part.address.clone()).await;
         }
-    }
+        Ok(NextStep::Regular)
+    });
 }
 
 impl ClusterNode {

@@ -9,9 +9,11 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use cluster::{Conflict, NodeId};
+use meerkat_base::future::Fut;
+use meerkat_base::task::{NextStep, StepResult, Worker};
 use meerkat_config::NodeName;
 use meerkat_storage::replica::Replica;
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 
 use crate::{ClusterNode, JoinProgress, Membership};
 
@@ -34,31 +36,31 @@ pub fn describe_divergence(name: &NodeName, divergence: &str) -> String {
 }
 
 /// Runs until this node is removed or stops.
-pub async fn run(node: Arc<ClusterNode>) {
-    let mut watch = Watch {
-        node: &node,
-        troubled_since: None,
-        outranked_since: None,
-        logged: BTreeSet::new(),
-    };
-    while !node.progress.borrow().is_over() {
-        node.watch_quorum();
-        watch.check().await;
-        sleep(CHECK_INTERVAL).await;
-    }
+pub fn spawn(node: &Arc<ClusterNode>) {
+    let job = node.job("history check").every(CHECK_INTERVAL).at_start();
+    job.spawn_worker(node, Watch::default());
 }
 
-struct Watch<'a> {
-    node: &'a ClusterNode,
+#[derive(Default)]
+struct Watch {
     troubled_since: Option<Instant>,
     outranked_since: Option<Instant>,
     /// The conflicting nodes that a warning has named.
     logged: BTreeSet<NodeId>,
 }
 
-impl Watch<'_> {
-    async fn check(&mut self) {
-        let node = self.node;
+impl Worker<ClusterNode> for Watch {
+    fn step<'a>(&'a mut self, node: &'a Arc<ClusterNode>) -> Fut<'a, StepResult> {
+        Box::pin(async move {
+            node.watch_quorum();
+            self.check(node).await;
+            Ok(NextStep::Regular)
+        })
+    }
+}
+
+impl Watch {
+    async fn check(&mut self, node: &ClusterNode) {
         if let Some(divergence) = node
             .store
             .replica()
@@ -67,7 +69,7 @@ impl Watch<'_> {
             return node.stop_as_diverged(&divergence).await;
         }
         let mut conflicts = node.member.conflicts();
-        self.log_new(&conflicts);
+        self.log_new(node, &conflicts);
         let own = (!conflicts.is_empty())
             .then(|| node.member.history().quorum())
             .flatten();
@@ -88,10 +90,10 @@ impl Watch<'_> {
                 .member
                 .node_ahead()
                 .filter(|_| node.sponsors.is_empty() && !node.member.status().has_quorum);
-            return self.report(ahead.map(|other| node.describe_lag(other)));
+            return self.report(node, ahead.map(|other| node.describe_lag(other)));
         };
         let divergence = differs_from(&node.name_of_peer(rival.node));
-        self.report(Some(node.describe_conflict(&divergence)));
+        self.report(node, Some(node.describe_conflict(&divergence)));
         self.outranked_since = rival.quorum.and(self.outranked_since.or(Some(rival.seen)));
         if self
             .outranked_since
@@ -114,11 +116,11 @@ impl Watch<'_> {
         }
     }
 
-    fn log_new(&mut self, conflicts: &[Conflict]) {
+    fn log_new(&mut self, node: &ClusterNode, conflicts: &[Conflict]) {
         let current = conflicts.iter().map(|conflict| conflict.node).collect();
         let before = std::mem::replace(&mut self.logged, current);
         for other in self.logged.difference(&before) {
-            let node = self.node.name_of_peer(*other);
+            let node = node.name_of_peer(*other);
             tracing::warn!(
                 node,
                 "another node's history has diverged from this node's, so the two exchange no data"
@@ -127,14 +129,14 @@ impl Watch<'_> {
     }
 
     /// An ordinary election must not make a healthy node unready.
-    fn report(&mut self, trouble: Option<String>) {
-        let condition = &self.node.history_condition;
+    fn report(&mut self, node: &ClusterNode, trouble: Option<String>) {
+        let condition = &node.history_condition;
         let Some(reason) = trouble else {
             self.troubled_since = None;
             return condition.good();
         };
         let since = self.troubled_since.get_or_insert_with(Instant::now);
-        if since.elapsed() >= self.node.settling_time / 2 {
+        if since.elapsed() >= node.settling_time / 2 {
             if condition.is_good() {
                 tracing::error!("{reason}");
             }

@@ -48,7 +48,7 @@ use std::time::Duration;
 
 use cluster::links::Links;
 use cluster::{Cluster, Member, NodeId};
-use meerkat_base::task::Task;
+use meerkat_base::task::{JobBuilder, JobRunner, Task};
 use meerkat_config::NodeName;
 use meerkat_storage::{NodeRow, Store};
 use meerkat_telemetry::health::Condition;
@@ -91,6 +91,7 @@ struct NonMember {
     reason: Mutex<String>,
     /// Notified when the node can join.
     restart: Notify,
+    jobs: JobRunner,
 }
 
 impl NonMember {
@@ -100,6 +101,7 @@ impl NonMember {
             condition,
             reason: Mutex::default(),
             restart: Notify::new(),
+            jobs: JobRunner::default(),
         };
         node.report(reason);
         Arc::new(node)
@@ -150,6 +152,7 @@ struct ClusterNode {
     /// The Raft term in which this node joined; unset until then. Later terms count as observed
     /// elections.
     first_term: OnceLock<u64>,
+    jobs: JobRunner,
 }
 
 /// The leader at the last check, and the number of leader changes.
@@ -286,9 +289,14 @@ impl Membership {
 impl ClusterNode {
     fn spawn_tasks(self: &Arc<Self>) {
         Task::job("membership").spawn(joining::run(self.clone()));
-        Task::job("cluster upgrade").spawn(upgrading::run(self.clone()));
-        Task::job("history check").spawn(conflicts::run(self.clone()));
-        Task::job("clone check").spawn(clones::run(self.clone()));
+        upgrading::spawn(self);
+        conflicts::spawn(self);
+        clones::spawn(self);
+    }
+
+    /// Declares a job that ends when this node is removed or stops.
+    fn job(&self, name: &'static str) -> JobBuilder {
+        self.jobs.job(name).until(self.until_over())
     }
 
     fn is_up(&self) -> bool {
@@ -307,12 +315,9 @@ impl ClusterNode {
         self.thread.run(async move { member.stop().await }).await;
     }
 
-    async fn until_over(&self) {
-        let _ = self
-            .progress
-            .subscribe()
-            .wait_for(JoinProgress::is_over)
-            .await;
+    fn until_over(&self) -> impl Future<Output = ()> + Send + use<> {
+        let mut progress = self.progress.subscribe();
+        async move { _ = progress.wait_for(JoinProgress::is_over).await }
     }
 
     /// Returns the number of terms that started since this node joined. Not every term elected a

@@ -434,6 +434,7 @@ impl NodeLinks {
             unconfirmed_since: Default::default(),
             leaders: Default::default(),
             first_term,
+            jobs: Default::default(),
         }))
     }
 }

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use cluster::{ClusterStatus, NodeStatus, UpgradeError};
-use meerkat_base::task::job;
+use meerkat_base::task::{NextStep, StepResult};
 use meerkat_storage::{Store, StoreError};
 
 use super::{ActionError, ClusterMode, ClusterNode, Membership};
@@ -21,17 +21,12 @@ const DATABASE_POLL_INTERVAL: Duration = Duration::from_secs(60);
 const UPGRADE_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// Raises the version whenever possible, until this node is removed or stops.
-pub async fn run(inner: Arc<ClusterNode>) {
-    let stopped = inner.until_over();
-    let raising = async {
-        loop {
-            tokio::time::sleep(inner.raise_when_due().await).await;
-        }
-    };
-    tokio::select! {
-        () = stopped => {}
-        () = raising => {}
-    }
+pub fn spawn(node: &Arc<ClusterNode>) {
+    let job = node.job("cluster upgrade").cancel_on(node.until_over());
+    let job = job.backoff(DATABASE_POLL_INTERVAL, DATABASE_POLL_INTERVAL);
+    job.every(CHECK_INTERVAL)
+        .at_start()
+        .spawn(node, ClusterNode::raise_when_due);
 }
 
 /// Returns whether the database upgrade is finished, so that no server of an earlier release can
@@ -42,26 +37,24 @@ async fn is_database_upgraded(store: &dyn Store) -> Result<bool, StoreError> {
 }
 
 impl ClusterNode {
-    /// Raises the version if possible. Returns the delay until the next check.
-    async fn raise_when_due(&self) -> Duration {
+    async fn raise_when_due(self: Arc<Self>) -> StepResult {
         let status = self.member.status();
         if status.leader != Some(self.id) || status.common_version() <= status.version {
-            return CHECK_INTERVAL;
+            return Ok(NextStep::Regular);
         }
-        match is_database_upgraded(&*self.store).await {
-            Ok(true) => {}
-            Ok(false) => return DATABASE_POLL_INTERVAL,
-            Err(error) => {
-                job::record_error(&error);
+        let is_upgraded = is_database_upgraded(&*self.store)
+            .await
+            .inspect_err(|error| {
                 tracing::debug!(%error, "failed to check whether the database upgrade is finished");
-                return DATABASE_POLL_INTERVAL;
-            }
+            })?;
+        if !is_upgraded {
+            return Ok(NextStep::After(DATABASE_POLL_INTERVAL));
         }
         match self.raise().await {
             Ok(version) => tracing::info!(version, "raised the cluster version automatically"),
             Err(error) => tracing::debug!(?error, "failed to raise the cluster version"),
         }
-        CHECK_INTERVAL
+        Ok(NextStep::Regular)
     }
 
     async fn raise(&self) -> Result<u8, UpgradeError> {

@@ -13,6 +13,7 @@ use std::time::Duration;
 use cluster::links::ConnectError;
 use cluster::{NodeAddress, NodeId};
 use futures_util::future::join_all;
+use meerkat_base::task::NextStep;
 
 use super::answering::MembershipService;
 use super::calls::CallError;
@@ -77,18 +78,18 @@ impl Response {
 }
 
 /// Runs until this node is removed or stops.
-pub async fn run(node: Arc<ClusterNode>, service: Arc<MembershipService>) {
-    let greeting = async {
-        for round in 1_u64.. {
-            tokio::time::sleep(INTERVAL).await;
+pub fn spawn(node: &Arc<ClusterNode>, service: Arc<MembershipService>) {
+    let mut round = 0_u64;
+    let job = node.job("peer greetings").cancel_on(node.until_over());
+    job.every(INTERVAL).spawn(node, move |node| {
+        round += 1;
+        let (service, with_seeds) = (service.clone(), round.is_multiple_of(ROUNDS_PER_SEED_CHECK));
+        async move {
             service.forget_silent_cluster();
-            greet_unlinked(&node, &service, round % ROUNDS_PER_SEED_CHECK == 0).await;
+            greet_unlinked(&node, &service, with_seeds).await;
+            Ok(NextStep::Regular)
         }
-    };
-    tokio::select! {
-        () = node.until_over() => {}
-        () = greeting => {}
-    }
+    });
 }
 
 async fn greet_unlinked(node: &ClusterNode, service: &MembershipService, with_seeds: bool) {

@@ -4,8 +4,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use meerkat_base::task::job;
-use tokio::time::sleep;
+use meerkat_base::task::{NextStep, StepResult};
 
 use super::decision::{Decision, Obstacle};
 use super::survey::{Survey, Surveyor};
@@ -14,25 +13,25 @@ use crate::{NonMember, conflicts, opening};
 /// Several surveys fit into the time for which an empty first node listens.
 pub const SURVEY_INTERVAL: Duration = Duration::from_millis(500);
 
-pub async fn run(surveyor: Arc<Surveyor>, node: Arc<NonMember>) {
+pub fn spawn(surveyor: Arc<Surveyor>, node: &Arc<NonMember>) {
     // An empty first node must take this node for a member, even if their cookies differ.
     if let Some(cluster) = &surveyor.service.local.lock().cluster {
         let links = &surveyor.service.calls.links;
         links.set_identity(cluster.identity.clone().into());
     }
-    loop {
-        sleep(SURVEY_INTERVAL).await;
-        match surveyor.decide().await {
-            Ok((Decision::Wait(obstacle), survey)) => {
-                node.report(surveyor.explain(obstacle, &survey))
-            }
-            Ok((_, survey)) => {
-                tracing::info!(node = survey.source, "restarting to join the cluster");
-                return node.restart.notify_one();
-            }
-            Err(error) => job::record_error(&error),
-        }
+    let job = node.jobs.job("cluster standby").every(SURVEY_INTERVAL);
+    job.spawn(node, move |node| check(surveyor.clone(), node));
+}
+
+async fn check(surveyor: Arc<Surveyor>, node: Arc<NonMember>) -> StepResult {
+    let (decision, survey) = surveyor.decide().await?;
+    if let Decision::Wait(obstacle) = decision {
+        node.report(surveyor.explain(obstacle, &survey));
+        return Ok(NextStep::Regular);
     }
+    tracing::info!(node = survey.source, "restarting to join the cluster");
+    node.restart.notify_one();
+    Ok(NextStep::Never)
 }
 
 impl Surveyor {

@@ -5,7 +5,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use meerkat_base::path_status::may_exist;
-use meerkat_base::task::Task;
 use meerkat_config::permissions::TOKEN_KEY_FILE;
 use meerkat_storage::replica::{Replica, ReplicaContent, ReplicaParts};
 use meerkat_storage::{NodeRow, StoreError, replicated_blobs};
@@ -103,7 +102,7 @@ pub async fn open(
         ResolvedIdentity::Standby(obstacle, reason) => {
             let node = NonMember::new(obstacle == Obstacle::Removed, condition, reason);
             if !node.is_removed {
-                Task::job("cluster standby").spawn(standby::run(surveyor.clone(), node.clone()));
+                standby::spawn(surveyor.clone(), &node);
             }
             return Ok((ClusterMode::Out(node), surveyor));
         }
@@ -123,8 +122,8 @@ pub async fn open(
         calls,
     });
     node.spawn_tasks();
-    Task::job("peer greetings").spawn(greeting::run(node.clone(), service));
-    Task::job("leadership transfer").spawn(stepping_down::run(node.clone()));
+    greeting::spawn(&node, service);
+    stepping_down::spawn(&node);
     until_readable(&node, replica, &store).await?;
     Ok((ClusterMode::In(node), surveyor))
 }

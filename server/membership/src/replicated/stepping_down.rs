@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use cluster::{NodeId, Role};
-use tokio::time::sleep;
+use meerkat_base::task::{NextStep, StepResult};
 
 use crate::ClusterNode;
 
@@ -15,29 +15,24 @@ const TRANSFER_TIMEOUT: Duration = Duration::from_secs(5);
 const AFTER_TRANSFER: Duration = Duration::from_secs(60);
 
 /// Runs until this node is removed or stops.
-pub async fn run(node: Arc<ClusterNode>) {
-    let watching = async {
-        loop {
-            sleep(CHECK_INTERVAL).await;
-            let error = node.store.replica().and_then(|store| store.status().error);
-            let Some((reason, next)) = error.and_then(|error| Some((error, successor(&node)?)))
-            else {
-                continue;
-            };
-            tracing::warn!(
-                reason,
-                "transferring leadership, because this node cannot apply writes"
-            );
-            let member = node.member.clone();
-            let transfer = async move { member.transfer_leader(next, TRANSFER_TIMEOUT).await };
-            node.thread.run(transfer).await;
-            sleep(AFTER_TRANSFER).await;
-        }
+pub fn spawn(node: &Arc<ClusterNode>) {
+    let job = node.job("leadership transfer").cancel_on(node.until_over());
+    job.every(CHECK_INTERVAL).spawn(node, transfer_if_failing);
+}
+
+async fn transfer_if_failing(node: Arc<ClusterNode>) -> StepResult {
+    let error = node.store.replica().and_then(|store| store.status().error);
+    let Some((reason, next)) = error.and_then(|error| Some((error, successor(&node)?))) else {
+        return Ok(NextStep::Regular);
     };
-    tokio::select! {
-        () = watching => {}
-        () = node.until_over() => {}
-    }
+    tracing::warn!(
+        reason,
+        "transferring leadership, because this node cannot apply writes"
+    );
+    let member = node.member.clone();
+    let transfer = async move { member.transfer_leader(next, TRANSFER_TIMEOUT).await };
+    node.thread.run(transfer).await;
+    Ok(NextStep::After(AFTER_TRANSFER))
 }
 
 /// Returns another voter that is up, if this node is the leader.
