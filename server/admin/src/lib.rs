@@ -105,8 +105,7 @@ impl Admin {
         let writer = audit.clone().write_continuously();
         Task::job("audit log").spawn(writer);
         let token_uses = Arc::new(TokenUses::default());
-        let router = Arc::downgrade(&node.router);
-        Task::job("token uses").spawn(token_uses.clone().write_continuously(router));
+        token_uses.spawn_job(&node.router);
         let admin = Arc::new(Admin {
             node,
             audit,

@@ -2,10 +2,10 @@
 //! request causes no write.
 
 use std::collections::HashMap;
-use std::sync::{Arc, Weak};
+use std::sync::Arc;
 use std::time::Duration;
 
-use meerkat_base::task::job;
+use meerkat_base::task::NextStep;
 use meerkat_base::time::Millis;
 use meerkat_router::Router;
 use meerkat_services::admin_tokens;
@@ -55,16 +55,12 @@ impl TokenUses {
         Ok(())
     }
 
-    /// Stores the times at intervals, until the router is dropped.
-    pub async fn write_continuously(self: Arc<Self>, router: Weak<Router>) {
-        loop {
-            tokio::time::sleep(WRITE_INTERVAL).await;
-            let Some(router) = router.upgrade() else {
-                return;
-            };
-            if let Err(error) = self.flush(&router).await {
-                job::record_error(&error);
-            }
-        }
+    /// Spawns the job that stores the times.
+    pub fn spawn_job(self: &Arc<Self>, router: &Arc<Router>) {
+        let (uses, job) = (self.clone(), router.jobs().job("token uses"));
+        job.every(WRITE_INTERVAL).spawn(router, move |router| {
+            let uses = uses.clone();
+            async move { NextStep::Regular.despite(uses.flush(&router).await.err()) }
+        });
     }
 }

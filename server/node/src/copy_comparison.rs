@@ -4,10 +4,10 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use meerkat_base::task::job;
+use meerkat_base::future::Fut;
+use meerkat_base::task::{JobBuilder, NextStep, StepError, StepResult, Worker};
 use meerkat_base::time::Millis;
 use meerkat_storage::comparison::{Comparison, ScanSpeed};
-use meerkat_storage::replica::Replica;
 use tokio::time::{Instant, sleep};
 
 use super::Node;
@@ -18,39 +18,57 @@ const POLL_INTERVAL: Duration = Duration::from_secs(5);
 const MIN_PAUSE: Duration = Duration::from_secs(10 * 60);
 
 impl Node {
-    pub(super) async fn watch_copies(self: Arc<Self>) {
-        let Some(replica) = self.router.store().replica() else {
-            return;
+    pub(super) fn watch_copies(self: &Arc<Self>, job: JobBuilder) {
+        let watch = CopyWatch {
+            attempted: Instant::now(),
+            interval: Duration::MAX,
         };
-        tokio::select! {
-            () = self.until_stop_requested() => {}
-            () = self.compare_when_due(replica) => {}
-        }
+        let job = job.cancel_on(self.until_stop_requested());
+        job.at_start().spawn_worker(self, watch);
+    }
+}
+
+struct CopyWatch {
+    attempted: Instant,
+    /// The configured interval between comparisons.
+    interval: Duration,
+}
+
+impl Worker<Node> for CopyWatch {
+    fn until_triggered(&mut self) -> Fut<'_, ()> {
+        Box::pin(sleep(self.interval.min(POLL_INTERVAL)))
     }
 
-    async fn compare_when_due(&self, replica: &dyn Replica) {
-        let mut attempted = Instant::now();
-        loop {
-            let seconds = self.config().cluster.compare_seconds.at_most();
-            let interval = seconds.map_or(Duration::MAX, Duration::from_secs);
+    fn is_due<'a>(&'a mut self, node: &'a Arc<Node>) -> Fut<'a, Result<bool, StepError>> {
+        Box::pin(async move {
+            let seconds = node.config().cluster.compare_seconds.at_most();
+            self.interval = seconds.map_or(Duration::MAX, Duration::from_secs);
             // The read fails while the node fetches a copy, which has its own metric.
-            if let Ok(last) = replica.last_comparison().await {
-                self.metrics.replica.set_comparison(last.as_ref());
-                if seconds.is_some()
-                    && attempted.elapsed() >= interval.min(MIN_PAUSE)
-                    && is_due(last.as_ref(), interval, self.router.now())
-                    && self.membership.leads()
-                {
-                    job::record_run();
-                    if let Err(error) = replica.compare_copies(ScanSpeed::Throttled).await {
-                        job::record_error(&error);
-                        tracing::warn!(%error, "failed to compare the copies of the database");
-                    }
-                    attempted = Instant::now();
-                }
+            if let Some(replica) = node.router.store().replica()
+                && let Ok(last) = replica.last_comparison().await
+            {
+                node.metrics.replica.set_comparison(last.as_ref());
+                return Ok(seconds.is_some()
+                    && self.attempted.elapsed() >= self.interval.min(MIN_PAUSE)
+                    && is_due(last.as_ref(), self.interval, node.router.now())
+                    && node.membership.leads());
             }
-            sleep(interval.min(POLL_INTERVAL)).await;
-        }
+            Ok(false)
+        })
+    }
+
+    fn step<'a>(&'a mut self, node: &'a Arc<Node>) -> Fut<'a, StepResult> {
+        Box::pin(async move {
+            let Some(replica) = node.router.store().replica() else {
+                return Ok(NextStep::Never);
+            };
+            let compared = replica.compare_copies(ScanSpeed::Throttled).await;
+            self.attempted = Instant::now();
+            compared.inspect_err(|error| {
+                tracing::warn!(%error, "failed to compare the copies of the database");
+            })?;
+            Ok(NextStep::Regular)
+        })
     }
 }
 

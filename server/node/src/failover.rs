@@ -2,15 +2,17 @@
 //! when commits may have been lost, and reports not ready while saving is impossible
 //! (docs/development/design/failover.md).
 
+use std::future::pending;
 use std::sync::{Arc, LazyLock, Weak};
 use std::time::Duration;
 
 use cluster::{Entry, Presence, RESERVED_DOMAIN, SessionId};
-use meerkat_base::task::{Task, job};
+use meerkat_base::future::Fut;
+use meerkat_base::task::{JobBuilder, NextStep, StepResult, Task, Worker, job};
 use meerkat_router::Router;
 use meerkat_storage::{Capability, Failover, Lineage, StoreError};
 use tokio::sync::watch;
-use tokio::time::{Instant, sleep, timeout};
+use tokio::time::{Instant, timeout};
 use xmpp_core::{BareJid, Jid};
 
 use super::Node;
@@ -50,43 +52,28 @@ impl Node {
     /// Starts the failover tasks. Does nothing if the store does not support failover.
     pub(super) fn follow_failovers(self: &Arc<Self>, generation: Option<watch::Receiver<u64>>) {
         if let Some(generation) = generation {
-            Task::job("database agreement").spawn(agree_on_database(
-                Arc::downgrade(&self.router),
-                self.stopping.subscribe(),
-            ));
+            let agreement = Agreement {
+                own: None,
+                is_starting: true,
+                started: Instant::now(),
+                last_connected: Instant::now(),
+                changes: None,
+            };
+            let job = self.job("database agreement").every(COMPARE_EVERY);
+            job.at_start().spawn_worker(&self.router, agreement);
             Task::job("failover reload")
                 .spawn(reload_on_new_generation(Arc::downgrade(self), generation));
         }
     }
 
     /// Keeps the `store` condition of `/readyz` up to date.
-    pub(super) async fn watch_store(self: Arc<Self>) {
-        let store = self.router.store();
-        while !self.is_stopping() {
-            let changed = store.failover().map(Failover::health_changed);
-            let health = store.health().await;
-            match &health {
-                Ok(()) => self.store_condition.good(),
-                Err(error) => {
-                    job::record_error(error);
-                    self.store_condition.bad(error.to_string());
-                }
-            }
-            match changed {
-                Some(changed) => {
-                    _ = timeout(
-                        if health.is_ok() {
-                            PROBE_EVERY
-                        } else {
-                            RETRY_EVERY
-                        },
-                        changed,
-                    )
-                    .await
-                }
-                None => sleep(PROBE_EVERY).await,
-            }
+    pub(super) fn watch_store(self: &Arc<Self>, mut job: JobBuilder) {
+        if self.router.store().failover().is_some() {
+            job = job.backoff(RETRY_EVERY, RETRY_EVERY);
         }
+        job.every(PROBE_EVERY)
+            .at_start()
+            .spawn_worker(self, StoreProbe::default());
     }
 
     async fn reload_from_database(self: &Arc<Self>) -> Result<(), StoreError> {
@@ -116,58 +103,104 @@ async fn reload_on_new_generation(node: Weak<Node>, mut generation: watch::Recei
     }
 }
 
+#[derive(Default)]
+struct StoreProbe {
+    has_failed: bool,
+    /// Resolves when the result of the last probe may be outdated.
+    changed: Option<Fut<'static, ()>>,
+}
+
+impl Worker<Node> for StoreProbe {
+    fn step<'a>(&'a mut self, node: &'a Arc<Node>) -> Fut<'a, StepResult> {
+        Box::pin(async move {
+            let store = node.router.store();
+            self.changed = store.failover().map(Failover::health_changed);
+            let health = store.health().await;
+            let had_failed = std::mem::replace(&mut self.has_failed, health.is_err());
+            health.inspect_err(|error| node.store_condition.bad(error.to_string()))?;
+            node.store_condition.good();
+            if had_failed {
+                node.router.jobs().retry_failed();
+            }
+            Ok(NextStep::Regular)
+        })
+    }
+
+    fn until_triggered(&mut self) -> Fut<'_, ()> {
+        self.changed.take().unwrap_or_else(|| Box::pin(pending()))
+    }
+}
+
 /// Announces this node's lineage, and makes the store follow the newest one of the cluster
 /// (delivery: one-database).
-async fn agree_on_database(router: Weak<Router>, stopping: watch::Receiver<bool>) {
-    let mut own: Option<Announcement> = None;
-    let mut is_starting = true;
-    let started = Instant::now();
-    let mut last_connected = Instant::now();
-    while let Some(router) = router.upgrade().filter(|_| !*stopping.borrow()) {
+struct Agreement {
+    own: Option<Announcement>,
+    is_starting: bool,
+    started: Instant,
+    last_connected: Instant,
+    /// The changes of the lineage since the last comparison.
+    changes: Option<watch::Receiver<Lineage>>,
+}
+
+impl Worker<Router> for Agreement {
+    fn step<'a>(&'a mut self, router: &'a Arc<Router>) -> Fut<'a, StepResult> {
+        Box::pin(async move { Ok(self.compare(router).await) })
+    }
+
+    fn until_triggered(&mut self) -> Fut<'_, ()> {
+        match &mut self.changes {
+            Some(changes) => Box::pin(async move { _ = changes.changed().await }),
+            None => Box::pin(pending()),
+        }
+    }
+}
+
+impl Agreement {
+    async fn compare(&mut self, router: &Router) -> NextStep {
         let (cluster, Some(failover)) = (router.cluster(), router.store().failover()) else {
-            return;
+            return NextStep::Never;
         };
         let claims = cluster.find(&DATABASE);
         let statements = || claims.iter().filter_map(Statement::of);
         if let Some(newest) = Lineage::newest(statements().filter_map(Statement::lineage)) {
             failover.require(newest);
         }
-        let mut changes = failover.lineage();
+        let changes = self.changes.insert(failover.lineage());
         let lineage = *changes.borrow_and_update();
         // A table that contains this node's claim also contains all earlier claims.
-        let claimed = own
+        let claimed = self
+            .own
             .as_ref()
             .filter(|own| claims.iter().any(|claim| claim.session == own.session));
         let claimed = claimed.map(|own| own.statement);
-        if is_starting && claimed.is_some() {
-            is_starting = is_contested(lineage, statements().collect());
-            failover.set_contested(is_starting && started.elapsed() > RESTART_NOTICE_DELAY);
+        if self.is_starting && claimed.is_some() {
+            self.is_starting = is_contested(lineage, statements().collect());
+            failover
+                .set_contested(self.is_starting && self.started.elapsed() > RESTART_NOTICE_DELAY);
         }
         let is_up = cluster.hears_leader() && cluster.nodes().contains(&router.node());
         // A cluster of the first release has no claims.
         let has_claims = router.capabilities().has(Capability::Claims);
         if claimed.and_then(Statement::lineage).is_some() || (is_up && !has_claims) {
             router.set_database_agreed(true);
-            is_starting = false;
+            self.is_starting = false;
         }
         if failover.is_connected() {
-            last_connected = Instant::now();
+            self.last_connected = Instant::now();
         }
         let statement = match () {
-            _ if is_starting => Statement::Starting,
-            _ if last_connected.elapsed() > DISCONNECTED => Statement::Disconnected(lineage),
+            _ if self.is_starting => Statement::Starting,
+            _ if self.last_connected.elapsed() > DISCONNECTED => Statement::Disconnected(lineage),
             _ => Statement::Connected(lineage),
         };
         if claimed != Some(statement) && is_up && has_claims {
-            let announced = timeout(CLAIM_LIMIT, announce(&router, &mut own, statement)).await;
+            let announced = timeout(CLAIM_LIMIT, announce(router, &mut self.own, statement)).await;
             if announced == Ok(true) {
-                drop(router);
                 tokio::task::yield_now().await;
-                continue;
+                return NextStep::After(Duration::ZERO);
             }
         }
-        drop(router);
-        let _ = timeout(COMPARE_EVERY, changes.changed()).await;
+        NextStep::Regular
     }
 }
 

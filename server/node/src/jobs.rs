@@ -4,13 +4,14 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use cluster::{CANDIDATES, Presence};
-use meerkat_base::task::{Task, job};
+use meerkat_base::task::{JobBuilder, NextStep, StepResult, Task};
 use meerkat_base::time;
 use meerkat_config::{AuthBackend, Config};
 use meerkat_router::session::End;
 use meerkat_storage::cold_archive::TieredStore;
 use meerkat_storage::jobs::lease::JobLease;
 use meerkat_storage::{Capability, Finish, Job};
+use tokio::task::JoinHandle;
 use xmpp_core::Jid;
 
 use super::Node;
@@ -25,30 +26,29 @@ impl Node {
     /// Spawns the background jobs.
     pub(super) fn spawn_jobs(self: &Arc<Self>, config: &Config) {
         let node = || self.clone();
-        Task::job("route maintenance").spawn(node().own_routes());
+        // These jobs continue while the node drains. Those of `self.job` end earlier.
+        let draining = |name| self.router.jobs().job(name);
+        let claim = self.route_job().every(CLAIM_RETRY_DELAY).at_start();
+        claim.spawn(self, Node::own_routes);
         Task::job("stored domains").spawn(node().follow_domains());
-        Task::job("reach changes").spawn(node().follow_reach());
+        let reach = draining("reach changes").on(self.router.reach_changed());
+        reach.spawn(self, Node::apply_reach_change);
         Task::job("block lists").spawn(self.spam.clone().follow(self.router.clone()));
-        let subscriptions = self.spam.clone().subscribe(self.router.clone());
-        Task::scheduled_job("block list subscriptions").spawn(subscriptions);
+        self.spam
+            .subscribe(draining("block list subscriptions"), &self.router);
         if config.modules.push.enabled {
-            let recovery = self.push.clone().recover(self.router.clone());
-            Task::job("push recovery").spawn(recovery);
+            self.push.recover(draining("push recovery"), &self.router);
         }
-        let cleanup = self
-            .uploads
-            .clone()
-            .run_cleanup(self.job_lease(Job::Expiry));
-        Task::scheduled_job("upload cleanup").spawn(cleanup);
+        self.uploads
+            .spawn_cleanup(self.job("upload cleanup"), self.job_lease(Job::Expiry));
         if let Some(blobs) = self.uploads.backends.replicated() {
-            let replication = blobs.clone().run(self.router.shared_store());
-            Task::job("upload replication").spawn(replication);
+            blobs.spawn_job(draining("upload replication"), self.router.shared_store());
         }
         if let Some(cold) = &self.cold {
             self.spawn_cold_archive_job(cold);
         }
         if self.router.store().replica().is_some() {
-            Task::scheduled_job("copy comparison").spawn(node().watch_copies());
+            self.watch_copies(self.job("copy comparison"));
         }
         if let Some(events) = &self.events {
             events.start();
@@ -56,30 +56,50 @@ impl Node {
         if self.devices.token_key().is_generated() && !self.membership.is_standalone() {
             Task::job("token key").spawn(node().share_token_key());
         }
-        Task::job("certificate reload").spawn(self.tls.clone().watch());
+        self.tls.watch(draining("certificate reload"));
         if config.auth.certificates.ca.is_some() {
-            Task::job("client certificates").spawn(self.access.clone().watch_certificates());
+            self.access
+                .watch_certificates(draining("client certificates"));
         }
         Task::job("ACME").spawn(node().order_certificates());
-        Task::job("account recheck").spawn(self.directory.clone().recheck_sessions());
+        self.directory.recheck_sessions(draining("account recheck"));
         if config.uses_auth_backend(AuthBackend::Ldap) {
             let (accounts, live) = (self.directory.clone(), self.config.clone());
-            let sync = self.group_sync.clone();
-            let work = sync.follow_directories(accounts, live, self.router.clone());
-            Task::scheduled_job("directory synchronization").spawn(work);
+            let job = draining("directory synchronization");
+            self.group_sync
+                .follow_directories(job, accounts, live, &self.router);
         }
         if config.uses_auth_backend(AuthBackend::Oidc) {
-            Task::job("app password expiry").spawn(self.access.clone().close_expired_sessions());
+            self.access
+                .close_expired_sessions(draining("app password expiry"));
         }
         Task::job("ban expiry").spawn(self.directory.clone().expire_bans());
-        Task::job("node removal").spawn(node().close_sessions_on_removal());
-        Task::job("broadcasts").spawn(node().run_broadcasts());
-        Task::job("store health").spawn(node().watch_store());
-        Task::job("expiry clock").spawn(node().keep_expiry_clock());
-        Task::scheduled_job("partitions").spawn(node().daily(Job::Partitions));
-        Task::scheduled_job("retention").spawn(node().daily(Job::Retention));
-        Task::job("schema upgrade").spawn(node().finish_upgrade());
-        Task::job("shared directories").spawn(node().watch_shared_directories());
+        draining("node removal")
+            .at_start()
+            .spawn(self, Node::close_sessions_on_removal);
+        self.run_broadcasts(self.job("broadcasts"));
+        self.watch_store(self.job("store health"));
+        let clock = self.job("expiry clock").every(EXPIRY_CLOCK_INTERVAL);
+        clock.at_start().spawn(self, Node::save_expiry_clock);
+        self.daily(self.job("partitions"), Job::Partitions);
+        self.daily(self.job("retention"), Job::Retention);
+        self.spawn_schema_upgrade();
+        self.watch_shared_directories(self.job("shared directories"));
+    }
+
+    /// Declares a job that starts no more steps once a stop has been requested.
+    pub(super) fn job(&self, name: &'static str) -> JobBuilder {
+        self.router
+            .jobs()
+            .job(name)
+            .until(self.until_stop_requested())
+    }
+
+    /// Declares a part of the maintenance of routes, which is cancelled when the node drains.
+    fn route_job(&self) -> JobBuilder {
+        let mut closing = self.closing.subscribe();
+        let job = self.router.jobs().job("route maintenance");
+        job.cancel_on(async move { _ = closing.wait_for(|closing| *closing).await })
     }
 
     /// Returns a handle to this node's lease on a job. The lease is not acquired yet.
@@ -95,13 +115,10 @@ impl Node {
             let days = config.load().modules.mam.cold.after_days.at_most()?;
             Some(now.saturating_sub(days.saturating_mul(time::DAY)))
         };
-        let work = cold.clone().run(
-            self.job_lease(Job::Cold),
-            move || expiry.now(),
-            before,
-            self.stopping.subscribe(),
-        );
-        Task::scheduled_job("cold archive").spawn(work);
+        let job = self
+            .job("cold archive")
+            .cancel_on(self.until_stop_requested());
+        cold.spawn_job(job, self.job_lease(Job::Cold), move || expiry.now(), before);
     }
 
     async fn order_certificates(self: Arc<Self>) {
@@ -111,33 +128,38 @@ impl Node {
         }
     }
 
+    async fn apply_reach_change(self: Arc<Self>) -> StepResult {
+        self.router.apply_reach_change().await;
+        self.rooms.review_occupants();
+        Ok(NextStep::Regular)
+    }
+
+    fn spawn_schema_upgrade(self: &Arc<Self>) -> JoinHandle<()> {
+        let job = self.job("schema upgrade").every(UPGRADE_CHECK_INTERVAL);
+        job.spawn(self, Node::finish_upgrade)
+    }
+
     /// Finishes the database upgrade once no server of an earlier release has been seen for long
     /// enough (docs/operate/upgrade.md). In a cluster, the first node to check does it.
-    async fn finish_upgrade(self: Arc<Self>) {
-        let store = self.router.shared_store();
-        while tokio::time::timeout(UPGRADE_CHECK_INTERVAL, self.until_stop_requested())
-            .await
-            .is_err()
-        {
-            let finished = match self.config().storage.finish_after() {
-                Some(time) => store.finish_schema(Finish::After(time)).await,
-                #[expect(clippy::disallowed_methods, reason = "drives the upgrade")]
-                None => store.schema().await,
-            };
-            match finished {
-                Ok(schema) if schema.is_finished() => return,
-                Ok(schema) => tracing::debug!(%schema, "older servers may still use the database"),
-                Err(error) => {
-                    job::record_error(&error);
-                    tracing::warn!(%error, "failed to finish the schema upgrade");
-                }
-            }
+    async fn finish_upgrade(self: Arc<Self>) -> StepResult {
+        let store = self.router.store();
+        let schema = match self.config().storage.finish_after() {
+            Some(time) => store.finish_schema(Finish::After(time)).await,
+            #[expect(clippy::disallowed_methods, reason = "drives the upgrade")]
+            None => store.schema().await,
+        };
+        let schema = schema
+            .inspect_err(|error| tracing::warn!(%error, "failed to finish the schema upgrade"))?;
+        if schema.is_finished() {
+            return Ok(NextStep::Never);
         }
+        tracing::debug!(%schema, "older servers may still use the database");
+        Ok(NextStep::Regular)
     }
 
     /// Closes all streams when this node is removed from its cluster, so that its clients move to
     /// another node.
-    async fn close_sessions_on_removal(self: Arc<Self>) {
+    async fn close_sessions_on_removal(self: Arc<Self>) -> StepResult {
         self.membership.until_out().await;
         self.router
             .sessions()
@@ -145,34 +167,25 @@ impl Node {
             .iter()
             .for_each(|session| _ = session.end(End::Shutdown));
         self.drain_routes().await;
+        Ok(NextStep::Never)
     }
 
-    /// Registers as a candidate for owner node, and maintains the routes assigned to this node,
-    /// until it drains.
-    async fn own_routes(self: Arc<Self>) {
-        let cluster = self.router.cluster();
-        let candidate = self.candidate();
-        let mut closing = self.closing.subscribe();
-        let work = async {
-            self.router.capabilities().until(Capability::Claims).await;
-            while !cluster.hears_leader()
-                || cluster
-                    .claim(&candidate, self.candidacy, Presence::Willing)
-                    .await
-                    != Ok(true)
-            {
-                tokio::time::sleep(CLAIM_RETRY_DELAY).await;
-            }
-            tokio::join!(
-                self.router.federation().sweep_routes(),
-                self.components.clone().expire()
-            );
-        };
-        tokio::select! {
-            biased;
-            _ = closing.wait_for(|closing| *closing) => {}
-            () = Box::pin(work) => {}
+    /// Registers as a candidate for owner node, and then starts to maintain the routes assigned to
+    /// this node.
+    async fn own_routes(self: Arc<Self>) -> StepResult {
+        let (cluster, candidate) = (self.router.cluster(), self.candidate());
+        self.router.capabilities().until(Capability::Claims).await;
+        if !cluster.hears_leader()
+            || cluster
+                .claim(&candidate, self.candidacy, Presence::Willing)
+                .await
+                != Ok(true)
+        {
+            return Ok(NextStep::Regular);
         }
+        self.router.federation().sweep_routes(self.route_job());
+        self.components.expire(self.route_job());
+        Ok(NextStep::Never)
     }
 
     pub(super) fn candidate(&self) -> Jid {
@@ -181,14 +194,10 @@ impl Node {
             .expect("a number is a valid resource")
     }
 
-    async fn keep_expiry_clock(self: Arc<Self>) {
-        while !self.is_stopping() {
-            if let Err(error) = self.expiry.save(self.router.store()).await {
-                job::record_error(&error);
-                tracing::debug!(%error, "failed to record the expiry clock");
-            }
-            tokio::time::sleep(EXPIRY_CLOCK_INTERVAL).await;
-        }
+    async fn save_expiry_clock(self: Arc<Self>) -> StepResult {
+        let saved = self.expiry.save(self.router.store()).await;
+        saved.inspect_err(|error| tracing::debug!(%error, "failed to record the expiry clock"))?;
+        Ok(NextStep::Regular)
     }
 }
 
@@ -221,9 +230,13 @@ mod tests {
         );
         let node = node.await.expect("a node");
         let begun = Instant::now();
-        tokio::time::timeout(Duration::from_secs(100 * 3_600), node.finish_upgrade())
-            .await
-            .ok()?;
+        tokio::time::timeout(
+            Duration::from_secs(100 * 3_600),
+            node.spawn_schema_upgrade(),
+        )
+        .await
+        .ok()?
+        .expect("the job ends without a panic");
         Some(begun.elapsed().as_secs() / 3_600)
     }
 

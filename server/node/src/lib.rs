@@ -352,13 +352,10 @@ impl Node {
         self.restart_requested.load(Ordering::Relaxed)
     }
 
-    /// Resolves when a stop has been requested.
-    pub async fn until_stop_requested(&self) {
-        let _ = self
-            .stopping
-            .subscribe()
-            .wait_for(|stopping| *stopping)
-            .await;
+    /// Resolves when a stop has been requested. The future does not keep the node alive.
+    pub fn until_stop_requested(&self) -> impl Future<Output = ()> + Send + use<> {
+        let mut stopping = self.stopping.subscribe();
+        async move { _ = stopping.wait_for(|stopping| *stopping).await }
     }
 
     /// Stops accepting connections, closes every stream with `system-shutdown`, and flushes pending

@@ -206,14 +206,6 @@ impl Node {
             .map_err(UnsealError::Certificate)
     }
 
-    /// Applies each change of the reach levels to this node's sessions and rooms.
-    pub(super) async fn follow_reach(self: Arc<Self>) {
-        loop {
-            self.router.apply_reach_change().await;
-            self.rooms.review_occupants();
-        }
-    }
-
     /// Reloads the domains periodically, and carries out the domain removals that this node owns.
     pub async fn follow_domains(self: Arc<Self>) {
         loop {

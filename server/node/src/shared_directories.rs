@@ -11,6 +11,8 @@ use std::time::Duration;
 
 use cluster::NodeId;
 use meerkat_base::finding::{Finding, Level};
+use meerkat_base::future::Fut;
+use meerkat_base::task::{JobBuilder, NextStep, StepError, StepResult, Worker};
 use meerkat_config::{ColdStore, Config, UploadStore};
 use meerkat_storage::disk::marker;
 use meerkat_storage::{NodeState, StoreError, Write};
@@ -48,6 +50,44 @@ struct Peers {
     separate: Vec<String>,
     /// Nodes that have published no marker: they are starting, run an older release, or use S3.
     unknown: Vec<String>,
+}
+
+struct DirectoryWatch {
+    logged: Vec<Finding>,
+    /// The number of running nodes at the last check.
+    nodes_up: Option<u64>,
+    due: Instant,
+}
+
+impl Worker<Node> for DirectoryWatch {
+    fn is_due<'a>(&'a mut self, node: &'a Arc<Node>) -> Fut<'a, Result<bool, StepError>> {
+        let has_changed = self.nodes_up != Some(node.membership.local_report().nodes_up);
+        Box::pin(async move { Ok(has_changed || self.due <= Instant::now()) })
+    }
+
+    fn step<'a>(&'a mut self, node: &'a Arc<Node>) -> Fut<'a, StepResult> {
+        Box::pin(async move {
+            let report = node.membership.local_report();
+            if report.id.is_none() {
+                return Ok(NextStep::Never);
+            }
+            let has_changed = self.nodes_up.replace(report.nodes_up) != Some(report.nodes_up);
+            let mut findings = node.examine_shared_directories().await;
+            findings.retain(|finding| finding.level == Level::Failed);
+            for finding in findings.iter().filter(|it| !self.logged.contains(*it)) {
+                let advice = finding.advice.as_deref().unwrap_or_default();
+                tracing::warn!("{}; {}", finding.seen, advice);
+            }
+            self.logged = findings;
+            let pause = if has_changed {
+                RECHECK_AFTER
+            } else {
+                CHECK_EVERY
+            };
+            self.due = Instant::now() + pause;
+            Ok(NextStep::Regular)
+        })
+    }
 }
 
 impl Node {
@@ -91,38 +131,13 @@ impl Node {
 
     /// Publishes this node's markers, and logs a warning whenever the set of nodes with a separate
     /// directory changes.
-    pub(super) async fn watch_shared_directories(self: Arc<Self>) {
-        let mut logged = Vec::new();
-        let mut nodes_up = None;
-        let mut due = Instant::now();
-        loop {
-            let report = self.membership.local_report();
-            if report.id.is_none() {
-                return;
-            }
-            let has_changed = nodes_up.replace(report.nodes_up) != Some(report.nodes_up);
-            if has_changed || due <= Instant::now() {
-                let mut findings = self.examine_shared_directories().await;
-                findings.retain(|finding| finding.level == Level::Failed);
-                for finding in findings.iter().filter(|finding| !logged.contains(*finding)) {
-                    tracing::warn!(
-                        "{}; {}",
-                        finding.seen,
-                        finding.advice.as_deref().unwrap_or_default()
-                    );
-                }
-                logged = findings;
-                due = Instant::now()
-                    + if has_changed {
-                        RECHECK_AFTER
-                    } else {
-                        CHECK_EVERY
-                    };
-            }
-            if timeout(POLL, self.until_stop_requested()).await.is_ok() {
-                return;
-            }
-        }
+    pub(super) fn watch_shared_directories(self: &Arc<Self>, job: JobBuilder) {
+        let watch = DirectoryWatch {
+            logged: Vec::new(),
+            nodes_up: None,
+            due: Instant::now(),
+        };
+        job.every(POLL).at_start().spawn_worker(self, watch);
     }
 
     /// Returns this node's directory, if the markers show that `departing` has one of its own.

@@ -209,8 +209,9 @@ impl Router {
         });
         router.accounts.set_peers(PeerInvalidation::of(&router));
         Task::job("commit queue").spawn(commit::run(Arc::downgrade(&router), pending));
-        router.peers().spawn_tasks();
-        Task::job("cluster contact").spawn(access::watch_contact(Arc::downgrade(&router)));
+        router.peers().spawn_jobs();
+        let contact = router.jobs.job("cluster contact").at_start();
+        contact.spawn(&router, access::check_contact);
         router
     }
 

@@ -11,7 +11,7 @@ use cluster::{Presence, SessionId};
 use meerkat_base::future::Fut;
 use meerkat_base::random::random_id;
 use meerkat_base::rate_limit::token_bucket::{Rate, TokenBucket};
-use meerkat_base::task::Task;
+use meerkat_base::task::{JobBuilder, NextStep, Task};
 use meerkat_config::{Component, Config, ConnectionPolicy};
 use meerkat_net::socket::Socket;
 use meerkat_net::xml_stream::{
@@ -24,7 +24,7 @@ use meerkat_storage::{Capability, StoreError};
 use meerkat_telemetry::federation::StreamKind;
 use parking_lot::Mutex;
 use tokio::sync::oneshot;
-use tokio::time::{Instant, sleep, timeout};
+use tokio::time::{Instant, timeout};
 use xmpp_core::s2s::Pair;
 use xmpp_core::{Frame, Jid, Malformed, StanzaError, StreamCondition, StreamError, component, ns};
 
@@ -402,17 +402,18 @@ impl Components {
         }
     }
 
-    /// Bounces messages that have been queued too long for a disconnected component. Runs until it
-    /// is dropped.
-    pub async fn expire(self: Arc<Self>) {
-        loop {
-            sleep(EXPIRE_EVERY).await;
-            for component in &self.config().component {
-                if let Err(error) = self.expire_for(component).await {
+    /// Spawns the job that bounces messages queued too long for a disconnected component.
+    pub fn expire(self: &Arc<Self>, job: JobBuilder) {
+        job.every(EXPIRE_EVERY).spawn(self, |this| async move {
+            let mut failure = None;
+            for component in &this.config().component {
+                if let Err(error) = this.expire_for(component).await {
                     tracing::debug!(name = %component.name, %error, "failed to expire queued messages");
+                    failure = Some(error);
                 }
             }
-        }
+            NextStep::Regular.despite(failure)
+        });
     }
 
     async fn expire_for(&self, component: &Component) -> Result<(), StoreError> {

@@ -61,7 +61,8 @@ impl Task {
         }
     }
 
-    /// An essential task that `meerkatctl server jobs` lists. Each wake-up counts as a run.
+    /// A listener or writer that `meerkatctl server jobs` lists. It has its own loop, and each
+    /// wake-up counts as a run. Other jobs use a [`JobRunner`].
     pub fn job(name: &'static str) -> Task {
         Task {
             runs: Some(Runs::AtWakeUp),
@@ -69,8 +70,7 @@ impl Task {
         }
     }
 
-    /// A job that mostly wakes up to find that it is not due, or that another node has its lease.
-    /// It reports its runs with [`job::record_run`].
+    /// A job that reports its runs with [`job::record_run`], as those of a [`JobRunner`] do.
     pub fn scheduled_job(name: &'static str) -> Task {
         Task {
             runs: Some(Runs::Reported),

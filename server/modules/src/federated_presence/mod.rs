@@ -7,11 +7,11 @@ mod seen;
 #[cfg(test)]
 mod tests;
 
-use std::sync::{Arc, Once, Weak};
+use std::sync::{Arc, Once};
 use std::time::Duration;
 
 use cluster::{LostSession, Presence};
-use meerkat_base::task::Task;
+use meerkat_base::task::{NextStep, Task};
 use meerkat_router::Router;
 use meerkat_router::federation::{Destination, RouteEvent, Signal};
 use meerkat_router::hooks::registry::{Module, RegistryBuilder};
@@ -62,10 +62,7 @@ impl Module for FederatedPresence {
 impl OnRemote for FederatedPresence {
     fn on_route(&self, destination: &Destination, event: RouteEvent, router: &Arc<Router>) {
         if let Destination::Server(pair) = destination {
-            self.pings.call_once(|| {
-                _ = Task::job("idle domain pings")
-                    .spawn(self.clone().ping_idle_domains(Arc::downgrade(router)))
-            });
+            self.pings.call_once(|| self.ping_idle_domains(router));
             Task::isolated("route event").spawn(self.clone().handle_route_event(
                 pair.clone(),
                 event,
@@ -342,13 +339,11 @@ impl FederatedPresence {
         }
     }
 
-    async fn ping_idle_domains(self, router: Weak<Router>) {
-        loop {
-            sleep(IDLE_TIMEOUT / 12).await;
-            let Some(router) = router.upgrade() else {
-                return;
-            };
-            for pair in self.seen.lock().take_idle(IDLE_TIMEOUT) {
+    fn ping_idle_domains(&self, router: &Arc<Router>) {
+        let seen = self.seen.clone();
+        let job = router.jobs().job("idle domain pings");
+        job.every(IDLE_TIMEOUT / 12).spawn(router, move |router| {
+            for pair in seen.lock().take_idle(IDLE_TIMEOUT) {
                 let router = router.clone();
                 Task::isolated("domain ping").spawn(async move {
                     let error = ping(&pair.ours, &pair.theirs, &router).await;
@@ -359,7 +354,8 @@ impl FederatedPresence {
                     }
                 });
             }
-        }
+            std::future::ready(Ok(NextStep::Regular))
+        });
     }
 }
 

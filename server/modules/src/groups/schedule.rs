@@ -5,12 +5,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use arc_swap::ArcSwap;
-use meerkat_base::task::{Task, job};
+use meerkat_base::future::Fut;
+use meerkat_base::task::{JobBuilder, NextStep, StepError, StepResult, Task, Worker};
 use meerkat_config::{AuthBackend, Config};
 use meerkat_router::Router;
 use meerkat_services::accounts::AccountManager;
 use meerkat_services::groups::{SyncError, SyncMode};
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 
 use super::{GroupSync, is_owner};
 
@@ -19,47 +20,81 @@ const CHECK_EVERY: Duration = Duration::from_secs(2);
 const RETRY_AFTER: Duration = Duration::from_secs(300);
 
 impl GroupSync {
-    /// Runs until the server stops. A node that becomes a domain's owner synchronizes it at once.
-    pub async fn follow_directories(
-        self: Arc<Self>,
+    /// Spawns the job. A node that becomes a domain's owner synchronizes it at once.
+    pub fn follow_directories(
+        self: &Arc<Self>,
+        job: JobBuilder,
         accounts: Arc<AccountManager>,
         live: Arc<ArcSwap<Config>>,
-        router: Arc<Router>,
+        router: &Arc<Router>,
     ) {
-        let mut last_runs = HashMap::<String, (Instant, Duration)>::new();
-        loop {
-            sleep(CHECK_EVERY).await;
-            let config = live.load_full();
-            let Some(minutes) = config.auth.ldap.sync_minutes.at_most() else {
-                continue;
-            };
-            last_runs.retain(|domain, (time, longest_pause)| {
-                router.is_served(domain)
-                    && time.elapsed() < Duration::from_secs(minutes * 60).min(*longest_pause)
-            });
-            for host in &config.general.hosts {
-                let domain = host.as_str();
-                if config.auth_backend(domain) != AuthBackend::Ldap
-                    || last_runs.contains_key(domain)
-                    || !is_owner(domain, &router)
-                {
+        let schedule = Schedule {
+            sync: self.clone(),
+            accounts,
+            live,
+            last_runs: HashMap::new(),
+        };
+        job.every(CHECK_EVERY).spawn_worker(router, schedule);
+    }
+}
+
+struct Schedule {
+    sync: Arc<GroupSync>,
+    accounts: Arc<AccountManager>,
+    live: Arc<ArcSwap<Config>>,
+    /// The end of each domain's last run, and the longest pause after it.
+    last_runs: HashMap<String, (Instant, Duration)>,
+}
+
+impl Schedule {
+    fn due_domains(&mut self, router: &Arc<Router>) -> Vec<String> {
+        let config = self.live.load();
+        let Some(minutes) = config.auth.ldap.sync_minutes.at_most() else {
+            return Vec::new();
+        };
+        self.last_runs.retain(|domain, (time, longest_pause)| {
+            router.is_served(domain)
+                && time.elapsed() < Duration::from_secs(minutes * 60).min(*longest_pause)
+        });
+        let domains = config.general.hosts.iter().map(|host| host.as_str());
+        let due = domains.filter(|domain| {
+            config.auth_backend(domain) == AuthBackend::Ldap
+                && !self.last_runs.contains_key(*domain)
+                && is_owner(domain, router)
+        });
+        due.map(str::to_owned).collect()
+    }
+}
+
+impl Worker<Router> for Schedule {
+    fn is_due<'a>(&'a mut self, router: &'a Arc<Router>) -> Fut<'a, Result<bool, StepError>> {
+        Box::pin(async move { Ok(!self.due_domains(router).is_empty()) })
+    }
+
+    fn step<'a>(&'a mut self, router: &'a Arc<Router>) -> Fut<'a, StepResult> {
+        Box::pin(async move {
+            let mut failure = None;
+            for domain in self.due_domains(router) {
+                // An earlier domain may have taken long.
+                if !is_owner(&domain, router) {
                     continue;
                 }
-                job::record_run();
                 let run = self
+                    .sync
                     .groups
-                    .synchronize(&accounts, domain, SyncMode::Guarded);
+                    .synchronize(&self.accounts, &domain, SyncMode::Guarded);
                 // `ldap3` panics on a malformed response, which must not stop the server.
                 let malformed = |_| Err(SyncError::Directory("malformed response".to_owned()));
                 let outcome = Task::isolated("directory read").catch(run).await;
                 let mut longest_pause = Duration::MAX;
                 if let Err(error) = outcome.unwrap_or_else(malformed) {
-                    job::record_error(&error);
                     tracing::warn!(domain, %error, "failed to synchronize the directory");
-                    longest_pause = RETRY_AFTER;
+                    (longest_pause, failure) = (RETRY_AFTER, Some(error));
                 }
-                last_runs.insert(domain.to_owned(), (Instant::now(), longest_pause));
+                self.last_runs
+                    .insert(domain, (Instant::now(), longest_pause));
             }
-        }
+            NextStep::Regular.despite(failure)
+        })
     }
 }

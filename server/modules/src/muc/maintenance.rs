@@ -1,11 +1,12 @@
 //! Operations on all rooms of a node: monitoring the cluster, cleanup and shutdown.
 
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
-use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use cluster::{AccountSessions, Boot, CANDIDATES, NodeId};
 use futures_util::future::join_all;
+use meerkat_base::task::NextStep;
 use meerkat_config::HostedService;
 use meerkat_router::Router;
 use meerkat_services::events::RoomChange;
@@ -40,9 +41,14 @@ const REATTACH_PERIOD: Duration = Duration::from_secs(60);
 pub type ClusterLayout = (Vec<(NodeId, Option<Boot>)>, AccountSessions);
 
 /// Notifies every room and replica when a node joins, leaves or starts draining.
-pub async fn watch_cluster(rooms: Weak<Rooms>, router: Weak<Router>) {
-    let mut last_leader_contact = Instant::now();
-    while let Some((rooms, router)) = rooms.upgrade().zip(router.upgrade()) {
+pub fn watch_cluster(rooms: &Arc<Rooms>, router: &Arc<Router>) {
+    let (rooms, mut last_leader_contact) = (rooms.clone(), Instant::now());
+    let job = router
+        .jobs()
+        .job("room placement")
+        .on(&rooms.cluster_changed);
+    job.at_start().spawn(router, move |router| {
+        last_leader_contact = last_leader_contact.min(Instant::now());
         let cluster = router.cluster();
         let layout = Some(layout_of(&router));
         if rooms.layout.lock().0 != layout {
@@ -66,11 +72,8 @@ pub async fn watch_cluster(rooms: Weak<Rooms>, router: Weak<Router>) {
             last_leader_contact.elapsed() > node_timeout,
             Ordering::Relaxed,
         );
-        let changed = rooms.cluster_changed.clone();
-        drop((rooms, router));
-        let _ = timeout(pause, changed.notified()).await;
-        last_leader_contact = last_leader_contact.min(Instant::now());
-    }
+        std::future::ready(Ok(NextStep::After(pause)))
+    });
 }
 
 /// Returns whether a command deletes a room of a removed domain.

@@ -45,7 +45,6 @@ use ahash::{HashMap, HashSet};
 use arc_swap::ArcSwap;
 use cluster::{NodeId, SessionId};
 use meerkat_base::rate_limit::window::RateLimit;
-use meerkat_base::task::Task;
 use meerkat_base::topic::Topic;
 use meerkat_config::{Config, HostedService, ServiceDomains};
 use meerkat_router::{Router, retry_later_error};
@@ -153,10 +152,7 @@ impl Rooms {
             spam,
             reviews: AtomicU64::new(0),
         });
-        Task::job("room placement").spawn(maintenance::watch_cluster(
-            Arc::downgrade(&rooms),
-            Arc::downgrade(router),
-        ));
+        maintenance::watch_cluster(&rooms, router);
         rooms
     }
 

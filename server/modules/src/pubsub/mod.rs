@@ -24,7 +24,6 @@ use std::time::Duration;
 
 use arc_swap::ArcSwap;
 use meerkat_base::rate_limit::window::RateLimit;
-use meerkat_base::task::Task;
 use meerkat_config::Config;
 use meerkat_router::Router;
 use parking_lot::Mutex;
@@ -71,10 +70,7 @@ impl Pubsub {
             is_targeting: AtomicBool::new(false),
             publishes,
         });
-        Task::job("PubSub recovery").spawn(events::close_gaps(
-            Arc::downgrade(&pubsub),
-            Arc::downgrade(router),
-        ));
+        events::close_gaps(&pubsub, router);
         pubsub
     }
 

@@ -7,7 +7,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use meerkat_base::task::job;
+use meerkat_base::future::Fut;
+use meerkat_base::task::{JobBuilder, NextStep, StepResult, Worker};
 use meerkat_base::time::Millis;
 use meerkat_router::Router;
 use meerkat_storage::push::PushRecord;
@@ -128,33 +129,62 @@ impl Recovery {
     }
 }
 
-impl Push {
-    /// Recovers notifications at startup and whenever that is requested. Never returns.
-    pub async fn recover(self: Arc<Self>, router: Arc<Router>) {
-        let recovery = &self.recovery;
-        recovery.after_crash();
-        loop {
-            recovery.requested.notified().await;
-            let work = recovery.begin_work();
-            // Newer messages are handled by a live node.
-            let until = router.now();
-            sleep(if work.has_overflowed {
-                RETRY_DELAY
-            } else {
-                SETTLE_DELAY
-            })
-            .await;
-            while !router.cluster().hears_leader() {
-                sleep(SETTLE_DELAY).await;
-            }
-            let scope = recovery.claim_scan(&work, &router);
-            while let Err(error) = self.recover_all(&work, scope, until, &router).await {
-                job::record_error(&error);
+struct RecoveryJob {
+    push: Arc<Push>,
+    /// The work in progress, with the accounts to scan and the time of the newest message to recover.
+    unfinished: Option<(Work, Option<Scope>, Millis)>,
+}
+
+impl Worker<Router> for RecoveryJob {
+    fn step<'a>(&'a mut self, router: &'a Arc<Router>) -> Fut<'a, StepResult> {
+        Box::pin(async move {
+            let recovery = &self.push.recovery;
+            let (work, scope, until) = match self.unfinished.take() {
+                Some(unfinished) => unfinished,
+                None => {
+                    // Newer messages are handled by a live node.
+                    let (work, until) = (recovery.begin_work(), router.now());
+                    sleep(if work.has_overflowed {
+                        RETRY_DELAY
+                    } else {
+                        SETTLE_DELAY
+                    })
+                    .await;
+                    while !router.cluster().hears_leader() {
+                        sleep(SETTLE_DELAY).await;
+                    }
+                    let scope = recovery.claim_scan(&work, router);
+                    (work, scope, until)
+                }
+            };
+            if let Err(error) = self.push.recover_all(&work, scope, until, router).await {
                 tracing::debug!(%error, "failed to recover missed push notifications; retrying");
-                sleep(RETRY_DELAY).await;
+                self.unfinished = Some((work, scope, until));
+                return Err(error.into());
             }
             recovery.state.lock().is_working = false;
+            Ok(NextStep::Regular)
+        })
+    }
+
+    fn until_triggered(&mut self) -> Fut<'_, ()> {
+        match self.unfinished {
+            Some(_) => Box::pin(std::future::pending()),
+            None => Box::pin(self.push.recovery.requested.notified()),
         }
+    }
+}
+
+impl Push {
+    /// Spawns the job that recovers notifications at startup and whenever that is requested.
+    pub fn recover(self: &Arc<Self>, job: JobBuilder, router: &Arc<Router>) {
+        self.recovery.after_crash();
+        let worker = RecoveryJob {
+            push: self.clone(),
+            unfinished: None,
+        };
+        job.backoff(RETRY_DELAY, RETRY_DELAY)
+            .spawn_worker(router, worker);
     }
 
     /// Returns the accounts whose notifications this node has not sent, because it is stopping.

@@ -5,8 +5,9 @@ use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use meerkat_base::task::job;
-use meerkat_config::{Domain, SpamList};
+use meerkat_base::future::Fut;
+use meerkat_base::task::{JobBuilder, NextStep, StepError, StepResult, Worker};
+use meerkat_config::{Config, Domain, SpamList};
 use meerkat_router::hooks::Verdict;
 use meerkat_router::{Router, retry_later_error};
 use meerkat_services::spam::entries::{self, EntryReader, ListError};
@@ -28,62 +29,114 @@ const CHECK_EVERY: Duration = Duration::from_secs(5);
 /// The items in one reply. With their reports, more could exceed `s2s.stanza_bytes`.
 const PAGE: usize = 250;
 
-impl SpamFilter {
-    /// Subscribes to the configured lists and fetches them, while this node owns them. Never
-    /// returns.
-    pub async fn subscribe(self: Arc<Self>, router: Arc<Router>) {
-        // The time of the next fetch of each list, and the delay after its next failure.
-        let mut schedule: HashMap<String, (Instant, Backoff)> = HashMap::new();
-        let mut has_pruned = false;
-        loop {
-            let config = self.live.load_full();
-            let lists = config.modules.spam.list.iter();
-            let lists: Vec<_> = lists.filter(|list| list.service.is_some()).collect();
-            let keys: Vec<String> = lists.iter().map(|list| key_of(list)).collect();
-            let cluster = router.cluster();
-            if cluster.owner_node(&stored::account()) == router.node() && cluster.hears_leader() {
-                has_pruned = has_pruned || remove_others(&keys, &router).await.is_ok();
-                schedule.retain(|key, _| keys.contains(key));
-                for (list, key) in lists.iter().zip(keys) {
-                    let (due, backoff) = schedule.entry(key).or_insert((Instant::now(), RETRY));
-                    if *due > Instant::now() && !self.was_deleted(list) {
-                        continue;
-                    }
-                    let pause = if self.refresh(list, &config.general.hosts[0], &router).await {
-                        backoff.reset();
-                        let is_local = list.service.as_ref().is_some_and(|it| router.is_ours(it));
-                        if is_local {
-                            FETCH_LOCAL_EVERY
-                        } else {
-                            FETCH_EVERY
-                        }
-                    } else {
-                        backoff.next_delay()
-                    };
-                    *due = Instant::now() + pause;
-                }
-            } else {
-                schedule.clear();
-            }
-            let pause = if lists.is_empty() {
-                FETCH_EVERY
-            } else {
-                CHECK_EVERY
-            };
-            if timeout(pause, self.reconfigured.notified()).await.is_ok() {
-                let now = self.live.load_full();
-                let kept = Vec::from_iter(now.modules.spam.list.iter().map(key_of));
-                for list in lists {
+/// Subscribes to the configured lists and fetches them, while this node owns them.
+struct Subscriber {
+    filter: Arc<SpamFilter>,
+    /// The configuration at the last check.
+    config: Arc<Config>,
+    is_reconfigured: bool,
+    has_pruned: bool,
+    /// The time of the next fetch of each list, and the delay after its next failure.
+    schedule: HashMap<String, (Instant, Backoff)>,
+}
+
+impl Subscriber {
+    fn is_list_due(&self, list: &SpamList) -> bool {
+        let entry = self.schedule.get(&key_of(list));
+        entry.is_none_or(|(due, _)| *due <= Instant::now()) || self.filter.was_deleted(list)
+    }
+}
+
+impl Worker<Router> for Subscriber {
+    fn until_triggered(&mut self) -> Fut<'_, ()> {
+        let has_lists = !subscribed_lists(&self.config).is_empty();
+        let pause = if has_lists { CHECK_EVERY } else { FETCH_EVERY };
+        Box::pin(async move {
+            self.is_reconfigured = timeout(pause, self.filter.reconfigured.notified())
+                .await
+                .is_ok();
+        })
+    }
+
+    fn is_due<'a>(&'a mut self, router: &'a Arc<Router>) -> Fut<'a, Result<bool, StepError>> {
+        Box::pin(async move {
+            let config = self.filter.live.load_full();
+            let before = std::mem::replace(&mut self.config, config.clone());
+            if std::mem::take(&mut self.is_reconfigured) {
+                let kept = Vec::from_iter(config.modules.spam.list.iter().map(key_of));
+                for list in subscribed_lists(&before) {
                     let key = key_of(list);
-                    if schedule.remove(&key).is_some() && !kept.contains(&key) {
+                    if self.schedule.remove(&key).is_some() && !kept.contains(&key) {
                         // After a failure, the service's events are ignored.
-                        let own = &config.general.hosts[0];
-                        let _ = change_subscription("unsubscribe", list, own, &router).await;
+                        let own = &before.general.hosts[0];
+                        let _ = change_subscription("unsubscribe", list, own, router).await;
                     }
                 }
-                has_pruned = false;
+                self.has_pruned = false;
             }
-        }
+            let cluster = router.cluster();
+            if cluster.owner_node(&stored::account()) != router.node() || !cluster.hears_leader() {
+                self.schedule.clear();
+                return Ok(false);
+            }
+            let lists = subscribed_lists(&config);
+            let keys: Vec<String> = lists.iter().copied().map(key_of).collect();
+            self.has_pruned = self.has_pruned || remove_others(&keys, router).await.is_ok();
+            self.schedule.retain(|key, _| keys.contains(key));
+            Ok(lists.iter().any(|list| self.is_list_due(list)))
+        })
+    }
+
+    fn step<'a>(&'a mut self, router: &'a Arc<Router>) -> Fut<'a, StepResult> {
+        Box::pin(async move {
+            let (config, mut failure) = (self.config.clone(), None);
+            for list in subscribed_lists(&config) {
+                if !self.is_list_due(list) {
+                    continue;
+                }
+                let (is_done, error) = self
+                    .filter
+                    .refresh(list, &config.general.hosts[0], router)
+                    .await;
+                failure = error.or(failure);
+                let (due, backoff) = self
+                    .schedule
+                    .entry(key_of(list))
+                    .or_insert((Instant::now(), RETRY));
+                let pause = if is_done {
+                    backoff.reset();
+                    let is_local = list.service.as_ref().is_some_and(|it| router.is_ours(it));
+                    if is_local {
+                        FETCH_LOCAL_EVERY
+                    } else {
+                        FETCH_EVERY
+                    }
+                } else {
+                    backoff.next_delay()
+                };
+                *due = Instant::now() + pause;
+            }
+            NextStep::Regular.despite(failure)
+        })
+    }
+}
+
+fn subscribed_lists(config: &Config) -> Vec<&SpamList> {
+    let lists = config.modules.spam.list.iter();
+    lists.filter(|list| list.service.is_some()).collect()
+}
+
+impl SpamFilter {
+    /// Spawns the job that subscribes to the configured lists and fetches them.
+    pub fn subscribe(self: &Arc<Self>, job: JobBuilder, router: &Arc<Router>) {
+        let subscriber = Subscriber {
+            filter: self.clone(),
+            config: self.live.load_full(),
+            is_reconfigured: false,
+            has_pruned: false,
+            schedule: HashMap::new(),
+        };
+        job.at_start().spawn_worker(router, subscriber);
     }
 
     fn was_deleted(&self, list: &SpamList) -> bool {
@@ -94,9 +147,14 @@ impl SpamFilter {
             .any(|it| it.head.deleted && it.name == name)
     }
 
-    /// Fetches a list and records the outcome. Returns false if it should be retried soon.
-    async fn refresh(&self, list: &SpamList, own: &Domain, router: &Arc<Router>) -> bool {
-        job::record_run();
+    /// Fetches a list and records the outcome. Returns false if it should be retried soon, and
+    /// the error, which may concern only some entries.
+    async fn refresh(
+        &self,
+        list: &SpamList,
+        own: &Domain,
+        router: &Arc<Router>,
+    ) -> (bool, Option<ListError>) {
         // A deletion during this fetch needs another.
         let follows_deletion = self.was_deleted(list);
         let subscribed = change_subscription("subscribe", list, own, router).await;
@@ -107,7 +165,6 @@ impl SpamFilter {
         );
         let error = fetched.map_or_else(Some, |invalid| subscribed.err().or(invalid));
         if let Some(error) = &error {
-            job::record_error(error);
             tracing::warn!(list = list.name(), %error, "failed to read a block list");
         }
         let record = |head: &mut ListHead| {
@@ -121,7 +178,7 @@ impl SpamFilter {
         };
         let is_stored = renewed.await.is_ok();
         self.changed.notify_one();
-        is_done && is_stored
+        (is_done && is_stored, error)
     }
 
     /// Returns the list that a stanza changes, and the child of its `<event/>`.

@@ -110,8 +110,8 @@ async fn sweep_opens_routes_with_queued_stanzas_and_removes_unused_accounts() {
     opened.recv().await.unwrap();
     router.federation().forget_routes();
 
-    let _ =
-        tokio::time::timeout(Duration::from_secs(200), router.federation().sweep_routes()).await;
+    router.federation().sweep_routes(router.jobs().job("test"));
+    tokio::time::sleep(Duration::from_secs(200)).await;
     assert_eq!(opened.try_recv().unwrap().address, used);
     assert!(
         server

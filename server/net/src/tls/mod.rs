@@ -25,10 +25,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use arc_swap::ArcSwap;
-use meerkat_base::task::job;
+use meerkat_base::future::Fut;
+use meerkat_base::task::{JobBuilder, NextStep, StepResult, Worker};
 use meerkat_config::Domain;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
+use tokio::time::Instant;
 
 pub use accept::Accepted;
 pub use any_certificate::AnyCertificate;
@@ -57,7 +59,7 @@ pub struct Tls {
     /// never by a handshake.
     watched: Mutex<WatchedCertificates>,
     /// Wakes the [`Tls::watch`] task after a reload.
-    reloaded: Notify,
+    reloaded: Arc<Notify>,
 }
 
 /// A summary of a certificate in use, for metrics and status output.
@@ -143,7 +145,7 @@ impl Tls {
             data_dir: data_dir.to_owned(),
             selector: ArcSwap::from_pointee(choice),
             watched: Mutex::new(watched),
-            reloaded: Notify::new(),
+            reloaded: Arc::default(),
         })
     }
 
@@ -173,20 +175,19 @@ impl Tls {
         errors
     }
 
-    /// Polls the certificate files for changes, until the future is dropped.
-    pub async fn watch(self: Arc<Self>) {
-        loop {
-            let seconds = self.watched.lock().watch_seconds;
-            tokio::select! {
-                () = tokio::time::sleep(Duration::from_secs(seconds.into())) => {}
-                // The reload may have changed the interval.
-                () = self.reloaded.notified() => continue,
-            }
-            if !self.spawn_check_files(OnInvalidPair::Retry).await {
-                tokio::time::sleep(RECHECK_DELAY).await;
-                self.spawn_check_files(OnInvalidPair::Refuse).await;
-            }
-        }
+    /// Spawns the job that polls the certificate files for changes.
+    pub fn watch(self: &Arc<Self>, job: JobBuilder) {
+        let interval = self.watch_interval();
+        let watch = FileWatch {
+            due: Instant::now() + interval,
+        };
+        job.first_after(interval)
+            .on(&self.reloaded)
+            .spawn_worker(self, watch);
+    }
+
+    fn watch_interval(&self) -> Duration {
+        Duration::from_secs(self.watched.lock().watch_seconds.into())
     }
 
     /// Returns the certificates in use.
@@ -286,9 +287,29 @@ impl Tls {
     }
 }
 
+struct FileWatch {
+    /// An earlier step follows a reload, which has read the files and may have changed the interval.
+    due: Instant,
+}
+
+impl Worker<Tls> for FileWatch {
+    fn step<'a>(&'a mut self, tls: &'a Arc<Tls>) -> Fut<'a, StepResult> {
+        Box::pin(async move {
+            let mut is_valid = true;
+            if self.due <= Instant::now() && !tls.spawn_check_files(OnInvalidPair::Retry).await {
+                tokio::time::sleep(RECHECK_DELAY).await;
+                is_valid = tls.spawn_check_files(OnInvalidPair::Refuse).await;
+            }
+            let interval = tls.watch_interval();
+            self.due = Instant::now() + interval;
+            let error = (!is_valid).then_some("a certificate file is invalid; see the log");
+            NextStep::After(interval).despite(error)
+        })
+    }
+}
+
 fn log_errors(errors: &[CertificateError]) {
     for error in errors {
-        job::record_error(&error);
         tracing::error!("{error}; keeping the previous certificate");
     }
 }

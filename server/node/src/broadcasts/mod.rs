@@ -14,7 +14,8 @@ use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use meerkat_base::task::{Task, job};
+use meerkat_base::future::Fut;
+use meerkat_base::task::{JobBuilder, NextStep, StepResult, Task, Worker};
 use meerkat_storage::StoreError;
 use tokio::sync::{Notify, RwLock};
 use tokio::task::JoinHandle;
@@ -39,7 +40,7 @@ const MAX_WORKERS: usize = 16;
 /// The state that a node's broadcast job shares with commands and with the shutdown.
 #[derive(Default)]
 pub struct BroadcastRunner {
-    started: Notify,
+    started: Arc<Notify>,
     /// Each worker holds a read lock from a batch's first message until its progress is stored.
     batches: RwLock<()>,
 }
@@ -77,24 +78,9 @@ impl Node {
     }
 
     /// Starts a worker for each broadcast that is this node's or whose lease has expired.
-    pub(super) async fn run_broadcasts(self: Arc<Self>) {
-        let mut seen = Observations::default();
-        loop {
-            let interval = match self.adopt_broadcasts(&mut seen).await {
-                Ok(()) if seen.revisions.is_empty() => IDLE_POLL_INTERVAL,
-                Ok(()) => ACTIVE_POLL_INTERVAL,
-                Err(error) => {
-                    job::record_error(&error);
-                    tracing::debug!(%error, "failed to check for broadcasts");
-                    ACTIVE_POLL_INTERVAL
-                }
-            };
-            tokio::select! {
-                biased;
-                () = self.until_stop_requested() => return,
-                _ = timeout(interval, self.broadcasts.started.notified()) => {}
-            }
-        }
+    pub(super) fn run_broadcasts(self: &Arc<Self>, job: JobBuilder) {
+        let job = job.every(ACTIVE_POLL_INTERVAL).on(&self.broadcasts.started);
+        job.at_start().spawn_worker(self, Observations::default());
     }
 
     async fn adopt_broadcasts(self: &Arc<Self>, seen: &mut Observations) -> Result<(), StoreError> {
@@ -127,6 +113,20 @@ impl Node {
             }
         }
         Ok(())
+    }
+}
+
+impl Worker<Node> for Observations {
+    fn step<'a>(&'a mut self, node: &'a Arc<Node>) -> Fut<'a, StepResult> {
+        Box::pin(async move {
+            let adopted = node.adopt_broadcasts(self).await;
+            adopted
+                .inspect_err(|error| tracing::debug!(%error, "failed to check for broadcasts"))?;
+            if self.revisions.is_empty() {
+                return Ok(NextStep::After(IDLE_POLL_INTERVAL));
+            }
+            Ok(NextStep::Regular)
+        })
     }
 }
 

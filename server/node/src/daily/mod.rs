@@ -3,18 +3,21 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use meerkat_base::task::job;
+use meerkat_base::future::Fut;
+use meerkat_base::task::{JobBuilder, NextStep, StepError, StepResult};
 use meerkat_base::time::Millis;
 use meerkat_config::Config;
 use meerkat_services::accounts::names;
 use meerkat_services::archive::retention;
 use meerkat_services::offline_retention;
 use meerkat_storage::archive::MaintenanceReport;
-use meerkat_storage::jobs::lease::{self, JobLease};
+use meerkat_storage::jobs::lease::JobLease;
+use meerkat_storage::jobs::leased::LeasedWorker;
 use meerkat_storage::{
     AccountNumber, Capability, Job, StoreError, Write, WriteResult, idempotency, jobs,
 };
-use tokio::time::{Instant, timeout};
+use tokio::task::JoinHandle;
+use tokio::time::Instant;
 
 use super::Node;
 
@@ -64,31 +67,39 @@ impl Step {
     }
 }
 
+struct Daily {
+    kind: Job,
+    next: Instant,
+}
+
+impl LeasedWorker<Node> for Daily {
+    fn is_due(&self) -> bool {
+        self.next <= Instant::now()
+    }
+
+    fn step<'a>(&'a mut self, node: &'a Arc<Node>, turn: &'a mut JobLease) -> Fut<'a, StepResult> {
+        Box::pin(async move {
+            self.next = Instant::now() + jobs::DAILY_INTERVAL;
+            node.run_daily(turn, self.kind).await.inspect_err(|error| {
+                self.next = Instant::now() + jobs::RETRY_DELAY;
+                tracing::warn!(%error, job = self.kind.name(), "failed to run a daily job");
+            })?;
+            Ok(NextStep::Regular)
+        })
+    }
+
+    fn stand_by<'a>(&'a mut self, _: &'a Arc<Node>) -> Fut<'a, Result<(), StepError>> {
+        self.next = Instant::now();
+        Box::pin(async { Ok(()) })
+    }
+}
+
 impl Node {
     /// Runs the job once a day, and soon after this node acquires its lease. Retries sooner after
     /// an error.
-    pub(super) async fn daily(self: Arc<Self>, job: Job) {
-        tokio::time::sleep(jobs::STARTUP_DELAY).await;
-        let mut turn = self.job_lease(job);
-        let mut next = Instant::now();
-        while !self.is_stopping() {
-            // Keep the lease between runs, so that the other nodes do not also run the job daily.
-            let is_mine = turn.acquire().await.is_ok_and(|lease| lease.is_some());
-            if !is_mine {
-                next = Instant::now();
-            } else if next <= Instant::now() {
-                next = Instant::now() + jobs::DAILY_INTERVAL;
-                job::record_run();
-                if let Err(error) = self.run_daily(&mut turn, job).await {
-                    turn.invalidate();
-                    next = Instant::now() + jobs::RETRY_DELAY;
-                    job::record_error(&error);
-                    tracing::warn!(%error, job = job.name(), "failed to run a daily job");
-                }
-            }
-            let _ = timeout(lease::POLL_INTERVAL, self.until_stop_requested()).await;
-        }
-        turn.release().await;
+    pub(super) fn daily(self: &Arc<Self>, job: JobBuilder, kind: Job) -> JoinHandle<()> {
+        let (job, next) = (job.first_after(jobs::STARTUP_DELAY), Instant::now());
+        self.job_lease(kind).spawn(job, self, Daily { kind, next })
     }
 
     async fn run_daily(&self, turn: &mut JobLease, job: Job) -> Result<(), StoreError> {

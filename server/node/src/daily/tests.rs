@@ -3,13 +3,13 @@
 use std::path::Path;
 
 use bytes::Bytes;
-use meerkat_base::task::Task;
 use meerkat_base::time::{Clock, DAY};
 use meerkat_services::accounts::AccountError;
 use meerkat_services::archive::{ArchiveQueries, ArchiveSource, RoomView};
 use meerkat_storage::memory::MemoryStore;
 use meerkat_storage::{Leases, NewMessage, Owner, Role, Store};
 use tempfile::TempDir;
+use tokio::time::timeout;
 use xmpp_core::{BareJid, Element, ns};
 
 use super::*;
@@ -66,6 +66,10 @@ async fn node(store: &Arc<MemoryStore>, directory: &TempDir) -> Arc<Node> {
     .expect("a node")
 }
 
+fn start_retention(node: &Arc<Node>) -> JoinHandle<()> {
+    node.daily(node.job("test"), Job::Retention)
+}
+
 async fn until_messages_left(store: &MemoryStore, count: usize) {
     let left = async {
         while store.count_messages() > count {
@@ -87,9 +91,7 @@ async fn a_step_that_outlasts_the_lease_keeps_it() {
     ];
     // The steps before the archives only read, and last several lease periods.
     store.delay_reads(Duration::from_secs(100));
-    nodes
-        .iter()
-        .for_each(|node| _ = Task::isolated("test").spawn(node.clone().daily(Job::Retention)));
+    nodes.iter().for_each(|node| _ = start_retention(node));
     until_messages_left(&store, 0).await;
     let holder = &nodes[0].holder;
     let lease = store
@@ -110,12 +112,12 @@ async fn the_next_holder_continues_at_the_cursor() {
     let first = node(&store, &directory).await;
     let second = node(&store, &directory).await;
     store.delay(Duration::from_secs(1));
-    let job = Task::isolated("test").spawn(first.daily(Job::Retention));
+    let job = start_retention(&first);
     until_messages_left(&store, 20).await;
     job.abort();
 
     let began = Instant::now();
-    Task::isolated("test").spawn(second.daily(Job::Retention));
+    start_retention(&second);
     until_messages_left(&store, 0).await;
     // The lease expires after 90 s. Starting over would cost one write for each of 280 accounts on
     // top of that.
@@ -158,7 +160,7 @@ async fn expiry_drops_the_cached_page_of_a_room() {
     assert!(began.elapsed().is_zero(), "the page is not cached");
     store.delay_reads(Duration::ZERO);
 
-    Task::isolated("test").spawn(node.clone().daily(Job::Retention));
+    start_retention(&node);
     until_messages_left(&store, 0).await;
     assert_eq!(newest_messages().await, 0);
 }

@@ -1,10 +1,11 @@
 //! Detects the periods in which this node may have been declared down without knowing it: while it
 //! was partitioned, and while its process was stopped.
 
-use std::sync::Weak;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};
 use std::time::Duration;
 
+use meerkat_base::task::{NextStep, StepResult};
 use meerkat_base::time::Millis;
 
 use crate::Router;
@@ -58,27 +59,26 @@ impl ClusterContact {
     }
 }
 
-/// Checks the contact until the router is dropped. A standalone server has none to lose.
-pub(crate) async fn watch_contact(router: Weak<Router>) {
-    while let Some(router) = router.upgrade() {
-        let (contact, now) = (&router.access.contact, router.now());
-        let has_stalled = now > contact.valid_until.load(Ordering::Acquire);
-        let was_partitioned = contact.is_partitioned();
-        if router.cluster.hears_leader() {
-            contact.without_leader.store(0, Ordering::Relaxed);
-        } else if !was_partitioned {
-            contact.without_leader.fetch_add(1, Ordering::Relaxed);
+/// Checks the contact. A standalone server has none to lose.
+pub(crate) async fn check_contact(router: Arc<Router>) -> StepResult {
+    let (contact, now) = (&router.access.contact, router.now());
+    let has_stalled = now > contact.valid_until.load(Ordering::Acquire);
+    let was_partitioned = contact.is_partitioned();
+    if router.cluster.hears_leader() {
+        if contact.without_leader.swap(0, Ordering::Relaxed) > 0 {
+            router.jobs().retry_failed();
         }
-        if has_stalled || was_partitioned || contact.is_partitioned() {
-            contact.record_break();
-        }
-        let (valid_until, interval) = if router.peers().is_alone() {
-            (Millis::MAX, ALONE_INTERVAL)
-        } else {
-            (now + STALL_MILLIS, CHECK_INTERVAL)
-        };
-        contact.valid_until.store(valid_until, Ordering::Release);
-        drop(router);
-        tokio::time::sleep(interval).await;
+    } else if !was_partitioned {
+        contact.without_leader.fetch_add(1, Ordering::Relaxed);
     }
+    if has_stalled || was_partitioned || contact.is_partitioned() {
+        contact.record_break();
+    }
+    let (valid_until, interval) = if router.peers().is_alone() {
+        (Millis::MAX, ALONE_INTERVAL)
+    } else {
+        (now + STALL_MILLIS, CHECK_INTERVAL)
+    };
+    contact.valid_until.store(valid_until, Ordering::Release);
+    Ok(NextStep::After(interval))
 }

@@ -29,7 +29,7 @@ use crate::session::Session;
 use crate::storable::is_queued;
 use crate::{Handled, Router};
 use contact::ClusterContact;
-pub(crate) use contact::watch_contact;
+pub(crate) use contact::check_contact;
 pub use credentials::{Credentials, Denial, DeviceLogin, SaltDigest, Stage};
 pub use ending::ClosedSessions;
 

@@ -27,8 +27,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use meerkat_base::task::job;
-use meerkat_storage::cache::{CacheIdentity, Token};
+use meerkat_base::task::{JobRunner, NextStep, StepResult};
+use meerkat_storage::cache::{CacheError, CacheIdentity, Token};
 use meerkat_storage::{Cache, Store, StoreError, Write};
 use parking_lot::Mutex;
 use tokio::time::Instant;
@@ -49,6 +49,7 @@ pub struct CacheSwitch {
     seen: Mutex<Option<SwitchReading>>,
     /// This node's hold on the `off` state. Locked while the hold is acquired or renewed.
     held: tokio::sync::Mutex<Option<Held>>,
+    jobs: JobRunner,
 }
 
 /// A period in which the cache is enabled, and the identity of that cache.
@@ -88,13 +89,22 @@ struct Held {
 pub struct SwitchedOff(Instant);
 
 impl CacheSwitch {
-    pub fn new(store: Arc<dyn Store>, cache: Arc<dyn Cache>) -> Arc<CacheSwitch> {
-        Arc::new(CacheSwitch {
+    /// Creates the switch, which is polled and maintained until it is dropped.
+    pub fn start(store: Arc<dyn Store>, cache: Arc<dyn Cache>) -> Arc<CacheSwitch> {
+        let switch = Arc::new(CacheSwitch {
             store,
             cache,
             seen: Mutex::default(),
             held: tokio::sync::Mutex::default(),
-        })
+            jobs: JobRunner::default(),
+        });
+        let job = switch
+            .jobs
+            .job("shared cache switch")
+            .every(POLL)
+            .at_start();
+        job.spawn(&switch, CacheSwitch::poll);
+        switch
     }
 
     /// Returns the current epoch, or `None` if the cache must not be used.
@@ -163,44 +173,39 @@ impl CacheSwitch {
         }
     }
 
-    /// Polls and maintains the switch until it is dropped.
-    pub async fn run(this: Arc<CacheSwitch>) {
-        let weak = Arc::downgrade(&this);
-        drop(this);
-        while let Some(this) = weak.upgrade() {
-            if let Err(error) = this.poll_once().await {
-                job::record_error(&error);
-                tracing::debug!(%error, "failed to poll the shared cache switch");
-            }
-            drop(this);
-            tokio::time::sleep(POLL).await;
-        }
+    async fn poll(self: Arc<Self>) -> StepResult {
+        let cache_error = self.poll_once().await.inspect_err(
+            |error| tracing::debug!(%error, "failed to poll the shared cache switch"),
+        )?;
+        NextStep::Regular.despite(cache_error)
     }
 
-    async fn poll_once(&self) -> Result<(), StoreError> {
+    /// Returns the error of the cache, if it could not be cleared.
+    async fn poll_once(&self) -> Result<Option<CacheError>, StoreError> {
         let seen = self.read().await?;
         let identity = self.cache.identity();
         match (seen.state, identity) {
             // The cache was restarted or replaced, so its contents cannot be trusted.
             (SwitchState::On(epoch), Some(identity)) if epoch.identity != identity => {
                 tracing::info!("shared cache was restarted or replaced, disabling it");
-                self.swap(seen.raw, encode(SwitchState::Off))
-                    .await
-                    .map(drop)
+                self.swap(seen.raw, encode(SwitchState::Off)).await?;
             }
-            (SwitchState::On(_), _) => Ok(()),
+            (SwitchState::On(_), _) => {}
             (SwitchState::Off, Some(identity))
                 if seen.raw.is_some() && seen.since.elapsed() >= QUIET =>
             {
-                self.switch_on(seen.raw, identity).await
+                if let Err(error) = self.cache.clear(identity).await {
+                    tracing::debug!(%error, "failed to clear the shared cache");
+                    return Ok(Some(error));
+                }
+                self.switch_on(seen.raw, identity).await?;
             }
-            (SwitchState::Off, Some(_)) if seen.raw.is_some() => Ok(()),
+            (SwitchState::Off, Some(_)) if seen.raw.is_some() => {}
             // No value is stored yet: this is the first node.
-            (SwitchState::Off, Some(_)) => {
-                self.swap(None, encode(SwitchState::Off)).await.map(drop)
-            }
-            (SwitchState::Off, None) => self.extend_hold().await,
+            (SwitchState::Off, Some(_)) => _ = self.swap(None, encode(SwitchState::Off)).await?,
+            (SwitchState::Off, None) => self.extend_hold().await?,
         }
+        Ok(None)
     }
 
     /// Renews this node's hold, if it has one, while the cache is unreachable.
@@ -219,11 +224,6 @@ impl CacheSwitch {
         raw: Option<Bytes>,
         identity: CacheIdentity,
     ) -> Result<(), StoreError> {
-        if let Err(error) = self.cache.clear(identity).await {
-            job::record_error(&error);
-            tracing::debug!(%error, "failed to clear the shared cache");
-            return Ok(());
-        }
         let epoch = Epoch {
             token: Token(rand::random()),
             identity,

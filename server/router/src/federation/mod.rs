@@ -72,7 +72,7 @@ pub(crate) struct Routes {
     is_closed: AtomicBool,
     /// Triggers a sweep when a node has failed, because the stanzas that it was about to forward
     /// are lost.
-    sweep_now: Notify,
+    sweep_now: Arc<Notify>,
     /// Counts the stanzas queued for each route, against `s2s.waiting_messages`.
     quota: Arc<OfflineQuota>,
     /// Enforces `s2s.new_domains_per_hour`.

@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use cluster::{LostSession, RESERVED_DOMAIN, SessionId};
-use meerkat_base::task::job;
+use meerkat_base::task::{JobBuilder, NextStep};
 use meerkat_base::time::{DAY, Millis};
 use meerkat_storage::{Account, AccountPager, MessageId, StoreError, Write};
 use xmpp_core::StanzaError;
@@ -20,16 +20,15 @@ const UNUSED: Millis = 30 * DAY;
 const LAST_SAVES: Millis = 90_000;
 
 impl Federation<'_> {
-    /// Runs the sweep periodically. Never returns.
-    pub async fn sweep_routes(self) {
-        loop {
-            let swept = self.sweep().await.inspect_err(|error| {
-                job::record_error(&error);
-                tracing::debug!(%error, "failed to sweep routes");
+    /// Spawns the job that runs the sweep.
+    pub fn sweep_routes(self, job: JobBuilder) {
+        let job = job.every(INTERVAL).at_start().on(&self.state().sweep_now);
+        job.backoff(AFTER_ERROR, AFTER_ERROR)
+            .spawn(self.router, |router| async move {
+                let swept = router.federation().sweep().await;
+                swept.inspect_err(|error| tracing::debug!(%error, "failed to sweep routes"))?;
+                Ok(NextStep::Regular)
             });
-            let pause = if swept.is_ok() { INTERVAL } else { AFTER_ERROR };
-            let _ = tokio::time::timeout(pause, self.state().sweep_now.notified()).await;
-        }
     }
 
     /// Opens those routes of a failed node whose new owner node is this one.

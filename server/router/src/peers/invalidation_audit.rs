@@ -7,11 +7,12 @@
 //! an earlier release and a server outside the cluster all fail to reply.
 
 use std::collections::BTreeSet;
-use std::sync::{Arc, Weak};
+use std::sync::Arc;
 use std::time::Duration;
 
 use cluster::NodeId;
-use meerkat_base::task::job;
+use meerkat_base::future::Fut;
+use meerkat_base::task::{NextStep, StepResult, Worker};
 use meerkat_storage::{Capability, StoreError, WriteCounts, WriterId};
 use tokio::time::Instant;
 
@@ -23,7 +24,7 @@ const REPLY_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The observations of one audit.
 #[derive(Default)]
-struct Audit {
+pub struct Audit {
     has_run: bool,
     counts: WriteCounts,
     /// The other processes that have written since the audit before.
@@ -32,25 +33,25 @@ struct Audit {
     nodes: Arc<[NodeId]>,
 }
 
-/// Audits, and fits the cache to the number of sessions, until the router is dropped.
-pub async fn run(router: Weak<Router>) {
-    let mut previous = Audit::default();
-    while let Some(strong) = router.upgrade() {
-        let begun = Instant::now();
-        strong.accounts.fit_to(strong.sessions.len());
-        // With a shared cache, entries are validated against it at each use.
-        if strong.accounts.shared().is_none() {
-            match strong.peers().audit(&mut previous).await {
-                Ok(has_passed) => strong.accounts.renewal.record_audit(begun, has_passed),
-                Err(error) => {
-                    strong.accounts.renewal.record_other_writer();
-                    job::record_error(&error);
-                    tracing::debug!(%error, "failed to audit the account cache");
+impl Worker<Router> for Audit {
+    /// Audits, and fits the cache to the number of sessions.
+    fn step<'a>(&'a mut self, router: &'a Arc<Router>) -> Fut<'a, StepResult> {
+        Box::pin(async move {
+            let (begun, mut failure) = (Instant::now(), None);
+            router.accounts.fit_to(router.sessions.len());
+            // With a shared cache, entries are validated against it at each use.
+            if router.accounts.shared().is_none() {
+                match router.peers().audit(self).await {
+                    Ok(has_passed) => router.accounts.renewal.record_audit(begun, has_passed),
+                    Err(error) => {
+                        router.accounts.renewal.record_other_writer();
+                        tracing::debug!(%error, "failed to audit the account cache");
+                        failure = Some(error);
+                    }
                 }
             }
-        }
-        drop(strong);
-        tokio::time::sleep_until(begun + AUDIT_INTERVAL).await;
+            NextStep::After(AUDIT_INTERVAL.saturating_sub(begun.elapsed())).despite(failure)
+        })
     }
 }
 

@@ -4,17 +4,17 @@
 //! store.
 
 use std::collections::VecDeque;
-use std::sync::{Arc, Weak};
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::future::join_all;
-use meerkat_base::task::Task;
+use meerkat_base::task::{StepResult, Task};
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 use tokio::time::Instant;
 use xmpp_core::BareJid;
 
-use super::Peers;
+use super::{Peers, pause_until};
 use crate::Router;
 use crate::session::Session;
 
@@ -29,7 +29,7 @@ const BATCH_SIZE: usize = 64;
 #[derive(Default)]
 pub struct MissedPushes {
     state: Mutex<State>,
-    begun: Notify,
+    pub(super) begun: Arc<Notify>,
 }
 
 #[derive(Default)]
@@ -152,21 +152,7 @@ impl Peers<'_> {
     }
 }
 
-/// Runs the due checks until the router is dropped.
-pub async fn run(router: Weak<Router>) {
-    loop {
-        let Some(strong) = router.upgrade() else {
-            return;
-        };
-        strong.peers().check_missed_pushes().await;
-        let missed = strong.peers.missed_pushes.clone();
-        drop(strong);
-        match missed.next_due() {
-            // Sleep slightly longer, to batch checks that are due at about the same time.
-            Some(at) => tokio::time::sleep_until(at + Duration::from_millis(100)).await,
-            None => {
-                _ = tokio::time::timeout(Duration::from_secs(60), missed.begun.notified()).await
-            }
-        }
-    }
+pub async fn run_due(router: Arc<Router>) -> StepResult {
+    router.peers().check_missed_pushes().await;
+    Ok(pause_until(router.peers.missed_pushes.next_due()))
 }

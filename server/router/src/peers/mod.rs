@@ -43,7 +43,8 @@ mod undelivered;
 use std::sync::Arc;
 use std::time::Duration;
 
-use meerkat_base::task::Task;
+use meerkat_base::task::NextStep;
+use tokio::time::Instant;
 
 use crate::Router;
 pub use commands::{CommandHandler, GeneratedKey, NodeCommand};
@@ -65,6 +66,8 @@ pub(crate) use state::PeerState;
 
 /// Timeout for another node to carry out a request and reply.
 pub const PEER_REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
+/// The interval of the jobs that are notified of their work.
+const IDLE_INTERVAL: Duration = Duration::from_secs(60);
 
 /// The part of a router that deals with the other nodes of its cluster: messages, requests, session
 /// transfers, and recovery from node failures.
@@ -81,16 +84,31 @@ impl<'a> Peers<'a> {
         Peers { router }
     }
 
-    /// Spawns the background tasks, which end when the router is dropped.
-    pub(crate) fn spawn_tasks(self) {
-        let router = || Arc::downgrade(self.router);
-        Task::job("peer retry queue").spawn(retry_queue::run(router()));
-        Task::job("presence checks").spawn(presence_checks::run(router()));
-        Task::job("invalidation audit").spawn(invalidation_audit::run(router()));
-        Task::job("missed pushes").spawn(missed_pushes::run(router()));
+    /// Spawns the background jobs.
+    pub(crate) fn spawn_jobs(self) {
+        let (router, state) = (self.router, self.state());
+        let job = |name| router.jobs().job(name).every(IDLE_INTERVAL).at_start();
+        job("peer retry queue")
+            .on(&state.retry_queue.begun)
+            .spawn(router, retry_queue::drain);
+        job("presence checks")
+            .on(&state.presence.check_added)
+            .spawn(router, presence_checks::run_due);
+        job("invalidation audit").spawn_worker(router, invalidation_audit::Audit::default());
+        job("missed pushes")
+            .on(&state.missed_pushes.begun)
+            .spawn(router, missed_pushes::run_due);
     }
 
     fn state(self) -> &'a PeerState {
         &self.router.peers
     }
+}
+
+/// Pauses slightly beyond the next check, to batch the checks that are due at about the same time.
+fn pause_until(next_check: Option<Instant>) -> NextStep {
+    next_check.map_or(NextStep::Regular, |at| {
+        let end = at + Duration::from_millis(100);
+        NextStep::Pause(end.saturating_duration_since(Instant::now()))
+    })
 }

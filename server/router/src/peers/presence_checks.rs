@@ -3,14 +3,14 @@
 //! arrive after the log entry, or never.
 
 use std::collections::VecDeque;
-use std::sync::{Arc, Weak};
+use std::sync::Arc;
 use std::time::Duration;
 
+use meerkat_base::task::StepResult;
 use tokio::time::Instant;
 use xmpp_core::Jid;
 
-use super::Peers;
-use super::remote_presence::RemotePresence;
+use super::{Peers, pause_until};
 use crate::Router;
 
 /// How long the unavailable presence may lag behind its log entry.
@@ -94,22 +94,7 @@ impl Peers<'_> {
     }
 }
 
-/// Runs the due checks until the router is dropped.
-pub async fn run(router: Weak<Router>) {
-    loop {
-        let Some(strong) = router.upgrade() else {
-            return;
-        };
-        strong.peers().check_due(false).await;
-        let presence: Arc<RemotePresence> = strong.peers.presence.clone();
-        drop(strong);
-        match presence.next_check() {
-            // Sleep slightly longer, to batch checks that are due at about the same time.
-            Some(at) => tokio::time::sleep_until(at + Duration::from_millis(100)).await,
-            None => {
-                _ = tokio::time::timeout(Duration::from_secs(60), presence.check_added.notified())
-                    .await
-            }
-        }
-    }
+pub async fn run_due(router: Arc<Router>) -> StepResult {
+    router.peers().check_due(false).await;
+    Ok(pause_until(router.peers.presence.next_check()))
 }

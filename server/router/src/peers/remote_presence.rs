@@ -19,6 +19,7 @@
 //! In the last three rows, a JID for which the table has another available session stays or becomes
 //! available. That session's node sends the unavailable presence later.
 
+use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use ahash::{HashMap, HashSet};
@@ -38,7 +39,7 @@ pub struct RemotePresence {
     state: Mutex<State>,
     /// Number of entries in `state`, so that the lock can be skipped when it is empty.
     count: AtomicUsize,
-    pub(super) check_added: Notify,
+    pub(super) check_added: Arc<Notify>,
 }
 
 #[derive(Default)]

@@ -3,11 +3,12 @@
 //! only the JIDs are stored.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
-use std::sync::Weak;
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
 use cluster::NodeId;
+use meerkat_base::task::{NextStep, StepResult};
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 use xmpp_core::{BareJid, Jid, Kind, Type};
@@ -27,7 +28,7 @@ const RETRY_INTERVAL: Duration = Duration::from_millis(50);
 #[derive(Default)]
 pub struct RetryQueue {
     by_node: Mutex<BTreeMap<NodeId, NodeQueue>>,
-    begun: Notify,
+    pub(super) begun: Arc<Notify>,
 }
 
 #[derive(Default)]
@@ -386,32 +387,14 @@ enum RetryItem {
 }
 
 /// Drains the retry queues until the router is dropped.
-pub async fn run(router: Weak<Router>) {
-    loop {
-        let Some(strong) = router.upgrade() else {
-            return;
-        };
-        let nodes: Vec<NodeId> = strong
-            .peers
-            .retry_queue
-            .by_node
-            .lock()
-            .keys()
-            .copied()
-            .collect();
-        let mut is_drained = true;
-        for node in nodes {
-            is_drained &= strong.peers().drain_retry_queue(node).await;
+pub async fn drain(router: Arc<Router>) -> StepResult {
+    let queues = &router.peers.retry_queue.by_node;
+    let nodes: Vec<NodeId> = queues.lock().keys().copied().collect();
+    let mut next = NextStep::Regular;
+    for node in nodes {
+        if !router.peers().drain_retry_queue(node).await {
+            next = NextStep::Pause(RETRY_INTERVAL);
         }
-        if !is_drained {
-            drop(strong);
-            tokio::time::sleep(RETRY_INTERVAL).await;
-            continue;
-        }
-        // Hold no strong reference while idle. The timeout lets the task notice that the router was
-        // dropped.
-        let retry_queue = strong.peers.retry_queue.clone();
-        drop(strong);
-        let _ = tokio::time::timeout(Duration::from_secs(60), retry_queue.begun.notified()).await;
     }
+    Ok(next)
 }

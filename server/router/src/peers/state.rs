@@ -1,6 +1,6 @@
 //! State about other nodes, and operations in flight between them and this node.
 
-use std::sync::{Arc, OnceLock, Weak};
+use std::sync::{OnceLock, Weak};
 
 use super::commands::CommandHandler;
 use super::missed_pushes::MissedPushes;
@@ -28,9 +28,9 @@ pub(crate) struct PeerState {
     /// IQ requests sent to other nodes.
     pub(super) iqs: RemoteIqs,
     /// Messages that links did not accept.
-    pub(super) retry_queue: Arc<RetryQueue>,
+    pub(super) retry_queue: RetryQueue,
     /// Accounts whose local sessions may have missed a push.
-    pub(super) missed_pushes: Arc<MissedPushes>,
+    pub(super) missed_pushes: MissedPushes,
     /// Accounts to reload because their changes were missed.
     pub(super) resync_queue: ResyncQueue,
     /// The boots with which presence from other nodes is accepted.
@@ -38,7 +38,7 @@ pub(crate) struct PeerState {
     /// The nodes that have announced their stop.
     pub(super) stop_notices: StopNotices,
     /// Sessions on other nodes that local clients see as available.
-    pub(super) presence: Arc<RemotePresence>,
+    pub(super) presence: RemotePresence,
     /// Held from a session lookup until the stanza is on a link.
     pub(super) fence: SendFence,
     /// Shows when the session table is current.

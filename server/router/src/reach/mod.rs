@@ -35,7 +35,7 @@ pub(crate) struct ReachState {
     policy: ArcSwap<ReachPolicy>,
     /// The earlier policies under which sessions may still show presence.
     replaced: Mutex<Vec<Arc<ReachPolicy>>>,
-    changed: Notify,
+    changed: Arc<Notify>,
     push_registrations: PushRegistrations,
 }
 

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use cluster::SessionId;
 use meerkat_base::task::Task;
+use tokio::sync::Notify;
 use xmpp_core::{BareJid, Jid};
 
 use super::ReachPolicy;
@@ -24,10 +25,14 @@ const PROBE_PAUSES: [Duration; 2] = [Duration::from_secs(5), Duration::from_secs
 type RestoredContacts = Vec<(SessionId, BareJid)>;
 
 impl Router {
-    /// Waits until the limits change. Entities that can no longer reach each other then appear
+    /// Returns the trigger of the job that calls [`Router::apply_reach_change`].
+    pub fn reach_changed(&self) -> &Arc<Notify> {
+        &self.reach.changed
+    }
+
+    /// Applies a change of the limits. Entities that can no longer reach each other then appear
     /// offline to each other, and those that can again exchange their presence.
     pub async fn apply_reach_change(self: &Arc<Self>) {
-        self.reach.changed.notified().await;
         let replaced = std::mem::take(&mut *self.reach.replaced.lock());
         let mut restored = Vec::new();
         for session in self.sessions.all() {

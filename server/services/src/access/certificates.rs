@@ -4,10 +4,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use meerkat_base::future::Fut;
+use meerkat_base::task::{JobBuilder, NextStep, StepResult, Worker};
 use meerkat_net::tls::{ClientCertificate, ClientTrust, ClientTrustError};
 use meerkat_router::access::{Credentials, Denial, SaltDigest};
 use tokio::sync::Notify;
-use tokio::time::timeout;
 use xmpp_core::BareJid;
 
 use super::Access;
@@ -20,7 +20,7 @@ pub struct WatchedTrust {
     /// The CAs and revocation lists in use.
     pub trust: ClientTrust,
     /// Notified when the sessions must be checked against new files.
-    changed: Notify,
+    changed: Arc<Notify>,
 }
 
 impl Access {
@@ -73,30 +73,55 @@ impl Access {
         Ok(())
     }
 
-    /// Polls the files, and closes this node's sessions whose certificates are revoked or expired,
-    /// until the server stops.
-    pub async fn watch_certificates(self: Arc<Self>) {
-        loop {
-            let pause = Duration::from_secs(self.config.load().tls.watch_seconds.into());
-            let has_changed = timeout(pause, self.certificates.changed.notified())
-                .await
-                .is_ok();
-            let Ok(router) = self.router() else { return };
-            let (access, mut sessions) = (self.clone(), router.sessions().all());
+    /// Spawns the job that polls the files, and closes this node's sessions whose certificates are
+    /// revoked or expired.
+    pub fn watch_certificates(self: &Arc<Self>, job: JobBuilder) {
+        let watch = CertificateWatch {
+            changed: self.certificates.changed.clone(),
+            has_changed: false,
+        };
+        job.first_after(self.watch_interval())
+            .spawn_worker(self, watch);
+    }
+
+    fn watch_interval(&self) -> Duration {
+        Duration::from_secs(self.config.load().tls.watch_seconds.into())
+    }
+}
+
+struct CertificateWatch {
+    changed: Arc<Notify>,
+    has_changed: bool,
+}
+
+impl Worker<Access> for CertificateWatch {
+    fn step<'a>(&'a mut self, owner: &'a Arc<Access>) -> Fut<'a, StepResult> {
+        let has_changed = std::mem::take(&mut self.has_changed);
+        Box::pin(async move {
+            let (access, mut sessions) = (owner.clone(), owner.router()?.sessions().all());
             // Each check verifies signatures, which takes seconds for a fleet.
-            let ended = tokio::task::spawn_blocking(move || {
-                let _ = access.reload_certificates();
+            let checked = tokio::task::spawn_blocking(move || {
+                let failure = access.reload_certificates().err();
                 sessions.retain(|session| {
                     session.credentials().certificate.is_some_and(|it| {
                         it.has_expired()
                             || (has_changed && access.certificates.trust.has_ended(&it))
                     })
                 });
-                sessions
+                (sessions, failure)
             });
-            for session in ended.await.unwrap_or_default() {
+            let (ended, failure) = checked.await.unwrap_or_default();
+            for session in ended {
                 session.deny(Denial::CertificateEnded);
             }
-        }
+            NextStep::After(owner.watch_interval()).despite(failure)
+        })
+    }
+
+    fn until_triggered(&mut self) -> Fut<'_, ()> {
+        Box::pin(async move {
+            self.changed.notified().await;
+            self.has_changed = true;
+        })
     }
 }

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use meerkat_base::task::job;
+use meerkat_base::task::{JobBuilder, NextStep, StepResult};
 use xmpp_core::BareJid;
 
 use super::{AccountError, AccountManager, AccountResult};
@@ -16,26 +16,26 @@ use crate::devices::push;
 const REASON: &str = "the account is disabled or deleted";
 
 impl AccountManager {
-    /// Checks the accounts that have sessions on this node, until the server stops. It sends one
-    /// query at a time, so that logins are not delayed.
-    pub async fn recheck_sessions(self: Arc<Self>) {
-        let seconds = self.config.load().auth.recheck_seconds.at_most();
-        let Some(seconds) = seconds.filter(|_| self.has_external()) else {
-            return;
+    /// Spawns the job that checks the accounts that have sessions on this node. It sends one query
+    /// at a time, so that logins are not delayed.
+    pub fn recheck_sessions(self: &Arc<Self>, job: JobBuilder) {
+        let job = match self.config.load().auth.recheck_seconds.at_most() {
+            Some(seconds) if self.has_external() => job.every(Duration::from_secs(seconds)),
+            _ => job.until(async {}),
         };
-        loop {
-            tokio::time::sleep(Duration::from_secs(seconds)).await;
-            let Ok(accounts) = self.external_accounts_with_sessions() else {
-                return;
-            };
-            for jid in accounts {
-                // A backend outage closes no sessions.
-                if let Err(error) = self.recheck(&jid).await {
-                    job::record_error(&error);
-                    tracing::debug!(%jid, %error, "failed to recheck an account");
-                }
+        job.spawn(self, AccountManager::recheck_all);
+    }
+
+    async fn recheck_all(self: Arc<Self>) -> StepResult {
+        let mut failure = None;
+        for jid in self.external_accounts_with_sessions()? {
+            // A backend outage closes no sessions.
+            if let Err(error) = self.recheck(&jid).await {
+                tracing::debug!(%jid, %error, "failed to recheck an account");
+                failure = Some(error);
             }
         }
+        NextStep::Regular.despite(failure)
     }
 
     fn external_accounts_with_sessions(&self) -> Result<BTreeSet<BareJid>, AccountError> {

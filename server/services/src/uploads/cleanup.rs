@@ -4,64 +4,73 @@
 //! interrupted uploads from its own backends.
 
 use std::sync::Arc;
-use std::time::Duration;
 
-use meerkat_base::task::job;
+use meerkat_base::future::Fut;
+use meerkat_base::task::{JobBuilder, NextStep, StepError, StepResult};
 use meerkat_storage::jobs::lease::JobLease;
+use meerkat_storage::jobs::leased::LeasedWorker;
 use meerkat_storage::{AccountNumber, BlobName, Lease, StoreError, Write};
 
 use super::{UPLOAD_TIMEOUT, Uploads};
 
-/// The interval between cleanup passes.
-const CLEANUP_INTERVAL: Duration = meerkat_storage::jobs::lease::POLL_INTERVAL;
 /// The number of passes between two searches for interrupted uploads.
 const PARTIAL_CLEANUP_PASSES: u32 = 120;
 /// The number of due files read from the store per query.
 const PAGE: usize = 100;
 
-impl Uploads {
-    /// Runs cleanup passes periodically, and immediately after an account is deleted, until the
-    /// task is dropped.
-    pub async fn run_cleanup(self: Arc<Self>, mut job_lease: JobLease) {
-        for round in 0u32.. {
-            match self.cleanup_pass(&mut job_lease).await {
+struct Cleanup {
+    passes: u32,
+}
+
+impl LeasedWorker<Uploads> for Cleanup {
+    fn step<'a>(
+        &'a mut self,
+        uploads: &'a Arc<Uploads>,
+        lease: &'a mut JobLease,
+    ) -> Fut<'a, StepResult> {
+        Box::pin(async move {
+            let removed = uploads.cleanup_pass(lease).await;
+            match &removed {
                 Ok(0) => {}
                 Ok(removed) => tracing::info!(removed, "removed expired uploads"),
-                Err(error) => {
-                    job_lease.invalidate();
-                    job::record_error(&error);
-                    tracing::warn!(%error, "failed to remove expired uploads");
+                Err(error) => tracing::warn!(%error, "failed to remove expired uploads"),
+            }
+            self.stand_by(uploads).await?;
+            NextStep::Regular.despite(removed.err())
+        })
+    }
+
+    /// Removes the remains of interrupted uploads.
+    fn stand_by<'a>(&'a mut self, uploads: &'a Arc<Uploads>) -> Fut<'a, Result<(), StepError>> {
+        let is_due = self.passes == 0;
+        self.passes = (self.passes + 1) % PARTIAL_CLEANUP_PASSES;
+        Box::pin(async move {
+            let mut outcome = Ok(());
+            if is_due {
+                for blobs in uploads.backends.all() {
+                    if let Err(error) = blobs.remove_partial(2 * UPLOAD_TIMEOUT).await {
+                        tracing::warn!(%error, "failed to clean up interrupted uploads");
+                        outcome = Err(StepError::from(error));
+                    }
                 }
             }
-            if round.is_multiple_of(PARTIAL_CLEANUP_PASSES) {
-                self.remove_partial().await;
-            }
-            tokio::select! {
-                () = tokio::time::sleep(CLEANUP_INTERVAL) => {}
-                () = self.due.notified() => {}
-            }
-        }
+            outcome
+        })
+    }
+}
+
+impl Uploads {
+    /// Spawns the job that runs cleanup passes periodically, and after an account is deleted.
+    pub fn spawn_cleanup(self: &Arc<Self>, job: JobBuilder, lease: JobLease) {
+        lease.spawn(job.at_start().on(&self.due), self, Cleanup { passes: 0 });
     }
 
     /// Runs one pass. Direct uploads are finalized first, so that their slots are not deleted as
     /// unused.
     async fn cleanup_pass(&self, job_lease: &mut JobLease) -> Result<u64, StoreError> {
-        let _renewal = job_lease
-            .acquire()
-            .await?
-            .inspect(|_| job::record_run())
-            .map(|_| job_lease.renew_in_background());
+        let _renewal = job_lease.renew_in_background();
         self.finalize_all(job_lease).await?;
         self.remove_due(job_lease).await
-    }
-
-    async fn remove_partial(&self) {
-        for blobs in self.backends.all() {
-            if let Err(error) = blobs.remove_partial(2 * UPLOAD_TIMEOUT).await {
-                job::record_error(&error);
-                tracing::warn!(%error, "failed to clean up interrupted uploads");
-            }
-        }
     }
 
     /// Removes the files that are due, while this node holds the lease. Returns their number.

@@ -4,69 +4,96 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use meerkat_base::task::job;
+use meerkat_base::future::Fut;
+use meerkat_base::task::{JobBuilder, NextStep, StepError, StepResult};
 use meerkat_base::time::Millis;
-use tokio::sync::watch;
 use tokio::time::Instant;
 
 use super::TieredStore;
 use crate::StoreError;
-use crate::jobs::lease::{self, JobLease};
+use crate::jobs::lease::{JobLease, POLL_INTERVAL};
+use crate::jobs::leased::LeasedWorker;
 use crate::jobs::{DAILY_INTERVAL, RETRY_DELAY, STARTUP_DELAY};
 
 /// The delay after an account removal, so that several removals are handled together.
 const REMOVAL_DEBOUNCE: Duration = Duration::from_secs(1);
 
+struct ColdJob<N, B> {
+    now: N,
+    before: B,
+    next_move: Instant,
+}
+
+impl<N, B> LeasedWorker<TieredStore> for ColdJob<N, B>
+where
+    N: Fn() -> Millis + Send + 'static,
+    B: Fn(Millis) -> Option<Millis> + Send + 'static,
+{
+    fn step<'a>(
+        &'a mut self,
+        cold: &'a Arc<TieredStore>,
+        turn: &'a mut JobLease,
+    ) -> Fut<'a, StepResult> {
+        let now = (self.now)();
+        let (before, next_move) = ((self.before)(now), &mut self.next_move);
+        Box::pin(async move {
+            let done = cold.run_maintenance(turn, now, before, next_move).await;
+            cold.report_usage().await;
+            done.inspect_err(
+                |error| tracing::warn!(%error, "failed to run the cold archive job; will retry"),
+            )?;
+            Ok(NextStep::Regular)
+        })
+    }
+
+    fn stand_by<'a>(&'a mut self, cold: &'a Arc<TieredStore>) -> Fut<'a, Result<(), StepError>> {
+        Box::pin(async move {
+            cold.report_usage().await;
+            Ok(())
+        })
+    }
+}
+
 impl TieredStore {
-    /// Runs the job whenever this node holds the lease, until `stopping` becomes true.
+    /// Spawns the job, which can be cancelled safely at any point.
     ///
     /// `now` returns the current time. `before` returns the cutoff time for moving messages, or
     /// `None` if moving is disabled.
-    pub async fn run(
-        self: Arc<TieredStore>,
-        mut turn: JobLease,
+    pub fn spawn_job(
+        self: &Arc<TieredStore>,
+        job: JobBuilder,
+        lease: JobLease,
         now: impl Fn() -> Millis + Send + 'static,
         before: impl Fn(Millis) -> Option<Millis> + Send + 'static,
-        mut stopping: watch::Receiver<bool>,
     ) {
-        let mut next_move = Instant::now() + STARTUP_DELAY;
-        let mut pause = Duration::from_secs(1);
-        loop {
-            tokio::select! {
-                () = wait_for_shutdown(&mut stopping) => break,
-                // Further accounts may be removed shortly after this one.
-                () = self.removed.notified() => tokio::time::sleep(REMOVAL_DEBOUNCE).await,
-                () = tokio::time::sleep(pause) => {}
-            }
-            pause = lease::POLL_INTERVAL;
-            if turn.acquire().await.is_ok_and(|lease| lease.is_some()) {
-                job::record_run();
-                let done = self.run_maintenance(&mut turn, now(), &before, &mut next_move);
-                // The future is dropped at shutdown. The job can be interrupted safely after any
-                // step.
-                let done = tokio::select! {
-                    done = done => done,
-                    () = wait_for_shutdown(&mut stopping) => break,
-                };
-                if let Err(error) = done {
-                    turn.invalidate();
-                    job::record_error(&error);
-                    tracing::warn!(%error, "failed to run the cold archive job; will retry");
-                    pause = RETRY_DELAY.min(lease::POLL_INTERVAL * 4);
-                }
-            }
-            if let Ok(usage) = self.usage().await {
-                self.observer.cold(usage);
-            }
+        let next_move = Instant::now() + STARTUP_DELAY;
+        let job = job
+            .first_after(Duration::from_secs(1))
+            .on(&self.removed)
+            .debounce(REMOVAL_DEBOUNCE);
+        let job = job.backoff(POLL_INTERVAL, 4 * POLL_INTERVAL);
+        lease.spawn(
+            job,
+            self,
+            ColdJob {
+                now,
+                before,
+                next_move,
+            },
+        );
+    }
+
+    async fn report_usage(&self) {
+        if let Ok(usage) = self.usage().await {
+            self.observer.cold(usage);
         }
-        turn.release().await;
     }
 
     async fn run_maintenance(
         &self,
         turn: &mut JobLease,
         now: Millis,
-        before: &impl Fn(Millis) -> Option<Millis>,
+        before: Option<Millis>,
         next_move: &mut Instant,
     ) -> Result<(), StoreError> {
         let tidied = self.compact(turn, now).await?;
@@ -79,7 +106,7 @@ impl TieredStore {
                 "removed deleted messages from the cold archive"
             );
         }
-        let Some(before) = before(now).filter(|_| *next_move <= Instant::now()) else {
+        let Some(before) = before.filter(|_| *next_move <= Instant::now()) else {
             return Ok(());
         };
         *next_move = Instant::now() + RETRY_DELAY;
@@ -99,8 +126,4 @@ impl TieredStore {
         }
         Ok(())
     }
-}
-
-async fn wait_for_shutdown(stopping: &mut watch::Receiver<bool>) {
-    let _ = stopping.wait_for(|stopping| *stopping).await;
 }

@@ -52,7 +52,7 @@ pub struct TieredStore {
     working: tokio::sync::Mutex<()>,
     /// Notifies the job that an account was removed, so that its entries are removed from the files
     /// promptly.
-    removed: tokio::sync::Notify,
+    removed: Arc<tokio::sync::Notify>,
     observer: Arc<dyn StoreObserver>,
     limits: ColdFileLimits,
 }

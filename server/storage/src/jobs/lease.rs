@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use meerkat_base::random::random_bytes;
-use meerkat_base::task::{Task, job};
+use meerkat_base::task::Task;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep};
 
@@ -79,8 +79,7 @@ impl JobLease {
         let lease = self
             .store
             .lease(self.job, &self.holder, self.duration)
-            .await
-            .inspect_err(|error| job::record_error(error))?;
+            .await?;
         if let Some(lease) = &lease
             && had != Some(lease.epoch)
         {

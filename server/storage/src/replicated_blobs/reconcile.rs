@@ -5,7 +5,8 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::{Duration, UNIX_EPOCH};
 
-use meerkat_base::task::job;
+use meerkat_base::future::Fut;
+use meerkat_base::task::{JobBuilder, NextStep, StepResult, Task, Worker};
 use meerkat_base::time::Clock;
 use tokio::time::Instant;
 
@@ -34,13 +35,66 @@ pub(super) struct PassReport {
     pub(super) deferred: u64,
     /// The blobs that are still missing, because fetching them failed.
     pub(super) missing: u64,
+    last_fetch_error: Option<StoreError>,
+}
+
+struct Passes {
+    store: Arc<dyn Store>,
+    /// The end of the first pass.
+    first_end: Option<Instant>,
+    was_missing: u64,
+}
+
+impl Worker<ReplicatedBlobs> for Passes {
+    fn step<'a>(&'a mut self, blobs: &'a Arc<ReplicatedBlobs>) -> Fut<'a, StepResult> {
+        Box::pin(async move {
+            // Reads during startup may be stale, and a missing row would cause a deletion. The job
+            // therefore waits for the replica, and deletes nothing until a pause after its first pass.
+            if self.first_end.is_none() {
+                if let Some(replica) = self.store.replica() {
+                    replica.until_ready().await;
+                }
+                // The first pass of a new node is long, and the count shows its progress.
+                let _ = blobs.count_missing(&*self.store).await;
+            }
+            let min_age = match self.first_end {
+                Some(end) if end.elapsed() >= MIN_PAUSE => MIN_ORPHAN_AGE,
+                _ => Duration::MAX,
+            };
+            let begun = Instant::now();
+            let error = match blobs.reconcile(&*self.store, min_age).await {
+                Ok(report) => {
+                    blobs.log(&report, self.was_missing);
+                    self.was_missing = report.missing;
+                    report.last_fetch_error
+                }
+                Err(error) => {
+                    tracing::warn!(%error, "failed to synchronize the upload directory");
+                    Some(error)
+                }
+            };
+            self.first_end.get_or_insert_with(Instant::now);
+            let pause = begun.elapsed().saturating_mul(PAUSE_FACTOR);
+            NextStep::After(pause.clamp(MIN_PAUSE, MAX_PAUSE)).despite(error)
+        })
+    }
 }
 
 impl ReplicatedBlobs {
-    /// Distributes new blobs, fetches missing ones and deletes those that no row refers to, until
-    /// the task is dropped.
-    pub async fn run(self: Arc<Self>, store: Arc<dyn Store>) {
-        tokio::join!(self.distribute_new_blobs(), self.run_passes(store));
+    /// Starts to distribute new blobs, and spawns the job that fetches missing ones and deletes
+    /// those that no row refers to.
+    pub fn spawn_job(self: &Arc<Self>, job: JobBuilder, store: Arc<dyn Store>) {
+        let blobs = self.clone();
+        Task::essential("upload distribution")
+            .spawn(async move { blobs.distribute_new_blobs().await });
+        job.at_start().spawn_worker(
+            self,
+            Passes {
+                store,
+                first_end: None,
+                was_missing: 0,
+            },
+        );
     }
 
     /// Returns the number of uploads that this node lacked at its last pass, or at its start, and
@@ -49,49 +103,20 @@ impl ReplicatedBlobs {
         self.missing.load(Relaxed)
     }
 
-    async fn run_passes(&self, store: Arc<dyn Store>) {
-        // Reads during startup may be stale, and a missing row would cause a deletion. The job
-        // therefore waits for the replica, and its first pass deletes nothing.
-        if let Some(replica) = store.replica() {
-            replica.until_ready().await;
+    fn log(&self, report: &PassReport, was_missing: u64) {
+        let (fetched, removed, missing) = (report.fetched, report.removed, report.missing);
+        if report.set_aside > 0 {
+            let path = Path::new(&self.disk.location()).join(ownership::ORPHANED);
+            tracing::warn!(
+                files = report.set_aside, path = %path.display(),
+                "kept uploads that the cluster's database does not list"
+            );
         }
-        // A new node's first pass is long, and the count shows its progress. The pass reports errors.
-        let _ = self.count_missing(&*store).await;
-        let mut min_age = Duration::MAX;
-        let mut was_missing = 0;
-        loop {
-            let begun = Instant::now();
-            match self.reconcile(&*store, min_age).await {
-                Ok(PassReport {
-                    fetched,
-                    removed,
-                    set_aside,
-                    missing,
-                    ..
-                }) => {
-                    if set_aside > 0 {
-                        let path = Path::new(&self.disk.location()).join(ownership::ORPHANED);
-                        tracing::warn!(
-                            files = set_aside, path = %path.display(),
-                            "kept uploads that the cluster's database does not list"
-                        );
-                    }
-                    if fetched > 0 || removed > 0 {
-                        tracing::debug!(fetched, removed, "synchronized the upload directory");
-                    }
-                    if missing > 0 && missing != was_missing {
-                        tracing::warn!(missing, "failed to fetch uploads from other nodes");
-                    }
-                    was_missing = missing;
-                }
-                Err(error) => {
-                    job::record_error(&error);
-                    tracing::warn!(%error, "failed to synchronize the upload directory");
-                }
-            }
-            min_age = MIN_ORPHAN_AGE;
-            let pause = begun.elapsed().saturating_mul(PAUSE_FACTOR);
-            tokio::time::sleep(pause.clamp(MIN_PAUSE, MAX_PAUSE)).await;
+        if fetched > 0 || removed > 0 {
+            tracing::debug!(fetched, removed, "synchronized the upload directory");
+        }
+        if missing > 0 && missing != was_missing {
+            tracing::warn!(missing, "failed to fetch uploads from other nodes");
         }
     }
 
@@ -138,9 +163,9 @@ impl ReplicatedBlobs {
                             .store(self.missing().saturating_sub(1), Relaxed);
                     }
                     Err(error) => {
-                        job::record_error(&error);
                         tracing::debug!(%name, %error, "failed to fetch an upload");
                         report.missing += 1;
+                        report.last_fetch_error = Some(error);
                     }
                 }
             }

@@ -3,13 +3,14 @@
 //! period from the store. If all cluster nodes have it, one of them reads the items and sends them
 //! to those with recipients. An event that was not sent to a cluster node on purpose is no gap.
 
+use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use ahash::{HashMap, HashSet};
 use cluster::{Boot, LostSession, NodeId};
-use meerkat_base::task::Task;
+use meerkat_base::future::Fut;
+use meerkat_base::task::{NextStep, StepResult, Task, Worker};
 use meerkat_base::time::Millis;
 use meerkat_router::Router;
 use parking_lot::Mutex;
@@ -49,7 +50,7 @@ pub struct Gaps {
     failure: Mutex<Option<(Millis, Millis)>>,
     /// The cluster nodes that have been up since the last failure, each with its first boot.
     boots: Mutex<HashMap<NodeId, Boot>>,
-    opened: Arc<Notify>,
+    opened: Notify,
     /// When this cluster node last had contact with the leader.
     last_leader_contact: AtomicU64,
 }
@@ -117,43 +118,75 @@ impl Gaps {
     }
 }
 
-pub async fn close_gaps(pubsub: Weak<Pubsub>, router: Weak<Router>) {
-    let Some((started, mut boot)) = router
-        .upgrade()
-        .map(|router| (router.now(), router.cluster().this_node().1))
-    else {
-        return;
+pub fn close_gaps(pubsub: &Arc<Pubsub>, router: &Arc<Router>) {
+    let watch = GapWatch {
+        pubsub: pubsub.clone(),
+        started: router.now(),
+        boot: router.cluster().this_node().1,
+        last_contact: router.now(),
+        pause: WATCH_INTERVAL,
+        again: None,
+        recovered: RecoveredItems::default(),
     };
-    let mut last_contact = started;
-    let mut pause = WATCH_INTERVAL;
-    let mut again: Option<(Gap, Millis)> = None;
-    let mut recovered = RecoveredItems::default();
-    while let Some((pubsub, router)) = pubsub.upgrade().zip(router.upgrade()) {
+    router
+        .jobs()
+        .job("PubSub recovery")
+        .at_start()
+        .spawn_worker(router, watch);
+}
+
+struct GapWatch {
+    pubsub: Arc<Pubsub>,
+    started: Millis,
+    boot: Boot,
+    last_contact: Millis,
+    pause: Duration,
+    /// The gap that needs its second read, and the time of that.
+    again: Option<(Gap, Millis)>,
+    recovered: RecoveredItems,
+}
+
+impl Worker<Router> for GapWatch {
+    fn step<'a>(&'a mut self, router: &'a Arc<Router>) -> Fut<'a, StepResult> {
+        Box::pin(self.check(router))
+    }
+
+    fn until_triggered(&mut self) -> Fut<'_, ()> {
+        Box::pin(async move {
+            sleep(WATCH_INTERVAL).await;
+            self.pubsub.gaps.opened.notified().await;
+        })
+    }
+}
+
+impl GapWatch {
+    async fn check(&mut self, router: &Arc<Router>) -> StepResult {
         let now = router.now();
         let own = router.node();
-        let gaps = &pubsub.gaps;
+        let (pubsub, gaps) = (&self.pubsub, &self.pubsub.gaps);
+        let mut failure = None;
         // Records that events are targeted, even if none arrives before the other nodes leave.
-        pubsub.targets_events(&router);
+        pubsub.targets_events(router);
         if router.cluster().hears_leader() && router.cluster().nodes().contains(&own) {
             // This cluster node was partitioned or stalled. The others may also have missed its
             // events.
-            let was_down = boot != router.cluster().this_node().1;
-            let was_silent = now > last_contact + pause.as_millis() as Millis + MARGIN;
+            let was_down = self.boot != router.cluster().this_node().1;
+            let was_silent = now > self.last_contact + self.pause.as_millis() as Millis + MARGIN;
             // Before its first boot, a cluster node has no listeners and sends no events.
-            if (was_down || was_silent) && boot != Boot(0) && !router.peers().is_alone() {
-                gaps.open(own, last_contact);
+            if (was_down || was_silent) && self.boot != Boot(0) && !router.peers().is_alone() {
+                gaps.open(own, self.last_contact);
                 // Links keep their messages unless a node is declared down. When a quorum returns,
                 // not every cluster node should send all recent items to the others.
-                if was_down || !pubsub.targets_events(&router) {
-                    pubsub.open_gap_everywhere(last_contact, &router);
+                if was_down || !pubsub.targets_events(router) {
+                    pubsub.open_gap_everywhere(self.last_contact, router);
                 }
             }
-            last_contact = now;
-            boot = router.cluster().this_node().1;
+            self.last_contact = now;
+            self.boot = router.cluster().this_node().1;
             gaps.last_leader_contact.store(now, Ordering::Relaxed);
         }
-        gaps.note_boots(&router);
-        gaps.adopt_failure(&router);
+        gaps.note_boots(router);
+        gaps.adopt_failure(router);
         let first = gaps.take(own);
         gaps.open.lock().retain(|server, since| {
             *server == own
@@ -161,41 +194,42 @@ pub async fn close_gaps(pubsub: Weak<Pubsub>, router: Weak<Router>) {
                     && !send(
                         *server,
                         &Wire::Other(PubsubPeerMessage::CatchUp(*since)),
-                        &router,
+                        router,
                     )
         });
-        let second = again
+        let second = self
+            .again
             .take_if(|(_, due)| *due <= now || first.is_some())
             .map(|(gap, _)| gap);
         if let Some(gap) = first.into_iter().chain(second).reduce(Gap::merge) {
             if first.is_some() {
-                recovered = RecoveredItems::default();
+                self.recovered = RecoveredItems::default();
             }
             *gaps.shared_in_progress.lock() = gap.is_shared.then_some(gap.since);
-            let since = gap.since.saturating_sub(GAP_LOOKBACK).max(started);
+            let since = gap.since.saturating_sub(GAP_LOOKBACK).max(self.started);
             match pubsub
-                .catch_up(Gap { since, ..gap }, &mut recovered, &router)
+                .catch_up(Gap { since, ..gap }, &mut self.recovered, router)
                 .await
             {
-                Ok(()) => again = first.map(|gap| (gap, now + SECOND_READ_DELAY)),
-                Err(_) => gaps.reopen(gap, own),
+                Ok(()) => self.again = first.map(|gap| (gap, now + SECOND_READ_DELAY)),
+                Err(error) => {
+                    gaps.reopen(gap, own);
+                    failure = Some(error);
+                }
             }
-            if again.is_none() {
-                recovered = RecoveredItems::default();
+            if self.again.is_none() {
+                self.recovered = RecoveredItems::default();
                 *gaps.shared_in_progress.lock() = None;
             }
             // Do not mistake a long read for a loss of contact.
-            last_contact += router.now().saturating_sub(now);
+            self.last_contact += router.now().saturating_sub(now);
         }
-        pause = if router.peers().is_alone() && again.is_none() {
+        self.pause = if router.peers().is_alone() && self.again.is_none() {
             SINGLE_NODE_WATCH_INTERVAL
         } else {
             WATCH_INTERVAL
         };
-        let opened = gaps.opened.clone();
-        drop((pubsub, router));
-        sleep(WATCH_INTERVAL).await;
-        let _ = timeout(pause - WATCH_INTERVAL, opened.notified()).await;
+        NextStep::After(self.pause).despite(failure)
     }
 }
 

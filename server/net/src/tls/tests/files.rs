@@ -1,7 +1,7 @@
 use std::io::Write;
 use std::sync::Mutex;
 
-use meerkat_base::task::Task;
+use meerkat_base::task::JobRunner;
 use rustls::version::TLS13;
 
 use super::super::watch::OnInvalidPair;
@@ -151,7 +151,8 @@ async fn watcher_detects_a_change_within_its_interval() {
     let bench = Fixture::new();
     let pair = bench.pair("a", &["montague.example"]);
     let tls = Arc::new(bench.start(vec![pair.clone()]));
-    let watch = Task::isolated("test").spawn(tls.clone().watch());
+    let jobs = JobRunner::default();
+    tls.watch(jobs.job("test"));
     tokio::time::sleep(Duration::from_secs(15)).await;
     fs::write(
         &pair.certificate,
@@ -165,7 +166,6 @@ async fn watcher_detects_a_change_within_its_interval() {
     bench.pair("a", &["montague.example"]);
     tokio::time::sleep(Duration::from_millis(1_500)).await;
     assert!(is_served(&tls, &pair.certificate));
-    watch.abort();
 }
 
 /// A pending long interval must not delay a new, shorter one.
@@ -178,7 +178,8 @@ async fn a_reload_changes_the_interval_at_once() {
         ..settings(vec![pair.clone()])
     };
     let tls = Arc::new(bench.start_with(&rare));
-    let watch = Task::isolated("test").spawn(tls.clone().watch());
+    let jobs = JobRunner::default();
+    tls.watch(jobs.job("test"));
     tokio::time::sleep(Duration::from_secs(1)).await;
     assert_eq!(
         tls.reload(&settings(vec![pair.clone()]), &hosts(&["montague.example"]))
@@ -188,7 +189,6 @@ async fn a_reload_changes_the_interval_at_once() {
     bench.pair("a", &["montague.example"]);
     tokio::time::sleep(Duration::from_secs(15)).await;
     assert!(is_served(&tls, &pair.certificate));
-    watch.abort();
 }
 
 #[test]

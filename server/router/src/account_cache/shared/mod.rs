@@ -105,14 +105,13 @@ impl SharedAccounts {
         statement_limit: Duration,
         largest_bytes: usize,
     ) -> Arc<SharedAccounts> {
-        let agreement = CacheSwitch::new(store, cache.clone());
-        Task::job("shared cache switch").spawn(CacheSwitch::run(agreement.clone()));
+        let switch = CacheSwitch::start(store, cache.clone());
         let key = hmac::Key::new(hmac::HMAC_SHA256, secret);
         let begun_lifetime = BEGUN_LIFETIME.max(statement_limit * 2);
         let unanswered = Arc::new(Semaphore::new(MAX_UNANSWERED));
         Arc::new(SharedAccounts {
             cache,
-            switch: agreement,
+            switch,
             key,
             lifetime,
             begun_lifetime,

@@ -7,7 +7,7 @@ use std::time::Duration;
 use meerkat_base::future::Fut;
 use meerkat_base::percent;
 use meerkat_base::random::random_id;
-use meerkat_base::task::job;
+use meerkat_base::task::{JobBuilder, NextStep};
 use meerkat_base::time::{DAY, Millis};
 use meerkat_router::access::Stage;
 use meerkat_storage::{AccountNumber, StoreError};
@@ -23,20 +23,21 @@ const RECHECK_SECONDS: u64 = 3_600;
 const PAGE: usize = 256;
 
 impl Access {
-    /// Closes this node's sessions whose passwords have expired, until the server stops.
-    pub async fn close_expired_sessions(self: Arc<Self>) {
+    /// Spawns the job that closes this node's sessions whose passwords have expired.
+    pub fn close_expired_sessions(self: &Arc<Self>, job: JobBuilder) {
         let seconds = self.config.load().auth.recheck_seconds.at_most();
-        loop {
-            tokio::time::sleep(Duration::from_secs(seconds.unwrap_or(RECHECK_SECONDS))).await;
-            let Ok(router) = self.router() else { return };
+        let job = job.every(Duration::from_secs(seconds.unwrap_or(RECHECK_SECONDS)));
+        job.spawn(self, |access| async move {
+            let (router, mut failure) = (access.router()?, None);
             for session in router.sessions().all() {
                 if session.credentials().issued.is_some()
                     && let Err(error) = router.verify_access(&session, Stage::Established).await
                 {
-                    job::record_error(&error);
+                    failure = Some(error);
                 }
             }
-        }
+            NextStep::Regular.despite(failure)
+        });
     }
 
     /// Removes the expired credentials of the next page of accounts, and notifies the users whose
