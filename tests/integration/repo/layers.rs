@@ -303,7 +303,7 @@ fn may_depend(name: &str, other: &str) -> bool {
 }
 
 /// Returns the numbered lines that are neither comments nor part of a `#[cfg(test)]` item.
-fn code(text: &str) -> Vec<(usize, &str)> {
+pub(super) fn code(text: &str) -> Vec<(usize, &str)> {
     let indent = |line: &str| line.len() - line.trim_start().len();
     let mut lines = text
         .lines()
@@ -322,7 +322,7 @@ fn code(text: &str) -> Vec<(usize, &str)> {
 }
 
 /// Returns the Rust files below a directory, without tests and their helpers.
-fn source_files(directory: &Path) -> Vec<PathBuf> {
+pub(super) fn source_files(directory: &Path) -> Vec<PathBuf> {
     let is_test = |path: &Path| {
         path.file_stem()
             .is_some_and(|name| name == "tests" || name == "testing")

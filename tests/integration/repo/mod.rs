@@ -3,6 +3,7 @@
 
 mod citations;
 mod hook_order;
+mod jobs;
 mod layers;
 mod targets;
 mod xeps;
