@@ -20,4 +20,5 @@ mod repo;
 mod scenarios_fail;
 mod store_faults;
 mod stores;
+mod units;
 mod uploads;

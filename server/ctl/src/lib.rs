@@ -9,20 +9,28 @@ mod convert;
 mod db;
 mod doctor;
 mod export;
-mod failure;
+#[doc(hidden)]
+pub mod failure;
 mod import;
-mod joining;
-mod json;
-mod kubernetes;
+#[doc(hidden)]
+pub mod joining;
+#[doc(hidden)]
+pub mod json;
+#[doc(hidden)]
+pub mod kubernetes;
 mod launch;
-mod lifecycle;
+#[doc(hidden)]
+pub mod lifecycle;
 mod locate;
-mod manual;
+#[doc(hidden)]
+pub mod manual;
 mod migrate;
-mod password;
+#[doc(hidden)]
+pub mod password;
 mod portable;
 mod print;
-mod progress_bar;
+#[doc(hidden)]
+pub mod progress_bar;
 mod setup;
 mod terminal;
 
@@ -74,6 +82,16 @@ pub struct Arguments {
     idempotency_key: Option<String>,
     #[command(subcommand)]
     task: Task,
+}
+
+impl Arguments {
+    /// Returns the command for the running server, or `None` if `meerkatctl` does the work itself.
+    pub fn admin_command(&self) -> Option<&AdminCommand> {
+        match &self.task {
+            Task::Admin(command) => Some(command),
+            _ => None,
+        }
+    }
 }
 
 const AFTER_HELP: &str = "\
@@ -484,6 +502,3 @@ impl Task {
         }
     }
 }
-
-#[cfg(test)]
-mod tests;

@@ -129,38 +129,3 @@ pub fn status(socket: &Path, timeout: Duration) -> Result<(Status, Value), Failu
     let status = decode(&value, "status")?;
     Ok((status, value))
 }
-
-#[cfg(test)]
-mod tests {
-    use std::io::{BufRead, BufReader};
-    use std::os::unix::net::UnixListener;
-
-    use super::*;
-    use meerkat_admin::socket::protocol::Line;
-
-    #[test]
-    fn started_reports_the_previous_error_if_the_last_poll_times_out() {
-        let folder = tempfile::TempDir::new().unwrap();
-        let socket = folder.path().join("ctl.sock");
-        let listener = UnixListener::bind(&socket).unwrap();
-        #[expect(clippy::disallowed_methods, reason = "the peer of a blocking client")]
-        std::thread::spawn(move || {
-            let mut kept = Vec::new();
-            for (number, stream) in listener.incoming().enumerate() {
-                let mut stream = BufReader::new(stream.unwrap());
-                stream.read_line(&mut String::new()).unwrap();
-                if number == 0 {
-                    let refusal = Refusal::new(Code::Unavailable, "it has left the cluster");
-                    let line = serde_json::to_string(&Line::Refused(refusal)).unwrap();
-                    writeln!(stream.get_mut(), "{line}").unwrap();
-                }
-                kept.push(stream);
-            }
-        });
-        let path = ResultPath::new("server", "started");
-        let failure = started(&socket, 1, false, &path, &mut Vec::new())
-            .err()
-            .unwrap();
-        assert_eq!(failure.to_string(), "it has left the cluster");
-    }
-}

@@ -44,7 +44,7 @@ pub fn fill(command: &mut AdminCommand) -> Result<(), UsageError> {
 }
 
 /// Reads a password from the first line of the input.
-fn read(input: impl BufRead) -> Result<Password, UsageError> {
+pub fn read(input: impl BufRead) -> Result<Password, UsageError> {
     let mut bytes = Vec::new();
     let read = input.take(MAX_LINE_BYTES).read_until(b'\n', &mut bytes);
     read.map_err(UsageError::PasswordInput)?;
@@ -63,22 +63,4 @@ fn prompt_for_password(is_new: bool) -> Result<Password, UsageError> {
         return Err(UsageError::PasswordMismatch);
     }
     Ok(Password::new(password))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_first_line_is_the_password() {
-        let password = |input: &str| read(input.as_bytes()).ok().map(|it| it.as_str().to_owned());
-        assert_eq!(
-            password("wherefore art\r\nthou\n").as_deref(),
-            Some("wherefore art")
-        );
-        assert_eq!(password(" \t").as_deref(), Some(" \t"));
-        assert_eq!(password("\u{feff}thou\r\n").as_deref(), Some("thou"));
-        assert_eq!(password(""), None);
-        assert_eq!(password("\nthou"), None);
-    }
 }

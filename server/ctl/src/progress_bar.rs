@@ -69,39 +69,3 @@ pub fn line(done: usize, all: usize, elapsed: Duration, what: &str) -> String {
         seconds => format!("{bar}, {} min left", (seconds / 60.0).ceil()),
     }
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn bar_shows_progress_and_remaining_time() {
-        let at = |done, seconds| line(done, 400, Duration::from_secs(seconds), "7 accounts");
-        assert_eq!(at(0, 5), format!("[{}]   0 %  7 accounts", " ".repeat(30)));
-        assert_eq!(
-            at(100, 0),
-            format!("[{}{}]  25 %  7 accounts", "#".repeat(7), " ".repeat(23))
-        );
-        assert_eq!(
-            at(100, 10),
-            format!(
-                "[{}{}]  25 %  7 accounts, 30 s left",
-                "#".repeat(7),
-                " ".repeat(23)
-            )
-        );
-        assert_eq!(
-            at(40, 60),
-            format!(
-                "[{}{}]  10 %  7 accounts, 9 min left",
-                "#".repeat(3),
-                " ".repeat(27)
-            )
-        );
-        assert_eq!(
-            at(400, 60),
-            format!("[{}] 100 %  7 accounts", "#".repeat(30))
-        );
-        assert_eq!(line(0, 0, Duration::ZERO, "verifying"), "verifying ...");
-    }
-}

@@ -20,10 +20,12 @@ mod filter;
 mod groups;
 mod invitation_logo;
 mod listeners;
-mod machine;
+#[doc(hidden)]
+pub mod machine;
 mod probe_client;
 mod push;
-mod s2s;
+#[doc(hidden)]
+pub mod s2s;
 mod settings;
 mod spam;
 mod tracing;

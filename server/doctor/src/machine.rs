@@ -34,7 +34,7 @@ pub fn diagnose(config: &Config, data_dir: &Path, is_server: bool) -> Vec<Findin
     findings
 }
 
-fn disk(data_dir: &Path, denied: Option<Denied>) -> Vec<Finding> {
+pub fn disk(data_dir: &Path, denied: Option<Denied>) -> Vec<Finding> {
     // A directory that does not exist yet will be created on the disk of its nearest ancestor.
     // The last ancestor of a relative path is empty, and stands for the working directory.
     let mut ancestors = data_dir.ancestors().map(|folder| {
@@ -187,16 +187,5 @@ fn open_files(config: &Config, is_server: bool) -> Finding {
         Finding::ok("limits", seen)
     } else {
         Finding::warning("limits", seen, budget.advice())
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn missing_relative_data_directory_is_checked_on_the_current_disk() {
-        let findings = format!("{:?}", disk(Path::new("missing/data"), None));
-        assert!(findings.contains("free"), "{findings}");
     }
 }

@@ -77,7 +77,7 @@ pub async fn diagnose(config: &Config, listening: &Listening) -> Vec<Finding> {
     findings
 }
 
-fn advice(distrust: &TrustError, host: &str) -> String {
+pub fn advice(distrust: &TrustError, host: &str) -> String {
     let action = match distrust {
         TrustError::NameMismatch(_) => format!("use a certificate that includes the name {host}"),
         TrustError::Expired(_) => "renew the certificate".to_owned(),
@@ -106,18 +106,4 @@ async fn certificate(
             .check(host)
             .map(|()| peer_certificate.description)
     }))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn advice_addresses_the_cause() {
-        let advice = |distrust| advice(&distrust, "example.com");
-        let mismatch = TrustError::NameMismatch("example.org".to_owned());
-        assert!(advice(mismatch).contains("includes the name example.com"));
-        assert!(advice(TrustError::Expired(0)).contains("renew"));
-        assert!(advice(TrustError::SelfSigned).contains("public CA"));
-    }
 }

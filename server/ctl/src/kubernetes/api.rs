@@ -59,12 +59,12 @@ pub fn will_be_recreated() -> Result<bool, KubernetesError> {
 }
 
 #[derive(Deserialize)]
-struct StatefulSet {
-    spec: Spec,
+pub struct StatefulSet {
+    pub spec: Spec,
 }
 
 #[derive(Deserialize)]
-struct Spec {
+pub struct Spec {
     replicas: u32,
     #[serde(default)]
     ordinals: Ordinals,
@@ -77,7 +77,7 @@ struct Ordinals {
 }
 
 impl Spec {
-    fn wants(&self, ordinal: u32) -> bool {
+    pub fn wants(&self, ordinal: u32) -> bool {
         let start = self.ordinals.start;
         self.replicas == 0 || (start..start.saturating_add(self.replicas)).contains(&ordinal)
     }
@@ -114,34 +114,4 @@ async fn stateful_set(name: &str) -> Result<StatefulSet, KubernetesError> {
 
 fn read(path: PathBuf) -> Result<String, KubernetesError> {
     std::fs::read_to_string(&path).map_err(|source| KubernetesError::File { path, source })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn pod_is_kept_if_its_ordinal_is_within_the_replicas() {
-        let set = |spec: &str| {
-            serde_json::from_str::<StatefulSet>(&format!("{{\"spec\":{spec}}}"))
-                .unwrap()
-                .spec
-        };
-        let three = set(r#"{"replicas":3,"serviceName":"meerkat"}"#);
-        assert_eq!(
-            [0, 2, 3].map(|ordinal| three.wants(ordinal)),
-            [true, true, false]
-        );
-        let from_five = set(r#"{"replicas":2,"ordinals":{"start":5}}"#);
-        assert_eq!(
-            [0, 4, 5, 6, 7].map(|ordinal| from_five.wants(ordinal)),
-            [false, false, true, true, false]
-        );
-        let stopped = set(r#"{"replicas":0}"#);
-        assert_eq!(
-            [0, 2].map(|ordinal| stopped.wants(ordinal)),
-            [true, true],
-            "no node leaves"
-        );
-    }
 }

@@ -7,15 +7,13 @@ use std::time::Duration;
 
 use meerkat_admin::socket::protocol::{COPY_IN_PROGRESS, Line};
 use meerkat_admin::{Code, Refusal};
+use meerkat_ctl::joining::JoinWatch;
+use meerkat_ctl::json::ResultPath;
+use meerkat_ctl::lifecycle;
 use meerkat_installation::restart_failure::RestartFailure;
 use tempfile::TempDir;
 
-use crate::joining::JoinWatch;
-use crate::json::ResultPath;
-use crate::lifecycle;
-
 /// Answers each connection with the next response, and returns the socket.
-#[expect(clippy::disallowed_methods, reason = "the peer of a blocking client")]
 fn serve(folder: &TempDir, responses: Vec<Line>) -> PathBuf {
     let socket = folder.path().join("ctl.sock");
     let listener = UnixListener::bind(&socket).unwrap();
@@ -83,4 +81,29 @@ fn only_a_new_exit_fails_a_join_even_if_the_server_is_back() {
     RestartFailure::record(folder.path(), "the cookies differ").unwrap();
     let error = watch.until_ready(Duration::ZERO).unwrap_err().to_string();
     assert_eq!(error, "the server has exited: the cookies differ");
+}
+
+#[test]
+fn started_reports_the_previous_error_if_the_last_poll_times_out() {
+    let folder = TempDir::new().unwrap();
+    let socket = folder.path().join("ctl.sock");
+    let listener = UnixListener::bind(&socket).unwrap();
+    std::thread::spawn(move || {
+        let mut kept = Vec::new();
+        for (number, stream) in listener.incoming().enumerate() {
+            let mut stream = BufReader::new(stream.unwrap());
+            stream.read_line(&mut String::new()).unwrap();
+            if number == 0 {
+                let refusal = Refusal::new(Code::Unavailable, "it has left the cluster");
+                let line = serde_json::to_string(&Line::Refused(refusal)).unwrap();
+                writeln!(stream.get_mut(), "{line}").unwrap();
+            }
+            kept.push(stream);
+        }
+    });
+    let path = ResultPath::new("server", "started");
+    let failure = lifecycle::started(&socket, 1, false, &path, &mut Vec::new())
+        .err()
+        .unwrap();
+    assert_eq!(failure.to_string(), "it has left the cluster");
 }

@@ -5,9 +5,8 @@ use std::collections::BTreeSet;
 
 use clap::{Arg, Command, CommandFactory};
 use meerkat_base::testing::{assert_generated_file, read, replace_region};
+use meerkat_ctl::Arguments;
 use serde_json::Value;
-
-use crate::Arguments;
 
 const PAGE: &str = "docs/reference/meerkatctl.md";
 

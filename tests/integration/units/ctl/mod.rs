@@ -1,12 +1,17 @@
 mod command_tables;
+mod kubernetes;
+mod manual;
 mod restarts;
+mod terminal;
 
 use std::collections::BTreeSet;
 
-use clap::CommandFactory;
+use clap::{CommandFactory, Parser};
+use meerkat_base::testing::read;
+use meerkat_ctl::Arguments;
+use meerkat_ctl::failure::{self, Failure};
+use meerkat_ctl::json::{self, ResultPath};
 use serde_json::Value;
-
-use super::*;
 
 /// Returns the full names of all commands.
 fn commands() -> Vec<String> {
@@ -32,7 +37,8 @@ fn command_line_definition_is_consistent() {
 
 #[test]
 fn command_names_are_stable() {
-    let expected: BTreeSet<&str> = include_str!("../command_names.txt").lines().collect();
+    let names = read("server/ctl/src/command_names.txt");
+    let expected: BTreeSet<&str> = names.lines().collect();
     let commands = commands();
     let actual: BTreeSet<&str> = commands.iter().map(String::as_str).collect();
     let different: Vec<_> = expected.symmetric_difference(&actual).collect();
@@ -42,11 +48,8 @@ fn command_names_are_stable() {
 /// `docs/reference/meerkatctl.md` lists every command and all its options.
 #[test]
 fn reference_lists_all_commands_and_options() {
-    let file = concat!(
-        env!("CARGO_MANIFEST_DIR"),
-        "/../../docs/reference/meerkatctl.md"
-    );
-    let document = std::fs::read_to_string(file).expect("the document");
+    let file = "docs/reference/meerkatctl.md";
+    let document = read(file);
     for command in commands() {
         let row = document
             .lines()
@@ -74,10 +77,8 @@ fn reference_lists_all_commands_and_options() {
 fn command_lines_serialize_to_requests() {
     let parse = |line: &str| {
         let arguments = Arguments::try_parse_from(line.split(' ')).expect("right usage");
-        let Task::Admin(command) = arguments.task else {
-            panic!("not a server command")
-        };
-        serde_json::to_string(&command).expect("JSON")
+        let command = arguments.admin_command().expect("a server command");
+        serde_json::to_string(command).expect("JSON")
     };
     assert_eq!(
         parse("meerkatctl account registerUser --domain localhost --username a --password b"),
