@@ -7,6 +7,7 @@ import socketserver
 import subprocess
 import threading
 
+from meerkat_tests import slapd
 from meerkat_tests.daemon import Daemon, is_listening, spawn
 from ports import free_port
 
@@ -68,13 +69,11 @@ class LdapServer(Daemon):
         return {"directory": "ldap", "ldap": ldap | changes}
 
 
-class Slapd(LdapServer):
-    program, admin, reader = "slapd", f"cn=admin,{SUFFIX}", f"uid=reader,{SUFFIX}"
+class Slapd(slapd.Slapd, LdapServer):
+    admin, reader = f"cn=admin,{SUFFIX}", f"uid=reader,{SUFFIX}"
 
     def __init__(self, folder, *entries):
-        super().__init__(folder)
-        self.port = free_port()
-        (folder / "data").mkdir()
+        super().__init__(folder, "127.0.0.1", free_port())
         # The setting that the manual gives.
         self.set_limits("size.pr=500 size.prtotal=unlimited")
         tree = [
@@ -82,22 +81,12 @@ class Slapd(LdapServer):
             person("reader", self.reader),
             *(entry(dn, objectClass="organizationalUnit") for dn in (PEOPLE, GROUPS)),
         ]
-        subprocess.run(
-            ["/usr/sbin/slapadd", "-q", "-f", folder / "slapd.conf"], input="".join([*tree, *entries]), text=True, check=True
-        )
+        self.load("".join([*tree, *entries]))
 
     def set_limits(self, limits):
         """Applies from the next start on."""
-        schemas = "".join(f"include /etc/ldap/schema/{name}.schema\n" for name in ("core", "cosine", "inetorgperson", "nis"))
-        (self.folder / "slapd.conf").write_text(
-            f"{schemas}moduleload back_mdb\ndatabase mdb\nmaxsize 1000000000\nsuffix {SUFFIX}\ndirectory {self.folder}/data\n"
-            f'rootdn {self.admin}\nrootpw {PASSWORD}\nindex objectClass,uid eq\nlimits dn.exact="{self.reader}" {limits}\n'
-        )
-
-    def launch(self):
-        return spawn(
-            ["/usr/sbin/slapd", "-d0", "-f", self.folder / "slapd.conf", "-h", f"ldap://127.0.0.1:{self.port}"], self.log
-        )
+        access = f'rootdn {self.admin}\nrootpw {PASSWORD}\nlimits dn.exact="{self.reader}" {limits}\n'
+        self.configure(SUFFIX, "", f"index objectClass,uid eq\n{access}")
 
     def settings(self, **changes):
         return super().settings(bind_dn=self.reader, **changes)

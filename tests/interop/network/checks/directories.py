@@ -3,13 +3,13 @@ import asyncio
 import base64
 import hmac
 import json
-import shutil
 import ssl
 import subprocess
 import time
 from datetime import datetime
 
 from aiohttp import web
+from meerkat_tests.slapd import Slapd
 
 import lab
 from checks import long, short
@@ -66,36 +66,27 @@ def silence(address):
     lab.shell(f"iptables -A INPUT -d {address} -j DROP")
 
 
-class Slapd:
-    def __init__(self, **certificate):
-        self.name, self.address = lab.new_host("ldap")
-        self.folder, self.process = lab.FOLDER / self.name, None
-        self.url, self.pem = f"ldap://{self.name}", lab.certificate(self.name, **certificate)
-        self.folder.mkdir()
-        (self.folder / "slapd.conf").write_text(
-            f"include /etc/ldap/schema/core.schema\ninclude /etc/ldap/schema/cosine.schema\n{STATUS_SCHEMA}"
-            "moduleload back_mdb\nmoduleload ppolicy\nallow bind_anon_dn\n"
-            f"TLSCertificateFile {self.pem}\nTLSCertificateKeyFile {self.pem}\nsecurity tls=1\n"
-            f"database mdb\nsuffix o=verona\ndirectory {self.folder}/data\naccess to * by users read by * auth\n"
-            "overlay ppolicy\n")
+class Verona(Slapd):
+    """A directory on a host of its own, which requires TLS."""
 
-    async def start(self, users):
+    def __init__(self, **certificate):
+        self.name, address = lab.new_host("ldap")
+        super().__init__(lab.FOLDER / self.name, address, 389, ldaps=True)
+        lab.CLEANUP.get().callback(self.kill)
+        self.url, self.pem = f"ldap://{self.name}", lab.certificate(self.name, **certificate)
+        self.configure("o=verona", f"{STATUS_SCHEMA}moduleload ppolicy\nallow bind_anon_dn\n"
+                       f"TLSCertificateFile {self.pem}\nTLSCertificateKeyFile {self.pem}\nsecurity tls=1\n",
+                       "access to * by users read by * auth\noverlay ppolicy\n")
+
+    async def serve(self, users):
         """Replaces the database. `users` maps each uid to further lines of its entry."""
-        self.stop()
-        shutil.rmtree(self.folder / "data", ignore_errors=True)
-        (self.folder / "data").mkdir()
-        lab.shell(f"slapadd -f {self.folder}/slapd.conf", "dn: o=verona\nobjectClass: organization\n\n" + "".join(
+        self.kill()
+        self.load("dn: o=verona\nobjectClass: organization\n\n" + "".join(
             f"dn: uid={user},o=verona\nobjectClass: account\nobjectClass: extensibleObject\nuserPassword: secret\n{more}\n\n"
             for user, more in {"reader": "", **users}.items()))
-        urls = f"ldap://{self.address} ldaps://{self.address}"
-        self.process = lab.spawn(["slapd", "-d0", "-f", "slapd.conf", "-h", urls], self.folder / "log")
+        await asyncio.to_thread(self.start)
         await lab.listens(self.address, 636)
         return self
-
-    def stop(self):
-        if self.process:
-            self.process.kill()
-            self.process.wait()
 
 
 async def lovers(server):
@@ -275,13 +266,13 @@ async def disabled_ldap_accounts_lose_their_tokens():
     enabled = {"mistyped": f"pwdAccountLockedTime: {time.strftime('%Y%m%d%H%M%SZ', time.gmtime())}",
                "normal": "userAccountControl: 512\naccountExpires: 9223372036854775807\nnsAccountLock: false",
                "lasting": "accountExpires: 0"}
-    slapd = await Slapd().start(dict.fromkeys(disabled | enabled, ""))
+    slapd = await Verona().serve(dict.fromkeys(disabled | enabled, ""))
     server = await with_ldap(slapd.url, "auth.recheck_seconds = 1").start()
     lenient = await with_ldap(slapd.url, "auth.ldap.refuse_disabled = false").start()
     phones, kept = [Device(server, user) for user in disabled | enabled], Device(lenient, "locked")
     for phone in (*phones, kept):
         has(await phone.by_password(), "<token")
-    await slapd.start(disabled | enabled)
+    await slapd.serve(disabled | enabled)
     for phone in phones:
         if phone.user in disabled:
             await phone.wire.expect("the account is disabled")
@@ -293,7 +284,7 @@ async def disabled_ldap_accounts_lose_their_tokens():
 
 @long
 async def silent_ldap_servers_do_not_stop_logins():
-    slapd = await Slapd(names="DNS:controllers.example").start({"romeo": ""})
+    slapd = await Verona(names="DNS:controllers.example").serve({"romeo": ""})
     (off, off_address), (hung, hung_address) = lab.new_host("off"), lab.new_host("hung")
     silence(off_address)
     lab.CLEANUP.get().callback((await asyncio.start_server(lambda reader, _: reader.read(), hung_address, 389)).close)
@@ -307,9 +298,9 @@ async def silent_ldap_servers_do_not_stop_logins():
 
 @long
 async def ldap_users_are_found_by_mail():
-    slapd = Slapd(self_signed=True)
+    slapd = Verona(self_signed=True)
     server = with_ldap(slapd.url, 'auth.ldap.attribute = "mail"\nauth.ldap.attribute_value = "{user}@{domain}"', slapd.pem)
-    await slapd.start({"e1": f"mail: Romeo@{server.domain.upper()}", "e2": "mail: juliet@elsewhere.example"})
+    await slapd.serve({"e1": f"mail: Romeo@{server.domain.upper()}", "e2": "mail: juliet@elsewhere.example"})
     await server.start()
     has(await Device(server, "romeo").by_password(), "<bound")
     for user in ("juliet", "e1"):
@@ -319,7 +310,7 @@ async def ldap_users_are_found_by_mail():
 @long
 async def slapd_checks_passwords():
     users = dict.fromkeys(("romeo", "Juliet", "a*(b)"), "")
-    slapd = await Slapd().start(users)
+    slapd = await Verona().serve(users)
     for scheme in ("ldap", "ldaps"):
         server = await with_ldap(f"{scheme}://{slapd.name}", 'auth.ldap.filter = "(!(uid=reader))"').start()
         juliet = await lovers(server)
@@ -327,9 +318,9 @@ async def slapd_checks_passwords():
         has(await Device(server, user).by_password(), WRONG)
     has(await Device(server, "a*(b)").by_password(), "<bound")
     has(await juliet.by_password(""), "<failure")
-    slapd.stop()
+    slapd.kill()
     has(await juliet.by_password(), LATER)
-    await slapd.start(users)
+    await slapd.serve(users)
     has(await juliet.by_password(), "<bound")
 
 
