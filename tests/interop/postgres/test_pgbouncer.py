@@ -1,5 +1,4 @@
 """Debian's PgBouncer between a server and its database."""
-import signal
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
 
@@ -106,8 +105,7 @@ def test_transaction_mode_is_refused_before_any_setting_leaks(postgres, new_node
 def test_running_node_notices_a_change_to_transaction_mode_and_back(postgres, new_node):
     with PgBouncer(postgres.create_owned_database()) as pooler:
         node = new_node(pooler.url).start()
-        pooler.configure(pool_mode="transaction")
-        pooler.process.send_signal(signal.SIGHUP)
+        pooler.reload(pool_mode="transaction")
 
         def has_noticed():
             # Another client takes the backend that the node's statements would otherwise always get.
@@ -115,9 +113,7 @@ def test_running_node_notices_a_change_to_transaction_mode_and_back(postgres, ne
             return not node.is_ready() and "session mode" in node.log_text()
 
         eventually(has_noticed, node.log_text)
-        pooler.kill()
-        pooler.configure()
-        pooler.start()
+        pooler.restart()
         eventually(node.is_ready, node.log_text)
         node.account()
         node.stop()

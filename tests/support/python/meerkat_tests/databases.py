@@ -11,11 +11,32 @@ import trustme
 from ports import free_port
 
 from .certificates import Certificates
-from .daemon import Daemon, is_listening, spawn
+from .daemon import Daemon, spawn
 from .server import unique
 from .waiting import TIMEOUT
 
-KEEPER = Path(__file__).parents[3] / "runner/services/postgres.sh"
+SERVICES = Path(__file__).parents[3] / "runner/services"
+
+
+class Keeper:
+    """Runs a script of `SERVICES`, which stops its service when its input is closed. No service outlives the tests."""
+
+    def __init__(self, script, *arguments):
+        self._process = subprocess.Popen(
+            ["bash", "-c", (SERVICES / script).read_text(), script, *map(str, arguments)], stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE, text=True, bufsize=1, cwd="/", user="postgres" if os.geteuid() == 0 else None,
+            env={"PATH": os.environ["PATH"]})
+
+    def reply(self):
+        return self._process.stdout.readline().strip()
+
+    def command(self, *words):
+        print(*words, file=self._process.stdin)
+        assert self.reply() == "done"
+
+    def close(self):
+        # It may have to delete hundreds of files for each database, while other tests saturate the disk.
+        self._process.communicate(timeout=10 * TIMEOUT)
 
 
 @dataclass(frozen=True)
@@ -58,8 +79,6 @@ class DatabaseServer:
 
 
 class PostgresServer(DatabaseServer):
-    """The server stops when its keeper's input is closed, so it never outlives the tests."""
-
     scheme, user, password = "postgres", "meerkat", "secret"
     create_reader = "CREATE USER {0.user} PASSWORD '{0.password}'; GRANT SELECT ON ALL TABLES IN SCHEMA public TO {0.user}"
 
@@ -71,24 +90,20 @@ class PostgresServer(DatabaseServer):
     def __enter__(self):
         self.port, leaf = free_port(), trustme.CA().issue_cert("localhost")
         certificate, key = leaf.cert_chain_pems[0].bytes().decode(), leaf.private_key_pem.bytes().decode()
-        arguments = [self.programs, str(self.port), self.settings, certificate, key, ""]
-        self._keeper = subprocess.Popen(
-            ["bash", "-c", KEEPER.read_text(), "postgres.sh", *arguments], stdin=subprocess.PIPE, stdout=subprocess.PIPE,
-            text=True, bufsize=1, cwd="/", user="postgres" if os.geteuid() == 0 else None, env={"PATH": os.environ["PATH"]})
-        self.folder = Path(self._keeper.stdout.readline().strip())
+        self._keeper = Keeper("postgres.sh", self.programs, self.port, self.settings, certificate, key, "")
+        self.folder = Path(self._keeper.reply())
         self.start()
         self.version = int((self.folder / "data/PG_VERSION").read_text())
         return self
 
     def __exit__(self, *_):
-        # The keeper also deletes hundreds of files for each database, while other tests may saturate the disk.
-        self._keeper.communicate(timeout=10 * TIMEOUT)
+        self._keeper.close()
 
     def start(self):
-        self._command("start")
+        self._keeper.command("start")
 
     def stop(self):
-        self._command("stop")
+        self._keeper.command("stop")
 
     def create_owned_database(self):
         """Creates a database and an unprivileged role that owns it, as the manual does."""
@@ -100,42 +115,33 @@ class PostgresServer(DatabaseServer):
         url = Database(self, database or "postgres", self.port, self.user, self.password).url
         return [self.programs / "psql", "-XqAt", "-F", "\t", "-v", "ON_ERROR_STOP=1", url]
 
-    def _command(self, word):
-        self._keeper.stdin.write(f"{word}\n")
-        assert self._keeper.stdout.readline() == "done\n"
 
-
-class PgBouncer(Daemon):
+class PgBouncer:
     """Stands before one database. `settings` are keys of the section [pgbouncer]."""
 
-    program = "PgBouncer"
-
     def __init__(self, database, **settings):
-        super().__init__(Path(tempfile.mkdtemp(prefix="pgbouncer-")))
-        self.folder.chmod(0o755)
-        self.behind, self.port = database, free_port()
-        self.url = replace(database, port=self.port).url
-        (self.folder / "users").write_text(f'"{database.user}" "{database.password}"')
-        self.configure(**settings)
+        port = free_port()
+        self.url = replace(database, port=port).url
+        self._arguments = [port, database.port, database.user, database.password, *_assignments(settings)]
 
-    def configure(self, **settings):
-        """Writes the configuration, for the next start or SIGHUP."""
-        settings = {"listen_addr": Database.host, "listen_port": self.port, "unix_socket_dir": "",
-                    "auth_file": self.folder / "users", **settings}
-        lines = "".join(f"{key} = {value}\n" for key, value in settings.items())
-        databases = f"[databases]\n* = host={Database.host} port={self.behind.port}\n"
-        (self.folder / "pgbouncer.ini").write_text(f"{databases}[pgbouncer]\n{lines}")
-
-    def launch(self):
-        command = ["setpriv", "--pdeathsig=KILL", "/usr/sbin/pgbouncer", self.folder / "pgbouncer.ini"]
-        return spawn(command, self.log, user="postgres" if os.geteuid() == 0 else None)
-
-    def is_ready(self):
-        return is_listening(Database.host, self.port)
+    def __enter__(self):
+        self._keeper = Keeper("pgbouncer.sh", *self._arguments)
+        assert self._keeper.reply() == "done", "PgBouncer failed to start"
+        return self
 
     def __exit__(self, *_):
-        self.kill()
-        shutil.rmtree(self.folder)
+        self._keeper.close()
+
+    def reload(self, **settings):
+        self._keeper.command("reload", *_assignments(settings))
+
+    def restart(self):
+        """Kills PgBouncer, and starts it with its default settings."""
+        self._keeper.command("restart")
+
+
+def _assignments(settings):
+    return [f"{key}={value}" for key, value in settings.items()]
 
 
 class MariaDbServer(Daemon, DatabaseServer):

@@ -1,16 +1,12 @@
 //! PgBouncer for tests, with its default session pooling. It is stopped when the test process exits
 //! for any reason.
 
-use std::path::Path;
 use std::process::Stdio;
 use std::sync::Mutex;
 
 use crate::ports::free_port;
 use crate::services::keeper::Keeper;
 use crate::services::postgres::{PostgresServer, keeper};
-
-/// The path in Debian's package.
-const PROGRAM: &str = "/usr/sbin/pgbouncer";
 
 /// The script that supervises PgBouncer and executes commands.
 const KEEPER: &str = include_str!("../../../runner/services/pgbouncer.sh");
@@ -22,10 +18,6 @@ pub struct PgBouncer {
 
 impl PgBouncer {
     pub fn before(server: &PostgresServer) -> PgBouncer {
-        assert!(
-            Path::new(PROGRAM).exists(),
-            "{PROGRAM} not found: apt-get install pgbouncer (tests/run does it)"
-        );
         let port = free_port();
         // Like PostgreSQL, PgBouncer refuses to run as root.
         let mut command = keeper();
@@ -33,9 +25,10 @@ impl PgBouncer {
             "-c",
             KEEPER,
             "keeper",
-            PROGRAM,
             &port.to_string(),
             &server.port().to_string(),
+            "meerkat",
+            "secret",
         ]);
         let child = command
             .stdin(Stdio::piped())
@@ -43,9 +36,10 @@ impl PgBouncer {
             .spawn()
             .expect("failed to run bash as an unprivileged user");
         let mut keeper = Keeper::new(child);
-        assert!(
-            keeper.read_reply().starts_with('/'),
-            "failed to set up PgBouncer"
+        assert_eq!(
+            keeper.read_reply(),
+            "done",
+            "failed to start PgBouncer: apt-get install pgbouncer (tests/run does it)"
         );
         PgBouncer {
             port,
