@@ -1,7 +1,12 @@
 //! A server for the modules' tests: the router on the memory store, all modules, and clients whose
 //! mailboxes the test reads directly. It uses no sockets, and runs on Tokio's paused clock
 //! (`start_paused`).
+//!
+//! `InProcessServer` of the integration tests cannot replace it: that runs a whole `Node`, which
+//! depends on this crate, and its clients speak the stream protocol.
 
+#[path = "../../../../tests/support/rust/in_process/members.rs"]
+mod members;
 mod nodes;
 
 use std::sync::Arc;

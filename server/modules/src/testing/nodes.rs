@@ -5,12 +5,12 @@ use std::time::Duration;
 
 use cluster::transport::{MemoryNetwork, NetworkConditions};
 use cluster::wire::READS;
-use cluster::{Cluster, Member, MemberParts, MemoryDisk, MessageReceiver, NodeId, SessionTable};
+use cluster::{Member, MemoryDisk, MessageReceiver, NodeId};
 use meerkat_config::Config;
-use meerkat_router::peers::{PeerReceiver, on_server_runtime};
+use meerkat_router::peers::PeerReceiver;
 use meerkat_storage::memory::MemoryStore;
 
-use super::{Client, TestServer};
+use super::{Client, TestServer, members};
 
 /// Several nodes that share one store and an in-memory network, each with its own router. The
 /// paused clock advances only when all tasks are idle, so sleeping costs no real time.
@@ -113,17 +113,8 @@ impl TestCluster {
         let mut cluster = self;
         for id in 1..=count {
             let (member, arrivals) = cluster.member(NodeId(id)).await;
-            match cluster.members.first() {
-                None => member.create_cluster().await.expect("a cluster of one"),
-                Some(first) => {
-                    let by = first.this_node().0;
-                    assert!(member.join(by, Duration::from_secs(10)).await, "{id} joins");
-                }
-            }
-            assert!(
-                member.is_up_within(Duration::from_secs(10)).await,
-                "{id} is up"
-            );
+            let joined = members::join(&member, &cluster.members, Duration::from_secs(10));
+            assert!(joined.await, "{id} joins and is up");
             let server = cluster.server(&member, &arrivals).await;
             cluster.nodes.push(server);
             cluster.members.push(member);
@@ -184,23 +175,10 @@ impl TestCluster {
     async fn member(&mut self, id: NodeId) -> (Arc<Member>, Arc<PeerReceiver>) {
         self.starts += 1;
         let arrivals = Arc::new(PeerReceiver::default());
-        let parts = MemberParts {
-            id,
-            peer: cluster::NodeAddress {
-                name: format!("meerkat@meerkat-{}", id.0),
-                address: String::new(),
-            },
-            disk: cluster::Disk::Memory(self.disks[id.0 as usize - 1].clone()),
-            transport: Arc::new(self.network.transport(id)),
-            sender: Arc::new(self.network.message_sender(id)),
-            settings: cluster::Settings::default(),
-            seed: u64::from(id.0),
-            start: self.starts * 1_000_000_000,
-            table: Arc::new(SessionTable::seeded(1).reading(self.reads)),
-            events: on_server_runtime(arrivals.clone()),
-        };
-        let member = Arc::new(Member::start(parts).await.expect("a member"));
-        self.network.attach(id, &member.answers());
+        let disk = self.disks[id.0 as usize - 1].clone();
+        let start = self.starts * 1_000_000_000;
+        let starting = members::start(&self.network, id, disk, start, self.reads, &arrivals);
+        let member = starting.await.expect("a member");
         let receives: Arc<dyn MessageReceiver> = arrivals.clone();
         self.network.receive(id, &receives);
         (member, arrivals)

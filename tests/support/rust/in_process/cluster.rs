@@ -5,12 +5,11 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use cluster::transport::{MemoryNetwork, NetworkConditions};
-use cluster::{
-    Cluster, Disk, EncodedMessage, Member, MemberParts, MemoryDisk, MessageReceiver, NodeAddress,
-    NodeId, SessionTable, Settings,
-};
+use cluster::{Cluster, EncodedMessage, Member, MemoryDisk, MessageReceiver, NodeId};
 use meerkat_node::ClusterParts;
-use meerkat_router::peers::{PeerReceiver, on_server_runtime};
+use meerkat_router::peers::PeerReceiver;
+
+use super::members;
 
 /// Timeout for forming the cluster.
 const TIMEOUT: Duration = Duration::from_secs(20);
@@ -40,40 +39,17 @@ impl InProcessCluster {
     pub async fn next(&mut self) -> Result<ClusterParts, String> {
         let id = NodeId(self.members.len() as u32 + 1);
         let arrivals = Arc::new(PeerReceiver::default());
-        let parts = MemberParts {
-            id,
-            peer: NodeAddress {
-                name: format!("meerkat@meerkat-{}", id.0),
-                address: String::new(),
-            },
-            disk: Disk::Memory(MemoryDisk::default()),
-            transport: Arc::new(self.network.transport(id)),
-            sender: Arc::new(self.network.message_sender(id)),
-            settings: Settings::default(),
-            seed: u64::from(id.0),
-            start: 1_000_000,
-            table: Arc::new(SessionTable::seeded(1).reading(self.reads)),
-            events: on_server_runtime(arrivals.clone()),
-        };
-        let member = Arc::new(
-            self.network
-                .stalls_of(id)
-                .scope(Member::start(parts))
-                .await
-                .map_err(|error| error.to_string())?,
-        );
-        self.network.attach(id, &member.answers());
+        let disk = MemoryDisk::default();
+        let starting = members::start(&self.network, id, disk, 1_000_000, self.reads, &arrivals);
+        let member = self.network.stalls_of(id).scope(starting).await;
+        let member = member.map_err(|error| error.to_string())?;
         let counting = Arc::new(CountingReceiver {
             receiver: arrivals.clone(),
             count: AtomicUsize::new(0),
         });
         let receives: Arc<dyn MessageReceiver> = counting.clone();
         self.network.receive(id, &receives);
-        let is_in = match self.members.first() {
-            None => member.create_cluster().await.is_ok(),
-            Some(first) => member.join(first.this_node().0, TIMEOUT).await,
-        };
-        if !is_in || !member.is_up_within(TIMEOUT).await {
+        if !members::join(&member, &self.members, TIMEOUT).await {
             return Err(format!("node {} failed to start", id.0));
         }
         self.members.push(member.clone());
