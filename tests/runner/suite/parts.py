@@ -86,7 +86,8 @@ SLOW_TESTS = {
                     "fan_out::all_nodes_get_messages_during_an_upgrade_among_50"],
     # They simulate up to an hour of Raft heartbeats, and also run on one node.
     "tests/scenarios": ["reporting/rate_limit on two nodes", "push/long_hibernation on two nodes",
-                        "push/hibernation_follows_registration on two nodes", "register/reset_link_expires on two nodes"],
+                        "push/hibernation_follows_registration on two nodes", "register/reset_link_expires on two nodes",
+                        "last/of_a_friend_who_is_away on two nodes", "sm/silent_client_answers on two nodes"],
     "tests/cold": ["archiving::move_ends_under_a_lease_of_one_second"],
     "tests/postgres": ["faults::hung_connections_cause_no_loss_or_duplicates",
                        "autocommit::publish_", "autocommit::logout_",
