@@ -96,7 +96,8 @@ settings! {
     /// Client Access Management (XEP-0494): the devices that have logged in to each account.
     pub struct Devices {
         /// The maximum number of devices stored per account. Devices without a token in use are
-        /// evicted first, then offline ones, then the oldest.
+        /// evicted first, then offline ones, then the oldest. A connected device that logged in
+        /// with a certificate or a JWT is kept.
         now per_account: u32 = 32, in 1..=1_000;
         /// The time without a login after which an offline device is removed.
         now forget_days: u32 = 90, in 1..=3_650;

@@ -383,8 +383,10 @@ impl Devices {
     }
 
     /// Removes expired devices and those over the limit. Devices without a token are evicted first,
-    /// so that a script with a new id for each login cannot displace a phone. A connected device
-    /// does not expire: without a password, its session would take the missing record for a revocation.
+    /// so that a script with a new id for each login cannot displace a phone.
+    ///
+    /// A connected device does not expire. Without a password it is not evicted either, because its
+    /// session would take the missing record for a revocation. The limit of sessions covers these.
     async fn evict(
         &self,
         jid: &BareJid,
@@ -404,9 +406,10 @@ impl Devices {
             )
         });
         for (index, (mark, device)) in all.iter().rev().enumerate() {
-            if index >= settings.per_account as usize
-                || (device.last_seen + Millis::from(settings.forget_days) * DAY < now
-                    && !device.is_connected(&router, jid, mark))
+            let is_surplus = index >= settings.per_account as usize;
+            let has_expired = device.last_seen + Millis::from(settings.forget_days) * DAY < now;
+            if (is_surplus && device.password.is_some())
+                || ((is_surplus || has_expired) && !device.is_connected(&router, jid, mark))
             {
                 devices.remove(mark).await?;
             }

@@ -97,6 +97,48 @@ async fn connected_device_is_neither_evicted_nor_expired() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn certificate_session_outlives_a_full_list_of_devices_with_tokens() {
+    let mut organization = Box::pin(Organization::start(1)).await;
+    let user = User::Local;
+    let password = organization.next_password().to_owned();
+    let change = serde_json::json!({ "newPassword": password });
+    Box::pin(organization.command(0, "account/changeUserPassword", user, change)).await;
+    let (password, node) = (Secret::Password(password), organization.server.node());
+    let use_token = async |phone| {
+        let token = organization.enroll_phone(0, user, &password, phone).await;
+        let token = token.expect("a token");
+        let mut stream = organization.connect(0, phone, None).await;
+        let login = stream.authenticate_phone(user.name(), Credential::Token(&token), true);
+        login.await.expect("an answer").expect("a login");
+        stream.close().await.expect("a logout");
+        sleep(Duration::from_secs(1)).await;
+    };
+    let limit = node.config().modules.devices.per_account as usize;
+    for phone in 1..limit {
+        Box::pin(use_token(phone)).await;
+    }
+    let certificate = organization.issue_certificate(user, 0);
+    let mut session = organization.connect(0, 0, Some(&certificate)).await;
+    let login = session.authenticate_phone(user.name(), Credential::Certificate, true);
+    login.await.expect("an answer").expect("a login");
+
+    // The certificate's device is now the only one without a token, and so the first to be evicted.
+    Box::pin(use_token(limit)).await;
+    node.router.verify_sessions(&user.jid()).await;
+    session.drain().await.expect("valid XML");
+    assert!(!session.is_closed);
+
+    session.close().await.expect("a logout");
+    sleep(Duration::from_secs(1)).await;
+    Box::pin(use_token(limit + 1)).await;
+    let account = node.directory.find(&user.jid()).await.expect("a read");
+    let owner = account.expect("an account").number;
+    let devices = node.devices.list(&user.jid(), owner).await.expect("a list");
+    assert_eq!(devices.len(), limit);
+    assert!(devices.iter().all(|(_, device)| device.has_token()));
+}
+
+#[tokio::test(start_paused = true)]
 async fn browser_session_ends_after_twelve_hours() {
     let mut organization = Box::pin(Organization::start(1)).await;
     let access = organization.server.node().access.clone();
