@@ -6,11 +6,13 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, TcpListener};
 use std::path::Path;
 
 use meerkat_base::finding::{Finding, Level};
-use meerkat_config::{Config, HttpTls, Network, TlsMode};
+use meerkat_config::{
+    Config, ConfiguredPort, HttpTls, Network, PortNeed, TlsMode, configured_ports,
+};
 use meerkat_installation::container;
 use meerkat_net::dns::is_public;
 use meerkat_node::Listening;
-use meerkat_node::configured_ports::{self, ConfiguredPort, Need};
+use meerkat_node::preflight::is_in_cluster;
 use tokio::time::Instant;
 
 use super::{ServerState, probe_client};
@@ -280,12 +282,12 @@ fn of_configuration(config: &Config, data_dir: &Path, state: ServerState) -> Vec
     };
     let check = |port: ConfiguredPort| {
         let mut finding = check_bind(&port);
-        if port.need == Need::Optional {
+        if port.need == PortNeed::Optional {
             finding.level = finding.level.min(Level::Warning);
         }
         finding
     };
-    let ports = configured_ports::of(config, data_dir).into_iter();
+    let ports = configured_ports(config, is_in_cluster(config, data_dir)).into_iter();
     ports.filter(|port| !is_held(port)).map(check).collect()
 }
 

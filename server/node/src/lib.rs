@@ -8,7 +8,6 @@ mod assembly;
 pub mod broadcasts;
 mod cluster_report;
 mod commands;
-pub mod configured_ports;
 mod copy_comparison;
 pub mod counters;
 mod daily;

@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use arc_swap::ArcSwap;
 use meerkat_base::time::Clock;
-use meerkat_config::Config;
+use meerkat_config::{Config, ConfiguredPort, PortNeed, configured_ports};
 use meerkat_modules::filter::MessageFilter;
 use meerkat_modules::push::gateway::{Gateway, webpush};
 use meerkat_net::http_client;
@@ -20,7 +20,6 @@ use meerkat_telemetry::metrics::Metrics;
 use meerkat_telemetry::otlp::Collector;
 use meerkat_transport::listener::listen;
 
-use super::configured_ports::{self, ConfiguredPort, Need};
 use super::ports::is_port_taken;
 use super::{Listening, Node, StartError, wiring};
 
@@ -55,9 +54,9 @@ pub fn check_ports(
     let mut bound = Vec::new();
     for ConfiguredPort {
         key, address, need, ..
-    } in configured_ports::of(config, data_dir)
+    } in configured_ports(config, is_in_cluster(config, data_dir))
     {
-        if need == Need::Optional {
+        if need == PortNeed::Optional {
             continue;
         }
         let listener = if !held.iter().any(|own| overlaps(own, address)) {
@@ -80,11 +79,16 @@ pub fn check_ports(
             source,
         }) {
             Ok(listener) => bound.push(listener),
-            Err(error) if need == Need::Awaited && is_port_taken(&error) => {}
+            Err(error) if need == PortNeed::Awaited && is_port_taken(&error) => {}
             Err(error) => return Err(error),
         }
     }
     Ok(())
+}
+
+/// Returns whether the configuration or the environment makes this server a node of a cluster.
+pub fn is_in_cluster(config: &Config, data_dir: &Path) -> bool {
+    wiring::plan(config, data_dir).is_ok_and(|plan| plan.cluster.is_some())
 }
 
 /// Returns the TCP listeners of all processes in this network namespace (proc_net(5)).
@@ -118,7 +122,8 @@ fn held_ports(node: &Node, data_dir: &Path, listening: &Listening) -> Vec<Socket
     if let Some(turn) = node.turn.as_ref().and_then(|turn| turn.listening.get()) {
         held.extend([turn.address].into_iter().chain(turn.tls));
     }
-    held.extend(configured_ports::cluster_port(&node.configured(), data_dir));
+    let config = node.configured();
+    held.extend(is_in_cluster(&config, data_dir).then_some(config.cluster.listen));
     held
 }
 

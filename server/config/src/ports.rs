@@ -1,11 +1,8 @@
-//! The TCP ports of a configuration, and what a start does without each of them.
+//! The TCP ports of a configuration, and the effect on a start if one is taken.
 
 use std::net::SocketAddr;
-use std::path::Path;
 
-use meerkat_config::{Config, Listen};
-
-use super::wiring;
+use crate::{Config, Listen};
 
 /// A port that the server binds when it starts.
 pub struct ConfiguredPort {
@@ -16,12 +13,12 @@ pub struct ConfiguredPort {
     /// The address and port.
     pub address: SocketAddr,
     /// The consequence of a failure to bind it.
-    pub need: Need,
+    pub need: PortNeed,
 }
 
-/// What a start does if it cannot bind a port.
+/// The effect on a start if a port cannot be bound.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Need {
+pub enum PortNeed {
     /// It fails.
     Required,
     /// It continues if another program has the port, and binds it once it is free.
@@ -30,14 +27,15 @@ pub enum Need {
     Optional,
 }
 
-/// Returns every port of a configuration.
-pub fn of(config: &Config, data_dir: &Path) -> Vec<ConfiguredPort> {
+/// Returns every port of a configuration. The configuration alone does not show whether the node
+/// `is_in_cluster`: the cookie can come from a variable.
+pub fn configured_ports(config: &Config, is_in_cluster: bool) -> Vec<ConfiguredPort> {
     let (listen, default) = (&config.listen, Listen::default());
     let optional_if = |is_default| {
         if is_default {
-            Need::Optional
+            PortNeed::Optional
         } else {
-            Need::Required
+            PortNeed::Required
         }
     };
     let mut ports = Vec::new();
@@ -50,13 +48,13 @@ pub fn of(config: &Config, data_dir: &Path) -> Vec<ConfiguredPort> {
         });
     };
     for (index, at) in listen.c2s.iter().enumerate() {
-        add("c2s", index, at.ip, at.port, Need::Required);
+        add("c2s", index, at.ip, at.port, PortNeed::Required);
     }
     for (index, at) in listen.http.iter().enumerate() {
         let need = if at.redirect {
-            Need::Awaited
+            PortNeed::Awaited
         } else {
-            Need::Required
+            PortNeed::Required
         };
         add("http", index, at.ip, at.port, need);
     }
@@ -100,7 +98,7 @@ pub fn of(config: &Config, data_dir: &Path) -> Vec<ConfiguredPort> {
         kind,
         key: key.to_owned(),
         address,
-        need: Need::Required,
+        need: PortNeed::Required,
     };
     let proxy = &config.modules.proxy;
     if proxy.enabled {
@@ -117,13 +115,7 @@ pub fn of(config: &Config, data_dir: &Path) -> Vec<ConfiguredPort> {
         let tls = turn.tls_port().map(address);
         ports.extend(tls.map(|address| required("turn", "modules.turn.tls_port", address)));
     }
-    let cluster = cluster_port(config, data_dir);
+    let cluster = is_in_cluster.then_some(config.cluster.listen);
     ports.extend(cluster.map(|address| required("cluster port", "cluster.listen", address)));
     ports
-}
-
-/// The configuration alone does not show whether there is one: the cookie can come from a variable.
-pub(super) fn cluster_port(config: &Config, data_dir: &Path) -> Option<SocketAddr> {
-    let plan = wiring::plan(config, data_dir).ok()?;
-    plan.cluster.map(|_| config.cluster.listen)
 }
