@@ -2,12 +2,29 @@
 
 use std::net::SocketAddr;
 
+use meerkat_base::string_enum;
+
 use crate::{Config, Listen};
+
+string_enum! {
+    /// The purpose of a port. Of two equal ports, the later one in this order is the duplicate.
+    pub enum PortKind {
+        C2s = "c2s",
+        S2s = "s2s",
+        Component = "component",
+        Http = "http",
+        Admin = "admin",
+        Metrics = "metrics",
+        Proxy = "proxy",
+        Turn = "turn",
+        Cluster = "cluster port",
+    }
+}
 
 /// A port that the server binds when it starts.
 pub struct ConfiguredPort {
-    /// The listener's name, such as `c2s`.
-    pub kind: &'static str,
+    /// The listener that binds it.
+    pub kind: PortKind,
     /// The configuration key that sets the port.
     pub key: String,
     /// The address and port.
@@ -31,15 +48,9 @@ pub enum PortNeed {
 /// `is_in_cluster`: the cookie can come from a variable.
 pub fn configured_ports(config: &Config, is_in_cluster: bool) -> Vec<ConfiguredPort> {
     let (listen, default) = (&config.listen, Listen::default());
-    let optional_if = |is_default| {
-        if is_default {
-            PortNeed::Optional
-        } else {
-            PortNeed::Required
-        }
-    };
+    let need_if = |applies, need| if applies { need } else { PortNeed::Required };
     let mut ports = Vec::new();
-    let mut add = |kind, index: usize, ip, port, need| {
+    let mut add = |kind: PortKind, index: usize, ip, port, need| {
         ports.push(ConfiguredPort {
             kind,
             key: format!("listen.{kind}[{index}].port"),
@@ -48,74 +59,51 @@ pub fn configured_ports(config: &Config, is_in_cluster: bool) -> Vec<ConfiguredP
         });
     };
     for (index, at) in listen.c2s.iter().enumerate() {
-        add("c2s", index, at.ip, at.port, PortNeed::Required);
+        add(PortKind::C2s, index, at.ip, at.port, PortNeed::Required);
     }
     for (index, at) in listen.http.iter().enumerate() {
-        let need = if at.redirect {
-            PortNeed::Awaited
-        } else {
-            PortNeed::Required
-        };
-        add("http", index, at.ip, at.port, need);
+        let need = need_if(at.redirect, PortNeed::Awaited);
+        add(PortKind::Http, index, at.ip, at.port, need);
     }
     for (index, at) in listen.metrics.iter().enumerate() {
-        add(
-            "metrics",
-            index,
-            at.ip,
-            at.port,
-            optional_if(at.is_optional()),
-        );
+        let need = need_if(at.is_optional(), PortNeed::Optional);
+        add(PortKind::Metrics, index, at.ip, at.port, need);
     }
     for (index, at) in listen.s2s.iter().enumerate() {
-        add(
-            "s2s",
-            index,
-            at.ip,
-            at.port,
-            optional_if(listen.s2s == default.s2s),
-        );
+        let need = need_if(listen.s2s == default.s2s, PortNeed::Optional);
+        add(PortKind::S2s, index, at.ip, at.port, need);
     }
     for (index, at) in listen.component.iter().enumerate() {
-        add(
-            "component",
-            index,
-            at.ip,
-            at.port,
-            optional_if(listen.component == default.component),
-        );
+        let need = need_if(listen.component == default.component, PortNeed::Optional);
+        add(PortKind::Component, index, at.ip, at.port, need);
     }
     for (index, at) in listen.admin.iter().enumerate() {
-        add(
-            "admin",
-            index,
-            at.ip,
-            at.port,
-            optional_if(listen.admin == default.admin),
-        );
+        let need = need_if(listen.admin == default.admin, PortNeed::Optional);
+        add(PortKind::Admin, index, at.ip, at.port, need);
     }
-    let required = |kind, key: &str, address| ConfiguredPort {
-        kind,
-        key: key.to_owned(),
-        address,
-        need: PortNeed::Required,
+    let mut require = |kind, key: &str, address| {
+        ports.push(ConfiguredPort {
+            kind,
+            key: key.to_owned(),
+            address,
+            need: PortNeed::Required,
+        });
     };
     let proxy = &config.modules.proxy;
     if proxy.enabled {
-        ports.push(required(
-            "proxy",
-            "modules.proxy.port",
-            SocketAddr::new(proxy.ip, proxy.port),
-        ));
+        let address = SocketAddr::new(proxy.ip, proxy.port);
+        require(PortKind::Proxy, "modules.proxy.port", address);
     }
     let turn = &config.modules.turn;
     if turn.enabled {
         let address = |port| SocketAddr::new(turn.ip, port);
-        ports.push(required("turn", "modules.turn.port", address(turn.port)));
-        let tls = turn.tls_port().map(address);
-        ports.extend(tls.map(|address| required("turn", "modules.turn.tls_port", address)));
+        require(PortKind::Turn, "modules.turn.port", address(turn.port));
+        if let Some(port) = turn.tls_port() {
+            require(PortKind::Turn, "modules.turn.tls_port", address(port));
+        }
     }
-    let cluster = is_in_cluster.then_some(config.cluster.listen);
-    ports.extend(cluster.map(|address| required("cluster port", "cluster.listen", address)));
+    if is_in_cluster {
+        require(PortKind::Cluster, "cluster.listen", config.cluster.listen);
+    }
     ports
 }

@@ -7,7 +7,7 @@ use std::path::Path;
 
 use meerkat_base::finding::{Finding, Level};
 use meerkat_config::{
-    Config, ConfiguredPort, HttpTls, Network, PortNeed, TlsMode, configured_ports,
+    Config, ConfiguredPort, HttpTls, Network, PortKind, PortNeed, TlsMode, configured_ports,
 };
 use meerkat_installation::container;
 use meerkat_net::dns::is_public;
@@ -278,7 +278,7 @@ pub(super) fn local_address(address: SocketAddr) -> SocketAddr {
 /// and that of the cluster.
 fn of_configuration(config: &Config, data_dir: &Path, state: ServerState) -> Vec<Finding> {
     let is_held = |port: &ConfiguredPort| {
-        state != ServerState::Stopped && matches!(port.kind, "metrics" | "cluster port")
+        state != ServerState::Stopped && matches!(port.kind, PortKind::Metrics | PortKind::Cluster)
     };
     let check = |port: ConfiguredPort| {
         let mut finding = check_bind(&port);

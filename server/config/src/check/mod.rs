@@ -13,9 +13,10 @@ mod spam;
 mod turn;
 mod webhooks;
 
-use std::net::IpAddr;
+use std::net::{IpAddr, SocketAddr};
 
 use crate::error::{ConfigError, ConfigErrorKind};
+use crate::ports::{ConfiguredPort, PortKind, PortNeed, configured_ports};
 use crate::redis_url::RedisUrl;
 use crate::source::Node;
 use crate::suggestions::nearest_word;
@@ -217,82 +218,21 @@ impl Check<'_> {
     }
 
     fn ports(&mut self, config: &Config) {
-        let c2s = config
-            .listen
-            .c2s
-            .iter()
-            .map(|listener| (listener.ip, listener.port))
-            .enumerate();
-        let metrics = config
-            .listen
-            .metrics
-            .iter()
-            .map(|listener| (listener.ip, listener.port))
-            .enumerate();
-        let http = config
-            .listen
-            .http
-            .iter()
-            .map(|listener| (listener.ip, listener.port))
-            .enumerate();
+        let mut all = configured_ports(config, config.cluster.is_enabled());
         // The default s2s, component and admin listeners are skipped if their port is in use.
-        let listen = &config.listen;
-        let default = crate::Listen::default();
-        let s2s = listen
-            .s2s
-            .iter()
-            .filter(|_| listen.s2s != default.s2s)
-            .enumerate();
-        let components = listen
-            .component
-            .iter()
-            .filter(|_| listen.component != default.component)
-            .enumerate();
-        let admin = listen
-            .admin
-            .iter()
-            .filter(|_| listen.admin != default.admin)
-            .enumerate();
-        let proxy = &config.modules.proxy;
-        let turn = &config.modules.turn;
-        let turn_ports = [("port", Some(turn.port)), ("tls_port", turn.tls_port())];
-        let turn_ports = turn_ports.into_iter().filter(|_| turn.enabled);
-        let turn_ports = turn_ports
-            .filter_map(|(key, port)| Some((format!("modules.turn.{key}"), (turn.ip, port?))));
-        let all = c2s
-            .map(|(index, socket)| (format!("listen.c2s[{index}].port"), socket))
-            .chain(s2s.map(|(index, at)| (format!("listen.s2s[{index}].port"), (at.ip, at.port))))
-            .chain(
-                components.map(|(index, at)| {
-                    (format!("listen.component[{index}].port"), (at.ip, at.port))
-                }),
-            )
-            .chain(http.map(|(index, socket)| (format!("listen.http[{index}].port"), socket)))
-            .chain(
-                admin.map(|(index, at)| (format!("listen.admin[{index}].port"), (at.ip, at.port))),
-            )
-            .chain(metrics.map(|(index, socket)| (format!("listen.metrics[{index}].port"), socket)))
-            .chain(
-                proxy
-                    .enabled
-                    .then(|| ("modules.proxy.port".to_owned(), (proxy.ip, proxy.port))),
-            )
-            .chain(turn_ports)
-            .chain(config.cluster.is_enabled().then(|| {
-                let listen = config.cluster.listen;
-                ("cluster.listen".to_owned(), (listen.ip(), listen.port()))
-            }));
-        let mut seen: Vec<(String, (IpAddr, u16))> = Vec::new();
-        for (key, socket) in all {
-            match seen.iter().find(|(_, other)| overlap(socket, *other)) {
-                Some((first, _)) => {
+        all.retain(|port| port.need != PortNeed::Optional || port.kind == PortKind::Metrics);
+        all.sort_by_key(|port| port.kind as u8);
+        let mut seen: Vec<ConfiguredPort> = Vec::new();
+        for port in all {
+            match seen.iter().find(|it| overlap(port.address, it.address)) {
+                Some(first) => {
                     let fault = ConfigErrorKind::DuplicatePort {
-                        port: socket.1,
-                        first: first.clone(),
+                        port: port.address.port(),
+                        first: first.key.clone(),
                     };
-                    self.report(key, fault);
+                    self.report(port.key, fault);
                 }
-                None => seen.push((key, socket)),
+                None => seen.push(port),
             }
         }
     }
@@ -550,12 +490,12 @@ fn is_base_url(url: &str) -> bool {
 }
 
 /// Whether two listeners would accept connections on the same address. "::" also covers IPv4.
-fn overlap(one: (IpAddr, u16), other: (IpAddr, u16)) -> bool {
+fn overlap(one: SocketAddr, other: SocketAddr) -> bool {
     let covers = |wide: IpAddr, narrow: IpAddr| match wide {
         IpAddr::V6(address) => address.is_unspecified(),
         IpAddr::V4(address) => address.is_unspecified() && narrow.is_ipv4(),
     };
-    one.1 == other.1
-        && one.1 != 0
-        && (one.0 == other.0 || covers(one.0, other.0) || covers(other.0, one.0))
+    one.port() == other.port()
+        && one.port() != 0
+        && (one.ip() == other.ip() || covers(one.ip(), other.ip()) || covers(other.ip(), one.ip()))
 }
