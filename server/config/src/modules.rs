@@ -1,5 +1,7 @@
 //! `[modules]`: one section per configurable module.
 
+use xmpp_core::BareJid;
+
 use crate::{
     Bosh, ColdArchive, Devices, ExternalServices, Filter, HostedService, Inbox, Invites, Limit,
     Muc, MucLight, Network, Pep, Proxy, Pubsub, Push, Reach, ServiceDomain, Spam, Turn, Uri,
@@ -130,6 +132,17 @@ settings! {
         /// affiliations and subscriptions that were granted to it, and the next holder of a deleted
         /// name can edit the former one's messages and PubSub items. This is insecure.
         now inherit_rights: bool = false;
+    }
+}
+
+impl Register {
+    /// Returns the JID that each of `reserved_names` reserves, with `domain` for a bare username.
+    /// A malformed entry gives `None`.
+    pub fn reserved_jids(&self, domain: &str) -> impl Iterator<Item = Option<BareJid>> {
+        self.reserved_names.iter().map(move |name| {
+            let (local, domain) = name.split_once('@').unwrap_or((name, domain));
+            BareJid::new(Some(local), domain).ok()
+        })
     }
 }
 

@@ -1,7 +1,5 @@
 //! Validation of the settings for authentication backends, push services and web clients.
 
-use xmpp_core::BareJid;
-
 use super::Check;
 use crate::{AuthBackend, ClientCertificates, Config, ConfigErrorKind, TlsMode, Uri};
 
@@ -118,12 +116,9 @@ impl Check<'_> {
                 self.report(key.into(), ConfigErrorKind::Empty);
             }
         }
-        let is_name = |name: &String| {
-            let (local, domain) = name.split_once('@').unwrap_or((name, "localhost"));
-            BareJid::new(Some(local), domain).is_ok()
-        };
-        for (index, name) in config.modules.register.reserved_names.iter().enumerate() {
-            if !is_name(name) {
+        let reserved = config.modules.register.reserved_jids("localhost");
+        for (index, jid) in reserved.enumerate() {
+            if jid.is_none() {
                 let key = format!("modules.register.reserved_names[{index}]");
                 let wanted = "a username, or a JID such as support@example.com";
                 self.report(key, ConfigErrorKind::Malformed { wanted });

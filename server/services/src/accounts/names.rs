@@ -23,13 +23,10 @@ pub(crate) async fn is_withheld(
     jid: &BareJid,
 ) -> Result<bool, StoreError> {
     let settings = &config.modules.register;
-    let is_listed = |name: &String| {
-        let (local, domain) = name.split_once('@').unwrap_or((name, jid.domain()));
-        BareJid::new(Some(local), domain).as_ref() == Ok(jid)
-    };
+    let is_listed = (settings.reserved_jids(jid.domain()).flatten()).any(|it| it == *jid);
     let has_provider = config.uses_single_sign_on(jid);
     if ((settings.protect_admins || has_provider) && config.general.admins.contains(jid))
-        || settings.reserved_names.iter().any(is_listed)
+        || is_listed
     {
         return Ok(true);
     }
