@@ -13,6 +13,10 @@ use crate::Config;
 
 /// The file in the data directory that holds the generated key of login tokens.
 pub const TOKEN_KEY_FILE: &str = "fast.key";
+/// The file in a Raft log's directory that holds the log. The crate `cluster` creates it.
+pub const RAFT_LOG_FILE: &str = "raft.redb";
+/// The file beside it that holds the newest entries.
+pub const RAFT_JOURNAL_FILE: &str = "raft.journal";
 
 /// The entries of the data directory that the server writes, besides those that the configuration
 /// can move.
@@ -59,7 +63,8 @@ pub fn audit(config: &Config, data_dir: &Path) -> Option<Denied> {
         .flatten()
         .flatten();
     for log in logs.map(|log| log.path()) {
-        written.extend([log.clone(), log.join("raft.redb"), log.join("raft.journal")]);
+        written.push(log.clone());
+        written.extend([RAFT_LOG_FILE, RAFT_JOURNAL_FILE].map(|name| log.join(name)));
     }
     written.push(or_default(&config.storage.disk.path, "uploads"));
     written.push(or_default(&config.modules.mam.cold.path, "cold"));

@@ -14,6 +14,7 @@ use std::path::{Path, PathBuf};
 use meerkat_base::atomic_file;
 use meerkat_base::path_status::may_exist;
 use meerkat_config::NodeName;
+use meerkat_config::permissions::RAFT_LOG_FILE;
 use serde::{Deserialize, Serialize};
 
 const NODE_FILE: &str = "node.json";
@@ -90,7 +91,7 @@ impl ClusterDirectory {
 
     /// Returns false only if the node is known to have no log. An unreadable one fails to open.
     pub fn may_have_log(&self, id: u32) -> bool {
-        may_exist(&self.log(id).join("raft.redb"))
+        may_exist(&self.log(id).join(RAFT_LOG_FILE))
     }
 
     pub fn is_retired(&self) -> bool {

@@ -5,6 +5,7 @@ use std::path::Path;
 use cluster::{LogHistory, NodeId, StoredLog};
 use meerkat_base::path_status::may_exist;
 use meerkat_base::time::Clock;
+use meerkat_config::permissions::{RAFT_JOURNAL_FILE, RAFT_LOG_FILE};
 use meerkat_storage::replica::{Replica, ReplicaContent};
 use meerkat_storage::{ClusterRow, NodeRow, NodeState};
 
@@ -106,7 +107,7 @@ async fn open_log(
     id: u32,
     others: &[NodeRow],
 ) -> Result<Option<StoredLog>, OpenError> {
-    let file = directory.log(id).join("raft.redb");
+    let file = directory.log(id).join(RAFT_LOG_FILE);
     if !directory.may_have_log(id) {
         return Ok(None);
     }
@@ -135,9 +136,9 @@ pub fn keep_log(directory: &ClusterDirectory, folder: &Path, label: &str) -> Res
             Err(error) => Err(OpenError::directory(directory, error)),
         }
     };
-    let kept = keep("raft.redb")?;
-    if may_exist(&folder.join("raft.journal")) {
-        keep("raft.journal")?;
+    let kept = keep(RAFT_LOG_FILE)?;
+    if may_exist(&folder.join(RAFT_JOURNAL_FILE)) {
+        keep(RAFT_JOURNAL_FILE)?;
     }
     tracing::warn!(path = %kept.display(), "kept this node's previous Raft log");
     Ok(())
