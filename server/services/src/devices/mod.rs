@@ -441,17 +441,6 @@ impl Devices {
     }
 }
 
-/// Returns the sessions of a device on all nodes.
-pub fn sessions_of(router: &Router, account: &BareJid, mark: &str) -> Vec<cluster::Entry> {
-    router
-        .cluster()
-        .find(account)
-        .iter()
-        .filter(|entry| entry.jid.resource().and_then(mark_in) == Some(mark))
-        .cloned()
-        .collect()
-}
-
 fn collection(router: &Router, owner: AccountNumber) -> Collection<'_> {
     Collection {
         store: router.store(),

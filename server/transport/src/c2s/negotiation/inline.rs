@@ -5,7 +5,7 @@ use std::time::Duration;
 use meerkat_router::session::control::Enable;
 use meerkat_router::session::{End, Wants};
 use meerkat_services::archive::{self, ArchiveSource};
-use meerkat_services::devices::sessions_of;
+use meerkat_storage::device_mark::mark_in;
 use xmpp_core::stream::{Bind2, Inline, InlineSession};
 use xmpp_core::{BareJid, Condition, Element, Jid, StreamCondition, StreamError, ns, sm};
 
@@ -181,7 +181,10 @@ impl Negotiator {
             format!("{tag}/{mark}")
         };
         let jid = account.with_resource(&stem).ok()?;
-        let former = sessions_of(router, account, mark);
+        let former: Vec<_> = (router.cluster().find(account).iter())
+            .filter(|entry| entry.jid.resource().and_then(mark_in) == Some(mark))
+            .cloned()
+            .collect();
         if !self.socket.is_web() {
             for entry in former.iter().filter(|entry| entry.jid != jid) {
                 router
