@@ -81,8 +81,7 @@ impl Node {
         if !config.password.is_empty() {
             return Ok(Some(GroupRoomProblem::Password));
         }
-        let limit = config.max_occupants.unwrap_or(u32::MAX);
-        let limit = limit.min(self.config().modules.muc.occupants);
+        let limit = config.occupant_limit(&self.config().modules.muc);
         Ok((members > limit.into()).then_some(GroupRoomProblem::OccupantLimit(limit)))
     }
 }

@@ -147,6 +147,13 @@ impl RoomConfig {
         }
     }
 
+    /// Returns the number of occupants that both the room and the server allow.
+    pub fn occupant_limit(&self, settings: &Muc) -> u32 {
+        settings
+            .occupants
+            .min(self.max_occupants.unwrap_or(u32::MAX))
+    }
+
     /// Leaves out the defaults that decide access, which must not change an imported room.
     pub fn basic(settings: &Muc) -> RoomConfig {
         RoomConfig {

@@ -263,8 +263,8 @@ impl Room {
         account: &BareJid,
         address: &Jid,
     ) -> Result<(), StanzaError> {
-        let wanted = self.record.config.max_occupants.unwrap_or(u32::MAX);
-        let max = self.config().modules.muc.occupants.min(wanted) as usize;
+        let config = &self.record.config;
+        let max = config.occupant_limit(&self.config().modules.muc) as usize;
         let beyond = if self.acting_affiliation(account) >= Affiliation::Admin {
             EXTRA_ADMIN_OCCUPANTS
         } else {
