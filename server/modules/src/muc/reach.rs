@@ -9,7 +9,7 @@ use meerkat_router::reach::Reachability;
 use xmpp_core::{Element, Jid, Stanza, StanzaError, Type, ns};
 
 use super::light_service::LIGHT;
-use super::record::rooms_of;
+use super::record::is_room_of;
 use super::store_unavailable;
 
 /// Checks the users that a stanza for a room names.
@@ -29,7 +29,11 @@ pub async fn check_named_users(routed: &RoutedStanza, router: &Router) -> Result
                 continue;
             };
             // Owners must be able to manage the members that an administrator has added.
-            if stanza.type_ == Type::Set && is_member(&user, room, router).await? {
+            if stanza.type_ == Type::Set
+                && is_room_of(router.store(), &user.bare(), &room.bare())
+                    .await
+                    .map_err(store_unavailable)?
+            {
                 break;
             }
             return Err(match reachability {
@@ -41,15 +45,6 @@ pub async fn check_named_users(routed: &RoutedStanza, router: &Router) -> Result
         }
     }
     Ok(())
-}
-
-async fn is_member(user: &Jid, room: &Jid, router: &Router) -> Result<bool, StanzaError> {
-    let rooms = rooms_of(router.store(), &user.bare())
-        .await
-        .map_err(store_unavailable)?;
-    Ok(rooms
-        .iter()
-        .any(|(_, jid, _)| jid.as_str() == room.bare_str()))
 }
 
 /// Returns the users who would get a message or a membership. The room rejects invalid JIDs.

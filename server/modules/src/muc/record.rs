@@ -215,6 +215,19 @@ pub async fn rooms_of(
     subscribed(items.await?)
 }
 
+/// Returns whether [`rooms_of`] would list this room.
+pub(super) async fn is_room_of(
+    store: &dyn Store,
+    account: &BareJid,
+    room: &BareJid,
+) -> Result<bool, StoreError> {
+    let Some(room) = store.account(room).await? else {
+        return Ok(false);
+    };
+    let items = store.affiliations_in(account, &[room.number]).await?;
+    Ok(!subscribed(items)?.is_empty())
+}
+
 fn subscribed(
     affiliations: Vec<meerkat_storage::RoomItem>,
 ) -> Result<Vec<(AccountNumber, BareJid, Member)>, StoreError> {
