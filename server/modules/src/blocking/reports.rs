@@ -67,8 +67,8 @@ impl Reports {
         let items = block
             .elements()
             .filter(|element| element.is("item", ns::BLOCKING));
-        let (items, reports): (Vec<&Element>, Vec<Report>) = items
-            .filter_map(|item| Some((item, read(item, account, now, router)?)))
+        let reports: Vec<Report> = items
+            .filter_map(|item| read(item, account, now, router))
             .take(limit)
             .collect();
         if reports.is_empty() {
@@ -77,10 +77,7 @@ impl Reports {
         let mut events = Vec::new();
         if config.wants_events(Topic::Report) && router.capabilities().has(Capability::ReportEvents)
         {
-            for (item, report) in items.into_iter().zip(&reports) {
-                let archive = |id: &str| archive_of(id, item, account, router);
-                events.push(report_event(&account.jid, report, archive));
-            }
+            events.extend(reports.iter().map(|it| report_event(&account.jid, it)));
         }
         let stored = reports::add(router.store(), account.number, &reports, &events, limit);
         if let Err(error) = stored.await {

@@ -12,12 +12,9 @@ use xmpp_core::date::format_utc;
 use super::super::json::Members;
 use super::{BASE_CAPACITY, start_event};
 
-/// Returns the event for the outbox. `archive_of` names the archive that a stanza ID belongs to.
-pub fn report_event(
-    reporter: &BareJid,
-    report: &Report,
-    archive_of: impl Fn(&str) -> BareJid,
-) -> ReportEvent {
+/// Returns the event for the outbox.
+pub fn report_event(reporter: &BareJid, report: &Report) -> ReportEvent {
+    let archive_of = |id: &str| report.rooms.get(id).unwrap_or(reporter);
     let message = |id: &String| json!({ "archive": archive_of(id).as_str(), "id": id });
     let details = json!({
         "jid": report.jid.as_str(),
