@@ -11,6 +11,8 @@ pub const JINGLE_MESSAGE_1: &str = "urn:xmpp:jingle-message:1";
 pub const FASTENING: &str = "urn:xmpp:fasten:0";
 /// MUC Mention Notifications (XEP-0452).
 pub const FORWARDED_MENTIONS: &str = "urn:xmpp:mmn:0";
+/// MUC Light's changes of affiliations, and their notifications.
+pub const LIGHT_AFFILIATIONS: &str = "urn:xmpp:muclight:0#affiliations";
 /// The namespaces that apps display without a body.
 const VISIBLE_CONTENT: [&str; 9] = [
     ns::OMEMO,

@@ -7,10 +7,10 @@ use meerkat_base::task::Task;
 use meerkat_router::Router;
 use meerkat_router::hooks::{RoutedStanza, Verdict};
 use meerkat_router::session::Delivery;
+use meerkat_router::storable::LIGHT_AFFILIATIONS;
 use tokio::sync::Semaphore;
 use xmpp_core::{Element, Jid, Kind, Stanza, StanzaError, Type, ns};
 
-const LIGHT_AFFILIATIONS: &str = "urn:xmpp:muclight:0#affiliations";
 /// Maximum number of requests to blocked remote entities that await their reply.
 const MAX_PENDING_REQUESTS: usize = 1_024;
 

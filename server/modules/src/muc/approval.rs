@@ -17,6 +17,7 @@ use std::sync::Arc;
 use meerkat_config::FilterCheck;
 use meerkat_router::Router;
 use meerkat_router::hooks::RoutedStanza;
+use meerkat_router::storable::LIGHT_AFFILIATIONS;
 use meerkat_services::archive::MAM_1;
 use meerkat_storage::Capability;
 use xmpp_core::{BareJid, Element, Jid, Kind, Stanza, StanzaError, Type, ns};
@@ -26,7 +27,7 @@ use super::light_service::{CREATE, item_jid};
 use super::occupant::OccupantSession;
 use super::operator::StoredRoom;
 use super::reach::named_users;
-use super::room::{AFFILIATIONS, child_named};
+use super::room::child_named;
 use super::wire::{Action, Effects, Outcome, Reply};
 use super::{Rooms, nick, store_unavailable, temporary_error};
 use crate::filter::{CheckedAction, MessageFilter, Requester, RoomJoin, RoomMembers};
@@ -193,7 +194,7 @@ fn possible_effects(stanza: &Stanza, is_light: bool) -> Effects {
                     .flat_map(light_members),
             );
         }
-        (_, Some(query)) if is_light && is_set && query.ns == AFFILIATIONS => {
+        (_, Some(query)) if is_light && is_set && query.ns == LIGHT_AFFILIATIONS => {
             effects.invites.extend(light_members(&query.element()));
         }
         _ if is_light || stanza.is_error() => {}

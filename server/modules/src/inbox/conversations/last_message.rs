@@ -3,11 +3,12 @@
 
 use meerkat_base::future::Fut;
 use meerkat_router::stanza_error;
+use meerkat_router::storable::LIGHT_AFFILIATIONS;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{MessageId, StoreError, StoredMessage};
 use xmpp_core::{Jid, Stanza, StanzaError};
 
-use super::light_notifications::{LIGHT_AFFILIATIONS, keep_own_affiliation};
+use super::light_notifications::keep_own_affiliation;
 use super::{Conversation, Conversations};
 use crate::muc::log::Message;
 

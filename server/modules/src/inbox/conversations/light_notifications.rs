@@ -1,9 +1,9 @@
 //! MUC Light's notifications in the inbox. As in MongooseIM, only a change of the account's own
 //! affiliation counts as a message.
 
+use meerkat_router::storable::LIGHT_AFFILIATIONS;
 use xmpp_core::{BareJid, Element, Jid, Stanza};
 
-pub const LIGHT_AFFILIATIONS: &str = "urn:xmpp:muclight:0#affiliations";
 /// Only archives that were imported from MongooseIM have these notifications.
 const LIGHT_CONFIGURATION: &str = "urn:xmpp:muclight:0#configuration";
 

@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use meerkat_router::storable::LIGHT_AFFILIATIONS;
 use meerkat_services::archive::reference::RETRACTION_BY_STANZA_ID;
 use xmpp_core::{BareJid, Element, Jid, Kind, Stanza, StanzaError, Type, ns};
 
@@ -19,7 +20,6 @@ use crate::muc::store_unavailable;
 use crate::muc::wire::{Action, Direct, Entry, Outcome, Reply, Request};
 
 const CONFIGURATION: &str = "urn:xmpp:muclight:0#configuration";
-pub const AFFILIATIONS: &str = "urn:xmpp:muclight:0#affiliations";
 const INFO: &str = "urn:xmpp:muclight:0#info";
 const DESTROY: &str = "urn:xmpp:muclight:0#destroy";
 
@@ -51,12 +51,14 @@ impl Room {
         let is_for_room = stanza.to.as_ref().is_some_and(Jid::is_bare);
         match (query.ns(), stanza.type_) {
             (_, Type::Groupchat) if is_for_room => self.retract(actor, stanza, request).await?,
-            (CONFIGURATION | AFFILIATIONS | INFO, Type::Get) => return Ok(self.light_info(&query)),
+            (CONFIGURATION | LIGHT_AFFILIATIONS | INFO, Type::Get) => {
+                return Ok(self.light_info(&query));
+            }
             (CONFIGURATION, Type::Set) => {
                 self.check_may_post(actor, stanza)?;
                 self.configure_light(actor, &query, request).await?
             }
-            (AFFILIATIONS, Type::Set) => {
+            (LIGHT_AFFILIATIONS, Type::Set) => {
                 let changes = self.allowed_changes(actor, Some(&query)).await?;
                 self.change_light_members(changes, request).await?
             }
@@ -165,7 +167,7 @@ impl Room {
                 return Reply::Done;
             }
             CONFIGURATION => answer.children(fields),
-            AFFILIATIONS => answer.children(users),
+            LIGHT_AFFILIATIONS => answer.children(users),
             _ => answer
                 .child(Element::new("configuration", of).children(fields))
                 .child(Element::new("occupants", of).children(users)),
@@ -386,7 +388,7 @@ impl Room {
             .collect();
         // A snapshot after the commit would list them as members too early.
         self.attach_member_nodes(&newcomers).await;
-        let previous = self.light_version("prev-version", AFFILIATIONS);
+        let previous = self.light_version("prev-version", LIGHT_AFFILIATIONS);
         let record = RoomRecord {
             version: self.record.version + 1,
             ..self.record.clone()
@@ -417,23 +419,22 @@ impl Room {
             self.added_after
                 .extend(newcomers.iter().map(|jid| (jid.clone(), mark)));
         }
-        let version = self.light_version("version", AFFILIATIONS);
-        let [archived, live] = [None, previous].map(|previous| {
-            let x = Element::new("x", AFFILIATIONS)
-                .children(previous)
-                .child(version.clone());
-            new_message(
-                self.notification(
-                    [x.children(
-                        changes
-                            .iter()
-                            .map(|(jid, affiliation)| user(AFFILIATIONS, jid, *affiliation)),
-                    )],
+        let version = self.light_version("version", LIGHT_AFFILIATIONS);
+        let [archived, live] =
+            [None, previous].map(|previous| {
+                let x = Element::new("x", LIGHT_AFFILIATIONS)
+                    .children(previous)
+                    .child(version.clone());
+                new_message(
+                    self.notification(
+                        [x.children(changes.iter().map(|(jid, affiliation)| {
+                            user(LIGHT_AFFILIATIONS, jid, *affiliation)
+                        }))],
+                        request,
+                    ),
                     request,
-                ),
-                request,
-            )
-        });
+                )
+            });
         // The change remains in effect even if its notification cannot be archived (section 6.2.2).
         let drafts = self.is_archived().then(|| self.draft(&archived));
         let id = self
@@ -451,9 +452,9 @@ impl Room {
                     joiner: None,
                 })
             });
-            let x = Element::new("x", AFFILIATIONS)
+            let x = Element::new("x", LIGHT_AFFILIATIONS)
                 .child(version.clone())
-                .child(user(AFFILIATIONS, &jid, changes[&jid]));
+                .child(user(LIGHT_AFFILIATIONS, &jid, changes[&jid]));
             self.send_to_member(&jid, self.notification([x], request));
         }
     }
@@ -474,7 +475,11 @@ impl Room {
 
     fn dismiss_member(&mut self, jid: &BareJid, more: Option<Element>, request: &Request) {
         self.added_after.remove(jid);
-        let x = Element::new("x", AFFILIATIONS).child(user(AFFILIATIONS, jid, Affiliation::None));
+        let x = Element::new("x", LIGHT_AFFILIATIONS).child(user(
+            LIGHT_AFFILIATIONS,
+            jid,
+            Affiliation::None,
+        ));
         self.send_to_member(jid, self.notification([x].into_iter().chain(more), request));
         self.light_member(jid).into_iter().for_each(|occupant| {
             self.publish(Entry::Left {

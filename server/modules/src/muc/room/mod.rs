@@ -67,7 +67,6 @@ use super::{RoomInbox, Rooms, nick, temporary_error};
 pub use avatar::{photo_hashes, vcard_item};
 use duplicates::RecentMessagesBySender;
 use invite::SentInvitation;
-pub use light::AFFILIATIONS;
 use replicas::AttachedReplica;
 pub use stored::Claims;
 use targets::UnconfirmedMessages;

@@ -2,14 +2,13 @@
 
 use std::borrow::Cow;
 
+use meerkat_router::storable::LIGHT_AFFILIATIONS;
 use xmpp_core::{Element, Jid, Stanza, Type, ns};
 
 use super::super::head::{bare, unescaped};
 use super::super::json::{Members, Object};
 use super::truncate_with_ellipsis;
 use crate::archive::reference::{Reference, has_content};
-
-const LIGHT_AFFILIATIONS: &str = "urn:xmpp:muclight:0#affiliations";
 
 /// The purpose of a message: the fields `kind` and `target_id`.
 #[derive(Debug, Clone, PartialEq, Eq)]
