@@ -105,5 +105,5 @@ async fn read(owner: Owner, since: Millis, router: &Router) -> Result<Latest, St
 }
 
 fn sent_at(stanza: &Stanza) -> Option<Millis> {
-    date::parse_utc(stanza.payload.get("delay", ns::DELAY)?.attribute("stamp")?)
+    date::parse_utc(&stanza.payload.attribute_of("delay", ns::DELAY, "stamp")?)
 }

@@ -197,7 +197,8 @@ impl Version {
         let payload = &mut message.stanza.payload;
         let is_retraction = payload.has_ns(ns::RETRACTION) && !payload.has("body", ns::CLIENT);
         let usable = |id: Option<&str>| id.filter(|id| id.len() <= ID_BYTES).map(str::to_owned);
-        let id_in = |name, namespace| usable(payload.get(name, namespace)?.attribute("id"));
+        let id_in =
+            |name, namespace| usable(payload.attribute_of(name, namespace, "id").as_deref());
         let origin = id_in("origin-id", ns::STANZA_ID);
         let replaces = id_in("replace", CORRECTION);
         let ids = [
