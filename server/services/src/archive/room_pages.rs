@@ -34,7 +34,7 @@ pub struct RoomPages {
 #[derive(Clone, Default)]
 pub(super) struct SharedPage {
     pub stored: NewestPage,
-    /// One for each message.
+    /// One for each message of a cached page. Empty otherwise, because the page is used once.
     parsed: Vec<Arc<OnceLock<Stanza>>>,
 }
 
@@ -124,8 +124,10 @@ impl RoomPages {
         }
         let since = Instant::now();
         let ticket = self.begin_read(room, router.is_only_writer_since(since));
-        let page = SharedPage::read(room, limit, router).await?;
+        let mut page = SharedPage::read(room, limit, router).await?;
         if let Some(ticket) = ticket {
+            let count = page.stored.messages.len();
+            page.parsed.resize_with(count, Arc::default);
             let page = page.clone();
             self.end_read(room, ticket, Entry::Cached { page, limit, since });
         }
@@ -175,23 +177,19 @@ impl SharedPage {
             .store()
             .newest_page(owner, limit, COUNT_LIMIT)
             .await?;
-        let parsed = stored.messages.iter().map(|_| Arc::default()).collect();
+        let parsed = Vec::new();
         Ok(SharedPage { stored, parsed })
     }
 
-    /// Parses a message, at most once if it is in this page.
+    /// Parses a message, at most once if it is in this page and the page is cached.
     pub fn parse(&self, message: &StoredMessage) -> Result<Stanza, StreamError> {
-        let Ok(at) = self
-            .stored
-            .messages
-            .binary_search_by_key(&message.id, |it| it.id)
-        else {
+        let at = (self.stored.messages).binary_search_by_key(&message.id, |it| it.id);
+        let Some(parsed) = at.ok().and_then(|at| self.parsed.get(at)) else {
             return Stanza::read(&message.stanza);
         };
-        match self.parsed[at].get() {
+        match parsed.get() {
             Some(stanza) => Ok(stanza.clone()),
-            None => Stanza::read(&message.stanza)
-                .inspect(|stanza| _ = self.parsed[at].set(stanza.clone())),
+            None => Stanza::read(&message.stanza).inspect(|stanza| _ = parsed.set(stanza.clone())),
         }
     }
 }
