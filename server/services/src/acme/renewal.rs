@@ -274,13 +274,15 @@ impl Renewal<'_> {
     /// Fails if HTTP-01 would fail for the domain, as far as this server can tell.
     async fn check_domain(&self, record: &mut Record, zone: &Zone) -> Result<(), AcmeError> {
         let name = self.wanted.required.clone();
-        if is_absent(zone, &name).await {
+        let now = self.acme.now();
+        let answers = Box::pin(probe_name(zone, &name)).await;
+        // A failed lookup also gives no answers, but does not show that the name is absent.
+        if answers.is_empty() && is_absent(zone, &name).await {
             return Err(AcmeError::Unresolved(name));
         }
-        let now = self.acme.now();
         let since = Some(std::mem::take(&mut record.misdirected_since));
         let since = since.filter(|since| *since != 0).unwrap_or(now);
-        for (address, answer) in Box::pin(probe_name(zone, &name)).await {
+        for (address, answer) in answers {
             if let ProbeAnswer::OtherServer(status) = answer
                 && now < since + schedule::MISDIRECTED_PAUSE
             {
