@@ -64,12 +64,12 @@ impl Draft {
     }
 
     /// The old servers accept any text in place of a JID. It then matches no account.
-    pub(super) fn is_bare_jid(&self, text: &str) -> bool {
-        self.accepts("general.admins", vec![text])
+    pub(super) fn is_bare_jid(text: &str) -> bool {
+        text.parse::<xmpp_core::BareJid>().is_ok()
     }
 
     pub fn admin(&mut self, jid: &str, source: &Node) {
-        if self.is_bare_jid(jid) {
+        if Draft::is_bare_jid(jid) {
             self.push("general.admins", jid);
         } else {
             self.note(source, Label::NotUsed, "this is not a bare JID");

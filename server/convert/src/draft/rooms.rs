@@ -34,7 +34,7 @@ impl Draft {
     pub fn room_creators(&mut self, mut creators: Vec<&str>) {
         let admins = self.texts("general.admins");
         creators.retain(|creator| !admins.iter().any(|admin| admin == creator));
-        creators.retain(|creator| self.is_bare_jid(creator));
+        creators.retain(|creator| Draft::is_bare_jid(creator));
         if creators.is_empty() {
             self.restrict_creation("muc");
         } else {
