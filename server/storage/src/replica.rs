@@ -95,7 +95,7 @@ pub struct FileProgress {
     pub written: Millis,
 }
 
-/// What a node's database file holds.
+/// The contents of a node's database file.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ReplicaContent {
     /// No user data.

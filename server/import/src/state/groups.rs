@@ -25,7 +25,7 @@ pub fn convert(
     for group in displays.iter().flat_map(|it| [it, viewers(it)]) {
         let is_local = group.members.iter().all(|it| it.domain() == group.domain);
         if is_local && is_group_name(&group.name) && pass.domains.is_served(&group.domain) {
-            // Of two groups with the same label, only the first can have it as its name.
+            // Only the first of two groups with the same label can have it as its name.
             let of_domain = sources.entry(&group.domain).or_default();
             of_domain.entry(&group.name).or_insert(group);
         }

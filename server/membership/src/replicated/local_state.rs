@@ -1,4 +1,4 @@
-//! What a starting node finds in its data directory.
+//! The state that a starting node finds in its data directory.
 
 use std::path::Path;
 

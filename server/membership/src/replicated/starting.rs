@@ -181,7 +181,7 @@ impl Starting<'_> {
             if previous.replace(decision) != Some(decision) {
                 self.announce(decision, &survey);
             }
-            // Of nodes that start together, the last may have the newest data.
+            // The last of the nodes that start together may have the newest data.
             let awaits_others = matches!(survey.report, Report::Silence | Report::NoQuorum)
                 && survey.responses.len() < self.local.others.len()
                 && Instant::now() < standby_at;

@@ -1,4 +1,4 @@
-//! What a node tells the others about its data, and how two such summaries relate.
+//! The summary of its data that a node sends to the others, and the relation of two summaries.
 
 use cluster::{LogHistory, LogMark};
 use meerkat_base::time::Millis;

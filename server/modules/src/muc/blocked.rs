@@ -19,7 +19,7 @@ pub struct BlockedAuthors {
 }
 
 impl BlockedAuthors {
-    /// Returns `None` if the reader blocks nobody, or has no account on this server.
+    /// Returns `None` if the reader blocks no JID, or has no account on this server.
     pub fn of(
         account: Option<Arc<AccountInfo>>,
         reader: &Jid,

@@ -67,7 +67,7 @@ pub enum UnknownLimit {
 }
 
 impl UnknownLimit {
-    /// What the operator can do.
+    /// The remedy for the operator.
     pub const ADVICE: &str = "set limits.memory_bytes to a number of bytes, or to \"none\"";
 }
 

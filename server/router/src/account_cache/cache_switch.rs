@@ -249,7 +249,7 @@ impl CacheSwitch {
             at,
             since,
         };
-        // Of two concurrent reads, the one that started later is newer.
+        // If two reads are concurrent, the one that started later is newer.
         if last.as_ref().is_none_or(|last| last.at <= at) {
             *last = Some(seen.clone());
         }

@@ -1,4 +1,4 @@
-//! What clients and operators see while the server is over its budget, and afterwards.
+//! The effects on clients and operators while the server is over its budget, and afterwards.
 
 use std::cell::OnceCell;
 use std::io::{Read, Write};

@@ -51,7 +51,7 @@ pub struct Table {
     pub sqlite_columns: &'static [Column],
     /// The columns that only PostgreSQL has. They get their defaults in a copy.
     pub postgres_columns: &'static [Column],
-    /// What happens to the rows when an account is removed.
+    /// The effect of an account's removal on the rows.
     pub ownership: Ownership,
     /// How `db copy` transfers the rows.
     pub transfer: Transfer,

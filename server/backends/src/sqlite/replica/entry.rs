@@ -39,7 +39,7 @@ pub struct BatchId {
     pub number: u64,
 }
 
-/// The messages of one call of `Store::save` or `RoomStore::save_for_room`.
+/// The messages of one call of `Store::save_if`.
 #[derive(Debug, Clone)]
 pub struct FencedSave {
     pub fence: Option<Fence>,
