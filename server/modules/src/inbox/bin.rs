@@ -10,7 +10,7 @@ use meerkat_storage::inbox::{CONVERSATION_SETTINGS, ConversationSettings};
 use meerkat_storage::records::decode;
 use xmpp_core::StanzaError;
 
-use super::conversations::{BIN, Conversations, DELETED};
+use super::conversations::{BIN, Conversation, Conversations, DELETED};
 
 /// Deletes the conversations in an account's bin whose last message is older than `before`, and
 /// returns their number. The messages stay in the archive.
@@ -29,8 +29,8 @@ pub async fn flush_bin(
         return Ok(0);
     }
     let conversations = Conversations { account, router };
-    let mut binned = conversations.read_all().await?;
-    binned.retain(|conversation| conversation.box_name == BIN && conversation.time < before);
+    let is_due = |one: &Conversation| one.box_name == BIN && one.time < before;
+    let mut binned = conversations.read_all(&is_due).await?;
     for conversation in &mut binned {
         conversation.move_to(DELETED);
         conversation.set_read(true, router.now());

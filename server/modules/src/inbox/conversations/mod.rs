@@ -106,9 +106,7 @@ impl Conversations<'_> {
     /// Returns the conversations that the inbox lists. A chat with a blocked JID is omitted, but the
     /// user can still move or reset it.
     pub(super) async fn list(&self) -> Result<Vec<Conversation>, StanzaError> {
-        let mut all = self.read_all().await?;
-        all.retain(|conversation| !self.is_blocked(conversation));
-        Ok(all)
+        self.read_all(&|one| !self.is_blocked(one)).await
     }
 
     /// Returns a page of the listed conversations outside the bin, for an operator.
@@ -134,10 +132,13 @@ impl Conversations<'_> {
         self.find_within(1, peer).await
     }
 
-    pub(super) fn read_all(&self) -> Fut<'_, Result<Vec<Conversation>, StanzaError>> {
+    pub(super) fn read_all<'a>(
+        &'a self,
+        is_listed: &'a (dyn Fn(&Conversation) -> bool + Sync),
+    ) -> Fut<'a, Result<Vec<Conversation>, StanzaError>> {
         Box::pin(async move {
             let chats = self.complete_summary(1).await?;
-            let all = self.select(chats, ConversationPage::ALL, &|_| true).await;
+            let all = self.select(chats, ConversationPage::ALL, is_listed).await;
             all.map_err(|error| stanza_error(&error))
         })
     }
