@@ -1,13 +1,11 @@
 """The category `broadcast`. Shapes and codes are from MongooseIM's graphql_broadcast_SUITE.erl and mod_broadcast_api.erl."""
-from concurrent.futures import ThreadPoolExecutor
-from contextlib import ExitStack
 from datetime import datetime
 
 import pytest
 import speed
 from meerkat_tests.server import DOMAIN, OTHER_DOMAIN, SUBDOMAIN, Server
 from meerkat_tests.waiting import eventually
-from ports import free_port
+from support.clusters import running_cluster
 from support.graphql import Enum, GraphQL
 
 FIELDS = """id name domain messageSubject messageBody senderJid messageRate recipientGroup executionState abortionReason
@@ -153,18 +151,8 @@ def test_a_broadcast_resumes_after_a_restart(start_server, is_crash):
 
 
 @pytest.fixture
-def nodes(tmp_path):
-    addresses = [f"127.0.0.1:{free_port()}" for _ in range(3)]
-    servers = []
-    for number, address in enumerate(addresses):
-        cluster = {"node": f"node{number}@127.0.0.1", "listen": address, "advertise": address, "seeds": addresses,
-                   "cookie": "the cookie of the broadcast tests"}
-        servers.append(Server(tmp_path / f"node{number}", {"cluster": cluster}))
-    with ExitStack() as running:
-        for node in servers:
-            running.callback(node.stop)
-        with ThreadPoolExecutor(len(servers)) as pool:
-            list(pool.map(Server.start, servers))
+def nodes(tmp_path_factory):
+    with running_cluster(tmp_path_factory) as servers:
         yield servers
 
 

@@ -1,12 +1,8 @@
 """Domains, domain admins and the lists of nodes in a cluster."""
-from concurrent.futures import ThreadPoolExecutor
-from contextlib import ExitStack
-
 import pytest
 from meerkat_tests import http
-from meerkat_tests.server import Server
 from meerkat_tests.waiting import eventually
-from ports import free_port
+from support.clusters import running_cluster
 from support.graphql import GraphQL
 
 pytestmark = pytest.mark.long
@@ -15,15 +11,7 @@ NAMES = [f"node{number}@127.0.0.1" for number in range(3)]
 
 @pytest.fixture(scope="module")
 def nodes(tmp_path_factory):
-    addresses = [f"127.0.0.1:{free_port()}" for _ in NAMES]
-    common = {"seeds": addresses, "cookie": "the cookie of the GraphQL tests"}
-    servers = [Server(tmp_path_factory.mktemp("node"), {"cluster": {"node": name, "listen": at, "advertise": at, **common}})
-               for name, at in zip(NAMES, addresses, strict=True)]
-    with ExitStack() as running:
-        for server in servers:
-            running.callback(server.stop)
-        with ThreadPoolExecutor(len(servers)) as pool:
-            list(pool.map(Server.start, servers))
+    with running_cluster(tmp_path_factory, NAMES) as servers:
         yield servers
 
 

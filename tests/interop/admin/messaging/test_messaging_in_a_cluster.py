@@ -1,13 +1,11 @@
 """The session, roster and stanza commands work on a node that has none of the account's sessions."""
 import signal
-from concurrent.futures import ThreadPoolExecutor
-from contextlib import ExitStack
 
 import pytest
 from meerkat_tests.messages import send
-from meerkat_tests.server import DOMAIN, Server
+from meerkat_tests.server import DOMAIN
 from meerkat_tests.waiting import eventually
-from ports import free_port
+from support.clusters import running_cluster
 from support.rooms import light_room
 from support.streams import MessageStream, observers
 
@@ -16,17 +14,7 @@ pytestmark = pytest.mark.long
 
 @pytest.fixture(scope="module")
 def nodes(tmp_path_factory):
-    addresses = [f"127.0.0.1:{free_port()}" for _ in range(3)]
-    servers = []
-    for number, address in enumerate(addresses):
-        cluster = {"node": f"node{number}@127.0.0.1", "listen": address, "advertise": address, "seeds": addresses,
-                   "cookie": "the cookie of the messaging tests"}
-        servers.append(Server(tmp_path_factory.mktemp("node"), {"cluster": cluster}))
-    with ExitStack() as running:
-        for server in servers:
-            running.callback(server.stop)
-        with ThreadPoolExecutor(len(servers)) as pool:
-            list(pool.map(Server.start, servers))
+    with running_cluster(tmp_path_factory) as servers:
         yield servers
 
 

@@ -1,11 +1,9 @@
 """The room commands work on a node that has neither the room nor the user's session."""
-from concurrent.futures import ThreadPoolExecutor
-from contextlib import ExitStack
 from dataclasses import replace
 
 import pytest
-from meerkat_tests.server import SUBDOMAIN, Server, unique
-from ports import free_port
+from meerkat_tests.server import SUBDOMAIN, unique
+from support.clusters import running_cluster
 from support.graphql import as_user
 from support.rooms import await_subject, await_text, full_jid, light_room, muc_room
 
@@ -15,17 +13,7 @@ NODES = 3
 
 @pytest.fixture(scope="module")
 def nodes(tmp_path_factory):
-    addresses = [f"127.0.0.1:{free_port()}" for _ in range(NODES)]
-    servers = []
-    for number, address in enumerate(addresses):
-        cluster = {"node": f"node{number}@127.0.0.1", "listen": address, "advertise": address, "seeds": addresses,
-                   "cookie": "the cookie of the room tests"}
-        servers.append(Server(tmp_path_factory.mktemp("node"), {"cluster": cluster}))
-    with ExitStack() as running:
-        for server in servers:
-            running.callback(server.stop)
-        with ThreadPoolExecutor(NODES) as pool:
-            list(pool.map(Server.start, servers))
+    with running_cluster(tmp_path_factory) as servers:
         yield servers
 
 
