@@ -349,10 +349,6 @@ async def tokens_of_the_well_known_cookie_end_with_the_upgrade():
 
     await nodes[0].ctl(f"db migrate --finish --config {nodes[0].command[2]}")
     await lab.until(lambda: have_one_key(*nodes), "one token key")
-    for node in nodes:
-        async def is_refused(node=node):
-            return EXPIRED in await phones[0].by_token(node=node)
-        await lab.until(is_refused, "the end of the cookie's tokens")
     for phone, node in itertools.product(phones, nodes):
         has(await phone.by_token(node=node), EXPIRED)
     has(await phones[0].by_password(), "<token")
