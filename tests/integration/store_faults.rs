@@ -187,9 +187,7 @@ async fn check_rows(path: &Path) {
 fn full_disk_rejects_writes_until_space_is_freed() {
     let folder = TempDir::new().expect("a temporary directory");
     let Some(mut child) = ChildProcess::on_small_disk(folder.path()) else {
-        eprintln!(
-            "skipped: mounting a disk is not permitted on this machine; the file size limit test covers this case"
-        );
+        meerkat_tests::skip("no permission to mount a disk");
         return;
     };
     assert_eq!(child.query("create romeo@example.com"), "account 1");

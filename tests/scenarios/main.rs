@@ -125,6 +125,8 @@ fn run(cases: &[Case], threads: Option<usize>) -> Vec<(String, String)> {
                         started.elapsed().as_secs_f64()
                     );
                     if let Some(report) = report {
+                        // The list at the end is lost if the program is killed at its time limit.
+                        println!("{report}");
                         failures
                             .lock()
                             .expect("no panic")

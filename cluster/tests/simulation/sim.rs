@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::future::Future;
+use std::ops::Range;
 use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
 use std::time::Duration;
@@ -140,14 +141,7 @@ pub fn for_seeds_with<F>(settings: Settings, seeds: u64, count: u32, play: impl 
 where
     F: Future<Output = Sim>,
 {
-    for_at_most(
-        number("MEERKAT_SEEDS").unwrap_or(seeds),
-        settings,
-        READS,
-        None,
-        count,
-        play,
-    );
+    for_each_seed(first_seeds(seeds), settings, READS, None, count, play);
 }
 
 /// Like `for_seeds`, but the nodes simulate the first release, which supports only version 1.
@@ -155,8 +149,8 @@ pub fn for_seeds_at_version_1<F>(seeds: u64, count: u32, play: impl Fn(Sim) -> F
 where
     F: Future<Output = Sim>,
 {
-    for_at_most(
-        number("MEERKAT_SEEDS").unwrap_or(seeds),
+    for_each_seed(
+        first_seeds(seeds),
         Settings::default(),
         1,
         None,
@@ -171,7 +165,15 @@ pub fn for_one_seed<F>(count: u32, play: impl Fn(Sim) -> F)
 where
     F: Future<Output = Sim>,
 {
-    for_at_most(1, Settings::default(), READS, None, count, play);
+    let seed = first_seeds(1).start;
+    for_each_seed(
+        seed..seed + 1,
+        Settings::default(),
+        READS,
+        None,
+        count,
+        play,
+    );
 }
 
 /// Like `for_seeds_with`, but the log also carries records.
@@ -184,16 +186,16 @@ pub fn for_seeds_with_records<F>(
 ) where
     F: Future<Output = Sim>,
 {
-    let seeds = number("MEERKAT_SEEDS").unwrap_or(seeds);
-    for_at_most(seeds, settings, READS, Some(keep_bytes), count, play);
+    let seeds = first_seeds(seeds);
+    for_each_seed(seeds, settings, READS, Some(keep_bytes), count, play);
 }
 
-fn number(name: &str) -> Option<u64> {
-    std::env::var(name).ok().and_then(|text| text.parse().ok())
+fn first_seeds(count: u64) -> Range<u64> {
+    crate::seeds::seeds(1..count + 1)
 }
 
-fn for_at_most<F>(
-    seeds: u64,
+fn for_each_seed<F>(
+    seeds: Range<u64>,
     settings: Settings,
     reads: u8,
     keep_bytes: Option<u64>,
@@ -202,7 +204,6 @@ fn for_at_most<F>(
 ) where
     F: Future<Output = Sim>,
 {
-    let seeds = number("MEERKAT_SEED").map_or(1..seeds + 1, |one| one..one + 1);
     for seed in seeds {
         let runtime = tokio::runtime::Builder::new_current_thread()
             .enable_time()

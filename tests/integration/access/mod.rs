@@ -20,6 +20,7 @@ mod opt_outs;
 mod stream;
 mod world;
 
+use meerkat_tests::seeds::seeds;
 use rand::SeedableRng;
 use rand::rngs::StdRng;
 use tracing_subscriber::util::SubscriberInitExt;
@@ -46,18 +47,10 @@ struct Failure {
     disagreement: String,
 }
 
-fn seeds(usual: u64) -> std::ops::Range<u64> {
-    let number = |name| Some(std::env::var(name).ok()?.parse::<u64>().expect("a number"));
-    let only = number("MEERKAT_SEED");
-    only.map_or(0..number("MEERKAT_SEEDS").unwrap_or(usual), |one| {
-        one..one + 1
-    })
-}
-
 /// Reports the first disagreement of every seed.
 fn run_seeds(nodes: usize, usual: u64) {
     let mut failed = Vec::new();
-    for seed in seeds(usual) {
+    for seed in seeds(0..usual) {
         let Err(mut failure) = in_paused_time(explore(nodes, seed, |_| {})) else {
             continue;
         };

@@ -4,7 +4,7 @@
 use crate::access::world::Adjust;
 use crate::access::{explore, in_paused_time};
 
-/// The seeds that the part `storms` runs with all fixes enabled.
+/// The number of seeds that `tests/run soak` runs with all fixes enabled.
 const SEEDS: u64 = 200;
 
 fn assert_found(opt_out: Adjust) {

@@ -22,6 +22,7 @@ mod transfer;
 use std::time::Duration;
 
 use meerkat_tests::client::Client;
+use meerkat_tests::seeds::seeds;
 use xmpp_core::BareJid;
 
 use servers::Servers;
@@ -96,10 +97,8 @@ fn bare(name: &str) -> BareJid {
     BareJid::parse(&format!("{name}@localhost")).expect("an address")
 }
 
-/// Runs `MEERKAT_SEEDS` seeds. Each has its own runtime, and its nodes stop with that runtime.
+/// Runs the seeds. Each has its own runtime, and its nodes stop with that runtime.
 fn for_each_seed<T>(simulation: impl AsyncFn(u64) -> T) -> Vec<T> {
-    let seeds =
-        0..std::env::var("MEERKAT_SEEDS").map_or(3, |count| count.parse().expect("a number"));
     let run = |seed| {
         println!("seed {seed}");
         let runtime = tokio::runtime::Builder::new_current_thread()
@@ -108,7 +107,7 @@ fn for_each_seed<T>(simulation: impl AsyncFn(u64) -> T) -> Vec<T> {
             .build();
         runtime.expect("a runtime").block_on(simulation(seed))
     };
-    seeds.map(run).collect()
+    seeds(0..3).map(run).collect()
 }
 
 async fn pause(milliseconds: u64) {

@@ -8,6 +8,7 @@ use std::time::Duration;
 use cluster::NodeId;
 use meerkat_config::Limit;
 use meerkat_modules::pubsub::node::Node;
+use meerkat_tests::seeds::seeds;
 use rand::prelude::*;
 use xmpp_core::xml::Frame;
 use xmpp_core::{BareJid, Type, ns};
@@ -174,10 +175,9 @@ async fn storm(seed: u64) {
 
 #[test]
 fn notifications_survive_partitions_node_failures_and_stalls() {
-    for seed in
-        0..3 * std::env::var("MEERKAT_SEEDS").map_or(2, |count| count.parse().expect("a number"))
-    {
-        println!("seed {seed}");
+    // The remainder of a storm's seed selects one of the three faults.
+    for seed in seeds(0..2).flat_map(|round| 3 * round..3 * round + 3) {
+        println!("seed {seed}, MEERKAT_SEED={}", seed / 3);
         let runtime = tokio::runtime::Builder::new_current_thread()
             .enable_all()
             .start_paused(true)

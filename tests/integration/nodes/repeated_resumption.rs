@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use cluster::transport::NetworkConditions;
+use meerkat_tests::seeds::seeds;
 use xmpp_core::{Kind, Stanza, Type, ns};
 
 use super::{Servers, pause};
@@ -25,20 +26,8 @@ impl SplitMix64 {
 /// `MEERKAT_SEED` runs one seed, and `MEERKAT_SEEDS` sets the number of seeds.
 #[tokio::test(start_paused = true)]
 async fn messages_arrive_in_order_across_repeated_resumptions() {
-    for seed in seeds(5) {
+    for seed in seeds(0..5) {
         follow(seed).await;
-    }
-}
-
-fn seeds(usual: u64) -> std::ops::Range<u64> {
-    let number = |name| {
-        std::env::var(name)
-            .ok()
-            .and_then(|seed| seed.parse::<u64>().ok())
-    };
-    match number("MEERKAT_SEED") {
-        Some(seed) => seed..seed + 1,
-        None => 0..number("MEERKAT_SEEDS").unwrap_or(usual),
     }
 }
 
@@ -108,7 +97,7 @@ fn note(stanza: &Stanza, got: &mut Vec<u64>) {
 /// Senders on all nodes keep sending during each transfer, over links with up to 20 ms of delay.
 #[tokio::test(start_paused = true)]
 async fn messages_from_three_nodes_arrive_in_order_across_transfers() {
-    for seed in seeds(3) {
+    for seed in seeds(0..3) {
         follow_three(seed).await;
     }
 }

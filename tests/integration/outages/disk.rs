@@ -17,7 +17,7 @@ use crate::outages::load::Load;
 async fn a_full_tablespace_is_overcome_in_time() {
     let folder = TempDir::new().expect("a temporary directory");
     let Some(postgres) = PostgresServer::with_small_disk(folder.path(), 32) else {
-        eprintln!("skipped: mounting a disk is not permitted on this machine");
+        meerkat_tests::skip("no permission to mount a disk");
         return;
     };
     let tablespace = format!(
@@ -64,7 +64,7 @@ async fn a_full_wal_disk_is_overcome_in_time() {
     let folder = TempDir::new().expect("a temporary directory");
     let settings = "min_wal_size = 32MB\nmax_wal_size = 32MB\nwal_recycle = off";
     let Some(postgres) = PostgresServer::on_small_disk(folder.path(), 120, settings) else {
-        eprintln!("skipped: mounting a disk is not permitted on this machine");
+        meerkat_tests::skip("no permission to mount a disk");
         return;
     };
     let live = Live::start(&postgres.url("postgres")).await;

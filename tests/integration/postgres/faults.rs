@@ -233,7 +233,7 @@ async fn read_only_database_rejects_writes_and_recovers() {
 async fn full_disk_rejects_writes_until_space_is_freed() {
     let folder = tempfile::TempDir::new().expect("a temporary directory");
     let Some(server) = PostgresServer::with_small_disk(folder.path(), 24) else {
-        eprintln!("skipped: mounting a disk is not permitted on this machine");
+        meerkat_tests::skip("no permission to mount a disk");
         return;
     };
     let tablespace = format!(

@@ -13,8 +13,16 @@ pub mod pubsub;
 pub mod released;
 pub mod replicas;
 pub mod scenario;
+pub mod seeds;
 pub mod services;
 pub mod speed;
 pub mod wait;
 pub mod writers;
 pub mod xml;
+
+/// Reports that a test cannot run on this machine. The last line of `tests/run` has the reason.
+pub fn skip(reason: &str) {
+    // The test runner would capture `eprintln!`, and discard it because the test passes.
+    let line = format!("\nskipped: {reason}\n");
+    std::io::Write::write_all(&mut std::io::stderr(), line.as_bytes()).expect("standard error");
+}

@@ -6,13 +6,14 @@ mod lifetimes;
 mod organization;
 
 use cluster::NodeId;
+use meerkat_tests::seeds::seeds;
 use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng};
 use serde_json::json;
 
 use super::stream::{Credential, Stream};
 use super::world::MEMBERSHIP_CHANGE;
-use super::{STEPS, in_paused_time, seeds};
+use super::{STEPS, in_paused_time};
 use organization::{Organization, Secret, User};
 
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -60,7 +61,7 @@ struct Run {
 
 #[test]
 fn credentials_follow_the_model_on_three_nodes() {
-    for seed in seeds(4) {
+    for seed in seeds(0..4) {
         println!("MEERKAT_SEED={seed}");
         in_paused_time(async {
             let mut run = Box::pin(Run::start(seed)).await;

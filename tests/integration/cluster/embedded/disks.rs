@@ -260,7 +260,7 @@ impl DiskCluster {
     fn start(net: u8, on_disk: OnDisk) -> Option<DiskCluster> {
         let nodes = ProcessCluster::embedded(net);
         let [Some(first), Some(second), Some(third)] = [(); 3].map(|()| LoopDisk::new()) else {
-            eprintln!("skipped: mounting a disk is not permitted on this machine");
+            meerkat_tests::skip("no permission to mount a disk");
             return None;
         };
         let mut cluster = DiskCluster {
