@@ -97,10 +97,7 @@ impl Fault {
     }
 
     pub fn needs_postgres(self) -> bool {
-        matches!(
-            self,
-            Fault::DatabaseAway | Fault::DatabaseFrozen | Fault::Upgrade
-        )
+        matches!(self, Fault::DatabaseAway | Fault::DatabaseFrozen)
     }
 
     /// Returns whether the fault applies to a cluster of this size. A cluster of four has three

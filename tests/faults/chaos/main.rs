@@ -4,7 +4,8 @@
 //!
 //! `chaos BINARY [--nodes 3] [--seconds 60] [--store postgres|sqlite] [--keep FOLDER] [FAULT ...]`, or
 //! `chaos BINARY --released BINARY [--nodes 3] ... upgrade`, where all nodes start on the released
-//! version. With `--store sqlite`, that fault is `upgrade-differing`.
+//! version. `upgrade-differing` needs `--store sqlite`. The senders saturate the machine, unless
+//! `--send-interval-ms N` limits each of them.
 
 mod account;
 mod clients;
@@ -36,6 +37,7 @@ struct Arguments {
     released: Option<PathBuf>,
     nodes: usize,
     seconds: u64,
+    send_interval: Duration,
     /// Whether the nodes share a PostgreSQL database, rather than replicate SQLite.
     on_postgres: bool,
     keep: Option<PathBuf>,
@@ -90,6 +92,7 @@ async fn main() {
                 fault,
                 &mut nodes,
                 Duration::from_secs(arguments.seconds),
+                arguments.send_interval,
             )
             .await,
         );
@@ -108,12 +111,19 @@ const HEAD: &str = "\
 |---|---|---|---|---|---|---|---|---|---|---|---|";
 
 /// Runs one fault and its accounting. Returns `true` if it passed.
-async fn act(number: u64, fault: Fault, nodes: &mut Nodes, lasts: Duration) -> bool {
+async fn act(
+    number: u64,
+    fault: Fault,
+    nodes: &mut Nodes,
+    lasts: Duration,
+    send_interval: Duration,
+) -> bool {
     let addresses = (0..nodes.count)
         .map(|node| nodes.client_address(node))
         .collect();
     let world = Arc::new(World {
         addresses,
+        send_interval: send_interval.into(),
         ..World::default()
     });
     let first = 1_000_000 * number;
@@ -234,6 +244,7 @@ fn arguments() -> Arguments {
         released: None,
         nodes: 3,
         seconds: 60,
+        send_interval: Duration::ZERO,
         on_postgres: true,
         keep: None,
         faults: Vec::new(),
@@ -246,6 +257,9 @@ fn arguments() -> Arguments {
         match word.as_str() {
             "--nodes" => arguments.nodes = number(args.next()) as usize,
             "--seconds" => arguments.seconds = number(args.next()),
+            "--send-interval-ms" => {
+                arguments.send_interval = Duration::from_millis(number(args.next()))
+            }
             "--released" => arguments.released = args.next().map(PathBuf::from),
             "--store" => {
                 arguments.on_postgres = match args.next().as_deref() {

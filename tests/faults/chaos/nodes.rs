@@ -264,6 +264,12 @@ impl Nodes {
 
     /// Finalizes the upgrade of the shared database (`meerkatctl db migrate --finish`).
     pub fn finish_upgrade(&self, node: usize) -> Result<(), String> {
+        self.database_command(node, &["migrate", "--finish"])
+            .map(drop)
+    }
+
+    /// Runs a command of the category `db`, which reads the node's configuration.
+    pub fn database_command(&self, node: usize, words: &[&str]) -> Result<Value, String> {
         let config = self.config_file(node);
         let data = self.data(node);
         let location = [
@@ -272,11 +278,7 @@ impl Nodes {
             "--data",
             &data.to_string_lossy(),
         ];
-        self.control(
-            node,
-            &[&["db", "migrate", "--finish"][..], &location].concat(),
-        )
-        .map(drop)
+        self.control(node, &[&["db"][..], words, &location].concat())
     }
 
     /// Returns one node's view of the cluster: each member's name, role, state and session count.
