@@ -10,5 +10,6 @@ mod names;
 mod other_servers;
 mod recorded;
 mod replies;
+mod shared_data;
 mod stored_data;
 mod unfinished_upgrade;

@@ -19,6 +19,13 @@ pub fn versions() -> Vec<PathBuf> {
     versions
 }
 
+/// Returns whether `tests/compat/releases.txt` lists the version. The others are snapshots between
+/// two releases.
+pub fn is_release(version: &Path) -> bool {
+    let mut releases = include_str!("releases.txt").lines();
+    releases.any(|release| version.ends_with(release))
+}
+
 pub fn text(version: &Path, name: &str) -> String {
     std::fs::read_to_string(version.join(name)).unwrap_or_else(|error| panic!("{name}: {error}"))
 }
@@ -151,6 +158,15 @@ pub fn lacks(then: &Value, now: &Value, kept: Kept) -> Option<String> {
         }
         _ => (then != now).then(|| format!("{now}, not {then}")),
     }
+}
+
+#[test]
+fn every_release_is_recorded() {
+    let recorded = versions().into_iter().filter(|version| is_release(version));
+    assert_eq!(
+        recorded.count(),
+        include_str!("releases.txt").lines().count()
+    );
 }
 
 #[test]

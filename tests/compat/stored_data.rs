@@ -17,13 +17,23 @@ use sasl::common::scram::{Sha1, Sha256};
 use crate::compat::admin_data::{self, WebhookReceiver};
 use crate::compat::app_data;
 use crate::compat::imported_data;
-use crate::compat::recorded::{Kept, replay_commands, text, versions};
+use crate::compat::recorded::{Kept, is_release, replay_commands, text, versions};
 use crate::compat::replies::{address, get};
+use crate::compat::shared_data;
 
 #[test]
 fn old_sqlite_data_directory_opens_with_all_data() {
-    for version in versions() {
-        finds_everything(&version, "sqlite", &[]);
+    opens_on_sqlite(is_release);
+}
+
+#[test]
+fn sqlite_snapshots_between_releases_open_with_all_data() {
+    opens_on_sqlite(|version| !is_release(version));
+}
+
+fn opens_on_sqlite(is_wanted: fn(&Path) -> bool) {
+    for version in versions().iter().filter(|version| is_wanted(version)) {
+        finds_everything(version, "sqlite", &[]);
     }
 }
 
@@ -69,11 +79,20 @@ fn node_variables(address: &str) -> Vec<(&str, &str)> {
     ]
 }
 
-/// Uses the data directory of a cluster node.
 #[test]
 fn old_postgres_database_opens_with_all_data() {
+    opens_on_postgres(is_release);
+}
+
+#[test]
+fn postgres_snapshots_between_releases_open_with_all_data() {
+    opens_on_postgres(|version| !is_release(version));
+}
+
+/// Uses the data directory of a cluster node.
+fn opens_on_postgres(is_wanted: fn(&Path) -> bool) {
     let runtime = tokio::runtime::Runtime::new().expect("a runtime");
-    for version in versions() {
+    for version in versions().into_iter().filter(|version| is_wanted(version)) {
         let url = runtime.block_on(PostgresServer::shared().database());
         PostgresServer::restore(&url, &version.join("postgres.sql"));
         if text(&version, "postgres.sql").contains("CREATE TABLE public.lineage") {
@@ -141,6 +160,9 @@ fn finds_everything(version: &Path, store: &str, variables: &[(&str, &str)]) -> 
     if let Some(webhook) = &webhook {
         admin_data::is_in_effect(&server, version, store);
         webhook.receives_pending_events();
+    }
+    if shared_data::is_recorded(version) {
+        shared_data::is_in_effect(&server, version, store);
     }
     server
 }

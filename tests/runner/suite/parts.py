@@ -76,6 +76,7 @@ LONGEST = {
 # Rust tests that only the long form runs, by suite. Keep the summary in docs/development/testing.md current.
 SLOW_TESTS = {
     "tests/access": ["opt_outs::"],
+    "tests/compat": ["snapshots_between_releases"],
     "tests/stores": ["on_postgres_over_tls::", "on_three_replicas", "copies::random_writes", "copies::the_upgrade",
                      "copies::a_node_that_missed"],
     "tests/kafka": ["kill::one_server_on_sqlite", "kill::two_servers_on_postgres", "secure::every_mechanism_over_tls",
