@@ -7,5 +7,6 @@ mod hostile;
 mod logs;
 pub mod mesh;
 mod messages;
+mod panics;
 mod proofs;
 mod requests;
