@@ -14,11 +14,11 @@ use crate::postgres::fixture::{create, options, save};
 /// Makes the store select its primary again, as it does after a restart of the database.
 const FORGET_RUN: &str = "UPDATE lineage SET instance = NULL";
 const HAS_RUN: &str = "SELECT instance IS NOT NULL FROM lineage";
+const IS_SWITCHING: &str = "SELECT EXISTS (TABLE switching)";
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn closed_handshake_beside_a_slow_one_refuses_no_save() {
     let mut node = Node::start().await;
-    node.proxy.route_next(&[Route::Silent, Route::Closed]);
     node.run(
         "CREATE TEMPORARY VIEW monitor AS SELECT pid FROM pg_stat_activity
              WHERE datname = current_database() AND application_name = 'meerkat'
@@ -26,6 +26,8 @@ async fn closed_handshake_beside_a_slow_one_refuses_no_save() {
          CREATE TEMPORARY TABLE ended (pid integer)",
     )
     .await;
+    node.save_until("SELECT EXISTS (TABLE monitor)").await;
+    node.proxy.route_next(&[Route::Silent, Route::Closed]);
     node.save_until(
         "WITH found AS (INSERT INTO ended SELECT pid FROM monitor RETURNING pid)
          SELECT coalesce(bool_or(pg_terminate_backend(pid)), false) FROM found",
@@ -33,28 +35,45 @@ async fn closed_handshake_beside_a_slow_one_refuses_no_save() {
     .await;
     node.save_until("SELECT EXISTS (TABLE monitor EXCEPT TABLE ended)")
         .await;
+    assert_eq!(node.proxy.unused_routes(), 0);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn connections_that_end_during_a_switch_refuse_no_save() {
     let mut node = Node::start().await;
     node.run(
-        "CREATE SEQUENCE switches;
-         CREATE FUNCTION end_first_switch() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
-             PERFORM pg_terminate_backend(pg_backend_pid()) WHERE nextval('switches') = 1;
+        "CREATE FUNCTION hold_switch() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+             PERFORM pg_advisory_xact_lock(7, 7);
              RETURN NEW;
          END $$;
-         CREATE TRIGGER end_first_switch BEFORE UPDATE ON lineage FOR EACH ROW
-             WHEN (OLD.instance IS NULL) EXECUTE FUNCTION end_first_switch()",
+         CREATE TRIGGER hold_switch BEFORE UPDATE ON lineage FOR EACH ROW
+             WHEN (OLD.instance IS NULL) EXECUTE FUNCTION hold_switch();
+         CREATE TEMPORARY VIEW switching AS SELECT pid FROM pg_stat_activity
+             WHERE datname = current_database() AND wait_event = 'advisory'
+                 AND query LIKE '%meerkat_adopt%';
+         SELECT pg_advisory_lock(7, 7)",
     )
     .await;
-    node.proxy.route_next(&[Route::Closed; 3]);
     node.run(FORGET_RUN).await;
-    node.save_until(HAS_RUN).await;
-    assert!(node.holds("SELECT last_value > 1 FROM switches").await);
+    wait_until!(TIMEOUT, node.holds(IS_SWITCHING).await, "no switch begins");
+
+    node.proxy.route_next(&[Route::Closed; 3]);
+    let end_switch = "SELECT pg_terminate_backend(pid, 30000) FROM switching;
+                      SELECT pg_advisory_unlock(7, 7)";
+    let owners = [node.owner];
+    // The save starts first, and waits for the switch.
+    let (saved, ended) = tokio::join!(
+        save(&node.store, &owners, "hello"),
+        sqlx::raw_sql(end_switch).execute(&mut node.database)
+    );
+    ended.expect("the statements run");
+    saved.expect("the database is up");
+    assert!(node.holds(HAS_RUN).await);
+    assert_eq!(node.proxy.unused_routes(), 0);
 }
 
-/// A store behind a proxy, and a direct connection to its database.
+/// A store behind a proxy, and a direct connection to its database. Only the store's monitor opens
+/// further connections, so that nothing else can meet the faults of `Proxy::route_next`.
 struct Node {
     proxy: Proxy,
     store: Postgres,
@@ -66,10 +85,17 @@ impl Node {
     async fn start() -> Node {
         let url = PostgresServer::prepared().await;
         let proxy = Proxy::start(PostgresServer::shared().port());
-        let store = Postgres::open(options(&proxy.url(&url))).await;
-        let store = store.expect("the store opens");
+        // The pool cannot grow once it has its one connection.
+        let mut options = options(&proxy.url(&url));
+        options.connections = 1;
+        let store = Postgres::open(options).await.expect("the store opens");
+        let owner = create(&store, "romeo@example.com").await.expect("creates");
+        save(&store, &[owner], "hello").await.expect("saves");
+        // The regular check of the host's name now hangs until its timeout.
+        proxy.route_next(&[Route::Silent]);
+        wait_until!(TIMEOUT, proxy.unused_routes() == 0, "no name check");
         Node {
-            owner: create(&store, "romeo@example.com").await.expect("creates"),
+            owner,
             database: PgConnection::connect(&url).await.expect("connects"),
             proxy,
             store,

@@ -121,6 +121,11 @@ impl Proxy {
         next.extend(routes);
     }
 
+    /// Returns the number of routes from `route_next` that no connection has used yet.
+    pub fn unused_routes(&self) -> usize {
+        self.shared.next_routes.lock().expect("not poisoned").len()
+    }
+
     /// Forwards new connections to these ports in turn. Open connections keep working, as they do
     /// when a DNS name moves.
     pub fn redirect(&self, ports: &[u16]) {
