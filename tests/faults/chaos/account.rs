@@ -1,5 +1,6 @@
 //! Message accounting after each fault. Every acknowledged message must reach its receiver and both
-//! MAM archives, and no session may receive a message twice (delivery: never-twice).
+//! MAM archives, a rejected one neither, and no session may receive a message twice
+//! (delivery: never-twice, unanswered-commit).
 
 use std::collections::HashMap;
 use std::path::Path;
@@ -61,7 +62,7 @@ pub fn make_accounts(nodes: &Nodes, folder: &Path, pairs: usize) {
 }
 
 /// Checks the ledgers against the database. On SQLite, that is the replica of `node`.
-pub async fn account(nodes: &Nodes, node: usize, ledgers: &[Arc<Ledger>]) -> Account {
+pub async fn account(nodes: &Nodes, node: usize, ledgers: &[Ledger]) -> Account {
     let folder = TempDir::new().expect("failed to create a directory");
     let store: Arc<dyn Store> = match nodes.database() {
         Some(url) => {
@@ -72,7 +73,7 @@ pub async fn account(nodes: &Nodes, node: usize, ledgers: &[Arc<Ledger>]) -> Acc
             // Unlike a read through the node, a copy does not wait for the replica to catch up.
             wait_until!(
                 Duration::from_secs(120),
-                nodes.control(node, &["mam", "count", "--user", "prober@localhost"]),
+                nodes.read_database(node),
                 "the replica stays behind"
             );
             let copy = folder.path().join("meerkat.db");
@@ -105,8 +106,17 @@ pub async fn account(nodes: &Nodes, node: usize, ledgers: &[Arc<Ledger>]) -> Acc
                 format!("pair {pair}: {count} acknowledged messages were lost, including {some:?}");
             account.faults.push(fault);
         }
+        if let Some(number) = refused.iter().find(|number| arrived.contains_key(number)) {
+            let fault = format!("pair {pair}: {number} was rejected, but arrived");
+            account.faults.push(fault);
+        }
         for owner in [format!("sender{pair}"), format!("receiver{pair}")] {
             let archived = archive_of(&*store, &owner).await;
+            if let Some(number) = refused.iter().find(|number| archived.contains_key(number)) {
+                let fault =
+                    format!("pair {pair}: {number} was rejected, but {owner} has it archived");
+                account.faults.push(fault);
+            }
             let missing = promised
                 .iter()
                 .filter(|number| !archived.contains_key(number))

@@ -3,8 +3,8 @@
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::net::SocketAddr;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
-use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
 use meerkat_tests::client::Client;
@@ -13,9 +13,15 @@ use tokio::time::{sleep, timeout};
 use xmpp_core::xml::Frame;
 use xmpp_core::{Kind, Stanza, ns};
 
+/// The number of pairs that send all the time.
+pub const PAIRS: usize = 12;
+/// One more pair, whose sender a fault places on a node that must reject messages.
+pub const WITNESS: usize = PAIRS;
+/// A commit in doubt closes its sender's connection, so the witness has spare sessions.
+const WITNESS_SESSIONS: usize = 4;
 /// Maximum number of unacknowledged messages per sender.
 const WINDOW: usize = 20;
-/// Interval between a sender's messages.
+/// The longest time for which a sender reads before it sends again.
 const PACE: Duration = Duration::from_millis(10);
 /// Idle time after which a sender expects no further replies.
 const QUIET: Duration = Duration::from_secs(2);
@@ -53,8 +59,10 @@ pub struct Ledger {
 #[derive(Default)]
 pub struct World {
     pub addresses: Vec<SocketAddr>,
-    /// The minimum time between a sender's messages, once a fault has set it.
-    pub send_interval: OnceLock<Duration>,
+    /// One for each pair, including `WITNESS`.
+    pub ledgers: Vec<Ledger>,
+    /// The minimum time between a sender's messages. With zero, the senders saturate the machine.
+    pub send_interval: Mutex<Duration>,
     pub stop_sending: AtomicBool,
     pub stop: AtomicBool,
     pub resumed: AtomicUsize,
@@ -66,6 +74,23 @@ pub struct World {
 }
 
 impl World {
+    /// Returns the number of times that a client has bound or resumed a session.
+    pub fn logins(&self) -> usize {
+        self.binds.load(Ordering::Relaxed) + self.resumed.load(Ordering::Relaxed)
+    }
+
+    /// Raises `send_interval` to at least `interval`.
+    pub fn slow_down(&self, interval: Duration) {
+        let mut current = self.send_interval.lock();
+        *current = interval.max(*current);
+    }
+
+    /// Returns whether every pair has received a message.
+    pub fn is_flowing(&self) -> bool {
+        let has_received = |ledger: &Ledger| !ledger.arrived.lock().is_empty();
+        self.ledgers[..PAIRS].iter().all(has_received)
+    }
+
     fn stops(&self) -> bool {
         self.stop.load(Ordering::Relaxed)
     }
@@ -79,7 +104,7 @@ impl World {
 }
 
 /// Sends numbered messages until `stop_sending` is set.
-pub async fn send(world: Arc<World>, pair: usize, ledger: Arc<Ledger>) {
+pub async fn send(world: Arc<World>, pair: usize) {
     let mut node = pair;
     let mut out_since = None;
     while !world.stop_sending.load(Ordering::Relaxed) {
@@ -94,13 +119,46 @@ pub async fn send(world: Arc<World>, pair: usize, ledger: Arc<Ledger>) {
         };
         world.is_in_again(out_since.take());
         world.binds.fetch_add(1, Ordering::Relaxed);
-        send_on(client, &world, pair, &ledger).await;
+        send_on(client, &world, pair).await;
         node += 1;
     }
 }
 
+/// A sender that stays on one node. The others leave it as soon as one of their commits is in doubt,
+/// and so may never get a rejection.
+pub struct Witness(Vec<Client>);
+
+impl Witness {
+    /// Opens sessions, which stay idle until `send` is called.
+    pub async fn log_in(address: SocketAddr) -> Option<Witness> {
+        let mut sessions = Vec::new();
+        for resource in 0..WITNESS_SESSIONS {
+            let mut client = Client::authenticated(address, &format!("sender{WITNESS}")).await?;
+            client.bind(&resource.to_string()).await.ok()?;
+            client.enable("").await.ok()?;
+            sessions.push(client);
+        }
+        Some(Witness(sessions))
+    }
+
+    /// Sends until `stop_sending` is set, or all sessions are closed.
+    pub async fn send(self, world: Arc<World>) {
+        for client in self.0 {
+            if !world.stop_sending.load(Ordering::Relaxed) {
+                send_on(client, &world, WITNESS).await;
+            }
+        }
+    }
+}
+
 /// Sends on one connection. Messages that are unacknowledged when it closes may or may not arrive.
-async fn send_on(mut client: Client, world: &World, pair: usize, ledger: &Ledger) {
+async fn send_on(mut client: Client, world: &World, pair: usize) {
+    let ledger = &world.ledgers[pair];
+    // A rejection can take seconds, or no time at all.
+    let (patience, least_interval) = match pair {
+        WITNESS => (PATIENCE, PACE),
+        _ => (TIMEOUT, Duration::ZERO),
+    };
     let mut outstanding: BTreeMap<u64, u64> = BTreeMap::new();
     let mut count = 0;
     let mut handled = 0;
@@ -111,11 +169,11 @@ async fn send_on(mut client: Client, world: &World, pair: usize, ledger: &Ledger
         let stops = world.stop_sending.load(Ordering::Relaxed);
         // A message's error reply may arrive after its acknowledgement.
         let is_over = stops && outstanding.is_empty() && last_received.elapsed() > QUIET;
-        if is_over || last_received.elapsed() > TIMEOUT {
+        if is_over || last_received.elapsed() > patience {
             return;
         }
         if outstanding.len() < WINDOW && !stops && Instant::now() >= next_send {
-            next_send = Instant::now() + world.send_interval.get().copied().unwrap_or_default();
+            next_send = Instant::now() + least_interval.max(*world.send_interval.lock());
             let number = ledger.first + ledger.sent.fetch_add(1, Ordering::Relaxed);
             count += 1;
             outstanding.insert(count, number);
@@ -171,7 +229,7 @@ struct Held {
 }
 
 /// Receives until `stop` is set. Every second receiver tries to resume its session on another node.
-pub async fn receive(world: Arc<World>, pair: usize, ledger: Arc<Ledger>) {
+pub async fn receive(world: Arc<World>, pair: usize) {
     let mut node = pair + 1;
     let mut held: Option<Held> = None;
     let mut out_since: Option<Instant> = None;
@@ -186,7 +244,7 @@ pub async fn receive(world: Arc<World>, pair: usize, ledger: Arc<Ledger>) {
             continue;
         };
         world.is_in_again(out_since.take());
-        receive_on(client, &world, &ledger, &mut session).await;
+        receive_on(client, &world, &world.ledgers[pair], &mut session).await;
         held = pair.is_multiple_of(2).then_some(session);
         node += 1;
     }

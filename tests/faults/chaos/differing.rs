@@ -15,9 +15,9 @@ use crate::upgrade::roll;
 
 /// Includes the minute that the leader may take to raise the cluster version.
 const TIMEOUT: Duration = Duration::from_secs(180);
-/// A scan has a low priority, and gives up before its WAL fills the node's small disk. Senders that
-/// saturate the machine would therefore keep a comparison from finishing.
-const SEND_INTERVAL: Duration = Duration::from_millis(10);
+/// A scan has a low priority, and gives up before the WAL that it holds back fills the node's small
+/// disk. At this rate, the senders neither starve it nor fill the disk within `TIMEOUT`.
+const SEND_INTERVAL: Duration = Duration::from_millis(250);
 /// The node whose copy differs.
 const ODD: usize = 0;
 
@@ -32,7 +32,7 @@ pub async fn upgrade_differing(nodes: &mut Nodes, world: &World, lasts: Duration
     connection.close().await.expect("failed to close the copy");
 
     roll(nodes, lasts, seen).await;
-    world.send_interval.get_or_init(|| SEND_INTERVAL);
+    world.slow_down(SEND_INTERVAL);
     for node in 0..nodes.count {
         wait_until!(TIMEOUT, nodes.finish_upgrade(node), "failed to finish");
     }

@@ -1,14 +1,26 @@
-//! Fault injection, and the checks made while a fault is active.
+//! Fault injection, the proof that each fault has taken effect, and the checks made while it is
+//! active.
 
-use std::time::{Duration, Instant};
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::time::Duration;
 
 use meerkat_tests::client::Client;
-use tokio::time::{sleep, timeout};
+use meerkat_tests::speed;
+use tokio::task::JoinSet;
+use tokio::time::{Instant, sleep, sleep_until, timeout};
 
-use crate::clients::{World, login_limit};
+use crate::clients::{PAIRS, WITNESS, Witness, World, login_limit};
 use crate::differing::upgrade_differing;
 use crate::nodes::{Nodes, Roles};
 use crate::upgrade::upgrade;
+
+/// The time within which a fault must take effect, and logins must recover.
+const TIMEOUT: Duration = Duration::from_secs(60);
+/// The number of messages that a stopped replica misses if speed thresholds are checked.
+const MISSED_MESSAGES: u32 = 20_000;
+const LOG_FAILURE: &str = "failed to write the Raft log";
+const APPLY_FAILURE: &str = "failed to apply the cluster's writes";
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Fault {
@@ -96,6 +108,16 @@ impl Fault {
         matches!(self, Fault::RollingRestart | Fault::Upgrade)
     }
 
+    /// Returns whether the fault ends a node's process, so that its clients must log in again.
+    pub fn stops_a_node(self) -> bool {
+        use Fault::{KillFollower, KillLeader, KillLearner, UpgradeDiffering};
+        self.is_planned()
+            || matches!(
+                self,
+                KillLeader | KillFollower | KillLearner | UpgradeDiffering
+            )
+    }
+
     pub fn needs_postgres(self) -> bool {
         matches!(self, Fault::DatabaseAway | Fault::DatabaseFrozen)
     }
@@ -122,15 +144,34 @@ pub struct Seen {
     pub notes: Vec<String>,
 }
 
-/// Injects the fault, keeps it active for `lasts`, and then clears it.
-pub async fn happen(fault: Fault, nodes: &mut Nodes, world: &World, lasts: Duration) -> Seen {
+impl Seen {
+    /// Fails the run, because the fault has not taken effect.
+    pub fn invalidate(&mut self, reason: &str) {
+        self.notes.push(format!("invalid run: {reason}"));
+    }
+
+    /// Waits for an effect of the fault.
+    async fn until(&mut self, effect: &str, mut has_occurred: impl AsyncFnMut() -> bool) {
+        let started = Instant::now();
+        while !has_occurred().await {
+            if started.elapsed() > TIMEOUT {
+                return self.invalidate(&format!("timed out waiting until {effect}"));
+            }
+            sleep(Duration::from_millis(250)).await;
+        }
+    }
+}
+
+/// Injects the fault, and clears it once it has taken effect and `lasts` has passed. A witness is
+/// added to `senders`.
+pub async fn happen(
+    fault: Fault,
+    nodes: &mut Nodes,
+    world: &Arc<World>,
+    senders: &mut JoinSet<()>,
+    lasts: Duration,
+) -> Seen {
     let all: Vec<usize> = (0..nodes.count).collect();
-    let without = |node: usize| {
-        all.iter()
-            .copied()
-            .filter(|other| *other != node)
-            .collect::<Vec<usize>>()
-    };
     let mut seen = Seen::default();
     let Some(Roles {
         leader,
@@ -138,10 +179,11 @@ pub async fn happen(fault: Fault, nodes: &mut Nodes, world: &World, lasts: Durat
         learner,
     }) = nodes.roles().await
     else {
-        seen.notes
-            .push("invalid run: no leader, so no fault was injected".into());
+        seen.invalidate("no leader, so no fault was injected");
         return seen;
     };
+    let usual_interval = *world.send_interval.lock();
+    let end = Instant::now() + lasts;
     match fault {
         Fault::KillLeader | Fault::KillFollower | Fault::KillLearner => {
             let node = match fault {
@@ -149,39 +191,39 @@ pub async fn happen(fault: Fault, nodes: &mut Nodes, world: &World, lasts: Durat
                 Fault::KillLearner => learner.expect("the cluster has no learner"),
                 _ => follower,
             };
-            nodes.kill(node);
-            bind_again(nodes, &without(node), &mut seen).await;
-            sleep(lasts).await;
+            if !nodes.kill(node) {
+                seen.invalidate("the node had exited before it was killed");
+            }
+            limit_backlog(nodes, world, lasts);
+            continue_without(nodes, &[node], &mut seen).await;
+            sleep_until(end).await;
             nodes.start(node);
         }
-        Fault::Minority => {
-            nodes.net.cut(&[follower], &without(follower));
-            is_cut(nodes, follower, leader, &mut seen);
-            bind_again(nodes, &without(follower), &mut seen).await;
-            refuses_binds(nodes, follower, &mut seen).await;
-            sleep(lasts).await;
-        }
-        Fault::LeaderAlone => {
-            nodes.net.cut(&[leader], &without(leader));
-            is_cut(nodes, leader, follower, &mut seen);
-            bind_again(nodes, &without(leader), &mut seen).await;
-            refuses_binds(nodes, leader, &mut seen).await;
-            sleep(lasts).await;
-        }
-        Fault::LeaderWithMinority => {
-            let few = [leader, follower];
-            let many: Vec<usize> = all
-                .iter()
-                .copied()
-                .filter(|node| !few.contains(node))
-                .collect();
+        Fault::Minority | Fault::LeaderAlone | Fault::LeaderWithMinority => {
+            let few = match fault {
+                Fault::Minority => vec![follower],
+                Fault::LeaderAlone => vec![leader],
+                _ => vec![leader, follower],
+            };
+            let many = others(nodes, &few);
+            let witness = log_in_witness(nodes, few[0], &mut seen).await;
+            let end = Instant::now() + lasts;
             nodes.net.cut(&few, &many);
-            is_cut(nodes, leader, many[0], &mut seen);
-            bind_again(nodes, &many, &mut seen).await;
-            sleep(lasts).await;
+            if nodes.net.passes(few[0], many[0]) {
+                seen.invalidate("the network was not partitioned");
+            }
+            continue_without(nodes, &few, &mut seen).await;
+            refuses_binds(nodes, few[0], &mut seen).await;
+            if nodes.database().is_some() {
+                // A minority saves messages as long as it reaches PostgreSQL.
+                sleep_until(end).await;
+                nodes.cut_database(&few);
+            }
+            until_rejected(witness, world, senders, &mut seen).await;
+            sleep_until(end).await;
         }
         Fault::Deaf | Fault::Mute => {
-            for other in without(follower) {
+            for other in others(nodes, &[follower]) {
                 let (from, to) = if fault == Fault::Deaf {
                     (other, follower)
                 } else {
@@ -189,13 +231,13 @@ pub async fn happen(fault: Fault, nodes: &mut Nodes, world: &World, lasts: Durat
                 };
                 nodes.net.cut_one_way(from, to);
             }
-            bind_again(nodes, &without(follower), &mut seen).await;
-            sleep(lasts).await;
+            continue_without(nodes, &[follower], &mut seen).await;
+            sleep_until(end).await;
         }
         Fault::Unplugged => {
             nodes.net.unplug(follower);
-            bind_again(nodes, &without(follower), &mut seen).await;
-            sleep(lasts).await;
+            continue_without(nodes, &[follower], &mut seen).await;
+            sleep_until(end).await;
         }
         Fault::Paused | Fault::PausedLeader => {
             let node = if fault == Fault::PausedLeader {
@@ -204,21 +246,28 @@ pub async fn happen(fault: Fault, nodes: &mut Nodes, world: &World, lasts: Durat
                 follower
             };
             nodes.pause(node, false);
-            bind_again(nodes, &without(node), &mut seen).await;
-            sleep(lasts).await;
+            continue_without(nodes, &[node], &mut seen).await;
+            sleep_until(end).await;
             nodes.pause(node, true);
         }
-        Fault::FullDisk => full_disks(nodes, &[follower], lasts, &mut seen).await,
-        Fault::AllDisksFull => full_disks(nodes, &all, lasts, &mut seen).await,
+        Fault::FullDisk => full_disks(nodes, world, &[follower], lasts, &mut seen).await,
+        Fault::AllDisksFull => full_disks(nodes, world, &all, lasts, &mut seen).await,
         Fault::DatabaseAway => {
-            nodes.set_database(false);
-            sleep(lasts).await;
-            nodes.set_database(true);
+            let witness = log_in_witness(nodes, follower, &mut seen).await;
+            let end = Instant::now() + lasts;
+            nodes.cut_database(&all);
+            until_rejected(witness, world, senders, &mut seen).await;
+            sleep_until(end).await;
+            nodes.heal();
             bind_again(nodes, &all, &mut seen).await;
         }
         Fault::DatabaseFrozen => {
+            let can_read = async || nodes.read_database(leader).is_ok();
+            seen.until("the database can be read", can_read).await;
             nodes.freeze_database(true);
-            sleep(lasts).await;
+            let end = Instant::now() + lasts;
+            seen.until("a read fails", async || !can_read().await).await;
+            sleep_until(end).await;
             nodes.freeze_database(false);
             bind_again(nodes, &all, &mut seen).await;
         }
@@ -237,11 +286,62 @@ pub async fn happen(fault: Fault, nodes: &mut Nodes, world: &World, lasts: Durat
             }
         }
     }
-    nodes.net.heal();
+    nodes.heal();
+    *world.send_interval.lock() = usual_interval;
     if nodes.count == 1 {
         bind_again(nodes, &all, &mut seen).await;
     }
     seen
+}
+
+fn others(nodes: &Nodes, but: &[usize]) -> Vec<usize> {
+    (0..nodes.count)
+        .filter(|node| !but.contains(node))
+        .collect()
+}
+
+/// A restarted replica comes up only once it has applied the writes that it missed. Senders that
+/// saturate the machine would make that time grow with the fault's duration, whatever the server's
+/// speed. The threshold therefore applies to a fixed backlog, which is applied under full load.
+fn limit_backlog(nodes: &Nodes, world: &World, lasts: Duration) {
+    if nodes.database().is_none() && speed::is_checked() {
+        world.slow_down(lasts * PAIRS as u32 / MISSED_MESSAGES);
+    }
+}
+
+/// Waits until the other nodes, if there are any, accept logins and have declared these nodes down.
+async fn continue_without(nodes: &Nodes, faulty: &[usize], seen: &mut Seen) {
+    let others = others(nodes, faulty);
+    bind_again(nodes, &others, seen).await;
+    if let Some(observer) = others.first() {
+        let are_down = async || faulty.iter().all(|node| nodes.sees_down(*observer, *node));
+        seen.until("the faulty nodes are down", are_down).await;
+    }
+}
+
+async fn log_in_witness(nodes: &Nodes, node: usize, seen: &mut Seen) -> Option<Witness> {
+    let mut witness = None;
+    let is_logged_in = async || {
+        let login = timeout(TIMEOUT, Witness::log_in(nodes.client_address(node)));
+        witness = login.await.ok().flatten();
+        witness.is_some()
+    };
+    seen.until("the witness has logged in", is_logged_in).await;
+    witness
+}
+
+/// The witness keeps sending afterwards, so that rejections are pending when its node returns.
+async fn until_rejected(
+    witness: Option<Witness>,
+    world: &Arc<World>,
+    senders: &mut JoinSet<()>,
+    seen: &mut Seen,
+) {
+    if let Some(witness) = witness {
+        senders.spawn(witness.send(world.clone()));
+        let is_rejected = async || !world.ledgers[WITNESS].refused.lock().is_empty();
+        seen.until("a message is rejected", is_rejected).await;
+    }
 }
 
 /// Waits until a login succeeds on one of the nodes in `at`, if there are any.
@@ -250,23 +350,16 @@ async fn bind_again(nodes: &Nodes, at: &[usize], seen: &mut Seen) {
         return;
     }
     let started = Instant::now();
-    while started.elapsed() < Duration::from_secs(60) {
+    while started.elapsed() < TIMEOUT {
         for node in at {
             let login = Client::login(nodes.client_address(*node), "prober");
-            if let Ok(Some(_)) = timeout(login_limit(Some(started)), login).await {
+            if let Ok(Some(_)) = timeout(login_limit(Some(started.into_std())), login).await {
                 seen.binds_again = Some(started.elapsed());
                 return;
             }
         }
     }
     seen.notes.push("logins did not recover".into());
-}
-
-fn is_cut(nodes: &Nodes, from: usize, to: usize, seen: &mut Seen) {
-    if nodes.net.passes(from, to) {
-        seen.notes
-            .push("invalid run: the network was not partitioned".into());
-    }
 }
 
 /// Checks that a node without quorum rejects new sessions.
@@ -278,8 +371,20 @@ async fn refuses_binds(nodes: &Nodes, node: usize, seen: &mut Seen) {
     }
 }
 
-/// Fills the disks that hold these nodes' Raft logs.
-async fn full_disks(nodes: &Nodes, full: &[usize], lasts: Duration, seen: &mut Seen) {
+/// Fills the disks that hold these nodes' Raft logs, until a write has failed.
+async fn full_disks(
+    nodes: &mut Nodes,
+    world: &World,
+    full: &[usize],
+    lasts: Duration,
+    seen: &mut Seen,
+) {
+    let count_failures = |nodes: &Nodes, node: usize| {
+        let log = nodes.log(node);
+        log.matches(LOG_FAILURE).count() + log.matches(APPLY_FAILURE).count()
+    };
+    let before = Vec::from_iter((0..nodes.count).map(|node| count_failures(nodes, node)));
+    let has_failed = |nodes: &Nodes, node: usize| count_failures(nodes, node) > before[node];
     let ballast = Vec::from_iter(full.iter().map(|node| nodes.data(*node).join("ballast")));
     for file in &ballast {
         let filled = std::process::Command::new("dd")
@@ -288,14 +393,44 @@ async fn full_disks(nodes: &Nodes, full: &[usize], lasts: Duration, seen: &mut S
             .stderr(std::process::Stdio::null())
             .status();
         if filled.is_ok_and(|status| status.success()) {
-            seen.notes
-                .push("invalid run: the disk did not fill up".into());
+            seen.invalidate("the disk did not fill up");
         }
     }
-    let others = Vec::from_iter((0..nodes.count).filter(|other| !full.contains(other)));
+    let end = Instant::now() + lasts;
+    let others = others(nodes, full);
+    let address = nodes.client_address(*others.first().unwrap_or(&0));
+    let is_write_failed = async || {
+        // On PostgreSQL, messages write nothing to a node's disk.
+        if nodes.database().is_some() {
+            let _ = timeout(Duration::from_secs(5), grow_raft_log(address)).await;
+        }
+        full.iter().any(|node| has_failed(nodes, *node))
+    };
+    seen.until("a write fails", is_write_failed).await;
+    limit_backlog(nodes, world, lasts);
     bind_again(nodes, &others, seen).await;
-    sleep(lasts).await;
+    sleep_until(end).await;
     for file in ballast {
         let _ = std::fs::remove_file(file);
     }
+    for node in full.iter().copied() {
+        // A replica restarts by itself. On PostgreSQL, that is left to the service manager.
+        if nodes.database().is_some() && has_failed(nodes, node) {
+            match nodes.end(node, TIMEOUT).await {
+                Some(_) => nodes.start(node),
+                None => seen
+                    .notes
+                    .push(format!("node {} kept running without its log", node + 1)),
+            }
+        }
+    }
+}
+
+/// Binds long resources, so that the Raft log outgrows the space that its files already have.
+async fn grow_raft_log(address: SocketAddr) -> Option<()> {
+    for _ in 0..64 {
+        let mut client = Client::authenticated(address, "prober").await?;
+        client.bind(&"r".repeat(1000)).await.ok()?;
+    }
+    Some(())
 }

@@ -22,14 +22,12 @@ use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use account::Account;
-use clients::{Ledger, World};
+use clients::{Ledger, PAIRS, WITNESS, World};
 use faults::Fault;
-use meerkat_tests::speed;
+use meerkat_tests::{speed, wait_until};
 use nodes::Nodes;
 use tokio::task::JoinSet;
 use tokio::time::sleep;
-
-const PAIRS: usize = 12;
 
 struct Arguments {
     binary: PathBuf,
@@ -76,7 +74,7 @@ async fn main() {
             folder.display()
         ),
     }
-    account::make_accounts(&nodes, &folder, PAIRS);
+    account::make_accounts(&nodes, &folder, WITNESS + 1);
     println!("{HEAD}");
     let mut bad = 0;
     for (fault, number) in arguments.faults.into_iter().zip(0..) {
@@ -121,38 +119,45 @@ async fn act(
     let addresses = (0..nodes.count)
         .map(|node| nodes.client_address(node))
         .collect();
+    let ledger = |_| Ledger {
+        first: 1_000_000 * number,
+        ..Ledger::default()
+    };
     let world = Arc::new(World {
         addresses,
+        ledgers: (0..=WITNESS).map(ledger).collect(),
         send_interval: send_interval.into(),
         ..World::default()
     });
-    let first = 1_000_000 * number;
-    let ledgers: Vec<Arc<Ledger>> = (0..PAIRS)
-        .map(|_| {
-            Arc::new(Ledger {
-                first,
-                ..Ledger::default()
-            })
-        })
-        .collect();
     let mut senders = JoinSet::new();
     let mut receivers = JoinSet::new();
-    for (pair, ledger) in ledgers.iter().enumerate() {
-        senders.spawn(clients::send(world.clone(), pair, ledger.clone()));
-        receivers.spawn(clients::receive(world.clone(), pair, ledger.clone()));
+    for pair in 0..PAIRS {
+        senders.spawn(clients::send(world.clone(), pair));
     }
-    sleep(Duration::from_secs(3)).await;
-    let seen = faults::happen(fault, nodes, &world, lasts).await;
+    for pair in 0..=WITNESS {
+        receivers.spawn(clients::receive(world.clone(), pair));
+    }
+    wait_until!(
+        Duration::from_secs(120),
+        world.is_flowing() && world.logins() > 2 * PAIRS,
+        "the load does not start before {}",
+        fault.name()
+    );
+    let logins = world.logins();
+    let mut seen = faults::happen(fault, nodes, &world, &mut senders, lasts).await;
     let agreed = nodes.agree(Duration::from_secs(60)).await;
     sleep(Duration::from_secs(2)).await;
     // The set of messages that must arrive is final only once the senders have stopped.
     world.stop_sending.store(true, Ordering::Relaxed);
     senders.join_all().await;
-    until_all_arrived(&ledgers).await;
+    until_all_arrived(&world.ledgers).await;
     world.stop.store(true, Ordering::Relaxed);
     receivers.join_all().await;
     let replica = number as usize % nodes.count;
-    let mut account = Box::pin(account::account(nodes, replica, &ledgers)).await;
+    let mut account = Box::pin(account::account(nodes, replica, &world.ledgers)).await;
+    if fault.stops_a_node() && world.logins() == logins {
+        seen.invalidate("no client lost its connection");
+    }
     account.faults.extend(seen.notes);
     if fault.is_planned() && account.refused > 0 {
         account.faults.push(format!(
@@ -208,16 +213,20 @@ fn report(
         .iter()
         .take(20)
         .for_each(|fault| println!("chaos: {fault}"));
-    account.faults.is_empty() && account.acknowledged > 0
+    let has_passed = account.faults.is_empty() && account.acknowledged > 0;
+    if !has_passed {
+        println!("FAILED {}", fault.name());
+    }
+    has_passed
 }
 
 /// Waits until every accepted message has arrived, or a timeout expires: a busy machine may have a
 /// backlog of minutes. The initial delay leaves time for duplicates, which arrive slightly later.
-async fn until_all_arrived(ledgers: &[Arc<Ledger>]) {
+async fn until_all_arrived(ledgers: &[Ledger]) {
     let started = Instant::now();
     sleep(Duration::from_secs(5)).await;
     while started.elapsed() < Duration::from_secs(120) {
-        let is_complete = |ledger: &Arc<Ledger>| {
+        let is_complete = |ledger: &Ledger| {
             let arrived = ledger.arrived.lock();
             let refused = ledger.refused.lock();
             ledger

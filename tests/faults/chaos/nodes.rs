@@ -1,13 +1,15 @@
 //! The cluster under test: server processes, their database, and the network between them.
 
-use std::net::SocketAddr;
+use std::collections::HashSet;
+use std::net::{IpAddr, SocketAddr};
+use std::os::unix::process::ExitStatusExt;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, ExitStatus, Stdio};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use meerkat_tests::services::postgres::PostgresServer;
+use parking_lot::Mutex;
 use serde_json::Value;
 use tokio::io::copy_bidirectional;
 use tokio::net::{TcpListener, TcpStream};
@@ -16,6 +18,10 @@ use tokio::time::sleep;
 use crate::net::{Net, OUTSIDE, address};
 
 const DATABASE_PORT: u16 = 5432;
+const SIGKILL: i32 = 9;
+
+/// The addresses of the nodes that cannot reach the database.
+type DatabaseCuts = Arc<Mutex<HashSet<IpAddr>>>;
 
 pub struct Nodes {
     pub net: Net,
@@ -28,7 +34,7 @@ pub struct Nodes {
     /// The binary that each node runs.
     binaries: Vec<PathBuf>,
     processes: Vec<Option<Child>>,
-    is_database_available: Arc<AtomicBool>,
+    database_cuts: DatabaseCuts,
     /// `None` if the nodes replicate SQLite.
     postgres: Option<PostgresServer>,
 }
@@ -42,7 +48,7 @@ impl Nodes {
         on_postgres: bool,
     ) -> Nodes {
         let postgres = on_postgres.then(|| PostgresServer::start(""));
-        let is_database_available = Arc::new(AtomicBool::new(true));
+        let database_cuts = DatabaseCuts::default();
         let processes = (0..count).map(|_| None).collect();
         let folder = folder.to_owned();
         let today = today.to_owned();
@@ -50,7 +56,7 @@ impl Nodes {
         let binaries = vec![released.clone().unwrap_or_else(|| today.clone()); count];
         let net = Net::new(count);
         if let Some(postgres) = &postgres {
-            tokio::spawn(lead_to(postgres.port(), is_database_available.clone()));
+            tokio::spawn(lead_to(postgres.port(), database_cuts.clone()));
         }
         Nodes {
             net,
@@ -60,7 +66,7 @@ impl Nodes {
             released,
             binaries,
             processes,
-            is_database_available,
+            database_cuts,
             postgres,
         }
     }
@@ -70,10 +76,21 @@ impl Nodes {
         Some(self.postgres.as_ref()?.url("postgres"))
     }
 
-    /// Makes the database reachable or unreachable for all nodes.
-    pub fn set_database(&self, is_available: bool) {
-        self.is_database_available
-            .store(is_available, Ordering::SeqCst);
+    /// Makes PostgreSQL unreachable for these nodes, until `heal`.
+    pub fn cut_database(&self, nodes: &[usize]) {
+        let addresses = nodes.iter().map(|node| self.client_address(*node).ip());
+        self.database_cuts.lock().extend(addresses);
+    }
+
+    /// Ends all partitions.
+    pub fn heal(&self) {
+        self.database_cuts.lock().clear();
+        self.net.heal();
+    }
+
+    /// Makes the node read from its database. A replica first applies all committed writes.
+    pub fn read_database(&self, node: usize) -> Result<Value, String> {
+        self.control(node, &["mam", "count", "--user", "prober@localhost"])
     }
 
     /// Suspends or resumes the database with SIGSTOP or SIGCONT.
@@ -166,12 +183,13 @@ impl Nodes {
         self.processes[node].is_some()
     }
 
-    /// Kills the node with SIGKILL.
-    pub fn kill(&mut self, node: usize) {
-        if let Some(mut process) = self.processes[node].take() {
+    /// Kills the node with SIGKILL. Returns `false` if it had already exited.
+    pub fn kill(&mut self, node: usize) -> bool {
+        self.processes[node].take().is_some_and(|mut process| {
             process.kill().expect("failed to kill the server");
-            process.wait().expect("failed to wait for the server");
-        }
+            let status = process.wait().expect("failed to wait for the server");
+            status.signal() == Some(SIGKILL)
+        })
     }
 
     /// Sends SIGTERM and waits for the node to exit.
@@ -304,6 +322,14 @@ impl Nodes {
         Some(seen)
     }
 
+    /// Returns whether `observer` lists `node` as down.
+    pub fn sees_down(&self, observer: usize, node: usize) -> bool {
+        let name = format!("meerkat@{}", address(node));
+        let is_down = |seen: &Seen| seen.node == name && seen.state == "down";
+        self.list(observer)
+            .is_some_and(|list| list.iter().any(is_down))
+    }
+
     /// Waits until a running node reports a leader and another voter, and returns the roles. An
     /// election may be in progress, and can be slow on a busy machine.
     pub async fn roles(&self) -> Option<Roles> {
@@ -361,7 +387,7 @@ impl Nodes {
 
 impl Drop for Nodes {
     fn drop(&mut self) {
-        (0..self.count).for_each(|node| self.kill(node));
+        (0..self.count).for_each(|node| _ = self.kill(node));
     }
 }
 
@@ -389,18 +415,18 @@ fn signal(process: u32, name: &str) {
     assert!(sent.is_ok_and(|status| status.success()), "SIG{name}");
 }
 
-/// Proxies the nodes' connections to the database, which listens only on loopback. While `is_available`
-/// is false, both open and new connections are closed.
-async fn lead_to(port: u16, is_available: Arc<AtomicBool>) {
+/// Proxies the nodes' connections to the database, which listens only on loopback. Both open and new
+/// connections of the nodes in `cuts` are closed.
+async fn lead_to(port: u16, cuts: DatabaseCuts) {
     let listener = TcpListener::bind((OUTSIDE, DATABASE_PORT)).await;
     let listener = match listener {
         Ok(listener) => listener,
         Err(error) => panic!("{OUTSIDE}:{DATABASE_PORT}: {error}"),
     };
-    while let Ok((mut client, _)) = listener.accept().await {
-        let is_available = is_available.clone();
+    while let Ok((mut client, from)) = listener.accept().await {
+        let cuts = cuts.clone();
         tokio::spawn(async move {
-            if !is_available.load(Ordering::SeqCst) {
+            if cuts.lock().contains(&from.ip()) {
                 return;
             }
             let Ok(mut server) = TcpStream::connect(("127.0.0.1", port)).await else {
@@ -411,14 +437,14 @@ async fn lead_to(port: u16, is_available: Arc<AtomicBool>) {
                 .and_then(|()| server.set_nodelay(true));
             tokio::select! {
                 _ = copy_bidirectional(&mut client, &mut server) => {}
-                () = until_unavailable(&is_available) => {}
+                () = until_cut(&cuts, from.ip()) => {}
             }
         });
     }
 }
 
-async fn until_unavailable(is_available: &AtomicBool) {
-    while is_available.load(Ordering::SeqCst) {
+async fn until_cut(cuts: &DatabaseCuts, address: IpAddr) {
+    while !cuts.lock().contains(&address) {
         sleep(Duration::from_millis(20)).await;
     }
 }
