@@ -24,13 +24,13 @@ async def send_across_failures(lab, report):
     for node in lab.nodes:
         sending = await backend.start_part()
         node.kill()
-        await sending
+        await backend.finish_part(sending, f"the kill of {node.name}", report)
         node.start()
         await node.until_ready()
     sending = await backend.start_part()
     failed_at = await faults.killed(lab)
     promoted_at = await lab.database.new.first_commit()
-    await sending
+    await backend.finish_part(sending, "the failover", report)
     first_ids, retries = dict(backend.ids), backend.retries
     await backend.send_all(load.ledger.entries.values())
     report.check(backend.ids == first_ids, "a retry after the failover returned another ID")
@@ -43,7 +43,7 @@ async def send_across_failures(lab, report):
 class Backend:
     def __init__(self, lab):
         self._load, self._nodes, self._slots = lab.load, itertools.cycle(lab.nodes), asyncio.Semaphore(WORKERS)
-        self.ids, self.retries = {}, 0
+        self.ids, self.retries, self._earlier_retries = {}, 0, 0
 
     async def start_part(self):
         """Starts a quarter of the messages. Returns their task once the first has been sent."""
@@ -52,7 +52,12 @@ class Backend:
         entries = [ledger.add(kind, users[0].jid, target) for kind, target in itertools.islice(targets, MESSAGES // 4)]
         sending = asyncio.create_task(self.send_all(entries))
         await until(lambda: sending.done() or entries[0].is_answered, "the first send")
+        self._earlier_retries = self.retries
         return sending
+
+    async def finish_part(self, sending, fault, report):
+        await sending
+        report.check(self.retries > self._earlier_retries, f"the test is void: no request failed during {fault}")
 
     async def send_all(self, entries):
         await asyncio.gather(*map(self._send, entries))

@@ -6,6 +6,7 @@
 
 use std::collections::{BTreeMap, HashMap};
 use std::net::{Ipv4Addr, SocketAddr};
+use std::os::unix::process::ExitStatusExt;
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
 use std::sync::Arc;
@@ -26,6 +27,7 @@ use xmpp_core::xml::Frame;
 use xmpp_core::{BareJid, Kind, Stanza, ns};
 
 const PAIRS: usize = 12;
+const SIGKILL: i32 = 9;
 /// Maximum number of unacknowledged messages per sender.
 const WINDOW: u64 = 20;
 /// Idle time after which a receiver expects no further messages.
@@ -94,8 +96,7 @@ async fn main() {
             until_acknowledged(&ledgers, acknowledged).await;
         }
         sleep(Duration::from_millis(100 + rng.below(350))).await;
-        server.kill().expect("failed to kill the server");
-        server.wait().expect("failed to wait for the server");
+        kill(&mut server);
         while tasks.join_next().await.is_some() {}
         if (life + 1) % 50 == 0 {
             println!("kill: {} lives", life + 1);
@@ -107,9 +108,18 @@ async fn main() {
         tasks.spawn(receive_rest(port, pair, ledger.clone()));
     }
     while tasks.join_next().await.is_some() {}
-    server.kill().expect("failed to kill the server");
-    server.wait().expect("failed to wait for the server");
+    kill(&mut server);
     std::process::exit(report(&ledgers).await);
+}
+
+fn kill(server: &mut Child) {
+    server.kill().expect("failed to kill the server");
+    let status = server.wait().expect("failed to wait for the server");
+    assert_eq!(
+        status.signal(),
+        Some(SIGKILL),
+        "the server had exited: {status}"
+    );
 }
 
 /// Returns the number of messages acknowledged so far.
@@ -162,6 +172,9 @@ async fn report(ledgers: &[Arc<Ledger>]) -> i32 {
                 .iter()
                 .map(|fault| format!("pair {pair}: {fault}")),
         );
+    }
+    if sent == acknowledged as u64 {
+        faults.push("invalid run: no kill interrupted a message".to_owned());
     }
     faults.iter().for_each(|fault| println!("kill: {fault}"));
     println!(

@@ -33,7 +33,9 @@ impl World {
     /// Invariant: a faulty node never stops a healthy quorum, which loses nothing and heals it.
     pub fn survive_single_fault(&mut self) {
         let at = self.random.random_range(0..3);
-        match self.random.random_range(0..7) {
+        let id = |world: &World| world.report(at).and_then(|report| report.id);
+        let (former_id, fault) = (id(self), self.random.random_range(0..7));
+        match fault {
             0 => self.wipe(at),
             1 => self.delete_log(at),
             2 => self.rename(at),
@@ -53,9 +55,34 @@ impl World {
         self.start(at);
         self.must_write((at + 1) % 3);
         self.until_healthy();
+        assert!(
+            fault > 2 || id(self) != former_id,
+            "the node has not lost its identity"
+        );
         self.must_write(at);
         let acknowledged = BTreeSet::from_iter(self.ledger.acknowledged.lock().keys().copied());
         self.must_serve(at, &acknowledged);
+    }
+
+    /// Proves that partitions and kills take effect. A random one may hit nodes that are down.
+    pub fn check_faults(&mut self) {
+        let has_lost_node = |world: &World| {
+            let report = world.report(0);
+            report.is_some_and(|report| report.quorum && report.nodes_up == 2)
+        };
+        self.network.partition([2].into());
+        let is_isolated = |world: &World| has_lost_node(world) && !world.is_ready(2);
+        assert!(
+            self.run_until(HEALING_TIME, &is_isolated),
+            "a partition has no effect"
+        );
+        self.network.partition(BTreeSet::new());
+        self.until_healthy();
+        self.kill(2);
+        assert!(
+            self.run_until(HEALING_TIME, &has_lost_node),
+            "a kill has no effect"
+        );
     }
 
     pub fn act_at_random(&mut self) {

@@ -13,6 +13,7 @@ mod threads;
 mod transcript;
 mod world;
 
+use std::panic::UnwindSafe;
 use std::process::ExitCode;
 
 use world::World;
@@ -30,20 +31,31 @@ fn main() -> ExitCode {
         return ExitCode::FAILURE;
     };
     transcript::install();
-    let mut failed = 0;
+    let is_verbose = arguments.iter().any(|one| one == "--verbose");
+    let mut failed = u64::from(!passes("faults", is_verbose, || check_faults(first)));
     for seed in first..first + count {
-        // The transcript has the panic, also if a node's task has caught it.
-        let _ = std::panic::catch_unwind(|| play(seed));
-        let (text, failure) = transcript::take();
-        if failure.is_some() || arguments.iter().any(|one| one == "--verbose") {
-            print!("{text}");
-        }
-        failed += u64::from(failure.is_some());
-        println!("seed {seed}: {}", failure.as_deref().unwrap_or("ok"));
+        failed += u64::from(!passes(&format!("seed {seed}"), is_verbose, || play(seed)));
     }
     println!("{}", transcript::action_counts());
-    println!("{} passed, {failed} failed", count - failed);
+    println!("{} passed, {failed} failed", count + 1 - failed);
     ExitCode::from(u8::from(failed > 0))
+}
+
+fn passes(name: &str, is_verbose: bool, test: impl FnOnce() + UnwindSafe) -> bool {
+    // The transcript has the panic, also if a node's task has caught it.
+    let _ = std::panic::catch_unwind(test);
+    let (text, failure) = transcript::take();
+    if failure.is_some() || is_verbose {
+        print!("{text}");
+    }
+    println!("{name}: {}", failure.as_deref().unwrap_or("ok"));
+    failure.is_none()
+}
+
+fn check_faults(seed: u64) {
+    let mut world = World::new(seed);
+    world.form_cluster();
+    world.check_faults();
 }
 
 fn play(seed: u64) {

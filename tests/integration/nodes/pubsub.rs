@@ -13,6 +13,7 @@ use rand::prelude::*;
 use xmpp_core::xml::Frame;
 use xmpp_core::{BareJid, Type, ns};
 
+use super::servers::LONG_FAULT_MILLIS;
 use super::{Client, Servers, pause};
 
 const NODES: [&str; 3] = ["mood", "nick", "tune"];
@@ -126,7 +127,9 @@ async fn storm(seed: u64) {
     let victim = chance.random_range(0..3);
     let steps = chance.random_range(45..300);
     let id = NodeId(victim as u32 + 1);
+    let mut was_down = false;
     for step in 0..steps {
+        was_down |= step > 30 && servers.is_down(victim);
         if step == 30 && seed % 3 == 2 {
             servers
                 .cluster
@@ -157,6 +160,10 @@ async fn storm(seed: u64) {
             viewer.read(0).await;
         }
     }
+    assert!(
+        was_down || 50 * (steps - 30) < LONG_FAULT_MILLIS,
+        "seed {seed}: the fault has had no effect"
+    );
     servers.cluster.network.heal();
     for _ in 0..5 {
         for viewer in &mut all {

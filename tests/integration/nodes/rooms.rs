@@ -12,6 +12,7 @@ use rand::prelude::*;
 use xmpp_core::xml::Frame;
 use xmpp_core::{BareJid, Kind, Stanza, Type, ns};
 
+use super::servers::LONG_FAULT_MILLIS;
 use super::{Client, Servers, for_each_seed, pause};
 
 const ROOMS: usize = 4;
@@ -180,15 +181,18 @@ async fn archive(servers: &Servers, room: &BareJid) -> Vec<String> {
 
 /// Has six occupants send for `steps` steps of 50 ms. Occupants on unaffected nodes also move
 /// between those nodes.
+/// Returns whether `victim` was declared down meanwhile.
 async fn talk(
     all: &mut [Occupant],
     steps: u32,
     victim: usize,
     servers: &Servers,
     chance: &mut StdRng,
-) {
+) -> bool {
+    let mut was_down = false;
     for _ in 0..steps {
         pause(50).await;
+        was_down |= servers.is_down(victim);
         for occupant in all.iter_mut() {
             occupant.read(0).await;
         }
@@ -206,6 +210,7 @@ async fn talk(
             _ => one.send_message(room, word, "Peace").await,
         }
     }
+    was_down
 }
 
 async fn storm(fault: Fault, seed: u64) {
@@ -242,7 +247,11 @@ async fn storm(fault: Fault, seed: u64) {
             .network
             .stall(id, Duration::from_millis(50) * steps),
     }
-    talk(&mut all, steps, victim, &servers, &mut chance).await;
+    let was_down = talk(&mut all, steps, victim, &servers, &mut chance).await;
+    assert!(
+        was_down || 50 * steps < LONG_FAULT_MILLIS,
+        "{fault:?}, seed {seed}: the fault has had no effect"
+    );
     servers.cluster.network.heal();
     talk(&mut all, 60, victim, &servers, &mut chance).await;
     pause(7_000).await;

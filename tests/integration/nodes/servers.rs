@@ -17,6 +17,9 @@ use tempfile::TempDir;
 
 use super::{Stanzas, bare, pause};
 
+/// A fault of this length covers an election and `cluster.node_timeout_ms`, so its node must go down.
+pub const LONG_FAULT_MILLIS: u32 = 7_000;
+
 pub struct Servers {
     pub nodes: Vec<Arc<Node>>,
     pub store: Arc<MemoryStore>,
@@ -113,6 +116,16 @@ impl Servers {
             };
             self.store.write(write).await.expect("a store");
         }
+    }
+
+    /// Returns whether the next node has declared this one down.
+    pub fn is_down(&self, node: usize) -> bool {
+        let observer = &self.nodes[(node + 1) % self.nodes.len()];
+        !observer
+            .router
+            .cluster()
+            .nodes()
+            .contains(&NodeId(node as u32 + 1))
     }
 
     /// Kills a node abruptly. Its clients must not be used afterwards.

@@ -168,6 +168,7 @@ async fn hung_connections_cause_no_loss_or_duplicates() {
         .expect("reads");
         signal(&pids, "STOP");
         tokio::time::sleep(Duration::from_millis(5500)).await;
+        assert!(pids.iter().any(is_suspended), "no backend hangs: {pids:?}");
         signal(&pids, "CONT");
         tokio::time::sleep(Duration::from_millis(500)).await;
     }
@@ -175,6 +176,11 @@ async fn hung_connections_cause_no_loss_or_duplicates() {
     println!("{report}");
     report.check(&store).await;
     assert!(report.saved.len() > 50, "{report}");
+}
+
+fn is_suspended(pid: &i32) -> bool {
+    let status = std::fs::read_to_string(format!("/proc/{pid}/status"));
+    status.is_ok_and(|status| status.contains("(stopped)"))
 }
 
 fn signal(pids: &[i32], name: &str) {

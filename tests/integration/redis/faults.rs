@@ -79,15 +79,12 @@ async fn results_during_redis_outages_are_right_and_in_time() {
         task.expect("nothing was wrong");
     }
     let count = |counter: &AtomicUsize| counter.load(Ordering::SeqCst);
-    let hits: f64 = [0, 1]
-        .map(|node| {
-            fixture.metric(
-                node,
-                "meerkat_cache_operations_total{action=\"look\",outcome=\"hit\"}",
-            )
-        })
-        .iter()
-        .sum();
+    let requests = |action: &str, outcome: &str| {
+        let name =
+            format!("meerkat_cache_operations_total{{action=\"{action}\",outcome=\"{outcome}\"}}");
+        fixture.metric(0, &name) + fixture.metric(1, &name)
+    };
+    let hits = requests("look", "hit");
     println!(
         "blocked {}, delivered {}, logins {}, hits {hits}, slowest change {} ms, slowest message {} ms",
         count(&done.blocked),
@@ -98,6 +95,8 @@ async fn results_during_redis_outages_are_right_and_in_time() {
     );
     assert!(count(&done.blocked) > 20 && count(&done.delivered) > 20 && count(&done.logins) > 20);
     assert!(hits > 0.0, "the cache had no hits");
+    let failed = requests("look", "away") + requests("begin", "away");
+    assert!(failed > 0.0, "no request met an outage");
     let slowest = |millis| Duration::from_millis(count(millis) as u64);
     speed::assert_under("a change", slowest(&done.slowest_change), CHANGE_TIME_MAX);
     speed::assert_under(
