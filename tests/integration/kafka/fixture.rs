@@ -90,10 +90,14 @@ pub fn until(server: &ProcessServer, description: &str, is: impl Fn(&Value) -> b
     )
 }
 
-/// Waits until the outbox is empty.
+/// Waits until the outbox is empty. A backlog can be of any size, so the limit applies to each step.
 #[track_caller]
 pub fn drained(server: &ProcessServer) {
-    until(server, "drained", |status| status["rows"] == 0);
+    let rows = |status: &Value| status["rows"].as_u64().unwrap_or(u64::MAX);
+    let mut left = u64::MAX;
+    while left > 0 {
+        left = rows(&until(server, "drained", |status| rows(status) < left));
+    }
 }
 
 /// Returns all events in a topic with their keys, after validating each against the schema.

@@ -8,6 +8,7 @@ use std::sync::{Arc, Mutex};
 use std::thread;
 use std::time::{Duration, Instant};
 
+use meerkat_tests::block_until;
 use meerkat_tests::client::BlockingClient;
 use meerkat_tests::process::server::ProcessServer;
 use meerkat_tests::services::kafka::KafkaServer;
@@ -115,22 +116,25 @@ async fn kill(store: &[(&str, &str)]) {
         match next {
             0 => {
                 kafka.control("kill");
+                until_acknowledged(&ledgers[0]);
                 thread::sleep(Duration::from_millis(below(2_000)));
                 kafka.control("start");
                 kills[0] += 1;
             }
             1 => {
                 kafka.control("pause");
+                until_acknowledged(&ledgers[0]);
                 thread::sleep(Duration::from_millis(below(1_500)));
                 kafka.control("resume");
                 kills[1] += 1;
             }
             _ => {
                 let victim = below(servers.len() as u64) as usize;
+                until_acknowledged(&ledgers[victim]);
                 let server = &mut servers[victim];
                 *gates[victim].lock().expect("no panic") = None;
                 server.signal("-KILL");
-                server.wait();
+                assert_eq!(server.wait(), None, "the server had exited");
                 server.run(&variables);
                 server.started();
                 *gates[victim].lock().expect("no panic") = Some(server.client_port());
@@ -144,6 +148,17 @@ async fn kill(store: &[(&str, &str)]) {
         .for_each(|sender| sender.join().expect("a sender"));
     drained(&servers[0]);
     account_for(&kafka, &ledgers, kills);
+}
+
+/// Waits for a further acknowledgement, so that a fault meets events even on a slow machine.
+fn until_acknowledged(ledger: &Ledger) {
+    let count = || ledger.acknowledged.lock().expect("no panic").len();
+    let before = count();
+    block_until!(
+        Duration::from_secs(90),
+        count() > before,
+        "the load has stopped"
+    );
 }
 
 fn account_for(kafka: &KafkaServer, ledgers: &[Arc<Ledger>], kills: [u32; 3]) {

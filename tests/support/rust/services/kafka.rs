@@ -217,15 +217,16 @@ impl KafkaServer {
             .assign(&partitions)
             .expect("failed to assign partitions");
         let mut found: BTreeMap<i32, Vec<Consumed>> = BTreeMap::new();
-        let until = Instant::now() + Duration::from_secs(60);
+        let mut last_record = Instant::now();
         while !ends.is_empty() {
             assert!(
-                Instant::now() < until,
+                last_record.elapsed() < Duration::from_secs(60),
                 "timed out before reaching the end offsets: {ends:?} of {topic}"
             );
             let Some(Ok(message)) = consumer.poll(Duration::from_millis(500)) else {
                 continue;
             };
+            last_record = Instant::now();
             let text = |bytes: Option<&[u8]>| String::from_utf8(bytes.unwrap_or_default().to_vec());
             let key = text(message.key()).expect("the key is not UTF-8");
             let payload = message.payload().unwrap_or_default().to_vec();
