@@ -1,10 +1,14 @@
 // One login of @xmpp/client. It tells its address and the token that it has then, or the first failure.
-import { webcrypto } from "node:crypto";
+import { createHmac, webcrypto } from "node:crypto";
+import scram from "sasl-scram-sha-1/lib/bitops.js";
 import { WebSocket } from "ws";
 
 globalThis.crypto ??= webcrypto;
 globalThis.WebSocket = WebSocket;
 const { client, xml } = await import("@xmpp/client");
+// The library's PBKDF2 makes one call to WebCrypto's thread pool per iteration. On a busy machine each
+// call waits for the scheduler, and a login takes tens of seconds.
+scram.HMAC = async (key, text) => new Uint8Array(createHmac("sha1", key).update(text).digest());
 
 const { token, ...settings } = JSON.parse(process.argv[2]);
 const xmpp = client({ password: "", ...settings, timeout: 30_000, userAgent: xml("user-agent", { id: "d4565fa7-4d72-4749-b3d3-740edbf87770" }) });
