@@ -1,6 +1,8 @@
 """The fixtures that all tests share."""
+from collections.abc import Iterator
+
 import pytest
-from meerkat_tests.databases import MariaDbServer, PostgresServer
+from meerkat_tests.databases import Database, MariaDbServer, PostgresServer
 
 pytest.register_assert_rewrite("moving")
 
@@ -8,10 +10,30 @@ from moving.client import Clients  # noqa: E402
 from moving.target import Target  # noqa: E402
 
 
+DATABASES: list[Database] = []
+
+
+class RecordingPostgres(PostgresServer):
+    def create_database(self) -> Database:
+        DATABASES.append(super().create_database())
+        return DATABASES[-1]
+
+
+@pytest.fixture(autouse=True)
+def drop_databases() -> Iterator[None]:
+    """Drops a test's PostgreSQL databases. Each has 500 files, and deleting all at the end can take minutes."""
+    # Fixtures of a wider scope have already created theirs.
+    kept = len(DATABASES)
+    yield
+    while len(DATABASES) > kept:
+        database = DATABASES.pop()
+        database.server.execute(f"DROP DATABASE {database.name} WITH (FORCE)")
+
+
 @pytest.fixture(scope="session")
 def postgres():
     """A PostgreSQL server that all tests share. Each test creates its own databases."""
-    with PostgresServer() as server:
+    with RecordingPostgres() as server:
         yield server
 
 
