@@ -5,13 +5,18 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use bytes::Bytes;
-use hyper::Request;
 use hyper::header::{ACCEPT, AUTHORIZATION};
+use hyper::{Request, StatusCode};
 use meerkat_net::http_client::{HttpClient, HttpError};
 use serde::Deserialize;
+use tokio::time::{Instant, sleep, timeout_at};
+use xmpp_core::backoff::Backoff;
 
-/// Timeout for the API request.
-const API_TIMEOUT: Duration = Duration::from_secs(4);
+/// The time for all attempts. Without a response, a node that was scaled down stays a member and
+/// counts against the quorum. This time is part of the 25 seconds that the chart adds to the grace
+/// period.
+pub const API_TIMEOUT: Duration = Duration::from_secs(12);
+const RETRY: Backoff = Backoff::new(Duration::from_millis(250), Duration::from_secs(2));
 /// The directory in which Kubernetes mounts a pod's service account credentials.
 const SERVICE_ACCOUNT_DIR: &str = "/var/run/secrets/kubernetes.io/serviceaccount";
 
@@ -101,14 +106,38 @@ async fn stateful_set(name: &str) -> Result<StatefulSet, KubernetesError> {
         Some(&Path::new(SERVICE_ACCOUNT_DIR).join("ca.crt")),
         API_TIMEOUT,
     );
-    let request = Request::get(&url)
-        .header(AUTHORIZATION, format!("Bearer {}", token.trim()))
-        .header(ACCEPT, "application/json");
+    let request = || {
+        Request::get(&url)
+            .header(AUTHORIZATION, format!("Bearer {}", token.trim()))
+            .header(ACCEPT, "application/json")
+    };
     let client = client.map_err(KubernetesError::Client)?;
-    match client.send(request, Bytes::new()).await {
+    match with_retries(|| client.send(request(), Bytes::new())).await {
         Ok(body) => serde_json::from_slice(&body)
             .map_err(|source| KubernetesError::Response { url, source }),
         Err(source) => Err(KubernetesError::Request { url, source }),
+    }
+}
+
+/// Repeats a request while the API server is overloaded or restarting.
+pub async fn with_retries<F>(mut send: impl FnMut() -> F) -> Result<Bytes, HttpError>
+where
+    F: Future<Output = Result<Bytes, HttpError>>,
+{
+    let (deadline, mut backoff) = (Instant::now() + API_TIMEOUT, RETRY);
+    loop {
+        let sent = timeout_at(deadline, send()).await;
+        let result = sent.unwrap_or(Err(HttpError::Timeout(API_TIMEOUT)));
+        let is_temporary = match &result {
+            Err(HttpError::Status(status)) => {
+                status.is_server_error() || *status == StatusCode::TOO_MANY_REQUESTS
+            }
+            other => matches!(other, Err(HttpError::Transport(_))),
+        };
+        if !is_temporary || Instant::now() + backoff.peek() >= deadline {
+            return result;
+        }
+        sleep(backoff.next_delay()).await;
     }
 }
 
