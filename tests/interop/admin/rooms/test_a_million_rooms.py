@@ -4,6 +4,7 @@ import statistics
 from pathlib import Path
 
 import pytest
+import speed
 from support.large_database import add_copies, copy_jid, resident_megabytes, timed_call
 from support.rooms import LIGHT_SERVICE, MUC_SERVICE, light_room, muc_room
 
@@ -26,7 +27,7 @@ def page_milliseconds(server, command, arguments, start):
 
 
 @pytest.mark.long
-def test_a_page_takes_at_most_50_ms(start_server):
+def test_a_page_is_listed_in_time(start_server):
     server = start_server()
     owner = server.account()
     rooms = [muc_room(server, owner), light_room(server, owner, id="template")]
@@ -48,7 +49,7 @@ def test_a_page_takes_at_most_50_ms(start_server):
             print(f"{command} {arguments} at {first}: CPU {cpu:.1f} ms, median {statistics.median(durations):.1f} ms")
             assert cpu <= LIMIT_MS
             # The fastest request is the one that other processes delayed least.
-            assert min(durations) <= LIMIT_MS
+            speed.assert_under("the fastest request", min(durations) / 1000, LIMIT_MS / 1000)
     growth = resident_megabytes(server) - before
     print(f"memory growth: {growth:.1f} MB")
     assert growth < 64
