@@ -61,7 +61,7 @@ impl Admin {
                 })
             }
             Some(HttpLogin::Domain(domain, salt)) => {
-                let secret = meerkat_services::domains::read_admin_secret(router.store(), domain);
+                let secret = meerkat_services::domains::ADMIN_SECRETS.read(router.store(), domain);
                 router.is_served(domain) && secret.await?.is_some_and(|now| now.salt == *salt)
             }
         };

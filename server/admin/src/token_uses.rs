@@ -41,11 +41,11 @@ impl TokenUses {
         if uses.is_empty() {
             return Ok(());
         }
-        let (store, capabilities) = (router.store(), router.capabilities());
+        let capabilities = router.capabilities();
         let is_upgraded = capabilities.check(Capability::TokenLastUse).await?;
         for (hash, (name, time)) in uses {
             if is_upgraded {
-                admin_tokens::record_use(store, &name, &hash, time).await?;
+                admin_tokens::record_use(router, &name, &hash, time).await?;
             }
             let mut pending = self.0.lock();
             if pending.get(&hash).is_some_and(|(_, last)| *last == time) {

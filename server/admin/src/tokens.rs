@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use arc_swap::ArcSwapOption;
-use meerkat_services::admin_tokens::{self, StoredToken};
+use meerkat_services::admin_tokens::{StoredToken, TOKENS};
 use meerkat_storage::{Store, StoreError};
 use tokio::time::Instant;
 
@@ -81,7 +81,7 @@ impl TokenCache {
                     return Err(failure.error.clone());
                 }
                 let taken = Instant::now();
-                let tokens = admin_tokens::read(store).await.inspect_err(|error| {
+                let tokens = TOKENS.read_all(store).await.inspect_err(|error| {
                     *last_failure = Some(FailedRead {
                         ended: Instant::now(),
                         error: error.clone(),

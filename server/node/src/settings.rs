@@ -10,10 +10,11 @@ use meerkat_net::tls::{CertificateError, StoredIdentity};
 use meerkat_router::session::End;
 use meerkat_services::accounts::AccountError;
 use meerkat_services::admin_tokens;
-use meerkat_services::domains::{self as stored, DomainState, SealedPair, StoredDomains};
+use meerkat_services::domains::{ADMIN_SECRETS, DOMAINS, DomainState, SealedPair, StoredDomains};
 use meerkat_storage::{AccountPager, StoreError};
 
 use super::Node;
+use super::broadcasts::BroadcastStore;
 use super::wiring::domains;
 
 /// Interval at which the domains are reloaded, in case a change notification was missed.
@@ -79,7 +80,7 @@ impl Node {
     /// Reads the domains from the store, and applies any changes.
     pub async fn read_domains(self: &Arc<Self>) -> Result<(), StoreError> {
         let _turn = self.reading_domains.lock().await;
-        let stored = stored::read(self.router.store()).await?;
+        let stored = DOMAINS.read_all(self.router.store()).await?;
         let configured = self.configured();
         if stored == self.sources.lock().stored {
             return Ok(());
@@ -221,8 +222,7 @@ impl Node {
 
     async fn remove_domains(self: &Arc<Self>) -> Result<(), AccountError> {
         let router = &self.router;
-        let failed = AccountError::Store;
-        self.read_domains().await.map_err(failed)?;
+        self.read_domains().await?;
         let all = self.sources.lock().stored.clone();
         for (name, _) in all.iter().filter(|(name, domain)| {
             domain.state == DomainState::Removing && !router.is_served(name)
@@ -236,38 +236,22 @@ impl Node {
                     && !router.is_served(name)
             };
             if is_mine() {
-                self.groups.remove_domain(name).await.map_err(failed)?;
+                self.groups.remove_domain(name).await?;
             }
             let mut accounts = AccountPager::new(router.store(), name);
             while is_mine() {
-                let Some(account) = accounts.next().await.map_err(failed)? else {
-                    self.rooms
-                        .remove_all_of(name, router)
-                        .await
-                        .map_err(failed)?;
-                    self.pubsub
-                        .remove_all_of(name, router)
-                        .await
-                        .map_err(failed)?;
+                let Some(account) = accounts.next().await? else {
+                    self.rooms.remove_all_of(name, router).await?;
+                    self.pubsub.remove_all_of(name, router).await?;
                     self.invites
                         .remove(|_, invite| invite.domain == *name)
-                        .await
-                        .map_err(failed)?;
-                    self.uploads
-                        .remove_domain_files(name)
-                        .await
-                        .map_err(failed)?;
-                    super::broadcasts::remove_all_of(name, router)
-                        .await
-                        .map_err(failed)?;
-                    stored::write_admin_secret(router, name, None)
-                        .await
-                        .map_err(failed)?;
+                        .await?;
+                    self.uploads.remove_domain_files(name).await?;
+                    BroadcastStore(router).remove_all_of(name).await?;
+                    ADMIN_SECRETS.remove(router.store(), name).await?;
                     self.directory.remove_bans_of(name).await?;
-                    admin_tokens::remove_domain(router, name)
-                        .await
-                        .map_err(failed)?;
-                    stored::write(router, name, None).await.map_err(failed)?;
+                    admin_tokens::remove_domain(router, name).await?;
+                    DOMAINS.remove(router.store(), name).await?;
                     tracing::info!(domain = name, "removed a domain and its accounts");
                     self.announce_domains().await;
                     break;

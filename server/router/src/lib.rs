@@ -16,6 +16,7 @@ pub mod account_cache;
 pub mod federation;
 pub mod hooks;
 pub mod session;
+pub mod shared;
 
 pub mod account_changes;
 mod account_locks;

@@ -1,17 +1,16 @@
-//! The tokens of the admin API. Each is an item of an internal account, so that backups and
-//! `db copy` include them. Only the hash of a token is stored.
+//! The tokens of the admin API. Only the hash of a token is stored.
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use meerkat_base::time::Millis;
 use meerkat_router::Router;
-use meerkat_storage::records::Collection;
-use meerkat_storage::{AccountNumber, Store, StoreError};
+use meerkat_router::shared::Table;
+use meerkat_storage::StoreError;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
-use xmpp_core::BareJid;
 
-const COLLECTION: &str = "admin tokens";
+/// The tokens, including expired ones, by name.
+pub static TOKENS: Table<StoredToken> = Table::new("admin-tokens", "admin tokens");
 /// The start of every token, by which secret scanners recognize one.
 const PREFIX: &str = "meerkat_";
 
@@ -52,40 +51,19 @@ pub fn hash(token: &str) -> String {
     hex::encode(Sha256::digest(token))
 }
 
-/// Reads all tokens with their names, including expired ones.
-pub async fn read(store: &dyn Store) -> Result<Vec<(String, StoredToken)>, StoreError> {
-    match store.account(&account()).await? {
-        Some(account) => collection(store, account.number).read_all().await,
-        None => Ok(Vec::new()),
-    }
-}
-
-/// Changes the token with this name by compare-and-swap. `None` is a token that does not exist.
-pub async fn update<R>(
-    router: &Router,
-    name: &str,
-    change: impl Fn(&mut Option<StoredToken>) -> R,
-) -> Result<R, StoreError> {
-    let owner = router.reserved_account(&account()).await?;
-    collection(router.store(), owner).update(name, change).await
-}
-
 /// Stores the time of a token's use, unless the token was revoked or replaced since.
 pub async fn record_use(
-    store: &dyn Store,
+    router: &Router,
     name: &str,
     hash: &str,
     time: Millis,
 ) -> Result<(), StoreError> {
-    let Some(owner) = store.account(&account()).await? else {
-        return Ok(());
-    };
     let record = |stored: &mut Option<StoredToken>| {
         if let Some(token) = stored.as_mut().filter(|token| token.hash == hash) {
             token.last_used = token.last_used.max(Some(time));
         }
     };
-    collection(store, owner.number).update(name, record).await
+    TOKENS.update(router, name, record).await
 }
 
 /// Removes a domain from all tokens, and deletes those that have no other domain.
@@ -99,9 +77,9 @@ pub async fn remove_domain(router: &Router, domain: &str) -> Result<(), StoreErr
             *stored = None;
         }
     };
-    for (name, token) in read(router.store()).await? {
+    for (name, token) in TOKENS.read_all(router.store()).await? {
         if token.domains.iter().flatten().any(|own| own == domain) {
-            update(router, &name, remove).await?;
+            TOKENS.update(router, &name, remove).await?;
             tracing::info!(
                 name,
                 domain,
@@ -110,16 +88,4 @@ pub async fn remove_domain(router: &Router, domain: &str) -> Result<(), StoreErr
         }
     }
     Ok(())
-}
-
-fn collection(store: &dyn Store, owner: AccountNumber) -> Collection<'_> {
-    Collection {
-        store,
-        owner,
-        name: COLLECTION,
-    }
-}
-
-fn account() -> BareJid {
-    BareJid::new(Some("admin-tokens"), cluster::RESERVED_DOMAIN).expect("the constant JID is valid")
 }

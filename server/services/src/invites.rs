@@ -1,5 +1,4 @@
-//! Invitations (XEP-0401) and password reset links. Each is stored as an item of an internal
-//! account, keyed by a hash of its token.
+//! Invitations (XEP-0401) and password reset links.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Weak};
@@ -10,9 +9,9 @@ use meerkat_base::random::random_id;
 use meerkat_base::time::{DAY, Millis};
 use meerkat_config::{AuthBackend, Config, Inviters};
 use meerkat_router::peers::NodeCommand;
+use meerkat_router::shared::Table;
 use meerkat_router::{Router, stanza_error};
 use meerkat_storage::invites::{Invite, PasswordReset};
-use meerkat_storage::records::Collection;
 use meerkat_storage::subscription::SubscriptionType;
 use meerkat_storage::{Account, Capability, RosterLimits, Store, StoreError, Write};
 use sha2::{Digest, Sha256};
@@ -21,7 +20,8 @@ use xmpp_core::{BareJid, Stanza, StanzaError, Type, ns};
 use crate::accounts::names;
 use crate::uploads::Uploads;
 
-const COLLECTION: &str = "invite";
+/// The invitations, by a hash of their token.
+static INVITES: Table<Invite> = Table::new("invites", "invite");
 /// The timeout for announcing a new invitation. A node that misses it finds the invitation within a
 /// minute.
 const ANNOUNCE_TIMEOUT: Duration = Duration::from_secs(1);
@@ -135,12 +135,9 @@ impl Invites {
     pub async fn replace(&self, id: &str) -> Result<Option<InviteLink>, StanzaError> {
         let failed = |error: StoreError| stanza_error(&error);
         let router = self.router().map_err(failed)?;
-        let Some(all) = self.collection().await.map_err(failed)? else {
-            return Ok(None);
-        };
         // The old token ends first, so that neither a crash nor a race doubles the remaining uses.
         let take = |stored: &mut Option<Invite>| stored.take_if(|it| it.is_open(router.now()));
-        match all.update(id, take).await.map_err(failed)? {
+        match INVITES.update(&router, id, take).await.map_err(failed)? {
             Some(invite) => self.insert(invite, &router).await.map(Some),
             None => Ok(None),
         }
@@ -185,15 +182,11 @@ impl Invites {
             invite.inviter_number = inviter.map(|inviter| inviter.number);
         }
         let token = random_id();
-        let owner = router.reserved_account(&account()).await.map_err(failed)?;
-        Collection {
-            store: &*self.store,
-            owner,
-            name: COLLECTION,
-        }
-        .update(&id_of(&token), |stored| *stored = Some(invite.clone()))
-        .await
-        .map_err(failed)?;
+        let id = id_of(&token);
+        INVITES
+            .replace(router, &id, Some(&invite))
+            .await
+            .map_err(failed)?;
         if invite.permits_registration() {
             router
                 .peers()
@@ -202,7 +195,7 @@ impl Invites {
         }
         let page = self.page_url(&invite.domain, &token);
         Ok(InviteLink {
-            id: id_of(&token),
+            id,
             uri: invite.uri(&token),
             page,
             expires: invite.expires,
@@ -288,10 +281,8 @@ impl Invites {
 
     /// Like [`Invites::find_presented`], by the invitation's ID.
     pub async fn find_by_id(&self, id: &str) -> Result<Option<Invite>, StoreError> {
-        let (Some(all), router) = (self.collection().await?, self.router()?) else {
-            return Ok(None);
-        };
-        let invite = all.read::<Invite>(id).await?;
+        let router = self.router()?;
+        let invite = INVITES.read(&*self.store, id).await?;
         let Some(mut invite) = invite.filter(|invite| router.is_served(&invite.domain)) else {
             return Ok(None);
         };
@@ -324,9 +315,7 @@ impl Invites {
     /// Atomically consumes a use (`by` is -1) or restores one (`by` is 1). Returns false if no use
     /// was left.
     pub async fn change_uses(&self, token: &str, by: i32) -> Result<bool, StoreError> {
-        let Some(all) = self.collection().await? else {
-            return Ok(false);
-        };
+        let router = self.router()?;
         let change = |invite: &mut Option<Invite>| {
             invite.as_mut().and_then(|invite| {
                 invite
@@ -335,7 +324,10 @@ impl Invites {
                     .map(|left| invite.uses = left)
             })
         };
-        Ok(all.update(&id_of(token), change).await?.is_some())
+        Ok(INVITES
+            .update(&router, &id_of(token), change)
+            .await?
+            .is_some())
     }
 
     /// Returns true if an open invitation reserves this JID.
@@ -350,10 +342,8 @@ impl Invites {
 
     /// Returns the open invitations with their ids.
     pub async fn list(&self) -> Result<Vec<(String, Invite)>, StoreError> {
-        let (Some(all), now) = (self.collection().await?, self.router()?.now()) else {
-            return Ok(Vec::new());
-        };
-        let mut open = all.read_all::<Invite>().await?;
+        let now = self.router()?.now();
+        let mut open = Vec::from_iter(INVITES.read_all(&*self.store).await?);
         open.retain(|(_, invite)| invite.is_open(now));
         let ends = open
             .iter()
@@ -369,23 +359,12 @@ impl Invites {
         &self,
         should_remove: impl Fn(&str, &Invite) -> bool,
     ) -> Result<usize, StoreError> {
-        let Some(all) = self.collection().await? else {
-            return Ok(0);
-        };
-        let mut expired = all.read_all().await?;
-        expired.retain(|(id, invite)| should_remove(id, invite));
-        for (id, _) in &expired {
-            all.remove(id).await?;
+        let mut expired = INVITES.read_all(&*self.store).await?;
+        expired.retain(|id, invite| should_remove(id, invite));
+        for id in expired.keys() {
+            INVITES.remove(&*self.store, id).await?;
         }
         Ok(expired.len())
-    }
-
-    async fn collection(&self) -> Result<Option<Collection<'_>>, StoreError> {
-        Ok(self.store.account(&account()).await?.map(|own| Collection {
-            store: &*self.store,
-            owner: own.number,
-            name: COLLECTION,
-        }))
     }
 
     fn router(&self) -> Result<Arc<Router>, StoreError> {
@@ -473,8 +452,4 @@ pub fn is_from_operator(invite: &Invite, config: &Config) -> bool {
 
 fn id_of(token: &str) -> String {
     hex::encode(&Sha256::digest(token)[..16])
-}
-
-fn account() -> BareJid {
-    BareJid::new(Some("invites"), cluster::RESERVED_DOMAIN).expect("the constant JID is valid")
 }

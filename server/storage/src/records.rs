@@ -9,7 +9,8 @@ use crate::{AccountNumber, Store, StoreError, Write};
 
 /// The maximum number of attempts for an update that conflicts with other writers.
 const ATTEMPTS: usize = 16;
-const COLLECTION_BYTES: u64 = 16 << 20;
+/// The default limit on the total size of the values in a collection.
+pub const COLLECTION_BYTES: u64 = 16 << 20;
 
 /// One collection of one account.
 #[derive(Clone, Copy)]
@@ -19,7 +20,7 @@ pub struct Collection<'a> {
     /// The account that owns the collection.
     pub owner: AccountNumber,
     /// The name of the collection.
-    pub name: &'static str,
+    pub name: &'a str,
 }
 
 impl Collection<'_> {
@@ -28,7 +29,7 @@ impl Collection<'_> {
         self.store
             .item(self.owner, self.name, key)
             .await?
-            .map(|value| decode(&value))
+            .map(|value| self.decode(key, &value))
             .transpose()
     }
 
@@ -37,7 +38,7 @@ impl Collection<'_> {
         let items = self.store.items(self.owner, self.name).await?;
         items
             .into_iter()
-            .map(|(key, value)| Ok((key, decode(&value)?)))
+            .map(|(key, value)| self.decode(&key, &value).map(|item| (key, item)))
             .collect()
     }
 
@@ -62,7 +63,7 @@ impl Collection<'_> {
         key: &str,
         change: impl FnMut(&mut Option<T>) -> R,
     ) -> Result<R, StoreError> {
-        self.update_with_events(key, &[], change).await
+        self.update_within(COLLECTION_BYTES, key, &[], change).await
     }
 
     /// Like [`Collection::update`]. If the item changes, the same transaction adds `events` to the
@@ -71,10 +72,23 @@ impl Collection<'_> {
         self,
         key: &str,
         events: &[ReportEvent],
+        change: impl FnMut(&mut Option<T>) -> R,
+    ) -> Result<R, StoreError> {
+        self.update_within(COLLECTION_BYTES, key, events, change)
+            .await
+    }
+
+    /// Like [`Collection::update_with_events`], with another limit for the collection.
+    pub async fn update_within<T: Serialize + DeserializeOwned, R>(
+        self,
+        limit_bytes: u64,
+        key: &str,
+        events: &[ReportEvent],
         mut change: impl FnMut(&mut Option<T>) -> R,
     ) -> Result<R, StoreError> {
         for _ in 0..ATTEMPTS {
             let expected = self.store.item(self.owner, self.name, key).await?;
+            let decode = |value| self.decode(key, value);
             let mut record = expected.as_deref().map(decode).transpose()?;
             let result = change(&mut record);
             let value = record.as_ref().map(encode);
@@ -84,7 +98,6 @@ impl Collection<'_> {
             let owner = self.owner;
             let collection = self.name.into();
             let key = key.into();
-            let limit_bytes = COLLECTION_BYTES;
             let swap = if events.is_empty() {
                 Write::SwapItem {
                     owner,
@@ -111,6 +124,15 @@ impl Collection<'_> {
             }
         }
         Err(StoreError::value_changed(self.name, key))
+    }
+
+    fn decode<T: DeserializeOwned>(self, key: &str, value: &[u8]) -> Result<T, StoreError> {
+        serde_json::from_slice(value).map_err(|error| {
+            let name = self.name;
+            StoreError::Corrupt(format!(
+                "failed to parse the item {key:?} of {name:?}: {error}"
+            ))
+        })
     }
 }
 

@@ -244,7 +244,7 @@ async fn start(admin: &Admin, arguments: StartBroadcast) -> Result<BroadcastChan
     };
     stanza::validated(&message.to_stanza(&sender, ""), admin)?;
     let recipients = node.directory.count(&domain).await?;
-    let store = BroadcastStore::create(&node.router).await?;
+    let store = BroadcastStore(&node.router);
     if admin.was_interrupted()
         && let Some(newest) = store.list(&domain).await?.first()
         && admin.follows_interrupted_attempt(newest.created)
@@ -279,7 +279,7 @@ fn started(broadcast: &Broadcast) -> BroadcastChange {
 
 async fn get(admin: &Admin, named: BroadcastId) -> Result<BroadcastEntry, Refusal> {
     let domain = args::served_domain(admin, &named.domain)?;
-    Ok(describe(find(admin, &domain, named.id).await?.1))
+    Ok(describe(find(admin, &domain, named.id).await?))
 }
 
 async fn list(
@@ -288,9 +288,7 @@ async fn list(
     mut items: ItemSender<'_, BroadcastEntry>,
 ) -> Result<(), Refusal> {
     let domain = args::served_domain(admin, &arguments.domain)?;
-    let Some(store) = BroadcastStore::open(&admin.node.router).await? else {
-        return Ok(());
-    };
+    let store = BroadcastStore(&admin.node.router);
     let all = store.list(&domain).await?.into_iter();
     let page = all.skip(arguments.index as usize);
     for broadcast in page.take(arguments.limit as usize) {
@@ -302,7 +300,8 @@ async fn list(
 async fn abort(admin: &Admin, named: BroadcastId) -> Result<BroadcastChange, Refusal> {
     let domain = args::served_domain(admin, &named.domain)?;
     let id = named.id;
-    let (store, _) = find(admin, &domain, id).await?;
+    find(admin, &domain, id).await?;
+    let store = BroadcastStore(&admin.node.router);
     if !store.abort(&domain, id, admin.node.router.now()).await? {
         let why = format!("the broadcast {id} is not running");
         return Err(Refusal::new(Code::BadRequest, why));
@@ -319,26 +318,15 @@ async fn delete(
     only: Option<Vec<i64>>,
 ) -> Result<BroadcastChange, Refusal> {
     let domain = args::served_domain(admin, &domain)?;
-    let ids = match BroadcastStore::open(&admin.node.router).await? {
-        Some(store) => store.delete_ended(&domain, only.as_deref()).await?,
-        None => Vec::new(),
-    };
+    let store = BroadcastStore(&admin.node.router);
+    let ids = store.delete_ended(&domain, only.as_deref()).await?;
     let message = format!("Deleted {}", counted(ids.len() as u64, "broadcast"));
     Ok(BroadcastChange { ids, message })
 }
 
-async fn find<'a>(
-    admin: &'a Admin,
-    domain: &str,
-    id: i64,
-) -> Result<(BroadcastStore<'a>, Broadcast), Refusal> {
-    if let Some(store) = BroadcastStore::open(&admin.node.router).await?
-        && let Some(broadcast) = store.find(domain, id).await?
-    {
-        return Ok((store, broadcast));
-    }
-    let why = format!("{domain} has no broadcast {id}");
-    Err(Refusal::new(Code::NotFound, why))
+async fn find(admin: &Admin, domain: &str, id: i64) -> Result<Broadcast, Refusal> {
+    let found = BroadcastStore(&admin.node.router).find(domain, id).await?;
+    found.ok_or_else(|| Refusal::new(Code::NotFound, format!("{domain} has no broadcast {id}")))
 }
 
 fn check_text(name: &str, text: &str, range: RangeInclusive<usize>) -> Result<(), Refusal> {

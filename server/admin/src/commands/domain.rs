@@ -9,7 +9,9 @@ use meerkat_config::{Domain, HostedService};
 use meerkat_net::tls::pem::{self, PemContent};
 use meerkat_node::Node;
 use meerkat_services::admin_tokens;
-use meerkat_services::domains::{self, DomainState, SealedPair, StoredDomain, StoredDomains};
+use meerkat_services::domains::{
+    ADMIN_SECRETS, DOMAINS, DomainState, SealedPair, StoredDomain, StoredDomains,
+};
 use meerkat_storage::Capability;
 use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
@@ -304,7 +306,7 @@ fn has_protected_account(admin: &Admin, domain: &str) -> bool {
 
 /// Reads the domains that were added at run time, except those that are now in `general.hosts`.
 pub(super) async fn added_domains(node: &Node) -> Result<StoredDomains, Refusal> {
-    let mut stored = domains::read(node.router.store()).await?;
+    let mut stored = DOMAINS.read_all(node.router.store()).await?;
     for host in &node.configured().general.hosts {
         stored.remove(host.as_str());
     }
@@ -340,7 +342,7 @@ pub(super) async fn add(
         .transpose()?;
     if known.is_none() {
         // The admin and the tokens of an earlier domain with this name must not get the new one.
-        domains::write_admin_secret(&node.router, name, None).await?;
+        ADMIN_SECRETS.replace(&node.router, name, None).await?;
         admin_tokens::remove_domain(&node.router, name).await?;
         admin.tokens.invalidate().await;
     }
@@ -388,7 +390,7 @@ async fn store(
     let capabilities = node.router.capabilities();
     capabilities.require(Capability::DynamicDomains).await?;
     stored.changed = node.router.now();
-    domains::write(&node.router, name, Some(&stored)).await?;
+    DOMAINS.replace(&node.router, name, Some(&stored)).await?;
     let mut message = format!("The domain {name} {outcome}");
     tracing::info!("{message}");
     let late = node.announce_domains().await;

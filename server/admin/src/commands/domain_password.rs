@@ -1,7 +1,7 @@
 //! The commands of `meerkatctl domain` for the password of `admin@DOMAIN` on a `graphql-domain`
 //! listener.
 
-use meerkat_services::domains;
+use meerkat_services::domains::ADMIN_SECRETS;
 use serde::{Deserialize, Serialize};
 
 use super::args;
@@ -34,7 +34,8 @@ pub(super) async fn set(admin: &Admin, arguments: SetDomainPassword) -> Result<S
 
 pub(super) async fn delete(admin: &Admin, domain: String) -> Result<String, Refusal> {
     let domain = args::domain(&domain)?;
-    if !domains::write_admin_secret(&admin.node.router, &domain, None).await? {
+    let earlier = ADMIN_SECRETS.replace(&admin.node.router, &domain, None);
+    if earlier.await?.is_none() {
         let why = format!("{domain} has no admin password");
         return Err(Refusal::new(Code::NotFound, why));
     }

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::time::Duration;
 
-use meerkat_services::domains::{self, DomainState, StoredDomain};
+use meerkat_services::domains::{DOMAINS, DomainState, StoredDomain};
 use serde::{Deserialize, Serialize};
 use tokio::time::Instant;
 
@@ -172,7 +172,7 @@ pub(super) async fn remove(
     let mut removed = request_removal(admin, arguments).await?;
     let deadline = Instant::now() + REMOVAL_TIMEOUT;
     while Instant::now() < deadline && !admin.node.is_stopping() {
-        let stored = domains::read(admin.node.router.store()).await?;
+        let stored = DOMAINS.read_all(admin.node.router.store()).await?;
         let state = stored.get(&removed.domain).map(|domain| domain.state);
         if state != Some(DomainState::Removing) {
             removed.status = DomainStatus::Deleted;

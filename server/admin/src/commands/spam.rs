@@ -152,10 +152,7 @@ async fn change(
     }
     let time = router.now();
     let entry = allow.map(|allow| OwnEntry { allow, time });
-    let earlier = StoredLists::open(router)
-        .await?
-        .set_own(&jid, entry)
-        .await?;
+    let earlier = StoredLists(router).set_own(&jid, entry).await?;
     spam.announce(router).await;
     let standing = describe(admin, &jid.jid());
     if allow.is_none() && earlier.is_none() {

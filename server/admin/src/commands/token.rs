@@ -6,7 +6,7 @@ use clap::builder::{PossibleValuesParser, TypedValueParser};
 use meerkat_base::time::Millis;
 use meerkat_config::AdminRole;
 use meerkat_config::words::Word;
-use meerkat_services::admin_tokens::{self, StoredToken};
+use meerkat_services::admin_tokens::{self, StoredToken, TOKENS};
 use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
 
@@ -152,7 +152,7 @@ pub(super) async fn create(admin: &Admin, arguments: CreateToken) -> Result<NewT
         stored.take_if(|old| old.has_expired(record.created));
         stored.get_or_insert_with(|| record.clone()).clone()
     };
-    let stored = admin_tokens::update(router, &name, insert).await?;
+    let stored = TOKENS.update(router, &name, insert).await?;
     if stored.hash != record.hash {
         let has_same_rights = (&stored.role, &stored.domains) == (&record.role, &record.domains);
         if !has_same_rights || !admin.follows_interrupted_attempt(stored.created) {
@@ -209,12 +209,12 @@ async fn make_room(admin: &Admin) -> Result<(), Refusal> {
     let router = &admin.node.router;
     let now = router.now();
     let mut valid = 0;
-    for (name, token) in admin_tokens::read(router.store()).await? {
+    for (name, token) in TOKENS.read_all(router.store()).await? {
         if token.has_expired(now) {
             let delete = |stored: &mut Option<StoredToken>| {
                 stored.take_if(|token| token.has_expired(now));
             };
-            admin_tokens::update(router, &name, delete).await?;
+            TOKENS.update(router, &name, delete).await?;
         } else {
             valid += 1;
         }
@@ -228,7 +228,7 @@ async fn make_room(admin: &Admin) -> Result<(), Refusal> {
 
 async fn list(admin: &Admin, mut items: ItemSender<'_, TokenEntry>) -> Result<(), Refusal> {
     let router = &admin.node.router;
-    for (name, token) in admin_tokens::read(router.store()).await? {
+    for (name, token) in TOKENS.read_all(router.store()).await? {
         let last_used = token.last_used.max(admin.token_uses.pending(&token.hash));
         let entry = TokenEntry {
             name,
@@ -247,7 +247,7 @@ async fn list(admin: &Admin, mut items: ItemSender<'_, TokenEntry>) -> Result<()
 async fn revoke(admin: &Admin, name: String) -> Result<RevokedToken, Refusal> {
     check_name(&name)?;
     let delete = |stored: &mut Option<StoredToken>| stored.take().is_some();
-    if !admin_tokens::update(&admin.node.router, &name, delete).await? {
+    if !TOKENS.update(&admin.node.router, &name, delete).await? {
         let why = format!("there is no token {name}");
         return Err(Refusal::new(Code::NotFound, why));
     }

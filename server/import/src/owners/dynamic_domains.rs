@@ -2,10 +2,10 @@
 
 use std::collections::HashSet;
 
-use meerkat_services::domains::{self, ADMIN_SECRETS, COLLECTION, DomainState, StoredDomain};
+use meerkat_services::domains::{ADMIN_SECRETS, DOMAINS, DomainState, StoredDomain};
 use meerkat_sources::Location;
 use meerkat_sources::record::Domain;
-use meerkat_storage::records::{Collection, encode};
+use meerkat_storage::records::encode;
 use xmpp_core::BareJid;
 use xmpp_core::sasl::{SALT_BYTES, ScramHash, ScramSecret};
 
@@ -24,14 +24,11 @@ impl DynamicDomains {
     /// Deletes the domains of an earlier attempt, which `Importer::clear_state` leaves.
     pub fn new(pass: &Pass<'_>) -> Result<DynamicDomains, ImportError> {
         pass.target.call(async |store, _| {
-            let Some(account) = store.account(&domains::account()).await? else {
-                return Ok(());
-            };
-            let owner = account.number;
-            for name in [COLLECTION, ADMIN_SECRETS] {
-                for (key, _) in store.items(owner, name).await? {
-                    Collection { store, owner, name }.remove(&key).await?;
-                }
+            for name in DOMAINS.read_all(store).await?.into_keys() {
+                DOMAINS.remove(store, &name).await?;
+            }
+            for name in ADMIN_SECRETS.read_all(store).await?.into_keys() {
+                ADMIN_SECRETS.remove(store, &name).await?;
             }
             Ok(())
         })?;
@@ -57,10 +54,10 @@ impl DynamicDomains {
         if pass.kind != PassKind::Final {
             return Ok(());
         }
-        let owner = pass.internal_account(domains::account())?;
+        let owner = pass.internal_account(DOMAINS.owner())?;
         if let Some(secret) = admin_secret(admin, pass.config.auth.scram_iterations) {
             pass.target
-                .set_item(owner, (ADMIN_SECRETS, name), encode(&secret))?;
+                .set_item(owner, (ADMIN_SECRETS.name(), name), encode(&secret))?;
         }
         if pass.config.host(name).is_none() {
             let record = StoredDomain {
@@ -74,7 +71,7 @@ impl DynamicDomains {
                 host_type: Some(domain.host_type).filter(|label| !label.is_empty()),
             };
             pass.target
-                .set_item(owner, (COLLECTION, name), encode(&record))?;
+                .set_item(owner, (DOMAINS.name(), name), encode(&record))?;
         }
         Ok(())
     }

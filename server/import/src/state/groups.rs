@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use meerkat_services::groups::{self, COLLECTION, DomainGroups, Group, is_group_name};
+use meerkat_services::groups::{DomainGroups, GROUPS, Group, is_group_name};
 use meerkat_sources::record::SharedGroup;
 use meerkat_storage::records::encode;
 use xmpp_core::BareJid;
@@ -78,9 +78,9 @@ pub fn convert(
                 members.insert(jid.clone());
             }
         }
-        let owner = pass.internal_account(groups::account())?;
+        let owner = pass.internal_account(GROUPS.owner())?;
         pass.target
-            .set_item(owner, (COLLECTION, domain), encode(&all))?;
+            .set_item(owner, (GROUPS.name(), domain), encode(&all))?;
     }
     let mut is_replaced = is_replaced.into_iter();
     displays.retain(|_| is_replaced.next() != Some(true));

@@ -11,7 +11,7 @@ use meerkat_config::{Config, Domain, SpamList};
 use meerkat_router::hooks::Verdict;
 use meerkat_router::{Router, retry_later_error};
 use meerkat_services::spam::entries::{self, EntryReader, ListError};
-use meerkat_services::spam::stored::{self, ListHead, OWN_KEY, StoredLists, key_of};
+use meerkat_services::spam::stored::{HEADS, ListHead, OWN_KEY, StoredLists, key_of};
 use meerkat_storage::StoreError;
 use tokio::time::{Instant, timeout};
 use xmpp_core::backoff::Backoff;
@@ -75,7 +75,7 @@ impl Worker<Router> for Subscriber {
                 self.has_pruned = false;
             }
             let cluster = router.cluster();
-            if cluster.owner_node(&stored::account()) != router.node() || !cluster.hears_leader() {
+            if cluster.owner_node(&HEADS.owner()) != router.node() || !cluster.hears_leader() {
                 self.schedule.clear();
                 return Ok(false);
             }
@@ -172,11 +172,10 @@ impl SpamFilter {
             head.fetched = time.or(head.fetched);
             head.error = error.as_ref().map(ListError::to_string);
         };
-        let renewed = async {
-            let stored = StoredLists::open(router).await?;
-            stored.renew(&key_of(list), record).await
-        };
-        let is_stored = renewed.await.is_ok();
+        let is_stored = StoredLists(router)
+            .renew(&key_of(list), record)
+            .await
+            .is_ok();
         self.changed.notify_one();
         (is_done && is_stored, error)
     }
@@ -219,7 +218,7 @@ impl SpamFilter {
             HashSet::from_iter(ids.filter_map(|id| entries::parse(id, list.format)))
         };
         let applied = async {
-            let (stored, key) = (StoredLists::open(router).await?, key_of(&list));
+            let (stored, key) = (StoredLists(router), key_of(&list));
             let (added, removed) = match event.name() {
                 "items" => (named("item"), named("retract")),
                 "purge" => (HashSet::new(), stored.entries(&key).await?),
@@ -265,7 +264,7 @@ async fn fetch(
     own: &Domain,
     router: &Arc<Router>,
 ) -> Result<Option<ListError>, ListError> {
-    let (stored, key) = (StoredLists::open(router).await?, key_of(list));
+    let (stored, key) = (StoredLists(router), key_of(list));
     // Only the difference is written, so that events during the fetch are not undone.
     let before = stored.entries(&key).await?;
     let mut reader = EntryReader::new(list.format);
@@ -330,12 +329,9 @@ async fn request(
 
 /// Deletes the stored lists that are no longer configured.
 async fn remove_others(keys: &[String], router: &Router) -> Result<(), StoreError> {
-    let Some(stored) = StoredLists::find(router.store()).await? else {
-        return Ok(());
-    };
-    for key in stored.heads().await?.into_keys() {
+    for key in HEADS.read_all(router.store()).await?.into_keys() {
         if key != OWN_KEY && !keys.contains(&key) {
-            stored.remove(&key).await?;
+            StoredLists(router).remove(&key).await?;
         }
     }
     Ok(())

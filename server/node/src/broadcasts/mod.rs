@@ -23,7 +23,7 @@ use tokio::time::{Instant, timeout};
 
 use super::Node;
 pub use record::{Broadcast, BroadcastMessage, BroadcastProgress, BroadcastState};
-pub use store::{BroadcastStore, remove_all_of};
+pub use store::BroadcastStore;
 
 /// How long a crashed node blocks a broadcast, once another node has noticed the broadcast.
 const LEASE_DURATION: Duration = Duration::from_secs(15);
@@ -84,9 +84,7 @@ impl Node {
     }
 
     async fn adopt_broadcasts(self: &Arc<Self>, seen: &mut Observations) -> Result<(), StoreError> {
-        let Some(store) = BroadcastStore::open(&self.router).await? else {
-            return Ok(());
-        };
+        let store = BroadcastStore(&self.router);
         seen.workers.retain(|_, worker| !worker.is_finished());
         let current = store.current().await?;
         let is_current = |id: i64| current.iter().any(|broadcast| broadcast.id == id);

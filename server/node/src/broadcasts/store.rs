@@ -1,64 +1,41 @@
-//! Stores broadcasts as items of an internal account, so that backups and `db copy` include them.
-//!
-//! | Collection | Key | Value |
-//! |---|---|---|
-//! | `current broadcasts` | the domain | The running broadcast, so a domain can have only one |
-//! | `broadcasts DOMAIN` | the ID | The history: a broadcast that has ended |
-//! | `broadcast ids` | empty | The last ID |
-//!
-//! A broadcast ends in `current broadcasts`, and then moves to the history. Any node completes a
-//! move that a crash has interrupted.
+//! Stores broadcasts. A broadcast ends in [`CURRENT`], and then moves to its domain's history. Any
+//! node completes a move that a crash has interrupted.
 
 use std::cmp::Reverse;
 
 use meerkat_base::time::Millis;
 use meerkat_router::Router;
-use meerkat_storage::records::{Collection, decode, encode};
-use meerkat_storage::{AccountNumber, Store, StoreError, Write};
-use xmpp_core::BareJid;
+use meerkat_router::shared::Table;
+use meerkat_storage::StoreError;
 
 use super::{Broadcast, BroadcastState};
 
 /// The number of ended broadcasts that a domain keeps. The oldest are deleted.
 const HISTORY_LENGTH: usize = 250;
-/// Enough for a full history of the longest messages.
-const HISTORY_BYTES: u64 = 64 << 20;
+
+/// The running broadcast of each domain, so that a domain can have only one.
+static CURRENT: Table<Broadcast> = Table::new("broadcasts", "current broadcasts");
+/// The ended broadcasts by ID, with a partition for each domain. The limit is enough for a full
+/// history of the longest messages.
+static HISTORY: Table<Broadcast> = Table::new("broadcasts", "broadcasts").limited_to(64 << 20);
+/// The last ID, under the empty key.
+static IDS: Table<i64> = Table::new("broadcasts", "broadcast ids");
 
 /// The stored broadcasts of all domains.
 #[derive(Clone, Copy)]
-pub struct BroadcastStore<'a> {
-    store: &'a dyn Store,
-    owner: AccountNumber,
-}
+pub struct BroadcastStore<'a>(pub &'a Router);
 
-/// Deletes all broadcasts of a domain that is being removed.
-pub async fn remove_all_of(domain: &str, router: &Router) -> Result<(), StoreError> {
-    if let Some(store) = BroadcastStore::open(router).await? {
-        store.current_items().remove(domain).await?;
-        store.delete_ended(domain, None).await?;
-    }
-    Ok(())
-}
-
-impl<'a> BroadcastStore<'a> {
-    /// Returns `None` if no broadcast was ever started.
-    pub async fn open(router: &'a Router) -> Result<Option<BroadcastStore<'a>>, StoreError> {
-        let store = router.store();
-        let owner = store.account(&account()).await?.map(|found| found.number);
-        Ok(owner.map(|owner| BroadcastStore { store, owner }))
-    }
-
-    /// Like `open`, but creates the internal account if necessary.
-    pub async fn create(router: &'a Router) -> Result<BroadcastStore<'a>, StoreError> {
-        let owner = router.reserved_account(&account()).await?;
-        let store = router.store();
-        Ok(BroadcastStore { store, owner })
+impl BroadcastStore<'_> {
+    /// Deletes all broadcasts of a domain that is being removed.
+    pub async fn remove_all_of(self, domain: &str) -> Result<(), StoreError> {
+        CURRENT.remove(self.0.store(), domain).await?;
+        self.delete_ended(domain, None).await.map(drop)
     }
 
     /// Returns an ID that no broadcast has had.
     pub async fn allocate_id(self) -> Result<i64, StoreError> {
         let increment = |last: &mut Option<i64>| *last.insert(last.unwrap_or(0) + 1);
-        self.collection("broadcast ids").update("", increment).await
+        IDS.update(self.0, "", increment).await
     }
 
     /// Stores a new broadcast. Returns false if its domain has a running one.
@@ -68,29 +45,28 @@ impl<'a> BroadcastStore<'a> {
         let insert = |current: &mut Option<Broadcast>| {
             current.get_or_insert_with(|| broadcast.clone()).id == broadcast.id
         };
-        self.current_items().update(domain, insert).await
+        CURRENT.update(self.0, domain, insert).await
     }
 
     /// Returns the current broadcast of each domain that has one.
     pub async fn current(self) -> Result<Vec<Broadcast>, StoreError> {
-        let items = self.current_items().read_all().await?;
-        Ok(items.into_iter().map(|(_, broadcast)| broadcast).collect())
+        let all = CURRENT.read_all(self.0.store()).await?;
+        Ok(all.into_values().collect())
     }
 
     /// Reads the current broadcast before the history, so that it misses none that is moving.
     pub async fn find(self, domain: &str, id: i64) -> Result<Option<Broadcast>, StoreError> {
-        let current: Option<Broadcast> = self.current_items().read(domain).await?;
+        let current = CURRENT.read(self.0.store(), domain).await?;
         if let Some(current) = current.filter(|current| current.id == id) {
             return Ok(Some(current));
         }
-        let (collection, key) = (history_name(domain), id.to_string());
-        let item = self.store.item(self.owner, &collection, &key).await?;
-        item.as_deref().map(decode).transpose()
+        let history = HISTORY.partition(domain);
+        history.read(self.0.store(), &id.to_string()).await
     }
 
     /// Returns all broadcasts of a domain, newest first.
     pub async fn list(self, domain: &str) -> Result<Vec<Broadcast>, StoreError> {
-        let current: Option<Broadcast> = self.current_items().read(domain).await?;
+        let current = CURRENT.read(self.0.store(), domain).await?;
         let mut all = self.history(domain).await?;
         all.extend(current);
         all.sort_by_key(|broadcast| Reverse(broadcast.id));
@@ -111,8 +87,7 @@ impl<'a> BroadcastStore<'a> {
             }
             _ => false,
         };
-        let items = self.current_items();
-        items.update(broadcast.domain(), replace).await
+        CURRENT.update(self.0, broadcast.domain(), replace).await
     }
 
     /// Returns false if the broadcast is not running.
@@ -125,29 +100,23 @@ impl<'a> BroadcastStore<'a> {
             }
             _ => false,
         };
-        let was_running = self.current_items().update(domain, stop).await?;
+        let was_running = CURRENT.update(self.0, domain, stop).await?;
         self.move_to_history(domain).await?;
         Ok(was_running)
     }
 
     /// Moves a domain's current broadcast to its history, if it has ended.
     pub async fn move_to_history(self, domain: &str) -> Result<(), StoreError> {
-        let current: Option<Broadcast> = self.current_items().read(domain).await?;
+        let current = CURRENT.read(self.0.store(), domain).await?;
         let Some(ended) = current.filter(|current| !is_running(current)) else {
             return Ok(());
         };
-        let write = Write::SetItem {
-            owner: self.owner,
-            collection: history_name(domain),
-            key: ended.id.to_string(),
-            value: encode(&ended),
-            limit_bytes: HISTORY_BYTES,
-        };
-        self.store.write(write).await?;
+        let (history, key) = (HISTORY.partition(domain), ended.id.to_string());
+        history.replace(self.0, &key, Some(&ended)).await?;
         let remove = |current: &mut Option<Broadcast>| {
             current.take_if(|current| current.id == ended.id);
         };
-        self.current_items().update(domain, remove).await?;
+        CURRENT.update(self.0, domain, remove).await?;
         for oldest in self.history(domain).await?.iter().skip(HISTORY_LENGTH) {
             self.remove_from_history(domain, oldest.id).await?;
         }
@@ -172,43 +141,18 @@ impl<'a> BroadcastStore<'a> {
 
     /// Returns the ended broadcasts of a domain, newest first.
     async fn history(self, domain: &str) -> Result<Vec<Broadcast>, StoreError> {
-        let items = self.store.items(self.owner, &history_name(domain)).await?;
-        let decoded = items.iter().map(|(_, value)| decode::<Broadcast>(value));
-        let mut history = decoded.collect::<Result<Vec<_>, _>>()?;
+        let all = HISTORY.partition(domain).read_all(self.0.store()).await?;
+        let mut history = Vec::from_iter(all.into_values());
         history.sort_by_key(|broadcast| Reverse(broadcast.id));
         Ok(history)
     }
 
     async fn remove_from_history(self, domain: &str, id: i64) -> Result<(), StoreError> {
-        let write = Write::RemoveItem {
-            owner: self.owner,
-            collection: history_name(domain),
-            key: id.to_string(),
-        };
-        self.store.write(write).await.map(drop)
-    }
-
-    fn current_items(self) -> Collection<'a> {
-        self.collection("current broadcasts")
-    }
-
-    fn collection(self, name: &'static str) -> Collection<'a> {
-        Collection {
-            store: self.store,
-            owner: self.owner,
-            name,
-        }
+        let history = HISTORY.partition(domain);
+        history.remove(self.0.store(), &id.to_string()).await
     }
 }
 
 fn is_running(broadcast: &Broadcast) -> bool {
     broadcast.progress.state == BroadcastState::Running
-}
-
-fn history_name(domain: &str) -> String {
-    format!("broadcasts {domain}")
-}
-
-fn account() -> BareJid {
-    BareJid::new(Some("broadcasts"), cluster::RESERVED_DOMAIN).expect("the constant JID is valid")
 }

@@ -43,7 +43,7 @@ pub(super) async fn run(node: Arc<Node>, mut broadcast: Broadcast) {
 }
 
 async fn send_all(node: &Node, broadcast: &mut Broadcast) -> Result<(), StoreError> {
-    let store = BroadcastStore::create(&node.router).await?;
+    let store = BroadcastStore(&node.router);
     let mut unfinished = None;
     while broadcast.progress.state == BroadcastState::Running {
         let in_progress = node.broadcasts.batches.read().await;

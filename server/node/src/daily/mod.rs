@@ -189,7 +189,7 @@ impl Node {
                     .await?
             }
             Step::DeletedNames => {
-                names::remove_expired_tombstones(self.router.store(), config, now).await?
+                names::remove_expired_tombstones(&self.router, config, now).await?
             }
             Step::IdempotencyKeys => {
                 if self.router.capabilities().has(Capability::IdempotencyKeys) {

@@ -1,5 +1,5 @@
-//! Bans of accounts. Logins check only the account's row. Two collections of an internal account,
-//! keyed by JID, hold what the row cannot:
+//! Bans of accounts. Logins check only the account's row. Two shared tables, keyed by JID,
+//! hold what the row cannot:
 //!
 //! * [`TIMED`] has the end of a ban, at which a job clears the row.
 //! * [`KEPT`] has the ban of a deleted external account, whose credentials are still valid in its
@@ -14,7 +14,7 @@ use meerkat_base::time::Millis;
 use meerkat_router::Router;
 use meerkat_router::access::Denial;
 use meerkat_router::peers::NodeCommand;
-use meerkat_storage::records::Collection;
+use meerkat_router::shared::Table;
 use meerkat_storage::{Capability, StoreError, Write};
 use serde::{Deserialize, Serialize};
 use tokio::time::{Instant, timeout_at};
@@ -22,9 +22,9 @@ use xmpp_core::BareJid;
 
 use super::{AccountError, AccountManager, AccountResult};
 
-const TIMED: &str = "timed ban";
-const KEPT: &str = "kept ban";
-/// The length to which a reason is cut in these collections, which all domains share.
+static TIMED: Table<AccountBan> = Table::new("bans", "timed ban").requires(Capability::TimedBans);
+static KEPT: Table<AccountBan> = Table::new("bans", "kept ban").requires(Capability::KeptBans);
+/// The length to which a reason is cut in these tables, which all domains share.
 const REASON_CHARS: usize = 256;
 /// The interval at which a node reads the timed bans, in case it has missed an announcement.
 const POLL_INTERVAL: Millis = 30_000;
@@ -68,10 +68,13 @@ impl AccountManager {
         }
         let ban = AccountBan::abridged(reason, until);
         // A permanent ban replaces the item of a timed one, so that `expire` notices it.
-        for (name, is_needed) in [(TIMED, until.is_some()), (KEPT, !exists)] {
-            if is_needed || read(&router, name, jid).await?.is_some() {
-                write(&router, name, jid, &ban).await?;
-            }
+        for (table, is_needed) in [(&TIMED, until.is_some()), (&KEPT, !exists)] {
+            let replace = |stored: &mut Option<AccountBan>| {
+                if is_needed || stored.is_some() {
+                    *stored = Some(ban.clone());
+                }
+            };
+            table.update(&router, jid.as_str(), replace).await?;
         }
         if exists {
             self.write_row(jid, Some(reason.to_owned())).await?;
@@ -83,25 +86,25 @@ impl AccountManager {
     /// Lifts the ban of an account, which may have been deleted since.
     pub async fn unban(&self, jid: &BareJid) -> AccountResult {
         let router = self.router()?;
-        let was_kept = remove(&router, KEPT, jid).await?;
+        let was_kept = KEPT.replace(&router, jid.as_str(), None).await?.is_some();
         match self.write_row(jid, None).await {
             Err(AccountError::Missing(_)) if was_kept => {}
             written => written?,
         }
-        remove(&router, TIMED, jid).await?;
+        TIMED.replace(&router, jid.as_str(), None).await?;
         tracing::info!(%jid, "a ban was lifted");
         Ok(())
     }
 
     /// Returns the time at which the ban of an existing account ends.
     pub async fn ban_end(&self, jid: &BareJid) -> Result<Option<Millis>, AccountError> {
-        let ban = read(&*self.router()?, TIMED, jid).await?;
+        let ban = TIMED.read(self.router()?.store(), jid.as_str()).await?;
         Ok(ban.and_then(|ban| ban.until))
     }
 
     /// Like [`Self::ban_end`], for all accounts.
     pub async fn ban_ends(&self) -> Result<BTreeMap<BareJid, Millis>, AccountError> {
-        let all = read_all(&*self.router()?, TIMED).await?.into_iter();
+        let all = read_all(&*self.router()?, &TIMED).await?.into_iter();
         Ok(all
             .filter_map(|(jid, ban)| Some((jid, ban.until?)))
             .collect())
@@ -110,7 +113,7 @@ impl AccountManager {
     /// Returns the ban that a deleted account has left.
     pub async fn kept_ban(&self, jid: &BareJid) -> Result<Option<AccountBan>, AccountError> {
         let router = self.router()?;
-        let ban = read(&router, KEPT, jid).await?;
+        let ban = KEPT.read(router.store(), jid.as_str()).await?;
         Ok(ban.filter(|ban| ban.is_active(router.now())))
     }
 
@@ -120,7 +123,7 @@ impl AccountManager {
         domain: &str,
     ) -> Result<BTreeMap<String, AccountBan>, AccountError> {
         let router = self.router()?;
-        let all = read_all(&router, KEPT).await?.into_iter();
+        let all = read_all(&router, &KEPT).await?.into_iter();
         let own = all.filter(|(jid, ban)| jid.domain() == domain && ban.is_active(router.now()));
         Ok(own.map(|(jid, ban)| (jid.to_string(), ban)).collect())
     }
@@ -128,10 +131,10 @@ impl AccountManager {
     /// Deletes the bans of a removed domain, which its next tenant would inherit.
     pub async fn remove_bans_of(&self, domain: &str) -> AccountResult {
         let router = self.router()?;
-        for name in [KEPT, TIMED] {
-            for (jid, _) in read_all(&router, name).await? {
+        for table in [&KEPT, &TIMED] {
+            for (jid, _) in read_all(&router, table).await? {
                 if jid.domain() == domain {
-                    remove(&router, name, &jid).await?;
+                    table.remove(router.store(), jid.as_str()).await?;
                 }
             }
         }
@@ -139,7 +142,7 @@ impl AccountManager {
     }
 
     /// Keeps the ban of an external account that is about to be deleted. If an unfinished upgrade or
-    /// a full collection prevents that, it returns the reason for [`Self::keep_ban_in_row`].
+    /// a full table prevents that, it returns the reason for [`Self::keep_ban_in_row`].
     pub(super) async fn keep_ban(&self, jid: &BareJid) -> Result<Option<String>, AccountError> {
         if !self.is_external(jid) {
             return Ok(None);
@@ -150,8 +153,8 @@ impl AccountManager {
         let router = self.router()?;
         if router.capabilities().check(Capability::KeptBans).await? {
             let ban = AccountBan::abridged(&reason, self.ban_end(jid).await?);
-            match write(&router, KEPT, jid, &ban).await {
-                Ok(()) => return Ok(None),
+            match KEPT.replace(&router, jid.as_str(), Some(&ban)).await {
+                Ok(_) => return Ok(None),
                 Err(StoreError::Full(_)) => {}
                 Err(error) => return Err(error.into()),
             }
@@ -163,7 +166,7 @@ impl AccountManager {
     /// Deletes the timed ban of a deleted internal account. A leftover item has no effect on logins.
     pub(super) async fn forget_ban_end(&self, router: &Router, jid: &BareJid) {
         if !self.is_external(jid)
-            && let Err(error) = remove(router, TIMED, jid).await
+            && let Err(error) = TIMED.replace(router, jid.as_str(), None).await
         {
             tracing::debug!(%jid, %error, "failed to delete the timed ban of a deleted account");
         }
@@ -216,7 +219,7 @@ impl AccountManager {
     async fn lift_expired_bans(&self) -> Result<Millis, AccountError> {
         let router = self.router()?;
         let mut delay = POLL_INTERVAL;
-        for (jid, ban) in read_all(&router, TIMED).await? {
+        for (jid, ban) in read_all(&router, &TIMED).await? {
             if ban.is_active(router.now()) {
                 self.expect_ban_end(ban.until.unwrap_or(Millis::MAX));
             } else if router.cluster().owner_node(&jid) == router.node() {
@@ -230,11 +233,8 @@ impl AccountManager {
 
     /// The item is deleted last, so that the next run completes an interrupted one.
     async fn expire(&self, router: &Router, jid: &BareJid, expired: &AccountBan) -> AccountResult {
-        let Some(timed) = collection(router, TIMED).await? else {
-            return Ok(());
-        };
         let is_banned = self.find(jid).await?.is_some_and(|it| it.banned.is_some());
-        if timed.read(jid.as_str()).await?.as_ref() != Some(expired) {
+        if TIMED.read(router.store(), jid.as_str()).await?.as_ref() != Some(expired) {
             return Ok(());
         }
         if is_banned {
@@ -244,12 +244,8 @@ impl AccountManager {
             stored.take_if(|ban| ban.until == expired.until);
             stored.clone()
         };
-        let kept = Collection {
-            name: KEPT,
-            ..timed
-        };
-        kept.update(jid.as_str(), remove_expired).await?;
-        match timed.update(jid.as_str(), remove_expired).await? {
+        KEPT.update(router, jid.as_str(), remove_expired).await?;
+        match TIMED.update(router, jid.as_str(), remove_expired).await? {
             // An operator has banned the account again, perhaps before the row was cleared.
             Some(newer) if is_banned => self.restore_ban(jid, newer.reason).await?,
             Some(_) => {}
@@ -274,64 +270,11 @@ impl AccountManager {
     }
 }
 
-/// Returns `None` if no ban was ever stored.
-async fn collection<'a>(
-    router: &'a Router,
-    name: &'static str,
-) -> Result<Option<Collection<'a>>, StoreError> {
-    let store = router.store();
-    let owner = store.account(&account()).await?.map(|it| it.number);
-    Ok(owner.map(|owner| Collection { store, owner, name }))
-}
-
-async fn read(
-    router: &Router,
-    name: &'static str,
-    jid: &BareJid,
-) -> Result<Option<AccountBan>, StoreError> {
-    match collection(router, name).await? {
-        Some(bans) => bans.read(jid.as_str()).await,
-        None => Ok(None),
-    }
-}
-
 async fn read_all(
     router: &Router,
-    name: &'static str,
+    table: &Table<AccountBan>,
 ) -> Result<Vec<(BareJid, AccountBan)>, StoreError> {
-    let Some(bans) = collection(router, name).await? else {
-        return Ok(Vec::new());
-    };
     let parse = |(key, ban): (String, _)| Some((BareJid::parse_stored(&key).ok()?, ban));
-    Ok(bans
-        .read_all()
-        .await?
-        .into_iter()
-        .filter_map(parse)
-        .collect())
-}
-
-async fn write(
-    router: &Router,
-    name: &'static str,
-    jid: &BareJid,
-    ban: &AccountBan,
-) -> Result<(), StoreError> {
-    let (store, owner) = (router.store(), router.reserved_account(&account()).await?);
-    let bans = Collection { store, owner, name };
-    bans.update(jid.as_str(), |stored| *stored = Some(ban.clone()))
-        .await
-}
-
-/// Returns whether the item existed.
-async fn remove(router: &Router, name: &'static str, jid: &BareJid) -> Result<bool, StoreError> {
-    let take = |stored: &mut Option<AccountBan>| stored.take().is_some();
-    match collection(router, name).await? {
-        Some(bans) => bans.update(jid.as_str(), take).await,
-        None => Ok(false),
-    }
-}
-
-fn account() -> BareJid {
-    BareJid::new(Some("bans"), cluster::RESERVED_DOMAIN).expect("the constant JID is valid")
+    let all = table.read_all(router.store()).await?;
+    Ok(all.into_iter().filter_map(parse).collect())
 }

@@ -4,7 +4,7 @@
 use xmpp_core::sasl::{BadPassword, ScramHash, ScramSecret};
 
 use super::{AccountError, AccountManager, AccountResult, served};
-use crate::domains;
+use crate::domains::ADMIN_SECRETS;
 
 impl AccountManager {
     /// Sets the admin password of a served domain.
@@ -16,11 +16,11 @@ impl AccountManager {
         let derive = move || ScramSecret::derive(ScramHash::Sha256, &password, &salt, iterations);
         let secret = self.hash(derive).await?;
         let secret = secret.map_err(|BadPassword| AccountError::BadPassword)?;
-        let written = domains::write_admin_secret(&router, domain, Some(secret)).await;
+        let written = ADMIN_SECRETS.replace(&router, domain, Some(&secret)).await;
         written.map(drop).map_err(AccountError::Store)
     }
 
-    /// Checks a password against the result of [`domains::read_admin_secret`].
+    /// Checks a password against an item of [`ADMIN_SECRETS`].
     pub async fn check_domain_password(
         &self,
         secret: ScramSecret,

@@ -1,17 +1,19 @@
 //! Names that a user cannot choose: those of administrators, reserved ones, and those of recently
 //! deleted accounts. An operator can still assign them.
 //!
-//! A deleted name leaves a *tombstone*: an item of an internal account, with a hash of the JID as
-//! its key and the time of the deletion as its value.
+//! A deleted name leaves a *tombstone*: an item with a hash of the JID as its key, and the time of
+//! the deletion as its value.
 
 use meerkat_base::time::{DAY, Millis};
 use meerkat_config::Config;
 use meerkat_router::Router;
-use meerkat_storage::records::Collection;
-use meerkat_storage::{AccountNumber, Capability, Store, StoreError};
+use meerkat_router::shared::Table;
+use meerkat_storage::{Capability, StoreError};
 use sha2::{Digest, Sha256};
 use xmpp_core::BareJid;
 
+static TOMBSTONES: Table<Millis> =
+    Table::new("names", "deleted name").requires(Capability::DeletedNames);
 /// The time in a tombstone that never expires. A provider's user keeps the name after the account
 /// is deleted, and the provider can give it to another user at any time.
 const PERMANENT: Millis = Millis::MAX;
@@ -33,12 +35,7 @@ pub(crate) async fn is_withheld(
     if settings.keep_deleted_days == 0 && !has_provider {
         return Ok(false);
     }
-    let Some(owner) = router.store().account(&account()).await? else {
-        return Ok(false);
-    };
-    let deleted = tombstones(router.store(), owner.number)
-        .read(&key_of(jid))
-        .await?;
+    let deleted = TOMBSTONES.read(router.store(), &key_of(jid)).await?;
     Ok(deleted.is_some_and(|deleted| is_kept(deleted, config, router.now())))
 }
 
@@ -59,40 +56,32 @@ pub(super) async fn keep_deleted(
         tracing::warn!(%jid, "failed to reserve a deleted name: the upgrade is not finished");
         return Ok(());
     }
-    let owner = router.reserved_account(&account()).await?;
     let time = if is_permanent {
         PERMANENT
     } else {
         router.now()
     };
-    let stored = tombstones(store, owner)
-        .update(&key_of(jid), |deleted| *deleted = Some(time))
-        .await;
-    match stored {
+    match TOMBSTONES.replace(router, &key_of(jid), Some(&time)).await {
         // A user's data must be erasable, however many others have left before.
         Err(error @ StoreError::Full(_)) => {
             tracing::warn!(%jid, %error, "failed to reserve a deleted name");
             Ok(())
         }
-        stored => stored,
+        stored => stored.map(drop),
     }
 }
 
 /// Deletes the tombstones that are older than `modules.register.keep_deleted_days`.
 pub async fn remove_expired_tombstones(
-    store: &dyn Store,
+    router: &Router,
     config: &Config,
     now: Millis,
 ) -> Result<(), StoreError> {
-    let Some(owner) = store.account(&account()).await? else {
-        return Ok(());
-    };
-    let all = tombstones(store, owner.number);
-    for (key, deleted) in all.read_all().await? {
+    for (key, deleted) in TOMBSTONES.read_all(router.store()).await? {
         if !is_kept(deleted, config, now) {
             // The name may have been deleted again since the read.
             let remove = |stored: &mut Option<Millis>| stored.take_if(|time| *time == deleted);
-            all.update(&key, remove).await?;
+            TOMBSTONES.update(router, &key, remove).await?;
         }
     }
     Ok(())
@@ -103,18 +92,6 @@ fn is_kept(deleted: Millis, config: &Config, now: Millis) -> bool {
     deleted == PERMANENT || now.saturating_sub(deleted) < days * DAY
 }
 
-fn tombstones(store: &dyn Store, owner: AccountNumber) -> Collection<'_> {
-    Collection {
-        store,
-        owner,
-        name: "deleted name",
-    }
-}
-
 fn key_of(jid: &BareJid) -> String {
     hex::encode(&Sha256::digest(jid.as_str())[..16])
-}
-
-fn account() -> BareJid {
-    BareJid::new(Some("names"), cluster::RESERVED_DOMAIN).expect("the constant JID is valid")
 }

@@ -44,7 +44,7 @@ pub use error::AcmeError;
 use names::Wanted;
 pub use probe::{ProbeAnswer, probe_address, probe_name};
 pub use record::Request;
-use record::{Record, Records};
+use record::{CERTIFICATES, Record, Records};
 use renewal::Renewal;
 pub use seal_keys::SealKeys;
 pub use status::{OrderStatus, Phase};
@@ -244,7 +244,7 @@ impl Acme {
             let mut stored = if wanted.is_empty() {
                 BTreeMap::new()
             } else {
-                self.records().certificates().await?
+                CERTIFICATES.read_all(self.router.store()).await?
             };
             let with_record = |wanted: Wanted| {
                 let record = stored.remove(&wanted.domain).unwrap_or_default();

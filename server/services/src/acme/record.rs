@@ -1,27 +1,24 @@
-//! The stored state of ACME. It consists of JSON items of an internal account, so backups and
-//! `db copy` include it.
+//! The stored state of ACME.
 
 use std::collections::BTreeMap;
 
 use meerkat_base::time::Millis;
 use meerkat_config::Secret;
 use meerkat_router::Router;
+use meerkat_router::shared::Table;
 use meerkat_storage::StoreError;
-use meerkat_storage::records::Collection;
-use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
-use xmpp_core::BareJid;
 
 use super::AcmeError;
 use super::validations::FailedValidations;
 use crate::sealed::Sealed;
 
-/// The collection of certificate records, keyed by domain.
-const CERTIFICATES: &str = "certificate";
-/// The collection of CA accounts, keyed by directory URL.
-const ACCOUNTS: &str = "account";
+/// The certificate records, by domain.
+pub static CERTIFICATES: Table<Record> = Table::new("acme", "certificate");
+/// The CA accounts, by directory URL.
+static ACCOUNTS: Table<StoredAccount> = Table::new("acme", "account");
 /// The key authorizations of the current order, by token.
-const CHALLENGES: &str = "challenge";
+static CHALLENGES: Table<String> = Table::new("acme", "challenge");
 
 /// The certificate of one domain, and the schedule of its orders. The schedule is stored so that a
 /// server which restarts in a loop does not use up the CA's rate limits.
@@ -180,16 +177,10 @@ pub struct Records<'a> {
     pub router: &'a Router,
 }
 
-impl<'a> Records<'a> {
-    pub async fn certificates(self) -> Result<BTreeMap<String, Record>, StoreError> {
-        let Some(all) = self.existing(CERTIFICATES).await? else {
-            return Ok(BTreeMap::new());
-        };
-        Ok(all.read_all().await?.into_iter().collect())
-    }
-
+impl Records<'_> {
     pub async fn certificate(self, domain: &str) -> Result<Record, StoreError> {
-        Ok(self.read(CERTIFICATES, domain).await?.unwrap_or_default())
+        let record = CERTIFICATES.read(self.router.store(), domain).await?;
+        Ok(record.unwrap_or_default())
     }
 
     /// Saves a record, merging in the requests that have arrived since it was read.
@@ -201,10 +192,7 @@ impl<'a> Records<'a> {
                 .unwrap_or_default();
             *stored = Some(record.clone());
         };
-        self.created(CERTIFICATES)
-            .await?
-            .update(domain, merge)
-            .await
+        CERTIFICATES.update(self.router, domain, merge).await
     }
 
     /// Stores a request and returns its number.
@@ -220,14 +208,11 @@ impl<'a> Records<'a> {
             }
             requests.last
         };
-        self.created(CERTIFICATES)
-            .await?
-            .update(domain, count)
-            .await
+        CERTIFICATES.update(self.router, domain, count).await
     }
 
     pub async fn account(self, directory: &str) -> Result<Option<StoredAccount>, StoreError> {
-        self.read(ACCOUNTS, directory).await
+        ACCOUNTS.read(self.router.store(), directory).await
     }
 
     pub async fn set_account(
@@ -235,63 +220,25 @@ impl<'a> Records<'a> {
         directory: &str,
         account: Option<StoredAccount>,
     ) -> Result<(), StoreError> {
-        self.created(ACCOUNTS)
-            .await?
-            .update(directory, |stored| stored.clone_from(&account))
-            .await
+        let replaced = ACCOUNTS.replace(self.router, directory, account.as_ref());
+        replaced.await.map(drop)
     }
 
     pub async fn challenge(self, token: &str) -> Result<Option<String>, StoreError> {
-        self.read(CHALLENGES, token).await
+        CHALLENGES.read(self.router.store(), token).await
     }
 
     pub async fn set_challenge(self, token: &str, answer: &str) -> Result<(), StoreError> {
-        self.created(CHALLENGES)
-            .await?
-            .update(token, |stored| *stored = Some(answer.to_owned()))
-            .await
+        let set = |stored: &mut Option<String>| *stored = Some(answer.to_owned());
+        CHALLENGES.update(self.router, token, set).await
     }
 
     /// Removes all challenge responses, including those of interrupted orders.
     pub async fn remove_challenges(self) -> Result<(), StoreError> {
-        let Some(all) = self.existing(CHALLENGES).await? else {
-            return Ok(());
-        };
-        for (token, _) in all.read_all::<String>().await? {
-            all.remove(&token).await?;
+        let store = self.router.store();
+        for token in CHALLENGES.read_all(store).await?.into_keys() {
+            CHALLENGES.remove(store, &token).await?;
         }
         Ok(())
     }
-
-    async fn read<T: DeserializeOwned>(
-        self,
-        name: &'static str,
-        key: &str,
-    ) -> Result<Option<T>, StoreError> {
-        match self.existing(name).await? {
-            Some(collection) => collection.read(key).await,
-            None => Ok(None),
-        }
-    }
-
-    async fn existing(self, name: &'static str) -> Result<Option<Collection<'a>>, StoreError> {
-        let store = self.router.store();
-        Ok(store.account(&owner()).await?.map(|account| Collection {
-            store,
-            owner: account.number,
-            name,
-        }))
-    }
-
-    async fn created(self, name: &'static str) -> Result<Collection<'a>, StoreError> {
-        Ok(Collection {
-            store: self.router.store(),
-            owner: self.router.reserved_account(&owner()).await?,
-            name,
-        })
-    }
-}
-
-fn owner() -> BareJid {
-    BareJid::new(Some("acme"), cluster::RESERVED_DOMAIN).expect("the constant JID is valid")
 }

@@ -115,10 +115,8 @@ impl Groups {
             };
             if !is_dry_run {
                 let error = outcome.as_ref().err().map(ToString::to_string);
-                let status = Some(SyncStatus { error });
-                let all = self.writable(SYNC_STATUS).await?;
-                let replace = |stored: &mut Option<SyncStatus>| stored.clone_from(&status);
-                all.update(domain, replace).await?;
+                let (router, status) = (self.router()?, SyncStatus { error });
+                SYNC_STATUS.replace(&router, domain, Some(&status)).await?;
             }
             outcome
         })
@@ -126,10 +124,7 @@ impl Groups {
 
     /// Returns the outcome of each domain's last synchronization, on whichever node it ran.
     pub async fn sync_status(&self) -> Result<BTreeMap<String, SyncStatus>, StoreError> {
-        match self.collection(SYNC_STATUS).await? {
-            Some(collection) => Ok(collection.read_all().await?.into_iter().collect()),
-            None => Ok(BTreeMap::new()),
-        }
+        SYNC_STATUS.read_all(&*self.store).await
     }
 
     async fn apply(

@@ -1,7 +1,7 @@
 //! Groups: accounts that get each other as contacts, and a common room (docs/features/groups.md).
 //!
-//! This service stores and caches the groups, as items of an internal account. A change returns
-//! once it is stored. The job in `server/modules/src/groups` then applies it to the accounts.
+//! This service stores and caches the groups. A change returns once it is stored. The job in
+//! `server/modules/src/groups` then applies it to the accounts.
 
 mod directory;
 pub mod grants;
@@ -17,7 +17,7 @@ use meerkat_config::{AuthBackend, Config, ReachLevel};
 use meerkat_router::Router;
 use meerkat_router::peers::NodeCommand;
 use meerkat_router::reach::ReachPolicy;
-use meerkat_storage::records::Collection;
+use meerkat_router::shared::Table;
 use meerkat_storage::{
     Account, AccountNumber, Capability, CapabilityError, Store, StoreError, Write,
 };
@@ -31,12 +31,11 @@ use grants::GrantStore;
 pub use merge::Merged;
 pub use record::{ContactSource, DomainGroups, Group, GroupRoom, Members};
 
-/// The collection of the [`DomainGroups`], by domain.
-pub const COLLECTION: &str = "domain groups";
-/// The collection of each domain's [`AppliedGroups`].
-const APPLIED: &str = "applied groups";
-/// The collection of each domain's [`SyncStatus`].
-const SYNC_STATUS: &str = "directory status";
+/// The groups of each domain.
+pub static GROUPS: Table<DomainGroups> =
+    Table::new("groups", "domain groups").requires(Capability::Groups);
+static APPLIED: Table<AppliedGroups> = Table::new("groups", "applied groups");
+static SYNC_STATUS: Table<SyncStatus> = Table::new("groups", "directory status");
 /// The limit for the groups that commands create.
 const MAX_GROUPS: usize = 1_000;
 const MAX_MEMBERS: usize = 20_000;
@@ -133,10 +132,7 @@ impl Groups {
     /// Reads the groups of all domains into the cache, and returns them.
     pub async fn load(&self) -> Result<Arc<BTreeMap<String, Arc<DomainGroups>>>, StoreError> {
         let _turn = self.reading.lock().await;
-        let all = match self.collection(COLLECTION).await? {
-            Some(collection) => collection.read_all().await?,
-            None => Vec::new(),
-        };
+        let all = GROUPS.read_all(&*self.store).await?;
         let all = all.into_iter().map(|(name, it)| (name, Arc::new(it)));
         self.cached.store(Arc::new(all.collect()));
         self.apply_reach();
@@ -180,10 +176,7 @@ impl Groups {
 
     /// Reads a domain's groups from the store.
     pub async fn read(&self, domain: &str) -> Result<DomainGroups, StoreError> {
-        match self.collection(COLLECTION).await? {
-            Some(collection) => Ok(collection.read(domain).await?.unwrap_or_default()),
-            None => Ok(DomainGroups::default()),
-        }
+        Ok(GROUPS.read(&*self.store, domain).await?.unwrap_or_default())
     }
 
     /// Checks that [`Groups::create`] would succeed now.
@@ -365,11 +358,9 @@ impl Groups {
 
     /// Deletes the groups of a domain that is being removed.
     pub async fn remove_domain(&self, domain: &str) -> Result<(), StoreError> {
-        for name in [COLLECTION, APPLIED, SYNC_STATUS] {
-            if let Some(collection) = self.collection(name).await? {
-                collection.remove(domain).await?;
-            }
-        }
+        GROUPS.remove(&*self.store, domain).await?;
+        APPLIED.remove(&*self.store, domain).await?;
+        SYNC_STATUS.remove(&*self.store, domain).await?;
         // The domain may be added again at once, and must not inherit a reach level.
         if self.cached(domain).is_some() {
             announce(domain, &self.router()?).await;
@@ -379,10 +370,7 @@ impl Groups {
 
     /// Returns the inputs of the last completed pass of each domain.
     pub async fn applied(&self) -> Result<BTreeMap<String, AppliedGroups>, StoreError> {
-        match self.collection(APPLIED).await? {
-            Some(collection) => Ok(collection.read_all().await?.into_iter().collect()),
-            None => Ok(BTreeMap::new()),
-        }
+        APPLIED.read_all(&*self.store).await
     }
 
     /// Returns the inputs that a pass over these groups would have now.
@@ -395,10 +383,11 @@ impl Groups {
 
     /// Records a completed pass.
     pub async fn set_applied(&self, domain: &str, pass: AppliedGroups) -> Result<(), StoreError> {
-        match self.collection(APPLIED).await? {
-            Some(collection) => collection.update(domain, |it| *it = Some(pass)).await,
-            None => Ok(()),
-        }
+        let router = self.router()?;
+        APPLIED
+            .replace(&router, domain, Some(&pass))
+            .await
+            .map(drop)
     }
 
     /// Returns whether a group provides this contact, which its user then cannot remove.
@@ -518,33 +507,15 @@ impl Groups {
         change: impl Fn(&mut DomainGroups) -> Result<(), E>,
     ) -> Result<(), E> {
         let router = self.router()?;
-        let collection = self.writable(COLLECTION).await?;
         let update = |stored: &mut Option<DomainGroups>| {
             let mut all = stored.clone().unwrap_or_default();
             // The time keeps IDs distinct from those of a removed domain with the same name.
             all.revision = (all.revision + 1).max(router.now());
             change(&mut all).map(|()| *stored = Some(all))
         };
-        collection.update(domain, update).await??;
+        GROUPS.update(&router, domain, update).await??;
         announce(domain, &router).await;
         Ok(())
-    }
-
-    /// Like [`Groups::collection`], but creates its owner.
-    async fn writable(&self, name: &'static str) -> Result<Collection<'_>, StoreError> {
-        Ok(Collection {
-            store: &*self.store,
-            owner: self.router()?.reserved_account(&account()).await?,
-            name,
-        })
-    }
-
-    async fn collection(&self, name: &'static str) -> Result<Option<Collection<'_>>, StoreError> {
-        Ok(self.store.account(&account()).await?.map(|own| Collection {
-            store: &*self.store,
-            owner: own.number,
-            name,
-        }))
     }
 
     fn router(&self) -> Result<Arc<Router>, StoreError> {
@@ -560,11 +531,6 @@ pub fn is_group_name(name: &str) -> bool {
 /// XML forbids these two noncharacters, like most control characters.
 fn is_forbidden(character: char) -> bool {
     character.is_control() || matches!(character, '\u{fffe}' | '\u{ffff}')
-}
-
-/// Returns the internal account that owns the groups' items.
-pub fn account() -> BareJid {
-    BareJid::new(Some("groups"), cluster::RESERVED_DOMAIN).expect("the constant JID is valid")
 }
 
 async fn announce(domain: &str, router: &Arc<Router>) {

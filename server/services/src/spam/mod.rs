@@ -17,7 +17,7 @@ use meerkat_storage::StoreError;
 use xmpp_core::{BareJid, Jid};
 
 use entries::{Entry, EntryReader, ListError, entry_of};
-use stored::{ListHead, OWN_KEY, OwnEntry, StoredLists, key_of};
+use stored::{HEADS, ListHead, OWN_KEY, OwnEntry, StoredLists, key_of};
 
 /// This node's copy of the block lists.
 pub struct SpamLists {
@@ -139,16 +139,13 @@ impl SpamLists {
     pub async fn load(&self, router: &Router) -> Result<bool, StoreError> {
         let _turn = self.reading.lock().await;
         let (config, old) = (self.config.load_full(), self.snapshot());
-        let stored = StoredLists::find(router.store()).await?;
-        let mut heads = match stored {
-            Some(stored) => stored.heads().await?,
-            None => BTreeMap::new(),
-        };
+        let stored = StoredLists(router);
+        let mut heads = HEADS.read_all(router.store()).await?;
         let own_head = heads.remove(OWN_KEY).unwrap_or_default();
-        let own = match stored {
-            _ if own_head == old.own_head => old.own.clone(),
-            Some(stored) => Arc::new(stored.own().await?),
-            None => Arc::default(),
+        let own = if own_head == old.own_head {
+            old.own.clone()
+        } else {
+            Arc::new(stored.own().await?)
         };
         let mut lists = Vec::new();
         for settings in &config.modules.spam.list {
@@ -158,17 +155,11 @@ impl SpamLists {
             lists.push(match (&settings.file, known) {
                 (Some(file), known) => read_file(settings, file, known, router.now()).await,
                 (None, Some(known)) if known.head == head => known,
-                (None, _) => {
-                    let entries = match stored {
-                        Some(stored) => Arc::new(stored.entries(&key).await?),
-                        None => Arc::default(),
-                    };
-                    Arc::new(LoadedList {
-                        entries,
-                        head,
-                        ..LoadedList::empty(settings)
-                    })
-                }
+                (None, _) => Arc::new(LoadedList {
+                    entries: Arc::new(stored.entries(&key).await?),
+                    head,
+                    ..LoadedList::empty(settings)
+                }),
             });
         }
         let is_same = Arc::ptr_eq(&own, &old.own)

@@ -1,5 +1,5 @@
-//! The stored form of block lists, as items of an internal account. A node starts from them, so a
-//! list applies while its service is down.
+//! The stored form of block lists. A node starts from it, so a list applies while its service is
+//! down.
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
@@ -8,19 +8,20 @@ use base64::engine::general_purpose::STANDARD;
 use meerkat_base::time::Millis;
 use meerkat_config::SpamList;
 use meerkat_router::Router;
-use meerkat_storage::records::Collection;
-use meerkat_storage::{AccountNumber, Store, StoreError};
+use meerkat_router::shared::Table;
+use meerkat_storage::{Capability, StoreError};
 use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
 
 use super::entries::{Entry, ListError, MAX_ENTRIES, entry_of};
 
-/// The operator's [`OwnEntry`] items, by JID.
-const OWN: &str = "own spam entry";
+/// The operator's list, by JID.
+static OWN: Table<OwnEntry> =
+    Table::new("spam", "own spam entry").requires(Capability::OwnSpamList);
 /// The entries of the services' lists, by `KEY SHARD`: big-endian numbers in base64.
-const SHARDS: &str = "spam list";
-/// The [`ListHead`] of each list, by its key.
-const HEADS: &str = "spam list head";
+static SHARDS: Table<String> = Table::new("spam", "spam list");
+/// The state of each list, by its key.
+pub static HEADS: Table<ListHead> = Table::new("spam", "spam list head");
 /// The key of the operator's list.
 pub const OWN_KEY: &str = "own";
 /// One event rewrites one shard of a list.
@@ -51,31 +52,9 @@ pub struct ListHead {
 
 /// Access to the stored lists.
 #[derive(Clone, Copy)]
-pub struct StoredLists<'a> {
-    store: &'a dyn Store,
-    owner: AccountNumber,
-}
+pub struct StoredLists<'a>(pub &'a Router);
 
-impl<'a> StoredLists<'a> {
-    /// Returns `None` if nothing was ever stored.
-    pub async fn find(store: &'a dyn Store) -> Result<Option<StoredLists<'a>>, StoreError> {
-        let owner = store.account(&account()).await?.map(|own| own.number);
-        Ok(owner.map(|owner| StoredLists { store, owner }))
-    }
-
-    /// Creates the internal account if necessary.
-    pub async fn open(router: &'a Router) -> Result<StoredLists<'a>, StoreError> {
-        let owner = router.reserved_account(&account()).await?;
-        let store = router.store();
-        Ok(StoredLists { store, owner })
-    }
-
-    /// Returns the heads of all lists, by key.
-    pub async fn heads(self) -> Result<BTreeMap<String, ListHead>, StoreError> {
-        let heads = self.collection(HEADS).read_all().await?;
-        Ok(heads.into_iter().collect())
-    }
-
+impl StoredLists<'_> {
     /// Changes a list's head, and gives it a new version.
     pub async fn renew(self, key: &str, change: impl Fn(&mut ListHead)) -> Result<(), StoreError> {
         let renew = |stored: &mut Option<ListHead>| {
@@ -84,12 +63,12 @@ impl<'a> StoredLists<'a> {
             // A counter would repeat after a restore.
             head.version = rand::random::<u32>().into();
         };
-        self.collection(HEADS).update(key, renew).await
+        HEADS.update(self.0, key, renew).await
     }
 
     /// Returns the operator's list.
     pub async fn own(self) -> Result<BTreeMap<BareJid, OwnEntry>, StoreError> {
-        let all = self.collection(OWN).read_all().await?.into_iter();
+        let all = OWN.read_all(self.0.store()).await?.into_iter();
         let parse = |(jid, entry): (String, _)| Some((BareJid::parse_stored(&jid).ok()?, entry));
         Ok(all.filter_map(parse).collect())
     }
@@ -100,8 +79,7 @@ impl<'a> StoredLists<'a> {
         jid: &BareJid,
         entry: Option<OwnEntry>,
     ) -> Result<Option<OwnEntry>, StoreError> {
-        let replace = |stored: &mut Option<OwnEntry>| std::mem::replace(stored, entry);
-        let earlier = self.collection(OWN).update(jid.as_str(), replace).await?;
+        let earlier = OWN.replace(self.0, jid.as_str(), entry.as_ref()).await?;
         self.renew(OWN_KEY, |_| {}).await?;
         Ok(earlier)
     }
@@ -111,7 +89,7 @@ impl<'a> StoredLists<'a> {
         let mut entries = HashSet::new();
         for shard in 0..SHARD_COUNT {
             let name = format!("{key} {shard}");
-            entries.extend(decode(&self.collection(SHARDS).read(&name).await?));
+            entries.extend(decode(&SHARDS.read(self.0.store(), &name).await?));
         }
         Ok(entries)
     }
@@ -140,7 +118,7 @@ impl<'a> StoredLists<'a> {
                 Ok(())
             };
             let name = format!("{key} {shard}");
-            self.collection(SHARDS).update(&name, change).await??;
+            SHARDS.update(self.0, &name, change).await??;
         }
         Ok(())
     }
@@ -149,25 +127,15 @@ impl<'a> StoredLists<'a> {
     pub async fn remove(self, key: &str) -> Result<(), StoreError> {
         for shard in 0..SHARD_COUNT {
             let name = format!("{key} {shard}");
-            self.collection(SHARDS).remove(&name).await?;
+            SHARDS.remove(self.0.store(), &name).await?;
         }
-        self.collection(HEADS).remove(key).await
-    }
-
-    fn collection(self, name: &'static str) -> Collection<'a> {
-        let StoredLists { store, owner } = self;
-        Collection { store, owner, name }
+        HEADS.remove(self.0.store(), key).await
     }
 }
 
 /// Returns the key under which a list is stored.
 pub fn key_of(list: &SpamList) -> String {
     format!("{:032x}", entry_of(&list.name()))
-}
-
-/// Returns the internal account that owns the lists.
-pub fn account() -> BareJid {
-    BareJid::new(Some("spam"), cluster::RESERVED_DOMAIN).expect("the constant JID is valid")
 }
 
 fn decode(shard: &Option<String>) -> BTreeSet<Entry> {

@@ -87,7 +87,9 @@ async fn check_domain_password(
     if !node.router.is_served(domain) {
         return Ok(None);
     }
-    let secret = domains::read_admin_secret(node.router.store(), domain).await;
+    let secret = domains::ADMIN_SECRETS
+        .read(node.router.store(), domain)
+        .await;
     let Some(secret) = secret.map_err(AuthFailure::unavailable)? else {
         return Ok(None);
     };
