@@ -25,7 +25,6 @@ mod rights;
 pub mod rule;
 pub mod socket;
 mod token_uses;
-mod tokens;
 mod upgrade;
 mod user_limits;
 mod user_rules;
@@ -49,7 +48,6 @@ use idempotency::{Attempt, RunningKeys};
 pub use login::HttpLogin;
 pub use refusal::{Code, Refusal, Subject};
 use token_uses::TokenUses;
-use tokens::TokenCache;
 use user_limits::UserLimits;
 
 /// How long a stopping server tries to store its last audit records.
@@ -61,8 +59,6 @@ pub struct Admin {
     /// The server.
     pub node: Arc<Node>,
     audit: Arc<AuditLog>,
-    /// The API tokens that were used recently.
-    pub tokens: Arc<TokenCache>,
     token_uses: Arc<TokenUses>,
     user_limits: Arc<UserLimits>,
     running_keys: Arc<RunningKeys>,
@@ -109,7 +105,6 @@ impl Admin {
         let admin = Arc::new(Admin {
             node,
             audit,
-            tokens: Arc::default(),
             token_uses,
             user_limits: Arc::default(),
             running_keys: Arc::default(),

@@ -41,7 +41,7 @@ impl Admin {
                 has_role && Box::pin(denial).await?.is_none()
             }
             Some(HttpLogin::Token(hash)) => {
-                let found = self.tokens.find(router.store(), hash).await?;
+                let found = self.node.tokens.find(hash).await?;
                 let now = router.now();
                 found
                     .filter(|named| !named.1.has_expired(now) && named.1.domains == caller.domains)

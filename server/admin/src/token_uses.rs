@@ -8,11 +8,9 @@ use std::time::Duration;
 use meerkat_base::task::NextStep;
 use meerkat_base::time::Millis;
 use meerkat_router::Router;
-use meerkat_services::admin_tokens;
+use meerkat_services::admin_tokens::{self, NamedToken};
 use meerkat_storage::{Capability, StoreError};
 use parking_lot::Mutex;
-
-use crate::tokens::NamedToken;
 
 const WRITE_INTERVAL: Duration = Duration::from_secs(60);
 

@@ -10,7 +10,7 @@ const STALE_MINUTES: u64 = 13 * 60;
 
 pub(super) async fn diagnose(node: &Node) -> Vec<Finding> {
     // The `store` check reports a failed read. The node's copy then still applies.
-    let _ = node.spam.load(&node.router).await;
+    let _ = node.spam.lists.mirror.load().await;
     let lists = &node.spam.lists.snapshot().lists;
     lists
         .iter()

@@ -6,9 +6,9 @@ use std::sync::Arc;
 use meerkat_config::HostedService;
 use meerkat_router::hooks::registry::{Identity, Module, RegistryBuilder, Service, info};
 use meerkat_router::hooks::{AnswerIq, Iq, IqResult, MaybeReady};
-use meerkat_router::peers::{NodeCommand, PEER_REQUEST_TIMEOUT};
+use meerkat_router::peers::PEER_REQUEST_TIMEOUT;
 use meerkat_router::{Router, retry_later_error};
-use meerkat_services::bytestreams::{Activation, Proxy};
+use meerkat_services::bytestreams::{ACTIVATE, Activation, ActivationRequest, Proxy};
 use sha1::{Digest, Sha1};
 use xmpp_core::{Element, Jid, StanzaError, ns};
 
@@ -83,19 +83,12 @@ async fn activate(iq: &Iq<'_>, router: &Arc<Router>) -> IqResult {
     let (sid, target) = named
         .ok_or_else(|| StanzaError::bad_request().with_text("sid or <activate/> is missing"))?;
     let target = Jid::parse(target.content().trim()).map_err(|_| StanzaError::jid_malformed())?;
-    let command = NodeCommand::ActivateBytestream {
+    let request = ActivationRequest {
         hash: hex::encode(Sha1::digest(format!("{sid}{}{target}", iq.from))),
         requester: iq.from.bare(),
     };
-    let results = router
-        .peers()
-        .command_all(&command, PEER_REQUEST_TIMEOUT)
-        .await;
-    match results
-        .into_iter()
-        .filter_map(|(_, result)| serde_json::from_str(&result?).ok())
-        .max()
-    {
+    let results = ACTIVATE.run_on_all(router, &request, PEER_REQUEST_TIMEOUT);
+    match results.await.into_iter().filter_map(|it| it.1).max() {
         Some(Activation::Done) => Ok(None),
         Some(Activation::TooMany) => {
             Err(retry_later_error().with_text("this account has too many streams"))

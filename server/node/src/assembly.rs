@@ -16,10 +16,12 @@ use meerkat_modules::pubsub::Pubsub;
 use meerkat_modules::spam::SpamFilter;
 use meerkat_net::tls::{Tls, TrustStore};
 use meerkat_router::account_cache::Accounts;
+use meerkat_router::shared::Mirror;
 use meerkat_router::{Router, RouterParts, StanzaIds};
 use meerkat_services::access::Access;
 use meerkat_services::accounts::AccountManager;
 use meerkat_services::acme::{Acme, SealKeys};
+use meerkat_services::admin_tokens::AdminTokens;
 use meerkat_services::bytestreams::Proxy;
 use meerkat_services::events::Events;
 use meerkat_services::groups::Groups;
@@ -43,7 +45,7 @@ use parking_lot::Mutex;
 use tokio::sync::watch;
 use tokio::time::Instant;
 
-use super::settings::Sources;
+use super::settings::{self, Sources};
 use super::wiring::{self, SharedCache, shared_key};
 use super::{ClusterParts, Node, StartError};
 
@@ -135,6 +137,7 @@ impl<'a> Assembly<'a> {
             membership: cluster.membership,
             monitoring: cluster.monitoring,
             cold: storage.cold,
+            tokens: AdminTokens::start(&router),
             router,
             directory: services.directory,
             expiry: services.expiry,
@@ -172,23 +175,20 @@ impl<'a> Assembly<'a> {
             started: Instant::now(),
             holder: lease::holder(),
             broadcasts: Default::default(),
-            reading_domains: Default::default(),
-            domains_changed: Default::default(),
+            domains: Mirror::new("readDomains", settings::ANNOUNCE_TIMEOUT),
+            domains_read: Default::default(),
             stopping: watch::Sender::new(false),
             draining: Default::default(),
             restart_requested: AtomicBool::new(false),
         });
-        node.router
-            .peers()
-            .set_command_handler(Arc::<Node>::downgrade(&node));
+        node.handle_commands();
+        node.handle_key_exchanges();
+        node.socks5.proxy.handle_activations(&node.router);
+        node.domains.start(&node.router, &node);
         node.router.set_database_agreed(generation.is_none());
-        node.read_domains().await?;
-        node.acme.load().await?;
-        node.invites.list().await?;
-        node.spam.load(&node.router).await?;
-        if !node.groups.load().await?.is_empty() {
-            node.groups.changed.notify_one();
-        }
+        // The domains come first, because they decide which certificates and groups apply.
+        node.domains.load().await?;
+        node.router.reload_mirrors().await?;
         // Start this after the last read. If the cluster rejects this node's database, further
         // reads fail, and the node would exit instead of reporting why it is not ready.
         node.follow_failovers(generation);
@@ -290,8 +290,8 @@ impl<'a> Assembly<'a> {
         let occupant_ids = OccupantIds::load(router.store()).await?;
         let (directory, membership) = (&services.directory, &cluster.membership);
         let devices = wiring::devices(router, directory, live, membership, self.data_dir).await?;
-        let invites = Arc::new(Invites::new(router, live.clone(), services.uploads.clone()));
-        let groups = Arc::new(Groups::new(router, live.clone()));
+        let invites = Invites::new(router, live.clone(), services.uploads.clone());
+        let groups = Groups::new(router, live.clone());
         let spam_lists = Arc::new(SpamLists::new(live.clone()));
         let filter = MessageFilter::new(live).map_err(StartError::Filter)?;
         let rooms = Rooms::start(
@@ -324,7 +324,7 @@ impl<'a> Assembly<'a> {
             ),
             group_sync: GroupSync::start(router, groups.clone(), rooms.clone(), pep),
             groups,
-            spam: Arc::new(SpamFilter::new(spam_lists, live.clone(), rooms.clone())),
+            spam: SpamFilter::start(router, spam_lists, live.clone(), rooms.clone()),
             rooms,
             pubsub,
             devices,

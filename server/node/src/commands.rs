@@ -1,132 +1,121 @@
-//! Commands that a node runs for itself and for other nodes.
+//! The node commands with which an operator's command inspects or changes every node.
 
+use std::future::ready;
 use std::sync::Arc;
 use std::time::Duration;
 
 use cluster::{NodeId, SessionId};
-use meerkat_base::future::Fut;
-use meerkat_router::peers::{CommandHandler, NodeCommand};
-use meerkat_telemetry::logging::recent;
+use meerkat_router::peers::{
+    NodeCommand, PresenceChange, PresenceOutcome, SessionNumber, SessionStatus,
+};
+use meerkat_services::turn::RelayReport;
+use meerkat_telemetry::logging::recent::{self, LogLine, LogQuery};
+use meerkat_transport::s2s::StreamReport;
 use serde::de::DeserializeOwned;
-use serde_json::json;
+use serde::{Deserialize, Serialize};
+use xmpp_core::{BareJid, Jid};
 
 use super::Node;
+use super::counters::Counters;
 
 /// Timeout for a command, long enough for a stream to close.
 const COMMAND_TIMEOUT: Duration = Duration::from_secs(8);
 
-impl CommandHandler for Node {
-    fn handle(self: Arc<Self>, command: String) -> Fut<'static, Option<String>> {
-        Box::pin(async move {
-            let result = match serde_json::from_str(&command).ok()? {
-                NodeCommand::ReportStreams(domain) => json!(self.s2s.report(domain.as_ref()).await),
-                NodeCommand::CloseStreams(domain) => json!(self.s2s.close(&domain).await),
-                NodeCommand::ReadDomains => json!(self.read_domains().await.is_ok()),
-                NodeCommand::ReadInvites => json!(self.invites.list().await.is_ok()),
-                NodeCommand::ReadGroups(domain) => json!(self.groups.reload(&domain).await.is_ok()),
-                NodeCommand::ApplyGroups(account) => {
-                    let applied = Box::pin(self.group_sync.apply_new(&account, &self.router));
-                    json!(applied.await.is_ok())
-                }
-                NodeCommand::ReadSpamLists => json!(self.spam.load(&self.router).await.is_ok()),
-                NodeCommand::HasApproached { account, peer } => {
-                    json!(self.spam.has_approached_here(&account, &peer, &self.router))
-                }
-                NodeCommand::VerifySessions(account) => {
-                    json!(self.router.verify_local_sessions(&account).await)
-                }
-                NodeCommand::ExpectBanEnd(time) => {
-                    self.directory.expect_ban_end(time);
-                    json!(true)
-                }
-                NodeCommand::ReportRelay => json!(self.turn.as_ref().map(|turn| turn.report())),
-                NodeCommand::ReadCertificates => json!(self.acme.load().await.is_ok()),
-                NodeCommand::ReportCounters => json!(self.counters()),
-                NodeCommand::ReadLog(query) => json!(recent::read(&query)),
-                NodeCommand::FindStatus { sessions, status } => {
-                    json!(self.router.peers().sessions_with_status(&sessions, &status))
-                }
-                NodeCommand::SetPresence(session, change) => {
-                    json!(self.router.peers().set_presence(session, &change).await)
-                }
-                NodeCommand::ReportJoinedRooms(number) => {
-                    let node = self.router.node();
-                    let session = self.router.sessions().find(SessionId { node, number });
-                    json!(session.map_or(Vec::new(), |it| self.rooms.joined_by(&it)))
-                }
-                NodeCommand::BoshRequest {
-                    from,
-                    number,
-                    body,
-                    is_encrypted,
-                } => {
-                    self.c2s
-                        .handle_relayed_request(NodeId(from), number, &body, is_encrypted);
-                    json!(true)
-                }
-                NodeCommand::BoshAnswer { number, body } => {
-                    self.c2s.handle_relayed_answer(number, body);
-                    json!(true)
-                }
-                NodeCommand::ActivateBytestream { hash, requester } => {
-                    json!(self.socks5.proxy.activate(&hash, requester))
-                }
-                NodeCommand::ExchangeTokenKey(theirs) => {
-                    json!(self.devices.token_key().share(Some(theirs)).await)
-                }
-            };
-            Some(result.to_string())
-        })
-    }
+/// Reports the federation streams, optionally only those for one remote domain.
+pub const REPORT_STREAMS: NodeCommand<Option<Jid>, Vec<StreamReport>> =
+    NodeCommand::new("reportStreams");
+/// Closes the federation streams for a domain, and returns their number.
+pub const CLOSE_STREAMS: NodeCommand<Jid, usize> = NodeCommand::new("closeStreams");
+/// Describes the TURN server, if it is enabled.
+pub const REPORT_RELAY: NodeCommand<(), Option<RelayReport>> = NodeCommand::new("reportRelay");
+/// Reports the main counters and gauges.
+pub const REPORT_COUNTERS: NodeCommand<(), Counters> = NodeCommand::new("reportCounters");
+/// Reports recent log lines.
+pub const READ_LOG: NodeCommand<LogQuery, Vec<LogLine>> = NodeCommand::new("readLog");
+/// Reports which sessions have a presence status.
+pub const FIND_STATUS: NodeCommand<StatusQuery, Vec<SessionStatus>> =
+    NodeCommand::new("findStatus");
+/// Broadcasts presence for a session.
+pub const SET_PRESENCE: NodeCommand<(SessionNumber, PresenceChange), PresenceOutcome> =
+    NodeCommand::new("setPresence");
+/// Reports the MUC rooms that a session has joined.
+pub const REPORT_JOINED_ROOMS: NodeCommand<SessionNumber, Vec<BareJid>> =
+    NodeCommand::new("reportJoinedRooms");
+
+/// The arguments of [`FIND_STATUS`].
+#[derive(Serialize, Deserialize)]
+pub struct StatusQuery {
+    /// The sessions to check.
+    pub sessions: Vec<SessionNumber>,
+    /// `available`, `unavailable` or a value of `<show/>`.
+    pub status: String,
 }
 
 impl Node {
     /// Runs a command on all nodes that are up. Returns each node's name, with its result if it
     /// responded.
-    pub async fn command_all<T: DeserializeOwned>(
+    pub async fn command_all<A, R>(
         &self,
-        command: NodeCommand,
-    ) -> Vec<(String, Option<T>)> {
-        let results = self
-            .router
-            .peers()
-            .command_all(&command, COMMAND_TIMEOUT)
-            .await;
-        let names = self.membership.names();
-        let name = |node| {
-            names
-                .iter()
-                .find(|(id, _)| *id == node)
-                .map_or_else(|| format!("{node:?}"), |(_, name)| name.clone())
-        };
-        results
-            .into_iter()
-            .map(|(node, result)| {
-                (
-                    name(node),
-                    result.and_then(|text| serde_json::from_str(&text).ok()),
-                )
-            })
-            .collect()
+        command: NodeCommand<A, R>,
+        arguments: &A,
+    ) -> Vec<(String, Option<R>)>
+    where
+        A: Serialize + DeserializeOwned + 'static,
+        R: Serialize + DeserializeOwned + 'static,
+    {
+        let results = command.run_on_all(&self.router, arguments, COMMAND_TIMEOUT);
+        let named = |(node, result)| (self.name_of(node), result);
+        results.await.into_iter().map(named).collect()
     }
 
     /// Runs a command on one node, which may be this one. Returns `None` if it did not respond.
-    pub async fn command_on<T: DeserializeOwned>(
+    pub async fn command_on<A, R>(
         &self,
         node: NodeId,
-        command: NodeCommand,
-    ) -> Option<T> {
-        let peers = self.router.peers();
-        serde_json::from_str(&peers.command(node, &command, COMMAND_TIMEOUT).await?).ok()
+        command: NodeCommand<A, R>,
+        arguments: &A,
+    ) -> Option<R>
+    where
+        A: Serialize + DeserializeOwned + 'static,
+        R: Serialize + DeserializeOwned + 'static,
+    {
+        command
+            .run_on(&self.router, node, arguments, COMMAND_TIMEOUT)
+            .await
     }
 
-    /// Has all nodes reload the domains. Returns the names of the nodes that did not confirm.
-    pub async fn announce_domains(&self) -> Vec<String> {
-        let results = self.command_all::<bool>(NodeCommand::ReadDomains).await;
-        results
-            .into_iter()
-            .filter(|(_, has_read)| *has_read != Some(true))
-            .map(|(node, _)| node)
-            .collect()
+    pub(super) fn name_of(&self, node: NodeId) -> String {
+        let found = self.membership.names().into_iter().find(|it| it.0 == node);
+        found.map_or_else(|| format!("{node:?}"), |(_, name)| name)
+    }
+
+    pub(super) fn handle_commands(self: &Arc<Self>) {
+        let router = &self.router;
+        REPORT_STREAMS.handle(router, &self.s2s, |s2s, _, domain| async move {
+            s2s.report(domain.as_ref()).await
+        });
+        CLOSE_STREAMS.handle(router, &self.s2s, |s2s, _, domain| async move {
+            s2s.close(&domain).await
+        });
+        REPORT_RELAY.handle(router, self, |node, _, ()| {
+            ready(node.turn.as_ref().map(|turn| turn.report()))
+        });
+        REPORT_COUNTERS.handle(router, self, |node, _, ()| ready(node.counters()));
+        READ_LOG.handle(router, self, |_, _, query| ready(recent::read(&query)));
+        FIND_STATUS.handle(
+            router,
+            self,
+            |_, router, StatusQuery { sessions, status }| {
+                ready(router.peers().sessions_with_status(&sessions, &status))
+            },
+        );
+        SET_PRESENCE.handle(router, self, |_, router, (session, change)| async move {
+            router.peers().set_presence(session, &change).await
+        });
+        REPORT_JOINED_ROOMS.handle(router, &self.rooms, |rooms, router, number| {
+            let node = router.node();
+            let session = router.sessions().find(SessionId { node, number });
+            ready(session.map_or(Vec::new(), |it| rooms.joined_by(&it)))
+        });
     }
 }

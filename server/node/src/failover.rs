@@ -3,14 +3,14 @@
 //! (docs/development/design/failover.md).
 
 use std::future::pending;
-use std::sync::{Arc, LazyLock, Weak};
+use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
 use cluster::{Entry, Presence, RESERVED_DOMAIN, SessionId};
 use meerkat_base::future::Fut;
-use meerkat_base::task::{JobBuilder, NextStep, StepResult, Task, Worker, job};
+use meerkat_base::task::{JobBuilder, NextStep, StepResult, Worker};
 use meerkat_router::Router;
-use meerkat_storage::{Capability, Failover, Lineage, StoreError};
+use meerkat_storage::{Capability, Failover, Lineage};
 use tokio::sync::watch;
 use tokio::time::{Instant, timeout};
 use xmpp_core::{BareJid, Jid};
@@ -61,8 +61,11 @@ impl Node {
             };
             let job = self.job("database agreement").every(COMPARE_EVERY);
             job.at_start().spawn_worker(&self.router, agreement);
-            Task::job("failover reload")
-                .spawn(reload_on_new_generation(Arc::downgrade(self), generation));
+            let job = self
+                .job("failover reload")
+                .backoff(RETRY_EVERY, RETRY_EVERY);
+            let is_new = false;
+            job.spawn_worker(self, Reload { generation, is_new });
         }
     }
 
@@ -75,31 +78,44 @@ impl Node {
             .at_start()
             .spawn_worker(self, StoreProbe::default());
     }
-
-    async fn reload_from_database(self: &Arc<Self>) -> Result<(), StoreError> {
-        self.router.reload_after_rollback().await?;
-        self.read_domains().await?;
-        self.invites.list().await.map(drop)
-    }
 }
 
-async fn reload_on_new_generation(node: Weak<Node>, mut generation: watch::Receiver<u64>) {
-    while generation.changed().await.is_ok() {
-        let Some(node) = node.upgrade() else { return };
-        tracing::info!("the database was restarted, promoted or restored: dropping cached data");
-        node.rooms.reload();
-        node.rooms.pages.clear();
-        node.pubsub.clear_caches();
-        while let Err(error) = node.reload_from_database().await {
-            job::record_error(&error);
-            tracing::debug!(%error, "failed to reload after a database failover");
-            if timeout(RETRY_EVERY, node.until_stop_requested())
-                .await
-                .is_ok()
-            {
-                return;
+/// Drops everything that the node has cached from an earlier generation of the database.
+struct Reload {
+    generation: watch::Receiver<u64>,
+    /// False while a failed step is repeated.
+    is_new: bool,
+}
+
+impl Worker<Node> for Reload {
+    fn until_triggered(&mut self) -> Fut<'_, ()> {
+        Box::pin(async {
+            if self.generation.changed().await.is_err() {
+                std::future::pending::<()>().await;
             }
-        }
+            self.is_new = true;
+        })
+    }
+
+    fn step<'a>(&'a mut self, node: &'a Arc<Node>) -> Fut<'a, StepResult> {
+        Box::pin(async move {
+            let is_new = std::mem::take(&mut self.is_new);
+            if is_new {
+                tracing::info!(
+                    "the database was restarted, promoted or restored: dropping cached data"
+                );
+                node.rooms.reload();
+                node.rooms.pages.clear();
+                node.pubsub.clear_caches();
+            }
+            // The mirrors must not wait for all sessions, and they retry by themselves.
+            let mirrors = async { is_new && node.router.reload_mirrors().await.is_ok() };
+            let (sessions, _) = tokio::join!(node.router.reload_after_rollback(), mirrors);
+            sessions.inspect_err(
+                |error| tracing::debug!(%error, "failed to reload after a database failover"),
+            )?;
+            Ok(NextStep::Regular)
+        })
     }
 }
 

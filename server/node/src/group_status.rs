@@ -40,7 +40,7 @@ impl Node {
     pub async fn group_status(&self) -> Result<Vec<GroupStatus>, StoreError> {
         let (store, applied) = (self.router.store(), self.groups.applied().await?);
         let mut statuses = Vec::new();
-        for (domain, all) in self.groups.load().await?.iter() {
+        for (domain, all) in self.groups.mirror.load().await?.iter() {
             if all.groups.is_empty() || !self.router.is_served(domain) {
                 continue;
             }

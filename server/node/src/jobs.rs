@@ -30,10 +30,9 @@ impl Node {
         let draining = |name| self.router.jobs().job(name);
         let claim = self.route_job().every(CLAIM_RETRY_DELAY).at_start();
         claim.spawn(self, Node::own_routes);
-        Task::job("stored domains").spawn(node().follow_domains());
+        self.start_domain_removal();
         let reach = draining("reach changes").on(self.router.reach_changed());
         reach.spawn(self, Node::apply_reach_change);
-        Task::job("block lists").spawn(self.spam.clone().follow(self.router.clone()));
         self.spam
             .subscribe(draining("block list subscriptions"), &self.router);
         if config.modules.push.enabled {
@@ -73,7 +72,7 @@ impl Node {
             self.access
                 .close_expired_sessions(draining("app password expiry"));
         }
-        Task::job("ban expiry").spawn(self.directory.clone().expire_bans());
+        self.directory.start_ban_expiry(&self.router);
         draining("node removal")
             .at_start()
             .spawn(self, Node::close_sessions_on_removal);

@@ -7,7 +7,7 @@ pub mod allocator;
 mod assembly;
 pub mod broadcasts;
 mod cluster_report;
-mod commands;
+pub mod commands;
 mod copy_comparison;
 pub mod counters;
 mod daily;
@@ -49,11 +49,12 @@ use meerkat_modules::push::health::{PushService, ServiceFailure};
 use meerkat_modules::spam::SpamFilter;
 use meerkat_net::tls::Tls;
 use meerkat_router::Router;
-pub use meerkat_router::peers::NodeCommand;
 use meerkat_router::peers::{Drain, PeerReceiver};
+use meerkat_router::shared::Mirror;
 use meerkat_services::access::Access;
 use meerkat_services::accounts::AccountManager;
 use meerkat_services::acme::Acme;
+use meerkat_services::admin_tokens::AdminTokens;
 use meerkat_services::devices::Devices;
 use meerkat_services::events::Events;
 use meerkat_services::groups::Groups;
@@ -107,6 +108,8 @@ pub struct Node {
     pub devices: Arc<Devices>,
     /// The invitations to register.
     pub invites: Arc<Invites>,
+    /// The tokens of the admin API.
+    pub tokens: Arc<AdminTokens>,
     /// The groups of accounts.
     pub groups: Arc<Groups>,
     group_sync: Arc<GroupSync>,
@@ -152,9 +155,9 @@ pub struct Node {
     config: Arc<ArcSwap<Config>>,
     /// The inputs of `config`. The lock is held while the settings are replaced.
     sources: parking_lot::Mutex<Sources>,
-    /// Serializes reads of the domains, so that they are applied in order.
-    reading_domains: tokio::sync::Mutex<()>,
-    domains_changed: tokio::sync::Notify,
+    /// Keeps the stored domains in `sources` current.
+    domains: Mirror<()>,
+    domains_read: Arc<tokio::sync::Notify>,
     /// The session id of this node's claim as a candidate for owner node.
     candidacy: SessionId,
     stopping: watch::Sender<bool>,

@@ -4,21 +4,28 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use meerkat_base::task::job;
+use meerkat_base::task::NextStep;
 use meerkat_config::{Config, Domain};
 use meerkat_net::tls::{CertificateError, StoredIdentity};
+use meerkat_router::Router;
 use meerkat_router::session::End;
+use meerkat_router::shared::MirrorSource;
 use meerkat_services::accounts::AccountError;
-use meerkat_services::admin_tokens;
-use meerkat_services::domains::{ADMIN_SECRETS, DOMAINS, DomainState, SealedPair, StoredDomains};
-use meerkat_storage::{AccountPager, StoreError};
+use meerkat_services::domains::{
+    ADMIN_SECRETS, DOMAINS, DomainState, SealedPair, StoredDomain, StoredDomains,
+};
+use meerkat_storage::{AccountPager, StoreError, StoreFut};
+use serde_json::Value;
 
 use super::Node;
 use super::broadcasts::BroadcastStore;
 use super::wiring::domains;
 
-/// Interval at which the domains are reloaded, in case a change notification was missed.
-const READ_EVERY: Duration = Duration::from_secs(60);
+/// Timeout for announcing a change of the domains, long enough for their sessions to end.
+pub(super) const ANNOUNCE_TIMEOUT: Duration = Duration::from_secs(8);
+/// The first and the longest delay after a failed removal.
+const RETRY_DELAY: Duration = Duration::from_secs(5);
+const RETRY_LIMIT: Duration = Duration::from_secs(60);
 /// Time that the sessions of a removed or disabled domain get to send their final presence.
 const FINAL_PRESENCE_TIMEOUT: Duration = Duration::from_millis(500);
 
@@ -77,9 +84,14 @@ impl Node {
         (changes, refused)
     }
 
+    /// Has all nodes reload the domains. Returns the names of the nodes that did not confirm.
+    pub async fn announce_domains(&self) -> Vec<String> {
+        let late = self.domains.announce().await.into_iter();
+        late.map(|node| self.name_of(node)).collect()
+    }
+
     /// Reads the domains from the store, and applies any changes.
-    pub async fn read_domains(self: &Arc<Self>) -> Result<(), StoreError> {
-        let _turn = self.reading_domains.lock().await;
+    async fn read_domains(self: Arc<Self>) -> Result<(), StoreError> {
         let stored = DOMAINS.read_all(self.router.store()).await?;
         let configured = self.configured();
         if stored == self.sources.lock().stored {
@@ -107,7 +119,6 @@ impl Node {
         let _ = tokio::task::spawn_blocking(apply).await;
         self.end_sessions_except(|domain| self.router.is_served(domain))
             .await;
-        self.domains_changed.notify_one();
         Ok(())
     }
 
@@ -207,26 +218,33 @@ impl Node {
             .map_err(UnsealError::Certificate)
     }
 
-    /// Reloads the domains periodically, and carries out the domain removals that this node owns.
-    pub async fn follow_domains(self: Arc<Self>) {
-        loop {
-            let _ = tokio::time::timeout(READ_EVERY, self.domains_changed.notified()).await;
-            // A notification about an invitation may have been missed too.
-            let _ = self.invites.list().await;
-            if let Err(error) = self.remove_domains().await {
-                job::record_error(&error);
-                tracing::debug!(%error, "failed to reload or remove stored domains");
-            }
-        }
+    /// Starts the job that carries out the domain removals that this node owns. Each read of the
+    /// domains wakes it.
+    pub fn start_domain_removal(self: &Arc<Self>) {
+        let job = self
+            .router
+            .jobs()
+            .job("stored domains")
+            .on(&self.domains_read);
+        job.backoff(RETRY_DELAY, RETRY_LIMIT)
+            .spawn(self, |node| async move {
+                let removed = node.remove_domains().await;
+                removed.inspect_err(
+                    |error| tracing::debug!(%error, "failed to remove stored domains"),
+                )?;
+                Ok(NextStep::Regular)
+            });
     }
 
     async fn remove_domains(self: &Arc<Self>) -> Result<(), AccountError> {
         let router = &self.router;
-        self.read_domains().await?;
-        let all = self.sources.lock().stored.clone();
-        for (name, _) in all.iter().filter(|(name, domain)| {
-            domain.state == DomainState::Removing && !router.is_served(name)
-        }) {
+        let is_removing = |domain: &StoredDomain| domain.state == DomainState::Removing;
+        if !self.sources.lock().stored.values().any(is_removing) {
+            return Ok(());
+        }
+        // The copy may be outdated, and a removal cannot be undone.
+        let all = DOMAINS.read_all(router.store()).await?;
+        for (name, _) in all.iter().filter(|(_, domain)| is_removing(domain)) {
             // Require a leader: a partitioned node considers itself the owner indefinitely, and the
             // domain may have been added again.
             let owner = |domain: Domain| router.cluster().owner_node(&domain.jid().bare());
@@ -250,15 +268,26 @@ impl Node {
                     BroadcastStore(router).remove_all_of(name).await?;
                     ADMIN_SECRETS.remove(router.store(), name).await?;
                     self.directory.remove_bans_of(name).await?;
-                    admin_tokens::remove_domain(router, name).await?;
+                    self.tokens.remove_domain(router, name).await?;
                     DOMAINS.remove(router.store(), name).await?;
                     tracing::info!(domain = name, "removed a domain and its accounts");
-                    self.announce_domains().await;
+                    self.domains.announce().await;
                     break;
                 };
                 self.directory.remove(&account.jid).await?;
             }
         }
         Ok(())
+    }
+}
+
+/// The copy is part of [`Sources`], because it must change together with the settings.
+impl MirrorSource<()> for Node {
+    fn read_copy<'a>(self: Arc<Self>, _: &'a Arc<Router>, _: &'a Value) -> StoreFut<'a, ()> {
+        Box::pin(self.read_domains())
+    }
+
+    fn after_read(&self, _old: &()) {
+        self.domains_read.notify_one();
     }
 }

@@ -4,7 +4,8 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use meerkat_router::peers::{GeneratedKey, NodeCommand};
+use meerkat_router::peers::NodeCommand;
+use meerkat_services::devices::GeneratedKey;
 use meerkat_storage::Capability;
 
 use super::Node;
@@ -14,7 +15,19 @@ const JOINING_INTERVAL: Duration = Duration::from_millis(100);
 /// The interval at which a member looks for nodes that have returned.
 const MEMBER_INTERVAL: Duration = Duration::from_secs(5);
 
+/// Adopts the offered key if it is older than the node's own, and returns the result.
+const EXCHANGE_KEY: NodeCommand<GeneratedKey, Option<GeneratedKey>> =
+    NodeCommand::new("exchangeTokenKey");
+
 impl Node {
+    pub(super) fn handle_key_exchanges(&self) {
+        EXCHANGE_KEY.handle(
+            &self.router,
+            &self.devices,
+            |devices, _, theirs| async move { devices.token_key().share(Some(theirs)).await },
+        );
+    }
+
     /// Exchanges keys once with each node that comes up, as soon as the upgrade is finished.
     pub(super) async fn share_token_key(self: Arc<Self>) {
         tokio::select! {
@@ -35,9 +48,7 @@ impl Node {
                 let Some(offered) = key.share(None).await else {
                     return;
                 };
-                let command = NodeCommand::ExchangeTokenKey(offered);
-                let reply = self.command_on::<Option<GeneratedKey>>(*node, command);
-                if let Some(theirs) = reply.await {
+                if let Some(theirs) = self.command_on(*node, EXCHANGE_KEY, &offered).await {
                     exchanged.insert(*node);
                     key.share(theirs).await;
                 }

@@ -5,11 +5,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use meerkat_base::task::RuntimeThread;
-use meerkat_router::peers::NodeCommand;
-use meerkat_services::turn::{RelayReport, Turn};
+use meerkat_services::turn::Turn;
 use meerkat_transport::turn::Relay;
 
 use super::Node;
+use super::commands::REPORT_RELAY;
 
 const REPORT_INTERVAL: Duration = Duration::from_secs(5);
 const REPORT_TIMEOUT: Duration = Duration::from_secs(3);
@@ -31,14 +31,12 @@ impl Node {
 
     async fn follow_other_relays(&self, turn: &Turn, relay: &Relay) {
         loop {
-            let peers = self.router.peers();
-            let answers = peers.command_all(&NodeCommand::ReportRelay, REPORT_TIMEOUT);
-            let reports = answers.await.into_iter().filter_map(|(node, answer)| {
-                Some((
-                    node,
-                    serde_json::from_str::<Option<RelayReport>>(&answer?).ok()?,
-                ))
-            });
+            let answers = REPORT_RELAY
+                .run_on_all(&self.router, &(), REPORT_TIMEOUT)
+                .await;
+            let reports = answers
+                .into_iter()
+                .filter_map(|(node, it)| Some((node, it?)));
             // A node that is down keeps its address, and its other services may still run.
             let mut known = BTreeMap::clone(&turn.other_nodes.load());
             let members = self.membership.names();

@@ -123,6 +123,7 @@ pub struct Router {
     account_changes: AccountChanges,
     access: AccessState,
     reach: ReachState,
+    refreshers: shared::Refreshers,
     modules: OnceLock<ModuleRegistry>,
     /// The queue of the commit task.
     commits: mpsc::Sender<PendingStanza>,
@@ -202,6 +203,7 @@ impl Router {
             account_changes: AccountChanges::default(),
             access: AccessState::default(),
             reach: ReachState::default(),
+            refreshers: Default::default(),
             modules: OnceLock::new(),
             commits,
             committing: Default::default(),
@@ -211,6 +213,7 @@ impl Router {
         router.accounts.set_peers(PeerInvalidation::of(&router));
         Task::job("commit queue").spawn(commit::run(Arc::downgrade(&router), pending));
         router.peers().spawn_jobs();
+        access::handle_verification(&router);
         let contact = router.jobs.job("cluster contact").at_start();
         contact.spawn(&router, access::check_contact);
         router

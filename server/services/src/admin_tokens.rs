@@ -1,18 +1,34 @@
 //! The tokens of the admin API. Only the hash of a token is stored.
 
+use std::collections::HashMap;
+use std::sync::Arc;
+use std::time::Duration;
+
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use meerkat_base::time::Millis;
 use meerkat_router::Router;
-use meerkat_router::shared::Table;
-use meerkat_storage::StoreError;
+use meerkat_router::shared::{Mirror, MirrorSource, Table};
+use meerkat_storage::{StoreError, StoreFut};
 use serde::{Deserialize, Serialize};
+use serde_json::Value;
 use sha2::{Digest, Sha256};
 
 /// The tokens, including expired ones, by name.
 pub static TOKENS: Table<StoredToken> = Table::new("admin-tokens", "admin tokens");
 /// The start of every token, by which secret scanners recognize one.
 const PREFIX: &str = "meerkat_";
+
+/// How long a node that cannot read the tokens still accepts them, although one may be revoked.
+const MAX_AGE: Duration = Duration::from_secs(5);
+const ANNOUNCE_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// A token's name and record.
+pub type NamedToken = Arc<(String, StoredToken)>;
+type TokensByHash = HashMap<String, NamedToken>;
+
+/// A node's copy of the tokens, so that a request needs no read from the store.
+pub struct AdminTokens(Mirror<TokensByHash>);
 
 /// The record of a token, whose name is the item's key.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -40,6 +56,68 @@ impl StoredToken {
     }
 }
 
+impl AdminTokens {
+    /// Creates the copy, and keeps it current.
+    pub fn start(router: &Arc<Router>) -> Arc<AdminTokens> {
+        let tokens = Arc::new(AdminTokens(Mirror::new("readTokens", ANNOUNCE_TIMEOUT)));
+        tokens.0.start(router, &tokens);
+        tokens
+    }
+
+    /// Looks a token up in a recent copy.
+    pub async fn find(&self, hash: &str) -> Result<Option<NamedToken>, StoreError> {
+        Ok(self.0.recent(MAX_AGE).await?.get(hash).cloned())
+    }
+
+    /// Looks a token up in the store, because a node of an earlier release announces none.
+    pub async fn find_new(&self, hash: &str) -> Result<Option<NamedToken>, StoreError> {
+        Ok(self.0.load().await?.get(hash).cloned())
+    }
+
+    /// Has all nodes read the tokens, after a change of their rights.
+    pub async fn announce(&self) {
+        self.0.announce().await;
+    }
+
+    /// Removes a domain from all tokens, and deletes those that have no other domain.
+    pub async fn remove_domain(&self, router: &Router, domain: &str) -> Result<(), StoreError> {
+        let remove = |stored: &mut Option<StoredToken>| {
+            let Some(domains) = stored.as_mut().and_then(|token| token.domains.as_mut()) else {
+                return;
+            };
+            domains.retain(|own| own != domain);
+            if domains.is_empty() {
+                *stored = None;
+            }
+        };
+        for (name, token) in TOKENS.read_all(router.store()).await? {
+            if token.domains.iter().flatten().any(|own| own == domain) {
+                TOKENS.update(router, &name, remove).await?;
+                tracing::info!(
+                    name,
+                    domain,
+                    "revoked a token's rights for a removed domain"
+                );
+            }
+        }
+        self.announce().await;
+        Ok(())
+    }
+}
+
+impl MirrorSource<TokensByHash> for AdminTokens {
+    fn read_copy<'a>(
+        self: Arc<Self>,
+        router: &'a Arc<Router>,
+        _: &'a Value,
+    ) -> StoreFut<'a, TokensByHash> {
+        Box::pin(async move {
+            let all = TOKENS.read_all(router.store()).await?.into_iter();
+            Ok(all.map(|it| (it.1.hash.clone(), Arc::new(it))).collect())
+        })
+    }
+}
+
 /// Generates a token of 256 random bits.
 pub fn generate() -> String {
     let random: [u8; 32] = rand::random();
@@ -64,28 +142,4 @@ pub async fn record_use(
         }
     };
     TOKENS.update(router, name, record).await
-}
-
-/// Removes a domain from all tokens, and deletes those that have no other domain.
-pub async fn remove_domain(router: &Router, domain: &str) -> Result<(), StoreError> {
-    let remove = |stored: &mut Option<StoredToken>| {
-        let Some(domains) = stored.as_mut().and_then(|token| token.domains.as_mut()) else {
-            return;
-        };
-        domains.retain(|own| own != domain);
-        if domains.is_empty() {
-            *stored = None;
-        }
-    };
-    for (name, token) in TOKENS.read_all(router.store()).await? {
-        if token.domains.iter().flatten().any(|own| own == domain) {
-            TOKENS.update(router, &name, remove).await?;
-            tracing::info!(
-                name,
-                domain,
-                "revoked a token's rights for a removed domain"
-            );
-        }
-    }
-    Ok(())
 }

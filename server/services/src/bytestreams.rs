@@ -12,6 +12,8 @@ use arc_swap::ArcSwap;
 use meerkat_base::rate_limit::token_bucket::{Rate, TokenBucket};
 use meerkat_base::task::Task;
 use meerkat_config::Config;
+use meerkat_router::Router;
+use meerkat_router::peers::NodeCommand;
 use meerkat_telemetry::limit::LimitKind;
 use meerkat_telemetry::metrics::Metrics;
 use parking_lot::Mutex;
@@ -47,6 +49,19 @@ struct Side {
     _permit: Box<dyn Send + Sync>,
 }
 
+/// Activates a stream on a node's proxy.
+pub const ACTIVATE: NodeCommand<ActivationRequest, Activation> =
+    NodeCommand::new("activateBytestream");
+
+/// The arguments of [`ACTIVATE`].
+#[derive(Serialize, Deserialize)]
+pub struct ActivationRequest {
+    /// The hash that identifies the stream (`DST.ADDR`).
+    pub hash: String,
+    /// The account that requested the activation.
+    pub requester: BareJid,
+}
+
 /// The result of an activation request. If nodes report different results, the greatest applies.
 #[derive(PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Activation {
@@ -61,6 +76,13 @@ pub enum Activation {
 }
 
 impl Proxy {
+    /// Makes this node answer [`ACTIVATE`].
+    pub fn handle_activations(self: &Arc<Self>, router: &Router) {
+        ACTIVATE.handle(router, self, |proxy, _, request| {
+            std::future::ready(proxy.activate(&request.hash, request.requester))
+        });
+    }
+
     /// Creates a proxy that has no listener address yet.
     pub fn new(config: Arc<ArcSwap<Config>>, metrics: Arc<Metrics>) -> Proxy {
         Proxy {
@@ -122,7 +144,7 @@ impl Proxy {
     }
 
     /// Starts relaying between the two connections with this hash, if both are on this node.
-    pub fn activate(self: &Arc<Self>, hash: &str, requester: BareJid) -> Activation {
+    fn activate(self: &Arc<Self>, hash: &str, requester: BareJid) -> Activation {
         let settings = self.config.load().modules.proxy.clone();
         let mut waiting = self.waiting.lock();
         let mut active = self.active.lock();

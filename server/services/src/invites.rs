@@ -1,6 +1,5 @@
 //! Invitations (XEP-0401) and password reset links.
 
-use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
@@ -8,12 +7,12 @@ use arc_swap::ArcSwap;
 use meerkat_base::random::random_id;
 use meerkat_base::time::{DAY, Millis};
 use meerkat_config::{AuthBackend, Config, Inviters};
-use meerkat_router::peers::NodeCommand;
-use meerkat_router::shared::Table;
+use meerkat_router::shared::{Mirror, MirrorSource, Table};
 use meerkat_router::{Router, stanza_error};
 use meerkat_storage::invites::{Invite, PasswordReset};
 use meerkat_storage::subscription::SubscriptionType;
-use meerkat_storage::{Account, Capability, RosterLimits, Store, StoreError, Write};
+use meerkat_storage::{Account, Capability, RosterLimits, Store, StoreError, StoreFut, Write};
+use serde_json::Value;
 use sha2::{Digest, Sha256};
 use xmpp_core::{BareJid, Stanza, StanzaError, Type, ns};
 
@@ -22,8 +21,6 @@ use crate::uploads::Uploads;
 
 /// The invitations, by a hash of their token.
 static INVITES: Table<Invite> = Table::new("invites", "invite");
-/// The timeout for announcing a new invitation. A node that misses it finds the invitation within a
-/// minute.
 const ANNOUNCE_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The service that creates, checks and redeems invitations.
@@ -32,8 +29,8 @@ pub struct Invites {
     store: Arc<dyn Store>,
     config: Arc<ArcSwap<Config>>,
     uploads: Arc<Uploads>,
-    /// The latest expiry time of any registration invitation, as of this node's last read.
-    open_until: AtomicU64,
+    /// The latest expiry time of any registration invitation.
+    open_until: Mirror<Millis>,
 }
 
 /// The links of a new invitation.
@@ -54,20 +51,21 @@ impl Invites {
         router: &Arc<Router>,
         config: Arc<ArcSwap<Config>>,
         uploads: Arc<Uploads>,
-    ) -> Invites {
-        Invites {
+    ) -> Arc<Invites> {
+        let invites = Arc::new(Invites {
             router: Arc::downgrade(router),
             store: router.shared_store(),
             config,
             uploads,
-            open_until: AtomicU64::new(0),
-        }
+            open_until: Mirror::new("readInvites", ANNOUNCE_TIMEOUT),
+        });
+        invites.open_until.start(router, &invites);
+        invites
     }
 
-    /// Returns true if a registration invitation was open at this node's last read and has not
-    /// expired. Does not access the store.
+    /// Returns true if a registration invitation is open. Does not access the store.
     pub fn has_open_registration(&self, now: Millis) -> bool {
-        self.open_until.load(Ordering::Relaxed) > now
+        **self.open_until.get() > now
     }
 
     /// Validates and stores an invitation. Its `expires` field is overwritten from the
@@ -188,10 +186,7 @@ impl Invites {
             .await
             .map_err(failed)?;
         if invite.permits_registration() {
-            router
-                .peers()
-                .command_all(&NodeCommand::ReadInvites, ANNOUNCE_TIMEOUT)
-                .await;
+            self.open_until.announce().await;
         }
         let page = self.page_url(&invite.domain, &token);
         Ok(InviteLink {
@@ -316,18 +311,17 @@ impl Invites {
     /// was left.
     pub async fn change_uses(&self, token: &str, by: i32) -> Result<bool, StoreError> {
         let router = self.router()?;
-        let change = |invite: &mut Option<Invite>| {
-            invite.as_mut().and_then(|invite| {
-                invite
-                    .uses
-                    .checked_add_signed(by)
-                    .map(|left| invite.uses = left)
-            })
+        let change = |stored: &mut Option<Invite>| {
+            let invite = stored.as_mut()?;
+            let had_uses = invite.uses > 0;
+            invite.uses = invite.uses.checked_add_signed(by)?;
+            Some(invite.permits_registration() && had_uses != (invite.uses > 0))
         };
-        Ok(INVITES
-            .update(&router, &id_of(token), change)
-            .await?
-            .is_some())
+        let opens_or_closes = INVITES.update(&router, &id_of(token), change).await?;
+        if opens_or_closes == Some(true) {
+            self.open_until.announce().await;
+        }
+        Ok(opens_or_closes.is_some())
     }
 
     /// Returns true if an open invitation reserves this JID.
@@ -345,12 +339,6 @@ impl Invites {
         let now = self.router()?.now();
         let mut open = Vec::from_iter(INVITES.read_all(&*self.store).await?);
         open.retain(|(_, invite)| invite.is_open(now));
-        let ends = open
-            .iter()
-            .filter(|(_, invite)| invite.permits_registration())
-            .map(|(_, invite)| invite.expires);
-        self.open_until
-            .store(ends.max().unwrap_or_default(), Ordering::Relaxed);
         Ok(open)
     }
 
@@ -363,6 +351,9 @@ impl Invites {
         expired.retain(|id, invite| should_remove(id, invite));
         for id in expired.keys() {
             INVITES.remove(&*self.store, id).await?;
+        }
+        if expired.values().any(Invite::permits_registration) {
+            self.open_until.announce().await;
         }
         Ok(expired.len())
     }
@@ -440,6 +431,18 @@ impl Invites {
         {
             tracing::info!(%from, %to, %error, "failed to set up the subscription of an invitation");
         }
+    }
+}
+
+impl MirrorSource<Millis> for Invites {
+    fn read_copy<'a>(self: Arc<Self>, _: &'a Arc<Router>, _: &'a Value) -> StoreFut<'a, Millis> {
+        Box::pin(async move {
+            let open = self.list().await?.into_iter().map(|(_, invite)| invite);
+            let ends = open
+                .filter(Invite::permits_registration)
+                .map(|it| it.expires);
+            Ok(ends.max().unwrap_or_default())
+        })
     }
 }
 

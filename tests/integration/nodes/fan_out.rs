@@ -432,7 +432,7 @@ async fn member_gets_each_message_once_across_transfers_and_failures() {
 #[tokio::test(start_paused = true)]
 async fn one_node_reads_the_items_of_a_failed_node_for_all() {
     let stores = RefCell::new(Vec::new());
-    let connect = |store: &Arc<MemoryStore>| {
+    let connect = |store: &Arc<MemoryStore>| -> Arc<dyn meerkat_storage::Store> {
         let connection = Arc::new(store.shared());
         stores.borrow_mut().push(connection.clone());
         connection

@@ -15,6 +15,7 @@ mod repeated_resumption;
 mod room_access;
 mod rooms;
 mod servers;
+mod shared_data;
 mod slow_database;
 mod snapshot;
 mod transfer;

@@ -33,14 +33,14 @@ impl Servers {
     }
 
     pub async fn with(count: u32, configure: impl Fn(&mut Config)) -> Servers {
-        Servers::on(count, configure, Arc::clone).await
+        Servers::on(count, configure, |store| store.clone()).await
     }
 
     /// Starts `count` nodes. `view` returns each node's handle to the shared store.
     pub async fn on(
         count: u32,
         configure: impl Fn(&mut Config),
-        view: impl Fn(&Arc<MemoryStore>) -> Arc<MemoryStore>,
+        view: impl Fn(&Arc<MemoryStore>) -> Arc<dyn Store>,
     ) -> Servers {
         Servers::start(count, &configure, &view, &|_| READS).await
     }
@@ -48,13 +48,13 @@ impl Servers {
     /// Starts a cluster whose first node, and so the cluster, is limited to the version `reads`.
     pub async fn mixed(count: u32, reads: u8) -> Servers {
         let reads = |id| if id == NodeId(1) { reads } else { READS };
-        Servers::start(count, &|_| {}, &Arc::clone, &reads).await
+        Servers::start(count, &|_| {}, &|store| store.clone(), &reads).await
     }
 
     async fn start(
         count: u32,
         configure: &dyn Fn(&mut Config),
-        view: &dyn Fn(&Arc<MemoryStore>) -> Arc<MemoryStore>,
+        view: &dyn Fn(&Arc<MemoryStore>) -> Arc<dyn Store>,
         reads: &dyn Fn(NodeId) -> u8,
     ) -> Servers {
         let mut cluster = InProcessCluster::default();

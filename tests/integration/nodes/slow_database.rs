@@ -287,7 +287,7 @@ async fn interrupt(connection: &MemoryStore, mut chance: StdRng) {
 async fn storm(seed: u64) -> usize {
     let mut chance = StdRng::seed_from_u64(seed);
     let connections = std::cell::RefCell::new(Vec::new());
-    let connect = |store: &Arc<MemoryStore>| {
+    let connect = |store: &Arc<MemoryStore>| -> Arc<dyn meerkat_storage::Store> {
         let connection = Arc::new(store.connect());
         connections.borrow_mut().push(connection.clone());
         connection

@@ -33,14 +33,9 @@ const OWN_LOOPS: &[(&str, &[&str])] = &[
     ("copy verification", &["backends/src/replicated/comparison"]),
     ("database monitor", &["backends/src/postgres/primary/selection.rs"]),
     ("membership", &["membership/src/joining.rs"]),
-    // Copies of shared data, and waits for an upgrade
     ("ACME", &["services/src/acme"]),
-    ("ban expiry", &["services/src/accounts/bans.rs"]),
-    ("block lists", &["modules/src/spam/mod.rs"]),
-    ("failover reload", &["node/src/failover.rs"]),
-    ("groups", &["modules/src/groups/mod.rs"]),
+    // They wait for an upgrade
     ("legacy addresses", &[]),
-    ("stored domains", &["node/src/settings.rs"]),
     ("token key", &[]),
 ];
 

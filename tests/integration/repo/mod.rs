@@ -5,6 +5,7 @@ mod citations;
 mod hook_order;
 mod jobs;
 mod layers;
+mod shared_data;
 mod targets;
 mod xeps;
 

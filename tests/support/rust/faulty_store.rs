@@ -14,6 +14,8 @@ pub struct FaultyStore {
     pub store: Arc<dyn Store>,
     /// Each operation fails or is delayed whenever one on this store would be. It holds no data.
     pub faults: Arc<MemoryStore>,
+    /// A simulated failover, for a store that has none.
+    pub failover: Option<Arc<dyn Failover>>,
 }
 
 impl FaultyStore {
@@ -60,6 +62,7 @@ impl Store for FaultyStore {
             small_tables: self,
             push_scan: None,
             roster_batches: None,
+            failover: self.failover.as_deref(),
             ..self.store.parts()
         }
     }

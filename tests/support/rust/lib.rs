@@ -3,7 +3,7 @@
 
 pub mod client;
 pub mod failing_sync;
-mod faulty_store;
+pub mod faulty_store;
 pub mod files;
 pub mod in_process;
 pub mod ports;

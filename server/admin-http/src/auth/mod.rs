@@ -170,17 +170,17 @@ impl AdminSite {
         token: &Password,
         interface: Interface,
     ) -> Result<Caller, AuthFailure> {
-        let (tokens, router) = (&self.admin.tokens, &self.admin.node.router);
+        let (tokens, router) = (&self.admin.node.tokens, &self.admin.node.router);
         let hash = admin_tokens::hash(token.as_str());
         // Tokens cannot be guessed, so a valid one is accepted from an address that is locked out.
         // The limit keeps a flood of wrong ones away from the store.
-        let known = tokens.find(router.store(), &hash).await;
+        let known = tokens.find(&hash).await;
         let found = match known.map_err(AuthFailure::unavailable)? {
             Some(found) => found,
             None => {
                 let find = async {
                     tokens
-                        .find_new(router.store(), &hash)
+                        .find_new(&hash)
                         .await
                         .map_err(AuthFailure::unavailable)
                 };

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use meerkat_node::NodeCommand;
+use meerkat_node::commands::REPORT_COUNTERS;
 use meerkat_node::counters::Counters;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -36,7 +36,7 @@ pub(super) async fn list(
     admin: &Admin,
     mut items: ItemSender<'_, NodeCounters>,
 ) -> Result<(), Refusal> {
-    for (node, counters) in admin.node.command_all(NodeCommand::ReportCounters).await {
+    for (node, counters) in admin.node.command_all(REPORT_COUNTERS, &()).await {
         items.send(NodeCounters { node, counters }).await?;
     }
     Ok(())

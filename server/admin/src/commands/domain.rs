@@ -8,7 +8,6 @@ use futures_util::TryFutureExt;
 use meerkat_config::{Domain, HostedService};
 use meerkat_net::tls::pem::{self, PemContent};
 use meerkat_node::Node;
-use meerkat_services::admin_tokens;
 use meerkat_services::domains::{
     ADMIN_SECRETS, DOMAINS, DomainState, SealedPair, StoredDomain, StoredDomains,
 };
@@ -343,8 +342,7 @@ pub(super) async fn add(
     if known.is_none() {
         // The admin and the tokens of an earlier domain with this name must not get the new one.
         ADMIN_SECRETS.replace(&node.router, name, None).await?;
-        admin_tokens::remove_domain(&node.router, name).await?;
-        admin.tokens.invalidate().await;
+        node.tokens.remove_domain(&node.router, name).await?;
     }
     let domain = StoredDomain {
         state,

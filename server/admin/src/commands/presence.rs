@@ -6,7 +6,7 @@ use std::fmt;
 use clap::ValueEnum;
 use cluster::{NodeId, SessionId};
 use futures_util::future::try_join_all;
-use meerkat_node::NodeCommand;
+use meerkat_node::commands::{FIND_STATUS, SET_PRESENCE, StatusQuery};
 use meerkat_router::observer::is_observer;
 use meerkat_router::peers::{DESCRIBE_BATCH_SIZE, PresenceChange, PresenceOutcome, SessionStatus};
 use serde::{Deserialize, Serialize};
@@ -161,8 +161,8 @@ pub(super) async fn set(admin: &Admin, arguments: SetPresence) -> Result<Changed
         return Err(Refusal::new(Code::NotAllowed, why));
     }
     let SessionId { node, number } = entry.session;
-    let command = NodeCommand::SetPresence(number, change);
-    match admin.node.command_on(node, command).await {
+    let arguments = (number, change);
+    match admin.node.command_on(node, SET_PRESENCE, &arguments).await {
         Some(PresenceOutcome::Set) => Ok(ChangedPresence {
             jid: jid.to_string(),
             message: format!("The presence of {jid} was set"),
@@ -205,8 +205,8 @@ pub(super) async fn find_status(
     }
     let queries = by_node.into_iter().map(|(node, sessions)| async move {
         let status = status.to_owned();
-        let command = NodeCommand::FindStatus { sessions, status };
-        let found: Option<Vec<SessionStatus>> = admin.node.command_on(node, command).await;
+        let query = StatusQuery { sessions, status };
+        let found = admin.node.command_on(node, FIND_STATUS, &query).await;
         found
             .map(|found| (node, found))
             .ok_or_else(|| no_response(admin, node))

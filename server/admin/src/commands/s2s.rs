@@ -3,7 +3,7 @@
 use std::collections::HashSet;
 use std::fmt;
 
-use meerkat_node::NodeCommand;
+use meerkat_node::commands::{CLOSE_STREAMS, REPORT_STREAMS};
 use meerkat_transport::s2s::StreamReport;
 use serde::{Deserialize, Serialize};
 use xmpp_core::Jid;
@@ -169,11 +169,7 @@ async fn status(
 
 async fn reports(admin: &Admin, only: Option<Jid>) -> Vec<StreamReport> {
     let mut all = Vec::new();
-    for (node, reports) in admin
-        .node
-        .command_all::<Vec<StreamReport>>(NodeCommand::ReportStreams(only.clone()))
-        .await
-    {
+    for (node, reports) in admin.node.command_all(REPORT_STREAMS, &only).await {
         let silent = || {
             vec![StreamReport {
                 error: Some(format!("{node} did not respond")),
@@ -252,11 +248,7 @@ async fn domain_reports(admin: &Admin, domain: Jid) -> Result<Vec<StreamReport>,
 async fn close(admin: &Admin, named: DomainArg) -> Result<ClosedStreams, Refusal> {
     let domain = named.parse()?.jid();
     let mut closed = 0;
-    for (node, streams) in admin
-        .node
-        .command_all::<usize>(NodeCommand::CloseStreams(domain.clone()))
-        .await
-    {
+    for (node, streams) in admin.node.command_all(CLOSE_STREAMS, &domain).await {
         closed += streams.ok_or_else(|| {
             Refusal::new(
                 Code::Unavailable,

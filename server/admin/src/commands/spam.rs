@@ -153,7 +153,7 @@ async fn change(
     let time = router.now();
     let entry = allow.map(|allow| OwnEntry { allow, time });
     let earlier = StoredLists(router).set_own(&jid, entry).await?;
-    spam.announce(router).await;
+    spam.lists.mirror.announce().await;
     let standing = describe(admin, &jid.jid());
     if allow.is_none() && earlier.is_none() {
         let why = format!(
@@ -181,7 +181,7 @@ fn check_entry(address: &Jid) -> Result<(), Refusal> {
 
 async fn list(admin: &Admin, mut items: ItemSender<'_, SpamEntry>) -> Result<(), Refusal> {
     let spam = &admin.node.spam;
-    spam.load(&admin.node.router).await?;
+    spam.lists.mirror.load().await?;
     for (jid, entry) in spam.lists.snapshot().own.iter() {
         let entry = SpamEntry {
             jid: jid.to_string(),
@@ -195,7 +195,7 @@ async fn list(admin: &Admin, mut items: ItemSender<'_, SpamEntry>) -> Result<(),
 
 async fn check(admin: &Admin, sender: SpamSender) -> Result<SpamStanding, Refusal> {
     let jid = args::address(&sender.jid)?.to_bare();
-    admin.node.spam.load(&admin.node.router).await?;
+    admin.node.spam.lists.mirror.load().await?;
     Ok(describe(admin, &jid))
 }
 
@@ -223,7 +223,7 @@ fn describe(admin: &Admin, jid: &Jid) -> SpamStanding {
 
 async fn status(admin: &Admin, mut items: ItemSender<'_, SpamListStatus>) -> Result<(), Refusal> {
     let spam = &admin.node.spam;
-    spam.load(&admin.node.router).await?;
+    spam.lists.mirror.load().await?;
     for list in &spam.lists.snapshot().lists {
         let status = SpamListStatus {
             name: list.name.clone(),

@@ -2,8 +2,7 @@
 
 use std::fmt;
 
-use meerkat_node::NodeCommand;
-use meerkat_transport::s2s::StreamReport;
+use meerkat_node::commands::REPORT_STREAMS;
 use serde::{Deserialize, Serialize};
 
 use super::account::DomainArgs;
@@ -93,8 +92,7 @@ async fn global(admin: &Admin) -> Result<GlobalStats, Refusal> {
     for domain in hosted_domains(admin) {
         registered_users += node.router.store().count_accounts(&domain).await?;
     }
-    let reports = node.command_all::<Vec<StreamReport>>(NodeCommand::ReportStreams(None));
-    let reports = reports.await;
+    let reports = node.command_all(REPORT_STREAMS, &None).await;
     let streams = |direction: &str| {
         let all = reports.iter().flat_map(|(_, reports)| reports).flatten();
         all.filter(|report| report.direction == direction && report.state == "open")

@@ -161,7 +161,7 @@ pub(super) async fn create(admin: &Admin, arguments: CreateToken) -> Result<NewT
         }
         token.clear();
     }
-    admin.tokens.invalidate().await;
+    admin.node.tokens.announce().await;
     Ok(NewToken {
         name,
         token,
@@ -251,7 +251,7 @@ async fn revoke(admin: &Admin, name: String) -> Result<RevokedToken, Refusal> {
         let why = format!("there is no token {name}");
         return Err(Refusal::new(Code::NotFound, why));
     }
-    admin.tokens.invalidate().await;
+    admin.node.tokens.announce().await;
     let message = format!("The token {name} was revoked");
     Ok(RevokedToken { name, message })
 }

@@ -2,8 +2,7 @@
 
 use std::fmt;
 
-use meerkat_node::NodeCommand;
-use meerkat_services::turn::RelayReport;
+use meerkat_node::commands::REPORT_RELAY;
 use serde::{Deserialize, Serialize};
 
 use super::text::{attributes, field, one_line};
@@ -69,8 +68,7 @@ impl TurnCommand {
 }
 
 async fn status(admin: &Admin, mut items: ItemSender<'_, RelayStatus>) -> Result<(), Refusal> {
-    let answers = (admin.node).command_all::<Option<RelayReport>>(NodeCommand::ReportRelay);
-    for (node, answer) in answers.await {
+    for (node, answer) in admin.node.command_all(REPORT_RELAY, &()).await {
         let status = match answer {
             Some(Some(report)) => RelayStatus {
                 node,

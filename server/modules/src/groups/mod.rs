@@ -15,7 +15,7 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use cluster::NodeId;
-use meerkat_base::task::{Task, job};
+use meerkat_base::task::{NextStep, StepResult, Task};
 use meerkat_router::Router;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder};
 use meerkat_router::hooks::{
@@ -29,21 +29,22 @@ use meerkat_storage::{AccountNumber, AccountPager, StoreError, StoreFut};
 use parking_lot::Mutex;
 use tokio::time::timeout;
 use xmpp_core::BareJid;
-use xmpp_core::backoff::Backoff;
 
 use crate::muc::Rooms;
 use crate::pubsub::Pubsub;
 use plan::Plan;
 use rooms::GroupRooms;
 
-/// The interval at which the groups are read, in case a notification was missed.
-const READ_EVERY: Duration = Duration::from_secs(60);
-/// The same while another node has a pass to complete, because that node may fail.
+/// The interval of the job while another node has a pass to complete, because that node may fail.
 const WATCH_EVERY: Duration = Duration::from_secs(2);
-const RETRY: Backoff = Backoff::new(Duration::from_secs(1), READ_EVERY);
+const RETRY_DELAY: Duration = Duration::from_secs(1);
+const RETRY_LIMIT: Duration = Duration::from_secs(60);
 /// The time for which a first login waits for its groups. Later ones arrive as pushes.
 const LOGIN_TIMEOUT: Duration = Duration::from_secs(5);
 const OWNERS_PAGE: usize = 1_000;
+
+/// Applies its groups to an account that is logging in for the first time.
+const APPLY_GROUPS: NodeCommand<BareJid, bool> = NodeCommand::new("applyGroups");
 
 /// The job that applies groups, and its hooks.
 pub struct GroupSync {
@@ -71,12 +72,19 @@ impl GroupSync {
             turn: Default::default(),
             resized: Default::default(),
         });
-        Task::scheduled_job("groups").spawn(run(Arc::downgrade(&sync), Arc::downgrade(router)));
+        APPLY_GROUPS.handle(router, &sync, |sync, router, account| async move {
+            Box::pin(sync.apply_new(&account, &router)).await.is_ok()
+        });
+        // Each read of the mirror wakes the job, so it needs no interval.
+        let job = router.jobs().job("groups").on(&sync.groups.changed);
+        let router = Arc::downgrade(router);
+        job.backoff(RETRY_DELAY, RETRY_LIMIT)
+            .spawn(&sync, move |sync| step(sync, router.clone()));
         sync
     }
 
     /// Applies its groups to an account that is logging in. Call it on the domain's owner node.
-    pub async fn apply_new(&self, jid: &BareJid, router: &Arc<Router>) -> Result<(), StoreError> {
+    async fn apply_new(&self, jid: &BareJid, router: &Arc<Router>) -> Result<(), StoreError> {
         let Some(account) = router.store().account(jid).await? else {
             return Ok(());
         };
@@ -101,7 +109,7 @@ impl GroupSync {
                 return Err(error);
             }
         }
-        let all = self.groups.load().await?;
+        let all = Arc::clone(&self.groups.mirror.get());
         if all.is_empty() {
             return Ok(false);
         }
@@ -121,7 +129,6 @@ impl GroupSync {
         let gauge = &router.metrics().groups.pending_domains;
         gauge.set(pending.len() as i64);
         for (domain, _) in pending.extract_if(.., |(domain, _)| is_owner(domain, router)) {
-            job::record_run();
             match self.pass(domain, router).await {
                 Ok(()) => gauge.add(-1),
                 Err(error) => failure = Some(error),
@@ -249,8 +256,9 @@ impl GroupSync {
         let applied = Task::isolated("groups of a new member").spawn(async move {
             let owner = owner_of(jid.domain(), &router);
             if owner != router.node() {
-                let command = NodeCommand::ApplyGroups(jid);
-                router.peers().command(owner, &command, LOGIN_TIMEOUT).await;
+                APPLY_GROUPS
+                    .run_on(&router, owner, &jid, LOGIN_TIMEOUT)
+                    .await;
             } else if let Err(error) = sync.apply_new(&jid, &router).await {
                 tracing::warn!(%jid, %error, "failed to apply the groups of a new member");
             }
@@ -259,29 +267,15 @@ impl GroupSync {
     }
 }
 
-async fn run(sync: Weak<GroupSync>, router: Weak<Router>) {
-    let Some(changed) = sync.upgrade().map(|sync| sync.groups.changed.clone()) else {
-        return;
+async fn step(sync: Arc<GroupSync>, router: Weak<Router>) -> StepResult {
+    let Some(router) = router.upgrade() else {
+        return Ok(NextStep::Never);
     };
-    let (mut backoff, mut pause) = (RETRY, READ_EVERY);
-    loop {
-        // The node notifies the job once its modules are installed.
-        let _ = timeout(pause, changed.notified()).await;
-        let Some((sync, router)) = sync.upgrade().zip(router.upgrade()) else {
-            return;
-        };
-        pause = match Box::pin(sync.apply_pending(&router)).await {
-            Ok(is_pending) => {
-                backoff.reset();
-                if is_pending { WATCH_EVERY } else { READ_EVERY }
-            }
-            Err(error) => {
-                job::record_error(&error);
-                tracing::debug!(%error, "failed to apply groups; retrying");
-                backoff.next_delay()
-            }
-        };
+    let applied = Box::pin(sync.apply_pending(&router)).await;
+    if applied.inspect_err(|error| tracing::debug!(%error, "failed to apply groups; retrying"))? {
+        return Ok(NextStep::After(WATCH_EVERY));
     }
+    Ok(NextStep::Regular)
 }
 
 /// Returns the accounts of a domain to which groups have been applied.

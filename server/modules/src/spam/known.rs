@@ -13,10 +13,13 @@ use meerkat_router::peers::NodeCommand;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{AccountNumber, RemoteJidHash, StoreError};
 use parking_lot::Mutex;
+use serde::{Deserialize, Serialize};
 use xmpp_core::{BareJid, Kind, Stanza, Type, ns};
 
 use super::SpamFilter;
 
+/// Reports whether an account has joined or written to a remote JID through a node.
+const HAS_APPROACHED: NodeCommand<Approach, bool> = NodeCommand::new("hasApproached");
 const PEER_TIMEOUT: Duration = Duration::from_secs(2);
 /// The pages of sent messages that are searched for one that the user wrote. It is usually among
 /// the newest.
@@ -68,6 +71,13 @@ impl OnSent for SpamFilter {
     }
 }
 
+#[derive(Serialize, Deserialize)]
+struct Approach {
+    account: BareJid,
+    /// The user or room on another server.
+    peer: BareJid,
+}
+
 impl SpamFilter {
     /// Returns whether the account has the sender or its gateway in the roster, has joined it as a
     /// room, or has written to it. A missing account knows no one.
@@ -98,12 +108,12 @@ impl SpamFilter {
             return true;
         }
         for node in router.peers().nodes_of(account) {
-            let command = NodeCommand::HasApproached {
+            let query = Approach {
                 account: account.clone(),
                 peer: peer.clone(),
             };
-            let answer = router.peers().command(node, &command, PEER_TIMEOUT).await;
-            if answer.as_deref() == Some("true") {
+            let answer = HAS_APPROACHED.run_on(router, node, &query, PEER_TIMEOUT);
+            if answer.await == Some(true) {
                 // Otherwise each message of a remote room would wait for that node.
                 self.recent
                     .add(account.as_str(), peer.as_str(), router.now());
@@ -113,9 +123,15 @@ impl SpamFilter {
         false
     }
 
+    pub(super) fn handle_approach_queries(self: &Arc<Self>, router: &Router) {
+        HAS_APPROACHED.handle(router, self, |filter, router, query| {
+            std::future::ready(filter.has_approached_here(&query.account, &query.peer, &router))
+        });
+    }
+
     /// Returns whether the account, on this node, has directed presence to a remote JID such as a
     /// room, or has recently written to it.
-    pub fn has_approached_here(&self, account: &BareJid, peer: &BareJid, router: &Router) -> bool {
+    fn has_approached_here(&self, account: &BareJid, peer: &BareJid, router: &Router) -> bool {
         self.recent.contains(account, peer, router.now())
             || router.sessions_of(account).iter().any(|session| {
                 let directed = session.directed();

@@ -10,25 +10,21 @@ mod screening;
 mod subscriber;
 
 use std::sync::Arc;
-use std::time::Duration;
 
 use arc_swap::ArcSwap;
-use meerkat_base::task::job;
+use meerkat_base::task::NextStep;
 use meerkat_config::Config;
 use meerkat_router::Router;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder};
-use meerkat_router::peers::NodeCommand;
-use meerkat_services::spam::SpamLists;
-use meerkat_storage::StoreError;
+use meerkat_router::shared::MirrorSource;
+use meerkat_services::spam::{Snapshot, SpamLists};
+use meerkat_storage::StoreFut;
+use serde_json::Value;
 use tokio::sync::Notify;
 
 use crate::muc::Rooms;
 use first_contacts::FirstContacts;
 use known::RecentPeers;
-
-/// The interval at which the lists are read, for files and in case a notification was missed.
-const READ_EVERY: Duration = Duration::from_secs(60);
-const ANNOUNCE_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The spam defense of one node.
 pub struct SpamFilter {
@@ -39,37 +35,37 @@ pub struct SpamFilter {
     first_contacts: FirstContacts,
     recent: RecentPeers,
     /// Notified when this node has changed a stored list, or has reloaded its configuration.
-    changed: Notify,
+    changed: Arc<Notify>,
     /// Notified when the configured lists may have changed.
     reconfigured: Notify,
 }
 
 impl SpamFilter {
-    /// Creates the filter. Its two jobs are [`SpamFilter::follow`] and [`SpamFilter::subscribe`].
-    pub fn new(lists: Arc<SpamLists>, live: Arc<ArcSwap<Config>>, rooms: Arc<Rooms>) -> SpamFilter {
-        SpamFilter {
+    /// Creates the filter, and keeps the lists current. [`SpamFilter::subscribe`] fetches them.
+    pub fn start(
+        router: &Arc<Router>,
+        lists: Arc<SpamLists>,
+        live: Arc<ArcSwap<Config>>,
+        rooms: Arc<Rooms>,
+    ) -> Arc<SpamFilter> {
+        let filter = Arc::new(SpamFilter {
             lists,
             live,
             rooms,
             first_contacts: FirstContacts::default(),
             recent: RecentPeers::default(),
-            changed: Notify::new(),
+            changed: Arc::default(),
             reconfigured: Notify::new(),
-        }
-    }
-
-    /// Reads the lists that have changed, and removes newly listed users from this node's rooms.
-    pub async fn load(&self, router: &Router) -> Result<(), StoreError> {
-        if self.lists.load(router).await? {
-            self.rooms.review_occupants();
-        }
-        Ok(())
-    }
-
-    /// Has all nodes read the lists. One that misses this does so within a minute.
-    pub async fn announce(&self, router: &Arc<Router>) {
-        let command = NodeCommand::ReadSpamLists;
-        router.peers().command_all(&command, ANNOUNCE_TIMEOUT).await;
+        });
+        filter.lists.mirror.start(router, &filter);
+        filter.handle_approach_queries(router);
+        // A burst of events causes one announcement.
+        let job = router.jobs().job("block lists").on(&filter.changed);
+        job.spawn(&filter.lists, |lists| async move {
+            lists.mirror.announce().await;
+            Ok(NextStep::Regular)
+        });
+        filter
     }
 
     /// Applies a reloaded configuration.
@@ -77,19 +73,21 @@ impl SpamFilter {
         self.changed.notify_one();
         self.reconfigured.notify_one();
     }
+}
 
-    /// Keeps all nodes' copies current. A burst of events causes one read. Never returns.
-    pub async fn follow(self: Arc<Self>, router: Arc<Router>) {
-        loop {
-            if tokio::time::timeout(READ_EVERY, self.changed.notified())
-                .await
-                .is_ok()
-            {
-                self.announce(&router).await;
-            } else if let Err(error) = self.load(&router).await {
-                job::record_error(&error);
-                tracing::debug!(%error, "failed to read the block lists");
-            }
+impl MirrorSource<Snapshot> for SpamFilter {
+    fn read_copy<'a>(
+        self: Arc<Self>,
+        router: &'a Arc<Router>,
+        _: &'a Value,
+    ) -> StoreFut<'a, Snapshot> {
+        Box::pin(async move { self.lists.read(router).await })
+    }
+
+    /// Removes newly listed users from this node's rooms.
+    fn after_read(&self, old: &Snapshot) {
+        if !self.lists.snapshot().is_unchanged_since(old) {
+            self.rooms.review_occupants();
         }
     }
 }

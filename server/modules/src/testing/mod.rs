@@ -149,7 +149,7 @@ impl TestServer {
             live.clone(),
             TokenKey::configured(&[7; 32], "a token key"),
         ));
-        let invites = Arc::new(Invites::new(&router, live.clone(), uploads.clone()));
+        let invites = Invites::new(&router, live.clone(), uploads.clone());
         let access = Access::start(
             &router,
             directory.clone(),
@@ -158,7 +158,7 @@ impl TestServer {
             uploads.clone(),
             live.clone(),
         );
-        let groups = Arc::new(Groups::new(&router, live.clone()));
+        let groups = Groups::new(&router, live.clone());
         let occupant_ids = crate::muc::OccupantIds::new(&[7; 32]);
         let lists = Arc::new(SpamLists::new(live.clone()));
         let rooms =
@@ -171,11 +171,7 @@ impl TestServer {
                 None,
             ),
             groups,
-            spam: Arc::new(crate::spam::SpamFilter::new(
-                lists,
-                live.clone(),
-                rooms.clone(),
-            )),
+            spam: crate::spam::SpamFilter::start(&router, lists, live.clone(), rooms.clone()),
             access: access.clone(),
             devices,
             invites,

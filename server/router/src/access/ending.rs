@@ -19,6 +19,9 @@ const RETRY_DELAY: Duration = Duration::from_secs(1);
 /// The requests to a node that does not reply and is not declared down either.
 const ATTEMPTS: usize = 600;
 
+/// Closes those sessions of an account whose credentials are no longer valid.
+const VERIFY_SESSIONS: NodeCommand<BareJid, bool> = NodeCommand::new("verifySessions");
+
 /// The outcome of closing sessions.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct ClosedSessions {
@@ -87,7 +90,7 @@ impl Router {
     }
 
     /// This node's part of [`Router::verify_sessions`]. Returns false if the store failed.
-    pub async fn verify_local_sessions(&self, account: &BareJid) -> bool {
+    async fn verify_local_sessions(&self, account: &BareJid) -> bool {
         for session in self.sessions_of(account) {
             match self.verify_access(&session, Stage::Established).await {
                 Ok(None) => {}
@@ -110,24 +113,23 @@ impl Router {
     }
 }
 
+pub(crate) fn handle_verification(router: &Arc<Router>) {
+    VERIFY_SESSIONS.handle(router, router, |_, router, account| async move {
+        router.verify_local_sessions(&account).await
+    });
+}
+
 /// Repeats the request until the node confirms it or is declared down. It then verifies all its
 /// sessions when it returns.
 async fn verify_on(router: Weak<Router>, node: NodeId, account: BareJid) {
-    let command = NodeCommand::VerifySessions(account.clone());
     for _ in 0..ATTEMPTS {
         let Some(router) = router.upgrade() else {
             return;
         };
-        let is_done = if node == router.node {
-            router.verify_local_sessions(&account).await
-        } else {
-            let result = router
-                .peers()
-                .command(node, &command, PEER_REQUEST_TIMEOUT)
-                .await;
-            result.as_deref() == Some("true") || !router.cluster.nodes().contains(&node)
-        };
-        if is_done {
+        let result = VERIFY_SESSIONS.run_on(&router, node, &account, PEER_REQUEST_TIMEOUT);
+        if result.await == Some(true)
+            || node != router.node && !router.cluster.nodes().contains(&node)
+        {
             return;
         }
         drop(router);

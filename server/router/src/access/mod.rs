@@ -32,6 +32,7 @@ use contact::ClusterContact;
 pub(crate) use contact::check_contact;
 pub use credentials::{Credentials, Denial, DeviceLogin, SaltDigest, Stage};
 pub use ending::ClosedSessions;
+pub(crate) use ending::handle_verification;
 
 /// Sessions that are verified concurrently after this node's return.
 const BATCH_SIZE: usize = 64;

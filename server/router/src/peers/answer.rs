@@ -99,20 +99,7 @@ impl Peers<'_> {
                     }
                 }
             }
-            PeerRequest::Command(command) => {
-                let Some(handler) = self
-                    .state()
-                    .commands
-                    .get()
-                    .and_then(std::sync::Weak::upgrade)
-                else {
-                    return PeerReply::Failed;
-                };
-                return handler
-                    .handle(command)
-                    .await
-                    .map_or(PeerReply::Failed, PeerReply::Command);
-            }
+            PeerRequest::Command(command) => return self.answer_command(&command).await,
             PeerRequest::Stopping { node } => return self.answer_stopping(node).await,
             PeerRequest::HandOver { accounts } => return self.answer_handover(&accounts),
             PeerRequest::Stopped { node, boot } => self.record_stop(node, boot),

@@ -1,155 +1,174 @@
-//! Commands for the parts of a node above its router. Commands and results are JSON, so a new
-//! command needs no new wire version: a node of an earlier release simply fails it.
+//! Commands that features send between nodes. Commands and results are JSON, so a new command needs
+//! no new wire version: a node of an earlier release simply fails it.
 
-use std::sync::{Arc, Weak};
+use std::collections::HashMap;
+use std::marker::PhantomData;
+use std::sync::Arc;
 use std::time::Duration;
 
 use cluster::NodeId;
 use futures_util::future::join_all;
 use meerkat_base::future::Fut;
-use meerkat_base::time::Millis;
 use meerkat_storage::Capability;
-use meerkat_telemetry::logging::recent::LogQuery;
-use serde::{Deserialize, Serialize};
-use xmpp_core::{BareJid, Jid};
+use parking_lot::RwLock;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use serde_json::Value;
 
-use super::{PeerReply, PeerRequest, Peers, PresenceChange, SessionNumber};
+use super::{PeerReply, PeerRequest, Peers};
+use crate::Router;
 
-/// A command that one node sends to another, or to itself.
-#[derive(Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub enum NodeCommand {
-    /// Report the node's federation streams, optionally only those for one remote domain.
-    ReportStreams(Option<Jid>),
-    /// Close the node's federation streams for this domain.
-    CloseStreams(Jid),
-    /// Reload the domains from the store.
-    ReadDomains,
-    /// Reload the invitations from the store.
-    ReadInvites,
-    /// Reload the groups of this domain from the store.
-    ReadGroups(String),
-    /// Apply its groups to an account that is logging in for the first time.
-    ApplyGroups(BareJid),
-    /// Reload the block lists against spam.
-    ReadSpamLists,
-    /// Report whether an account has joined or written to a remote JID through this node.
-    HasApproached {
-        /// The local account.
-        account: BareJid,
-        /// The user or room on another server.
-        peer: BareJid,
-    },
-    /// Close those sessions of an account whose credentials are no longer valid.
-    VerifySessions(BareJid),
-    /// Check the timed bans of accounts at this time.
-    ExpectBanEnd(Millis),
-    /// Describe the node's TURN server.
-    ReportRelay,
-    /// Reload the ACME certificates from the store.
-    ReadCertificates,
-    /// Report the node's main counters and gauges.
-    ReportCounters,
-    /// Report the node's recent log lines.
-    ReadLog(LogQuery),
-    /// Report which of these sessions of the node have a presence status.
-    FindStatus {
-        /// The sessions to check.
-        sessions: Vec<SessionNumber>,
-        /// `available`, `unavailable` or a value of `<show/>`.
-        status: String,
-    },
-    /// Broadcast presence for a session of the node.
-    SetPresence(SessionNumber, PresenceChange),
-    /// Report the MUC rooms that a session of the node has joined.
-    ReportJoinedRooms(SessionNumber),
-    /// A BOSH request, relayed to the node that has its session.
-    BoshRequest {
-        /// The ID of the relaying node.
-        from: u32,
-        /// The relay number, which the `BoshAnswer` repeats.
-        number: u64,
-        /// The HTTP request body.
-        body: String,
-        /// Whether the client's connection is encrypted.
-        is_encrypted: bool,
-    },
-    /// The response to a relayed BOSH request.
-    BoshAnswer {
-        /// The relay number of the request.
-        number: u64,
-        /// The HTTP response body.
-        body: String,
-    },
-    /// Activate a SOCKS5 bytestream (XEP-0065) on the node's proxy.
-    ActivateBytestream {
-        /// The hash that identifies the bytestream (`DST.ADDR`).
-        hash: String,
-        /// The account that requested the activation.
-        requester: BareJid,
-    },
-    /// Adopt this key of login tokens if it is older than the node's own, and report the result.
-    ExchangeTokenKey(GeneratedKey),
+/// The declaration of a command with the arguments `A` and the result `R`, which a node sends to
+/// another or to itself. Its name and the JSON of both types are a wire format.
+pub struct NodeCommand<A, R> {
+    name: &'static str,
+    types: PhantomData<fn(A) -> R>,
 }
 
-/// A secret that a node has generated. Keys are ordered by their creation time.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub struct GeneratedKey {
-    /// The creation time.
-    pub created: Millis,
-    /// The secret.
-    pub secret: String,
-}
+/// Starts a command. Returns `None` if the arguments are invalid or the feature has stopped.
+type Handler = dyn Fn(Arc<Router>, &Value) -> Option<Fut<'static, String>> + Send + Sync;
 
-/// Executes the [`NodeCommand`]s that a node receives.
-pub trait CommandHandler: Send + Sync {
-    /// Executes a JSON command. Returns its JSON result, or `None` if the command is unknown.
-    fn handle(self: Arc<Self>, command: String) -> Fut<'static, Option<String>>;
+/// The handlers of a node, by the names of their commands.
+#[derive(Default)]
+pub(super) struct CommandHandlers(RwLock<HashMap<&'static str, Arc<Handler>>>);
+
+impl<A, R> NodeCommand<A, R>
+where
+    A: Serialize + DeserializeOwned + 'static,
+    R: Serialize + DeserializeOwned + 'static,
+{
+    /// Declares a command.
+    pub const fn new(name: &'static str) -> NodeCommand<A, R> {
+        let types = PhantomData;
+        NodeCommand { name, types }
+    }
+
+    /// Makes this node answer the command with `run`, for as long as `owner` exists.
+    pub fn handle<O, F>(
+        self,
+        router: &Router,
+        owner: &Arc<O>,
+        run: impl Fn(Arc<O>, Arc<Router>, A) -> F + Send + Sync + 'static,
+    ) where
+        O: Send + Sync + 'static,
+        F: Future<Output = R> + Send + 'static,
+    {
+        let owner = Arc::downgrade(owner);
+        let handler = move |router: Arc<Router>, arguments: &Value| {
+            let running = run(owner.upgrade()?, router, A::deserialize(arguments).ok()?);
+            Some(Box::pin(async move { to_json(&running.await) }) as Fut<'static, String>)
+        };
+        let mut handlers = router.peers.commands.0.write();
+        let earlier = handlers.insert(self.name, Arc::new(handler));
+        assert!(earlier.is_none(), "two commands are named {}", self.name);
+    }
+
+    /// Runs the command on one node. Returns `None` if it fails or times out. A command for this
+    /// node has no timeout.
+    pub fn run_on<'a>(
+        self,
+        router: &'a Arc<Router>,
+        node: NodeId,
+        arguments: &A,
+        limit: Duration,
+    ) -> Fut<'a, Option<R>> {
+        let command = encode_command(self.name, arguments);
+        Box::pin(async move { decode(router.peers().send_command(node, command, limit).await) })
+    }
+
+    /// Runs the command on every node that is up. This node's result comes first.
+    pub fn run_on_all<'a>(
+        self,
+        router: &'a Arc<Router>,
+        arguments: &A,
+        limit: Duration,
+    ) -> Fut<'a, Vec<(NodeId, Option<R>)>> {
+        let command = encode_command(self.name, arguments);
+        Box::pin(async move {
+            let peers = router.peers();
+            let nodes = peers.command_recipients();
+            let send = |node: &NodeId| peers.send_command(*node, command.clone(), limit);
+            let replies = join_all(nodes.iter().map(send)).await;
+            let results = replies.into_iter().map(decode);
+            nodes.into_iter().zip(results).collect()
+        })
+    }
 }
 
 impl<'a> Peers<'a> {
-    /// Sets the handler of the commands that this node receives. Only the first call has an effect.
-    pub fn set_command_handler(self, handler: Weak<dyn CommandHandler>) {
-        let _ = self.state().commands.set(handler);
+    /// Returns this node, followed by the others that are up and can read commands.
+    pub(crate) fn command_recipients(self) -> Vec<NodeId> {
+        let (own, nodes) = (self.router.node, self.router.cluster.nodes());
+        let can_read = self.router.capabilities().has(Capability::NodeCommands);
+        let others = nodes.iter().filter(|node| **node != own && can_read);
+        std::iter::once(own).chain(others.copied()).collect()
     }
 
-    /// Runs a command on every node that is up. This node's result comes first.
-    pub async fn command_all(
-        self,
-        command: &NodeCommand,
-        limit: Duration,
-    ) -> Vec<(NodeId, Option<String>)> {
-        let nodes = self.router.cluster.nodes();
-        let others = nodes.iter().copied().filter(|node| {
-            *node != self.router.node && self.router.capabilities().has(Capability::NodeCommands)
-        });
-        let asked = std::iter::once(self.router.node)
-            .chain(others)
-            .map(|node| async move { (node, self.command(node, command, limit).await) });
-        join_all(asked.collect::<Vec<_>>()).await
-    }
-
-    /// Runs a command on one node. Returns `None` if it fails or times out.
-    pub fn command(
+    /// Returns `None` if the node does not reply.
+    pub(crate) fn send_command(
         self,
         node: NodeId,
-        command: &'a NodeCommand,
+        command: String,
         limit: Duration,
-    ) -> Fut<'a, Option<String>> {
+    ) -> Fut<'a, Option<PeerReply>> {
         Box::pin(async move {
-            let request = PeerRequest::Command(serde_json::to_string(command).ok()?);
-            let reply = if node == self.router.node {
-                self.answer_request(request).await
-            } else if !self.router.capabilities().has(Capability::NodeCommands) {
-                return None;
-            } else {
-                self.request_from(node, request, limit).await?
-            };
-            if let PeerReply::Command(result) = reply {
-                Some(result)
+            if node == self.router.node {
+                Some(self.answer_command(&command).await)
+            } else if self.router.capabilities().has(Capability::NodeCommands) {
+                let request = PeerRequest::Command(command);
+                self.request_from(node, request, limit).await
             } else {
                 None
             }
         })
+    }
+
+    pub(super) async fn answer_command(self, command: &str) -> PeerReply {
+        let start = || {
+            let (name, arguments) = match serde_json::from_str(command).ok()? {
+                Value::String(name) => (name, Value::Null),
+                Value::Object(fields) => fields.into_iter().next()?,
+                _ => return None,
+            };
+            let handler = self.state().commands.0.read().get(&*name)?.clone();
+            handler(self.router.clone(), &arguments)
+        };
+        match start() {
+            Some(running) => PeerReply::Command(running.await),
+            None => PeerReply::Failed,
+        }
+    }
+}
+
+/// Encodes `"name"` for the arguments `()`, and otherwise `{"name":arguments}`.
+pub(crate) fn encode_command<A: Serialize>(name: &str, arguments: &A) -> String {
+    if size_of::<A>() == 0 {
+        to_json(&name)
+    } else {
+        to_json(&HashMap::from([(name, arguments)]))
+    }
+}
+
+fn to_json(value: &impl Serialize) -> String {
+    serde_json::to_string(value).expect("all map keys are strings")
+}
+
+fn decode<R: DeserializeOwned>(reply: Option<PeerReply>) -> Option<R> {
+    match reply? {
+        PeerReply::Command(result) => serde_json::from_str(&result).ok(),
+        _ => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::encode_command;
+
+    /// Earlier releases decode commands as the variants of one enum.
+    #[test]
+    fn commands_are_encoded_like_enum_variants() {
+        assert_eq!(encode_command("unit", &()), r#""unit""#);
+        assert_eq!(encode_command("none", &None::<u8>), r#"{"none":null}"#);
+        assert_eq!(encode_command("pair", &(1, "a")), r#"{"pair":[1,"a"]}"#);
     }
 }

@@ -47,7 +47,8 @@ use meerkat_base::task::NextStep;
 use tokio::time::Instant;
 
 use crate::Router;
-pub use commands::{CommandHandler, GeneratedKey, NodeCommand};
+pub use commands::NodeCommand;
+pub(crate) use commands::encode_command;
 pub use orderly_stop::Departure;
 pub use protocol::{
     Audience, PeerMessage, PeerReply, PeerRequest, PushTransition, RemoteDelivery, SessionNumber,

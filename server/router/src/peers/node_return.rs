@@ -8,7 +8,7 @@ use cluster::{LostSession, Presence, SessionId};
 use futures_util::future::join_all;
 use meerkat_base::task::Task;
 
-use super::{NodeCommand, Peers};
+use super::Peers;
 use crate::SessionLocation;
 use crate::session::Session;
 
@@ -61,11 +61,9 @@ impl Peers<'_> {
         let expected = kept.clone();
         Task::essential("backlogs after a return")
             .spawn(async move { router.peers().deliver_expected_backlogs(expected).await });
-        // A domain may have been disabled or removed, which ends its sessions and rooms. A command
-        // for this node has no timeout.
-        let node = self.router.node;
-        self.command(node, &NodeCommand::ReadDomains, Duration::ZERO)
-            .await;
+        // This precedes the release of the sessions: their domain may have been disabled, or their
+        // reach limited. A mirror that fails retries by itself.
+        let _ = self.router.reload_mirrors().await;
         self.router.verify_after_return(&kept).await;
         // Some contacts that local sessions see as available have left in the meantime.
         self.check_all().await;

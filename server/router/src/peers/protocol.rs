@@ -294,7 +294,7 @@ pub enum PeerRequest {
     },
     /// Return whether the node accepts clients and is in contact with a leader.
     Readiness,
-    /// A `NodeCommand` as JSON, for the node's `CommandHandler`. Requires version 3.
+    /// A `NodeCommand` as JSON. Requires version 3.
     Command(String),
     /// Reply once the receiving node sends nothing more to the sessions of a stopping node. This
     /// variant and the next two require version 4.

@@ -1,8 +1,6 @@
 //! State about other nodes, and operations in flight between them and this node.
 
-use std::sync::{OnceLock, Weak};
-
-use super::commands::CommandHandler;
+use super::commands::CommandHandlers;
 use super::missed_pushes::MissedPushes;
 use super::node_down::ValidBoots;
 use super::orderly_stop::StopNotices;
@@ -22,7 +20,7 @@ pub(crate) struct PeerState {
     /// Whether this node accepts clients.
     pub(super) drain: DrainState,
     /// Executes the commands sent to this node.
-    pub(super) commands: OnceLock<Weak<dyn CommandHandler>>,
+    pub(super) commands: CommandHandlers,
     /// Requests that await replies.
     pub(super) requests: PendingRequests,
     /// IQ requests sent to other nodes.

@@ -138,7 +138,7 @@ impl Access {
             let router = access.router().map_err(AccountError::Store)?;
             router.end_access(&jid, Denial::Banned, &|_| true).await;
             if let Some(until) = until {
-                access.directory.announce_ban_end(until).await?;
+                access.directory.announce_ban_end(until).await;
             }
             // The ban of a deleted account can be changed too.
             let Some(account) = access.directory.find(&jid).await? else {

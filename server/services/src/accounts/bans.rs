@@ -9,15 +9,15 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use meerkat_base::task::job;
+use meerkat_base::task::{NextStep, StepResult};
 use meerkat_base::time::Millis;
 use meerkat_router::Router;
 use meerkat_router::access::Denial;
-use meerkat_router::peers::NodeCommand;
-use meerkat_router::shared::Table;
-use meerkat_storage::{Capability, StoreError, Write};
+use meerkat_router::shared::{Mirror, MirrorSource, Table};
+use meerkat_storage::{Capability, StoreError, StoreFut, Write};
 use serde::{Deserialize, Serialize};
-use tokio::time::{Instant, timeout_at};
+use serde_json::Value;
+use tokio::sync::Notify;
 use xmpp_core::BareJid;
 
 use super::{AccountError, AccountManager, AccountResult};
@@ -26,10 +26,10 @@ static TIMED: Table<AccountBan> = Table::new("bans", "timed ban").requires(Capab
 static KEPT: Table<AccountBan> = Table::new("bans", "kept ban").requires(Capability::KeptBans);
 /// The length to which a reason is cut in these tables, which all domains share.
 const REASON_CHARS: usize = 256;
-/// The interval at which a node reads the timed bans, in case it has missed an announcement.
-const POLL_INTERVAL: Millis = 30_000;
 /// The delay after a failure, or while another node has yet to lift an expired ban.
-const RETRY_DELAY: Millis = 1_000;
+const RETRY_DELAY: Duration = Duration::from_secs(1);
+/// The longest wait for the end of a ban, because the system clock may be set meanwhile.
+const CLOCK_CHECK_INTERVAL: Duration = Duration::from_secs(30);
 const ANNOUNCE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The ban of an account.
@@ -49,6 +49,48 @@ impl AccountBan {
 
     fn is_active(&self, now: Millis) -> bool {
         self.until.is_none_or(|until| now < until)
+    }
+}
+
+/// This node's knowledge of when the next timed ban ends.
+pub(super) struct BanEnds {
+    earliest: Mirror<Option<Millis>>,
+    changed: Arc<Notify>,
+}
+
+impl BanEnds {
+    pub(super) fn start(router: &Arc<Router>) -> Arc<BanEnds> {
+        let earliest = Mirror::new("expectBanEnd", ANNOUNCE_TIMEOUT);
+        let changed = Arc::default();
+        let ends = Arc::new(BanEnds { earliest, changed });
+        ends.earliest.start(router, &ends);
+        ends
+    }
+}
+
+impl MirrorSource<Option<Millis>> for BanEnds {
+    fn read_copy<'a>(
+        self: Arc<Self>,
+        router: &'a Arc<Router>,
+        change: &'a Value,
+    ) -> StoreFut<'a, Option<Millis>> {
+        Box::pin(async move {
+            if let Some(announced) = change.as_u64() {
+                return Ok(Some(
+                    self.earliest
+                        .get()
+                        .map_or(announced, |it| it.min(announced)),
+                ));
+            }
+            let all = TIMED.read_all(router.store()).await?;
+            Ok(all.values().filter_map(|ban| ban.until).min())
+        })
+    }
+
+    fn after_read(&self, old: &Option<Millis>) {
+        if **self.earliest.get() != *old {
+            self.changed.notify_one();
+        }
     }
 }
 
@@ -178,57 +220,52 @@ impl AccountManager {
         self.restore_ban(jid, reason).await
     }
 
-    /// Has every node run [`Self::expect_ban_end`], because any of them may have to lift the ban.
-    pub(crate) async fn announce_ban_end(&self, until: Millis) -> AccountResult {
-        let (router, command) = (self.router()?, NodeCommand::ExpectBanEnd(until));
-        router.peers().command_all(&command, ANNOUNCE_TIMEOUT).await;
-        Ok(())
+    /// Notifies all nodes, because any of them may have to lift the ban.
+    pub(crate) async fn announce_ban_end(&self, until: Millis) {
+        self.ban_ends.earliest.announce_change(&until).await;
     }
 
-    /// Makes this node check the timed bans at this time, at the latest.
-    pub fn expect_ban_end(&self, time: Millis) {
-        self.next_ban_check
-            .send_modify(|next| *next = time.min(*next));
+    /// Returns the time at which this node will next lift a ban, or check that another node has.
+    pub fn next_ban_end(&self) -> Option<Millis> {
+        **self.ban_ends.earliest.get()
     }
 
-    /// Lifts each timed ban at its end, until the server stops.
-    pub async fn expire_bans(self: Arc<Self>) {
-        let mut next_check = self.next_ban_check.subscribe();
-        let now = || self.router().map(|router| router.now());
-        loop {
-            self.next_ban_check.send_replace(Millis::MAX);
-            let delay = self.lift_expired_bans().await.unwrap_or_else(|error| {
-                job::record_error(&error);
-                tracing::debug!(%error, "failed to lift expired bans");
-                RETRY_DELAY
-            });
-            let mut due = Instant::now() + Duration::from_millis(delay);
-            loop {
-                let Ok(now) = now() else { return };
-                let left = next_check.borrow_and_update().saturating_sub(now);
-                due = due.min(Instant::now() + Duration::from_millis(left.min(delay)));
-                if timeout_at(due, next_check.changed()).await.is_err() {
-                    break;
-                }
-            }
-        }
+    /// Starts the job that lifts each timed ban at its end.
+    pub fn start_ban_expiry(self: &Arc<Self>, router: &Router) {
+        let job = router.jobs().job("ban expiry").on(&self.ban_ends.changed);
+        let job = job.at_start().backoff(RETRY_DELAY, RETRY_DELAY);
+        job.spawn(self, AccountManager::ban_expiry_step);
     }
 
-    /// Returns the longest delay before the next call. Only one node writes, so that each ban causes
-    /// one event.
-    async fn lift_expired_bans(&self) -> Result<Millis, AccountError> {
+    async fn ban_expiry_step(self: Arc<Self>) -> StepResult {
         let router = self.router()?;
-        let mut delay = POLL_INTERVAL;
-        for (jid, ban) in read_all(&router, &TIMED).await? {
-            if ban.is_active(router.now()) {
-                self.expect_ban_end(ban.until.unwrap_or(Millis::MAX));
-            } else if router.cluster().owner_node(&jid) == router.node() {
-                self.expire(&router, &jid, &ban).await?;
-            } else {
-                delay = RETRY_DELAY;
+        if self.next_ban_end().is_some_and(|end| end <= router.now()) {
+            let lifted = self.lift_expired_bans(&router).await;
+            lifted.inspect_err(|error| tracing::debug!(%error, "failed to lift expired bans"))?;
+        }
+        Ok(
+            match self
+                .next_ban_end()
+                .map(|end| end.saturating_sub(router.now()))
+            {
+                None => NextStep::Regular,
+                Some(0) => NextStep::After(RETRY_DELAY),
+                Some(left) => {
+                    NextStep::After(Duration::from_millis(left).min(CLOCK_CHECK_INTERVAL))
+                }
+            },
+        )
+    }
+
+    /// Only one node writes, so that each ban causes one event.
+    async fn lift_expired_bans(&self, router: &Router) -> AccountResult {
+        for (jid, ban) in read_all(router, &TIMED).await? {
+            if !ban.is_active(router.now()) && router.cluster().owner_node(&jid) == router.node() {
+                self.expire(router, &jid, &ban).await?;
             }
         }
-        Ok(delay)
+        self.ban_ends.earliest.load().await?;
+        Ok(())
     }
 
     /// The item is deleted last, so that the next run completes an interrupted one.

@@ -14,14 +14,13 @@ mod secrets;
 use std::sync::{Arc, Weak};
 
 use arc_swap::ArcSwap;
-use meerkat_base::time::Millis;
 use meerkat_config::Config;
 use meerkat_router::Router;
 use meerkat_router::access::Denial;
 use meerkat_storage::{Account, StoreError, Write};
 use meerkat_telemetry::limit::LimitKind;
 use rand::RngCore;
-use tokio::sync::{Notify, watch};
+use tokio::sync::Notify;
 use xmpp_core::BareJid;
 use xmpp_core::sasl::{BadPassword, PreparedPassword, ScramSecret};
 
@@ -44,8 +43,7 @@ pub struct AccountManager {
     config: Arc<ArcSwap<Config>>,
     /// Notified when an account is deleted, so that data it owned can be cleaned up.
     pub removals: Arc<Notify>,
-    /// The earliest end of a timed ban that this node knows.
-    next_ban_check: watch::Sender<Millis>,
+    ban_ends: Arc<bans::BanEnds>,
 }
 
 /// The reason why an account operation failed. The `Display` output is meant for the operator.
@@ -89,6 +87,7 @@ impl AccountManager {
         passwords: Arc<HashingPool>,
         config: Arc<ArcSwap<Config>>,
     ) -> AccountManager {
+        let ban_ends = bans::BanEnds::start(router);
         let router = Arc::downgrade(router);
         let import_threads = ImportThreads::new();
         AccountManager {
@@ -98,7 +97,7 @@ impl AccountManager {
             external: Vec::new(),
             config,
             removals: Arc::default(),
-            next_ban_check: watch::Sender::new(Millis::MAX),
+            ban_ends,
         }
     }
 

@@ -33,10 +33,11 @@ use meerkat_base::time::Millis;
 use meerkat_config::Config;
 use meerkat_net::tls::Tls;
 use meerkat_router::Router;
-use meerkat_router::peers::NodeCommand;
-use meerkat_storage::StoreError;
+use meerkat_router::shared::{Mirror, MirrorSource};
 use meerkat_storage::jobs::lease::{JobLease, POLL_INTERVAL};
+use meerkat_storage::{StoreError, StoreFut};
 use parking_lot::Mutex;
+use serde_json::Value;
 use tokio::sync::Notify;
 use tokio::time::{sleep, timeout};
 
@@ -50,8 +51,6 @@ pub use seal_keys::SealKeys;
 pub use status::{OrderStatus, Phase};
 pub use transport::terms_of_service;
 
-/// The timeout for announcing a new certificate. A node that misses it loads the certificate within
-/// [`POLL_INTERVAL`].
 const ANNOUNCE_TIMEOUT: Duration = Duration::from_secs(3);
 /// The pause before a step that is due is tried again, while another node has the lease or the
 /// store is unavailable.
@@ -66,8 +65,7 @@ pub struct Acme {
     tls: Arc<Tls>,
     config: Arc<ArcSwap<Config>>,
     seal_keys: SealKeys,
-    /// The chains installed in `tls`, by domain. The lock serializes concurrent loads.
-    installed: tokio::sync::Mutex<BTreeMap<String, String>>,
+    mirror: Mirror<Certificates>,
     /// The settings that this node last compared with each record. It compares them only once per
     /// change, because nodes with different configurations would otherwise keep replacing each
     /// other's certificates.
@@ -75,6 +73,15 @@ pub struct Acme {
     wake: Notify,
     /// Distinguishes this process in the answer to a probe.
     probe_id: String,
+}
+
+/// This node's copy of the records.
+#[derive(Default)]
+struct Certificates {
+    /// The managed domains.
+    records: Vec<(Wanted, Record)>,
+    /// The chains installed for TLS, by domain.
+    installed: BTreeMap<String, String>,
 }
 
 impl Acme {
@@ -85,16 +92,18 @@ impl Acme {
         config: Arc<ArcSwap<Config>>,
         seal_keys: SealKeys,
     ) -> Arc<Acme> {
-        Arc::new(Acme {
+        let acme = Arc::new(Acme {
             router,
             tls,
             config,
             seal_keys,
-            installed: Default::default(),
+            mirror: Mirror::new("readCertificates", ANNOUNCE_TIMEOUT),
             compared: Default::default(),
             wake: Default::default(),
             probe_id: random_id(),
-        })
+        });
+        acme.mirror.start(&acme.router, &acme);
+        acme
     }
 
     /// Orders and renews certificates until the task is dropped.
@@ -122,9 +131,9 @@ impl Acme {
         self.wake.notify_one();
     }
 
-    /// Loads the stored certificates and installs them for TLS.
-    pub async fn load(&self) -> Result<(), StoreError> {
-        self.read().await.map(drop)
+    /// Has all nodes install the stored certificates.
+    pub async fn announce(&self) {
+        self.mirror.announce().await;
     }
 
     /// Returns the response to an HTTP-01 challenge, regardless of which node placed the order.
@@ -140,9 +149,9 @@ impl Acme {
 
     /// Returns the status of every domain that gets its certificate by ACME.
     pub async fn status(&self) -> Result<Vec<OrderStatus>, StoreError> {
-        Ok(self
-            .read()
-            .await?
+        let all = self.mirror.load().await?;
+        Ok(all
+            .records
             .iter()
             .map(|(wanted, record)| self.status_of(wanted, record))
             .collect())
@@ -167,7 +176,7 @@ impl Acme {
             loop {
                 let record = self.records().certificate(domain).await?;
                 if record.accepted_requests >= request && !record.is_ordering {
-                    self.load().await?;
+                    self.mirror.load().await?;
                     return Ok(self.status_of(&wanted, &record));
                 }
                 sleep(RENEW_POLL).await;
@@ -182,8 +191,8 @@ impl Acme {
     /// no domain.
     async fn round(&self, lease: &mut JobLease) -> Result<Option<Duration>, StoreError> {
         let config = self.config.load_full();
-        let all = self.read().await?;
-        if all.is_empty() {
+        let all = self.mirror.load().await?;
+        if all.records.is_empty() {
             return Ok(None);
         }
         let seal_key = match self.seal_keys.current(&config) {
@@ -195,7 +204,7 @@ impl Acme {
             }
         };
         let mut pause = POLL_INTERVAL;
-        for (wanted, record) in &all {
+        for (wanted, record) in &all.records {
             let settings = wanted.fingerprint(&config.tls.acme, &seal_key);
             let is_new = self.compared.lock().get(&wanted.domain) != Some(&settings);
             let is_locked_out = record.private_key(&seal_key).is_err();
@@ -236,54 +245,53 @@ impl Acme {
 
     /// Reads the records of the managed domains, and updates the certificates in use and the
     /// metric.
-    fn read(&self) -> Fut<'_, Result<Vec<(Wanted, Record)>, StoreError>> {
-        Box::pin(async move {
-            let mut installed = self.installed.lock().await;
-            let config = self.config.load_full();
-            let wanted = self.wanted(&config);
-            let mut stored = if wanted.is_empty() {
-                BTreeMap::new()
-            } else {
-                CERTIFICATES.read_all(self.router.store()).await?
+    async fn read_and_install(&self) -> Result<Certificates, StoreError> {
+        let config = self.config.load_full();
+        let wanted = self.wanted(&config);
+        let mut stored = if wanted.is_empty() {
+            BTreeMap::new()
+        } else {
+            CERTIFICATES.read_all(self.router.store()).await?
+        };
+        let with_record = |wanted: Wanted| {
+            let record = stored.remove(&wanted.domain).unwrap_or_default();
+            (wanted, record)
+        };
+        let mut all: Vec<_> = wanted.into_iter().map(with_record).collect();
+        let mut usable = BTreeMap::new();
+        let seal_key = (!all.is_empty()).then(|| self.seal_keys.current(&config));
+        for (wanted, record) in &mut all {
+            let key = match &seal_key {
+                Some(Ok(seal_key)) => record
+                    .private_key(seal_key)
+                    .map_err(|error| error.to_string()),
+                Some(Err(error)) => Err(error.to_string()),
+                None => continue,
             };
-            let with_record = |wanted: Wanted| {
-                let record = stored.remove(&wanted.domain).unwrap_or_default();
-                (wanted, record)
-            };
-            let mut all: Vec<_> = wanted.into_iter().map(with_record).collect();
-            let mut usable = BTreeMap::new();
-            let seal_key = (!all.is_empty()).then(|| self.seal_keys.current(&config));
-            for (wanted, record) in &mut all {
-                let key = match &seal_key {
-                    Some(Ok(seal_key)) => record
-                        .private_key(seal_key)
-                        .map_err(|error| error.to_string()),
-                    Some(Err(error)) => Err(error.to_string()),
-                    None => continue,
-                };
-                match key.map(|key| record.chain.clone().zip(key)) {
-                    Ok(pair) => usable.extend(pair.map(|pair| (wanted.domain.clone(), pair))),
-                    // This error is specific to this node, so it is reported but not stored.
-                    Err(error) => record.error = Some(error),
-                }
+            match key.map(|key| record.chain.clone().zip(key)) {
+                Ok(pair) => usable.extend(pair.map(|pair| (wanted.domain.clone(), pair))),
+                // This error is specific to this node, so it is reported but not stored.
+                Err(error) => record.error = Some(error),
             }
-            let failures = all
-                .iter()
-                .map(|(_, record)| record.failures.max(record.error.is_some().into()))
-                .max();
-            self.router
-                .metrics()
-                .acme_failures
-                .set(failures.unwrap_or(0).into());
-            let chains: BTreeMap<_, _> = usable
-                .iter()
-                .map(|(domain, (chain, _))| (domain.clone(), chain.clone()))
-                .collect();
-            if chains != *installed {
-                self.install(usable).await;
-                *installed = chains;
-            }
-            Ok(all)
+        }
+        let failures = all
+            .iter()
+            .map(|(_, record)| record.failures.max(record.error.is_some().into()))
+            .max();
+        self.router
+            .metrics()
+            .acme_failures
+            .set(failures.unwrap_or(0).into());
+        let chains: BTreeMap<_, _> = usable
+            .iter()
+            .map(|(domain, (chain, _))| (domain.clone(), chain.clone()))
+            .collect();
+        if chains != self.mirror.get().installed {
+            self.install(usable).await;
+        }
+        Ok(Certificates {
+            records: all,
+            installed: chains,
         })
     }
 
@@ -303,13 +311,6 @@ impl Acme {
         };
         // Installing blocks on a lock that is held while certificate files are read.
         let _ = tokio::task::spawn_blocking(install).await;
-    }
-
-    async fn announce(&self) {
-        self.router
-            .peers()
-            .command_all(&NodeCommand::ReadCertificates, ANNOUNCE_TIMEOUT)
-            .await;
     }
 
     fn wanted(&self, config: &Config) -> Vec<Wanted> {
@@ -332,5 +333,15 @@ impl Acme {
 
     fn now(&self) -> Millis {
         self.router.now()
+    }
+}
+
+impl MirrorSource<Certificates> for Acme {
+    fn read_copy<'a>(
+        self: Arc<Self>,
+        _: &'a Arc<Router>,
+        _: &'a Value,
+    ) -> StoreFut<'a, Certificates> {
+        Box::pin(async move { self.read_and_install().await })
     }
 }

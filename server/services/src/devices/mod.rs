@@ -29,7 +29,7 @@ use crate::access::sign_in::{self, IssuedCredential};
 use crate::accounts::AccountManager;
 use record::Token;
 pub use record::{Device, Grant};
-pub use token_key::TokenKey;
+pub use token_key::{GeneratedKey, TokenKey};
 
 const COLLECTION: &str = "device";
 /// The number of accounts read per query.

@@ -12,7 +12,7 @@ use arc_swap::ArcSwap;
 use aws_lc_rs::hmac;
 use meerkat_base::key_file;
 use meerkat_base::time::Millis;
-use meerkat_router::peers::GeneratedKey;
+use serde::{Deserialize, Serialize};
 use tokio::sync::Mutex;
 
 /// The key of this node's tokens.
@@ -23,6 +23,13 @@ pub struct TokenKey {
     combined: ArcSwap<hmac::Key>,
     /// The generated secret and its file, whose modification time is the secret's creation time.
     generated: Option<(Mutex<GeneratedKey>, PathBuf)>,
+}
+
+/// A secret that a node has generated. Keys are ordered by their creation time.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct GeneratedKey {
+    created: Millis,
+    secret: String,
 }
 
 impl TokenKey {

@@ -15,14 +15,14 @@ use std::time::Duration;
 use arc_swap::ArcSwap;
 use meerkat_config::{AuthBackend, Config, ReachLevel};
 use meerkat_router::Router;
-use meerkat_router::peers::NodeCommand;
 use meerkat_router::reach::ReachPolicy;
-use meerkat_router::shared::Table;
+use meerkat_router::shared::{Mirror, MirrorSource, Table};
 use meerkat_storage::{
-    Account, AccountNumber, Capability, CapabilityError, Store, StoreError, Write,
+    Account, AccountNumber, Capability, CapabilityError, Store, StoreError, StoreFut, Write,
 };
 use meerkat_telemetry::limit::LimitKind;
 use serde::{Deserialize, Serialize};
+use serde_json::Value;
 use tokio::sync::Notify;
 use xmpp_core::BareJid;
 
@@ -40,18 +40,18 @@ static SYNC_STATUS: Table<SyncStatus> = Table::new("groups", "directory status")
 const MAX_GROUPS: usize = 1_000;
 const MAX_MEMBERS: usize = 20_000;
 const NAME_BYTES: usize = 256;
-/// The timeout for announcing a change. A node that misses it reads the groups within a minute.
 const ANNOUNCE_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// The groups of each domain that has ever had any.
+pub type AllGroups = BTreeMap<String, Arc<DomainGroups>>;
 
 /// The groups of all domains.
 pub struct Groups {
     router: Weak<Router>,
     store: Arc<dyn Store>,
     config: Arc<ArcSwap<Config>>,
-    /// The groups as of this node's last read, by domain.
-    cached: ArcSwap<BTreeMap<String, Arc<DomainGroups>>>,
-    /// Serializes the reads, so that the cache never goes back.
-    reading: tokio::sync::Mutex<()>,
+    /// This node's copy. An announcement names the domain that has changed.
+    pub mirror: Mirror<AllGroups>,
     /// Serializes this node's synchronizations, each of which holds a directory in memory.
     synchronizing: tokio::sync::Mutex<()>,
     /// Notified when the job may have work.
@@ -116,39 +116,18 @@ pub enum GroupError {
 }
 
 impl Groups {
-    /// Creates the service. Call [`Groups::load`] before the first login.
-    pub fn new(router: &Arc<Router>, config: Arc<ArcSwap<Config>>) -> Groups {
-        Groups {
+    /// Creates the service.
+    pub fn new(router: &Arc<Router>, config: Arc<ArcSwap<Config>>) -> Arc<Groups> {
+        let groups = Arc::new(Groups {
             router: Arc::downgrade(router),
             store: router.shared_store(),
             config,
-            cached: Default::default(),
-            reading: Default::default(),
+            mirror: Mirror::new("readGroups", ANNOUNCE_TIMEOUT),
             synchronizing: Default::default(),
             changed: Default::default(),
-        }
-    }
-
-    /// Reads the groups of all domains into the cache, and returns them.
-    pub async fn load(&self) -> Result<Arc<BTreeMap<String, Arc<DomainGroups>>>, StoreError> {
-        let _turn = self.reading.lock().await;
-        let all = GROUPS.read_all(&*self.store).await?;
-        let all = all.into_iter().map(|(name, it)| (name, Arc::new(it)));
-        self.cached.store(Arc::new(all.collect()));
-        self.apply_reach();
-        Ok(self.cached.load_full())
-    }
-
-    /// Updates the cache after a change in one domain, and wakes the job.
-    pub async fn reload(&self, domain: &str) -> Result<(), StoreError> {
-        let _turn = self.reading.lock().await;
-        let read = self.read(domain).await;
-        self.changed.notify_one();
-        let mut all = BTreeMap::clone(&self.cached.load());
-        all.insert(domain.to_owned(), Arc::new(read?));
-        self.cached.store(Arc::new(all));
-        self.apply_reach();
-        Ok(())
+        });
+        groups.mirror.start(router, &groups);
+        groups
     }
 
     /// Passes the reach levels of the configuration and of the cached groups to the router.
@@ -156,7 +135,7 @@ impl Groups {
         let Ok(router) = self.router() else { return };
         router.set_reach(|| {
             let mut policy = ReachPolicy::new(&self.config.load());
-            for (domain, all) in self.cached.load().iter() {
+            for (domain, all) in self.mirror.get().iter() {
                 for group in all.groups.values() {
                     let Some(level) = group.reach else { continue };
                     let listed = group.members.keys().map(BareJid::as_str);
@@ -171,7 +150,7 @@ impl Groups {
 
     /// Returns a domain's groups as of this node's last read, or `None` if it never had any.
     pub fn cached(&self, domain: &str) -> Option<Arc<DomainGroups>> {
-        self.cached.load().get(domain).cloned()
+        self.mirror.get().get(domain).cloned()
     }
 
     /// Reads a domain's groups from the store.
@@ -363,7 +342,7 @@ impl Groups {
         SYNC_STATUS.remove(&*self.store, domain).await?;
         // The domain may be added again at once, and must not inherit a reach level.
         if self.cached(domain).is_some() {
-            announce(domain, &self.router()?).await;
+            self.mirror.announce_change(&domain).await;
         }
         Ok(())
     }
@@ -514,12 +493,36 @@ impl Groups {
             change(&mut all).map(|()| *stored = Some(all))
         };
         GROUPS.update(&router, domain, update).await??;
-        announce(domain, &router).await;
+        self.mirror.announce_change(&domain).await;
         Ok(())
     }
 
     fn router(&self) -> Result<Arc<Router>, StoreError> {
         self.router.upgrade().ok_or_else(StoreError::server_stopped)
+    }
+}
+
+impl MirrorSource<AllGroups> for Groups {
+    fn read_copy<'a>(
+        self: Arc<Self>,
+        _: &'a Arc<Router>,
+        change: &'a Value,
+    ) -> StoreFut<'a, AllGroups> {
+        Box::pin(async move {
+            let Some(domain) = change.as_str() else {
+                let all = GROUPS.read_all(&*self.store).await?.into_iter();
+                return Ok(all.map(|(domain, it)| (domain, Arc::new(it))).collect());
+            };
+            let changed = self.read(domain).await?;
+            let mut all = AllGroups::clone(&self.mirror.get());
+            all.insert(domain.to_owned(), Arc::new(changed));
+            Ok(all)
+        })
+    }
+
+    fn after_read(&self, _old: &AllGroups) {
+        self.apply_reach();
+        self.changed.notify_one();
     }
 }
 
@@ -531,9 +534,4 @@ pub fn is_group_name(name: &str) -> bool {
 /// XML forbids these two noncharacters, like most control characters.
 fn is_forbidden(character: char) -> bool {
     character.is_control() || matches!(character, '\u{fffe}' | '\u{ffff}')
-}
-
-async fn announce(domain: &str, router: &Arc<Router>) {
-    let command = NodeCommand::ReadGroups(domain.to_owned());
-    router.peers().command_all(&command, ANNOUNCE_TIMEOUT).await;
 }

@@ -7,24 +7,26 @@ pub mod stored;
 use std::collections::{BTreeMap, HashSet};
 use std::path::Path;
 use std::sync::Arc;
-use std::time::SystemTime;
+use std::time::{Duration, SystemTime};
 
 use arc_swap::ArcSwap;
 use meerkat_base::time::Millis;
 use meerkat_config::{Config, SpamList, SpamListFormat};
 use meerkat_router::Router;
+use meerkat_router::shared::Mirror;
 use meerkat_storage::StoreError;
 use xmpp_core::{BareJid, Jid};
 
 use entries::{Entry, EntryReader, ListError, entry_of};
 use stored::{HEADS, ListHead, OWN_KEY, OwnEntry, StoredLists, key_of};
 
+const ANNOUNCE_TIMEOUT: Duration = Duration::from_secs(5);
+
 /// This node's copy of the block lists.
 pub struct SpamLists {
     config: Arc<ArcSwap<Config>>,
-    current: ArcSwap<Snapshot>,
-    /// Serializes the reads, so that the copy never goes back.
-    reading: tokio::sync::Mutex<()>,
+    /// The lists. Its poll also finds changed files.
+    pub mirror: Mirror<Snapshot>,
 }
 
 /// The lists at one moment.
@@ -78,18 +80,17 @@ impl Standing {
 }
 
 impl SpamLists {
-    /// Creates empty lists. Call [`SpamLists::load`] before the first stanza.
+    /// Creates empty lists. The spam filter starts their mirror.
     pub fn new(config: Arc<ArcSwap<Config>>) -> SpamLists {
         SpamLists {
             config,
-            current: Default::default(),
-            reading: Default::default(),
+            mirror: Mirror::new("readSpamLists", ANNOUNCE_TIMEOUT),
         }
     }
 
     /// Returns the current lists.
     pub fn snapshot(&self) -> Arc<Snapshot> {
-        self.current.load_full()
+        Arc::clone(&self.mirror.get())
     }
 
     /// Looks up a sender. The operator's entries override the lists, and one for a JID overrides
@@ -98,7 +99,7 @@ impl SpamLists {
         if router.is_ours(sender.domain()) {
             return Standing::Allowed;
         }
-        let current = self.current.load();
+        let current = self.mirror.get();
         let (mut of_jid, mut of_domain) = (None, None);
         if !current.own.is_empty() {
             let allows = |jid: &BareJid| current.own.get(jid).map(|entry| entry.allow);
@@ -135,9 +136,8 @@ impl SpamLists {
         Standing::Unlisted
     }
 
-    /// Reads the lists that have changed. Returns whether there were any.
-    pub async fn load(&self, router: &Router) -> Result<bool, StoreError> {
-        let _turn = self.reading.lock().await;
+    /// Returns new lists, for which it reads only those that have changed.
+    pub async fn read(&self, router: &Router) -> Result<Snapshot, StoreError> {
         let (config, old) = (self.config.load_full(), self.snapshot());
         let stored = StoredLists(router);
         let mut heads = HEADS.read_all(router.store()).await?;
@@ -162,18 +162,23 @@ impl SpamLists {
                 }),
             });
         }
-        let is_same = Arc::ptr_eq(&own, &old.own)
-            && (lists.iter().map(Arc::as_ptr)).eq(old.lists.iter().map(Arc::as_ptr));
         router.metrics().spam.set_lists(lists.iter().map(|list| {
             let read = list.head.fetched.unwrap_or_default() / 1_000;
             (list.name.clone(), list.entries.len(), read)
         }));
-        self.current.store(Arc::new(Snapshot {
+        Ok(Snapshot {
             own,
             own_head,
             lists,
-        }));
-        Ok(!is_same)
+        })
+    }
+}
+
+impl Snapshot {
+    /// Returns whether no list has been read again since `old`.
+    pub fn is_unchanged_since(&self, old: &Snapshot) -> bool {
+        Arc::ptr_eq(&self.own, &old.own)
+            && (self.lists.iter().map(Arc::as_ptr)).eq(old.lists.iter().map(Arc::as_ptr))
     }
 }
 

@@ -51,7 +51,7 @@ pub struct Addresses {
     pub error: Option<String>,
 }
 
-/// A node's answer to `NodeCommand::ReportRelay`.
+/// The description of a node's TURN server, for other nodes and for operators.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RelayReport {
     /// The name or address that clients get.

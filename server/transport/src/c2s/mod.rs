@@ -117,7 +117,7 @@ impl C2s {
             invites,
         } = accounts;
         let passwords = directory.passwords.clone();
-        Arc::new(C2s {
+        let c2s = Arc::new(C2s {
             router,
             tls,
             admission,
@@ -132,7 +132,9 @@ impl C2s {
             timed_out,
             fake_key,
             stopping,
-        })
+        });
+        c2s.handle_relayed_bosh();
+        c2s
     }
 
     /// Applies a new configuration to future connections and sessions.

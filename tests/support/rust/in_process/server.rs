@@ -156,6 +156,7 @@ impl InProcessServer {
             Some(replicas) => Arc::new(FaultyStore {
                 store: replicas.store_at(node),
                 faults: self.store.clone(),
+                failover: None,
             }),
             None => self.store.clone(),
         }

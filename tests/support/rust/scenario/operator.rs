@@ -22,7 +22,7 @@ impl Run {
                 if command == "domain/remove" {
                     // A scenario's server runs no background jobs, and this one removes domains.
                     for node in &self.server.nodes {
-                        tokio::spawn(node.clone().follow_domains());
+                        node.start_domain_removal();
                     }
                 }
                 let (Ok(reply) | Err(reply)) = outcome;

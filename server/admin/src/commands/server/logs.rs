@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::fmt;
 
-use meerkat_node::NodeCommand;
+use meerkat_node::commands::READ_LOG;
 use meerkat_telemetry::logging::recent::{LogLine, LogQuery, Severity};
 use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
@@ -80,7 +80,7 @@ impl fmt::Display for RecentLog {
 
 pub(super) async fn read(admin: &Admin, arguments: ReadLogs) -> Result<RecentLog, Refusal> {
     let limit = arguments.limit as usize;
-    let command = NodeCommand::ReadLog(LogQuery {
+    let query = LogQuery {
         severity: match arguments.level {
             LevelOption::Error => Severity::Error,
             LevelOption::Warning => Severity::Warning,
@@ -88,15 +88,15 @@ pub(super) async fn read(admin: &Admin, arguments: ReadLogs) -> Result<RecentLog
         },
         text: arguments.filter.unwrap_or_default(),
         limit,
-    });
+    };
     let mut pending = admin.node.membership.names();
     let results: Vec<(String, Option<Vec<LogLine>>)> = match arguments.node {
-        None => admin.node.command_all(command).await,
+        None => admin.node.command_all(READ_LOG, &query).await,
         Some(wanted) => {
             pending.retain(|(_, name)| *name == wanted);
             let unknown = || Refusal::new(Code::NotFound, format!("there is no node {wanted}"));
             let id = pending.first().ok_or_else(unknown)?.0;
-            vec![(wanted, admin.node.command_on(id, command).await)]
+            vec![(wanted, admin.node.command_on(id, READ_LOG, &query).await)]
         }
     };
     let mut lines = Vec::new();

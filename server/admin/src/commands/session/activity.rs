@@ -3,7 +3,7 @@
 use std::collections::{BTreeSet, HashMap};
 use std::fmt;
 
-use meerkat_node::NodeCommand;
+use meerkat_node::commands::REPORT_JOINED_ROOMS;
 use meerkat_router::peers::DESCRIBE_BATCH_SIZE;
 use serde::{Deserialize, Serialize};
 
@@ -78,9 +78,10 @@ pub(super) async fn list_rooms(
 ) -> Result<(), Refusal> {
     let mut rooms = BTreeSet::new();
     for session in of_user(admin, &user).await? {
-        let command = NodeCommand::ReportJoinedRooms(session.id.number);
-        let joined: Option<Vec<String>> = admin.node.command_on(session.id.node, command).await;
-        rooms.extend(joined.ok_or_else(|| no_response(admin, session.id.node))?);
+        let (node, number) = (session.id.node, &session.id.number);
+        let joined = admin.node.command_on(node, REPORT_JOINED_ROOMS, number);
+        let joined = joined.await.ok_or_else(|| no_response(admin, node))?;
+        rooms.extend(joined.iter().map(ToString::to_string));
     }
     for room in rooms {
         items.send(room).await?;

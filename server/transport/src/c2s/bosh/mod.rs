@@ -6,6 +6,7 @@
 
 mod session;
 
+use std::future::ready;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -16,6 +17,7 @@ use meerkat_base::task::Task;
 use meerkat_router::peers::{NodeCommand, PEER_REQUEST_TIMEOUT};
 use meerkat_telemetry::limit::LimitKind;
 use parking_lot::Mutex;
+use serde::{Deserialize, Serialize};
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::timeout;
 use xmpp_core::framing::Piece;
@@ -45,6 +47,28 @@ pub(super) struct BoshSessions {
 
 /// Unregisters a relayed request when dropped, even if the client disconnects.
 struct Relay<'a>(&'a BoshSessions, u64);
+
+/// Passes a request to the node that has its session.
+const RELAY_REQUEST: NodeCommand<RelayedRequest, bool> = NodeCommand::new("boshRequest");
+/// Returns the response to the node that has relayed the request.
+const RELAY_ANSWER: NodeCommand<RelayedAnswer, bool> = NodeCommand::new("boshAnswer");
+
+#[derive(Serialize, Deserialize)]
+struct RelayedRequest {
+    /// The ID of the relaying node.
+    from: u32,
+    /// The number that the answer repeats.
+    number: u64,
+    body: String,
+    /// Whether the client's connection is encrypted.
+    is_encrypted: bool,
+}
+
+#[derive(Serialize, Deserialize)]
+struct RelayedAnswer {
+    number: u64,
+    body: String,
+}
 
 impl C2s {
     /// Returns the size limit of a BOSH request body, in bytes.
@@ -86,16 +110,23 @@ impl C2s {
         answer.await.unwrap_or_else(|_| terminate("item-not-found"))
     }
 
+    pub(super) fn handle_relayed_bosh(self: &Arc<Self>) {
+        RELAY_REQUEST.handle(&self.router, self, |c2s, _, request| {
+            c2s.dispatch_relayed(request);
+            ready(true)
+        });
+        RELAY_ANSWER.handle(&self.router, self, |c2s, _, answer| {
+            if let Some(waiting) = c2s.bosh.relayed.lock().remove(&answer.number) {
+                let _ = waiting.send(answer.body);
+            }
+            ready(true)
+        });
+    }
+
     /// Handles a request that another node has relayed for a session of this node.
-    pub fn handle_relayed_request(
-        &self,
-        from: NodeId,
-        number: u64,
-        body: &str,
-        is_encrypted: bool,
-    ) {
-        let router = self.router.clone();
-        let read = self.read_bosh(body.as_bytes(), is_encrypted);
+    fn dispatch_relayed(&self, relayed: RelayedRequest) {
+        let (router, from, number) = (self.router.clone(), NodeId(relayed.from), relayed.number);
+        let read = self.read_bosh(relayed.body.as_bytes(), relayed.is_encrypted);
         let answer = read.map(|(request, answer)| {
             self.bosh.dispatch(request);
             answer
@@ -104,25 +135,11 @@ impl C2s {
             let body = async { answer?.await.map_err(|_| "item-not-found") }
                 .await
                 .unwrap_or_else(terminate);
-            router
-                .peers()
-                .command(
-                    from,
-                    &NodeCommand::BoshAnswer { number, body },
-                    PEER_REQUEST_TIMEOUT,
-                )
+            let answer = RelayedAnswer { number, body };
+            RELAY_ANSWER
+                .run_on(&router, from, &answer, PEER_REQUEST_TIMEOUT)
                 .await
         });
-    }
-
-    /// Completes the relayed request `number` with the response from the session's node.
-    pub fn handle_relayed_answer(&self, number: u64, body: String) {
-        _ = self
-            .bosh
-            .relayed
-            .lock()
-            .remove(&number)
-            .map(|waiting| waiting.send(body));
     }
 
     fn read_bosh(
@@ -242,7 +259,7 @@ impl C2s {
         let is_up = || router.cluster().nodes().contains(&node);
         self.bosh.relayed.lock().insert(relay.1, waiting);
         let own = router.clone();
-        let request = NodeCommand::BoshRequest {
+        let request = RelayedRequest {
             from: router.node().0,
             number: relay.1,
             body,
@@ -253,8 +270,8 @@ impl C2s {
             && matches!(
                 Task::isolated("BOSH relay")
                     .spawn(async move {
-                        own.peers()
-                            .command(node, &request, PEER_REQUEST_TIMEOUT)
+                        RELAY_REQUEST
+                            .run_on(&own, node, &request, PEER_REQUEST_TIMEOUT)
                             .await
                     })
                     .await,
