@@ -4,6 +4,7 @@
 //! test may therefore change process-wide state, such as the environment or the global logger.
 
 mod access;
+mod admin;
 mod cluster;
 mod cold;
 #[path = "../compat/mod.rs"]

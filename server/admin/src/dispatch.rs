@@ -10,7 +10,7 @@ use std::marker::PhantomData;
 
 use futures_util::{FutureExt, TryFutureExt};
 use meerkat_base::future::Fut;
-#[cfg(test)]
+#[cfg(feature = "schemas")]
 pub use schemars::JsonSchema as Documented;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -29,10 +29,10 @@ pub trait ResultType: Serialize + DeserializeOwned + Display + Documented + 'sta
 impl<T: Serialize + DeserializeOwned + Display + Documented + 'static> ResultType for T {}
 
 /// A type that has a schema in the OpenAPI document. Only the tests generate that document.
-#[cfg(not(test))]
+#[cfg(not(feature = "schemas"))]
 pub trait Documented {}
 
-#[cfg(not(test))]
+#[cfg(not(feature = "schemas"))]
 impl<T> Documented for T {}
 
 /// A result that can be negative although the command ran, such as that of a password check.

@@ -9,7 +9,7 @@ use super::rule::{Rule, Target};
 use super::{AdminCommand, catalog};
 
 /// One call of a command.
-pub(super) struct Invocation {
+pub struct Invocation {
     /// The command's name, such as `account/registerUser`.
     pub name: String,
     /// `None` for a command that only the control socket offers.

@@ -6,7 +6,7 @@
 //! and writes the `audit` log. The client of the socket is the crate `ctl`.
 
 mod ad_hoc;
-mod audit;
+pub mod audit;
 mod call;
 mod caller;
 pub mod catalog;
@@ -19,8 +19,8 @@ mod login;
 pub mod password;
 mod refusal;
 mod reload;
-#[cfg(test)]
-pub(crate) mod result_schemas;
+#[cfg(feature = "schemas")]
+mod result_schemas;
 mod rights;
 pub mod rule;
 pub mod socket;
@@ -43,8 +43,9 @@ pub use call::CollectedList;
 pub use caller::{Caller, Interface};
 pub use commands::AdminCommand;
 pub use dispatch::{CheckResult, Completion, Dispatcher, ItemSender, Output, ResultType};
-pub use idempotency::IdempotencyKey;
 use idempotency::{Attempt, RunningKeys};
+pub use idempotency::{IdempotencyKey, fast_fingerprint, uses_key};
+pub use invocation::Invocation;
 pub use login::HttpLogin;
 pub use refusal::{Code, Refusal, Subject};
 use token_uses::TokenUses;

@@ -3,7 +3,7 @@
 //! A record is logged at once, and stored in the background, so that commands such as `stop` work
 //! while the store is unavailable.
 
-mod pages;
+pub mod pages;
 mod record;
 
 use std::collections::VecDeque;

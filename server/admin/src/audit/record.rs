@@ -22,7 +22,7 @@ const STARTED: &str = "started";
 
 /// One call of a command.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub struct AuditRecord {
     /// The time at which the command ended, in UTC.
     pub time: String,

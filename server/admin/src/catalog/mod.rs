@@ -2,13 +2,7 @@
 //! definition of its command, so all front ends have the same arguments, defaults and validation.
 
 mod argument;
-#[cfg(test)]
-mod openapi;
 mod parse;
-#[cfg(test)]
-pub mod samples;
-#[cfg(test)]
-mod tests;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
@@ -72,7 +66,8 @@ pub(super) fn is_category(name: &str) -> bool {
     CATALOG.categories.contains(name)
 }
 
-fn command_line() -> clap::Command {
+/// Returns the definition of all commands, including those without a rule.
+pub fn command_line() -> clap::Command {
     AdminCommand::augment_subcommands(clap::Command::new(PROGRAM))
 }
 

@@ -25,7 +25,7 @@ impl CatalogEntry {
 
     /// A shortcut for the commands that backends call thousands of times per second, for which the
     /// command-line parser is a fifth of the work. That parser still describes every error.
-    pub(super) fn deserialize_send(&self, arguments: &Value) -> Option<StanzaCommand> {
+    pub fn deserialize_send(&self, arguments: &Value) -> Option<StanzaCommand> {
         // Serde also takes an array for a struct, and an object for an enum.
         if arguments.as_object()?.values().any(Value::is_object) {
             return None;
@@ -42,7 +42,8 @@ impl CatalogEntry {
         command.ok()
     }
 
-    pub(super) fn parse_as_command_line(&self, arguments: Value) -> Result<AdminCommand, Refusal> {
+    /// Like [`Self::parse_json`], but never takes the shortcut.
+    pub fn parse_as_command_line(&self, arguments: Value) -> Result<AdminCommand, Refusal> {
         let mut object = match arguments {
             Value::Object(object) => object,
             Value::Null => serde_json::Map::new(),

@@ -259,7 +259,7 @@ pub struct ExportData {
 
 /// The result of a change to one account.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 struct AccountResult {
     jid: String,
     message: String,
@@ -269,7 +269,7 @@ display_message!(AccountResult);
 
 /// The result of `checkPassword`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 struct PasswordCheck {
     correct: bool,
     message: String,
@@ -285,7 +285,7 @@ impl CheckResult for PasswordCheck {
 
 /// The result of `checkUser`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub struct AccountCheck {
     pub exist: bool,
     message: String,
@@ -301,7 +301,7 @@ impl CheckResult for AccountCheck {
 
 /// The result of importing one batch.
 #[derive(Serialize, Deserialize, Default)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub struct ImportResult {
     pub created: usize,
     pub refused: Vec<RefusedRow>,
@@ -337,7 +337,7 @@ impl fmt::Display for ImportResult {
 
 /// A row that was not imported, with the reason.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub struct RefusedRow {
     /// Line number in the file, from 1.
     pub line: usize,

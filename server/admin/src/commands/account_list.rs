@@ -31,7 +31,7 @@ pub enum AccountStatus {
 
 /// The result of `getUserDetails`, and an entry of `listUserDetails`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub(super) struct AccountDetails {
     jid: String,

@@ -19,7 +19,7 @@ const ROOMS_PER_QUERY: usize = 200;
 
 /// An entry of `account listRooms`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub(super) struct AffiliatedRoom {
     /// The room's position in the list, for `after`.
     position: String,

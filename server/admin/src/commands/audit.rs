@@ -61,7 +61,7 @@ pub(super) const RULES: &[Rule] = &[Rule::admin("audit/list", Read, &[Recorded("
 
 /// An entry of `audit list`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 struct AuditEntry {
     /// The record's position in the audit log, from 1.
     number: u64,

@@ -13,7 +13,7 @@ use crate::{Admin, Code, Refusal};
 
 /// The result of `banUser`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub(super) struct NewBan {
     jid: String,
     /// The time at which the ban ends. Absent if it is permanent.
@@ -26,7 +26,7 @@ display_message!(NewBan);
 
 /// The result of `getBan`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub(super) struct BanStatus {
     jid: String,
     banned: bool,

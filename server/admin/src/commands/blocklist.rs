@@ -69,7 +69,7 @@ pub struct ListBlockedUsers {
 
 /// An entry of `listBlockedUsers`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 struct BlockedUser {
     jid: String,
     reason: Option<String>,

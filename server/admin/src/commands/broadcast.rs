@@ -94,7 +94,7 @@ pub struct StartBroadcast {
 
 /// The recipients of a broadcast.
 #[derive(Clone, Copy, Serialize, Deserialize, clap::ValueEnum)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "SCREAMING_SNAKE_CASE")]
 #[value(rename_all = "SCREAMING_SNAKE_CASE")]
 pub enum RecipientGroup {
@@ -143,7 +143,7 @@ pub struct BroadcastIds {
 
 /// A broadcast and its progress.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 struct BroadcastEntry {
     id: i64,
@@ -194,7 +194,7 @@ impl fmt::Display for BroadcastEntry {
 
 /// The result of a change to broadcasts.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 struct BroadcastChange {
     /// The broadcasts that were started, aborted or deleted.
     ids: Vec<i64>,

@@ -48,10 +48,16 @@ pub struct Renew {
 
 /// An entry of `certificate list`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase", tag = "source")]
 pub enum CertificateReport {
-    Acme(#[cfg_attr(test, schemars(with = "crate::result_schemas::OrderStatus"))] OrderStatus),
+    Acme(
+        #[cfg_attr(
+            feature = "schemas",
+            schemars(with = "crate::result_schemas::OrderStatus")
+        )]
+        OrderStatus,
+    ),
     File(InstalledCertificate),
     SelfSigned(InstalledCertificate),
     /// Stored by `domain add`.
@@ -60,7 +66,7 @@ pub enum CertificateReport {
 
 /// A certificate that ACME does not manage.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub struct InstalledCertificate {
     pub name: String,
     pub names: Vec<String>,
@@ -93,7 +99,7 @@ impl fmt::Display for CertificateReport {
 
 /// The result of `certificate renew`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 struct RenewResult {
     #[serde(flatten)]
     report: CertificateReport,

@@ -201,7 +201,7 @@ pub enum MnesiaCommand {
 
 /// The result of a drain.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub struct DrainedNode {
     node: String,
     sessions: usize,
@@ -215,7 +215,7 @@ display_message!(DrainedNode);
 
 /// The result of `mnesia running_db_nodes`: an Erlang list and a line break.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 struct RunningNodes(String);
 
 impl fmt::Display for RunningNodes {
@@ -226,7 +226,7 @@ impl fmt::Display for RunningNodes {
 
 // Adds the text to a report of `membership`. A doc comment would replace its OpenAPI description.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(transparent)]
 struct Printed<T>(T);
 

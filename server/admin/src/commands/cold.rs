@@ -42,11 +42,14 @@ pub struct Move {
 
 /// The result of `mam cold move`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 struct MoveResult {
     #[serde(flatten)]
-    #[cfg_attr(test, schemars(with = "crate::result_schemas::MoveReport"))]
+    #[cfg_attr(
+        feature = "schemas",
+        schemars(with = "crate::result_schemas::MoveReport")
+    )]
     moved: MoveReport,
     before: String,
     dry_run: bool,
@@ -57,7 +60,7 @@ display_message!(MoveResult);
 
 /// The result of `mam cold verify`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 struct ColdVerifyResult {
     files: u64,

@@ -13,7 +13,7 @@ const TOKEN_HOURS: u32 = 8;
 
 /// The result of `console`. Its text is only the link.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub(super) struct ConsoleLink {
     /// The link. The token is in its fragment, which browsers do not send to any server.
     url: String,

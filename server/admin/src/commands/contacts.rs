@@ -68,12 +68,12 @@ pub struct SubscribeAllToAll {
 
 /// The outcome for each contact or pair, in the order of the arguments.
 #[derive(Default, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub(super) struct ContactChanges(Vec<ContactChange>);
 
 /// The outcome for one contact or pair.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 struct ContactChange {
     user: String,
     contact: String,

@@ -11,7 +11,7 @@ use crate::{Admin, ItemSender, Refusal};
 
 /// An entry of `server counters`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub(super) struct NodeCounters {
     node: String,
     /// Null if the node did not respond, or runs a release without this command.

@@ -42,7 +42,7 @@ pub(super) const RULES: &[Rule] = &[
 /// that enabled it, and the times are empty. The ID of an app password starts with `password/`, and
 /// that of a browser session with `browser/`.
 #[derive(Default, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 struct DeviceEntry {
     id: String,
@@ -79,7 +79,7 @@ impl fmt::Display for DeviceEntry {
 
 /// The result of `device revoke`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 struct RevokedDevice {
     /// Whether the device has logged in with the password, and so can log in again.
     password: bool,

@@ -106,11 +106,11 @@ pub struct Add {
 
 /// The result of `domain details`, and an entry of `domain list`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 struct DomainReport {
     domain: String,
-    #[cfg_attr(test, schemars(with = "String"))]
+    #[cfg_attr(feature = "schemas", schemars(with = "String"))]
     state: DomainState,
     /// Whether the domain is in `general.hosts`.
     configured: bool,
@@ -152,10 +152,10 @@ impl fmt::Display for DomainReport {
 
 /// The result of a change to a domain.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub(super) struct DomainChange {
     pub domain: String,
-    #[cfg_attr(test, schemars(with = "String"))]
+    #[cfg_attr(feature = "schemas", schemars(with = "String"))]
     state: DomainState,
     message: String,
 }

@@ -24,7 +24,7 @@ pub(super) const RULES: &[Rule] = &[Rule::monitor("events/status", &[])];
 
 /// The result of `events status`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 struct EventsStatus {
     /// The Kafka brokers; `None` if only webhooks are configured.
@@ -52,7 +52,7 @@ struct EventsStatus {
 
 /// The state of Kafka or of one webhook.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 struct EventSink {
     /// The name of the webhook, or `kafka`.
@@ -85,7 +85,7 @@ struct EventSink {
 
 /// A failed delivery.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 struct EventSinkError {
     time: String,
     message: String,

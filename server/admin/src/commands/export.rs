@@ -29,7 +29,7 @@ const EVENT_ROWS: u32 = 256;
 
 /// One item of a part or, without a value, the start of a part.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct ExportItem {
     pub part: String,

@@ -50,7 +50,7 @@ pub struct GetServices {
 
 /// A STUN or TURN server.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 struct ExternalService {
     host: String,
     #[serde(rename = "type")]

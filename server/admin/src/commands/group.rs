@@ -158,7 +158,7 @@ pub struct SetGroupReach {
 
 /// A group.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct GroupEntry {
     name: String,
@@ -183,7 +183,7 @@ pub struct GroupEntry {
 
 /// The result of `details`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 struct GroupDetails {
     #[serde(flatten)]
     group: GroupEntry,
@@ -193,7 +193,7 @@ struct GroupDetails {
 
 /// The result of a change to a group.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 struct GroupChange {
     message: String,
 }

@@ -29,7 +29,7 @@ pub struct SyncGroups {
 
 /// The result of `sync`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub(super) struct DirectorySync {
     message: String,
@@ -46,7 +46,7 @@ pub(super) struct DirectorySync {
 
 /// A group of the directory.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 struct DirectoryGroup {
     name: String,
     members: Vec<String>,
@@ -56,7 +56,7 @@ struct DirectoryGroup {
 
 /// An entry of the directory that was ignored.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 struct SkippedEntry {
     entry: String,
     reason: String,

@@ -13,7 +13,7 @@ use crate::{Admin, ItemSender, Refusal};
 
 /// An entry of `hostTypes`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub(super) struct HostType {
     name: String,
@@ -25,7 +25,7 @@ pub(super) struct HostType {
 
 /// An enabled module.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 struct EnabledModule {
     /// MongooseIM's name, such as `mod_muc_light`.
     name: String,

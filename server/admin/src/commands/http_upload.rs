@@ -51,7 +51,7 @@ pub struct GetUrl {
 
 /// The URLs of an upload slot.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 struct FileUrls {
     put_url: String,
@@ -62,7 +62,7 @@ struct FileUrls {
 
 /// An HTTP header.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 struct UploadHeader {
     name: String,
     value: String,

@@ -68,7 +68,7 @@ pub struct MarkAsRead {
 
 /// A chat or a group of an account.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub(super) struct ConversationEntry {
     /// The bare JID of the other party or of the room.
@@ -89,7 +89,7 @@ pub(super) struct ConversationEntry {
 
 /// The last message of a conversation. An edit changes neither its IDs nor its time.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 struct ConversationMessage {
     /// The `id` attribute, or empty.
@@ -117,7 +117,7 @@ impl fmt::Display for ConversationEntry {
 
 /// The result of `countUnread`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub(super) struct UnreadTotals {
     /// The number of unread messages in all conversations.
@@ -137,7 +137,7 @@ impl fmt::Display for UnreadTotals {
 
 /// The result of `markAsRead`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub(super) struct MarkedConversation {
     with: String,
     /// The number of messages that are still unread.

@@ -106,7 +106,7 @@ pub(super) const RULES: &[Rule] = &[
 
 /// A new invitation or password reset link. Its message has the links, one per line.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub struct NewInvite {
     /// The ID for `invite revoke` and `invite replace`.
     #[serde(default)]
@@ -132,7 +132,7 @@ impl fmt::Display for NewInvite {
 
 /// An entry of `invite list`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub struct InviteEntry {
     pub id: String,
     pub domain: String,
@@ -169,7 +169,7 @@ impl fmt::Display for InviteEntry {
 
 /// The result of `invite revoke`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 struct RevokedInvite {
     message: String,
 }

@@ -19,7 +19,7 @@ pub struct Json<T>(pub T);
 pub struct InvalidJson {
     cause: serde_json::Error,
     /// The expected schema. Clap erases an argument's type, so the OpenAPI generator reads it here.
-    #[cfg(test)]
+    #[cfg(feature = "schemas")]
     pub expected: fn(&mut schemars::SchemaGenerator) -> schemars::Schema,
 }
 
@@ -29,7 +29,7 @@ impl<T: DeserializeOwned + Documented> FromStr for Json<T> {
     fn from_str(text: &str) -> Result<Json<T>, InvalidJson> {
         serde_json::from_str(text).map_err(|cause| InvalidJson {
             cause,
-            #[cfg(test)]
+            #[cfg(feature = "schemas")]
             expected: T::json_schema,
         })
     }

@@ -52,7 +52,7 @@ pub struct HostTypeOption {
 
 /// A domain with its host type.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub(super) struct LabeledDomain {
     pub domain: String,
@@ -65,7 +65,7 @@ pub(super) struct LabeledDomain {
 
 /// The state of a domain.
 #[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "UPPERCASE")]
 enum DomainStatus {
     Enabled,
@@ -76,7 +76,7 @@ enum DomainStatus {
 
 /// `STATIC` for a domain in `general.hosts`, and `DYNAMIC` for one that was added at run time.
 #[derive(Clone, Copy, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "UPPERCASE")]
 enum DomainOrigin {
     Static,

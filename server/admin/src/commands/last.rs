@@ -121,7 +121,7 @@ pub struct RemoveOldUsers {
 
 /// The last logout of an account.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 struct LastActivity {
     user: String,
     timestamp: String,
@@ -146,7 +146,7 @@ impl fmt::Display for LastActivity {
 
 /// An inactive account.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 struct OldUser {
     jid: String,
     /// The time of the last logout, or null if none is recorded.

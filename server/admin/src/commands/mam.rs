@@ -85,7 +85,7 @@ pub struct Count {
 
 /// The number of archived messages of an account, or the total of a domain.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 struct ArchiveCount {
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -107,7 +107,7 @@ impl fmt::Display for ArchiveCount {
 
 /// The result of `mam purge`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 struct PurgeResult {
     messages: u64,
@@ -120,11 +120,14 @@ display_message!(PurgeResult);
 
 /// The result of `mam verify`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 struct VerifyResult {
     #[serde(flatten)]
-    #[cfg_attr(test, schemars(with = "crate::result_schemas::ArchiveCheckReport"))]
+    #[cfg_attr(
+        feature = "schemas",
+        schemars(with = "crate::result_schemas::ArchiveCheckReport")
+    )]
     verified: ArchiveCheckReport,
     faults: u64,
     message: String,

@@ -66,7 +66,7 @@ pub struct SubscribeForMessages {
 
 /// A message that an account has sent or received.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub(super) struct AccountMessage {
     sender: String,
     /// The time at which the server received the message.
@@ -90,7 +90,7 @@ impl fmt::Display for AccountMessage {
 
 /// The result of `getLastMessages`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub(super) struct LastMessages {
     /// The messages, oldest first.
     stanzas: Vec<AccountMessage>,

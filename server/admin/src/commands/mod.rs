@@ -31,7 +31,7 @@ pub mod http_upload;
 mod inbox;
 mod inbox_conversations;
 pub mod invite;
-pub(crate) mod json_arg;
+pub mod json_arg;
 mod labeled_domain;
 mod last;
 mod mam;

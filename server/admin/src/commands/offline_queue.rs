@@ -15,7 +15,7 @@ use crate::{Admin, ItemSender, Refusal};
 
 /// An entry of `offline listMessages`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub(super) struct QueuedMessage {
     /// The message's position in the list, for `after`.
     position: String,
@@ -36,7 +36,7 @@ impl fmt::Display for QueuedMessage {
 
 /// The result of `offline deleteMessages`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub(super) struct ClearedQueue {
     deleted: u64,
     message: String,

@@ -25,7 +25,7 @@ pub struct Announce {
 
 /// The result of `announce`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub(super) struct Announcement {
     /// The `id` of every recipient's copy.
     #[serde(default)]

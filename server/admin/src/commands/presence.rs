@@ -81,7 +81,7 @@ pub enum PresenceShow {
 
 /// An entry of `listUsersWithStatus`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub(super) struct UserStatus {
     /// The session's full JID.
     user: String,
@@ -106,7 +106,7 @@ impl fmt::Display for UserStatus {
 
 /// The result of `setPresence`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub(super) struct ChangedPresence {
     jid: String,
     message: String,

@@ -75,7 +75,7 @@ pub struct NodeArgs {
 
 /// An entry of `pubsub nodes`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub(super) struct PubsubNodeEntry {
     service: String,
     node: String,
@@ -103,7 +103,7 @@ impl fmt::Display for PubsubNodeEntry {
 
 /// An entry of `pubsub items`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub(super) struct PubsubItemEntry {
     service: String,
     node: String,
@@ -122,7 +122,7 @@ impl fmt::Display for PubsubItemEntry {
 
 /// The result of `pubsub delete` and `pubsub purge`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 struct NodeChange {
     message: String,
 }

@@ -41,7 +41,7 @@ pub struct Recover {
 
 /// The result of `recover`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub(super) struct RecoveredAccount {
     jid: String,
@@ -58,7 +58,7 @@ pub(super) struct RecoveredAccount {
 
 /// The numbers of what a recovery has ended.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 struct EndedAccess {
     sessions: u64,

@@ -53,7 +53,7 @@ pub(super) const RULES: &[Rule] = &[
 
 /// An entry of `report list`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 struct ReportEntry {
     time: String,
@@ -87,7 +87,7 @@ impl fmt::Display for ReportEntry {
 
 /// The result of `report delete`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 struct DeletedReports {
     deleted: usize,
     message: String,

@@ -125,7 +125,7 @@ pub struct AddContact {
 
 /// A contact in a JSON argument.
 #[derive(Clone, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ContactInput {
     /// The contact's JID.
@@ -152,7 +152,7 @@ pub struct UserAndContact {
 
 /// The presence subscription state of a contact.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ValueEnum)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "SCREAMING_SNAKE_CASE")]
 pub enum SubscriptionState {
     /// Neither sees the other's presence
@@ -167,7 +167,7 @@ pub enum SubscriptionState {
 
 /// The pending subscription requests of a contact.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "SCREAMING_SNAKE_CASE")]
 pub enum Ask {
     None,
@@ -180,7 +180,7 @@ pub enum Ask {
 
 /// The result of `getContact`, or an entry of `listContacts`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 struct ContactEntry {
     jid: String,
     name: String,

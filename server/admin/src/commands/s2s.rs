@@ -38,9 +38,13 @@ pub(super) const RULES: &[Rule] = &[
 
 /// An entry of `s2s list`, whose text is one line.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 struct StreamSummary(
-    #[cfg_attr(test, schemars(with = "crate::result_schemas::StreamReport"))] StreamReport,
+    #[cfg_attr(
+        feature = "schemas",
+        schemars(with = "crate::result_schemas::StreamReport")
+    )]
+    StreamReport,
 );
 
 impl fmt::Display for StreamSummary {
@@ -59,9 +63,13 @@ impl fmt::Display for StreamSummary {
 
 /// An entry of `s2s status`, whose text has one line per field.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 struct StreamDetails(
-    #[cfg_attr(test, schemars(with = "crate::result_schemas::StreamReport"))] StreamReport,
+    #[cfg_attr(
+        feature = "schemas",
+        schemars(with = "crate::result_schemas::StreamReport")
+    )]
+    StreamReport,
 );
 
 impl fmt::Display for StreamDetails {
@@ -130,7 +138,7 @@ fn heading(report: &StreamReport) -> Option<String> {
 
 /// The result of `s2s close`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 struct ClosedStreams {
     domain: String,
     closed: usize,

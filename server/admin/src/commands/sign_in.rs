@@ -11,7 +11,7 @@ use crate::{Admin, Code, Refusal};
 
 /// The result of `approveSignIn` and `releaseSignIn`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub(super) struct SignInChange {
     /// Whether the next user who signs in under this name gets the account.
     approved: bool,

@@ -55,7 +55,7 @@ pub struct SpamSender {
 
 /// The result of a change to the operator's list.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 struct SpamChange {
     message: String,
 }
@@ -64,7 +64,7 @@ display_message!(SpamChange);
 
 /// An entry of `spam list`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 struct SpamEntry {
     jid: String,
     /// True for an exception, false for a block.
@@ -74,7 +74,7 @@ struct SpamEntry {
 
 /// The result of `spam check`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 struct SpamStanding {
     blocked: bool,
     /// The list that blocks the sender: `operator`, a file, or `SERVICE/NODE`.
@@ -86,7 +86,7 @@ display_message!(SpamStanding);
 
 /// An entry of `spam status`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 struct SpamListStatus {
     name: String,
     entries: usize,

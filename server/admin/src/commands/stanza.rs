@@ -163,7 +163,7 @@ pub enum MessageType {
 
 /// The result of sending a stanza.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub(super) struct SendResult {
     /// The stanza's `id`.
     id: Option<String>,

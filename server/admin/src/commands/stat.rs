@@ -31,7 +31,7 @@ pub(super) const RULES: &[Rule] = &[
 
 /// The result of `globalStats`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 struct GlobalStats {
     /// The uptime of this node.
@@ -62,7 +62,7 @@ impl fmt::Display for GlobalStats {
 
 /// The result of `domainStats`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 struct DomainStats {
     registered_users: u64,

@@ -38,7 +38,7 @@ pub struct MnesiaKeys {
 
 /// An entry of `mnesia systemInfo`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub(super) struct MnesiaValue {
     key: String,
     /// The names of the nodes; null for a key that is not supported.
@@ -56,7 +56,7 @@ impl fmt::Display for MnesiaValue {
 
 /// The result of `cets systemInfo`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 struct NodesByState {
     /// All known nodes.

@@ -71,7 +71,7 @@ pub struct CreateToken {
 
 /// The result of `token create`. Its text is only the token, for `TOKEN=$(meerkatctl ...)`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub struct NewToken {
     /// The token's name.
     pub name: String,
@@ -89,7 +89,7 @@ impl fmt::Display for NewToken {
 
 /// An entry of `token list`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 struct TokenEntry {
     name: String,
     role: String,
@@ -123,7 +123,7 @@ impl fmt::Display for TokenEntry {
 
 /// The result of `token revoke`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 struct RevokedToken {
     name: String,
     message: String,

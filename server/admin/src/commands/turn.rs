@@ -22,7 +22,7 @@ pub(super) const RULES: &[Rule] = &[Rule::manage("turn/status", Read, &[])];
 
 /// An entry of `turn status`.
 #[derive(Default, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 struct RelayStatus {
     node: String,

@@ -72,7 +72,7 @@ pub struct RemoveFiles {
 
 /// An entry of `upload list`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 struct UploadEntry {
     name: String,
@@ -113,7 +113,7 @@ impl fmt::Display for UploadEntry {
 
 /// The result of `upload usage`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 struct UsageResult {
     files: u64,
     bytes: u64,
@@ -127,7 +127,7 @@ impl fmt::Display for UsageResult {
 
 /// The result of `upload remove`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 struct RemoveResult {
     removed: u64,
     message: String,
@@ -137,7 +137,7 @@ display_message!(RemoveResult);
 
 /// The result of `upload test`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 struct UploadTestResult {
     /// The storage location that was tested.

@@ -36,7 +36,7 @@ impl IdempotencyKey {
     }
 
     /// Returns the hash for the request's next command.
-    pub(super) fn next_hash(&self, caller: &str) -> Result<KeyHash, Refusal> {
+    pub fn next_hash(&self, caller: &str) -> Result<KeyHash, Refusal> {
         let length = self.bytes.len();
         if !(1..=MAX_KEY_BYTES).contains(&length) {
             let why =
@@ -72,7 +72,8 @@ pub(super) async fn fingerprint(
     }
 }
 
-fn fast_fingerprint(key: KeyHash, call: &Invocation) -> u64 {
+/// Returns the hash of a command whose arguments have no password.
+pub fn fast_fingerprint(key: KeyHash, call: &Invocation) -> u64 {
     let mut input = Vec::with_capacity(TYPICAL_INPUT_BYTES);
     input.extend_from_slice(&key.0.to_be_bytes());
     add_text(&mut input, &call.name);
@@ -114,26 +115,4 @@ fn short_hash(input: &[u8]) -> u64 {
 
 fn first_bits(digest: &[u8]) -> u64 {
     u64::from_be_bytes(digest.first_chunk().copied().unwrap_or_default())
-}
-
-#[cfg(test)]
-mod tests {
-    use serde_json::json;
-
-    use super::*;
-
-    #[test]
-    fn stored_hashes_do_not_change() {
-        let key = KeyHash(3_464_071_818_879_627_549);
-        assert_eq!(
-            IdempotencyKey::new("order-1").next_hash("backend").ok(),
-            Some(key)
-        );
-        let call = Invocation {
-            name: "stanza/sendMessage".to_owned(),
-            rule: None,
-            arguments: json!({"body": "Hi", "bounce": true, "subject": null, "to": ["a"]}),
-        };
-        assert_eq!(fast_fingerprint(key, &call), 76_185_416_759_425_539);
-    }
 }

@@ -30,8 +30,8 @@ use tokio::time::{Instant, sleep};
 use xmpp_core::{BareJid, Stanza};
 
 pub(crate) use self::attempt::Attempt;
-pub use self::key::IdempotencyKey;
-pub(crate) use self::policy::uses_key;
+pub use self::key::{IdempotencyKey, fast_fingerprint};
+pub use self::policy::uses_key;
 use self::record::Progress;
 use crate::invocation::Invocation;
 use crate::{Admin, AdminCommand, Caller, Code, Completion, Output, Refusal};

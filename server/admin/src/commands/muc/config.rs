@@ -29,7 +29,7 @@ pub struct ChangeConfig {
 
 /// The result of `getRoomConfig`. Its message has one `FIELD=VALUE` per line.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub(super) struct RoomConfigResult {
     /// The fields of the configuration form, without the prefix `muc#roomconfig_`.
     config: BTreeMap<String, String>,
@@ -42,7 +42,7 @@ display_message!(RoomConfigResult);
 
 /// The result of `changeRoomConfiguration`, with the configuration after the change.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub(super) struct ChangedConfig {
     jid: String,
     #[serde(flatten)]

@@ -50,18 +50,21 @@ pub struct CreateRoom {
 
 /// An item of the argument `affiliations`.
 #[derive(Clone, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 struct InitialAffiliation {
     jid: String,
     /// Default: `member`.
-    #[cfg_attr(test, schemars(with = "Option<crate::result_schemas::Affiliation>"))]
+    #[cfg_attr(
+        feature = "schemas",
+        schemars(with = "Option<crate::result_schemas::Affiliation>")
+    )]
     affiliation: Option<Affiliation>,
 }
 
 /// The result of `createInstantRoom`.
 #[derive(Default, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(default, rename_all = "camelCase")]
 pub(super) struct CreatedRoom {
     jid: String,

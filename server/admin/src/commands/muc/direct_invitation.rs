@@ -27,7 +27,7 @@ pub struct DirectInvitation {
 
 /// The result of `sendDirectInvitation`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub(super) struct SentInvitation {
     /// The ID of the message.
     id: String,

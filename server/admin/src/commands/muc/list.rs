@@ -48,7 +48,7 @@ pub struct ListRooms {
 
 /// An entry of `listRooms`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub(super) struct RoomEntry {
     jid: String,

@@ -31,7 +31,7 @@ pub struct MessagePage {
 
 /// The result of `getRoomMessages`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub struct RoomMessages {
     /// The newest matching messages, oldest first.
     stanzas: Vec<RoomMessage>,
@@ -41,7 +41,7 @@ pub struct RoomMessages {
 
 /// A message in a room's archive.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 struct RoomMessage {
     /// The sender's JID in the room, or the room's own JID.
     sender: String,

@@ -9,7 +9,7 @@ use crate::commands::account_lookup;
 
 /// A part of the result of a command that sets affiliations.
 #[derive(Default, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct MissingAccounts {
     /// The local JIDs that got an affiliation but have no account. Absent if there are none.

@@ -301,7 +301,7 @@ pub struct Reason {
 
 /// An entry of `listRoomUsers` or `listRoomAffiliations`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 struct RoomUserEntry {
     jid: String,
     affiliation: String,
@@ -328,7 +328,7 @@ impl fmt::Display for RoomUserEntry {
 
 /// The result of a command that changes a room or sends to it.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub struct RoomChange {
     /// The room.
     jid: String,

@@ -18,7 +18,7 @@ const RESTRICTED_KEYS: [&str; 7] = [
 
 /// A room's configuration under MongooseIM's names.
 #[derive(Default, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(default, rename_all = "camelCase")]
 pub(super) struct NamedConfig {
     title: String,
@@ -58,7 +58,7 @@ pub(super) struct NamedConfig {
 
 /// The settings that a caller wants to change.
 #[derive(Clone, Default, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(super) struct NamedChanges {
     title: Option<String>,

@@ -12,7 +12,7 @@ use crate::{Code, Refusal};
 
 /// The result of a command that sends a message to or through a room.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub struct RoomSendResult {
     /// The room.
     jid: String,

@@ -27,7 +27,7 @@ pub struct SetBlocking {
 
 /// An entry of a MUC Light block list, or a change to it.
 #[derive(Clone, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(super) struct BlockingItem {
     entity_type: BlockedEntityType,
@@ -39,7 +39,7 @@ pub(super) struct BlockingItem {
 
 /// The kind of JID in a block list.
 #[derive(Clone, Copy, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "UPPERCASE")]
 enum BlockedEntityType {
     User,
@@ -48,7 +48,7 @@ enum BlockedEntityType {
 
 /// `DENY` adds an entry to a block list, and `ALLOW` removes it.
 #[derive(Clone, Copy, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "UPPERCASE")]
 enum BlockingAction {
     Allow,
@@ -57,7 +57,7 @@ enum BlockingAction {
 
 /// The result of `setBlockingList`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub(super) struct BlockingChange {
     /// The account.
     jid: String,

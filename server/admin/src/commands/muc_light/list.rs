@@ -38,7 +38,7 @@ pub struct RoomFilter {
 
 /// An entry of `listRooms`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub(super) struct LightRoomEntry {
     jid: String,

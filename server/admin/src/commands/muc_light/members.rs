@@ -54,7 +54,7 @@ pub struct RoomMessage {
 
 /// A member of a MUC Light room.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub(super) struct RoomMember {
     pub jid: String,
     /// `OWNER` or `MEMBER`.

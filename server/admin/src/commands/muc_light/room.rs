@@ -88,7 +88,7 @@ struct ConfigFields {
 
 /// A configuration field of a MUC Light room.
 #[derive(Clone, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 struct RoomOption {
     key: String,
@@ -97,7 +97,7 @@ struct RoomOption {
 
 /// A MUC Light room's configuration and members.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub(super) struct LightRoomDetails {
     jid: String,
     name: String,
@@ -121,7 +121,7 @@ impl fmt::Display for LightRoomDetails {
 
 /// The result of `createRoom`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub(super) struct CreatedLightRoom {
     #[serde(flatten)]
     room: LightRoomDetails,

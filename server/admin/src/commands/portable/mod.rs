@@ -44,7 +44,7 @@ pub enum ExportDialect {
 
 /// One item of the response.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub enum ExportEvent {
     /// The first item: the expected number of accounts.
@@ -59,7 +59,7 @@ pub enum ExportEvent {
 
 /// The counts of an export, by the kind of data.
 #[derive(Default, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub struct ExportSummary {
     /// The data in the documents.
     pub exported: BTreeMap<String, u64>,

@@ -30,7 +30,7 @@ pub struct MemberBatch {
 
 /// The result of `addMembers` and `removeMembers`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub struct MemberResults {
     /// The room.
     jid: String,
@@ -42,7 +42,7 @@ pub struct MemberResults {
 
 /// The result for one user of a batch.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub struct MemberResult {
     /// The user, as in the request.
     jid: String,

@@ -49,7 +49,7 @@ pub struct RestrictUser {
 
 /// The result of `muteMember` and `banMember`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub struct NewRestriction {
     /// The room.
     jid: String,
@@ -62,7 +62,7 @@ display_message!(NewRestriction);
 
 /// The result of `getRoomModeration`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub struct RoomModeration {
     /// The room.
     jid: String,
@@ -73,7 +73,7 @@ pub struct RoomModeration {
 
 /// A user who is muted in a room, or banned from it.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 struct RestrictedUser {
     jid: String,
     /// The time at which it ends, or null if it has no duration.

@@ -9,10 +9,13 @@ use crate::{Admin, CheckResult, Code, Refusal};
 
 /// The result of `server compareCopies`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub(super) struct ComparedCopies {
     #[serde(flatten)]
-    #[cfg_attr(test, schemars(with = "crate::result_schemas::Comparison"))]
+    #[cfg_attr(
+        feature = "schemas",
+        schemars(with = "crate::result_schemas::Comparison")
+    )]
     comparison: Comparison,
 }
 

@@ -7,9 +7,12 @@ use serde::{Deserialize, Serialize};
 
 /// The findings in display order, and their counts by level.
 #[derive(Debug, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub struct Report {
-    #[cfg_attr(test, schemars(with = "Vec<crate::result_schemas::Finding>"))]
+    #[cfg_attr(
+        feature = "schemas",
+        schemars(with = "Vec<crate::result_schemas::Finding>")
+    )]
     pub findings: Vec<Finding>,
     pub ok: usize,
     pub warnings: usize,

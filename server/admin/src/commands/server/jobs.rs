@@ -11,7 +11,7 @@ use crate::{ItemSender, Refusal};
 
 /// A background job of this node. Times are in UTC, and a restart clears them.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub(super) struct BackgroundJob {
     name: String,

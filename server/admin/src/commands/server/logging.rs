@@ -20,10 +20,10 @@ pub struct SetLoglevel {
 /// The result of `getLoglevel`. JSON has MongooseIM's name for the level, and the text has the
 /// configuration's.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub(super) struct CurrentLevel(
     #[serde(with = "as_word")]
-    #[cfg_attr(test, schemars(with = "String"))]
+    #[cfg_attr(feature = "schemas", schemars(with = "String"))]
     LogLevel,
 );
 

@@ -39,7 +39,7 @@ enum LevelOption {
 
 /// The result of `logs`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub(super) struct RecentLog {
     /// The lines, newest first.
@@ -50,7 +50,7 @@ pub(super) struct RecentLog {
 
 /// A log line.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 struct LogEntry {
     time: String,
     node: String,

@@ -8,7 +8,7 @@ use crate::{Admin, CheckResult, Code, Refusal};
 
 /// The result of a reload.
 #[derive(Serialize, Deserialize, Default)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct ReloadResult {
     pub applied: Vec<ChangedSetting>,
@@ -21,7 +21,7 @@ pub struct ReloadResult {
 
 /// A setting that a reload found changed.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub struct ChangedSetting {
     /// The key, such as `general.log_level`.
     pub key: String,

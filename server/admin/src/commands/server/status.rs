@@ -15,7 +15,7 @@ use crate::{Admin, Refusal};
 
 /// The result of `status`. Earlier releases omit the fields that have a default.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct Status {
     /// `RUNNING`, or `STOPPING` once a stop was requested.
@@ -57,7 +57,7 @@ pub struct Status {
 
 /// The memory budget and its use.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct MemoryStatus {
     pub used_bytes: u64,
@@ -68,7 +68,7 @@ pub struct MemoryStatus {
 
 /// A listener and its TLS mode.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub struct ListenerStatus {
     pub address: String,
     /// A value of `listen.c2s.tls` or `listen.http.tls`.
@@ -143,7 +143,7 @@ fn format_address(text: &str, format: impl FnOnce(&SocketAddr) -> String) -> Str
 
 /// The result of `version`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub(super) struct VersionResult {
     version: String,
 }

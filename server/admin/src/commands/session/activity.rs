@@ -17,7 +17,7 @@ pub const STATUSES: [&str; 6] = ["available", "away", "chat", "dnd", "xa", "unav
 
 /// An entry of `listUserPresence`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub(super) struct SessionPresence {
     /// The session's full JID.
     user: String,

@@ -51,7 +51,7 @@ pub struct KickSession {
 
 /// The result of `kickUserSession`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub(super) struct KickedSession {
     jid: String,
     /// False if the session's node did not respond.
@@ -69,7 +69,7 @@ impl CheckResult for KickedSession {
 
 /// The result of `kickUser`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub(super) struct KickedSessions(Vec<KickedSession>);
 
 impl fmt::Display for KickedSessions {

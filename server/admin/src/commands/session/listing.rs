@@ -56,7 +56,7 @@ pub struct GetUserResource {
 
 /// An entry of `listSessions` and `listUserSessions`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub(super) struct SessionEntry {
     user: String,
@@ -70,7 +70,7 @@ pub(super) struct SessionEntry {
 
 /// The fields of an entry that only the session's own node knows.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 struct Details {
     /// `c2s`, or `c2s_tls` for an encrypted connection.

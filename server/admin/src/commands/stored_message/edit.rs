@@ -15,7 +15,7 @@ use crate::{Admin, Code, Refusal};
 
 /// The result of `edit`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub(super) struct EditedMessage {
     /// The stanza ID of the original.

@@ -71,7 +71,7 @@ pub struct MessageAddress {
 
 /// A message in a MAM archive.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 struct MessageDetails {
     /// The message's ID in this archive (XEP-0359).

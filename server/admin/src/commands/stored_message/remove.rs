@@ -25,7 +25,7 @@ const FALLBACK_TEXT: &str = "An administrator has removed a previous message";
 
 /// The result of `remove`.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub(super) struct RemovedMessage {
     /// The stanza ID of the message.

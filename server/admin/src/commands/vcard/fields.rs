@@ -256,7 +256,7 @@ fn wrong_type(path: &str, expected: &'static str) -> VcardError {
 }
 
 /// The OpenAPI schema of the result of [`to_json`].
-#[cfg(test)]
+#[cfg(feature = "schemas")]
 pub mod schema {
     use schemars::{Schema, SchemaGenerator, json_schema};
 

@@ -62,16 +62,21 @@ pub struct SetVcard {
 
 /// A vCard that is not validated yet.
 #[derive(Clone, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub struct VcardInput(
-    #[cfg_attr(test, schemars(schema_with = "fields::schema::reference"))] Map<String, Value>,
+    #[cfg_attr(
+        feature = "schemas",
+        schemars(schema_with = "fields::schema::reference")
+    )]
+    Map<String, Value>,
 );
 
 /// A vCard, with keys such as `formattedName`, `nickname` and `email`. Empty fields are omitted.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 struct Vcard(
-    #[cfg_attr(test, schemars(schema_with = "fields::schema::of_card"))] Map<String, Value>,
+    #[cfg_attr(feature = "schemas", schemars(schema_with = "fields::schema::of_card"))]
+    Map<String, Value>,
 );
 
 impl fmt::Display for Vcard {

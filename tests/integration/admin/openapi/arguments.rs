@@ -2,13 +2,14 @@
 
 use std::error::Error;
 
+use meerkat_admin::catalog::{Argument, ArgumentType, CatalogEntry};
+use meerkat_admin::commands::json_arg::InvalidJson;
+use meerkat_admin::rule::{Rule, Target};
 use schemars::generate::SchemaSettings;
 use serde_json::{Map, Value, json};
 
 use super::examples::Examples;
-use crate::catalog::{Argument, ArgumentType, CatalogEntry, samples};
-use crate::commands::json_arg::InvalidJson;
-use crate::rule::{Rule, Target};
+use crate::admin::samples;
 
 /// Sentences of the help texts that start with one of these apply only to the shell.
 const SHELL_ADVICE: [&str; 2] = ["Exit code", "Other users of this machine"];

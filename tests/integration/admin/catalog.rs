@@ -1,11 +1,12 @@
+use meerkat_admin::catalog::{self, ArgumentType, command_line, entries, find};
+use meerkat_admin::rule::Target;
+use meerkat_admin::{AdminCommand, Invocation, Refusal, commands};
 use serde_json::{Value, json};
 
-use super::*;
-use crate::invocation::Invocation;
-use crate::rule::Target;
+use crate::admin::samples;
 
 fn parse(command: &str, arguments: Value) -> Result<Value, String> {
-    match super::parse(command, arguments) {
+    match catalog::parse(command, arguments) {
         Ok(command) => Ok(json!(command)),
         Err(refusal) => Err(refusal.message),
     }

@@ -6,15 +6,15 @@ mod examples;
 mod results;
 mod webhooks;
 
+use meerkat_admin::catalog::{self, CatalogEntry};
+use meerkat_admin::rule::Effect;
+use meerkat_admin::uses_key;
 use meerkat_base::testing::assert_generated_file;
 use schemars::SchemaGenerator;
 use schemars::generate::SchemaSettings;
 use serde_json::{Map, Value, json};
 
 use self::examples::Examples;
-use crate::catalog::{self, CatalogEntry};
-use crate::idempotency::uses_key;
-use crate::rule::Effect;
 
 /// The prefix of a reference to a schema.
 const SCHEMAS: &str = "#/components/schemas/";

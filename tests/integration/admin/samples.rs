@@ -1,7 +1,7 @@
 //! Generates valid commands from the catalog, for tests that cover every command.
 
-use super::{Argument, ArgumentType, CatalogEntry};
-use crate::AdminCommand;
+use meerkat_admin::AdminCommand;
+use meerkat_admin::catalog::{Argument, ArgumentType, CatalogEntry};
 
 const VALUES: [&str; 5] = [
     "juliet@example.com",

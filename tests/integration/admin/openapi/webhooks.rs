@@ -7,7 +7,7 @@ use super::examples::Examples;
 
 const EVENTS: &str = include_str!(concat!(
     env!("CARGO_MANIFEST_DIR"),
-    "/../../priv/events.schema.json"
+    "/../priv/events.schema.json"
 ));
 
 /// The headers of Standard Webhooks, each with a description and an example.

@@ -1,9 +1,10 @@
 //! Derives examples from schemas and the names of their fields, so that a new command or event
 //! needs none of its own.
 
+use meerkat_admin::catalog::{Argument, ArgumentType, CatalogEntry};
 use serde_json::{Map, Value, json};
 
-use crate::catalog::{Argument, ArgumentType, CatalogEntry, samples};
+use crate::admin::samples;
 
 const STANZA_ID: &str = "5u3Xn1Zq2mJw8y0aVb4cTg";
 const STANZA: &str = "<message from='juliet@example.com' to='romeo@example.com' type='chat'>\

@@ -1,10 +1,11 @@
 //! The schema of a command's result, from the signature of its handler.
 
+use meerkat_admin::catalog::CatalogEntry;
+use meerkat_admin::{Admin, Dispatcher, ItemSender, Refusal, ResultType};
 use schemars::SchemaGenerator;
 use serde_json::{Value, json};
 
-use crate::catalog::{CatalogEntry, samples};
-use crate::{Admin, Dispatcher, ItemSender, Refusal, ResultType};
+use crate::admin::samples;
 
 pub fn schema(entry: &CatalogEntry, generator: &mut SchemaGenerator) -> Value {
     let command = samples::commands(entry).next();
