@@ -18,8 +18,8 @@ use serde_json::Value;
 use tokio::sync::OwnedSemaphorePermit;
 
 use super::audit::PendingRecord;
-use super::idempotency::uses_key;
 use super::invocation::Invocation;
+use super::rule::KeyUse;
 use super::{Admin, AdminCommand, Caller, Code, Refusal};
 
 /// The result of a command, or one item of its list. `Serialize` defines its JSON, and `Display`
@@ -164,7 +164,7 @@ impl Admin {
                 Ok(_permit) => {
                     record.start();
                     match &caller.idempotency_key {
-                        Some(key) if call.rule.is_some_and(uses_key) => {
+                        Some(key) if call.key_use() != KeyUse::Ignored => {
                             Box::pin(admin.run_once(caller, key, &call, command, output)).await
                         }
                         _ => admin.execute(command, output).await,

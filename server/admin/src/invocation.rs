@@ -5,7 +5,7 @@ use serde_json::Value;
 use xmpp_core::{Kind, Stanza, Type};
 
 use super::commands::stanza;
-use super::rule::{Rule, Target};
+use super::rule::{KeyUse, Rule, Target};
 use super::{AdminCommand, catalog};
 
 /// One call of a command.
@@ -38,6 +38,11 @@ impl Invocation {
             name,
             arguments,
         }
+    }
+
+    /// Returns the command's use of an idempotency key.
+    pub fn key_use(&self) -> KeyUse {
+        self.rule.map_or(KeyUse::Ignored, |rule| rule.key_use)
     }
 
     /// Returns the size of the arguments as JSON text.

@@ -27,7 +27,6 @@ pub mod socket;
 mod token_uses;
 mod upgrade;
 mod user_limits;
-mod user_rules;
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -44,7 +43,7 @@ pub use caller::{Caller, Interface};
 pub use commands::AdminCommand;
 pub use dispatch::{CheckResult, Completion, Dispatcher, ItemSender, Output, ResultType};
 use idempotency::{Attempt, RunningKeys};
-pub use idempotency::{IdempotencyKey, fast_fingerprint, uses_key};
+pub use idempotency::{IdempotencyKey, fast_fingerprint};
 pub use invocation::Invocation;
 pub use login::HttpLogin;
 pub use refusal::{Code, Refusal, Subject};
@@ -66,7 +65,7 @@ pub struct Admin {
     /// The current command's use of its idempotency key. Only [`Admin::run`] sets it.
     attempt: Option<Arc<Attempt>>,
     /// The account whose user runs the current command, or `None` for an operator. Only
-    /// [`Admin::run`] sets it. See `user_rules` for what it requires of a handler.
+    /// [`Admin::run`] sets it. See [`rule::UserRule`] for what it requires of a handler.
     user: Option<BareJid>,
     /// The account in `general.admins` that runs the current command from its client. Only
     /// [`Admin::run`] sets it.

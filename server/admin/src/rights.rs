@@ -5,8 +5,7 @@ use xmpp_core::{BareJid, Jid, Stanza, StanzaError};
 
 use super::commands::args;
 use super::invocation::Invocation;
-use super::rule::{Effect, Rule, Target};
-use super::user_rules::UserRule;
+use super::rule::{Effect, Rule, Target, UserRule};
 use super::{Admin, Caller, Code, Interface, Refusal, Subject};
 
 impl Admin {
@@ -66,7 +65,7 @@ impl Admin {
         rule: &Rule,
         call: &Invocation,
     ) -> Result<(), Refusal> {
-        let Some(user_rule) = UserRule::of(rule.command) else {
+        let Some(user_rule) = rule.user_rule else {
             return forbidden(format!("{} can be run only by an operator", call.name));
         };
         if user_rule == UserRule::AsClient {

@@ -1,13 +1,13 @@
-//! The rule of a command: who may run it, and what the audit log records about it.
+//! The rule of a command: who may run it, what the audit log records, and how it is retried.
 //!
 //! Each category declares the rules of its commands in `RULES`. A command without a rule can be run
-//! only through the control socket.
+//! only through the control socket. A new property of commands belongs here, not in a list of names.
 
 use meerkat_config::AdminRole;
 
 use super::Caller;
 
-/// The access rule of one command.
+/// The properties of one command.
 #[derive(Debug, Clone, Copy)]
 pub struct Rule {
     /// The command's words in `meerkatctl`, joined with slashes: `account/registerUser`.
@@ -24,6 +24,37 @@ pub struct Rule {
     pub is_stream: bool,
     /// Whether a domain admin may run the command although it lacks `role`.
     pub is_for_domain_admin: bool,
+    /// The condition for the users of the user API, or `None` if the command is only for operators.
+    pub user_rule: Option<UserRule>,
+    /// The command's use of an idempotency key.
+    pub key_use: KeyUse,
+}
+
+/// The condition under which a user may run a command.
+///
+/// A user must be able to do nothing that its XMPP client could not do. A handler finds the user in
+/// `Admin::user`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum UserRule {
+    /// Each account among the targets is the user's, and there is one.
+    OwnAccount,
+    /// The handler sends the user's stanza, or checks the same as that stanza's recipient would.
+    AsClient,
+}
+
+/// A command's use of an idempotency key (delivery: api-retry).
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum KeyUse {
+    /// The key has no effect. This is the default for reads.
+    Ignored,
+    /// The key is claimed first. After an unknown outcome, a retry runs the command again. This is
+    /// the default for `Effect::Change`.
+    Repeatable,
+    /// The key is claimed first. After an unknown outcome, a retry fails. This is the default for
+    /// `Effect::Send`.
+    AtMostOnce,
+    /// The handler calls `Admin::key_for`, and the key is saved together with its message.
+    SavedWithMessage,
 }
 
 /// The effect of a command, which determines how it is audited.
@@ -113,6 +144,37 @@ impl Rule {
         }
     }
 
+    /// Lets users run a command that touches only the data of the accounts among its targets.
+    pub const fn for_own_account(mut self) -> Rule {
+        self.user_rule = Some(UserRule::OwnAccount);
+        self
+    }
+
+    /// Lets users run a command whose handler applies a client's rights (`commands::as_user`).
+    pub const fn for_user_as_client(mut self) -> Rule {
+        self.user_rule = Some(UserRule::AsClient);
+        self
+    }
+
+    /// Marks a change that must work without the store, or that only sets a private value and
+    /// returns it. A stored result would outlive that value's account.
+    pub const fn ignores_key(mut self) -> Rule {
+        self.key_use = KeyUse::Ignored;
+        self
+    }
+
+    /// Marks a change that has a second effect if it runs twice.
+    pub const fn not_repeatable(mut self) -> Rule {
+        self.key_use = KeyUse::AtMostOnce;
+        self
+    }
+
+    /// Marks a command whose handler calls `Admin::key_for` before it sends its one message.
+    pub const fn saves_key_with_message(mut self) -> Rule {
+        self.key_use = KeyUse::SavedWithMessage;
+        self
+    }
+
     const fn new(
         command: &'static str,
         role: AdminRole,
@@ -127,6 +189,12 @@ impl Rule {
             is_ad_hoc: true,
             is_stream: false,
             is_for_domain_admin: false,
+            user_rule: None,
+            key_use: match effect {
+                Effect::Read | Effect::ReadPrivate => KeyUse::Ignored,
+                Effect::Change => KeyUse::Repeatable,
+                Effect::Send => KeyUse::AtMostOnce,
+            },
         }
     }
 

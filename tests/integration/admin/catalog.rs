@@ -1,6 +1,7 @@
 use meerkat_admin::catalog::{self, ArgumentType, command_line, entries, find};
-use meerkat_admin::rule::Target;
+use meerkat_admin::rule::{Effect, KeyUse, Target, UserRule};
 use meerkat_admin::{AdminCommand, Invocation, Refusal, commands};
+use meerkat_config::AdminRole;
 use serde_json::{Value, json};
 
 use crate::admin::samples;
@@ -77,6 +78,33 @@ fn every_address_is_a_target_and_no_password_is() {
             if argument.type_ == ArgumentType::Password || argument.name == "body" {
                 assert!(!is_target, "{name} would reach the audit log");
             }
+        }
+    }
+}
+
+#[test]
+fn users_get_no_command_of_the_role_admin_or_without_an_account() {
+    for rule in commands::rules().filter(|rule| rule.user_rule.is_some()) {
+        assert!(rule.role != AdminRole::Admin, "{}", rule.command);
+        let is_account =
+            |target: &Target| !matches!(target, Target::Scope(_) | Target::Recorded(_));
+        assert!(
+            rule.user_rule == Some(UserRule::AsClient) || rule.targets.iter().any(is_account),
+            "{} has no account to compare with the user's",
+            rule.command
+        );
+    }
+}
+
+/// The first two categories must work without the store. The results of the others are private.
+#[test]
+fn reads_and_some_categories_ignore_idempotency_keys() {
+    for rule in commands::rules() {
+        let (category, _) = rule.command.split_once('/').unwrap();
+        if matches!(rule.effect, Effect::Read | Effect::ReadPrivate)
+            || ["cluster", "server", "private", "vcard"].contains(&category)
+        {
+            assert_eq!(rule.key_use, KeyUse::Ignored, "{}", rule.command);
         }
     }
 }

@@ -56,14 +56,14 @@ pub enum ClusterCommand {
 pub(super) const RULES: &[Rule] = &[
     Rule::monitor("cluster/list", &[]),
     Rule::monitor("cluster/status", &[]),
-    Rule::admin("cluster/join", Change, &[Recorded("node")]),
-    Rule::admin("cluster/leave", Change, &[]),
-    Rule::admin("cluster/remove", Change, &[Recorded("node")]),
+    Rule::admin("cluster/join", Change, &[Recorded("node")]).ignores_key(),
+    Rule::admin("cluster/leave", Change, &[]).ignores_key(),
+    Rule::admin("cluster/remove", Change, &[Recorded("node")]).ignores_key(),
     Rule::manage("cluster/sessions", Read, &[]),
-    Rule::admin("cluster/transfer-leader", Change, &[Recorded("node")]),
-    Rule::admin("cluster/drain", Change, &[]),
-    Rule::admin("cluster/upgrade", Change, &[]),
-    Rule::admin("cluster/snapshot", Change, &[]),
+    Rule::admin("cluster/transfer-leader", Change, &[Recorded("node")]).ignores_key(),
+    Rule::admin("cluster/drain", Change, &[]).ignores_key(),
+    Rule::admin("cluster/upgrade", Change, &[]).ignores_key(),
+    Rule::admin("cluster/snapshot", Change, &[]).ignores_key(),
     Rule::monitor("mnesia/running_db_nodes", &[]).ad_hoc(false),
 ];
 

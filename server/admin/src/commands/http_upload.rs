@@ -24,8 +24,11 @@ pub enum HttpUploadCommand {
     GetUrl(GetUrl),
 }
 
-pub(super) const RULES: &[Rule] =
-    &[Rule::manage("httpUpload/getUrl", Change, &[Scope("domain")]).ad_hoc(false)];
+pub(super) const RULES: &[Rule] = &[
+    Rule::manage("httpUpload/getUrl", Change, &[Scope("domain")])
+        .for_user_as_client()
+        .ad_hoc(false),
+];
 
 /// Arguments of `getUrl`.
 #[derive(Serialize, Deserialize, clap::Args)]

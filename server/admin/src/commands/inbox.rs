@@ -46,7 +46,7 @@ pub(super) const RULES: &[Rule] = &[
         Change,
         &[Account("user"), Recorded("with")],
     ),
-    Rule::manage("inbox/flushUserBin", Change, &[Account("user")]),
+    Rule::manage("inbox/flushUserBin", Change, &[Account("user")]).for_own_account(),
     Rule::manage("inbox/flushDomainBin", Change, &[Scope("domain")]),
     Rule::manage("inbox/flushGlobalBin", Change, &[Recorded("hostType")]),
 ];

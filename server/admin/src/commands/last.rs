@@ -52,8 +52,8 @@ pub enum LastCommand {
 }
 
 pub(super) const RULES: &[Rule] = &[
-    Rule::manage("last/getLast", Read, &[Target::Account("user")]),
-    Rule::manage("last/setLast", Change, &[Target::Account("user")]),
+    Rule::manage("last/getLast", Read, &[Target::Account("user")]).for_user_as_client(),
+    Rule::manage("last/setLast", Change, &[Target::Account("user")]).for_own_account(),
     Rule::monitor("last/countActiveUsers", &[Target::Scope("domain")]),
     Rule::manage("last/listOldUsers", Read, &[Target::Scope("domain")]),
     // An ad-hoc command could stop halfway, when its form has no space for further accounts.

@@ -21,8 +21,10 @@ pub enum PrivateCommand {
 }
 
 pub(super) const RULES: &[Rule] = &[
-    Rule::manage("private/getPrivate", ReadPrivate, &[Account("user")]),
-    Rule::manage("private/setPrivate", Change, &[Account("user")]),
+    Rule::manage("private/getPrivate", ReadPrivate, &[Account("user")]).for_own_account(),
+    Rule::manage("private/setPrivate", Change, &[Account("user")])
+        .for_own_account()
+        .ignores_key(),
 ];
 
 /// Arguments of `getPrivate`.

@@ -48,37 +48,43 @@ pub enum RosterCommand {
 }
 
 pub(super) const RULES: &[Rule] = &[
-    Rule::manage("roster/listContacts", Read, &[Target::Account("user")]),
+    Rule::manage("roster/listContacts", Read, &[Target::Account("user")]).for_own_account(),
     Rule::manage(
         "roster/addContact",
         Change,
         &[Target::Account("user"), Recorded("contact")],
-    ),
+    )
+    .for_own_account(),
     Rule::manage(
         "roster/deleteContact",
         Change,
         &[Target::Account("user"), Recorded("contact")],
-    ),
+    )
+    .for_own_account(),
     Rule::manage(
         "roster/getContact",
         Read,
         &[Target::Account("user"), Recorded("contact")],
-    ),
+    )
+    .for_own_account(),
     Rule::manage(
         "roster/addContacts",
         Change,
         &[Target::Account("user"), Recorded("contacts.jid")],
-    ),
+    )
+    .for_own_account(),
     Rule::manage(
         "roster/deleteContacts",
         Change,
         &[Target::Account("user"), Recorded("contacts")],
-    ),
+    )
+    .for_own_account(),
     Rule::manage(
         "roster/subscription",
         Change,
         &[Target::Account("user"), Recorded("contact")],
-    ),
+    )
+    .for_own_account(),
     Rule::manage(
         "roster/setMutualSubscription",
         Change,

@@ -40,27 +40,35 @@ pub(super) const RULES: &[Rule] = &[
         "stanza/sendMessage",
         Send,
         &[Account("from"), Recorded("to")],
-    ),
+    )
+    .for_own_account()
+    .saves_key_with_message(),
     Rule::manage(
         "stanza/sendMessageHeadLine",
         Send,
         &[Account("from"), Recorded("to")],
-    ),
+    )
+    .for_own_account()
+    .saves_key_with_message(),
     Rule::manage(
         "stanza/sendStanza",
         Send,
         &[StanzaSender("stanza"), Account("from"), Recorded("to")],
-    ),
+    )
+    .for_own_account()
+    .saves_key_with_message(),
     Rule::manage(
         "stanza/getLastMessages",
         ReadPrivate,
         &[Account("caller"), Recorded("with")],
-    ),
+    )
+    .for_own_account(),
     Rule::manage(
         "stanza/subscribeForMessages",
         ReadPrivate,
         &[Account("caller")],
     )
+    .for_own_account()
     .stream(),
 ];
 

@@ -15,9 +15,10 @@ use serde::Serialize;
 use tokio::sync::SetOnce;
 use tokio::time::{Instant, sleep};
 
+use super::pause_for_other_attempt;
 use super::record::{Claim, KeyRecord, Progress};
-use super::{pause_for_other_attempt, policy};
 use crate::invocation::Invocation;
+use crate::rule::KeyUse;
 use crate::{Code, Refusal, Subject};
 
 /// How long a key is kept at least. A daily job deletes it.
@@ -57,7 +58,7 @@ impl Attempt {
             hash,
             request,
             id: rand::random(),
-            is_repeatable: policy::is_repeatable(call),
+            is_repeatable: call.key_use() == KeyUse::Repeatable,
             claim: SetOnce::new(),
             interrupted_since: OnceLock::new(),
         }

@@ -31,9 +31,9 @@ use xmpp_core::{BareJid, Stanza};
 
 pub(crate) use self::attempt::Attempt;
 pub use self::key::{IdempotencyKey, fast_fingerprint};
-pub use self::policy::uses_key;
 use self::record::Progress;
 use crate::invocation::Invocation;
+use crate::rule::KeyUse;
 use crate::{Admin, AdminCommand, Caller, Code, Completion, Output, Refusal};
 
 /// How long a retry waits for an attempt that is still running, or for its claim to lapse.
@@ -62,7 +62,7 @@ impl Admin {
         let request = key::fingerprint(hash, call, &self.node.directory.passwords).await?;
         let attempt = Arc::new(Attempt::new(router.clone(), hash, request, call));
         let _running = self.running_keys.enter(hash).await?;
-        if !policy::saves_key_with_message(call)
+        if call.key_use() != KeyUse::SavedWithMessage
             && let Some(first) = Box::pin(attempt.claim_or_find_result()).await?
         {
             return replay(first, output).await;

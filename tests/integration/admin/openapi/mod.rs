@@ -7,8 +7,7 @@ mod results;
 mod webhooks;
 
 use meerkat_admin::catalog::{self, CatalogEntry};
-use meerkat_admin::rule::Effect;
-use meerkat_admin::uses_key;
+use meerkat_admin::rule::{Effect, KeyUse};
 use meerkat_base::testing::assert_generated_file;
 use schemars::SchemaGenerator;
 use schemars::generate::SchemaSettings;
@@ -163,7 +162,8 @@ fn operation(entry: &CatalogEntry, generator: &mut SchemaGenerator) -> Value {
         success
     };
     responses.insert("200".to_owned(), success);
-    let key = uses_key(rule).then(|| json!({ "$ref": "#/components/parameters/IdempotencyKey" }));
+    let key = (rule.key_use != KeyUse::Ignored)
+        .then(|| json!({ "$ref": "#/components/parameters/IdempotencyKey" }));
     json!({
         "parameters": key.as_slice(),
         "operationId": rule.command.replace(['/', '-'], "_"),

@@ -1,7 +1,7 @@
 //! The API for the users of accounts.
 //!
 //! Most rows are those of the admin API, with the user's JID as one argument. They check no rights:
-//! `Admin::run` allows a user only what `user_rules` lists, and the commands then act as its client.
+//! `Admin::run` allows a user only the commands that have a `UserRule`, which then act as its client.
 
 mod account_data;
 mod rooms;

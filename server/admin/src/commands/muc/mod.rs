@@ -199,7 +199,8 @@ pub(super) const RULES: &[Rule] = &[
             Recorded("affiliations.jid"),
             Recorded("members"),
         ],
-    ),
+    )
+    .for_own_account(),
     Rule::manage(
         "muc/addMembers",
         Change,
@@ -230,26 +231,29 @@ pub(super) const RULES: &[Rule] = &[
     Rule::manage("muc/freezeRoom", Change, &[Scope("room")]),
     Rule::manage("muc/unfreezeRoom", Change, &[Scope("room")]),
     Rule::manage("muc/getRoomModeration", Read, &[Scope("room")]),
-    Rule::manage("muc/deleteRoom", Change, &[Scope("room")]),
+    Rule::manage("muc/deleteRoom", Change, &[Scope("room")]).for_user_as_client(),
     Rule::manage(
         "muc/listRooms",
         Read,
         &[Scope("mucDomain"), Account("from")],
-    ),
-    Rule::manage("muc/countRooms", Read, &[Scope("mucDomain")]),
-    Rule::manage("muc/listRoomUsers", Read, &[Scope("room")]),
-    Rule::manage("muc/listRoomAffiliations", Read, &[Scope("room")]),
+    )
+    .for_user_as_client(),
+    Rule::manage("muc/countRooms", Read, &[Scope("mucDomain")]).for_user_as_client(),
+    Rule::manage("muc/listRoomUsers", Read, &[Scope("room")]).for_user_as_client(),
+    Rule::manage("muc/listRoomAffiliations", Read, &[Scope("room")]).for_user_as_client(),
     Rule::manage(
         "muc/setUserAffiliation",
         Change,
         &[Scope("room"), Recorded("user")],
-    ),
+    )
+    .for_user_as_client(),
     Rule::manage(
         "muc/setUserRole",
         Change,
         &[Scope("room"), Recorded("nick")],
-    ),
-    Rule::manage("muc/kickUser", Change, &[Scope("room"), Recorded("nick")]),
+    )
+    .for_user_as_client(),
+    Rule::manage("muc/kickUser", Change, &[Scope("room"), Recorded("nick")]).for_user_as_client(),
     Rule::manage(
         "muc/sendDirectInvitation",
         Send,
@@ -259,28 +263,34 @@ pub(super) const RULES: &[Rule] = &[
         "muc/inviteUser",
         Send,
         &[Scope("room"), Account("sender"), Recorded("recipient")],
-    ),
+    )
+    .for_own_account()
+    .saves_key_with_message(),
     Rule::manage(
         "muc/sendMessageToRoom",
         Send,
         &[Scope("room"), Account("from")],
-    ),
-    Rule::manage("muc/sendSystemMessage", Send, &[Scope("room")]),
+    )
+    .for_own_account()
+    .saves_key_with_message(),
+    Rule::manage("muc/sendSystemMessage", Send, &[Scope("room")]).saves_key_with_message(),
     // These three have only the user's own rights, so the room may be in another domain.
     Rule::manage(
         "muc/sendPrivateMessage",
         Send,
         &[Recorded("room"), Account("from"), Recorded("toNick")],
-    ),
+    )
+    .for_own_account(),
     Rule::manage(
         "muc/enterRoom",
         Change,
         &[Recorded("room"), Account("user"), Recorded("nick")],
-    ),
-    Rule::manage("muc/exitRoom", Change, &[Recorded("room"), Account("user")]),
-    Rule::manage("muc/getRoomMessages", ReadPrivate, &[Scope("room")]),
-    Rule::manage("muc/getRoomConfig", Read, &[Scope("room")]),
-    Rule::manage("muc/changeRoomConfiguration", Change, &[Scope("room")]),
+    )
+    .for_own_account(),
+    Rule::manage("muc/exitRoom", Change, &[Recorded("room"), Account("user")]).for_own_account(),
+    Rule::manage("muc/getRoomMessages", ReadPrivate, &[Scope("room")]).for_user_as_client(),
+    Rule::manage("muc/getRoomConfig", Read, &[Scope("room")]).for_user_as_client(),
+    Rule::manage("muc/changeRoomConfiguration", Change, &[Scope("room")]).for_user_as_client(),
 ];
 
 /// The room that a command names.

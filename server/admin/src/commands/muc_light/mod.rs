@@ -114,12 +114,14 @@ pub(super) const RULES: &[Rule] = &[
             Recorded("id"),
             Recorded("members"),
         ],
-    ),
+    )
+    .for_own_account(),
     Rule::manage(
         "muc_light/changeRoomConfiguration",
         Change,
         &[Scope("room"), Account("owner")],
-    ),
+    )
+    .for_own_account(),
     Rule::manage(
         "muc_light/addMembers",
         Change,
@@ -159,32 +161,36 @@ pub(super) const RULES: &[Rule] = &[
     Rule::manage("muc_light/unfreezeRoom", Change, &[Scope("room")]),
     Rule::manage("muc_light/getRoomModeration", Read, &[Scope("room")]),
     Rule::manage("muc_light/setRoomFields", Change, &[Scope("room")]),
-    Rule::manage("muc_light/deleteRoom", Change, &[Scope("room")]),
-    Rule::manage("muc_light/getRoomConfig", Read, &[Scope("room")]),
+    Rule::manage("muc_light/deleteRoom", Change, &[Scope("room")]).for_user_as_client(),
+    Rule::manage("muc_light/getRoomConfig", Read, &[Scope("room")]).for_user_as_client(),
     // These two have only the sender's own rights, so the room may be in another domain.
     Rule::manage(
         "muc_light/inviteUser",
         Change,
         &[Recorded("room"), Account("sender"), Recorded("recipient")],
-    ),
+    )
+    .for_own_account(),
     Rule::manage(
         "muc_light/sendMessageToRoom",
         Send,
         &[Recorded("room"), Account("from")],
-    ),
+    )
+    .for_own_account()
+    .saves_key_with_message(),
     Rule::manage(
         "muc_light/kickUser",
         Change,
         &[Scope("room"), Recorded("user")],
-    ),
-    Rule::manage("muc_light/sendSystemMessage", Send, &[Scope("room")]),
-    Rule::manage("muc_light/getRoomMessages", ReadPrivate, &[Scope("room")]),
-    Rule::manage("muc_light/listRoomUsers", Read, &[Scope("room")]),
-    Rule::manage("muc_light/listUserRooms", Read, &[Account("user")]),
+    )
+    .for_user_as_client(),
+    Rule::manage("muc_light/sendSystemMessage", Send, &[Scope("room")]).saves_key_with_message(),
+    Rule::manage("muc_light/getRoomMessages", ReadPrivate, &[Scope("room")]).for_user_as_client(),
+    Rule::manage("muc_light/listRoomUsers", Read, &[Scope("room")]).for_user_as_client(),
+    Rule::manage("muc_light/listUserRooms", Read, &[Account("user")]).for_own_account(),
     Rule::manage("muc_light/listRooms", Read, &[Scope("mucDomain")]),
     Rule::manage("muc_light/countRooms", Read, &[Scope("mucDomain")]),
-    Rule::manage("muc_light/getBlockingList", Read, &[Account("user")]),
-    Rule::manage("muc_light/setBlockingList", Change, &[Account("user")]),
+    Rule::manage("muc_light/getBlockingList", Read, &[Account("user")]).for_own_account(),
+    Rule::manage("muc_light/setBlockingList", Change, &[Account("user")]).for_own_account(),
 ];
 
 /// The room that a command names.

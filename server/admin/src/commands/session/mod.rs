@@ -54,10 +54,10 @@ pub enum SessionCommand {
 pub(super) const RULES: &[Rule] = &[
     Rule::manage("session/listSessions", Read, &[Scope("domain")]),
     Rule::monitor("session/countSessions", &[Scope("domain")]),
-    Rule::manage("session/listUserSessions", Read, &[Account("user")]),
+    Rule::manage("session/listUserSessions", Read, &[Account("user")]).for_own_account(),
     Rule::manage("session/listUserPresence", Read, &[Account("user")]),
     Rule::manage("session/listUserRooms", Read, &[Account("user")]),
-    Rule::manage("session/countUserResources", Read, &[Account("user")]),
+    Rule::manage("session/countUserResources", Read, &[Account("user")]).for_own_account(),
     Rule::manage("session/getUserResource", Read, &[Account("user")]),
     Rule::manage("session/listUsersWithStatus", Read, &[Scope("domain")]),
     Rule::monitor("session/countUsersWithStatus", &[Scope("domain")]),

@@ -51,7 +51,7 @@ const TARGETS: &[Target] = &[Account("archive"), Recorded("id"), Recorded("with"
 
 pub(super) const RULES: &[Rule] = &[
     Rule::manage("message/get", ReadPrivate, TARGETS),
-    Rule::manage("message/edit", Change, TARGETS),
+    Rule::manage("message/edit", Change, TARGETS).saves_key_with_message(),
     Rule::manage("message/remove", Change, TARGETS),
 ];
 
