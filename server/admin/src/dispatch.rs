@@ -20,7 +20,7 @@ use tokio::sync::OwnedSemaphorePermit;
 use super::audit::PendingRecord;
 use super::invocation::Invocation;
 use super::rule::KeyUse;
-use super::{Admin, AdminCommand, Caller, Code, Refusal};
+use super::{Admin, AdminCommand, Caller, Code, Refusal, without_secrets};
 
 /// The result of a command, or one item of its list. `Serialize` defines its JSON, and `Display`
 /// its text, without a final line break.
@@ -83,6 +83,9 @@ pub trait Output: Send {
     /// Takes one item. An error aborts the command.
     fn item(&mut self, item: Value) -> Fut<'_, Result<(), Refusal>>;
 
+    /// Takes a function that returns the result, or the next item, as it may be stored.
+    fn record(&mut self, _without_secrets: &dyn Fn() -> Value) {}
+
     /// Takes the value of `after` for the next page, if the list ended at its `limit`.
     fn set_next_page(&mut self, _after: String) {}
 
@@ -105,7 +108,7 @@ pub struct ItemSender<'a, R> {
 impl<R: ResultType> ItemSender<'_, R> {
     /// Sends one item. Fails if the front end takes no more items.
     pub fn send(&mut self, item: R) -> Fut<'_, Result<(), Refusal>> {
-        match to_json(item) {
+        match to_json(&item, self.output) {
             Ok(item) => self.output.item(item),
             Err(refusal) => Box::pin(std::future::ready(Err(refusal))),
         }
@@ -242,8 +245,9 @@ impl Dispatcher for Runner {
         R: ResultType,
         F: Future<Output = Result<R, Refusal>> + Send + 'a,
     {
-        Box::new(|admin, _| {
-            Box::pin(handler(admin).map(|result| to_json(result?).map(Completion::Single)))
+        Box::new(|admin, output| {
+            let finish = move |result: Result<R, Refusal>| to_json(&result?, output);
+            Box::pin(handler(admin).map(finish).map_ok(Completion::Single))
         })
     }
 
@@ -266,6 +270,7 @@ impl Dispatcher for Runner {
 }
 
 /// Converts a result to a `Value`, whose keys are sorted whatever the order of the fields.
-fn to_json(result: impl Serialize) -> Result<Value, Refusal> {
+fn to_json(result: &impl Serialize, output: &mut dyn Output) -> Result<Value, Refusal> {
+    output.record(&|| without_secrets(result));
     serde_json::to_value(result).map_err(|error| Refusal::new(Code::Unavailable, error.to_string()))
 }

@@ -23,6 +23,7 @@ mod reload;
 mod result_schemas;
 mod rights;
 pub mod rule;
+mod secret;
 pub mod socket;
 mod token_uses;
 mod upgrade;
@@ -47,6 +48,7 @@ pub use idempotency::{IdempotencyKey, fast_fingerprint};
 pub use invocation::Invocation;
 pub use login::HttpLogin;
 pub use refusal::{Code, Refusal, Subject};
+pub use secret::{SecretField, without_secrets};
 use token_uses::TokenUses;
 use user_limits::UserLimits;
 

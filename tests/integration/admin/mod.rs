@@ -5,5 +5,7 @@ mod audit;
 mod catalog;
 mod idempotency;
 mod openapi;
+mod results;
 mod samples;
+mod secrets;
 mod socket;

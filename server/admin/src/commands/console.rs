@@ -7,7 +7,7 @@ use meerkat_node::listener_text::url;
 use serde::{Deserialize, Serialize};
 
 use super::token::{self, CreateToken};
-use crate::{Admin, Code, Refusal};
+use crate::{Admin, Code, Refusal, SecretField};
 
 const TOKEN_HOURS: u32 = 8;
 
@@ -16,7 +16,7 @@ const TOKEN_HOURS: u32 = 8;
 #[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub(super) struct ConsoleLink {
     /// The link. The token is in its fragment, which browsers do not send to any server.
-    url: String,
+    url: SecretField,
     /// The token's name.
     name: String,
     /// The time at which the token expires.
@@ -25,7 +25,7 @@ pub(super) struct ConsoleLink {
 
 impl fmt::Display for ConsoleLink {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.url)
+        f.write_str(&self.url.0)
     }
 }
 
@@ -51,7 +51,7 @@ pub(super) async fn create_link(admin: &Admin) -> Result<ConsoleLink, Refusal> {
     let created = token::create(admin, arguments).await?;
     let base = url(address, listener.tls);
     Ok(ConsoleLink {
-        url: format!("{base}console/#token={}", created.token),
+        url: SecretField(format!("{base}console/#token={}", created.token.0)),
         name: created.name,
         expires: created.expires,
     })

@@ -15,7 +15,7 @@ use super::args;
 use crate::rule::Effect::ReadPrivate;
 use crate::rule::Rule;
 use crate::rule::Target::Scope;
-use crate::{Admin, Dispatcher, ItemSender, Refusal};
+use crate::{Admin, Dispatcher, ItemSender, Refusal, SecretField};
 
 const EXTERNAL_SERVICES: &str = "urn:xmpp:extdisco:2";
 
@@ -58,7 +58,7 @@ struct ExternalService {
     port: u16,
     transport: String,
     username: Option<String>,
-    password: Option<String>,
+    password: Option<SecretField>,
     /// The time at which the credentials expire, in seconds since the Unix epoch.
     expires: Option<u64>,
 }
@@ -67,7 +67,7 @@ impl fmt::Display for ExternalService {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}:{}  {}", self.host, self.port, self.type_)?;
         write!(f, ", {}", self.transport)?;
-        if let (Some(username), Some(password)) = (&self.username, &self.password) {
+        if let (Some(username), Some(SecretField(password))) = (&self.username, &self.password) {
             write!(f, ", username {username}, password {password}")?;
         }
         match self.expires {
@@ -121,7 +121,7 @@ fn describe(service: &Element) -> ExternalService {
         port: port.unwrap_or_default(),
         transport: text("transport").unwrap_or_default(),
         username: text("username"),
-        password: text("password"),
+        password: text("password").map(SecretField),
         expires: expires.map(|time| time / 1000),
     }
 }

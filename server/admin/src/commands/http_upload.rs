@@ -10,7 +10,7 @@ use super::args;
 use crate::rule::Effect::Change;
 use crate::rule::Rule;
 use crate::rule::Target::Scope;
-use crate::{Admin, Code, Dispatcher, Refusal};
+use crate::{Admin, Code, Dispatcher, Refusal, SecretField};
 
 /// One week, the longest validity of a presigned S3 URL.
 pub const MAX_TIMEOUT_SECONDS: u32 = 7 * 86_400;
@@ -57,10 +57,10 @@ pub struct GetUrl {
 #[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 struct FileUrls {
-    put_url: String,
+    put_url: SecretField,
     get_url: String,
     /// The headers that the PUT request must have.
-    headers: Vec<UploadHeader>,
+    headers: SecretField<Vec<UploadHeader>>,
 }
 
 /// An HTTP header.
@@ -73,7 +73,7 @@ struct UploadHeader {
 
 impl fmt::Display for FileUrls {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "PUT  {}\nGET  {}", self.put_url, self.get_url)
+        write!(f, "PUT  {}\nGET  {}", self.put_url.0, self.get_url)
     }
 }
 
@@ -130,9 +130,9 @@ async fn grant(admin: &Admin, arguments: GetUrl) -> Result<FileUrls, Refusal> {
         value,
     });
     Ok(FileUrls {
-        put_url: slot.put,
+        put_url: SecretField(slot.put),
         get_url: slot.get,
-        headers: content_type.into_iter().collect(),
+        headers: SecretField(content_type.into_iter().collect()),
     })
 }
 

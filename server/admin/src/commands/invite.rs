@@ -17,7 +17,7 @@ use super::text::{attributes, display_message, field, flag};
 use crate::rule::Effect::{Change, Read};
 use crate::rule::Rule;
 use crate::rule::Target::{Account, Invitee, Recorded, Scope};
-use crate::{Admin, Code, Dispatcher, ItemSender, Refusal};
+use crate::{Admin, Code, Dispatcher, ItemSender, Refusal, SecretField};
 
 /// The commands of `meerkatctl invite`.
 #[derive(Serialize, Deserialize, clap::Subcommand)]
@@ -111,22 +111,22 @@ pub struct NewInvite {
     /// The ID for `invite revoke` and `invite replace`.
     #[serde(default)]
     id: String,
-    pub uri: String,
+    pub uri: SecretField,
     /// The URL of the landing page, if there is an HTTP listener.
-    pub page: Option<String>,
+    pub page: Option<SecretField>,
     pub expires: String,
     pub message: String,
     /// The QR code of `page`, or of `uri` if there is no page. Present only if it was requested.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    qr: Option<QrCode>,
+    qr: Option<SecretField<QrCode>>,
 }
 
 impl fmt::Display for NewInvite {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.message)?;
         // The result of a retry has no link.
-        let code = self.qr.as_ref().filter(|_| !self.uri.is_empty());
-        code.iter().try_for_each(|code| write!(f, "\n{code}"))
+        let code = self.qr.as_ref().filter(|_| !self.uri.0.is_empty());
+        code.iter().try_for_each(|code| write!(f, "\n{}", code.0))
     }
 }
 
@@ -249,7 +249,7 @@ async fn find_interrupted(admin: &Admin, wanted: &Invite) -> Result<Option<NewIn
     Ok(found.map(|(id, invite)| NewInvite {
         message: format!("The invitation {id} was created; `invite replace` gives it a new link"),
         id,
-        uri: String::new(),
+        uri: SecretField::default(),
         page: None,
         expires: format_utc(invite.expires),
         qr: None,
@@ -290,9 +290,9 @@ fn describe(link: InviteLink, with_qr: bool) -> NewInvite {
     let qr = with_qr.then(|| QrCode::encode(link.page.as_ref().unwrap_or(&link.uri)));
     NewInvite {
         id: link.id,
-        qr: qr.flatten(),
-        uri: link.uri,
-        page: link.page,
+        qr: qr.flatten().map(SecretField),
+        uri: SecretField(link.uri),
+        page: link.page.map(SecretField),
         expires: format_utc(link.expires),
         message,
     }

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 const QUIET_ZONE: usize = 4;
 
 /// The rows of a QR code without its quiet zone: `1` is a dark module, and `0` a light one.
-#[derive(Serialize, Deserialize)]
+#[derive(Default, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub(super) struct QrCode(Vec<String>);
 

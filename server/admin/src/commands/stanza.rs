@@ -16,7 +16,7 @@ use super::{account_lookup, args, message_id, session, submission};
 use crate::rule::Effect::{ReadPrivate, Send};
 use crate::rule::Rule;
 use crate::rule::Target::{Account, Recorded, StanzaSender};
-use crate::{Admin, Code, Dispatcher, Refusal, Subject};
+use crate::{Admin, Code, Dispatcher, Refusal, SecretField, Subject};
 
 /// The commands of `meerkatctl stanza`.
 #[derive(Serialize, Deserialize, clap::Subcommand)]
@@ -177,7 +177,7 @@ pub(super) struct SendResult {
     id: Option<String>,
     /// The response to an IQ request.
     #[serde(skip_serializing_if = "Option::is_none")]
-    answer: Option<String>,
+    answer: Option<SecretField>,
     /// With `bounce`, the error condition if the stanza was rejected.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     rejected: Option<String>,
@@ -199,7 +199,7 @@ impl fmt::Display for SendResult {
             return write!(f, "Rejected with {condition}");
         }
         match (&self.answer, &self.id) {
-            (Some(answer), _) => f.write_str(answer),
+            (Some(answer), _) => f.write_str(&answer.0),
             (None, Some(id)) => write!(f, "Sent, with id {id}"),
             (None, None) => f.write_str("Sent"),
         }
@@ -327,7 +327,8 @@ pub(super) async fn send_with_key(
     admin.check_tenant_reach(&stanza).await?;
     check_recipient(admin, from, &to).await?;
     if stanza.kind == Kind::Iq && matches!(stanza.type_, Type::Get | Type::Set) {
-        result.answer = Some(Box::pin(send_iq_request(admin, stanza, &to)).await?);
+        let answer = Box::pin(send_iq_request(admin, stanza, &to)).await?;
+        result.answer = Some(SecretField(answer));
     } else if let Some(error) = submission::submit(admin, &stanza, key).await? {
         return Err(error.into());
     }

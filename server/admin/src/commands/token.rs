@@ -15,7 +15,7 @@ use super::text::{attributes, display_message, field, flag};
 use crate::rule::Effect::{Change, Read};
 use crate::rule::Rule;
 use crate::rule::Target::Recorded;
-use crate::{Admin, Code, Dispatcher, ItemSender, Refusal};
+use crate::{Admin, Code, Dispatcher, ItemSender, Refusal, SecretField};
 
 const MAX_TOKENS: usize = 10_000;
 const MAX_DOMAINS: usize = 100;
@@ -76,14 +76,14 @@ pub struct NewToken {
     /// The token's name.
     pub name: String,
     /// The secret, for the header `Authorization: Bearer`.
-    pub token: String,
+    pub token: SecretField,
     /// The time of expiry, or null if the token does not expire.
     pub expires: Option<String>,
 }
 
 impl fmt::Display for NewToken {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.token)
+        f.write_str(&self.token.0)
     }
 }
 
@@ -164,7 +164,7 @@ pub(super) async fn create(admin: &Admin, arguments: CreateToken) -> Result<NewT
     admin.node.tokens.announce().await;
     Ok(NewToken {
         name,
-        token,
+        token: SecretField(token),
         expires: stored.expires.map(format_utc),
     })
 }

@@ -34,7 +34,7 @@ pub use self::key::{IdempotencyKey, fast_fingerprint};
 use self::record::Progress;
 use crate::invocation::Invocation;
 use crate::rule::KeyUse;
-use crate::{Admin, AdminCommand, Caller, Code, Completion, Output, Refusal};
+use crate::{Admin, AdminCommand, Caller, Code, Completion, Output, Refusal, secret};
 
 /// How long a retry waits for an attempt that is still running, or for its claim to lapse.
 const MAX_WAIT: Duration = Duration::from_secs(12);
@@ -71,21 +71,22 @@ impl Admin {
             attempt: Some(attempt.clone()),
             ..self.clone()
         };
-        let mut list = RecordedList {
+        let mut output = RecordedOutput {
             output,
+            attempt: &attempt,
             items: Vec::new(),
             bytes: 0,
         };
         let outcome = tokio::select! {
             biased;
-            outcome = admin.execute(command, &mut list) => outcome,
+            outcome = admin.execute(command, &mut output) => outcome,
             never = attempt.renew_claim() => match never {},
         };
         if outcome.is_ok() && !attempt.has_claim() {
             return outcome;
         }
         // Boxed, so that a send does not pay for the size of this future.
-        Box::pin(finish(&attempt, outcome, list)).await
+        Box::pin(finish(outcome, output)).await
     }
 
     /// Returns the key to save with a stanza that has its `to`, and that gives the command this
@@ -104,7 +105,8 @@ impl Admin {
         if policy::has_effect_before_save(stanza) {
             attempt.check_unused().await?;
         }
-        Ok(Some(Box::new(attempt.new_key(Progress::Result(result)))))
+        let key = secret::hide(|| attempt.new_key(Progress::Result(result)));
+        Ok(Some(Box::new(key)))
     }
 
     /// Claims the command's key, if it has one, before an effect that cannot be saved with it.
@@ -149,22 +151,24 @@ impl Admin {
 
 /// Ends an attempt whose result was not saved with a message.
 async fn finish(
-    attempt: &Attempt,
     outcome: Result<Completion, Refusal>,
-    list: RecordedList<'_>,
+    mut recorded: RecordedOutput<'_>,
 ) -> Result<Completion, Refusal> {
+    let attempt = recorded.attempt;
     match outcome {
         Ok(completion) => {
             let result = match &completion {
-                Completion::Single(result) => Progress::Result(result.clone()),
-                Completion::List => Progress::Items(list.items),
+                Completion::Single(shown) if Progress::Result(shown).is_too_large() => None,
+                Completion::Single(_) => recorded.items.pop().map(Progress::Result),
+                Completion::List => Some(Progress::Items(recorded.items)),
             };
-            attempt.succeed(result.into_stored()).await;
+            let result = result.filter(|result| !result.is_too_large());
+            attempt.succeed(result.unwrap_or(Progress::TooLarge)).await;
             Ok(completion)
         }
         Err(refusal) if attempt.has_claim() => Err(attempt.fail(refusal).await),
         // A retry can fail for any reason, as when its recipient has since been deleted.
-        Err(refusal) => replay(attempt.find_result_after(refusal).await?, list.output).await,
+        Err(refusal) => replay(attempt.find_result_after(refusal).await?, recorded.output).await,
     }
 }
 
@@ -213,20 +217,25 @@ async fn pause_for_other_attempt(waiting_since: Instant) -> Result<(), Refusal> 
     Ok(())
 }
 
-/// Passes a list on, and keeps its items until they are too large to store.
-struct RecordedList<'a> {
+/// Passes a list on, and keeps its items, or the only result, until they are too large to store.
+struct RecordedOutput<'a> {
     output: &'a mut dyn Output,
+    attempt: &'a Attempt,
     items: Vec<Value>,
     bytes: usize,
 }
 
-impl Output for RecordedList<'_> {
+impl Output for RecordedOutput<'_> {
     fn item(&mut self, item: Value) -> Fut<'_, Result<(), Refusal>> {
-        if self.bytes <= record::MAX_RESULT_BYTES {
-            self.bytes += item.to_string().len();
-            self.items.push(item.clone());
-        }
         self.output.item(item)
+    }
+
+    fn record(&mut self, without_secrets: &dyn Fn() -> Value) {
+        if self.attempt.has_claim() && self.bytes <= record::MAX_RESULT_BYTES {
+            let item = without_secrets();
+            self.bytes += item.to_string().len();
+            self.items.push(item);
+        }
     }
 
     fn set_next_page(&mut self, after: String) {

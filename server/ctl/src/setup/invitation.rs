@@ -64,7 +64,7 @@ pub(super) fn invite(
         qr: false,
     }))?;
     if shows_it {
-        let link = invitation.page.as_ref().unwrap_or(&invitation.uri);
+        let link = &invitation.page.as_ref().unwrap_or(&invitation.uri).0;
         console.print_line(&format!(
             "\nOpen this link or scan the code to create the administrator {admin}.\n\
              It can be used once, until {}. Keep it secret.\n\n  {}\n",

@@ -4,6 +4,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use super::config::ConfigForm;
+use crate::SecretField;
 
 /// The keys whose values [`NamedChanges::to_settings`] cannot always apply.
 const RESTRICTED_KEYS: [&str; 7] = [
@@ -47,7 +48,7 @@ pub(super) struct NamedConfig {
     /// Always true: several sessions of an account may share a nickname.
     allow_multiple_session: bool,
     password_protected: bool,
-    password: String,
+    password: SecretField,
     /// Whether only moderators see real JIDs.
     anonymous: bool,
     /// The roles that may read the member list.
@@ -104,7 +105,7 @@ impl NamedConfig {
             allow_user_invites: is_set("allowinvites"),
             allow_multiple_session: true,
             password_protected: is_set("passwordprotectedroom"),
-            password: form.value("roomsecret").to_owned(),
+            password: SecretField(form.value("roomsecret").to_owned()),
             anonymous: form.value("whois") != "anyone",
             may_get_member_list: readers.map(str::to_owned).collect(),
             max_users: form.value("maxusers").parse().ok(),
