@@ -1,7 +1,7 @@
 //! Checks a caller's rights against the rule of a parsed command. No front end does this itself.
 
 use meerkat_storage::invites::Invite;
-use xmpp_core::{BareJid, Jid, Stanza, StanzaError};
+use xmpp_core::{BareJid, Jid, StanzaError};
 
 use super::commands::args;
 use super::invocation::Invocation;
@@ -123,9 +123,9 @@ impl Admin {
 
     /// Applies the reach levels to a stanza for a hosted domain that the current caller has no rights
     /// for. Admin commands are otherwise exempt, but a tenant's token must not reach other tenants.
-    pub(super) async fn check_tenant_reach(&self, stanza: &Stanza) -> Result<(), StanzaError> {
+    pub(super) async fn check_tenant_reach(&self, from: &Jid, to: &Jid) -> Result<(), StanzaError> {
         let (router, domains) = (&self.node.router, self.caller_domains.as_deref());
-        if let (None, Some(from), Some(to)) = (&self.user, &stanza.from, &stanza.to)
+        if self.user.is_none()
             && router.is_reach_limited()
             && router.is_ours(to.domain())
             && !router.is_component(to.domain())

@@ -4,7 +4,7 @@ use meerkat_services::accounts::AccountError;
 use meerkat_storage::Account;
 use xmpp_core::{Condition, Element, ErrorType, Stanza, StanzaError, Type};
 
-use super::{account_lookup, args, stanza};
+use super::{account_lookup, args, outgoing, stanza};
 use crate::{Admin, Code, Refusal};
 
 /// Fails unless the module with this disco feature is running. The configuration cannot tell,
@@ -71,7 +71,7 @@ pub(super) async fn query_as(
         .with_to(account.jid.jid())
         .with_child(query);
     let iq = stanza::validated(&iq, admin)?;
-    let Some(reply) = admin.node.router.send_and_wait(iq).await else {
+    let Some(reply) = outgoing::query(admin, iq).await else {
         let why = format!("the request for {} timed out", account.jid);
         return Err(Refusal::new(Code::Unavailable, why));
     };

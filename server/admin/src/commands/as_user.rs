@@ -1,11 +1,10 @@
 //! Sends the stanzas of a user's command (`Admin::user`). They pass the same hooks as a client's, and
 //! their recipient checks the user's rights.
 
-use meerkat_router::Rejection;
-use meerkat_storage::idempotency::NewKey;
 use xmpp_core::{BareJid, Condition, Element, ErrorType, Stanza, StanzaError, Type, ns};
 
 use super::account_data::module_error;
+use super::outgoing::{self, SendAs};
 use super::stanza;
 use crate::{Admin, Code, Refusal};
 
@@ -14,24 +13,8 @@ pub(super) type IqResult = Result<Option<Element>, StanzaError>;
 
 /// Routes a stanza for the command's caller, who is an operator or the user in its `from`.
 pub(super) async fn submit(admin: &Admin, stanza: Stanza) -> Result<(), StanzaError> {
-    let outcome = submit_with_cause(admin, stanza, None).await;
+    let outcome = outgoing::send(admin, stanza, SendAs::Caller(None)).await;
     outcome.map_err(StanzaError::from)
-}
-
-/// Like [`submit`], but returns the cause of a rejection.
-pub(super) async fn submit_with_cause(
-    admin: &Admin,
-    stanza: Stanza,
-    key: Option<Box<NewKey>>,
-) -> Result<(), Rejection> {
-    let user = admin.user.as_ref();
-    if let Some(user) = user
-        && stanza.from.as_ref().is_none_or(|from| from.bare() != *user)
-    {
-        return Err(StanzaError::forbidden().into());
-    }
-    admin.check_tenant_reach(&stanza).await?;
-    Box::pin(admin.node.router.submit_from_api(user, stanza, key)).await
 }
 
 /// Sends an IQ request that has `from` and `to`, and waits for the response.

@@ -42,6 +42,7 @@ mod muc_light;
 mod offline;
 mod offline_queue;
 mod online;
+mod outgoing;
 mod page;
 pub mod portable;
 mod presence;

@@ -3,9 +3,10 @@
 use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
-use xmpp_core::{Element, Jid, Stanza, Type, ns};
+use xmpp_core::{Element, Jid, Stanza, StanzaError, Type, ns};
 
 use super::account::ListUsers;
+use super::outgoing::{self, SendAs};
 use super::page::PageSender;
 use super::text::{counted, display_message};
 use super::{account_list, args, message_id, session, stanza};
@@ -82,7 +83,8 @@ pub(super) async fn announce(admin: &Admin, arguments: Announce) -> Result<Annou
     let accounts = accounts(admin, &domain)?;
     let recipients = accounts.len() as u64;
     for account in accounts {
-        Box::pin(admin.node.router.send(headline.clone().with_to(account))).await;
+        let sent = outgoing::send(admin, headline.clone().with_to(account), SendAs::Server).await;
+        sent.map_err(StanzaError::from)?;
     }
     Ok(Announcement {
         id,

@@ -9,9 +9,10 @@ use meerkat_services::accounts::external::IfUnverifiable;
 use meerkat_storage::idempotency::NewKey;
 use meerkat_telemetry::limit::LimitKind;
 use serde::{Deserialize, Serialize};
-use xmpp_core::{Condition, Element, Jid, Kind, Stanza, StreamError, Type, ns};
+use xmpp_core::{Condition, Element, Jid, Kind, Stanza, StanzaError, StreamError, Type, ns};
 
 use super::messages::{self, GetLastMessages, SubscribeForMessages};
+use super::outgoing::{self, SendAs};
 use super::{account_lookup, args, message_id, session, submission};
 use crate::rule::Effect::{ReadPrivate, Send};
 use crate::rule::Rule;
@@ -324,7 +325,6 @@ pub(super) async fn send_with_key(
         }
         return Ok(result);
     }
-    admin.check_tenant_reach(&stanza).await?;
     check_recipient(admin, from, &to).await?;
     if stanza.kind == Kind::Iq && matches!(stanza.type_, Type::Get | Type::Set) {
         let answer = Box::pin(send_iq_request(admin, stanza, &to)).await?;
@@ -342,11 +342,12 @@ async fn send_iq_request(admin: &Admin, iq: Stanza, to: &Jid) -> Result<String, 
     let id = iq.id.clone().unwrap_or_default();
     let answer = if to.local().is_some() && to.is_full() && router.is_served(to.domain()) {
         session::find(admin, to).await?;
-        router.send_and_wait(iq).await
+        outgoing::query(admin, iq).await
     } else {
         let busy = || Refusal::new(Code::Busy, "too many IQ requests are pending; try again");
         let expected = router.expect_answer(to).ok_or_else(busy)?;
-        router.submit_as_operator(iq.with_id(expected.id())).await?;
+        let sent = outgoing::send(admin, iq.with_id(expected.id()), SendAs::Operator).await;
+        sent.map_err(StanzaError::from)?;
         expected.with_timeout().await
     };
     let silent = || {
@@ -409,6 +410,8 @@ fn new_id() -> String {
 /// Checks the recipient first, because the router drops some stanzas for a missing account
 /// silently, and archives others for their sender.
 pub(super) async fn check_recipient(admin: &Admin, from: &Jid, to: &Jid) -> Result<(), Refusal> {
+    // A caller must not learn which accounts exist beyond its reach.
+    admin.check_tenant_reach(from, to).await?;
     let (router, domain) = (&admin.node.router, to.domain());
     if router.is_served(domain) {
         check_account(admin, to, IfUnverifiable::Create).await

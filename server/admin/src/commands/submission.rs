@@ -5,7 +5,7 @@ use meerkat_router::{Rejection, is_in_doubt};
 use meerkat_storage::idempotency::NewKey;
 use xmpp_core::{BareJid, Condition, ErrorType, Jid, Kind, Stanza, StanzaError, Type};
 
-use super::as_user;
+use super::outgoing::{self, SendAs};
 use crate::{Admin, Code, Refusal, Subject};
 
 /// Routes a stanza. Returns the error with which its recipient rejected it, if any. Fails if this
@@ -16,15 +16,12 @@ pub(super) async fn submit(
     key: Option<Box<NewKey>>,
 ) -> Result<Option<StanzaError>, Refusal> {
     check_presence(admin, stanza)?;
-    let outcome = match service_message(admin, stanza) {
-        Some((from, room)) => {
-            let node = &admin.node;
-            let request = (node.rooms).post(&room, &from, stanza.clone(), key, &node.router);
-            Box::pin(request).await.map_err(Rejection::from)
-        }
-        None => as_user::submit_with_cause(admin, stanza.clone(), key).await,
+    let service_message = service_message(admin, stanza);
+    let sender = match &service_message {
+        Some((from, room)) => SendAs::RoomOwner(room, from, key),
+        None => SendAs::Caller(key),
     };
-    let error = match outcome {
+    let error = match outgoing::send(admin, stanza.clone(), sender).await {
         Ok(()) => return Ok(None),
         Err(Rejection::OfflineQueueFull) => return Err(offline_queue_full(admin, stanza)),
         Err(Rejection::TooLarge(error)) => return Err(Refusal::from(error).about(Subject::Policy)),

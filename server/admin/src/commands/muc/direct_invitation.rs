@@ -2,9 +2,10 @@
 
 use meerkat_base::random::random_id;
 use serde::{Deserialize, Serialize};
-use xmpp_core::{Element, Stanza, Type, ns};
+use xmpp_core::{Element, Stanza, StanzaError, Type, ns};
 
 use super::{Reason, Room};
+use crate::commands::outgoing::{self, SendAs};
 use crate::commands::text::display_message;
 use crate::commands::{args, stanza};
 use crate::{Admin, Code, Refusal};
@@ -42,8 +43,7 @@ pub(super) async fn send(
 ) -> Result<SentInvitation, Refusal> {
     let room = arguments.room.find(admin)?;
     let (from, to) = (room.jid.jid(), args::address(&arguments.recipient)?);
-    let router = &admin.node.router;
-    if to.local().is_none() || router.has_rooms_at(to.domain()) {
+    if to.local().is_none() || admin.node.router.has_rooms_at(to.domain()) {
         let why = format!("the recipient {to} is not a user");
         return Err(Refusal::new(Code::BadAddress, why));
     }
@@ -61,8 +61,9 @@ pub(super) async fn send(
         .with_from(from.clone())
         .with_to(to.clone())
         .with_child(&invitation);
-    admin.check_tenant_reach(&message).await?;
     stanza::check_recipient(admin, &from, &to).await?;
-    Box::pin(router.send_as_operator(stanza::validated(&message, admin)?)).await?;
+    let message = stanza::validated(&message, admin)?;
+    let outcome = outgoing::send(admin, message, SendAs::ServerForOperator).await;
+    outcome.map_err(StanzaError::from)?;
     Ok(sent)
 }

@@ -6,8 +6,9 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::{Element, Jid, Stanza, Type, ns};
 
 use super::target::Target;
+use crate::commands::outgoing::{self, SendAs};
 use crate::commands::text::display_message;
-use crate::commands::{as_user, message_id, stanza};
+use crate::commands::{message_id, stanza};
 use crate::{Code, Refusal};
 
 /// The result of a command that sends a message to or through a room.
@@ -87,7 +88,7 @@ impl Target<'_> {
         mut message: Stanza,
         result: &(impl Serialize + Sync),
     ) -> Result<(), Refusal> {
-        let (admin, node) = (self.admin, &self.admin.node);
+        let admin = self.admin;
         message.to.get_or_insert_with(|| self.jid.jid());
         let message = stanza::validated(&message, admin)?;
         let key = admin.key_for(&message, result).await?;
@@ -97,16 +98,14 @@ impl Target<'_> {
                 (self.session_of(user).await?).unwrap_or_else(|| user.jid())
             }
             (Poster::Operator(from), None) => {
-                let posting = node
-                    .rooms
-                    .post(&self.jid, &from, message, key, &node.router);
-                return match posting.await {
+                let sender = SendAs::RoomOwner(&self.jid, &from, key);
+                return match outgoing::send(admin, message, sender).await {
                     Ok(()) => Ok(()),
-                    Err(error) => Err(self.explain(error).await),
+                    Err(rejection) => Err(self.explain(rejection.into()).await),
                 };
             }
         };
-        match as_user::submit_with_cause(admin, message.with_from(from), key).await {
+        match outgoing::send(admin, message.with_from(from), SendAs::Caller(key)).await {
             Ok(()) => Ok(()),
             Err(rejection) => Err(self.explain_to_user(rejection.into()).await),
         }

@@ -10,6 +10,7 @@ use xmpp_core::Element;
 
 use super::{LightUser, check_service, find_user, namespace, provision_user, set_request};
 use crate::commands::json_arg::Json;
+use crate::commands::outgoing::{self, SendAs};
 use crate::commands::text::display_message;
 use crate::commands::{args, stanza};
 use crate::{Admin, ItemSender, Refusal};
@@ -123,8 +124,8 @@ pub(super) async fn set(admin: &Admin, arguments: SetBlocking) -> Result<Blockin
         .with_from(account.jid())
         .with_to(service);
     let request = stanza::validated(&request, admin)?;
-    let routing = Box::pin(admin.node.router.submit_as_operator(request));
-    routing.await.map_err(Refusal::from_service)?;
+    let sent = outgoing::send(admin, request, SendAs::Operator).await;
+    sent.map_err(|rejection| Refusal::from_service(rejection.into()))?;
     Ok(BlockingChange {
         jid: account.to_string(),
         message: format!("{account}: the MUC Light block list was updated"),

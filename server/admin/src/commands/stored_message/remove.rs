@@ -13,6 +13,7 @@ use xmpp_core::{BareJid, Element, ErrorType, Stanza, StanzaError, Type, ns};
 use super::MessageAddress;
 use super::archive::{Archive, MessageHistory, Version};
 use crate::commands::muc::target::Target;
+use crate::commands::outgoing::{self, SendAs};
 use crate::commands::text::display_message;
 use crate::commands::{message_id, stanza};
 use crate::{Admin, Code, Refusal};
@@ -121,9 +122,7 @@ async fn retract(
     let retraction = stanza::validated(&retraction(archive, message, reason), admin)?;
     write_tombstones(archive, message, &retraction).await?;
     let author = current_author(admin, original).await?;
-    let sent = router
-        .send_removal_notice(author.as_ref(), retraction)
-        .await;
+    let sent = outgoing::send(admin, retraction, SendAs::RemovedAuthor(author.as_ref())).await;
     match sent.map_err(StanzaError::from) {
         Err(error) if error.type_ == ErrorType::Wait => Err(error.into()),
         sent => Ok(sent.err()),

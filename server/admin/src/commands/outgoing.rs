@@ -1,0 +1,62 @@
+//! The only way by which a command sends a stanza, so that none can miss the reach check.
+
+use meerkat_router::Rejection;
+use meerkat_storage::idempotency::NewKey;
+use xmpp_core::{BareJid, Jid, Stanza, StanzaError};
+
+use crate::Admin;
+
+/// The sender that the router assumes for a stanza. A key is saved together with its message.
+pub enum SendAs<'a> {
+    /// A client of the account in `from`, which must be the user's own in the user API.
+    Caller(Option<Box<NewKey>>),
+    /// Like `Caller`, but never with the restrictions of the user API.
+    Operator,
+    /// The server, so the *sent* hooks are skipped. A rejection is sent to `from`.
+    Server,
+    /// Like `Server`, but a rejection is returned.
+    ServerForOperator,
+    /// A sender with owner privileges in a room, who need not be an occupant.
+    RoomOwner(&'a BareJid, &'a Jid, Option<Box<NewKey>>),
+    /// The local author, if any, of a message that an operator has removed.
+    RemovedAuthor(Option<&'a BareJid>),
+}
+
+/// Checks the caller's reach, and routes a stanza.
+pub async fn send(admin: &Admin, stanza: Stanza, sender: SendAs<'_>) -> Result<(), Rejection> {
+    let (router, user) = (&admin.node.router, admin.user.as_ref());
+    if let (SendAs::Caller(_), Some(user)) = (&sender, user)
+        && stanza.from.as_ref().is_none_or(|from| from.bare() != *user)
+    {
+        return Err(StanzaError::forbidden().into());
+    }
+    // A removal follows its message, as it does past a block.
+    if let (Some(from), Some(to)) = (&stanza.from, &stanza.to)
+        && !matches!(sender, SendAs::RemovedAuthor(_))
+    {
+        admin.check_tenant_reach(from, to).await?;
+    }
+    match sender {
+        SendAs::Caller(key) => Box::pin(router.submit_from_api(user, stanza, key)).await?,
+        SendAs::Operator => Box::pin(router.submit_as_operator(stanza)).await?,
+        SendAs::Server => {
+            Box::pin(router.send(stanza)).await;
+        }
+        SendAs::ServerForOperator => Box::pin(router.send_as_operator(stanza)).await?,
+        SendAs::RoomOwner(room, from, key) => {
+            Box::pin(admin.node.rooms.post(room, from, stanza, key, router)).await?;
+        }
+        SendAs::RemovedAuthor(author) => {
+            Box::pin(router.send_removal_notice(author, stanza)).await?;
+        }
+    }
+    Ok(())
+}
+
+/// Sends an IQ request from [`SendAs::Server`]. Returns `None` unless a response arrives.
+pub async fn query(admin: &Admin, iq: Stanza) -> Option<Stanza> {
+    let expected = admin.node.router.expect_answer(iq.to.as_ref()?)?;
+    let iq = iq.with_id(expected.id());
+    send(admin, iq, SendAs::Server).await.ok()?;
+    expected.with_timeout().await
+}
