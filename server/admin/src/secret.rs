@@ -1,6 +1,7 @@
 //! The secrets in results, which are shown to the caller but never stored for its retries.
 
 use std::cell::Cell;
+use std::fmt;
 
 use serde::{Deserialize, Serialize, Serializer};
 use serde_json::Value;
@@ -12,7 +13,7 @@ thread_local! {
     static IS_HIDDEN: Cell<bool> = const { Cell::new(false) };
 }
 
-/// A field of a result that may grant access. Its JSON and its schema are those of `T`.
+/// A field of a result that may grant access. Its JSON, text and schema are those of `T`.
 ///
 /// It is stored as `T::default()`, which keeps the result valid for its schema.
 #[derive(Default, Deserialize)]
@@ -26,6 +27,12 @@ impl<T: Serialize + Default> Serialize for SecretField<T> {
         } else {
             self.0.serialize(serializer)
         }
+    }
+}
+
+impl<T: fmt::Display> fmt::Display for SecretField<T> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.0.fmt(f)
     }
 }
 

@@ -9,3 +9,4 @@ mod results;
 mod samples;
 mod secrets;
 mod socket;
+mod text;

@@ -8,6 +8,7 @@ use crate::admin::samples;
 /// A result, or an item of a list, after its command's result type has parsed it.
 pub struct ParsedResult {
     pub stored: Value,
+    pub text: String,
 }
 
 pub fn parse(command: &str, result: &Value) -> ParsedResult {
@@ -46,5 +47,6 @@ fn parse_as<R: ResultType>(result: &Value) -> serde_json::Result<ParsedResult> {
     let result: R = serde_json::from_value(result.clone())?;
     Ok(ParsedResult {
         stored: without_secrets(&result),
+        text: result.to_string(),
     })
 }

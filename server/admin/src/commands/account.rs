@@ -10,7 +10,7 @@ use xmpp_core::BareJid;
 
 use super::export::export;
 use super::page::PageArgs;
-use super::text::display_message;
+use super::text::display_fields;
 use super::{
     account_list, account_lookup, args, as_user, ban, online, portable, recovery, sign_in,
 };
@@ -265,7 +265,7 @@ struct AccountResult {
     message: String,
 }
 
-display_message!(AccountResult);
+display_fields!(AccountResult: message);
 
 /// The result of `checkPassword`.
 #[derive(Serialize, Deserialize)]
@@ -275,7 +275,7 @@ struct PasswordCheck {
     message: String,
 }
 
-display_message!(PasswordCheck);
+display_fields!(PasswordCheck: message);
 
 impl CheckResult for PasswordCheck {
     fn failure(&self) -> Option<String> {
@@ -291,7 +291,7 @@ pub struct AccountCheck {
     message: String,
 }
 
-display_message!(AccountCheck);
+display_fields!(AccountCheck: message);
 
 impl CheckResult for AccountCheck {
     fn failure(&self) -> Option<String> {

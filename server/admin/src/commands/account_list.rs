@@ -1,7 +1,6 @@
 //! The commands of `meerkatctl account` that list accounts, search them, and describe them.
 
 use std::collections::BTreeMap;
-use std::fmt;
 
 use meerkat_base::time::Millis;
 use meerkat_services::accounts::AccountError;
@@ -13,7 +12,7 @@ use xmpp_core::jid::PART_MAX_BYTES;
 
 use super::account::ListUsers;
 use super::page::PageSender;
-use super::text::{attributes, field, one_line};
+use super::text::display_fields;
 use super::{account_lookup, args};
 use crate::{Admin, Code, ItemSender, Refusal};
 
@@ -45,21 +44,10 @@ pub(super) struct AccountDetails {
     last_logout: Option<String>,
 }
 
-impl fmt::Display for AccountDetails {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let ban = self.ban_reason.as_deref().map(one_line);
-        let attributes = attributes([
-            field("created", &self.created),
-            field("sessions", &self.sessions.to_string()),
-            field(
-                "lastLogout",
-                self.last_logout.as_deref().unwrap_or_default(),
-            ),
-            ban.map(|reason| format!("banned: {reason}")),
-        ]);
-        write!(f, "{}  {attributes}", self.jid)
-    }
-}
+display_fields!(
+    AccountDetails: jid, created, sessions, last_logout as "lastLogout",
+    ban_reason.as_ref().map(|reason| format!("banned: {reason}")) as ""
+);
 
 pub(super) async fn list(
     admin: &Admin,

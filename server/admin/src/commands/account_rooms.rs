@@ -1,7 +1,5 @@
 //! `meerkatctl account listRooms`
 
-use std::fmt;
-
 use meerkat_modules::muc::affiliation::Affiliation;
 use meerkat_modules::muc::operator::StoredRoom;
 use meerkat_modules::muc::record::Member;
@@ -12,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use super::account_data::hosted_account;
 use super::muc::list::title;
 use super::page::{AccountPage, PageSender};
-use super::text::{attributes, field, one_line};
+use super::text::display_fields;
 use crate::{Admin, ItemSender, Refusal};
 
 const ROOMS_PER_QUERY: usize = 200;
@@ -29,12 +27,7 @@ pub(super) struct AffiliatedRoom {
     affiliation: String,
 }
 
-impl fmt::Display for AffiliatedRoom {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let attributes = attributes([Some(self.affiliation.clone()), field("name", &self.name)]);
-        write!(f, "{}  {}", self.jid, one_line(&attributes))
-    }
-}
+display_fields!(AffiliatedRoom: jid, affiliation as "", name);
 
 pub(super) async fn list(
     admin: &Admin,

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
 
 use super::account::BanUser;
-use super::text::{display_message, one_line};
+use super::text::{display_fields, one_line};
 use super::{account_lookup, args};
 use crate::{Admin, Code, Refusal};
 
@@ -22,7 +22,7 @@ pub(super) struct NewBan {
     message: String,
 }
 
-display_message!(NewBan);
+display_fields!(NewBan: message);
 
 /// The result of `getBan`.
 #[derive(Serialize, Deserialize)]
@@ -39,7 +39,7 @@ pub(super) struct BanStatus {
     message: String,
 }
 
-display_message!(BanStatus);
+display_fields!(BanStatus: message);
 
 pub(super) async fn ban(admin: &Admin, arguments: BanUser) -> Result<NewBan, Refusal> {
     let jid = args::account(&arguments.user)?;

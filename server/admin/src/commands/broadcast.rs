@@ -11,7 +11,7 @@ use xmpp_core::date::format_utc;
 use super::account::DomainArgs;
 use super::account_data::{check_xml_text, provision_account};
 use super::json_arg::Json;
-use super::text::{counted, display_message, one_line};
+use super::text::{counted, display_fields, one_line};
 use super::{args, stanza};
 use crate::rule::Effect::{Change, ReadPrivate};
 use crate::rule::Rule;
@@ -201,7 +201,7 @@ struct BroadcastChange {
     message: String,
 }
 
-display_message!(BroadcastChange);
+display_fields!(BroadcastChange: message);
 
 impl BroadcastCommand {
     pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
 
 use super::domain::DomainArg;
-use super::text::display_message;
+use super::text::display_fields;
 use crate::rule::Effect::Change;
 use crate::rule::Rule;
 use crate::rule::Target::Scope;
@@ -106,7 +106,7 @@ struct RenewResult {
     message: String,
 }
 
-display_message!(RenewResult);
+display_fields!(RenewResult: message);
 
 impl CertificateCommand {
     pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {

@@ -13,7 +13,7 @@ use meerkat_router::peers::Drain;
 use serde::{Deserialize, Serialize};
 
 use super::system_info::{self, MnesiaKeys};
-use super::text::{counted, display_message, row};
+use super::text::{counted, display_fields, row};
 use crate::rule::Effect::{Change, Read};
 use crate::rule::Rule;
 use crate::rule::Target::Recorded;
@@ -211,7 +211,7 @@ pub struct DrainedNode {
     message: String,
 }
 
-display_message!(DrainedNode);
+display_fields!(DrainedNode: message);
 
 /// The result of `mnesia running_db_nodes`: an Erlang list and a line break.
 #[derive(Serialize, Deserialize)]

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
 
 use super::args;
-use super::text::{counted, display_message};
+use super::text::{counted, display_fields};
 use crate::{Admin, CheckResult, Code, Dispatcher, Refusal};
 
 /// The commands of `meerkatctl mam cold`.
@@ -56,7 +56,7 @@ struct MoveResult {
     message: String,
 }
 
-display_message!(MoveResult);
+display_fields!(MoveResult: message);
 
 /// The result of `mam cold verify`.
 #[derive(Serialize, Deserialize)]

@@ -1,11 +1,10 @@
 //! `meerkatctl console`
 
-use std::fmt;
-
 use meerkat_config::{AdminRole, AdminService};
 use meerkat_node::listener_text::url;
 use serde::{Deserialize, Serialize};
 
+use super::text::display_fields;
 use super::token::{self, CreateToken};
 use crate::{Admin, Code, Refusal, SecretField};
 
@@ -23,11 +22,7 @@ pub(super) struct ConsoleLink {
     expires: Option<String>,
 }
 
-impl fmt::Display for ConsoleLink {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.url.0)
-    }
-}
+display_fields!(ConsoleLink: url);
 
 pub(super) async fn create_link(admin: &Admin) -> Result<ConsoleLink, Refusal> {
     let needed = [AdminService::Console, AdminService::Api];
@@ -51,7 +46,7 @@ pub(super) async fn create_link(admin: &Admin) -> Result<ConsoleLink, Refusal> {
     let created = token::create(admin, arguments).await?;
     let base = url(address, listener.tls);
     Ok(ConsoleLink {
-        url: SecretField(format!("{base}console/#token={}", created.token.0)),
+        url: SecretField(format!("{base}console/#token={}", created.token)),
         name: created.name,
         expires: created.expires,
     })

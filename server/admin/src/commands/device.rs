@@ -8,7 +8,7 @@ use xmpp_core::date::format_utc;
 
 use super::account::User;
 use super::args;
-use super::text::{attributes, display_message, field, flag};
+use super::text::{attributes, display_fields, field, flag};
 use crate::rule::Effect::{Change, Read};
 use crate::rule::Rule;
 use crate::rule::Target::Account;
@@ -86,7 +86,7 @@ struct RevokedDevice {
     message: String,
 }
 
-display_message!(RevokedDevice);
+display_fields!(RevokedDevice: message);
 
 impl DeviceCommand {
     pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {

@@ -17,7 +17,7 @@ use xmpp_core::date::format_utc;
 
 use super::domain_password::{self, SetDomainPassword};
 use super::labeled_domain::{self as labeled, DomainAndHostType, DomainOption, HostTypeOption};
-use super::text::{counted, display_message};
+use super::text::{counted, display_fields};
 use crate::rule::Effect::Change;
 use crate::rule::Rule;
 use crate::rule::Target::{Recorded, Scope};
@@ -160,7 +160,7 @@ pub(super) struct DomainChange {
     message: String,
 }
 
-display_message!(DomainChange);
+display_fields!(DomainChange: message);
 
 /// A change to a domain, with the record that was written.
 pub(super) struct StoredChange {

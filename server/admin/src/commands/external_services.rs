@@ -67,7 +67,7 @@ impl fmt::Display for ExternalService {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}:{}  {}", self.host, self.port, self.type_)?;
         write!(f, ", {}", self.transport)?;
-        if let (Some(username), Some(SecretField(password))) = (&self.username, &self.password) {
+        if let (Some(username), Some(password)) = (&self.username, &self.password) {
             write!(f, ", username {username}, password {password}")?;
         }
         match self.expires {

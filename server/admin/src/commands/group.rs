@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::{BareJid, Element, ns};
 
 use super::muc::target::Target;
-use super::text::{attributes, counted, display_message, field, flag, row};
+use super::text::{attributes, counted, display_fields, field, flag, row};
 use super::{account_lookup, args, group_sync};
 use crate::rule::Effect::{Change, Read};
 use crate::rule::Rule;
@@ -198,7 +198,7 @@ struct GroupChange {
     message: String,
 }
 
-display_message!(GroupChange);
+display_fields!(GroupChange: message);
 
 impl fmt::Display for GroupEntry {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

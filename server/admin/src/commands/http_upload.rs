@@ -73,7 +73,7 @@ struct UploadHeader {
 
 impl fmt::Display for FileUrls {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "PUT  {}\nGET  {}", self.put_url.0, self.get_url)
+        write!(f, "PUT  {}\nGET  {}", self.put_url, self.get_url)
     }
 }
 

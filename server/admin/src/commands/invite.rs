@@ -13,7 +13,7 @@ use xmpp_core::date::format_utc;
 
 use super::args;
 use super::qr_code::QrCode;
-use super::text::{attributes, display_message, field, flag};
+use super::text::display_fields;
 use crate::rule::Effect::{Change, Read};
 use crate::rule::Rule;
 use crate::rule::Target::{Account, Invitee, Recorded, Scope};
@@ -126,7 +126,7 @@ impl fmt::Display for NewInvite {
         f.write_str(&self.message)?;
         // The result of a retry has no link.
         let code = self.qr.as_ref().filter(|_| !self.uri.0.is_empty());
-        code.iter().try_for_each(|code| write!(f, "\n{}", code.0))
+        code.iter().try_for_each(|code| write!(f, "\n{code}"))
     }
 }
 
@@ -150,22 +150,10 @@ pub struct InviteEntry {
     resets_password: bool,
 }
 
-impl fmt::Display for InviteEntry {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let attributes = attributes([
-            field("domain", &self.domain),
-            field("expires", &self.expires),
-            field("groups", &self.groups.join(" and ")),
-            field("inviter", self.inviter.as_deref().unwrap_or_default()),
-            flag("registers", self.registers),
-            flag("resets password", self.resets_password),
-            flag("subscribes", self.subscribes),
-            field("username", self.username.as_deref().unwrap_or_default()),
-            field("uses", &self.uses.to_string()),
-        ]);
-        write!(f, "{}  {attributes}", self.id)
-    }
-}
+display_fields!(
+    InviteEntry: id, domain, expires, groups.join(" and "), inviter, registers,
+    resets_password as "resets password", subscribes, username, uses
+);
 
 /// The result of `invite revoke`.
 #[derive(Serialize, Deserialize)]
@@ -174,7 +162,7 @@ struct RevokedInvite {
     message: String,
 }
 
-display_message!(RevokedInvite);
+display_fields!(RevokedInvite: message);
 
 impl InviteCommand {
     pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {

@@ -12,7 +12,7 @@ use xmpp_core::date::format_utc;
 
 use super::args;
 use super::cold::ColdCommand;
-use super::text::{counted, display_message};
+use super::text::{counted, display_fields};
 use crate::rule::Effect::{Change, Read};
 use crate::rule::Rule;
 use crate::rule::Target::{Account, Scope};
@@ -116,7 +116,7 @@ struct PurgeResult {
     message: String,
 }
 
-display_message!(PurgeResult);
+display_fields!(PurgeResult: message);
 
 /// The result of `mam verify`.
 #[derive(Serialize, Deserialize)]

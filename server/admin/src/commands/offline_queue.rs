@@ -10,7 +10,7 @@ use xmpp_core::{Stanza, ns};
 use super::account_data::hosted_account;
 use super::offline::{MESSAGE_PAGE, delete_from_queue};
 use super::page::{AccountPage, PageSender};
-use super::text::{counted, display_message, one_line};
+use super::text::{counted, display_fields, one_line};
 use crate::{Admin, ItemSender, Refusal};
 
 /// An entry of `offline listMessages`.
@@ -42,7 +42,7 @@ pub(super) struct ClearedQueue {
     message: String,
 }
 
-display_message!(ClearedQueue);
+display_fields!(ClearedQueue: message);
 
 pub(super) async fn count(admin: &Admin, user: String) -> Result<u64, Refusal> {
     let owner = hosted_account(admin, &user).await?.number;

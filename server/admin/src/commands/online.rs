@@ -8,7 +8,7 @@ use xmpp_core::{Element, Jid, Stanza, StanzaError, Type, ns};
 use super::account::ListUsers;
 use super::outgoing::{self, SendAs};
 use super::page::PageSender;
-use super::text::{counted, display_message};
+use super::text::{counted, display_fields};
 use super::{account_list, args, message_id, session, stanza};
 use crate::{Admin, ItemSender, Refusal};
 
@@ -35,7 +35,7 @@ pub(super) struct Announcement {
     message: String,
 }
 
-display_message!(Announcement);
+display_fields!(Announcement: message);
 
 pub(super) async fn count(admin: &Admin, domain: String) -> Result<u64, Refusal> {
     Ok(accounts(admin, &domain)?.len() as u64)

@@ -12,7 +12,7 @@ use meerkat_router::peers::{DESCRIBE_BATCH_SIZE, PresenceChange, PresenceOutcome
 use serde::{Deserialize, Serialize};
 
 use super::session::{self, SessionRef};
-use super::text::{display_message, one_line};
+use super::text::{display_fields, one_line};
 use super::{args, stanza};
 use crate::{Admin, Code, ItemSender, Refusal};
 
@@ -112,7 +112,7 @@ pub(super) struct ChangedPresence {
     message: String,
 }
 
-display_message!(ChangedPresence);
+display_fields!(ChangedPresence: message);
 
 pub(super) async fn list(
     admin: &Admin,

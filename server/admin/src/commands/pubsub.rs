@@ -12,7 +12,7 @@ use xmpp_core::date::format_utc;
 use xmpp_core::{BareJid, Element, ns};
 
 use super::args;
-use super::text::{display_message, one_line};
+use super::text::{display_fields, one_line};
 use crate::rule::Effect::{Change, Read, ReadPrivate};
 use crate::rule::Rule;
 use crate::rule::Target::{Account, Recorded};
@@ -127,7 +127,7 @@ struct NodeChange {
     message: String,
 }
 
-display_message!(NodeChange);
+display_fields!(NodeChange: message);
 
 impl PubsubCommand {
     pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {

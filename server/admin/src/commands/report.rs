@@ -9,7 +9,7 @@ use serde_json::json;
 use xmpp_core::date::format_utc;
 
 use super::args;
-use super::text::display_message;
+use super::text::display_fields;
 use crate::rule::Effect::{Change, Read};
 use crate::rule::Rule;
 use crate::rule::Target::{Recorded, Scope};
@@ -93,7 +93,7 @@ struct DeletedReports {
     message: String,
 }
 
-display_message!(DeletedReports);
+display_fields!(DeletedReports: message);
 
 impl ReportCommand {
     pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {

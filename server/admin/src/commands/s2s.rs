@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::Jid;
 
 use super::domain::DomainArg;
-use super::text::{attributes, display_message, duration};
+use super::text::{attributes, display_fields, duration};
 use crate::rule::Effect::Change;
 use crate::rule::Rule;
 use crate::rule::Target::Recorded;
@@ -145,7 +145,7 @@ struct ClosedStreams {
     message: String,
 }
 
-display_message!(ClosedStreams);
+display_fields!(ClosedStreams: message);
 
 impl S2sCommand {
     pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {

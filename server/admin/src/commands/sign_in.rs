@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
 
 use super::args;
-use super::text::display_message;
+use super::text::display_fields;
 use crate::{Admin, Code, Refusal};
 
 /// The result of `approveSignIn` and `releaseSignIn`.
@@ -18,7 +18,7 @@ pub(super) struct SignInChange {
     message: String,
 }
 
-display_message!(SignInChange);
+display_fields!(SignInChange: message);
 
 pub(super) async fn approve(admin: &Admin, user: String) -> Result<SignInChange, Refusal> {
     let jid = args::account(&user)?;

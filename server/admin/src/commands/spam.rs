@@ -11,7 +11,7 @@ use xmpp_core::Jid;
 use xmpp_core::date::format_utc;
 
 use super::args;
-use super::text::{attributes, display_message, field, one_line};
+use super::text::display_fields;
 use crate::rule::Effect::{Change, Read};
 use crate::rule::Rule;
 use crate::rule::Target::Recorded;
@@ -60,7 +60,7 @@ struct SpamChange {
     message: String,
 }
 
-display_message!(SpamChange);
+display_fields!(SpamChange: message);
 
 /// An entry of `spam list`.
 #[derive(Serialize, Deserialize)]
@@ -82,7 +82,7 @@ struct SpamStanding {
     message: String,
 }
 
-display_message!(SpamStanding);
+display_fields!(SpamStanding: message);
 
 /// An entry of `spam status`.
 #[derive(Serialize, Deserialize)]
@@ -103,16 +103,7 @@ impl fmt::Display for SpamEntry {
     }
 }
 
-impl fmt::Display for SpamListStatus {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let attributes = attributes([
-            field("entries", &self.entries.to_string()),
-            field("read", self.read.as_deref().unwrap_or("never")),
-            self.error.as_deref().map(one_line),
-        ]);
-        write!(f, "{}  {attributes}", self.name)
-    }
-}
+display_fields!(SpamListStatus: name, entries, read.as_deref().unwrap_or("never"), error as "");
 
 impl SpamCommand {
     pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {

@@ -3,17 +3,79 @@
 
 use std::fmt;
 
-/// Implements `Display` for a result whose text is its `message` field.
-macro_rules! display_message {
-    ($result:ty) => {
+/// Implements `Display` for a result, as its first field followed by one line of attributes.
+///
+/// `display_fields!(Room: jid, private, users as "occupants", state as "")` prints
+/// `hall@example.com  private, occupants 2, open`. A field may be followed by method calls. The
+/// fields are named, so that a new one does not change the text that scripts parse.
+macro_rules! display_fields {
+    ($result:ty: $first:ident $(, $field:ident $(.$method:ident($($argument:expr),*))* $(as $label:literal)?)* $(,)?) => {
         impl std::fmt::Display for $result {
             fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-                f.write_str(&self.message)
+                $crate::commands::text::write_fields(f, &self.$first, &[$((
+                    [$($label,)? stringify!($field)][0],
+                    &self.$field$(.$method($($argument),*))*,
+                )),*])
             }
         }
     };
 }
-pub(super) use display_message;
+pub(super) use display_fields;
+
+/// The value of a field in [`display_fields`].
+pub(super) trait Attribute {
+    /// Returns `None` to omit the field, and an empty text to print only its label.
+    fn text(&self) -> Option<String>;
+}
+
+macro_rules! attribute_from_display {
+    ($($type:ty),*) => {$(
+        impl Attribute for $type {
+            fn text(&self) -> Option<String> {
+                Some(self.to_string()).filter(|text| !text.is_empty())
+            }
+        }
+    )*};
+}
+attribute_from_display!(String, &str, i8, i64, u16, u32, u64, usize);
+
+impl Attribute for bool {
+    fn text(&self) -> Option<String> {
+        self.then(String::new)
+    }
+}
+
+impl Attribute for Vec<String> {
+    fn text(&self) -> Option<String> {
+        self.join(" ").text()
+    }
+}
+
+impl<T: Attribute> Attribute for Option<T> {
+    fn text(&self) -> Option<String> {
+        self.as_ref()?.text()
+    }
+}
+
+pub(super) fn write_fields(
+    f: &mut fmt::Formatter<'_>,
+    first: &dyn fmt::Display,
+    fields: &[(&str, &dyn Attribute)],
+) -> fmt::Result {
+    write!(f, "{first}{}", if fields.is_empty() { "" } else { "  " })?;
+    let mut separator = "";
+    for (label, value) in fields {
+        let Some(text) = value.text() else { continue };
+        let gap = if label.is_empty() || text.is_empty() {
+            ""
+        } else {
+            " "
+        };
+        write!(f, "{separator}{label}{gap}{}", one_line(&text))?;
+        separator = ", ";
+    }
+    Ok(())
+}
 
 /// Writes a further, indented line with a label and its value.
 pub(super) fn row(

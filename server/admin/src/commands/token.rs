@@ -1,7 +1,5 @@
 //! `meerkatctl token ...`
 
-use std::fmt;
-
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use meerkat_base::time::Millis;
 use meerkat_config::AdminRole;
@@ -11,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
 
 use super::args;
-use super::text::{attributes, display_message, field, flag};
+use super::text::display_fields;
 use crate::rule::Effect::{Change, Read};
 use crate::rule::Rule;
 use crate::rule::Target::Recorded;
@@ -81,11 +79,7 @@ pub struct NewToken {
     pub expires: Option<String>,
 }
 
-impl fmt::Display for NewToken {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.token.0)
-    }
-}
+display_fields!(NewToken: token);
 
 /// An entry of `token list`.
 #[derive(Serialize, Deserialize)]
@@ -104,22 +98,9 @@ struct TokenEntry {
     last_used: Option<String>,
 }
 
-impl fmt::Display for TokenEntry {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let attributes = attributes([
-            field("role", &self.role),
-            field(
-                "domains",
-                &self.domains.as_deref().unwrap_or_default().join(" "),
-            ),
-            field("created", &self.created),
-            field("expires", self.expires.as_deref().unwrap_or_default()),
-            flag("expired", self.expired),
-            field("lastUsed", self.last_used.as_deref().unwrap_or_default()),
-        ]);
-        write!(f, "{}  {attributes}", self.name)
-    }
-}
+display_fields!(
+    TokenEntry: name, role, domains, created, expires, expired, last_used as "lastUsed"
+);
 
 /// The result of `token revoke`.
 #[derive(Serialize, Deserialize)]
@@ -129,7 +110,7 @@ struct RevokedToken {
     message: String,
 }
 
-display_message!(RevokedToken);
+display_fields!(RevokedToken: message);
 
 impl TokenCommand {
     pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {

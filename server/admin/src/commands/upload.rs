@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
 use xmpp_core::date::format_utc;
 
-use super::text::display_message;
+use super::text::display_fields;
 use super::{account_lookup, args};
 use crate::rule::Effect::{Change, Read};
 use crate::rule::Rule;
@@ -133,7 +133,7 @@ struct RemoveResult {
     message: String,
 }
 
-display_message!(RemoveResult);
+display_fields!(RemoveResult: message);
 
 /// The result of `upload test`.
 #[derive(Serialize, Deserialize)]
@@ -148,7 +148,7 @@ struct UploadTestResult {
     message: String,
 }
 
-display_message!(UploadTestResult);
+display_fields!(UploadTestResult: message);
 
 impl UploadCommand {
     pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {

@@ -11,7 +11,7 @@ use super::missing::MissingAccounts;
 use super::mongooseim_config::{NamedChanges, NamedConfig};
 use super::target::Target;
 use crate::commands::json_arg::Json;
-use crate::commands::text::display_message;
+use crate::commands::text::display_fields;
 use crate::{Admin, Code, Refusal};
 
 /// Arguments of `changeRoomConfiguration`.
@@ -38,7 +38,7 @@ pub(super) struct RoomConfigResult {
     message: String,
 }
 
-display_message!(RoomConfigResult);
+display_fields!(RoomConfigResult: message);
 
 /// The result of `changeRoomConfiguration`, with the configuration after the change.
 #[derive(Serialize, Deserialize)]
@@ -55,7 +55,7 @@ pub(super) struct ChangedConfig {
     message: String,
 }
 
-display_message!(ChangedConfig);
+display_fields!(ChangedConfig: message);
 
 /// A room's configuration form.
 pub(super) struct ConfigForm(Vec<ConfigField>);

@@ -13,7 +13,7 @@ use super::target::Target;
 use super::{Room, occupant};
 use crate::commands::json_arg::Json;
 use crate::commands::room_management::members::{initial_members, provision};
-use crate::commands::text::display_message;
+use crate::commands::text::display_fields;
 use crate::commands::{account_lookup, args, messages, stanza};
 use crate::{Admin, Code, Refusal, Subject};
 
@@ -79,7 +79,7 @@ pub(super) struct CreatedRoom {
     message: String,
 }
 
-display_message!(CreatedRoom);
+display_fields!(CreatedRoom: message);
 
 pub(super) async fn create(admin: &Admin, arguments: CreateRoom) -> Result<CreatedRoom, Refusal> {
     let room = arguments.room.find(admin)?;

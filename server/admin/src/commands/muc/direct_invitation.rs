@@ -6,7 +6,7 @@ use xmpp_core::{Element, Stanza, StanzaError, Type, ns};
 
 use super::{Reason, Room};
 use crate::commands::outgoing::{self, SendAs};
-use crate::commands::text::display_message;
+use crate::commands::text::display_fields;
 use crate::commands::{args, stanza};
 use crate::{Admin, Code, Refusal};
 
@@ -35,7 +35,7 @@ pub(super) struct SentInvitation {
     message: String,
 }
 
-display_message!(SentInvitation);
+display_fields!(SentInvitation: message);
 
 pub(super) async fn send(
     admin: &Admin,

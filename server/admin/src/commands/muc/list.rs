@@ -1,7 +1,6 @@
 //! Lists and counts rooms. Both read the store in batches, so their memory use is constant.
 
 use std::collections::BTreeSet;
-use std::fmt;
 
 use meerkat_modules::muc::operator::{StoredRoom, administered_by};
 use meerkat_modules::muc::record::{RoomCursor, RoomRecord};
@@ -13,7 +12,7 @@ use xmpp_core::{BareJid, Element, Jid, ns};
 
 use super::target::{Target, check_service, room_jid};
 use crate::commands::page::{PageArgs, PageSender};
-use crate::commands::text::{attributes, field, flag, one_line};
+use crate::commands::text::display_fields;
 use crate::commands::{args, as_user};
 use crate::{Admin, Code, ItemSender, Refusal};
 
@@ -62,18 +61,7 @@ pub(super) struct RoomEntry {
     users_number: Option<usize>,
 }
 
-impl fmt::Display for RoomEntry {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let attributes = attributes([
-            field("node", self.node.as_deref().unwrap_or_default()),
-            flag("persistent", self.persistent),
-            flag("private", self.private),
-            self.users_number.map(|count| format!("occupants {count}")),
-            field("title", &self.title),
-        ]);
-        write!(f, "{}  {}", self.jid, one_line(&attributes))
-    }
-}
+display_fields!(RoomEntry: jid, node, persistent, private, users_number as "occupants", title);
 
 pub(super) async fn list(
     admin: &Admin,

@@ -13,8 +13,6 @@ pub(super) mod posting;
 pub(super) mod target;
 mod user_view;
 
-use std::fmt;
-
 use meerkat_modules::muc::affiliation::{Affiliation, Role};
 use meerkat_modules::muc::operator::NO_TOMBSTONE;
 use serde::{Deserialize, Serialize};
@@ -28,7 +26,7 @@ use super::room_management::RoomKind::Muc;
 use super::room_management::members::{self as batches, MemberBatch};
 use super::room_management::moderation::Sanction::{Ban, Mute};
 use super::room_management::moderation::{self, RestrictUser, RoomUser};
-use super::text::{attributes, display_message, field, one_line};
+use super::text::display_fields;
 use super::{account_lookup, args};
 use crate::rule::Effect::{Change, Read, ReadPrivate, Send};
 use crate::rule::Rule;
@@ -325,16 +323,7 @@ struct RoomUserEntry {
     reason: Option<String>,
 }
 
-impl fmt::Display for RoomUserEntry {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let attributes = attributes([
-            field("affiliation", &self.affiliation),
-            field("nick", self.nick.as_deref().unwrap_or_default()),
-            field("role", self.role.as_deref().unwrap_or_default()),
-        ]);
-        write!(f, "{}  {}", self.jid, one_line(&attributes))
-    }
-}
+display_fields!(RoomUserEntry: jid, affiliation, nick, role);
 
 /// The result of a command that changes a room or sends to it.
 #[derive(Serialize, Deserialize)]
@@ -347,7 +336,7 @@ pub struct RoomChange {
     message: String,
 }
 
-display_message!(RoomChange);
+display_fields!(RoomChange: message);
 
 impl RoomChange {
     /// Adds those of the users that have no account to the result.

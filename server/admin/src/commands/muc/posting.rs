@@ -7,7 +7,7 @@ use xmpp_core::{Element, Jid, Stanza, Type, ns};
 
 use super::target::Target;
 use crate::commands::outgoing::{self, SendAs};
-use crate::commands::text::display_message;
+use crate::commands::text::display_fields;
 use crate::commands::{message_id, stanza};
 use crate::{Code, Refusal};
 
@@ -23,7 +23,7 @@ pub struct RoomSendResult {
     message: String,
 }
 
-display_message!(RoomSendResult);
+display_fields!(RoomSendResult: message);
 
 /// The sender of a message to a room.
 pub enum Poster {

@@ -1,8 +1,6 @@
 //! An account's MUC Light block list: the rooms to which it cannot be added, and the users who
 //! cannot add it to a room (MUC Light section 4.5).
 
-use std::fmt;
-
 use meerkat_config::HostedService;
 use meerkat_modules::muc::operator;
 use serde::{Deserialize, Serialize};
@@ -11,7 +9,7 @@ use xmpp_core::Element;
 use super::{LightUser, check_service, find_user, namespace, provision_user, set_request};
 use crate::commands::json_arg::Json;
 use crate::commands::outgoing::{self, SendAs};
-use crate::commands::text::display_message;
+use crate::commands::text::display_fields;
 use crate::commands::{args, stanza};
 use crate::{Admin, ItemSender, Refusal};
 
@@ -65,7 +63,7 @@ pub(super) struct BlockingChange {
     message: String,
 }
 
-display_message!(BlockingChange);
+display_fields!(BlockingChange: message);
 
 impl BlockedEntityType {
     fn element_name(self) -> &'static str {
@@ -76,11 +74,7 @@ impl BlockedEntityType {
     }
 }
 
-impl fmt::Display for BlockingItem {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}  {}", self.entity, self.entity_type.element_name())
-    }
-}
+display_fields!(BlockingItem: entity, entity_type.element_name() as "");
 
 pub(super) async fn list(
     admin: &Admin,

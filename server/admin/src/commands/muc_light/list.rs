@@ -1,7 +1,6 @@
 //! Lists and counts MUC Light rooms. The store is read in batches, so memory use is constant.
 
 use std::collections::BTreeMap;
-use std::fmt;
 
 use meerkat_config::HostedService;
 use meerkat_modules::muc::record::{RoomCursor, RoomRecord};
@@ -15,7 +14,7 @@ use super::{LightUser, check_service, find_user};
 use crate::commands::args;
 use crate::commands::muc::target::room_jid;
 use crate::commands::page::{PageArgs, PageSender};
-use crate::commands::text::{attributes, field, one_line};
+use crate::commands::text::display_fields;
 use crate::{Admin, ItemSender, Refusal};
 
 /// The number of an account's affiliations that one query reads.
@@ -48,16 +47,7 @@ pub(super) struct LightRoomEntry {
     users_number: usize,
 }
 
-impl fmt::Display for LightRoomEntry {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let attributes = attributes([
-            field("members", &self.users_number.to_string()),
-            field("name", &self.name),
-            field("subject", &self.subject),
-        ]);
-        write!(f, "{}  {}", self.jid, one_line(&attributes))
-    }
-}
+display_fields!(LightRoomEntry: jid, users_number as "members", name, subject);
 
 pub(super) async fn of_service(
     admin: &Admin,

@@ -1,7 +1,5 @@
 //! Lists, adds and removes the members of a MUC Light room, and sends their messages.
 
-use std::fmt;
-
 use meerkat_modules::muc::affiliation::Affiliation;
 use serde::{Deserialize, Serialize};
 use xmpp_core::{BareJid, Element, Stanza};
@@ -10,6 +8,7 @@ use super::{LightRoom, find_user, namespace, provision_user, set_request};
 use crate::commands::muc::RoomChange;
 use crate::commands::muc::posting::{Poster, RoomSendResult, groupchat};
 use crate::commands::muc::target::Target;
+use crate::commands::text::display_fields;
 use crate::commands::{account_lookup, args};
 use crate::{Admin, Code, ItemSender, Refusal, Subject};
 
@@ -68,12 +67,7 @@ impl RoomMember {
     }
 }
 
-impl fmt::Display for RoomMember {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let affiliation = self.affiliation.to_ascii_lowercase();
-        write!(f, "{}  affiliation {affiliation}", self.jid)
-    }
-}
+display_fields!(RoomMember: jid, affiliation.to_ascii_lowercase());
 
 pub(super) async fn list(
     admin: &Admin,

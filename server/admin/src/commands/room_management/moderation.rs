@@ -11,7 +11,7 @@ use super::{RoomKind, execute};
 use crate::commands::args;
 use crate::commands::ban::{end_after, until_text};
 use crate::commands::muc::RoomChange;
-use crate::commands::text::{display_message, one_line, row};
+use crate::commands::text::{display_fields, one_line, row};
 use crate::{Admin, Code, Refusal};
 
 /// Reasons are short, because a room's record holds many of them.
@@ -58,7 +58,7 @@ pub struct NewRestriction {
     message: String,
 }
 
-display_message!(NewRestriction);
+display_fields!(NewRestriction: message);
 
 /// The result of `getRoomModeration`.
 #[derive(Serialize, Deserialize)]

@@ -1,7 +1,6 @@
 //! The presence and the joined rooms of an account's sessions, which only their own nodes know.
 
 use std::collections::{BTreeSet, HashMap};
-use std::fmt;
 
 use meerkat_node::commands::REPORT_JOINED_ROOMS;
 use meerkat_router::peers::DESCRIBE_BATCH_SIZE;
@@ -9,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use super::lookup::of_user;
 use crate::commands::presence::{find_status, no_response};
-use crate::commands::text::{attributes, field, one_line};
+use crate::commands::text::display_fields;
 use crate::{Admin, ItemSender, Refusal};
 
 /// The statuses that a session can have (RFC 6121 section 4.7.2.1).
@@ -29,16 +28,7 @@ pub(super) struct SessionPresence {
     text: String,
 }
 
-impl fmt::Display for SessionPresence {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let attributes = attributes([
-            Some(self.status.clone()),
-            self.priority.map(|number| format!("priority {number}")),
-            field("text", &self.text),
-        ]);
-        write!(f, "{}  {}", self.user, one_line(&attributes))
-    }
-}
+display_fields!(SessionPresence: user, status as "", priority, text);
 
 pub(super) async fn list_presence(
     admin: &Admin,

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use super::lookup::{find, node_name, of_account};
 use crate::commands::args;
-use crate::commands::text::display_message;
+use crate::commands::text::display_fields;
 use crate::{Admin, CheckResult, Code, Refusal, Subject};
 
 /// Maximum length of the reason for a kick.
@@ -59,7 +59,7 @@ pub(super) struct KickedSession {
     message: String,
 }
 
-display_message!(KickedSession);
+display_fields!(KickedSession: message);
 
 impl CheckResult for KickedSession {
     fn failure(&self) -> Option<String> {

@@ -10,7 +10,7 @@ use super::archive::{Archive, MessageHistory};
 use crate::commands::message_id;
 use crate::commands::muc::posting::Poster;
 use crate::commands::stanza::{self, SendOptions};
-use crate::commands::text::display_message;
+use crate::commands::text::display_fields;
 use crate::{Admin, Code, Refusal};
 
 /// The result of `edit`.
@@ -25,7 +25,7 @@ pub(super) struct EditedMessage {
     message: String,
 }
 
-display_message!(EditedMessage);
+display_fields!(EditedMessage: message);
 
 pub(super) async fn edit(
     admin: &Admin,

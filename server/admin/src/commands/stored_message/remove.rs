@@ -14,7 +14,7 @@ use super::MessageAddress;
 use super::archive::{Archive, MessageHistory, Version};
 use crate::commands::muc::target::Target;
 use crate::commands::outgoing::{self, SendAs};
-use crate::commands::text::display_message;
+use crate::commands::text::display_fields;
 use crate::commands::{message_id, stanza};
 use crate::{Admin, Code, Refusal};
 
@@ -36,7 +36,7 @@ pub(super) struct RemovedMessage {
     message: String,
 }
 
-display_message!(RemovedMessage);
+display_fields!(RemovedMessage: message);
 
 pub(super) async fn remove(
     admin: &Admin,
