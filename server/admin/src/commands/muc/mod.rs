@@ -570,9 +570,7 @@ async fn send_message(
 
 impl Room {
     fn find<'a>(&self, admin: &'a Admin) -> Result<Target<'a>, Refusal> {
-        let jid = target::room_jid(&self.room)?;
-        target::check_service(admin, jid.domain())?;
-        Ok(Target { admin, jid })
+        Muc.find(admin, &self.room)
     }
 }
 

@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::{Element, Stanza, Type};
 
 use super::muc::messages::{self, MessagePage};
-use super::muc::target::{Target, room_jid};
+use super::muc::target::Target;
 use super::room_management::RoomKind::Light;
 use super::room_management::members::{self as batches, MemberBatch};
 use super::room_management::moderation::Sanction::{Ban, Mute};
@@ -270,9 +270,7 @@ impl MucLightCommand {
 
 impl LightRoom {
     fn find<'a>(&self, admin: &'a Admin) -> Result<Target<'a>, Refusal> {
-        let jid = room_jid(&self.room)?;
-        check_service(admin, jid.domain())?;
-        Ok(Target { admin, jid })
+        Light.find(admin, &self.room)
     }
 }
 

@@ -19,7 +19,8 @@ pub enum RoomKind {
 }
 
 impl RoomKind {
-    fn find<'a>(self, admin: &'a Admin, room: &str) -> Result<Target<'a>, Refusal> {
+    /// Checks that the JID is that of a room of this kind. The room need not exist.
+    pub fn find<'a>(self, admin: &'a Admin, room: &str) -> Result<Target<'a>, Refusal> {
         let jid = target::room_jid(room)?;
         match self {
             RoomKind::Muc => target::check_service(admin, jid.domain())?,
