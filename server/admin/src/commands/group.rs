@@ -414,21 +414,27 @@ async fn list(
     domain: String,
     mut items: ItemSender<'_, GroupEntry>,
 ) -> Result<(), Refusal> {
-    for details in read(admin, &domain).await? {
+    for details in read(admin, &domain, None).await? {
         items.send(details.group).await?;
     }
     Ok(())
 }
 
 async fn details(admin: &Admin, group: GroupName) -> Result<GroupDetails, Refusal> {
-    let mut all = read(admin, &group.domain).await?.into_iter();
-    let found = all.find(|details| details.group.name == group.name);
+    let found = read(admin, &group.domain, Some(&group.name)).await?.pop();
     found.ok_or_else(|| GroupError::Missing(group.name).into())
 }
 
-async fn read(admin: &Admin, domain: &str) -> Result<Vec<GroupDetails>, Refusal> {
+/// Describes all groups of a domain, or only the one with this name.
+async fn read(
+    admin: &Admin,
+    domain: &str,
+    only: Option<&str>,
+) -> Result<Vec<GroupDetails>, Refusal> {
     let (node, domain) = (&admin.node, args::served_domain(admin, domain)?);
     let mut all = node.groups.read(&domain).await?;
+    all.groups
+        .retain(|name, _| only.is_none_or(|only| only == name));
     for room in all.groups.values_mut().filter_map(|it| it.room.as_mut()) {
         room.destroyed = room.is_destroyed(node.router.store()).await?;
     }
