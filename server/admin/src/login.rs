@@ -51,13 +51,10 @@ impl Admin {
             Some(HttpLogin::User(name, password)) => {
                 let config = self.node.config();
                 config.admin.users.iter().any(|user| {
-                    let domains = user.domains.as_ref();
-                    let domains: Option<Vec<String>> =
-                        domains.map(|all| all.iter().map(ToString::to_string).collect());
                     user.name == *name
                         && user.password.reveal() == password.reveal()
                         && user.role == caller.role
-                        && domains == caller.domains
+                        && user.domain_names() == caller.domains
                 })
             }
             Some(HttpLogin::Domain(domain, salt)) => {

@@ -33,6 +33,19 @@ settings! {
     }
 }
 
+impl AdminUser {
+    /// Returns the names of the domains to which the role is limited.
+    pub fn domain_names(&self) -> Option<Vec<String>> {
+        Some(
+            self.domains
+                .as_ref()?
+                .iter()
+                .map(Domain::to_string)
+                .collect(),
+        )
+    }
+}
+
 settings! {
     /// A listener for the admin API and the web console.
     pub struct AdminListener {

@@ -215,10 +215,9 @@ impl AdminSite {
         let user = self
             .limit_attempts(address, name, async { Ok(user) })
             .await?;
-        let domains = user.domains.as_ref();
         Ok(Caller {
             role: user.role,
-            domains: domains.map(|domains| domains.iter().map(ToString::to_string).collect()),
+            domains: user.domain_names(),
             login: Some(HttpLogin::User(user.name.clone(), user.password.clone())),
             ..Caller::unrestricted(format!("user:{name}"), interface)
         })
