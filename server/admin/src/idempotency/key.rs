@@ -3,11 +3,11 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
 
-use aws_lc_rs::digest::{SHA256, digest};
 use meerkat_services::accounts::AccountError;
 use meerkat_services::accounts::hashing::HashingPool;
 use meerkat_storage::idempotency::KeyHash;
 use serde_json::Value;
+use sha2::{Digest, Sha256};
 use xmpp_core::sasl::{ScramHash, ScramSecret};
 
 use crate::invocation::Invocation;
@@ -108,9 +108,8 @@ fn add_text(input: &mut Vec<u8>, text: &str) {
     input.extend_from_slice(text.as_bytes());
 }
 
-/// Without SHA instructions in the processor, this implementation is faster than the crate `sha2`.
 fn short_hash(input: &[u8]) -> u64 {
-    first_bits(digest(&SHA256, input).as_ref())
+    first_bits(&Sha256::digest(input))
 }
 
 fn first_bits(digest: &[u8]) -> u64 {
