@@ -69,7 +69,7 @@ const RULES: &[Rule] = &[
     Rule {
         layer: "server/transport/src/s2s",
         except: &[],
-        never: &["crate::repo::c2s"],
+        never: &["crate::c2s"],
         reason: "server streams are independent of client streams",
     },
     Rule {
@@ -94,7 +94,7 @@ const RULES: &[Rule] = &[
     Rule {
         layer: "server/admin/src/commands",
         except: &[],
-        never: &["crate::repo::socket", "crate::repo::ad_hoc"],
+        never: &["crate::socket", "crate::ad_hoc"],
         reason: "a command must work through every front end",
     },
     Rule {
@@ -169,6 +169,7 @@ const SHARED_MODULES: &[&str] = &[
     "push",
     "caps::cache",
     "inbox::unread",
+    "vcard::{COLLECTION, KEY}",
     "xmpp_uri",
 ];
 
@@ -256,7 +257,7 @@ fn modules_do_not_use_each_other() {
             .replace(".rs", "");
         let text = fs::read_to_string(file).expect("a source file");
         for (number, line) in code(&text) {
-            let Some((_, used)) = line.split_once("crate::repo::") else {
+            let Some((_, used)) = line.split_once("crate::") else {
                 continue;
             };
             if !SHARED_MODULES
