@@ -2,6 +2,7 @@
 //! documents.
 
 mod citations;
+mod commands;
 mod hook_order;
 mod jobs;
 mod layers;
