@@ -37,12 +37,19 @@ fn command_line_definition_is_consistent() {
 
 #[test]
 fn command_names_are_stable() {
-    let names = read("server/ctl/src/command_names.txt");
-    let expected: BTreeSet<&str> = names.lines().collect();
-    let commands = commands();
-    let actual: BTreeSet<&str> = commands.iter().map(String::as_str).collect();
-    let different: Vec<_> = expected.symmetric_difference(&actual).collect();
-    assert!(different.is_empty(), "{different:?}");
+    let mut current = BTreeSet::new();
+    for command in commands() {
+        let categories = command.match_indices(' ').map(|(at, _)| &command[..at]);
+        current.extend(categories.chain([command.as_str()]).map(str::to_owned));
+    }
+    for release in read("tests/compat/releases.txt").lines() {
+        let help = read(&format!("tests/compat/{release}/help.txt"));
+        let released = help.lines();
+        let released = released.filter_map(|line| line.strip_prefix("$ meerkatctl "));
+        let (kept, missing): (Vec<_>, Vec<_>) = released.partition(|name| current.contains(*name));
+        assert!(kept.len() > 50, "{release} has only {kept:?}");
+        assert!(missing.is_empty(), "{release} had {missing:?}");
+    }
 }
 
 /// `docs/reference/meerkatctl.md` lists every command and all its options.
