@@ -1,6 +1,6 @@
 //! Admin commands: the operations of `meerkatctl` on a running server, and their front ends.
 //!
-//! `commands` has one file per category, with each command's arguments, rule, result type and
+//! `commands` has a module per category, with each command's arguments, rule, result type and
 //! handler. Commands know nothing of the front ends, such as `socket` and the crate `admin-http`.
 //! These find a command in the `catalog` and call [`Admin::run`], which checks the caller's `rights`
 //! and writes the `audit` log. The client of the socket is the crate `ctl`.

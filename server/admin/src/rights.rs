@@ -3,7 +3,7 @@
 use meerkat_storage::invites::Invite;
 use xmpp_core::{BareJid, Jid, StanzaError};
 
-use super::commands::args;
+use super::commands::shared::args;
 use super::invocation::Invocation;
 use super::rule::{Effect, Rule, Target, UserRule};
 use super::{Admin, Caller, Code, Interface, Refusal, Subject};

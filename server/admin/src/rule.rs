@@ -150,7 +150,7 @@ impl Rule {
         self
     }
 
-    /// Lets users run a command whose handler applies a client's rights (`commands::as_user`).
+    /// Lets users run a command whose handler applies a client's rights (`commands::shared::as_user`).
     pub const fn for_user_as_client(mut self) -> Rule {
         self.user_rule = Some(UserRule::AsClient);
         self

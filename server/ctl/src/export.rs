@@ -8,8 +8,8 @@ use std::path::Path;
 use std::process::ExitCode;
 
 use meerkat_admin::AdminCommand;
+use meerkat_admin::commands::account::export::ExportItem;
 use meerkat_admin::commands::account::{AccountCommand, ExportData};
-use meerkat_admin::commands::export::ExportItem;
 use meerkat_admin::socket::protocol::Line;
 use serde::Deserialize;
 use serde_json::{Value, json};

@@ -32,7 +32,7 @@ fn only_one_function_sends_stanzas() {
     let names: Vec<&str> = senders.iter().map(|(name, _)| name.as_str()).collect();
     assert_eq!(
         names,
-        ["server/admin/src/commands/outgoing.rs"],
+        ["server/admin/src/commands/shared/outgoing.rs"],
         "call `outgoing::send`, which checks the caller's reach"
     );
 }

@@ -1,6 +1,6 @@
 //! Validates and normalizes the values of scalars, which `priv/graphql/common.graphql` declares.
 
-use meerkat_admin::commands::history::Timestamp;
+use meerkat_admin::commands::shared::history::Timestamp;
 use serde_json::Value;
 use xmpp_core::{Element, Jid, date};
 

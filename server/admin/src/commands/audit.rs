@@ -8,7 +8,7 @@ use serde_json::json;
 use xmpp_core::Jid;
 use xmpp_core::date::parse_utc;
 
-use super::args;
+use super::shared::args;
 use crate::audit::AuditRecord;
 use crate::rule::Effect::Read;
 use crate::rule::Rule;

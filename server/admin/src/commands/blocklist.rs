@@ -8,11 +8,11 @@ use meerkat_storage::AccountPager;
 use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
 
+use super::account::ban::until_text;
 use super::account::{DomainArgs, User};
-use super::ban::until_text;
-use super::page::{PageArgs, PageSender};
-use super::text::one_line;
-use super::{account_lookup, args};
+use super::shared::page::{PageArgs, PageSender};
+use super::shared::text::one_line;
+use super::shared::{account_lookup, args};
 use crate::rule::Effect::{Change, Read};
 use crate::rule::Rule;
 use crate::rule::Target::{Account, Scope};

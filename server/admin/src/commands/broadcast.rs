@@ -9,10 +9,11 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
 
 use super::account::DomainArgs;
-use super::account_data::{check_xml_text, provision_account};
-use super::json_arg::Json;
-use super::text::{counted, display_fields, one_line};
-use super::{args, stanza};
+use super::shared::account_data::{check_xml_text, provision_account};
+use super::shared::args;
+use super::shared::json_arg::Json;
+use super::shared::text::{counted, display_fields, one_line};
+use super::stanza;
 use crate::rule::Effect::{Change, ReadPrivate};
 use crate::rule::Rule;
 use crate::rule::Target::{Account, Scope};

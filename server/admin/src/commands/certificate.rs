@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
 
 use super::domain::DomainArg;
-use super::text::display_fields;
+use super::shared::text::display_fields;
 use crate::rule::Effect::Change;
 use crate::rule::Rule;
 use crate::rule::Target::Scope;

@@ -12,8 +12,8 @@ use meerkat_node::Drained;
 use meerkat_router::peers::Drain;
 use serde::{Deserialize, Serialize};
 
+use super::shared::text::{counted, display_fields, row};
 use super::system_info::{self, MnesiaKeys};
-use super::text::{counted, display_fields, row};
 use crate::rule::Effect::{Change, Read};
 use crate::rule::Rule;
 use crate::rule::Target::Recorded;

@@ -7,8 +7,8 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
 
 use super::account::User;
-use super::args;
-use super::text::{attributes, display_fields, field, flag};
+use super::shared::args;
+use super::shared::text::{attributes, display_fields, field, flag};
 use crate::rule::Effect::{Change, Read};
 use crate::rule::Rule;
 use crate::rule::Target::Account;

@@ -10,8 +10,8 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::Element;
 use xmpp_core::date::{format_utc, parse_utc};
 
-use super::account_data::require_feature;
-use super::args;
+use super::shared::account_data::require_feature;
+use super::shared::args;
 use crate::rule::Effect::ReadPrivate;
 use crate::rule::Rule;
 use crate::rule::Target::Scope;

@@ -5,8 +5,8 @@ use std::fmt;
 use meerkat_services::uploads::{SlotError, SlotLimits, SlotRequest};
 use serde::{Deserialize, Serialize};
 
-use super::account_data::{disabled, hosted_account};
-use super::args;
+use super::shared::account_data::{disabled, hosted_account};
+use super::shared::args;
 use crate::rule::Effect::Change;
 use crate::rule::Rule;
 use crate::rule::Target::Scope;

@@ -15,13 +15,13 @@ use xmpp_core::date::format_utc;
 use xmpp_core::{BareJid, Element, ns};
 
 use super::account::User;
-use super::account_data::{
+use super::account::listing::{AccountLogout, with_logouts};
+use super::shared::account_data::{
     check_xml_text, hosted_account, hosted_domains, provision_account, require_feature,
 };
-use super::account_list::{AccountLogout, with_logouts};
-use super::page::{PageArgs, PageSender};
-use super::text::one_line;
-use super::{args, as_user};
+use super::shared::page::{PageArgs, PageSender};
+use super::shared::text::one_line;
+use super::shared::{args, as_user};
 use crate::rule::Effect::{Change, Read};
 use crate::rule::{Rule, Target};
 use crate::{Admin, Code, Dispatcher, ItemSender, Refusal};

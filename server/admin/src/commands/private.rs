@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use xmpp_core::{Element, Type, ns};
 
-use super::account_data::{hosted_account, provision_account, query_as, require_feature};
+use super::shared::account_data::{hosted_account, provision_account, query_as, require_feature};
 use crate::rule::Effect::{Change, ReadPrivate};
 use crate::rule::Rule;
 use crate::rule::Target::Account;

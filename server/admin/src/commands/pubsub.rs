@@ -11,8 +11,8 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
 use xmpp_core::{BareJid, Element, ns};
 
-use super::args;
-use super::text::{display_fields, one_line};
+use super::shared::args;
+use super::shared::text::{display_fields, one_line};
 use crate::rule::Effect::{Change, Read, ReadPrivate};
 use crate::rule::Rule;
 use crate::rule::Target::{Account, Recorded};

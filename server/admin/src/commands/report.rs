@@ -8,8 +8,8 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 use xmpp_core::date::format_utc;
 
-use super::args;
-use super::text::display_fields;
+use super::shared::args;
+use super::shared::text::display_fields;
 use crate::rule::Effect::{Change, Read};
 use crate::rule::Rule;
 use crate::rule::Target::{Recorded, Scope};

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::Jid;
 
 use super::domain::DomainArg;
-use super::text::{attributes, display_fields, duration};
+use super::shared::text::{attributes, display_fields, duration};
 use crate::rule::Effect::Change;
 use crate::rule::Rule;
 use crate::rule::Target::Recorded;

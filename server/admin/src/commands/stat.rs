@@ -6,9 +6,10 @@ use meerkat_node::commands::REPORT_STREAMS;
 use serde::{Deserialize, Serialize};
 
 use super::account::DomainArgs;
-use super::account_data::hosted_domains;
-use super::text::duration;
-use super::{args, session};
+use super::session;
+use super::shared::account_data::hosted_domains;
+use super::shared::args;
+use super::shared::text::duration;
 use crate::rule::Rule;
 use crate::rule::Target::Scope;
 use crate::{Admin, Dispatcher, Refusal};

@@ -5,8 +5,8 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use super::json_arg::Json;
-use super::text::{one_line, row};
+use super::shared::json_arg::Json;
+use super::shared::text::{one_line, row};
 use crate::rule::Rule;
 use crate::{Admin, Dispatcher, ItemSender, Refusal};
 

@@ -8,8 +8,8 @@ use meerkat_services::admin_tokens::{self, StoredToken, TOKENS};
 use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
 
-use super::args;
-use super::text::display_fields;
+use super::shared::args;
+use super::shared::text::display_fields;
 use crate::rule::Effect::{Change, Read};
 use crate::rule::Rule;
 use crate::rule::Target::Recorded;

@@ -5,7 +5,7 @@ use std::fmt;
 use meerkat_node::commands::REPORT_RELAY;
 use serde::{Deserialize, Serialize};
 
-use super::text::{attributes, field, one_line};
+use super::shared::text::{attributes, field, one_line};
 use crate::rule::Effect::Read;
 use crate::rule::Rule;
 use crate::{Admin, Dispatcher, ItemSender, Refusal};

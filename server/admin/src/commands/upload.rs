@@ -12,8 +12,8 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
 use xmpp_core::date::format_utc;
 
-use super::text::display_fields;
-use super::{account_lookup, args};
+use super::shared::text::display_fields;
+use super::shared::{account_lookup, args};
 use crate::rule::Effect::{Change, Read};
 use crate::rule::Rule;
 use crate::rule::Target::{Account, Recorded};

@@ -8,7 +8,9 @@ use std::process::ExitCode;
 
 use meerkat_admin::AdminCommand;
 use meerkat_admin::commands::account::AccountCommand;
-use meerkat_admin::commands::portable::{ExportDialect, ExportDomain, ExportEvent, ExportSummary};
+use meerkat_admin::commands::account::portable::{
+    ExportDialect, ExportDomain, ExportEvent, ExportSummary,
+};
 use meerkat_admin::socket::protocol::Line;
 use meerkat_sources::xep0227::{NAMESPACE, XINCLUDE};
 use serde_json::json;

@@ -9,6 +9,10 @@
 const MOVED: &[(&str, &str)] = &[
     ("cluster::links::connecting", "cluster::links::calling"),
     ("meerkat_admin", "server::admin"),
+    ("meerkat_admin::commands::account::export", "meerkat_admin::commands::export"),
+    ("meerkat_admin::commands::account::portable", "meerkat_admin::commands::portable"),
+    ("meerkat_admin::commands::mam::cold", "meerkat_admin::commands::cold"),
+    ("meerkat_admin::commands::stanza::messages", "meerkat_admin::commands::messages"),
     ("meerkat_admin_http", "server::admin::http"),
     ("meerkat_backends", "server::plugins"),
     ("meerkat_backends::auth::http", "server::plugins::http_auth"),

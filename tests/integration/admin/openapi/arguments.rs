@@ -3,7 +3,7 @@
 use std::error::Error;
 
 use meerkat_admin::catalog::{Argument, ArgumentType, CatalogEntry};
-use meerkat_admin::commands::json_arg::InvalidJson;
+use meerkat_admin::commands::shared::json_arg::InvalidJson;
 use meerkat_admin::rule::{Rule, Target};
 use schemars::generate::SchemaSettings;
 use serde_json::{Map, Value, json};

@@ -10,8 +10,8 @@ use super::Room;
 use super::missing::MissingAccounts;
 use super::mongooseim_config::{NamedChanges, NamedConfig};
 use super::target::Target;
-use crate::commands::json_arg::Json;
-use crate::commands::text::display_fields;
+use crate::commands::shared::json_arg::Json;
+use crate::commands::shared::text::display_fields;
 use crate::{Admin, Code, Refusal};
 
 /// Arguments of `changeRoomConfiguration`.

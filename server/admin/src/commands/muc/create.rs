@@ -11,10 +11,12 @@ use super::config::ConfigForm;
 use super::missing::MissingAccounts;
 use super::target::Target;
 use super::{Room, occupant};
-use crate::commands::json_arg::Json;
-use crate::commands::room_management::members::{initial_members, provision};
-use crate::commands::text::display_fields;
-use crate::commands::{account_lookup, args, messages, stanza};
+use crate::commands::shared::json_arg::Json;
+use crate::commands::shared::room_management::members::{initial_members, provision};
+use crate::commands::shared::text::display_fields;
+use crate::commands::shared::{account_lookup, args};
+use crate::commands::stanza;
+use crate::commands::stanza::messages;
 use crate::{Admin, Code, Refusal, Subject};
 
 /// Arguments of `createInstantRoom`.

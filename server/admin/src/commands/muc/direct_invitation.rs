@@ -5,9 +5,10 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::{Element, Stanza, StanzaError, Type, ns};
 
 use super::{Reason, Room};
-use crate::commands::outgoing::{self, SendAs};
-use crate::commands::text::display_fields;
-use crate::commands::{args, stanza};
+use crate::commands::shared::args;
+use crate::commands::shared::outgoing::{self, SendAs};
+use crate::commands::shared::text::display_fields;
+use crate::commands::stanza;
 use crate::{Admin, Code, Refusal};
 
 /// Arguments of `sendDirectInvitation`.

@@ -11,9 +11,9 @@ use xmpp_core::forms::Submitted;
 use xmpp_core::{BareJid, Element, Jid, ns};
 
 use super::target::{Target, check_service, room_jid};
-use crate::commands::page::{PageArgs, PageSender};
-use crate::commands::text::display_fields;
-use crate::commands::{args, as_user};
+use crate::commands::shared::page::{PageArgs, PageSender};
+use crate::commands::shared::text::display_fields;
+use crate::commands::shared::{args, as_user};
 use crate::{Admin, Code, ItemSender, Refusal};
 
 /// The number of rooms whose affiliations or remote occupants one query reads.

@@ -7,8 +7,8 @@ use meerkat_storage::archive::ArchiveFilter;
 use serde::{Deserialize, Serialize};
 
 use super::target::Target;
-use crate::commands::history::{self, History};
-use crate::commands::text::one_line;
+use crate::commands::shared::history::{self, History};
+use crate::commands::shared::text::one_line;
 use crate::{Code, Refusal, Subject};
 
 /// The default and maximum page size, as in MongooseIM.

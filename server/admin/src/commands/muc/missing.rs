@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
 
 use crate::Admin;
-use crate::commands::account_lookup;
+use crate::commands::shared::account_lookup;
 
 /// A part of the result of a command that sets affiliations.
 #[derive(Default, Serialize, Deserialize)]

@@ -10,7 +10,8 @@ use xmpp_core::{BareJid, Element, Jid, Stanza, Type, ns};
 use super::posting::{Poster, RoomSendResult};
 use super::target::Target;
 use super::{Reason, Room, RoomChange};
-use crate::commands::{args, stanza};
+use crate::commands::shared::args;
+use crate::commands::stanza;
 use crate::{Admin, Code, Refusal, Subject};
 
 /// Arguments of `sendPrivateMessage`.

@@ -6,9 +6,10 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::{Element, Jid, Stanza, Type, ns};
 
 use super::target::Target;
-use crate::commands::outgoing::{self, SendAs};
-use crate::commands::text::display_fields;
-use crate::commands::{message_id, stanza};
+use crate::commands::shared::message_id;
+use crate::commands::shared::outgoing::{self, SendAs};
+use crate::commands::shared::text::display_fields;
+use crate::commands::stanza;
 use crate::{Code, Refusal};
 
 /// The result of a command that sends a message to or through a room.

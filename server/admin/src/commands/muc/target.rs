@@ -6,7 +6,8 @@ use meerkat_storage::Store;
 use xmpp_core::{BareJid, Condition, Element, Jid, Stanza, StanzaError, Type, ns};
 
 use super::{RoomChange, RoomUserEntry};
-use crate::commands::{as_user, stanza};
+use crate::commands::shared::as_user;
+use crate::commands::stanza;
 use crate::{Admin, Code, Refusal, Subject};
 
 /// A MUC or MUC Light room whose JID has been validated.

@@ -10,7 +10,7 @@ use xmpp_core::{BareJid, Element, Jid, Kind, Stanza, ns};
 
 use super::RoomUserEntry;
 use super::target::Target;
-use crate::commands::{args, as_user};
+use crate::commands::shared::{args, as_user};
 use crate::{Admin, Code, Refusal};
 
 impl Target<'_> {

@@ -7,10 +7,11 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::Element;
 
 use super::{LightUser, check_service, find_user, namespace, provision_user, set_request};
-use crate::commands::json_arg::Json;
-use crate::commands::outgoing::{self, SendAs};
-use crate::commands::text::display_fields;
-use crate::commands::{args, stanza};
+use crate::commands::shared::args;
+use crate::commands::shared::json_arg::Json;
+use crate::commands::shared::outgoing::{self, SendAs};
+use crate::commands::shared::text::display_fields;
+use crate::commands::stanza;
 use crate::{Admin, ItemSender, Refusal};
 
 /// Arguments of `setBlockingList`.

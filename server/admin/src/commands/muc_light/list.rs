@@ -11,10 +11,10 @@ use xmpp_core::BareJid;
 
 use super::room::{NAME, SUBJECT};
 use super::{LightUser, check_service, find_user};
-use crate::commands::args;
 use crate::commands::muc::target::room_jid;
-use crate::commands::page::{PageArgs, PageSender};
-use crate::commands::text::display_fields;
+use crate::commands::shared::args;
+use crate::commands::shared::page::{PageArgs, PageSender};
+use crate::commands::shared::text::display_fields;
 use crate::{Admin, ItemSender, Refusal};
 
 /// The number of an account's affiliations that one query reads.

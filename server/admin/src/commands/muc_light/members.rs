@@ -8,8 +8,8 @@ use super::{LightRoom, find_user, namespace, provision_user, set_request};
 use crate::commands::muc::RoomChange;
 use crate::commands::muc::posting::{Poster, RoomSendResult, groupchat};
 use crate::commands::muc::target::Target;
-use crate::commands::text::display_fields;
-use crate::commands::{account_lookup, args};
+use crate::commands::shared::text::display_fields;
+use crate::commands::shared::{account_lookup, args};
 use crate::{Admin, Code, ItemSender, Refusal, Subject};
 
 /// Arguments of `inviteUser`.

@@ -17,11 +17,11 @@ use xmpp_core::{Element, Stanza, Type};
 
 use super::muc::messages::{self, MessagePage};
 use super::muc::target::Target;
-use super::room_management::RoomKind::Light;
-use super::room_management::members::{self as batches, MemberBatch};
-use super::room_management::moderation::Sanction::{Ban, Mute};
-use super::room_management::moderation::{self, RestrictUser, RoomUser};
-use super::{account_lookup, args};
+use super::shared::room_management::RoomKind::Light;
+use super::shared::room_management::members::{self as batches, MemberBatch};
+use super::shared::room_management::moderation::Sanction::{Ban, Mute};
+use super::shared::room_management::moderation::{self, RestrictUser, RoomUser};
+use super::shared::{account_lookup, args};
 use crate::rule::Effect::{Change, Read, ReadPrivate, Send};
 use crate::rule::Rule;
 use crate::rule::Target::{Account, Recorded, Scope};
@@ -94,7 +94,7 @@ pub enum MucLightCommand {
         rooms: list::RoomFilter,
         #[command(flatten)]
         #[serde(flatten)]
-        page: super::page::PageArgs,
+        page: super::shared::page::PageArgs,
     },
     /// Count the rooms of a MUC Light service
     CountRooms(list::RoomFilter),

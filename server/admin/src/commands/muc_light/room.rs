@@ -9,13 +9,13 @@ use xmpp_core::{BareJid, Element};
 
 use super::members::{self, RoomMember};
 use super::{LightRoom, check_service, namespace, provision_user, set_request};
-use crate::commands::args;
-use crate::commands::json_arg::Json;
 use crate::commands::muc::RoomChange;
 use crate::commands::muc::missing::MissingAccounts;
 use crate::commands::muc::target::Target;
-use crate::commands::room_management::members::{MemberResult, initial_members, provision};
-use crate::commands::text::{one_line, row};
+use crate::commands::shared::args;
+use crate::commands::shared::json_arg::Json;
+use crate::commands::shared::room_management::members::{MemberResult, initial_members, provision};
+use crate::commands::shared::text::{one_line, row};
 use crate::{Admin, Code, Refusal, Subject};
 
 pub(super) const NAME: &str = "roomname";

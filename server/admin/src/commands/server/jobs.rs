@@ -6,7 +6,7 @@ use meerkat_base::task::job;
 use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
 
-use crate::commands::text::one_line;
+use crate::commands::shared::text::one_line;
 use crate::{ItemSender, Refusal};
 
 /// A background job of this node. Times are in UTC, and a restart clears them.

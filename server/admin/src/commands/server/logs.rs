@@ -8,7 +8,7 @@ use meerkat_telemetry::logging::recent::{LogLine, LogQuery, Severity};
 use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
 
-use crate::commands::text::one_line;
+use crate::commands::shared::text::one_line;
 use crate::{Admin, Code, Refusal};
 
 /// Arguments of `logs`.

@@ -1,7 +1,10 @@
 //! `meerkatctl server ...`, and `status`, `version` and `stop`, which need no category.
 
+mod console;
 mod copies;
+mod counters;
 pub mod doctor_report;
+mod host_types;
 mod jobs;
 mod lifecycle;
 mod logging;
@@ -13,7 +16,7 @@ mod status;
 pub use meerkat_storage::comparison::Comparison;
 use serde::{Deserialize, Serialize};
 
-use super::{cluster, host_types};
+use super::cluster;
 use crate::Dispatcher;
 use crate::rule::Effect::{Change, Read};
 use crate::rule::Rule;
@@ -118,9 +121,9 @@ impl ServerCommand {
             Self::Logs(arguments) => to.single(|admin| logs::read(admin, arguments)),
             Self::Reload {} => to.check(reload::reload),
             Self::Doctor {} => to.single(diagnose),
-            Self::Counters {} => to.list(super::counters::list),
+            Self::Counters {} => to.list(counters::list),
             Self::Jobs {} => to.list(|_, items| jobs::list(items)),
-            Self::Console {} => to.single(super::console::create_link),
+            Self::Console {} => to.single(console::create_link),
             Self::FinishUpgrade {} => to.single(finish_upgrade),
             Self::Flush {} => to.single(flush),
             Self::CompareCopies {} => to.check(copies::compare),

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use super::lifecycle::config_file;
 use crate::commands::cluster;
-use crate::commands::text::{duration, row};
+use crate::commands::shared::text::{duration, row};
 use crate::{Admin, Refusal};
 
 /// The result of `status`. Earlier releases omit the fields that have a default.

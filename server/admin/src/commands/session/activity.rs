@@ -7,8 +7,8 @@ use meerkat_router::peers::DESCRIBE_BATCH_SIZE;
 use serde::{Deserialize, Serialize};
 
 use super::lookup::of_user;
-use crate::commands::presence::{find_status, no_response};
-use crate::commands::text::display_fields;
+use super::presence::{find_status, no_response};
+use crate::commands::shared::text::display_fields;
 use crate::{Admin, ItemSender, Refusal};
 
 /// The statuses that a session can have (RFC 6121 section 4.7.2.1).

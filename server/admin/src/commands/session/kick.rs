@@ -10,8 +10,8 @@ use meerkat_router::session::End;
 use serde::{Deserialize, Serialize};
 
 use super::lookup::{find, node_name, of_account};
-use crate::commands::args;
-use crate::commands::text::display_fields;
+use crate::commands::shared::args;
+use crate::commands::shared::text::display_fields;
 use crate::{Admin, CheckResult, Code, Refusal, Subject};
 
 /// Maximum length of the reason for a kick.

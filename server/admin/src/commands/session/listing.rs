@@ -7,9 +7,9 @@ use meerkat_router::peers::{DESCRIBE_BATCH_SIZE, DetailsLookup, RemoteDetails, S
 use serde::{Deserialize, Serialize};
 
 use super::lookup::{SessionRef, all, by_jid, node_name, of_user};
-use crate::commands::args;
-use crate::commands::page::PageArgs;
-use crate::commands::text::{counted, duration};
+use crate::commands::shared::args;
+use crate::commands::shared::page::PageArgs;
+use crate::commands::shared::text::{counted, duration};
 use crate::{Admin, Code, ItemSender, Refusal, Subject};
 
 /// Arguments of `listSessions`.

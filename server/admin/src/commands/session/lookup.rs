@@ -8,7 +8,7 @@ use meerkat_router::session::Session;
 use meerkat_services::accounts::AccountError;
 use xmpp_core::{BareJid, Jid};
 
-use crate::commands::{account_lookup, args};
+use crate::commands::shared::{account_lookup, args};
 use crate::{Admin, Code, Refusal, Subject};
 
 /// A local session, or a remote one from the session table.

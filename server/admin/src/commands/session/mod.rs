@@ -4,10 +4,11 @@ mod activity;
 mod kick;
 mod listing;
 mod lookup;
+mod presence;
 
 use serde::{Deserialize, Serialize};
 
-use super::presence::{self, SetPresence, StatusFilter};
+use self::presence::{SetPresence, StatusFilter};
 use crate::Dispatcher;
 use crate::rule::Effect::{Change, Read};
 use crate::rule::Rule;

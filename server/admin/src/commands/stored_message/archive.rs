@@ -15,7 +15,7 @@ use xmpp_core::{BareJid, Jid, Stanza, ns};
 
 use super::MessageAddress;
 use crate::commands::muc::target::Target;
-use crate::commands::{args, message_id};
+use crate::commands::shared::{args, message_id};
 use crate::{Admin, Code, Refusal};
 
 /// Most searches end near their start.

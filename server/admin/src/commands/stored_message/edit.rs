@@ -7,10 +7,10 @@ use xmpp_core::{ChildRef, Element, Stanza, ns};
 
 use super::MessageAddress;
 use super::archive::{Archive, MessageHistory};
-use crate::commands::message_id;
 use crate::commands::muc::posting::Poster;
+use crate::commands::shared::message_id;
+use crate::commands::shared::text::display_fields;
 use crate::commands::stanza::{self, SendOptions};
-use crate::commands::text::display_fields;
 use crate::{Admin, Code, Refusal};
 
 /// The result of `edit`.

@@ -13,8 +13,8 @@ use xmpp_core::date::format_utc;
 use xmpp_core::{Jid, ns};
 
 use self::archive::{Archive, Version};
+use super::shared::text::one_line;
 use super::stanza;
-use super::text::one_line;
 use crate::rule::Effect::{Change, ReadPrivate};
 use crate::rule::Target::{Account, Recorded};
 use crate::rule::{Rule, Target};

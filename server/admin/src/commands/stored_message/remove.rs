@@ -13,9 +13,10 @@ use xmpp_core::{BareJid, Element, ErrorType, Stanza, StanzaError, Type, ns};
 use super::MessageAddress;
 use super::archive::{Archive, MessageHistory, Version};
 use crate::commands::muc::target::Target;
-use crate::commands::outgoing::{self, SendAs};
-use crate::commands::text::display_fields;
-use crate::commands::{message_id, stanza};
+use crate::commands::shared::message_id;
+use crate::commands::shared::outgoing::{self, SendAs};
+use crate::commands::shared::text::display_fields;
+use crate::commands::stanza;
 use crate::{Admin, Code, Refusal};
 
 /// The number of a room message's latest corrections whose removal is announced too.

@@ -4,7 +4,7 @@ use serde_json::{Map, Value};
 use xmpp_core::{Element, ns};
 
 use crate::Refusal;
-use crate::commands::account_data::check_xml_text;
+use crate::commands::shared::account_data::check_xml_text;
 use Content::{Card, Group, Text};
 use Field::{Many, One, Tags};
 

@@ -11,10 +11,10 @@ use xmpp_core::{Element, Type, ns};
 
 use self::single_field::VcardField;
 use super::account::User;
-use super::account_data::{hosted_account, provision_account, query_as, require_feature};
-use super::json_arg::Json;
-use super::text::one_line;
-use super::{args, as_user};
+use super::shared::account_data::{hosted_account, provision_account, query_as, require_feature};
+use super::shared::json_arg::Json;
+use super::shared::text::one_line;
+use super::shared::{args, as_user};
 use crate::rule::Effect::{Change, Read};
 use crate::rule::{Rule, Target};
 use crate::{Admin, Code, Dispatcher, Refusal};

@@ -5,7 +5,9 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::{Element, Type, ns};
 
 use super::{Vcard, fields, read, require_module};
-use crate::commands::account_data::{check_xml_text, hosted_account, provision_account, query_as};
+use crate::commands::shared::account_data::{
+    check_xml_text, hosted_account, provision_account, query_as,
+};
 use crate::{Admin, Code, Refusal};
 
 const MAX_NAME_BYTES: usize = 64;

@@ -1,0 +1,501 @@
+//! `meerkatctl group ...`
+
+mod sync;
+
+use std::collections::BTreeSet;
+use std::fmt;
+
+use clap::builder::PossibleValuesParser;
+use meerkat_config::words::Word;
+use meerkat_config::{HostedService, ReachLevel};
+use meerkat_modules::muc::affiliation::Affiliation;
+use meerkat_modules::muc::operator::StoredRoom;
+use meerkat_services::groups::{Group, GroupError, GroupRoom};
+use serde::{Deserialize, Serialize};
+use xmpp_core::{BareJid, Element, ns};
+
+use super::muc::target::Target;
+use super::shared::text::{attributes, counted, display_fields, field, flag, row};
+use super::shared::{account_lookup, args};
+use crate::rule::Effect::{Change, Read};
+use crate::rule::Rule;
+use crate::rule::Target::{Account, Recorded, Scope};
+use crate::{Admin, Code, Dispatcher, ItemSender, Refusal};
+
+/// The most accounts that one command adds.
+const MAX_USERS: usize = 1_000;
+
+/// The commands of `meerkatctl group`.
+#[derive(Serialize, Deserialize, clap::Subcommand)]
+#[serde(rename_all = "camelCase")]
+#[command(rename_all = "camelCase")]
+pub enum GroupCommand {
+    /// Create a group, whose members get each other as contacts
+    Create(CreateGroup),
+    /// Delete a group, and remove the contacts, room memberships and bookmarks that it has added
+    Delete(GroupName),
+    /// List the groups of a domain
+    List {
+        /// A domain that this server hosts
+        #[arg(long)]
+        domain: String,
+    },
+    /// Show a group with its members
+    Details(GroupName),
+    /// Add accounts to a group
+    AddMember(GroupMembers),
+    /// Remove accounts from a group
+    RemoveMember(GroupMembers),
+    /// Give a group another room, or none
+    SetRoom(SetGroupRoom),
+    /// Limit whom the members of a group can reach
+    SetReach(SetGroupReach),
+    /// Copy users, their names and their groups from LDAP
+    Sync(sync::SyncGroups),
+}
+
+const OF_GROUP: &[crate::rule::Target] = &[Scope("domain"), Recorded("name")];
+const WITH_ROOM: &[crate::rule::Target] = &[Scope("domain"), Recorded("name"), Scope("room")];
+const OF_MEMBERS: &[crate::rule::Target] = &[Scope("domain"), Recorded("name"), Account("user")];
+
+pub(super) const RULES: &[Rule] = &[
+    Rule::manage("group/create", Change, WITH_ROOM),
+    Rule::manage("group/delete", Change, OF_GROUP),
+    Rule::manage("group/list", Read, &[Scope("domain")]),
+    Rule::manage("group/details", Read, OF_GROUP),
+    Rule::manage("group/addMember", Change, OF_MEMBERS),
+    Rule::manage("group/removeMember", Change, OF_MEMBERS),
+    Rule::manage("group/setRoom", Change, WITH_ROOM),
+    Rule::manage("group/setReach", Change, OF_GROUP),
+    Rule::manage("group/sync", Change, &[Scope("domain")]),
+];
+
+/// Arguments of `create`.
+#[derive(Serialize, Deserialize, clap::Args)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct CreateGroup {
+    /// A domain that this server hosts
+    #[arg(long)]
+    pub domain: String,
+    /// The name, which clients show in the contact list
+    #[arg(long)]
+    pub name: String,
+    /// Make all present and future accounts of the domain members
+    #[arg(long)]
+    #[serde(default)]
+    pub everyone: bool,
+    /// Show the members to this group instead of to each other; may be repeated
+    #[arg(long, value_name = "GROUP")]
+    #[serde(default)]
+    pub shown_to: Vec<String>,
+    /// Add no contacts
+    #[arg(long, conflicts_with = "shown_to")]
+    #[serde(default)]
+    pub no_contacts: bool,
+    /// A MUC room that the members join. If it does not exist, a private room is created
+    #[arg(long, value_name = "JID")]
+    pub room: Option<String>,
+    /// Limit whom the members can reach. Default: all
+    #[arg(long, value_name = "LEVEL", value_parser = PossibleValuesParser::new(ReachLevel::WORDS))]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub reach: Option<String>,
+}
+
+/// The arguments that name a group.
+#[derive(Serialize, Deserialize, clap::Args)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct GroupName {
+    /// The group's domain
+    #[arg(long)]
+    domain: String,
+    /// The group's name
+    #[arg(long)]
+    name: String,
+}
+
+/// Arguments of `addMember` and `removeMember`.
+#[derive(Serialize, Deserialize, clap::Args)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct GroupMembers {
+    /// The group's domain
+    #[arg(long)]
+    domain: String,
+    /// The group's name
+    #[arg(long)]
+    name: String,
+    /// An account of that domain; may be repeated
+    #[arg(long, value_name = "JID", required = true)]
+    user: Vec<String>,
+}
+
+/// Arguments of `setRoom`.
+#[derive(Serialize, Deserialize, clap::Args)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct SetGroupRoom {
+    /// The group's domain
+    #[arg(long)]
+    domain: String,
+    /// The group's name
+    #[arg(long)]
+    name: String,
+    /// A MUC room that the members join. If it does not exist, a private room is created. Default: no room
+    #[arg(long, value_name = "JID")]
+    room: Option<String>,
+}
+
+/// Arguments of `setReach`.
+#[derive(Serialize, Deserialize, clap::Args)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct SetGroupReach {
+    /// The group's domain
+    #[arg(long)]
+    domain: String,
+    /// The group's name
+    #[arg(long)]
+    name: String,
+    /// The level; `all` removes the group's limit
+    #[arg(long, value_name = "LEVEL", value_parser = PossibleValuesParser::new(ReachLevel::WORDS))]
+    reach: String,
+}
+
+/// A group.
+#[derive(Serialize, Deserialize)]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct GroupEntry {
+    name: String,
+    domain: String,
+    /// Whether all accounts of the domain are members.
+    everyone: bool,
+    /// Whether the name and the members come from the directory.
+    #[serde(default)]
+    directory: bool,
+    /// The number of members.
+    size: u64,
+    /// The groups whose members get this group's members as contacts.
+    shown_to: Vec<String>,
+    room: Option<String>,
+    /// Whether the room was destroyed. `setRoom` gives the group a new one.
+    room_destroyed: bool,
+    /// The limit on whom the members can reach, if any: `server`, `domain` or `contacts`.
+    reach: Option<String>,
+    /// Whether a change to the domain's groups is still being applied to its accounts.
+    pending: bool,
+}
+
+/// The result of `details`.
+#[derive(Serialize, Deserialize)]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
+struct GroupDetails {
+    #[serde(flatten)]
+    group: GroupEntry,
+    /// The listed members. Empty if everyone is a member.
+    members: Vec<String>,
+}
+
+/// The result of a change to a group.
+#[derive(Serialize, Deserialize)]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
+struct GroupChange {
+    message: String,
+}
+
+display_fields!(GroupChange: message);
+
+impl fmt::Display for GroupEntry {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let attributes = attributes([
+            Some(counted(self.size, "member")),
+            flag("everyone", self.everyone),
+            flag("from the directory", self.directory),
+            field("shown to", &self.shown_to.join(" and ")),
+            flag("no contacts", self.shown_to.is_empty()),
+            field("room", self.room.as_deref().unwrap_or_default()),
+            flag("room destroyed", self.room_destroyed),
+            field("reach", self.reach.as_deref().unwrap_or_default()),
+            flag("pending", self.pending),
+        ]);
+        write!(f, "{}  {attributes}", self.name)
+    }
+}
+
+impl fmt::Display for GroupDetails {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.group.fmt(f)?;
+        let mut members = self.members.iter();
+        members.try_for_each(|member| row(f, "member", member))
+    }
+}
+
+impl GroupCommand {
+    pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
+        match self {
+            Self::Create(arguments) => to.single(|admin| create(admin, arguments)),
+            Self::Delete(group) => to.single(|admin| delete(admin, group)),
+            Self::List { domain } => to.list(|admin, items| list(admin, domain, items)),
+            Self::Details(group) => to.single(|admin| details(admin, group)),
+            Self::AddMember(arguments) => to.single(|admin| add(admin, arguments)),
+            Self::RemoveMember(arguments) => to.single(|admin| remove(admin, arguments)),
+            Self::SetRoom(arguments) => to.single(|admin| set_room(admin, arguments)),
+            Self::SetReach(arguments) => to.single(|admin| set_reach(admin, arguments)),
+            Self::Sync(arguments) => to.single(|admin| sync::sync(admin, arguments)),
+        }
+    }
+}
+
+impl From<GroupError> for Refusal {
+    fn from(error: GroupError) -> Refusal {
+        let code = match error {
+            GroupError::BadName | GroupError::Everyone(_) => Code::BadRequest,
+            GroupError::OtherDomain(_) => Code::BadAddress,
+            GroupError::FromDirectory(_) => Code::NotAllowed,
+            GroupError::Exists(_) => Code::Exists,
+            GroupError::Missing(_) | GroupError::NoMember(..) => Code::NotFound,
+            GroupError::TooManyContacts { .. } | GroupError::TooLarge => Code::Limit,
+            GroupError::Capability(error) => return error.into(),
+            GroupError::Store(error) => return error.into(),
+        };
+        Refusal::new(code, error.to_string())
+    }
+}
+
+async fn create(admin: &Admin, arguments: CreateGroup) -> Result<GroupChange, Refusal> {
+    let domain = args::served_domain(admin, &arguments.domain)?;
+    if admin.node.config().allows_anonymous(&domain) {
+        let why = format!("the users of {domain} are anonymous, and cannot have contacts");
+        return Err(Refusal::new(Code::NotAllowed, why));
+    }
+    let name = arguments.name;
+    let mut group = Group {
+        everyone: arguments.everyone,
+        reach: arguments.reach.as_deref().map_or(Ok(None), parse_reach)?,
+        shown_to: arguments.shown_to.into_iter().collect(),
+        ..Group::default()
+    };
+    if group.shown_to.is_empty() && !arguments.no_contacts {
+        group.shown_to.insert(name.clone());
+    }
+    let groups = &admin.node.groups;
+    let mut message = format!("The group {name} was created");
+    if admin.was_interrupted()
+        && let Some(old) = groups.read(&domain).await?.groups.get(&name)
+        && (old.everyone, old.reach, &old.shown_to)
+            == (group.everyone, group.reach, &group.shown_to)
+        && old.room.is_some() == arguments.room.is_some()
+    {
+        return Ok(GroupChange { message });
+    }
+    if let Some(room) = &arguments.room {
+        // An invalid group must leave no room behind.
+        groups.check_new(&domain, &name, &group).await?;
+        let (room, description) = find_or_create_room(admin, room, &domain, &name).await?;
+        message += &format!(", with {description}");
+        group.room = Some(room);
+    }
+    groups.create(&domain, &name, &group).await?;
+    Ok(GroupChange { message })
+}
+
+async fn set_room(admin: &Admin, arguments: SetGroupRoom) -> Result<GroupChange, Refusal> {
+    let domain = args::served_domain(admin, &arguments.domain)?;
+    let (groups, name) = (&admin.node.groups, arguments.name);
+    // A wrong name must leave no room behind.
+    if !groups.read(&domain).await?.groups.contains_key(&name) {
+        return Err(GroupError::Missing(name).into());
+    }
+    let (room, description) = match &arguments.room {
+        Some(room) => Some(find_or_create_room(admin, room, &domain, &name).await?),
+        None => None,
+    }
+    .unzip();
+    groups.set_room(&domain, &name, room).await?;
+    let description = description.as_deref().unwrap_or("no room");
+    let message = format!("The group {name} has {description}");
+    Ok(GroupChange { message })
+}
+
+async fn set_reach(admin: &Admin, arguments: SetGroupReach) -> Result<GroupChange, Refusal> {
+    let domain = args::served_domain(admin, &arguments.domain)?;
+    let (name, level) = (&arguments.name, parse_reach(&arguments.reach)?);
+    admin.node.groups.set_reach(&domain, name, level).await?;
+    let message = format!("The group {name} has the reach {}", arguments.reach);
+    Ok(GroupChange { message })
+}
+
+/// Returns `None` for the level that is no limit.
+fn parse_reach(word: &str) -> Result<Option<ReachLevel>, Refusal> {
+    let level = word.parse().map_err(|()| {
+        let why = format!("reach must be one of {}", ReachLevel::WORDS.join(", "));
+        Refusal::new(Code::BadRequest, why)
+    })?;
+    Ok((level != ReachLevel::All).then_some(level))
+}
+
+/// Also returns the words for the room in the command's result.
+async fn find_or_create_room(
+    admin: &Admin,
+    room: &str,
+    domain: &str,
+    title: &str,
+) -> Result<(GroupRoom, String), Refusal> {
+    let (node, config) = (&admin.node, admin.node.config());
+    let service = config.service_domain(HostedService::Muc, domain);
+    let jid = args::account(room).map_err(|_| {
+        let why = format!("{room} is not the JID of a room, such as family@{service}");
+        Refusal::new(Code::BadAddress, why)
+    })?;
+    if jid.domain() != service || !node.router.has_service_at(&service, HostedService::Muc) {
+        let why = format!("{jid} is not a room of the MUC service of {domain}, {service}");
+        return Err(Refusal::new(Code::BadAddress, why));
+    }
+    let room = Target { admin, jid };
+    let mut settings = vec![("persistentroom", "1")];
+    let description = if let Some(stored) = StoredRoom::read(room.store(), &room.jid).await? {
+        check_existing_room(&room, &stored).await?
+    } else {
+        let mut admins = config.general.admins.iter();
+        let owner = admins.find(|owner| owner.domain() == domain);
+        let created = node
+            .rooms
+            .create(&room.jid, owner.unwrap_or(&room.jid), &node.router);
+        created.await.map_err(Refusal::from_service)?;
+        // Apps encrypt in a room only if it is members-only and shows real JIDs (XEP-0384).
+        settings.extend([
+            ("roomname", title),
+            ("membersonly", "1"),
+            ("whois", "anyone"),
+            ("publicroom", "0"),
+            ("moderatedroom", "0"),
+            ("maxusers", "none"),
+        ]);
+        format!("the room {}", room.jid)
+    };
+    let field =
+        |(name, value)| xmpp_core::forms::text_field(&format!("muc#roomconfig_{name}"), "", value);
+    let form = Element::new("x", ns::DATA_FORMS).attr("type", "submit");
+    let form = form.children(settings.into_iter().map(field));
+    room.set(form, "configured for a group").await?;
+    let room = GroupRoom {
+        number: room.stored().await?.number,
+        jid: room.jid,
+        destroyed: false,
+    };
+    Ok((room, description))
+}
+
+/// Describes who else can read the room, which any user may have created.
+async fn check_existing_room(room: &Target<'_>, stored: &StoredRoom) -> Result<String, Refusal> {
+    let (jid, config) = (&room.jid, &stored.record.config);
+    if !config.password.is_empty() {
+        let why = format!(
+            "{jid} has a password, so the members could not join; make it members-only instead"
+        );
+        return Err(Refusal::new(Code::NotAllowed, why));
+    }
+    let mut owners = stored.members(room.store()).await?;
+    owners.retain(|(_, affiliation)| *affiliation == Affiliation::Owner);
+    let owners = Vec::from_iter(owners.into_iter().map(|(owner, _)| owner));
+    let facts = attributes([
+        flag("members-only", config.members_only),
+        flag("open to anyone", !config.members_only),
+        (config.max_occupants).map(|max| format!("at most {}", counted(max.into(), "occupant"))),
+        field("owned by", &owners.join(" and ")),
+    ]);
+    Ok(format!("the existing room {jid} ({facts})"))
+}
+
+async fn delete(admin: &Admin, group: GroupName) -> Result<GroupChange, Refusal> {
+    let domain = args::served_domain(admin, &group.domain)?;
+    admin.node.groups.delete(&domain, &group.name).await?;
+    let message = format!("The group {} was deleted", group.name);
+    Ok(GroupChange { message })
+}
+
+async fn list(
+    admin: &Admin,
+    domain: String,
+    mut items: ItemSender<'_, GroupEntry>,
+) -> Result<(), Refusal> {
+    for details in read(admin, &domain, None).await? {
+        items.send(details.group).await?;
+    }
+    Ok(())
+}
+
+async fn details(admin: &Admin, group: GroupName) -> Result<GroupDetails, Refusal> {
+    let found = read(admin, &group.domain, Some(&group.name)).await?.pop();
+    found.ok_or_else(|| GroupError::Missing(group.name).into())
+}
+
+/// Describes all groups of a domain, or only the one with this name.
+async fn read(
+    admin: &Admin,
+    domain: &str,
+    only: Option<&str>,
+) -> Result<Vec<GroupDetails>, Refusal> {
+    let (node, domain) = (&admin.node, args::served_domain(admin, domain)?);
+    let mut all = node.groups.read(&domain).await?;
+    all.groups
+        .retain(|name, _| only.is_none_or(|only| only == name));
+    for room in all.groups.values_mut().filter_map(|it| it.room.as_mut()) {
+        room.destroyed = room.is_destroyed(node.router.store()).await?;
+    }
+    let pending = node.groups.applied().await?.get(&domain) != Some(&node.groups.target(&all));
+    let mut accounts = 0;
+    if all.groups.values().any(|group| group.everyone) {
+        accounts = node.directory.count(&domain).await?;
+    }
+    let describe = |(name, group): (String, Group)| GroupDetails {
+        members: group.members.keys().map(BareJid::to_string).collect(),
+        group: GroupEntry {
+            name,
+            domain: domain.clone(),
+            everyone: group.everyone,
+            directory: node.groups.is_from_directory(&domain, &group),
+            size: group.size(accounts),
+            shown_to: group.shown_to.into_iter().collect(),
+            room_destroyed: group.room.as_ref().is_some_and(|room| room.destroyed),
+            room: group.room.map(|room| room.jid.to_string()),
+            reach: group.reach.map(|level| level.to_string()),
+            pending,
+        },
+    };
+    Ok(all.groups.into_iter().map(describe).collect())
+}
+
+async fn add(admin: &Admin, arguments: GroupMembers) -> Result<GroupChange, Refusal> {
+    let domain = args::served_domain(admin, &arguments.domain)?;
+    let mut accounts = Vec::new();
+    for jid in users(&arguments)? {
+        if jid.domain() != domain {
+            return Err(GroupError::OtherDomain(jid).into());
+        }
+        account_lookup::provision(admin, &jid.jid()).await?;
+        accounts.push(args::find_account(admin, jid.as_str()).await?);
+    }
+    let name = &arguments.name;
+    let groups = &admin.node.groups;
+    groups.add_members(&domain, (name, None), &accounts).await?;
+    let added = counted(accounts.len() as u64, "account");
+    let message = format!("Added {added} to the group {name}");
+    Ok(GroupChange { message })
+}
+
+async fn remove(admin: &Admin, arguments: GroupMembers) -> Result<GroupChange, Refusal> {
+    let domain = args::served_domain(admin, &arguments.domain)?;
+    let (name, accounts) = (&arguments.name, users(&arguments)?);
+    let groups = &admin.node.groups;
+    groups.remove_members(&domain, name, &accounts).await?;
+    let removed = counted(accounts.len() as u64, "account");
+    let message = format!("Removed {removed} from the group {name}");
+    Ok(GroupChange { message })
+}
+
+fn users(arguments: &GroupMembers) -> Result<BTreeSet<BareJid>, Refusal> {
+    if arguments.user.len() > MAX_USERS {
+        let why = format!("one command can name at most {MAX_USERS} accounts");
+        return Err(Refusal::new(Code::Limit, why));
+    }
+    let users = arguments.user.iter();
+    users.map(|user| args::account(user)).collect()
+}

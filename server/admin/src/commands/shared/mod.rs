@@ -1,0 +1,13 @@
+//! The code that commands of several categories use.
+
+pub(super) mod account_data;
+pub(super) mod account_lookup;
+pub(crate) mod args;
+pub(super) mod as_user;
+pub mod history;
+pub mod json_arg;
+pub(super) mod message_id;
+pub(super) mod outgoing;
+pub(super) mod page;
+pub(super) mod room_management;
+pub(super) mod text;

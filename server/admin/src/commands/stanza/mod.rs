@@ -1,0 +1,471 @@
+//! `meerkatctl stanza ...`: sends stanzas on behalf of an account or a domain, through the normal
+//! routing path. The commands that read messages are in `messages.rs`.
+
+pub(super) mod messages;
+mod submission;
+
+use std::fmt;
+
+use clap::ValueEnum;
+use meerkat_services::accounts::AccountError;
+use meerkat_services::accounts::external::IfUnverifiable;
+use meerkat_storage::idempotency::NewKey;
+use meerkat_telemetry::limit::LimitKind;
+use serde::{Deserialize, Serialize};
+use xmpp_core::{Condition, Element, Jid, Kind, Stanza, StanzaError, StreamError, Type, ns};
+
+use self::messages::{GetLastMessages, SubscribeForMessages};
+use super::session;
+use super::shared::outgoing::{self, SendAs};
+use super::shared::{account_lookup, args, message_id};
+use crate::rule::Effect::{ReadPrivate, Send};
+use crate::rule::Rule;
+use crate::rule::Target::{Account, Recorded, StanzaSender};
+use crate::{Admin, Code, Dispatcher, Refusal, SecretField, Subject};
+
+/// The commands of `meerkatctl stanza`.
+#[derive(Serialize, Deserialize, clap::Subcommand)]
+#[serde(rename_all = "camelCase")]
+#[command(rename_all = "camelCase")]
+pub enum StanzaCommand {
+    /// Send a message, by default of type chat
+    SendMessage(SendMessage),
+    /// Send a headline, which only the recipient's online clients receive
+    SendMessageHeadLine(SendHeadline),
+    /// Send a raw stanza, and print the response if it is an IQ request
+    SendStanza(SendStanza),
+    /// List the latest messages in an account's MAM archive, oldest first
+    GetLastMessages(GetLastMessages),
+    /// Print each message that an account receives, until interrupted
+    SubscribeForMessages(SubscribeForMessages),
+}
+
+pub(super) const RULES: &[Rule] = &[
+    Rule::manage(
+        "stanza/sendMessage",
+        Send,
+        &[Account("from"), Recorded("to")],
+    )
+    .for_own_account()
+    .saves_key_with_message(),
+    Rule::manage(
+        "stanza/sendMessageHeadLine",
+        Send,
+        &[Account("from"), Recorded("to")],
+    )
+    .for_own_account()
+    .saves_key_with_message(),
+    Rule::manage(
+        "stanza/sendStanza",
+        Send,
+        &[StanzaSender("stanza"), Account("from"), Recorded("to")],
+    )
+    .for_own_account()
+    .saves_key_with_message(),
+    Rule::manage(
+        "stanza/getLastMessages",
+        ReadPrivate,
+        &[Account("caller"), Recorded("with")],
+    )
+    .for_own_account(),
+    Rule::manage(
+        "stanza/subscribeForMessages",
+        ReadPrivate,
+        &[Account("caller")],
+    )
+    .for_own_account()
+    .stream(),
+];
+
+/// Arguments of `sendMessage`.
+#[derive(Serialize, Deserialize, clap::Args)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct SendMessage {
+    /// The sender: an account's bare or full JID, or a hosted domain
+    #[arg(long, value_name = "JID")]
+    pub from: String,
+    /// The recipient's bare or full JID
+    #[arg(long, value_name = "JID")]
+    pub to: String,
+    /// The message body
+    #[arg(long)]
+    pub body: String,
+    /// The message type; chat if omitted
+    #[arg(long = "type", value_name = "TYPE", ignore_case = true)]
+    #[serde(rename = "type", default, skip_serializing_if = "Option::is_none")]
+    pub type_: Option<MessageType>,
+    /// The message subject
+    #[arg(long)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub subject: Option<String>,
+    #[command(flatten)]
+    #[serde(flatten)]
+    pub options: SendOptions,
+}
+
+/// Arguments of `sendMessageHeadLine`.
+#[derive(Serialize, Deserialize, clap::Args)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct SendHeadline {
+    /// The sender: an account's bare or full JID, or a hosted domain
+    #[arg(long, value_name = "JID")]
+    pub from: String,
+    /// The recipient's bare or full JID
+    #[arg(long, value_name = "JID")]
+    pub to: String,
+    /// The message subject
+    #[arg(long)]
+    pub subject: Option<String>,
+    /// The message body
+    #[arg(long)]
+    pub body: Option<String>,
+    #[command(flatten)]
+    #[serde(flatten)]
+    pub options: SendOptions,
+}
+
+/// Arguments of `sendStanza`.
+#[derive(Serialize, Deserialize, clap::Args)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct SendStanza {
+    /// The XML of a message, presence or iq
+    #[arg(long, value_name = "XML")]
+    pub stanza: String,
+    /// The sender, which overrides the stanza's `from`
+    #[arg(long, value_name = "JID")]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub from: Option<String>,
+    /// The recipient, which overrides the stanza's `to`
+    #[arg(long, value_name = "JID")]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub to: Option<String>,
+    #[command(flatten)]
+    #[serde(flatten)]
+    pub options: SendOptions,
+}
+
+/// The options that give the behavior of MongooseIM and ejabberd. Unset ones are not serialized, so
+/// that older servers accept the request.
+#[derive(Clone, Copy, Default, Serialize, Deserialize, clap::Args)]
+#[serde(rename_all = "camelCase")]
+pub struct SendOptions {
+    /// If the stanza is rejected for good, send the error to its sender instead of failing; do not
+    /// wait for the response to an IQ
+    #[arg(long)]
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub bounce: bool,
+    /// Allow a sender in a hosted domain that has no account
+    #[arg(long = "allowUnknownSender")]
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub allow_unknown_sender: bool,
+}
+
+/// The types of a message (RFC 6121 section 5.2.2).
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ValueEnum)]
+#[serde(rename_all = "SCREAMING_SNAKE_CASE")]
+pub enum MessageType {
+    /// A message in a one-to-one conversation
+    Chat,
+    /// A standalone message
+    Normal,
+    /// A notification for online clients
+    Headline,
+    /// A message to a MUC or MUC Light room
+    Groupchat,
+}
+
+/// The result of sending a stanza.
+#[derive(Serialize, Deserialize)]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
+pub(super) struct SendResult {
+    /// The stanza's `id`.
+    id: Option<String>,
+    /// The response to an IQ request.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    answer: Option<SecretField>,
+    /// With `bounce`, the error condition if the stanza was rejected.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    rejected: Option<String>,
+}
+
+impl SendResult {
+    fn of(stanza: &Stanza) -> SendResult {
+        SendResult {
+            id: stanza.id.as_deref().map(str::to_owned),
+            answer: None,
+            rejected: None,
+        }
+    }
+}
+
+impl fmt::Display for SendResult {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if let Some(condition) = &self.rejected {
+            return write!(f, "Rejected with {condition}");
+        }
+        match (&self.answer, &self.id) {
+            (Some(answer), _) => f.write_str(&answer.0),
+            (None, Some(id)) => write!(f, "Sent, with id {id}"),
+            (None, None) => f.write_str("Sent"),
+        }
+    }
+}
+
+impl StanzaCommand {
+    pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
+        match self {
+            Self::SendMessage(arguments) => to.single(|admin| send_message(admin, arguments)),
+            Self::SendMessageHeadLine(arguments) => {
+                to.single(|admin| send_headline(admin, arguments))
+            }
+            Self::SendStanza(arguments) => to.single(|admin| send_xml(admin, arguments)),
+            Self::GetLastMessages(arguments) => to.single(|admin| messages::last(admin, arguments)),
+            Self::SubscribeForMessages(arguments) => {
+                to.list(|admin, items| messages::subscribe(admin, arguments, items))
+            }
+        }
+    }
+}
+
+async fn send_message(admin: &Admin, arguments: SendMessage) -> Result<SendResult, Refusal> {
+    let type_ = match arguments.type_ {
+        None | Some(MessageType::Chat) => Type::Chat,
+        Some(MessageType::Normal) => Type::Normal,
+        Some(MessageType::Headline) => Type::Headline,
+        Some(MessageType::Groupchat) => Type::Groupchat,
+    };
+    let message = message(type_, arguments.subject, Some(arguments.body))
+        .with_from(args::address(&arguments.from)?)
+        .with_to(args::address(&arguments.to)?);
+    check_size(&serialize(&message), admin)?;
+    send(admin, message, arguments.options).await
+}
+
+async fn send_headline(admin: &Admin, arguments: SendHeadline) -> Result<SendResult, Refusal> {
+    let message = message(Type::Headline, arguments.subject, arguments.body)
+        .with_from(args::address(&arguments.from)?)
+        .with_to(args::address(&arguments.to)?);
+    check_size(&serialize(&message), admin)?;
+    send(admin, message, arguments.options).await
+}
+
+/// Builds a message that is valid for any text, because the writer replaces forbidden characters.
+fn message(type_: Type, subject: Option<String>, body: Option<String>) -> Stanza {
+    let mut message = Stanza::message(type_);
+    for (name, text) in [("subject", subject), ("body", body)] {
+        if let Some(text) = text {
+            message = message.with_child(&Element::new(name, ns::CLIENT).text(&text));
+        }
+    }
+    message
+}
+
+/// Checks a stanza that was built from arguments, which may be too long or contain characters that
+/// are invalid in XML.
+pub(super) fn validated(stanza: &Stanza, admin: &Admin) -> Result<Stanza, Refusal> {
+    read(&serialize(stanza), admin)
+}
+
+pub(super) fn xml(stanza: &Stanza) -> String {
+    String::from_utf8_lossy(&serialize(stanza)).into_owned()
+}
+
+fn serialize(stanza: &Stanza) -> Vec<u8> {
+    let mut xml = Vec::new();
+    stanza.write(&mut xml);
+    xml
+}
+
+async fn send_xml(admin: &Admin, arguments: SendStanza) -> Result<SendResult, Refusal> {
+    let mut stanza = read(arguments.stanza.trim().as_bytes(), admin)?;
+    if let Some(from) = &arguments.from {
+        stanza.from = Some(args::address(from)?);
+    }
+    if let Some(to) = &arguments.to {
+        stanza.to = Some(args::address(to)?);
+    }
+    send(admin, stanza, arguments.options).await
+}
+
+/// Returns when the stanza is saved, forwarded or rejected (delivery: saved-first).
+pub(super) async fn send(
+    admin: &Admin,
+    stanza: Stanza,
+    options: SendOptions,
+) -> Result<SendResult, Refusal> {
+    let stanza = with_id(admin, stanza, options.bounce || admin.user.is_some());
+    let key = admin.key_for(&stanza, &SendResult::of(&stanza)).await?;
+    send_with_key(admin, stanza, options, key).await
+}
+
+/// Like [`send`], for a command that has another result, and has called `Admin::key_for` with it.
+pub(super) async fn send_with_key(
+    admin: &Admin,
+    stanza: Stanza,
+    options: SendOptions,
+    key: Option<Box<NewKey>>,
+) -> Result<SendResult, Refusal> {
+    let lacks = |name| {
+        Refusal::new(
+            Code::BadStanza,
+            format!("the stanza has no `{name}` attribute"),
+        )
+    };
+    let from = stanza.from.as_ref().ok_or_else(|| lacks("from"))?;
+    if options.allow_unknown_sender {
+        check_served(admin, from)?;
+    } else {
+        check_account(admin, from, IfUnverifiable::Create).await?;
+    }
+    let to = stanza.to.clone().ok_or_else(|| lacks("to"))?;
+    let mut result = SendResult::of(&stanza);
+    // A user must not learn from `check_recipient` which accounts exist.
+    if options.bounce || admin.user.is_some() {
+        account_lookup::provision(admin, &to).await?;
+        if let Some(error) = submission::submit(admin, &stanza, key).await? {
+            admin.claim_key().await?;
+            admin.node.router.bounce(&stanza, &error).await;
+            result.rejected = Some(error.condition.as_str().to_owned());
+        }
+        return Ok(result);
+    }
+    check_recipient(admin, from, &to).await?;
+    if stanza.kind == Kind::Iq && matches!(stanza.type_, Type::Get | Type::Set) {
+        let answer = Box::pin(send_iq_request(admin, stanza, &to)).await?;
+        result.answer = Some(SecretField(answer));
+    } else if let Some(error) = submission::submit(admin, &stanza, key).await? {
+        return Err(error.into());
+    }
+    Ok(result)
+}
+
+/// Sends an IQ request and returns the response. The request gets an ID by which any node
+/// recognizes the response, so the sender's sessions never see it.
+async fn send_iq_request(admin: &Admin, iq: Stanza, to: &Jid) -> Result<String, Refusal> {
+    let router = &admin.node.router;
+    let id = iq.id.clone().unwrap_or_default();
+    let answer = if to.local().is_some() && to.is_full() && router.is_served(to.domain()) {
+        session::find(admin, to).await?;
+        outgoing::query(admin, iq).await
+    } else {
+        let busy = || Refusal::new(Code::Busy, "too many IQ requests are pending; try again");
+        let expected = router.expect_answer(to).ok_or_else(busy)?;
+        let sent = outgoing::send(admin, iq.with_id(expected.id()), SendAs::Operator).await;
+        sent.map_err(StanzaError::from)?;
+        expected.with_timeout().await
+    };
+    let silent = || {
+        Refusal::new(Code::Unavailable, format!("{to} did not respond"))
+            .about(Subject::UnknownOutcome)
+    };
+    Ok(xml(&answer.ok_or_else(silent)?.with_id(&id)))
+}
+
+fn check_size(xml: &[u8], admin: &Admin) -> Result<(), Refusal> {
+    let most = admin.node.config().limits.stanza_bytes;
+    if xml.len() as u64 > u64::from(most) {
+        admin.node.metrics.limit_reached(LimitKind::StanzaBytes);
+        return Err(Refusal::new(
+            Code::Limit,
+            format!("a stanza must be at most {most} bytes"),
+        ));
+    }
+    Ok(())
+}
+
+/// Parses a stanza with the same validation as a client's stanza.
+fn read(xml: &[u8], admin: &Admin) -> Result<Stanza, Refusal> {
+    check_size(xml, admin)?;
+    parse(xml).map_err(|error| {
+        let condition = error.condition.as_str();
+        let why = error.text.map_or_else(
+            || condition.to_owned(),
+            |text| format!("{condition}, {text}"),
+        );
+        Refusal::new(Code::BadStanza, format!("invalid stanza: {why}"))
+    })
+}
+
+/// Parses a stanza. An IQ gets an `id` if it has none, which the parser would reject.
+pub(crate) fn parse(xml: &[u8]) -> Result<Stanza, StreamError> {
+    Stanza::read(xml).or_else(|error| {
+        let Some(rest) = xml.strip_prefix(b"<iq") else {
+            return Err(error);
+        };
+        let start = format!("<iq id='{}'", new_id());
+        Stanza::read(&[start.as_bytes(), rest].concat()).map_err(|_| error)
+    })
+}
+
+/// Adds an `id` to a message that has none, so that it can be identified. Callers of MongooseIM's
+/// APIs expect one for presence too.
+fn with_id(admin: &Admin, stanza: Stanza, includes_presence: bool) -> Stanza {
+    match (stanza.kind, &stanza.id) {
+        (Kind::Message, None) => stanza.with_id(&message_id::generate(admin)),
+        (Kind::Presence, None) if includes_presence => stanza.with_id(&new_id()),
+        _ => stanza,
+    }
+}
+
+fn new_id() -> String {
+    format!("{:016x}", rand::random::<u64>())
+}
+
+/// Checks the recipient first, because the router drops some stanzas for a missing account
+/// silently, and archives others for their sender.
+pub(super) async fn check_recipient(admin: &Admin, from: &Jid, to: &Jid) -> Result<(), Refusal> {
+    // A caller must not learn which accounts exist beyond its reach.
+    admin.check_tenant_reach(from, to).await?;
+    let (router, domain) = (&admin.node.router, to.domain());
+    if router.is_served(domain) {
+        check_account(admin, to, IfUnverifiable::Create).await
+    } else if router.is_ours(domain) && !router.is_component(domain) {
+        // A service, such as MUC, reports its own errors.
+        Ok(())
+    } else {
+        check_route(admin, from.domain(), domain)
+    }
+}
+
+/// Checks that stanzas can be routed to a remote server or a component.
+pub(super) fn check_route(admin: &Admin, from: &str, to: &str) -> Result<(), Refusal> {
+    let router = &admin.node.router;
+    match router.federation().find_route(from, to) {
+        Ok(_) => Ok(()),
+        Err(error) if error.condition == Condition::PolicyViolation && !router.is_ours(to) => {
+            let why =
+                format!("federation with {to} is refused by s2s.policy or an [[s2s.remote]] entry");
+            Err(Refusal::new(Code::NotServed, why))
+        }
+        Err(_) => Err(AccountError::NotServed(to.to_owned()).into()),
+    }
+}
+
+/// Checks that a JID belongs to a hosted domain or an existing account. It uses the account cache,
+/// so that sending a message needs no read from the store.
+pub(super) async fn check_account(
+    admin: &Admin,
+    jid: &Jid,
+    unverifiable: IfUnverifiable,
+) -> Result<(), Refusal> {
+    let router = &admin.node.router;
+    check_served(admin, jid)?;
+    if jid.local().is_none() {
+        return Ok(());
+    }
+    let bare = jid.bare();
+    let found = router.accounts().find_recipient(&bare, Kind::Message);
+    match found.get().await? {
+        // An anonymous user exists while it has a session.
+        Some(account) if !account.is_guest() || !router.cluster().find(&bare).is_empty() => Ok(()),
+        None if account_lookup::query_backend(admin, &bare, unverifiable).await? => Ok(()),
+        _ => Err(AccountError::Missing(bare).into()),
+    }
+}
+
+fn check_served(admin: &Admin, jid: &Jid) -> Result<(), Refusal> {
+    if admin.node.router.is_served(jid.domain()) {
+        return Ok(());
+    }
+    Err(AccountError::NotServed(jid.domain().to_owned()).into())
+}
