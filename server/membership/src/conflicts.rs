@@ -9,7 +9,6 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use cluster::{Conflict, NodeId};
-use meerkat_base::future::Fut;
 use meerkat_base::task::{NextStep, StepResult, Worker};
 use meerkat_config::NodeName;
 use meerkat_storage::replica::Replica;
@@ -50,12 +49,10 @@ struct Watch {
 }
 
 impl Worker<ClusterNode> for Watch {
-    fn step<'a>(&'a mut self, node: &'a Arc<ClusterNode>) -> Fut<'a, StepResult> {
-        Box::pin(async move {
-            node.watch_quorum();
-            self.check(node).await;
-            Ok(NextStep::Regular)
-        })
+    async fn step(&mut self, node: &Arc<ClusterNode>) -> StepResult {
+        node.watch_quorum();
+        self.check(node).await;
+        Ok(NextStep::Regular)
     }
 }
 

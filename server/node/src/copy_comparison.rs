@@ -4,7 +4,6 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use meerkat_base::future::Fut;
 use meerkat_base::task::{JobBuilder, NextStep, StepError, StepResult, Worker};
 use meerkat_base::time::Millis;
 use meerkat_storage::comparison::{Comparison, ScanSpeed};
@@ -35,40 +34,36 @@ struct CopyWatch {
 }
 
 impl Worker<Node> for CopyWatch {
-    fn until_triggered(&mut self) -> Fut<'_, ()> {
-        Box::pin(sleep(self.interval.min(POLL_INTERVAL)))
+    async fn until_triggered(&mut self) {
+        sleep(self.interval.min(POLL_INTERVAL)).await;
     }
 
-    fn is_due<'a>(&'a mut self, node: &'a Arc<Node>) -> Fut<'a, Result<bool, StepError>> {
-        Box::pin(async move {
-            let seconds = node.config().cluster.compare_seconds.at_most();
-            self.interval = seconds.map_or(Duration::MAX, Duration::from_secs);
-            // The read fails while the node fetches a copy, which has its own metric.
-            if let Some(replica) = node.router.store().replica()
-                && let Ok(last) = replica.last_comparison().await
-            {
-                node.metrics.replica.set_comparison(last.as_ref());
-                return Ok(seconds.is_some()
-                    && self.attempted.elapsed() >= self.interval.min(MIN_PAUSE)
-                    && is_due(last.as_ref(), self.interval, node.router.now())
-                    && node.membership.leads());
-            }
-            Ok(false)
-        })
+    async fn is_due(&mut self, node: &Arc<Node>) -> Result<bool, StepError> {
+        let seconds = node.config().cluster.compare_seconds.at_most();
+        self.interval = seconds.map_or(Duration::MAX, Duration::from_secs);
+        // The read fails while the node fetches a copy, which has its own metric.
+        if let Some(replica) = node.router.store().replica()
+            && let Ok(last) = replica.last_comparison().await
+        {
+            node.metrics.replica.set_comparison(last.as_ref());
+            return Ok(seconds.is_some()
+                && self.attempted.elapsed() >= self.interval.min(MIN_PAUSE)
+                && is_due(last.as_ref(), self.interval, node.router.now())
+                && node.membership.leads());
+        }
+        Ok(false)
     }
 
-    fn step<'a>(&'a mut self, node: &'a Arc<Node>) -> Fut<'a, StepResult> {
-        Box::pin(async move {
-            let Some(replica) = node.router.store().replica() else {
-                return Ok(NextStep::Never);
-            };
-            let compared = replica.compare_copies(ScanSpeed::Throttled).await;
-            self.attempted = Instant::now();
-            compared.inspect_err(|error| {
-                tracing::warn!(%error, "failed to compare the copies of the database");
-            })?;
-            Ok(NextStep::Regular)
-        })
+    async fn step(&mut self, node: &Arc<Node>) -> StepResult {
+        let Some(replica) = node.router.store().replica() else {
+            return Ok(NextStep::Never);
+        };
+        let compared = replica.compare_copies(ScanSpeed::Throttled).await;
+        self.attempted = Instant::now();
+        compared.inspect_err(|error| {
+            tracing::warn!(%error, "failed to compare the copies of the database");
+        })?;
+        Ok(NextStep::Regular)
     }
 }
 

@@ -88,34 +88,30 @@ struct Reload {
 }
 
 impl Worker<Node> for Reload {
-    fn until_triggered(&mut self) -> Fut<'_, ()> {
-        Box::pin(async {
-            if self.generation.changed().await.is_err() {
-                std::future::pending::<()>().await;
-            }
-            self.is_new = true;
-        })
+    async fn until_triggered(&mut self) {
+        if self.generation.changed().await.is_err() {
+            std::future::pending::<()>().await;
+        }
+        self.is_new = true;
     }
 
-    fn step<'a>(&'a mut self, node: &'a Arc<Node>) -> Fut<'a, StepResult> {
-        Box::pin(async move {
-            let is_new = std::mem::take(&mut self.is_new);
-            if is_new {
-                tracing::info!(
-                    "the database was restarted, promoted or restored: dropping cached data"
-                );
-                node.rooms.reload();
-                node.rooms.pages.clear();
-                node.pubsub.clear_caches();
-            }
-            // The mirrors must not wait for all sessions, and they retry by themselves.
-            let mirrors = async { is_new && node.router.reload_mirrors().await.is_ok() };
-            let (sessions, _) = tokio::join!(node.router.reload_after_rollback(), mirrors);
-            sessions.inspect_err(
-                |error| tracing::debug!(%error, "failed to reload after a database failover"),
-            )?;
-            Ok(NextStep::Regular)
-        })
+    async fn step(&mut self, node: &Arc<Node>) -> StepResult {
+        let is_new = std::mem::take(&mut self.is_new);
+        if is_new {
+            tracing::info!(
+                "the database was restarted, promoted or restored: dropping cached data"
+            );
+            node.rooms.reload();
+            node.rooms.pages.clear();
+            node.pubsub.clear_caches();
+        }
+        // The mirrors must not wait for all sessions, and they retry by themselves.
+        let mirrors = async { is_new && node.router.reload_mirrors().await.is_ok() };
+        let (sessions, _) = tokio::join!(node.router.reload_after_rollback(), mirrors);
+        sessions.inspect_err(
+            |error| tracing::debug!(%error, "failed to reload after a database failover"),
+        )?;
+        Ok(NextStep::Regular)
     }
 }
 
@@ -127,23 +123,24 @@ struct StoreProbe {
 }
 
 impl Worker<Node> for StoreProbe {
-    fn step<'a>(&'a mut self, node: &'a Arc<Node>) -> Fut<'a, StepResult> {
-        Box::pin(async move {
-            let store = node.router.store();
-            self.changed = store.failover().map(Failover::health_changed);
-            let health = store.health().await;
-            let had_failed = std::mem::replace(&mut self.has_failed, health.is_err());
-            health.inspect_err(|error| node.store_condition.bad(error.to_string()))?;
-            node.store_condition.good();
-            if had_failed {
-                node.router.jobs().retry_failed();
-            }
-            Ok(NextStep::Regular)
-        })
+    async fn step(&mut self, node: &Arc<Node>) -> StepResult {
+        let store = node.router.store();
+        self.changed = store.failover().map(Failover::health_changed);
+        let health = store.health().await;
+        let had_failed = std::mem::replace(&mut self.has_failed, health.is_err());
+        health.inspect_err(|error| node.store_condition.bad(error.to_string()))?;
+        node.store_condition.good();
+        if had_failed {
+            node.router.jobs().retry_failed();
+        }
+        Ok(NextStep::Regular)
     }
 
-    fn until_triggered(&mut self) -> Fut<'_, ()> {
-        self.changed.take().unwrap_or_else(|| Box::pin(pending()))
+    async fn until_triggered(&mut self) {
+        match self.changed.take() {
+            Some(changed) => changed.await,
+            None => pending().await,
+        }
     }
 }
 
@@ -159,14 +156,14 @@ struct Agreement {
 }
 
 impl Worker<Router> for Agreement {
-    fn step<'a>(&'a mut self, router: &'a Arc<Router>) -> Fut<'a, StepResult> {
-        Box::pin(async move { Ok(self.compare(router).await) })
+    async fn step(&mut self, router: &Arc<Router>) -> StepResult {
+        Ok(self.compare(router).await)
     }
 
-    fn until_triggered(&mut self) -> Fut<'_, ()> {
+    async fn until_triggered(&mut self) {
         match &mut self.changes {
-            Some(changes) => Box::pin(async move { _ = changes.changed().await }),
-            None => Box::pin(pending()),
+            Some(changes) => _ = changes.changed().await,
+            None => pending().await,
         }
     }
 }

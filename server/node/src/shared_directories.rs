@@ -11,7 +11,6 @@ use std::time::Duration;
 
 use cluster::NodeId;
 use meerkat_base::finding::{Finding, Level};
-use meerkat_base::future::Fut;
 use meerkat_base::task::{JobBuilder, NextStep, StepError, StepResult, Worker};
 use meerkat_config::{ColdStore, Config, UploadStore};
 use meerkat_storage::disk::marker;
@@ -60,33 +59,31 @@ struct DirectoryWatch {
 }
 
 impl Worker<Node> for DirectoryWatch {
-    fn is_due<'a>(&'a mut self, node: &'a Arc<Node>) -> Fut<'a, Result<bool, StepError>> {
+    async fn is_due(&mut self, node: &Arc<Node>) -> Result<bool, StepError> {
         let has_changed = self.nodes_up != Some(node.membership.local_report().nodes_up);
-        Box::pin(async move { Ok(has_changed || self.due <= Instant::now()) })
+        Ok(has_changed || self.due <= Instant::now())
     }
 
-    fn step<'a>(&'a mut self, node: &'a Arc<Node>) -> Fut<'a, StepResult> {
-        Box::pin(async move {
-            let report = node.membership.local_report();
-            if report.id.is_none() {
-                return Ok(NextStep::Never);
-            }
-            let has_changed = self.nodes_up.replace(report.nodes_up) != Some(report.nodes_up);
-            let mut findings = node.examine_shared_directories().await;
-            findings.retain(|finding| finding.level == Level::Failed);
-            for finding in findings.iter().filter(|it| !self.logged.contains(*it)) {
-                let advice = finding.advice.as_deref().unwrap_or_default();
-                tracing::warn!("{}; {}", finding.seen, advice);
-            }
-            self.logged = findings;
-            let pause = if has_changed {
-                RECHECK_AFTER
-            } else {
-                CHECK_EVERY
-            };
-            self.due = Instant::now() + pause;
-            Ok(NextStep::Regular)
-        })
+    async fn step(&mut self, node: &Arc<Node>) -> StepResult {
+        let report = node.membership.local_report();
+        if report.id.is_none() {
+            return Ok(NextStep::Never);
+        }
+        let has_changed = self.nodes_up.replace(report.nodes_up) != Some(report.nodes_up);
+        let mut findings = node.examine_shared_directories().await;
+        findings.retain(|finding| finding.level == Level::Failed);
+        for finding in findings.iter().filter(|it| !self.logged.contains(*it)) {
+            let advice = finding.advice.as_deref().unwrap_or_default();
+            tracing::warn!("{}; {}", finding.seen, advice);
+        }
+        self.logged = findings;
+        let pause = if has_changed {
+            RECHECK_AFTER
+        } else {
+            CHECK_EVERY
+        };
+        self.due = Instant::now() + pause;
+        Ok(NextStep::Regular)
     }
 }
 

@@ -5,7 +5,6 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use meerkat_base::future::Fut;
 use meerkat_base::task::{JobRunner, NextStep, StepResult, Task, Worker, job};
 use meerkat_storage::StoreError;
 use tokio::sync::{Notify, watch};
@@ -159,16 +158,14 @@ struct Cleanup {
 }
 
 impl Worker<Pool> for Cleanup {
-    fn step<'a>(&'a mut self, pool: &'a Arc<Pool>) -> Fut<'a, StepResult> {
-        Box::pin(async move {
-            if std::mem::replace(&mut self.has_run, true) {
-                return sweep(pool).await;
-            }
-            delete_old_commit_records(pool).await.inspect_err(
-                |error| tracing::debug!(%error, "failed to delete old commit records"),
-            )?;
-            Ok(NextStep::Regular)
-        })
+    async fn step(&mut self, pool: &Arc<Pool>) -> StepResult {
+        if std::mem::replace(&mut self.has_run, true) {
+            return sweep(pool).await;
+        }
+        delete_old_commit_records(pool)
+            .await
+            .inspect_err(|error| tracing::debug!(%error, "failed to delete old commit records"))?;
+        Ok(NextStep::Regular)
     }
 }
 

@@ -17,7 +17,6 @@ use std::time::Duration;
 
 use arc_swap::ArcSwapOption;
 use bytes::Bytes;
-use meerkat_base::future::Fut;
 use meerkat_base::task::{JobRunner, NextStep, StepResult, Worker};
 use meerkat_storage::cache::{
     Attempt, Cache, CacheAction, CacheError, CacheFut, CacheIdentity, CacheOutcome, FailureCounter,
@@ -361,14 +360,12 @@ struct Connector {
 }
 
 impl Worker<Redis> for Connector {
-    fn step<'a>(&'a mut self, redis: &'a Arc<Redis>) -> Fut<'a, StepResult> {
-        Box::pin(async move {
-            match redis.link.load_full() {
-                Some(link) => self.check(redis, &link).await,
-                None => return self.connect(redis).await,
-            }
-            Ok(NextStep::Regular)
-        })
+    async fn step(&mut self, redis: &Arc<Redis>) -> StepResult {
+        match redis.link.load_full() {
+            Some(link) => self.check(redis, &link).await,
+            None => return self.connect(redis).await,
+        }
+        Ok(NextStep::Regular)
     }
 }
 
@@ -427,34 +424,32 @@ struct PrimaryFollower {
 }
 
 impl Worker<Redis> for PrimaryFollower {
-    fn step<'a>(&'a mut self, redis: &'a Arc<Redis>) -> Fut<'a, StepResult> {
-        Box::pin(async move {
-            let Some(link) = redis.link.load_full() else {
-                return Ok(NextStep::Regular);
-            };
-            let candidates = self.sentinels.candidates().await;
-            let failure = candidates.as_ref().err().map(ToString::to_string);
-            let was_failing = std::mem::replace(&mut self.is_failing, failure.is_some());
-            match candidates {
-                Ok(candidates) => {
-                    if let Some((host, port)) = link.successor(&redis.options, candidates).await {
-                        redis.disconnect(&link, &format!("the primary is now {host}:{port}"));
-                        return Ok(NextStep::Regular);
-                    }
+    async fn step(&mut self, redis: &Arc<Redis>) -> StepResult {
+        let Some(link) = redis.link.load_full() else {
+            return Ok(NextStep::Regular);
+        };
+        let candidates = self.sentinels.candidates().await;
+        let failure = candidates.as_ref().err().map(ToString::to_string);
+        let was_failing = std::mem::replace(&mut self.is_failing, failure.is_some());
+        match candidates {
+            Ok(candidates) => {
+                if let Some((host, port)) = link.successor(&redis.options, candidates).await {
+                    redis.disconnect(&link, &format!("the primary is now {host}:{port}"));
+                    return Ok(NextStep::Regular);
                 }
-                Err(error) if !was_failing => {
-                    tracing::warn!(
-                        error = error.to_string(),
-                        "failed to query Redis Sentinel; keeping the current primary"
-                    );
-                }
-                _ => {}
             }
-            if link.has_new_history().await {
-                redis.disconnect(&link, "its replication ID has changed");
+            Err(error) if !was_failing => {
+                tracing::warn!(
+                    error = error.to_string(),
+                    "failed to query Redis Sentinel; keeping the current primary"
+                );
             }
-            NextStep::Regular.despite(failure)
-        })
+            _ => {}
+        }
+        if link.has_new_history().await {
+            redis.disconnect(&link, "its replication ID has changed");
+        }
+        NextStep::Regular.despite(failure)
     }
 }
 

@@ -5,7 +5,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use arc_swap::ArcSwap;
-use meerkat_base::future::Fut;
 use meerkat_base::task::{JobBuilder, NextStep, StepError, StepResult, Task, Worker};
 use meerkat_config::{AuthBackend, Config};
 use meerkat_router::Router;
@@ -67,34 +66,32 @@ impl Schedule {
 }
 
 impl Worker<Router> for Schedule {
-    fn is_due<'a>(&'a mut self, router: &'a Arc<Router>) -> Fut<'a, Result<bool, StepError>> {
-        Box::pin(async move { Ok(!self.due_domains(router).is_empty()) })
+    async fn is_due(&mut self, router: &Arc<Router>) -> Result<bool, StepError> {
+        Ok(!self.due_domains(router).is_empty())
     }
 
-    fn step<'a>(&'a mut self, router: &'a Arc<Router>) -> Fut<'a, StepResult> {
-        Box::pin(async move {
-            let mut failure = None;
-            for domain in self.due_domains(router) {
-                // An earlier domain may have taken long.
-                if !is_owner(&domain, router) {
-                    continue;
-                }
-                let run = self
-                    .sync
-                    .groups
-                    .synchronize(&self.accounts, &domain, SyncMode::Guarded);
-                // `ldap3` panics on a malformed response, which must not stop the server.
-                let malformed = |_| Err(SyncError::Directory("malformed response".to_owned()));
-                let outcome = Task::isolated("directory read").catch(run).await;
-                let mut longest_pause = Duration::MAX;
-                if let Err(error) = outcome.unwrap_or_else(malformed) {
-                    tracing::warn!(domain, %error, "failed to synchronize the directory");
-                    (longest_pause, failure) = (RETRY_AFTER, Some(error));
-                }
-                self.last_runs
-                    .insert(domain, (Instant::now(), longest_pause));
+    async fn step(&mut self, router: &Arc<Router>) -> StepResult {
+        let mut failure = None;
+        for domain in self.due_domains(router) {
+            // An earlier domain may have taken long.
+            if !is_owner(&domain, router) {
+                continue;
             }
-            NextStep::Regular.despite(failure)
-        })
+            let run = self
+                .sync
+                .groups
+                .synchronize(&self.accounts, &domain, SyncMode::Guarded);
+            // `ldap3` panics on a malformed response, which must not stop the server.
+            let malformed = |_| Err(SyncError::Directory("malformed response".to_owned()));
+            let outcome = Task::isolated("directory read").catch(run).await;
+            let mut longest_pause = Duration::MAX;
+            if let Err(error) = outcome.unwrap_or_else(malformed) {
+                tracing::warn!(domain, %error, "failed to synchronize the directory");
+                (longest_pause, failure) = (RETRY_AFTER, Some(error));
+            }
+            self.last_runs
+                .insert(domain, (Instant::now(), longest_pause));
+        }
+        NextStep::Regular.despite(failure)
     }
 }

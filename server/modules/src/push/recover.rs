@@ -7,7 +7,6 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use meerkat_base::future::Fut;
 use meerkat_base::task::{JobBuilder, NextStep, StepResult, Worker};
 use meerkat_base::time::Millis;
 use meerkat_router::Router;
@@ -136,41 +135,39 @@ struct RecoveryJob {
 }
 
 impl Worker<Router> for RecoveryJob {
-    fn step<'a>(&'a mut self, router: &'a Arc<Router>) -> Fut<'a, StepResult> {
-        Box::pin(async move {
-            let recovery = &self.push.recovery;
-            let (work, scope, until) = match self.unfinished.take() {
-                Some(unfinished) => unfinished,
-                None => {
-                    // Newer messages are handled by a live node.
-                    let (work, until) = (recovery.begin_work(), router.now());
-                    sleep(if work.has_overflowed {
-                        RETRY_DELAY
-                    } else {
-                        SETTLE_DELAY
-                    })
-                    .await;
-                    while !router.cluster().hears_leader() {
-                        sleep(SETTLE_DELAY).await;
-                    }
-                    let scope = recovery.claim_scan(&work, router);
-                    (work, scope, until)
+    async fn step(&mut self, router: &Arc<Router>) -> StepResult {
+        let recovery = &self.push.recovery;
+        let (work, scope, until) = match self.unfinished.take() {
+            Some(unfinished) => unfinished,
+            None => {
+                // Newer messages are handled by a live node.
+                let (work, until) = (recovery.begin_work(), router.now());
+                sleep(if work.has_overflowed {
+                    RETRY_DELAY
+                } else {
+                    SETTLE_DELAY
+                })
+                .await;
+                while !router.cluster().hears_leader() {
+                    sleep(SETTLE_DELAY).await;
                 }
-            };
-            if let Err(error) = self.push.recover_all(&work, scope, until, router).await {
-                tracing::debug!(%error, "failed to recover missed push notifications; retrying");
-                self.unfinished = Some((work, scope, until));
-                return Err(error.into());
+                let scope = recovery.claim_scan(&work, router);
+                (work, scope, until)
             }
-            recovery.state.lock().is_working = false;
-            Ok(NextStep::Regular)
-        })
+        };
+        if let Err(error) = self.push.recover_all(&work, scope, until, router).await {
+            tracing::debug!(%error, "failed to recover missed push notifications; retrying");
+            self.unfinished = Some((work, scope, until));
+            return Err(error.into());
+        }
+        recovery.state.lock().is_working = false;
+        Ok(NextStep::Regular)
     }
 
-    fn until_triggered(&mut self) -> Fut<'_, ()> {
+    async fn until_triggered(&mut self) {
         match self.unfinished {
-            Some(_) => Box::pin(std::future::pending()),
-            None => Box::pin(self.push.recovery.requested.notified()),
+            Some(_) => std::future::pending().await,
+            None => self.push.recovery.requested.notified().await,
         }
     }
 }

@@ -5,7 +5,6 @@ use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use meerkat_base::future::Fut;
 use meerkat_base::task::{JobBuilder, NextStep, StepError, StepResult, Worker};
 use meerkat_config::{Config, Domain, SpamList};
 use meerkat_router::hooks::Verdict;
@@ -48,76 +47,70 @@ impl Subscriber {
 }
 
 impl Worker<Router> for Subscriber {
-    fn until_triggered(&mut self) -> Fut<'_, ()> {
+    async fn until_triggered(&mut self) {
         let has_lists = !subscribed_lists(&self.config).is_empty();
         let pause = if has_lists { CHECK_EVERY } else { FETCH_EVERY };
-        Box::pin(async move {
-            self.is_reconfigured = timeout(pause, self.filter.reconfigured.notified())
-                .await
-                .is_ok();
-        })
+        self.is_reconfigured = timeout(pause, self.filter.reconfigured.notified())
+            .await
+            .is_ok();
     }
 
-    fn is_due<'a>(&'a mut self, router: &'a Arc<Router>) -> Fut<'a, Result<bool, StepError>> {
-        Box::pin(async move {
-            let config = self.filter.live.load_full();
-            let before = std::mem::replace(&mut self.config, config.clone());
-            if std::mem::take(&mut self.is_reconfigured) {
-                let kept = Vec::from_iter(config.modules.spam.list.iter().map(key_of));
-                for list in subscribed_lists(&before) {
-                    let key = key_of(list);
-                    if self.schedule.remove(&key).is_some() && !kept.contains(&key) {
-                        // After a failure, the service's events are ignored.
-                        let own = &before.general.hosts[0];
-                        let _ = change_subscription("unsubscribe", list, own, router).await;
-                    }
+    async fn is_due(&mut self, router: &Arc<Router>) -> Result<bool, StepError> {
+        let config = self.filter.live.load_full();
+        let before = std::mem::replace(&mut self.config, config.clone());
+        if std::mem::take(&mut self.is_reconfigured) {
+            let kept = Vec::from_iter(config.modules.spam.list.iter().map(key_of));
+            for list in subscribed_lists(&before) {
+                let key = key_of(list);
+                if self.schedule.remove(&key).is_some() && !kept.contains(&key) {
+                    // After a failure, the service's events are ignored.
+                    let own = &before.general.hosts[0];
+                    let _ = change_subscription("unsubscribe", list, own, router).await;
                 }
-                self.has_pruned = false;
             }
-            let cluster = router.cluster();
-            if cluster.owner_node(&HEADS.owner()) != router.node() || !cluster.hears_leader() {
-                self.schedule.clear();
-                return Ok(false);
-            }
-            let lists = subscribed_lists(&config);
-            let keys: Vec<String> = lists.iter().copied().map(key_of).collect();
-            self.has_pruned = self.has_pruned || remove_others(&keys, router).await.is_ok();
-            self.schedule.retain(|key, _| keys.contains(key));
-            Ok(lists.iter().any(|list| self.is_list_due(list)))
-        })
+            self.has_pruned = false;
+        }
+        let cluster = router.cluster();
+        if cluster.owner_node(&HEADS.owner()) != router.node() || !cluster.hears_leader() {
+            self.schedule.clear();
+            return Ok(false);
+        }
+        let lists = subscribed_lists(&config);
+        let keys: Vec<String> = lists.iter().copied().map(key_of).collect();
+        self.has_pruned = self.has_pruned || remove_others(&keys, router).await.is_ok();
+        self.schedule.retain(|key, _| keys.contains(key));
+        Ok(lists.iter().any(|list| self.is_list_due(list)))
     }
 
-    fn step<'a>(&'a mut self, router: &'a Arc<Router>) -> Fut<'a, StepResult> {
-        Box::pin(async move {
-            let (config, mut failure) = (self.config.clone(), None);
-            for list in subscribed_lists(&config) {
-                if !self.is_list_due(list) {
-                    continue;
-                }
-                let (is_done, error) = self
-                    .filter
-                    .refresh(list, &config.general.hosts[0], router)
-                    .await;
-                failure = error.or(failure);
-                let (due, backoff) = self
-                    .schedule
-                    .entry(key_of(list))
-                    .or_insert((Instant::now(), RETRY));
-                let pause = if is_done {
-                    backoff.reset();
-                    let is_local = list.service.as_ref().is_some_and(|it| router.is_ours(it));
-                    if is_local {
-                        FETCH_LOCAL_EVERY
-                    } else {
-                        FETCH_EVERY
-                    }
+    async fn step(&mut self, router: &Arc<Router>) -> StepResult {
+        let (config, mut failure) = (self.config.clone(), None);
+        for list in subscribed_lists(&config) {
+            if !self.is_list_due(list) {
+                continue;
+            }
+            let (is_done, error) = self
+                .filter
+                .refresh(list, &config.general.hosts[0], router)
+                .await;
+            failure = error.or(failure);
+            let (due, backoff) = self
+                .schedule
+                .entry(key_of(list))
+                .or_insert((Instant::now(), RETRY));
+            let pause = if is_done {
+                backoff.reset();
+                let is_local = list.service.as_ref().is_some_and(|it| router.is_ours(it));
+                if is_local {
+                    FETCH_LOCAL_EVERY
                 } else {
-                    backoff.next_delay()
-                };
-                *due = Instant::now() + pause;
-            }
-            NextStep::Regular.despite(failure)
-        })
+                    FETCH_EVERY
+                }
+            } else {
+                backoff.next_delay()
+            };
+            *due = Instant::now() + pause;
+        }
+        NextStep::Regular.despite(failure)
     }
 }
 

@@ -25,7 +25,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use arc_swap::ArcSwap;
-use meerkat_base::future::Fut;
 use meerkat_base::task::{JobBuilder, NextStep, StepResult, Worker};
 use meerkat_config::Domain;
 use parking_lot::Mutex;
@@ -293,18 +292,16 @@ struct FileWatch {
 }
 
 impl Worker<Tls> for FileWatch {
-    fn step<'a>(&'a mut self, tls: &'a Arc<Tls>) -> Fut<'a, StepResult> {
-        Box::pin(async move {
-            let mut is_valid = true;
-            if self.due <= Instant::now() && !tls.spawn_check_files(OnInvalidPair::Retry).await {
-                tokio::time::sleep(RECHECK_DELAY).await;
-                is_valid = tls.spawn_check_files(OnInvalidPair::Refuse).await;
-            }
-            let interval = tls.watch_interval();
-            self.due = Instant::now() + interval;
-            let error = (!is_valid).then_some("a certificate file is invalid; see the log");
-            NextStep::After(interval).despite(error)
-        })
+    async fn step(&mut self, tls: &Arc<Tls>) -> StepResult {
+        let mut is_valid = true;
+        if self.due <= Instant::now() && !tls.spawn_check_files(OnInvalidPair::Retry).await {
+            tokio::time::sleep(RECHECK_DELAY).await;
+            is_valid = tls.spawn_check_files(OnInvalidPair::Refuse).await;
+        }
+        let interval = tls.watch_interval();
+        self.due = Instant::now() + interval;
+        let error = (!is_valid).then_some("a certificate file is invalid; see the log");
+        NextStep::After(interval).despite(error)
     }
 }
 

@@ -14,7 +14,6 @@ use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use meerkat_base::future::Fut;
 use meerkat_base::task::{JobBuilder, NextStep, StepResult, Task, Worker};
 use meerkat_storage::StoreError;
 use tokio::sync::{Notify, RwLock};
@@ -115,16 +114,13 @@ impl Node {
 }
 
 impl Worker<Node> for Observations {
-    fn step<'a>(&'a mut self, node: &'a Arc<Node>) -> Fut<'a, StepResult> {
-        Box::pin(async move {
-            let adopted = node.adopt_broadcasts(self).await;
-            adopted
-                .inspect_err(|error| tracing::debug!(%error, "failed to check for broadcasts"))?;
-            if self.revisions.is_empty() {
-                return Ok(NextStep::After(IDLE_POLL_INTERVAL));
-            }
-            Ok(NextStep::Regular)
-        })
+    async fn step(&mut self, node: &Arc<Node>) -> StepResult {
+        let adopted = node.adopt_broadcasts(self).await;
+        adopted.inspect_err(|error| tracing::debug!(%error, "failed to check for broadcasts"))?;
+        if self.revisions.is_empty() {
+            return Ok(NextStep::After(IDLE_POLL_INTERVAL));
+        }
+        Ok(NextStep::Regular)
     }
 }
 

@@ -3,7 +3,6 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use meerkat_base::future::Fut;
 use meerkat_base::task::{JobBuilder, NextStep, StepError, StepResult};
 use meerkat_base::time::Millis;
 use meerkat_config::Config;
@@ -77,20 +76,18 @@ impl LeasedWorker<Node> for Daily {
         self.next <= Instant::now()
     }
 
-    fn step<'a>(&'a mut self, node: &'a Arc<Node>, turn: &'a mut JobLease) -> Fut<'a, StepResult> {
-        Box::pin(async move {
-            self.next = Instant::now() + jobs::DAILY_INTERVAL;
-            node.run_daily(turn, self.kind).await.inspect_err(|error| {
-                self.next = Instant::now() + jobs::RETRY_DELAY;
-                tracing::warn!(%error, job = self.kind.name(), "failed to run a daily job");
-            })?;
-            Ok(NextStep::Regular)
-        })
+    async fn step(&mut self, node: &Arc<Node>, turn: &mut JobLease) -> StepResult {
+        self.next = Instant::now() + jobs::DAILY_INTERVAL;
+        node.run_daily(turn, self.kind).await.inspect_err(|error| {
+            self.next = Instant::now() + jobs::RETRY_DELAY;
+            tracing::warn!(%error, job = self.kind.name(), "failed to run a daily job");
+        })?;
+        Ok(NextStep::Regular)
     }
 
-    fn stand_by<'a>(&'a mut self, _: &'a Arc<Node>) -> Fut<'a, Result<(), StepError>> {
+    async fn stand_by(&mut self, _: &Arc<Node>) -> Result<(), StepError> {
         self.next = Instant::now();
-        Box::pin(async { Ok(()) })
+        Ok(())
     }
 }
 

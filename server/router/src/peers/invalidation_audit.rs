@@ -11,7 +11,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use cluster::NodeId;
-use meerkat_base::future::Fut;
 use meerkat_base::task::{NextStep, StepResult, Worker};
 use meerkat_storage::{Capability, StoreError, WriteCounts, WriterId};
 use tokio::time::Instant;
@@ -35,23 +34,21 @@ pub struct Audit {
 
 impl Worker<Router> for Audit {
     /// Audits, and fits the cache to the number of sessions.
-    fn step<'a>(&'a mut self, router: &'a Arc<Router>) -> Fut<'a, StepResult> {
-        Box::pin(async move {
-            let (begun, mut failure) = (Instant::now(), None);
-            router.accounts.fit_to(router.sessions.len());
-            // With a shared cache, entries are validated against it at each use.
-            if router.accounts.shared().is_none() {
-                match router.peers().audit(self).await {
-                    Ok(has_passed) => router.accounts.renewal.record_audit(begun, has_passed),
-                    Err(error) => {
-                        router.accounts.renewal.record_other_writer();
-                        tracing::debug!(%error, "failed to audit the account cache");
-                        failure = Some(error);
-                    }
+    async fn step(&mut self, router: &Arc<Router>) -> StepResult {
+        let (begun, mut failure) = (Instant::now(), None);
+        router.accounts.fit_to(router.sessions.len());
+        // With a shared cache, entries are validated against it at each use.
+        if router.accounts.shared().is_none() {
+            match router.peers().audit(self).await {
+                Ok(has_passed) => router.accounts.renewal.record_audit(begun, has_passed),
+                Err(error) => {
+                    router.accounts.renewal.record_other_writer();
+                    tracing::debug!(%error, "failed to audit the account cache");
+                    failure = Some(error);
                 }
             }
-            NextStep::After(AUDIT_INTERVAL.saturating_sub(begun.elapsed())).despite(failure)
-        })
+        }
+        NextStep::After(AUDIT_INTERVAL.saturating_sub(begun.elapsed())).despite(failure)
     }
 }
 

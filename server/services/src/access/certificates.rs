@@ -95,33 +95,28 @@ struct CertificateWatch {
 }
 
 impl Worker<Access> for CertificateWatch {
-    fn step<'a>(&'a mut self, owner: &'a Arc<Access>) -> Fut<'a, StepResult> {
+    async fn step(&mut self, owner: &Arc<Access>) -> StepResult {
         let has_changed = std::mem::take(&mut self.has_changed);
-        Box::pin(async move {
-            let (access, mut sessions) = (owner.clone(), owner.router()?.sessions().all());
-            // Each check verifies signatures, which takes seconds for a fleet.
-            let checked = tokio::task::spawn_blocking(move || {
-                let failure = access.reload_certificates().err();
-                sessions.retain(|session| {
-                    session.credentials().certificate.is_some_and(|it| {
-                        it.has_expired()
-                            || (has_changed && access.certificates.trust.has_ended(&it))
-                    })
-                });
-                (sessions, failure)
+        let (access, mut sessions) = (owner.clone(), owner.router()?.sessions().all());
+        // Each check verifies signatures, which takes seconds for a fleet.
+        let checked = tokio::task::spawn_blocking(move || {
+            let failure = access.reload_certificates().err();
+            sessions.retain(|session| {
+                session.credentials().certificate.is_some_and(|it| {
+                    it.has_expired() || (has_changed && access.certificates.trust.has_ended(&it))
+                })
             });
-            let (ended, failure) = checked.await.unwrap_or_default();
-            for session in ended {
-                session.deny(Denial::CertificateEnded);
-            }
-            NextStep::After(owner.watch_interval()).despite(failure)
-        })
+            (sessions, failure)
+        });
+        let (ended, failure) = checked.await.unwrap_or_default();
+        for session in ended {
+            session.deny(Denial::CertificateEnded);
+        }
+        NextStep::After(owner.watch_interval()).despite(failure)
     }
 
-    fn until_triggered(&mut self) -> Fut<'_, ()> {
-        Box::pin(async move {
-            self.changed.notified().await;
-            self.has_changed = true;
-        })
+    async fn until_triggered(&mut self) {
+        self.changed.notified().await;
+        self.has_changed = true;
     }
 }

@@ -5,7 +5,6 @@
 
 use std::sync::Arc;
 
-use meerkat_base::future::Fut;
 use meerkat_base::task::{JobBuilder, NextStep, StepError, StepResult};
 use meerkat_storage::jobs::lease::JobLease;
 use meerkat_storage::jobs::leased::LeasedWorker;
@@ -23,39 +22,31 @@ struct Cleanup {
 }
 
 impl LeasedWorker<Uploads> for Cleanup {
-    fn step<'a>(
-        &'a mut self,
-        uploads: &'a Arc<Uploads>,
-        lease: &'a mut JobLease,
-    ) -> Fut<'a, StepResult> {
-        Box::pin(async move {
-            let removed = uploads.cleanup_pass(lease).await;
-            match &removed {
-                Ok(0) => {}
-                Ok(removed) => tracing::info!(removed, "removed expired uploads"),
-                Err(error) => tracing::warn!(%error, "failed to remove expired uploads"),
-            }
-            self.stand_by(uploads).await?;
-            NextStep::Regular.despite(removed.err())
-        })
+    async fn step(&mut self, uploads: &Arc<Uploads>, lease: &mut JobLease) -> StepResult {
+        let removed = uploads.cleanup_pass(lease).await;
+        match &removed {
+            Ok(0) => {}
+            Ok(removed) => tracing::info!(removed, "removed expired uploads"),
+            Err(error) => tracing::warn!(%error, "failed to remove expired uploads"),
+        }
+        self.stand_by(uploads).await?;
+        NextStep::Regular.despite(removed.err())
     }
 
     /// Removes the remains of interrupted uploads.
-    fn stand_by<'a>(&'a mut self, uploads: &'a Arc<Uploads>) -> Fut<'a, Result<(), StepError>> {
+    async fn stand_by(&mut self, uploads: &Arc<Uploads>) -> Result<(), StepError> {
         let is_due = self.passes == 0;
         self.passes = (self.passes + 1) % PARTIAL_CLEANUP_PASSES;
-        Box::pin(async move {
-            let mut outcome = Ok(());
-            if is_due {
-                for blobs in uploads.backends.all() {
-                    if let Err(error) = blobs.remove_partial(2 * UPLOAD_TIMEOUT).await {
-                        tracing::warn!(%error, "failed to clean up interrupted uploads");
-                        outcome = Err(StepError::from(error));
-                    }
+        let mut outcome = Ok(());
+        if is_due {
+            for blobs in uploads.backends.all() {
+                if let Err(error) = blobs.remove_partial(2 * UPLOAD_TIMEOUT).await {
+                    tracing::warn!(%error, "failed to clean up interrupted uploads");
+                    outcome = Err(StepError::from(error));
                 }
             }
-            outcome
-        })
+        }
+        outcome
     }
 }
 

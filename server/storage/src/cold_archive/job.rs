@@ -4,7 +4,6 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use meerkat_base::future::Fut;
 use meerkat_base::task::{JobBuilder, NextStep, StepError, StepResult};
 use meerkat_base::time::Millis;
 use tokio::time::Instant;
@@ -29,28 +28,20 @@ where
     N: Fn() -> Millis + Send + 'static,
     B: Fn(Millis) -> Option<Millis> + Send + 'static,
 {
-    fn step<'a>(
-        &'a mut self,
-        cold: &'a Arc<TieredStore>,
-        turn: &'a mut JobLease,
-    ) -> Fut<'a, StepResult> {
+    async fn step(&mut self, cold: &Arc<TieredStore>, turn: &mut JobLease) -> StepResult {
         let now = (self.now)();
         let (before, next_move) = ((self.before)(now), &mut self.next_move);
-        Box::pin(async move {
-            let done = cold.run_maintenance(turn, now, before, next_move).await;
-            cold.report_usage().await;
-            done.inspect_err(
-                |error| tracing::warn!(%error, "failed to run the cold archive job; will retry"),
-            )?;
-            Ok(NextStep::Regular)
-        })
+        let done = cold.run_maintenance(turn, now, before, next_move).await;
+        cold.report_usage().await;
+        done.inspect_err(
+            |error| tracing::warn!(%error, "failed to run the cold archive job; will retry"),
+        )?;
+        Ok(NextStep::Regular)
     }
 
-    fn stand_by<'a>(&'a mut self, cold: &'a Arc<TieredStore>) -> Fut<'a, Result<(), StepError>> {
-        Box::pin(async move {
-            cold.report_usage().await;
-            Ok(())
-        })
+    async fn stand_by(&mut self, cold: &Arc<TieredStore>) -> Result<(), StepError> {
+        cold.report_usage().await;
+        Ok(())
     }
 }
 

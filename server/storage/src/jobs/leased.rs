@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use meerkat_base::future::Fut;
 use meerkat_base::task::{JobBuilder, StepError, StepResult, Worker};
 use tokio::task::JoinHandle;
 
@@ -11,10 +10,14 @@ use super::lease::{JobLease, POLL_INTERVAL};
 /// A job that one node runs for all nodes of a store. `O` is its owner, as for a [`Worker`].
 pub trait LeasedWorker<O>: Send + 'static {
     /// Performs one step. This node has just acquired or renewed the lease.
-    fn step<'a>(&'a mut self, owner: &'a Arc<O>, lease: &'a mut JobLease) -> Fut<'a, StepResult>;
+    fn step(
+        &mut self,
+        owner: &Arc<O>,
+        lease: &mut JobLease,
+    ) -> impl Future<Output = StepResult> + Send;
 
     /// Replaces a step while this node does not hold the lease.
-    fn stand_by<'a>(&'a mut self, owner: &'a Arc<O>) -> Fut<'a, Result<(), StepError>>;
+    fn stand_by(&mut self, owner: &Arc<O>) -> impl Future<Output = Result<(), StepError>> + Send;
 
     /// Returns false to skip a step. The node keeps the lease, so that no other one runs the job.
     fn is_due(&self) -> bool {
@@ -44,25 +47,21 @@ struct Leased<W> {
 }
 
 impl<O: Send + Sync + 'static, W: LeasedWorker<O>> Worker<O> for Leased<W> {
-    fn is_due<'a>(&'a mut self, owner: &'a Arc<O>) -> Fut<'a, Result<bool, StepError>> {
-        Box::pin(async move {
-            let acquired = self.lease.acquire().await;
-            if matches!(acquired, Ok(Some(_))) {
-                return Ok(self.worker.is_due());
-            }
-            self.worker.stand_by(owner).await?;
-            Ok(acquired.map(|_| false)?)
-        })
+    async fn is_due(&mut self, owner: &Arc<O>) -> Result<bool, StepError> {
+        let acquired = self.lease.acquire().await;
+        if matches!(acquired, Ok(Some(_))) {
+            return Ok(self.worker.is_due());
+        }
+        self.worker.stand_by(owner).await?;
+        Ok(acquired.map(|_| false)?)
     }
 
-    fn step<'a>(&'a mut self, owner: &'a Arc<O>) -> Fut<'a, StepResult> {
-        Box::pin(async move {
-            let outcome = self.worker.step(owner, &mut self.lease).await;
-            outcome.inspect_err(|_| self.lease.invalidate())
-        })
+    async fn step(&mut self, owner: &Arc<O>) -> StepResult {
+        let outcome = self.worker.step(owner, &mut self.lease).await;
+        outcome.inspect_err(|_| self.lease.invalidate())
     }
 
-    fn finish(&mut self) -> Fut<'_, ()> {
-        Box::pin(self.lease.release())
+    async fn finish(&mut self) {
+        self.lease.release().await;
     }
 }

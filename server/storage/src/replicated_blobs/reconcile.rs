@@ -5,7 +5,6 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::{Duration, UNIX_EPOCH};
 
-use meerkat_base::future::Fut;
 use meerkat_base::task::{JobBuilder, NextStep, StepResult, Task, Worker};
 use meerkat_base::time::Clock;
 use tokio::time::Instant;
@@ -46,37 +45,35 @@ struct Passes {
 }
 
 impl Worker<ReplicatedBlobs> for Passes {
-    fn step<'a>(&'a mut self, blobs: &'a Arc<ReplicatedBlobs>) -> Fut<'a, StepResult> {
-        Box::pin(async move {
-            // Reads during startup may be stale, and a missing row would cause a deletion. The job
-            // therefore waits for the replica, and deletes nothing until a pause after its first pass.
-            if self.first_end.is_none() {
-                if let Some(replica) = self.store.replica() {
-                    replica.until_ready().await;
-                }
-                // The first pass of a new node is long, and the count shows its progress.
-                let _ = blobs.count_missing(&*self.store).await;
+    async fn step(&mut self, blobs: &Arc<ReplicatedBlobs>) -> StepResult {
+        // Reads during startup may be stale, and a missing row would cause a deletion. The job
+        // therefore waits for the replica, and deletes nothing until a pause after its first pass.
+        if self.first_end.is_none() {
+            if let Some(replica) = self.store.replica() {
+                replica.until_ready().await;
             }
-            let min_age = match self.first_end {
-                Some(end) if end.elapsed() >= MIN_PAUSE => MIN_ORPHAN_AGE,
-                _ => Duration::MAX,
-            };
-            let begun = Instant::now();
-            let error = match blobs.reconcile(&*self.store, min_age).await {
-                Ok(report) => {
-                    blobs.log(&report, self.was_missing);
-                    self.was_missing = report.missing;
-                    report.last_fetch_error
-                }
-                Err(error) => {
-                    tracing::warn!(%error, "failed to synchronize the upload directory");
-                    Some(error)
-                }
-            };
-            self.first_end.get_or_insert_with(Instant::now);
-            let pause = begun.elapsed().saturating_mul(PAUSE_FACTOR);
-            NextStep::After(pause.clamp(MIN_PAUSE, MAX_PAUSE)).despite(error)
-        })
+            // The first pass of a new node is long, and the count shows its progress.
+            let _ = blobs.count_missing(&*self.store).await;
+        }
+        let min_age = match self.first_end {
+            Some(end) if end.elapsed() >= MIN_PAUSE => MIN_ORPHAN_AGE,
+            _ => Duration::MAX,
+        };
+        let begun = Instant::now();
+        let error = match blobs.reconcile(&*self.store, min_age).await {
+            Ok(report) => {
+                blobs.log(&report, self.was_missing);
+                self.was_missing = report.missing;
+                report.last_fetch_error
+            }
+            Err(error) => {
+                tracing::warn!(%error, "failed to synchronize the upload directory");
+                Some(error)
+            }
+        };
+        self.first_end.get_or_insert_with(Instant::now);
+        let pause = begun.elapsed().saturating_mul(PAUSE_FACTOR);
+        NextStep::After(pause.clamp(MIN_PAUSE, MAX_PAUSE)).despite(error)
     }
 }
 

@@ -4,7 +4,6 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use meerkat_base::future::Fut;
 use meerkat_base::task::{JobBuilder, NextStep, StepResult, Worker};
 use meerkat_storage::StoreError;
 use tokio::time::sleep;
@@ -25,38 +24,36 @@ struct NameCheck {
 }
 
 impl Worker<Primary> for NameCheck {
-    fn step<'a>(&'a mut self, primary: &'a Arc<Primary>) -> Fut<'a, StepResult> {
-        Box::pin(async move {
-            if primary.current_target().is_some() {
-                sleep(CHECK_EVERY - SEARCH_EVERY).await;
+    async fn step(&mut self, primary: &Arc<Primary>) -> StepResult {
+        if primary.current_target().is_some() {
+            sleep(CHECK_EVERY - SEARCH_EVERY).await;
+        }
+        let known = primary.current_target().map(|target| target.server);
+        let opening = Box::pin(connect::open_other_primary(
+            &primary.options,
+            self.host,
+            known,
+        ));
+        // A failure says nothing about the open connections. The monitor detects outages.
+        let session = match opening.await {
+            Ok(Some(session)) => session,
+            // With a silent target, it is the database that hangs, and the name may move.
+            Err(OpenError::NoBackend(_)) if primary.is_responsive() => {
+                return Ok(NextStep::After(POOLER_FULL_PAUSE + SEARCH_EVERY));
             }
-            let known = primary.current_target().map(|target| target.server);
-            let opening = Box::pin(connect::open_other_primary(
-                &primary.options,
-                self.host,
-                known,
-            ));
-            // A failure says nothing about the open connections. The monitor detects outages.
-            let session = match opening.await {
-                Ok(Some(session)) => session,
-                // With a silent target, it is the database that hangs, and the name may move.
-                Err(OpenError::NoBackend(_)) if primary.is_responsive() => {
-                    return Ok(NextStep::After(POOLER_FULL_PAUSE + SEARCH_EVERY));
-                }
-                _ => return Ok(NextStep::Regular),
-            };
-            let found = session.server;
-            // The monitors report the hosts that are not the target.
-            if let Err(error) = Box::pin(primary.consider(session)).await
-                && primary.is_target(self.host)
-            {
-                if std::mem::replace(&mut self.reported, found) != found {
-                    tracing::warn!(%error, "new database connections do not reach the primary in use");
-                }
-                return Err(error.into());
+            _ => return Ok(NextStep::Regular),
+        };
+        let found = session.server;
+        // The monitors report the hosts that are not the target.
+        if let Err(error) = Box::pin(primary.consider(session)).await
+            && primary.is_target(self.host)
+        {
+            if std::mem::replace(&mut self.reported, found) != found {
+                tracing::warn!(%error, "new database connections do not reach the primary in use");
             }
-            Ok(NextStep::Regular)
-        })
+            return Err(error.into());
+        }
+        Ok(NextStep::Regular)
     }
 }
 

@@ -5,7 +5,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use meerkat_base::atomic_file;
-use meerkat_base::future::Fut;
 use meerkat_base::task::{JobBuilder, NextStep, StepResult, Worker};
 use meerkat_storage::{Lineage, StoreError};
 use serde::{Deserialize, Serialize};
@@ -48,12 +47,12 @@ impl State {
 struct Saver(watch::Receiver<Lineage>);
 
 impl Worker<Primary> for Saver {
-    fn step<'a>(&'a mut self, primary: &'a Arc<Primary>) -> Fut<'a, StepResult> {
-        Box::pin(async move { NextStep::Regular.despite(primary.save_state().await.err()) })
+    async fn step(&mut self, primary: &Arc<Primary>) -> StepResult {
+        NextStep::Regular.despite(primary.save_state().await.err())
     }
 
-    fn until_triggered(&mut self) -> Fut<'_, ()> {
-        Box::pin(async move { _ = self.0.changed().await })
+    async fn until_triggered(&mut self) {
+        _ = self.0.changed().await
     }
 }
 

@@ -55,21 +55,21 @@ impl<E: Display> From<E> for StepError {
 /// A job that keeps state between its steps. It should hold no strong reference to its owner `O`.
 pub trait Worker<O>: Send + 'static {
     /// Performs one step, which counts as a run.
-    fn step<'a>(&'a mut self, owner: &'a Arc<O>) -> Fut<'a, StepResult>;
+    fn step(&mut self, owner: &Arc<O>) -> impl Future<Output = StepResult> + Send;
 
     /// Decides whether a trigger leads to a step. If not, the job waits for its regular interval.
-    fn is_due<'a>(&'a mut self, _owner: &'a Arc<O>) -> Fut<'a, Result<bool, StepError>> {
-        Box::pin(ready(Ok(true)))
+    fn is_due(&mut self, _owner: &Arc<O>) -> impl Future<Output = Result<bool, StepError>> + Send {
+        ready(Ok(true))
     }
 
     /// Waits for a trigger that is neither an interval nor a `Notify`. It must be cancel safe.
-    fn until_triggered(&mut self) -> Fut<'_, ()> {
-        Box::pin(pending())
+    fn until_triggered(&mut self) -> impl Future<Output = ()> + Send {
+        pending()
     }
 
     /// Cleans up after the last step.
-    fn finish(&mut self) -> Fut<'_, ()> {
-        Box::pin(ready(()))
+    fn finish(&mut self) -> impl Future<Output = ()> + Send {
+        ready(())
     }
 }
 
@@ -208,21 +208,21 @@ impl JobBuilder {
         worker: impl Worker<O>,
     ) -> JoinHandle<()> {
         let task = Task::scheduled_job(self.name);
-        task.spawn(self.run(Arc::downgrade(owner), Box::new(worker)))
+        task.spawn(self.run(Arc::downgrade(owner), worker))
     }
 
-    async fn run<O: Send + Sync + 'static>(self, owner: Weak<O>, mut worker: Box<dyn Worker<O>>) {
-        let steps = self.schedule.run(owner, &mut *worker);
+    async fn run<O: Send + Sync + 'static>(self, owner: Weak<O>, mut worker: impl Worker<O>) {
+        let steps = self.schedule.run(owner, &mut worker);
         first_of(self.cancellation, Box::pin(steps)).await;
         worker.finish().await;
     }
 }
 
 impl Schedule {
-    async fn run<O: Send + Sync + 'static>(mut self, owner: Weak<O>, worker: &mut dyn Worker<O>) {
+    async fn run<O: Send + Sync + 'static>(mut self, owner: Weak<O>, worker: &mut impl Worker<O>) {
         let (mut next, mut failures) = (self.first, 0_u32);
         while self
-            .wait(next, failures > 0, worker.until_triggered())
+            .wait(next, failures > 0, Box::pin(worker.until_triggered()))
             .await
         {
             let Some(owner) = owner.upgrade() else { return };
@@ -315,7 +315,7 @@ where
     S: FnMut(Arc<O>) -> F + Send + 'static,
     F: Future<Output = StepResult> + Send + 'static,
 {
-    fn step<'a>(&'a mut self, owner: &'a Arc<O>) -> Fut<'a, StepResult> {
-        Box::pin((self.0)(owner.clone()))
+    fn step(&mut self, owner: &Arc<O>) -> impl Future<Output = StepResult> + Send {
+        (self.0)(owner.clone())
     }
 }

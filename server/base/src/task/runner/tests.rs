@@ -181,20 +181,20 @@ struct Triggered {
 }
 
 impl Worker<Probe> for Triggered {
-    fn step<'a>(&'a mut self, probe: &'a Arc<Probe>) -> Fut<'a, StepResult> {
-        Box::pin(probe.clone().step())
+    async fn step(&mut self, probe: &Arc<Probe>) -> StepResult {
+        probe.clone().step().await
     }
 
-    fn is_due<'a>(&'a mut self, _: &'a Arc<Probe>) -> Fut<'a, Result<bool, StepError>> {
-        Box::pin(ready(Ok(*self.trigger.borrow())))
+    async fn is_due(&mut self, _: &Arc<Probe>) -> Result<bool, StepError> {
+        Ok(*self.trigger.borrow())
     }
 
-    fn until_triggered(&mut self) -> Fut<'_, ()> {
-        Box::pin(async { self.trigger.changed().await.unwrap() })
+    async fn until_triggered(&mut self) {
+        self.trigger.changed().await.unwrap()
     }
 
-    fn finish(&mut self) -> Fut<'_, ()> {
-        Box::pin(async { self.finished.notify_one() })
+    async fn finish(&mut self) {
+        self.finished.notify_one()
     }
 }
 

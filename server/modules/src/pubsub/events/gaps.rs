@@ -9,7 +9,6 @@ use std::time::Duration;
 
 use ahash::{HashMap, HashSet};
 use cluster::{Boot, LostSession, NodeId};
-use meerkat_base::future::Fut;
 use meerkat_base::task::{NextStep, StepResult, Task, Worker};
 use meerkat_base::time::Millis;
 use meerkat_router::Router;
@@ -147,15 +146,13 @@ struct GapWatch {
 }
 
 impl Worker<Router> for GapWatch {
-    fn step<'a>(&'a mut self, router: &'a Arc<Router>) -> Fut<'a, StepResult> {
-        Box::pin(self.check(router))
+    async fn step(&mut self, router: &Arc<Router>) -> StepResult {
+        self.check(router).await
     }
 
-    fn until_triggered(&mut self) -> Fut<'_, ()> {
-        Box::pin(async move {
-            sleep(WATCH_INTERVAL).await;
-            self.pubsub.gaps.opened.notified().await;
-        })
+    async fn until_triggered(&mut self) {
+        sleep(WATCH_INTERVAL).await;
+        self.pubsub.gaps.opened.notified().await;
     }
 }
 
