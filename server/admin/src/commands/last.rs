@@ -2,7 +2,6 @@
 //!
 //! Times are compared in whole seconds, as MongooseIM does.
 
-use std::fmt;
 use std::time::Duration;
 
 use meerkat_base::time::Millis;
@@ -20,7 +19,7 @@ use super::shared::account_data::{
     check_xml_text, hosted_account, hosted_domains, provision_account, require_feature,
 };
 use super::shared::page::{PageArgs, PageSender};
-use super::shared::text::one_line;
+use super::shared::text::display_fields;
 use super::shared::{args, as_user};
 use crate::rule::Effect::{Change, Read};
 use crate::rule::{Rule, Target};
@@ -131,18 +130,7 @@ struct LastActivity {
     online: bool,
 }
 
-impl fmt::Display for LastActivity {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}  logged out {}", self.user, self.timestamp)?;
-        if self.online {
-            f.write_str(", online now")?;
-        }
-        if !self.status.is_empty() {
-            write!(f, ", status {}", one_line(&self.status))?;
-        }
-        Ok(())
-    }
-}
+display_fields!(LastActivity: user, timestamp as "logged out", online as "online now", status);
 
 /// An inactive account.
 #[derive(Serialize, Deserialize)]
@@ -153,14 +141,7 @@ struct OldUser {
     timestamp: Option<String>,
 }
 
-impl fmt::Display for OldUser {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match &self.timestamp {
-            Some(time) => write!(f, "{}  logged out {time}", self.jid),
-            None => write!(f, "{}  no logout recorded", self.jid),
-        }
-    }
-}
+display_fields!(OldUser: jid, timestamp as "logged out", timestamp.is_none() as "no logout recorded");
 
 impl LastCommand {
     pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {

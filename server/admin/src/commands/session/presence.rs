@@ -1,7 +1,6 @@
 //! The commands of `meerkatctl session` that read or set the presence of sessions.
 
 use std::collections::{BTreeMap, HashMap};
-use std::fmt;
 
 use clap::ValueEnum;
 use cluster::{NodeId, SessionId};
@@ -13,7 +12,7 @@ use serde::{Deserialize, Serialize};
 
 use super::SessionRef;
 use crate::commands::shared::args;
-use crate::commands::shared::text::{display_fields, one_line};
+use crate::commands::shared::text::display_fields;
 use crate::commands::{session, stanza};
 use crate::{Admin, Code, ItemSender, Refusal};
 
@@ -92,18 +91,7 @@ pub(super) struct UserStatus {
     text: String,
 }
 
-impl fmt::Display for UserStatus {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self.priority {
-            Some(priority) => write!(f, "{}  priority {priority}", self.user)?,
-            None => write!(f, "{}  no presence", self.user)?,
-        }
-        if !self.text.is_empty() {
-            write!(f, ", status {}", one_line(&self.text))?;
-        }
-        Ok(())
-    }
-}
+display_fields!(UserStatus: user, priority, priority.is_none() as "no presence", text as "status");
 
 /// The result of `setPresence`.
 #[derive(Serialize, Deserialize)]
