@@ -8,13 +8,15 @@ use crate::repo::layers::{code, source_files};
 use crate::repo::root;
 
 /// The implementations of `Display` whose released text `display_fields!` cannot reproduce.
-const HAND_WRITTEN_LAYOUTS: usize = 77;
+const HAND_WRITTEN_LAYOUTS: usize = 74;
 
 #[test]
 fn only_one_function_sends_stanzas() {
     let calls = [
         "router.send(",
         "router.submit(",
+        "router.bounce(",
+        "rooms.command(",
         "rooms.post(",
         ".send_and_wait(",
         ".send_as_operator(",
@@ -29,10 +31,17 @@ fn only_one_function_sends_stanzas() {
     ]
     .concat();
     senders.retain(|(_, text)| calls.iter().any(|call| text.contains(call)));
-    let names: Vec<&str> = senders.iter().map(|(name, _)| name.as_str()).collect();
+    let mut names: Vec<&str> = senders.iter().map(|(name, _)| name.as_str()).collect();
+    names.sort_unstable();
     assert_eq!(
         names,
-        ["server/admin/src/commands/shared/outgoing.rs"],
+        [
+            // The operator's requests to a room, which the command's target limits.
+            "server/admin/src/commands/muc/target.rs",
+            "server/admin/src/commands/shared/outgoing.rs",
+            // It returns an error to the sender of a stanza that `outgoing::send` has rejected.
+            "server/admin/src/commands/stanza/mod.rs",
+        ],
         "call `outgoing::send`, which checks the caller's reach"
     );
 }

@@ -1,4 +1,4 @@
-//! The only way by which a command sends a stanza, so that none can miss the reach check.
+//! The one function by which commands route stanzas, and its reach check.
 
 use meerkat_router::Rejection;
 use meerkat_storage::idempotency::NewKey;
@@ -16,13 +16,13 @@ pub enum SendAs<'a> {
     Server,
     /// Like `Server`, but a rejection is returned.
     ServerForOperator,
-    /// A sender with owner privileges in a room, who need not be an occupant.
+    /// A sender with owner privileges in a room, who need not be an occupant or within reach.
     RoomOwner(&'a BareJid, &'a Jid, Option<Box<NewKey>>),
     /// The local author, if any, of a message that an operator has removed.
     RemovedAuthor(Option<&'a BareJid>),
 }
 
-/// Checks the caller's reach, and routes a stanza.
+/// Checks the reach from a stanza's `from` to its `to`, and routes it.
 pub async fn send(admin: &Admin, stanza: Stanza, sender: SendAs<'_>) -> Result<(), Rejection> {
     let (router, user) = (&admin.node.router, admin.user.as_ref());
     if let (SendAs::Caller(_), Some(user)) = (&sender, user)
