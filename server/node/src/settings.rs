@@ -14,7 +14,7 @@ use meerkat_services::accounts::AccountError;
 use meerkat_services::domains::{
     ADMIN_SECRETS, DOMAINS, DomainState, SealedPair, StoredDomain, StoredDomains,
 };
-use meerkat_storage::{AccountPager, StoreError, StoreFut};
+use meerkat_storage::{AccountPager, StoreError};
 use serde_json::Value;
 
 use super::Node;
@@ -283,8 +283,8 @@ impl Node {
 
 /// The copy is part of [`Sources`], because it must change together with the settings.
 impl MirrorSource<()> for Node {
-    fn read_copy<'a>(self: Arc<Self>, _: &'a Arc<Router>, _: &'a Value) -> StoreFut<'a, ()> {
-        Box::pin(self.read_domains())
+    async fn read_copy(self: Arc<Self>, _: &Arc<Router>, _: &Value) -> Result<(), StoreError> {
+        self.read_domains().await
     }
 
     fn after_read(&self, _old: &()) {

@@ -9,7 +9,7 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use meerkat_base::time::Millis;
 use meerkat_router::Router;
 use meerkat_router::shared::{Mirror, MirrorSource, Table};
-use meerkat_storage::{StoreError, StoreFut};
+use meerkat_storage::StoreError;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use sha2::{Digest, Sha256};
@@ -106,15 +106,13 @@ impl AdminTokens {
 }
 
 impl MirrorSource<TokensByHash> for AdminTokens {
-    fn read_copy<'a>(
+    async fn read_copy(
         self: Arc<Self>,
-        router: &'a Arc<Router>,
-        _: &'a Value,
-    ) -> StoreFut<'a, TokensByHash> {
-        Box::pin(async move {
-            let all = TOKENS.read_all(router.store()).await?.into_iter();
-            Ok(all.map(|it| (it.1.hash.clone(), Arc::new(it))).collect())
-        })
+        router: &Arc<Router>,
+        _: &Value,
+    ) -> Result<TokensByHash, StoreError> {
+        let all = TOKENS.read_all(router.store()).await?.into_iter();
+        Ok(all.map(|it| (it.1.hash.clone(), Arc::new(it))).collect())
     }
 }
 

@@ -11,7 +11,7 @@ use meerkat_router::shared::{Mirror, MirrorSource, Table};
 use meerkat_router::{Router, stanza_error};
 use meerkat_storage::invites::{Invite, PasswordReset};
 use meerkat_storage::subscription::SubscriptionType;
-use meerkat_storage::{Account, Capability, RosterLimits, Store, StoreError, StoreFut, Write};
+use meerkat_storage::{Account, Capability, RosterLimits, Store, StoreError, Write};
 use serde_json::Value;
 use sha2::{Digest, Sha256};
 use xmpp_core::{BareJid, Stanza, StanzaError, Type, ns};
@@ -435,14 +435,12 @@ impl Invites {
 }
 
 impl MirrorSource<Millis> for Invites {
-    fn read_copy<'a>(self: Arc<Self>, _: &'a Arc<Router>, _: &'a Value) -> StoreFut<'a, Millis> {
-        Box::pin(async move {
-            let open = self.list().await?.into_iter().map(|(_, invite)| invite);
-            let ends = open
-                .filter(Invite::permits_registration)
-                .map(|it| it.expires);
-            Ok(ends.max().unwrap_or_default())
-        })
+    async fn read_copy(self: Arc<Self>, _: &Arc<Router>, _: &Value) -> Result<Millis, StoreError> {
+        let open = self.list().await?.into_iter().map(|(_, invite)| invite);
+        let ends = open
+            .filter(Invite::permits_registration)
+            .map(|it| it.expires);
+        Ok(ends.max().unwrap_or_default())
     }
 }
 

@@ -18,7 +18,7 @@ use meerkat_router::Router;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder};
 use meerkat_router::shared::MirrorSource;
 use meerkat_services::spam::{Snapshot, SpamLists};
-use meerkat_storage::StoreFut;
+use meerkat_storage::StoreError;
 use serde_json::Value;
 use tokio::sync::Notify;
 
@@ -76,12 +76,12 @@ impl SpamFilter {
 }
 
 impl MirrorSource<Snapshot> for SpamFilter {
-    fn read_copy<'a>(
+    async fn read_copy(
         self: Arc<Self>,
-        router: &'a Arc<Router>,
-        _: &'a Value,
-    ) -> StoreFut<'a, Snapshot> {
-        Box::pin(async move { self.lists.read(router).await })
+        router: &Arc<Router>,
+        _: &Value,
+    ) -> Result<Snapshot, StoreError> {
+        self.lists.read(router).await
     }
 
     /// Removes newly listed users from this node's rooms.

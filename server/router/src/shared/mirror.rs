@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use arc_swap::{ArcSwap, Guard};
 use cluster::NodeId;
-use meerkat_storage::{StoreError, StoreFut};
+use meerkat_storage::StoreError;
 use serde::Serialize;
 use serde_json::Value;
 
@@ -16,11 +16,11 @@ use crate::Router;
 pub trait MirrorSource<T>: Send + Sync + 'static {
     /// Reads a new copy from the store. `change` is the argument of [`Mirror::announce_change`],
     /// with which the source may update the present copy instead, or else null.
-    fn read_copy<'a>(
+    fn read_copy(
         self: Arc<Self>,
-        router: &'a Arc<Router>,
-        change: &'a Value,
-    ) -> StoreFut<'a, T>;
+        router: &Arc<Router>,
+        change: &Value,
+    ) -> impl Future<Output = Result<T, StoreError>> + Send;
 
     /// Acts on the new copy, which has replaced `old`.
     fn after_read(&self, _old: &T) {}

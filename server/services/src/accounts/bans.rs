@@ -14,7 +14,7 @@ use meerkat_base::time::Millis;
 use meerkat_router::Router;
 use meerkat_router::access::Denial;
 use meerkat_router::shared::{Mirror, MirrorSource, Table};
-use meerkat_storage::{Capability, StoreError, StoreFut, Write};
+use meerkat_storage::{Capability, StoreError, Write};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use tokio::sync::Notify;
@@ -69,22 +69,20 @@ impl BanEnds {
 }
 
 impl MirrorSource<Option<Millis>> for BanEnds {
-    fn read_copy<'a>(
+    async fn read_copy(
         self: Arc<Self>,
-        router: &'a Arc<Router>,
-        change: &'a Value,
-    ) -> StoreFut<'a, Option<Millis>> {
-        Box::pin(async move {
-            if let Some(announced) = change.as_u64() {
-                return Ok(Some(
-                    self.earliest
-                        .get()
-                        .map_or(announced, |it| it.min(announced)),
-                ));
-            }
-            let all = TIMED.read_all(router.store()).await?;
-            Ok(all.values().filter_map(|ban| ban.until).min())
-        })
+        router: &Arc<Router>,
+        change: &Value,
+    ) -> Result<Option<Millis>, StoreError> {
+        if let Some(announced) = change.as_u64() {
+            return Ok(Some(
+                self.earliest
+                    .get()
+                    .map_or(announced, |it| it.min(announced)),
+            ));
+        }
+        let all = TIMED.read_all(router.store()).await?;
+        Ok(all.values().filter_map(|ban| ban.until).min())
     }
 
     fn after_read(&self, old: &Option<Millis>) {

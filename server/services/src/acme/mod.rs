@@ -34,8 +34,8 @@ use meerkat_config::Config;
 use meerkat_net::tls::Tls;
 use meerkat_router::Router;
 use meerkat_router::shared::{Mirror, MirrorSource};
+use meerkat_storage::StoreError;
 use meerkat_storage::jobs::lease::{JobLease, POLL_INTERVAL};
-use meerkat_storage::{StoreError, StoreFut};
 use parking_lot::Mutex;
 use serde_json::Value;
 use tokio::sync::Notify;
@@ -337,11 +337,11 @@ impl Acme {
 }
 
 impl MirrorSource<Certificates> for Acme {
-    fn read_copy<'a>(
+    async fn read_copy(
         self: Arc<Self>,
-        _: &'a Arc<Router>,
-        _: &'a Value,
-    ) -> StoreFut<'a, Certificates> {
-        Box::pin(async move { self.read_and_install().await })
+        _: &Arc<Router>,
+        _: &Value,
+    ) -> Result<Certificates, StoreError> {
+        self.read_and_install().await
     }
 }

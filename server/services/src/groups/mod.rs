@@ -18,7 +18,7 @@ use meerkat_router::Router;
 use meerkat_router::reach::ReachPolicy;
 use meerkat_router::shared::{Mirror, MirrorSource, Table};
 use meerkat_storage::{
-    Account, AccountNumber, Capability, CapabilityError, Store, StoreError, StoreFut, Write,
+    Account, AccountNumber, Capability, CapabilityError, Store, StoreError, Write,
 };
 use meerkat_telemetry::limit::LimitKind;
 use serde::{Deserialize, Serialize};
@@ -503,21 +503,19 @@ impl Groups {
 }
 
 impl MirrorSource<AllGroups> for Groups {
-    fn read_copy<'a>(
+    async fn read_copy(
         self: Arc<Self>,
-        _: &'a Arc<Router>,
-        change: &'a Value,
-    ) -> StoreFut<'a, AllGroups> {
-        Box::pin(async move {
-            let Some(domain) = change.as_str() else {
-                let all = GROUPS.read_all(&*self.store).await?.into_iter();
-                return Ok(all.map(|(domain, it)| (domain, Arc::new(it))).collect());
-            };
-            let changed = self.read(domain).await?;
-            let mut all = AllGroups::clone(&self.mirror.get());
-            all.insert(domain.to_owned(), Arc::new(changed));
-            Ok(all)
-        })
+        _: &Arc<Router>,
+        change: &Value,
+    ) -> Result<AllGroups, StoreError> {
+        let Some(domain) = change.as_str() else {
+            let all = GROUPS.read_all(&*self.store).await?.into_iter();
+            return Ok(all.map(|(domain, it)| (domain, Arc::new(it))).collect());
+        };
+        let changed = self.read(domain).await?;
+        let mut all = AllGroups::clone(&self.mirror.get());
+        all.insert(domain.to_owned(), Arc::new(changed));
+        Ok(all)
     }
 
     fn after_read(&self, _old: &AllGroups) {
