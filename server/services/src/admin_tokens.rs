@@ -106,6 +106,8 @@ impl AdminTokens {
 }
 
 impl MirrorSource<TokensByHash> for AdminTokens {
+    const IS_REQUIRED: bool = false;
+
     async fn read_copy(
         self: Arc<Self>,
         router: &Arc<Router>,

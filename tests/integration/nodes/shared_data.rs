@@ -62,6 +62,8 @@ async fn shared_data_is_current_within_five_seconds_after_a_fault() {
         let (network, last) = (&servers.cluster.network, &servers.nodes[2]);
         let folder = TempDir::new().unwrap();
         let mut changer = servers.nodes[1].clone();
+        let revoked = create_token(&Operator::new(changer.clone()), "former").await;
+        assert!(last.tokens.find(&revoked).await.unwrap().is_some());
         match fault {
             Fault::Partition => {
                 network.partition(&[NodeId(1), NodeId(2)], &[NodeId(3)]);
@@ -73,18 +75,7 @@ async fn shared_data_is_current_within_five_seconds_after_a_fault() {
             Fault::DatabaseOutage => connection.fail_reads(outage()),
             Fault::Failover => {
                 connection.fail_reads(outage());
-                let mut config = Config::default();
-                configure(&mut config);
-                let (store, alone) = (servers.store.clone(), ClusterParts::single_node());
-                let node = Node::build(
-                    config,
-                    folder.path(),
-                    store,
-                    Clock::runtime(),
-                    Arc::default(),
-                    alone,
-                );
-                changer = node.await.unwrap();
+                changer = standalone_node(&servers, &folder).await;
             }
         }
         let token = Box::pin(change_everything(&changer)).await;
@@ -105,6 +96,8 @@ async fn shared_data_is_current_within_five_seconds_after_a_fault() {
             assert_eq!(known_changes(node), MIRRORED, "{fault:?}");
         }
         connection.heal();
+        // Tokens are read on demand, once the copy is five seconds old.
+        assert_eq!(last.tokens.find(&revoked).await, Ok(None), "{fault:?}");
         assert!(
             last.tokens.find(&token).await.unwrap().is_some(),
             "{fault:?}"
@@ -141,7 +134,7 @@ async fn token_ends_at_its_revocation_or_after_five_seconds_without_a_read() {
         Operator::new(servers.nodes[0].clone()),
         &servers.nodes[2].tokens,
     );
-    let token = create_token(&operator).await;
+    let token = create_token(&operator, "backend").await;
     connection.fail_reads(outage());
     assert!(tokens.find(&token).await.unwrap().is_some());
     pause(5_001).await;
@@ -151,6 +144,19 @@ async fn token_ends_at_its_revocation_or_after_five_seconds_without_a_read() {
     assert!(tokens.find(&token).await.unwrap().is_some());
     run(&operator, "token/revoke", json!({"name": "backend"})).await;
     assert_eq!(tokens.find(&token).await, Ok(None));
+}
+
+#[tokio::test(start_paused = true)]
+async fn node_starts_with_a_damaged_token_or_timed_ban() {
+    let (servers, ..) = start().await;
+    for (owner, name) in [("admin-tokens", "admin tokens"), ("bans", "timed ban")] {
+        let table = Table::<u8>::new(owner, name);
+        let stored = table.replace(&servers.nodes[0].router, "damaged", Some(&1));
+        stored.await.unwrap();
+    }
+    let folder = TempDir::new().unwrap();
+    let node = standalone_node(&servers, &folder).await;
+    assert!(node.tokens.find("unknown").await.is_err());
 }
 
 #[tokio::test(start_paused = true)]
@@ -287,6 +293,16 @@ async fn start() -> (Servers, Arc<Database>, Arc<MemoryStore>) {
     (servers, database, last.into_inner())
 }
 
+/// Starts a node that uses the cluster's database, but is no member.
+async fn standalone_node(servers: &Servers, folder: &TempDir) -> Arc<Node> {
+    let mut config = Config::default();
+    configure(&mut config);
+    let (store, alone) = (servers.store.clone(), ClusterParts::single_node());
+    let (path, clock) = (folder.path(), Clock::runtime());
+    let node = Node::build(config, path, store, clock, Arc::default(), alone);
+    node.await.unwrap()
+}
+
 fn configure(config: &mut Config) {
     config.general.hosts.push("verona.example".parse().unwrap());
     config.modules.invites.enabled = true;
@@ -303,7 +319,8 @@ async fn change_everything(node: &Arc<Node>) -> String {
         json!({"domain": "localhost", "name": "Children", "everyone": true, "reach": "domain"});
     let ban = json!({"user": "romeo@localhost", "reason": "a duel", "seconds": 3_600});
     let (token, ..) = tokio::join!(
-        create_token(&operator),
+        create_token(&operator, "backend"),
+        run(&operator, "token/revoke", json!({"name": "former"})),
         run(&operator, "domain/add", json!({"domain": "mantua.example"})),
         run(&operator, "invite/create", json!({"domain": "localhost"})),
         run(&operator, "group/create", group),
@@ -330,11 +347,11 @@ fn known_changes(node: &Node) -> Vec<&'static str> {
     known.map(|it| it.0).collect()
 }
 
-async fn create_token(operator: &Operator) -> String {
+async fn create_token(operator: &Operator, name: &str) -> String {
     let created = run(
         operator,
         "token/create",
-        json!({"name": "backend", "role": "monitor"}),
+        json!({"name": name, "role": "monitor"}),
     )
     .await;
     admin_tokens::hash(created["token"].as_str().unwrap())

@@ -14,6 +14,9 @@ use crate::Router;
 
 /// The part of a feature that builds its copy. Its calls never overlap.
 pub trait MirrorSource<T>: Send + Sync + 'static {
+    /// Whether a node fails to start without the copy. If not, its job keeps trying.
+    const IS_REQUIRED: bool = true;
+
     /// Reads a new copy from the store. `change` is the argument of [`Mirror::announce_change`],
     /// with which the source may update the present copy instead, or else null.
     fn read_copy(
@@ -44,10 +47,11 @@ impl<T: Default + Send + Sync + 'static> Mirror<T> {
     }
 
     /// Keeps the copy current while `source` exists. Call it once, while the node is being built.
-    pub fn start(&self, router: &Arc<Router>, source: &Arc<impl MirrorSource<T>>) {
+    pub fn start<S: MirrorSource<T>>(&self, router: &Arc<Router>, source: &Arc<S>) {
         let (copy, source) = (self.copy.clone(), Arc::downgrade(source));
         self.refresher.start(
             router,
+            S::IS_REQUIRED,
             Box::new(move |router, change| {
                 let (copy, source) = (copy.clone(), source.upgrade());
                 Box::pin(async move {

@@ -35,9 +35,9 @@ const RETRY_LIMIT: Duration = Duration::from_secs(2);
 /// Reads a copy and replaces it.
 pub(super) type Read = Box<dyn Fn(Arc<Router>, Value) -> StoreFut<'static, ()> + Send + Sync>;
 
-/// The refreshers of a node's mirrors.
+/// The refreshers of a node's mirrors, and whether each is required.
 #[derive(Default)]
-pub(crate) struct Refreshers(Mutex<Vec<Weak<Refresher>>>);
+pub(crate) struct Refreshers(Mutex<Vec<(Weak<Refresher>, bool)>>);
 
 /// The part of a mirror that does not depend on the type of its copy.
 pub(super) struct Refresher {
@@ -66,11 +66,15 @@ struct Reads {
 
 impl Router {
     /// Reads all mirrors of this node, because they may be outdated. A mirror whose read fails
-    /// retries by itself.
+    /// retries by itself. Returns only the errors of required mirrors.
     pub async fn reload_mirrors(&self) -> Result<(), StoreError> {
-        let all = Vec::from_iter(self.refreshers.0.lock().iter().filter_map(Weak::upgrade));
-        let results = join_all(all.iter().map(|it| it.reload(Value::Null))).await;
-        results.into_iter().collect()
+        let all = self.refreshers.0.lock().clone();
+        let reload = |(refresher, is_required): (Weak<Refresher>, bool)| async move {
+            let error = refresher.upgrade()?.reload(Value::Null).await.err();
+            error.filter(|_| is_required)
+        };
+        let errors = join_all(all.into_iter().map(reload)).await;
+        errors.into_iter().flatten().next().map_or(Ok(()), Err)
     }
 }
 
@@ -88,9 +92,13 @@ impl Refresher {
         }
     }
 
-    pub(super) fn start(self: &Arc<Self>, router: &Arc<Router>, read: Read) {
+    pub(super) fn start(self: &Arc<Self>, router: &Arc<Router>, is_required: bool, read: Read) {
         let _ = self.started.set((Arc::downgrade(router), read));
-        router.refreshers.0.lock().push(Arc::downgrade(self));
+        router
+            .refreshers
+            .0
+            .lock()
+            .push((Arc::downgrade(self), is_required));
         NodeCommand::<Value, bool>::new(self.command).handle(
             router,
             self,

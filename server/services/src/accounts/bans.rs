@@ -69,20 +69,19 @@ impl BanEnds {
 }
 
 impl MirrorSource<Option<Millis>> for BanEnds {
+    const IS_REQUIRED: bool = false;
+
     async fn read_copy(
         self: Arc<Self>,
         router: &Arc<Router>,
         change: &Value,
     ) -> Result<Option<Millis>, StoreError> {
         if let Some(announced) = change.as_u64() {
-            return Ok(Some(
-                self.earliest
-                    .get()
-                    .map_or(announced, |it| it.min(announced)),
-            ));
+            let known = self.earliest.get().unwrap_or(announced);
+            return Ok(Some(known.min(announced)));
         }
-        let all = TIMED.read_all(router.store()).await?;
-        Ok(all.values().filter_map(|ban| ban.until).min())
+        let all = read_all(router, &TIMED).await?.into_iter();
+        Ok(all.filter_map(|(_, ban)| ban.until).min())
     }
 
     fn after_read(&self, old: &Option<Millis>) {
