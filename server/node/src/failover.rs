@@ -61,9 +61,9 @@ impl Node {
             };
             let job = self.job("database agreement").every(COMPARE_EVERY);
             job.at_start().spawn_worker(&self.router, agreement);
-            let job = self
-                .job("failover reload")
-                .backoff(RETRY_EVERY, RETRY_EVERY);
+            // It continues while the node drains, because the remaining sessions use the caches.
+            let job = self.router.jobs().job("failover reload");
+            let job = job.backoff(RETRY_EVERY, RETRY_EVERY);
             let is_new = false;
             job.spawn_worker(self, Reload { generation, is_new });
         }
