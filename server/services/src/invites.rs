@@ -313,15 +313,11 @@ impl Invites {
         let router = self.router()?;
         let change = |stored: &mut Option<Invite>| {
             let invite = stored.as_mut()?;
-            let had_uses = invite.uses > 0;
             invite.uses = invite.uses.checked_add_signed(by)?;
-            Some(invite.permits_registration() && had_uses != (invite.uses > 0))
+            Some(())
         };
-        let opens_or_closes = INVITES.update(&router, &id_of(token), change).await?;
-        if opens_or_closes == Some(true) {
-            self.open_until.announce().await;
-        }
-        Ok(opens_or_closes.is_some())
+        let changed = INVITES.update(&router, &id_of(token), change).await?;
+        Ok(changed.is_some())
     }
 
     /// Returns true if an open invitation reserves this JID.
