@@ -29,8 +29,9 @@ impl LeasedWorker<Uploads> for Cleanup {
             Ok(removed) => tracing::info!(removed, "removed expired uploads"),
             Err(error) => tracing::warn!(%error, "failed to remove expired uploads"),
         }
-        self.stand_by(uploads).await?;
-        NextStep::Regular.despite(removed.err())
+        let partial = self.stand_by(uploads).await;
+        removed?;
+        partial.map(|()| NextStep::Regular)
     }
 
     /// Removes the remains of interrupted uploads.
