@@ -69,9 +69,8 @@ fn only_the_listed_jobs_have_their_own_loop() {
     );
 }
 
-/// Returns the argument of `Task::job` or `Task::scheduled_job`, without its quotes.
+/// Returns the argument of `Task::job`, without its quotes.
 fn spawned_job(line: &str) -> Option<&str> {
-    let calls = ["Task::job(", "Task::scheduled_job("];
-    let (_, rest) = calls.iter().find_map(|call| line.split_once(call))?;
+    let (_, rest) = line.split_once("Task::job(")?;
     Some(rest.split(')').next()?.trim_matches('"'))
 }

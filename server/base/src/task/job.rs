@@ -59,7 +59,7 @@ pub fn all() -> Vec<JobStatus> {
 }
 
 /// Records that the current job starts a run. Does nothing outside a job.
-pub fn record_run() {
+pub(super) fn record_run() {
     let _ = CURRENT.try_with(|history| history.lock().last_run = Some(Clock::System.now()));
 }
 

@@ -70,8 +70,8 @@ impl Task {
         }
     }
 
-    /// A job that reports its runs with [`job::record_run`], as those of a [`JobRunner`] do.
-    pub fn scheduled_job(name: &'static str) -> Task {
+    /// A job that reports its runs with `job::record_run`, as those of a [`JobRunner`] do.
+    fn scheduled_job(name: &'static str) -> Task {
         Task {
             runs: Some(Runs::Reported),
             ..Task::essential(name)
