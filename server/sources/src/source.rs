@@ -49,18 +49,22 @@ pub trait Source: Send {
     fn read(&mut self, part: SourcePart, sink: &mut dyn RecordSink) -> Result<(), SourceError>;
 
     /// Lists the non-empty archives. `sink` receives only the losses of archives without a valid
-    /// owner.
-    fn archives(&mut self, sink: &mut dyn RecordSink) -> Result<Vec<ArchiveSummary>, SourceError>;
+    /// owner. The defaults suit a source that cannot hold archives, such as Mnesia in MongooseIM.
+    fn archives(&mut self, _sink: &mut dyn RecordSink) -> Result<Vec<ArchiveSummary>, SourceError> {
+        Ok(Vec::new())
+    }
 
     /// Reads an archive in the order in which the old server returned it, from its start or after
     /// a position. `sink` is called exactly once for each row. If it returns
     /// [`SourceError::Stopped`], the source must remain usable.
     fn read_archive(
         &mut self,
-        archive: &ArchiveSummary,
-        after: Option<&ArchivePosition>,
-        sink: &mut ArchiveSink<'_>,
-    ) -> Result<ArchiveRead, SourceError>;
+        _archive: &ArchiveSummary,
+        _after: Option<&ArchivePosition>,
+        _sink: &mut ArchiveSink<'_>,
+    ) -> Result<ArchiveRead, SourceError> {
+        Ok(ArchiveRead::Complete)
+    }
 }
 
 /// The size of a table in a dump.

@@ -66,19 +66,8 @@ impl Collection<'_> {
         self.update_within(COLLECTION_BYTES, key, &[], change).await
     }
 
-    /// Like [`Collection::update`]. If the item changes, the same transaction adds `events` to the
-    /// outbox, which requires cluster version 6.
-    pub async fn update_with_events<T: Serialize + DeserializeOwned, R>(
-        self,
-        key: &str,
-        events: &[ReportEvent],
-        change: impl FnMut(&mut Option<T>) -> R,
-    ) -> Result<R, StoreError> {
-        self.update_within(COLLECTION_BYTES, key, events, change)
-            .await
-    }
-
-    /// Like [`Collection::update_with_events`], with another limit for the collection.
+    /// Like [`Collection::update`], with a limit for the collection. If the item changes, the same
+    /// transaction adds `events` to the outbox, which requires cluster version 6.
     pub async fn update_within<T: Serialize + DeserializeOwned, R>(
         self,
         limit_bytes: u64,

@@ -148,6 +148,15 @@ pub async fn unblock(account: &AccountInfo, query: &Element, router: &Arc<Router
 /// The expected effect of a request on the block list.
 type Effect<'a> = &'a (dyn Fn(&mut BTreeSet<Jid>) + Sync);
 
+/// Reads an account again. Returns `None` if it has been deleted.
+pub(super) async fn current(
+    account: &AccountInfo,
+    router: &Arc<Router>,
+) -> Result<Option<Arc<AccountInfo>>, StanzaError> {
+    let found = router.accounts().find(&account.jid).get().await;
+    found.map_err(|error| stanza_error(&error))
+}
+
 async fn change(
     account: &AccountInfo,
     write: Write,
@@ -158,17 +167,8 @@ async fn change(
     let _permit = router
         .lock_accounts(std::slice::from_ref(&account.jid))
         .await;
-    let read = || async {
-        router
-            .accounts()
-            .find(&account.jid)
-            .get()
-            .await
-            .map_err(|e| stanza_error(&e))
-    };
-    let Some(before) = read().await? else {
-        return Err(StanzaError::item_not_found());
-    };
+    let read = || current(account, router);
+    let before = read().await?.ok_or_else(StanzaError::item_not_found)?;
     let change = router
         .accounts()
         .begin(std::slice::from_ref(&account.jid))

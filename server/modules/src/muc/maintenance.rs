@@ -170,14 +170,7 @@ impl Rooms {
                     && !self.is_light(&room)
                     && !router.store().items(number, GUEST).await?.is_empty()
                 {
-                    let _ = self
-                        .send_request(
-                            &room,
-                            OccupantSession::new(room.jid(), None),
-                            Action::Load,
-                            router,
-                        )
-                        .await;
+                    self.request_load(&room, router).await;
                 }
             }
         }
@@ -278,18 +271,17 @@ impl Rooms {
                         destroyed.until < router.now()
                     })
                 {
-                    let _ = self
-                        .send_request(
-                            &room,
-                            OccupantSession::new(room.jid(), None),
-                            Action::Load,
-                            router,
-                        )
-                        .await;
+                    self.request_load(&room, router).await;
                 }
             }
         }
         Ok(())
+    }
+
+    /// Has a room's owner node load it. A failure is ignored.
+    async fn request_load(&self, room: &BareJid, router: &Arc<Router>) {
+        let sender = OccupantSession::new(room.jid(), None);
+        let _ = self.send_request(room, sender, Action::Load, router).await;
     }
 
     /// Removes the rooms of a domain that is no longer served, and the affiliations of the domain

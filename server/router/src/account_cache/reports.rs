@@ -8,7 +8,7 @@ use std::fmt;
 
 use meerkat_base::time::Millis;
 use meerkat_storage::outbox::ReportEvent;
-use meerkat_storage::records::Collection;
+use meerkat_storage::records::{COLLECTION_BYTES, Collection};
 use meerkat_storage::{AccountNumber, Store, StoreError};
 use serde::{Deserialize, Serialize};
 use xmpp_core::{BareJid, Jid};
@@ -55,7 +55,7 @@ pub async fn add(
         stored.drain(..stored.len().saturating_sub(limit));
     };
     collection(store, owner)
-        .update_with_events(KEY, events, add)
+        .update_within(COLLECTION_BYTES, KEY, events, add)
         .await
 }
 

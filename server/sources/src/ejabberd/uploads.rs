@@ -5,11 +5,8 @@ use std::path::{Path, PathBuf};
 use std::time::UNIX_EPOCH;
 
 use super::EjabberdError;
-use crate::record::{ArchiveSummary, Record, Upload, Uploader};
-use crate::{
-    ArchivePosition, ArchiveRead, ArchiveSink, Location, RecordSink, RowError, Source, SourceError,
-    SourceOptions, SourcePart,
-};
+use crate::record::{Record, Upload, Uploader};
+use crate::{Location, RecordSink, RowError, Source, SourceError, SourceOptions, SourcePart};
 
 /// The number of directories between the docroot and a file.
 const DIRECTORY_LEVELS: usize = 2;
@@ -41,19 +38,6 @@ impl Source for Docroot {
             let upload = self.upload(entry).map(Record::Upload);
             sink.row("uploads", Location::file(&entry.path()), upload)
         })
-    }
-
-    fn archives(&mut self, _: &mut dyn RecordSink) -> Result<Vec<ArchiveSummary>, SourceError> {
-        Ok(Vec::new())
-    }
-
-    fn read_archive(
-        &mut self,
-        _: &ArchiveSummary,
-        _: Option<&ArchivePosition>,
-        _: &mut ArchiveSink<'_>,
-    ) -> Result<ArchiveRead, SourceError> {
-        Ok(ArchiveRead::Complete)
     }
 }
 

@@ -12,7 +12,7 @@ use meerkat_storage::{Capability, SmallTableWrite, StoreError, Write};
 use meerkat_telemetry::limit::LimitKind;
 use xmpp_core::{Jid, StanzaError};
 
-use super::super::list::push_difference;
+use super::super::list::{current, push_difference};
 
 /// Size limit for all lists of one account, encoded as JSON.
 const LIMIT_BYTES: u64 = 1 << 20;
@@ -32,14 +32,7 @@ pub async fn update(
     let _permit = router
         .lock_accounts(std::slice::from_ref(&account.jid))
         .await;
-    let read = || async {
-        router
-            .accounts()
-            .find(&account.jid)
-            .get()
-            .await
-            .map_err(|e| stanza_error(&e))
-    };
+    let read = || current(account, router);
     let before = read().await?.ok_or_else(StanzaError::item_not_found)?;
     let stored = store(account, edit, block_list_limit, router).await;
     // Refresh even after an error: the privacy lists may have been written without the block list.

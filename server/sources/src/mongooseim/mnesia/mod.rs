@@ -8,11 +8,7 @@ use super::tables::{self, ImportedTables};
 use crate::SourcePart::{self, Owners, State, Uploads};
 use crate::erlang::Dump;
 use crate::jabberd::node;
-use crate::record::ArchiveSummary;
-use crate::{
-    ArchivePosition, ArchiveRead, ArchiveSink, Location, RecordSink, Source, SourceError,
-    TableSize, jabberd,
-};
+use crate::{Location, RecordSink, Source, SourceError, TableSize, jabberd};
 
 #[rustfmt::skip]
 const TABLES: ImportedTables = ImportedTables(&[
@@ -85,19 +81,5 @@ impl Source for DumpSource {
                 self.dump.report_unread(sink, |name| TABLES.classify(name))
             }
         }
-    }
-
-    /// MongooseIM cannot store archives in Mnesia.
-    fn archives(&mut self, _: &mut dyn RecordSink) -> Result<Vec<ArchiveSummary>, SourceError> {
-        Ok(Vec::new())
-    }
-
-    fn read_archive(
-        &mut self,
-        _: &ArchiveSummary,
-        _: Option<&ArchivePosition>,
-        _: &mut ArchiveSink<'_>,
-    ) -> Result<ArchiveRead, SourceError> {
-        Ok(ArchiveRead::Complete)
     }
 }
