@@ -85,7 +85,10 @@ async fn shared_data_is_current_within_five_seconds_after_a_fault() {
         // Long enough for the retries to reach their longest delay.
         pause(10_000).await;
         assert_eq!(known_changes(&changer), MIRRORED, "{fault:?}");
-        assert_eq!(known_changes(last), [""; 0], "{fault:?} had no effect");
+        // The announcement of a ban has its end, so it needs no read.
+        let announced = matches!(fault, Fault::DatabaseOutage).then_some("bans");
+        let known = known_changes(last);
+        assert_eq!(known, announced.as_slice(), "{fault:?} had no effect");
 
         network.heal();
         connection.heal();
