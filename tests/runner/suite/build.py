@@ -30,10 +30,10 @@ class BuildFailed(Exception):
     pass
 
 
-def build(source, targets="--tests"):
+def build(source, *more_targets):
     """Everything in the workspace, with all features: with fewer packages chosen Cargo gives what they depend on other
     features, and compiles it once more. Gives the programs, and all files that were made or are still good."""
-    command = ["cargo", "test", "--workspace", "--locked", "--no-run", targets,
+    command = ["cargo", "test", "--workspace", "--locked", "--no-run", "--tests", *more_targets,
                "--message-format", "json-render-diagnostics"]
     cargo = subprocess.run(command, cwd=source, env={**os.environ, **ENVIRONMENT}, stdout=subprocess.PIPE, text=True)
     if cargo.returncode:

@@ -195,7 +195,8 @@ def run(wanted, form, source, progress):
     preparing.start()
     try:
         # Nothing runs examples and benchmarks: the long form has Clippy look at them.
-        programs, artifacts = build(source, "--all-targets" if form.is_long else "--tests")
+        # `--all-targets` would also compile each library without tests again, as a benchmark.
+        programs, artifacts = build(source, *["--examples", "--bench=*"] * form.is_long)
         cache.thin(Path(os.environ["CARGO_TARGET_DIR"]), artifacts)
         preparing.finish()
         plan = Plan(form, wanted, source, programs)
