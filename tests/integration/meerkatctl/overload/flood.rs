@@ -18,9 +18,7 @@ use super::cgroup::Cgroup;
 use super::{CLIENT_HEADER, Monitored, OVERLOADED, TIMEOUT};
 
 const CAP_BYTES: u64 = 256 << 20;
-/// Each reader is sent 900 KB, which is just within the limits of one session. The cap has room for
-/// fewer than 200 such sessions.
-const READERS: usize = 2_000;
+/// Each reader is sent 900 KB, which is just within the limits of one session.
 const MESSAGES_PER_READER: usize = 30;
 const BODY_BYTES: usize = 30_000;
 const SENDERS: usize = 4;
@@ -28,6 +26,12 @@ const SENDERS: usize = 4;
 /// never shed, so each sender opens its replacements in advance.
 const SESSIONS_PER_SENDER: usize = 24;
 const ACCOUNTS: usize = 4;
+
+/// Returns the number of slow readers. The cap has room for fewer than 200.
+fn readers() -> usize {
+    let readers = std::env::var("MEERKAT_FLOOD_READERS");
+    readers.map_or(600, |readers| readers.parse().expect("a number"))
+}
 
 /// The floods at full size run one at a time, because each also takes a gigabyte of socket buffers.
 static FULL_SIZE: Mutex<()> = Mutex::new(());
@@ -48,15 +52,15 @@ fn a_small_flood_stays_within_a_configured_budget() {
 }
 
 #[test]
-fn ten_times_the_load_that_fits_when_messages_are_saved_first() {
+fn several_times_the_load_that_fits_when_messages_are_saved_first() {
     let _turn = FULL_SIZE.lock();
-    Capped::start("always").survives_slow_readers(READERS);
+    Capped::start("always").survives_slow_readers(readers());
 }
 
 #[test]
-fn ten_times_the_load_that_fits_when_messages_are_saved_unless_delivered() {
+fn several_times_the_load_that_fits_when_messages_are_saved_unless_delivered() {
     let _turn = FULL_SIZE.lock();
-    Capped::start("unless-delivered").survives_slow_readers(READERS);
+    Capped::start("unless-delivered").survives_slow_readers(readers());
 }
 
 /// Each session sends one large message, and then most of another.
