@@ -319,8 +319,11 @@ def replicated_scenarios(plan):
     suite = plan.suites["tests/scenarios"]
     cases = rust_suites.listing(suite.program.path, "--replicated")
     one, three = ([case for case in cases if case.endswith(end)] for end in (" on one replica", " on three replicas"))
+    if (stride := plan.form.three_replicas_stride) > 1:
+        slow = {case.replace(" on two nodes", " on three replicas") for case in SLOW_TESTS[suite.name]}
+        three = [case for case in three[::stride] if case not in slow]
     return [rust_job(plan, f"{suite.name}-{name}", suite, tests, "--replicated", limit=1800)
-            for name, tests in (("replica", one), ("replicas", three[::plan.form.three_replicas_stride]))]
+            for name, tests in (("replica", one), ("replicas", three))]
 
 
 def interop(plan):
