@@ -9,6 +9,8 @@ version=${version#meerkat }
 
 # The time of the release: tests run in copies that have no commits.
 export SOURCE_DATE_EPOCH=1767225600
+# The default level needs minutes for each package of the unoptimized programs.
+export DPKG_DEB_COMPRESSOR_LEVEL=0
 
 make_release() {
   packaging/release --into "$1" --binaries "$(dirname "$meerkat")" archive debian
