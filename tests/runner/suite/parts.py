@@ -184,16 +184,16 @@ def run(wanted, form, source, progress):
         progress.run(lint(source))
         if progress.has_failed:
             return progress.stop("lint failed")
-    # Not beside the build: both leave a program `meerkat` in the same folder. The copy has no history.
-    if "helm" in wanted and not root():
-        install(cache.CHECKOUT, "released", C)
-    if ("upgrade" in wanted or "speed" in wanted and "upgrade" in timed_parts(form)) and not root():
-        for commit in RELEASES:
-            released(commit)
     services = Services(source)
     preparing = Preparing(source, wanted, form.is_long, services)
     preparing.start()
     try:
+        # Not beside the build: both leave a program `meerkat` in the same folder. The copy has no history.
+        if "helm" in wanted and not root():
+            install(cache.CHECKOUT, "released", C)
+        if ("upgrade" in wanted or "speed" in wanted and "upgrade" in timed_parts(form)) and not root():
+            for commit in RELEASES:
+                released(commit)
         # Nothing runs examples and benchmarks: the long form has Clippy look at them.
         # `--all-targets` would also compile each library without tests again, as a benchmark.
         programs, artifacts = build(source, *["--examples", "--bench=*"] * form.is_long)
