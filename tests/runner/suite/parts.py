@@ -104,7 +104,7 @@ SLOW_TESTS = {
     "tests/meerkatctl": ["aws_credentials::temporary_credentials_are_refreshed_and_outlast_an_outage_of_their_source",
                          "aws_credentials::every_source_signs_requests_that_s3_accepts",
                          "starting::doctor_checks_a_server_that_waits_for_its_database",
-                         "overload::flood::several_times_the_load_that_fits",  "overload::flood::many_senders_of_large_stanzas"],
+                         "overload::flood::several_times_the_load_that_fits", "overload::flood::many_senders_of_large_stanzas"],
     "tests/cluster": ["backup::cluster_recovers_from_a_dump_older_than_one_of_its_nodes",
                       "failover::a_node_that_starts_on_a_physical_copy_does_not_switch_the_cluster_to_it",
                       "backup::another_identity_is_final_only_when_no_other_node_is_joining",
