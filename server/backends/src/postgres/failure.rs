@@ -241,6 +241,8 @@ pub fn is_out_of_locks(error: &sqlx::Error) -> bool {
 
 /// Returns advice for the operator, if the error code allows any.
 fn hint(code: &str, message: &str) -> &'static str {
+    const USE_SESSION_MODE: &str =
+        ": a connection pooler must use session mode, not transaction mode";
     match code {
         "28P01" => ": check the URL's user and password",
         // pg_hba.conf requires TLS, or has no entry for this host.
@@ -259,7 +261,9 @@ fn hint(code: &str, message: &str) -> &'static str {
             ": raise the database server's max_locks_per_transaction; run `meerkatctl doctor` for details"
         }
         // A prepared statement exists already, or does not exist.
-        "42P05" | "26000" => ": a connection pooler must use session mode, not transaction mode",
+        "42P05" | "26000" => USE_SESSION_MODE,
+        // Another connection has prepared a statement of that name, with other parameters.
+        "08P01" if message.contains("prepared statement") => USE_SESSION_MODE,
         "42501" => ": make the URL's user the owner of the tables",
         _ => "",
     }
