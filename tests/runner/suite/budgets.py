@@ -10,19 +10,18 @@ LIMIT_SECONDS = 100 * 60
 CORES = 2
 # The jobs that run in parallel. A job that is not listed needs one core for a few seconds.
 PARALLEL = {
-    "federation": (580, 1.5), "admin": (1200, 1), "tests/cluster": (1200, 0.5), "helm": (900, 0.5), "migration": (600, 1),
-    "docker": (600, 0.5), "chaos": (600, 0.5), "docker-guides": (400, 0.5), "guides": (400, 0.5), "packaging": (400, 1),
-    "tests/scenarios-replica": (400, 1), "tests/scenarios-replicas": (300, 1), "tests/scenarios": (170, 1),
-    "failover-others": (350, 1), "tests/postgres": (350, 1), "tests/stores": (250, 1), "tests/meerkatctl": (250, 1),
-    "tests/compat": (200, 1), "postgres-interop": (200, 1), "interop": (200, 0.5), "tests/kafka": (200, 0.5),
+    "federation": (800, 1.5), "admin": (1900, 0.5), "tests/cluster": (1250, 0.5), "helm": (900, 0.5), "migration": (660, 1),
+    "docker": (600, 0.5), "chaos": (480, 0.5), "postgres-interop": (450, 0.5), "tests/stores": (460, 1),
+    "docker-guides": (400, 0.5), "guides": (400, 0.5), "packaging": (300, 1), "tests/scenarios-replica": (360, 1),
+    "tests/meerkatctl": (300, 1), "tests/postgres": (270, 1), "tests/kafka": (250, 0.5), "tests/access": (210, 1),
+    "failover-others": (200, 0.5), "tests/scenarios": (180, 1), "tests/scenarios-replicas": (160, 1), "tests/compat": (150, 1),
     "upgrade-differing": (200, 0.5), "upgrade-2544951": (150, 0.5), "upgrade-6676382": (150, 0.5),
     "upgrade-e7a1fcc9": (150, 0.5), "upgrade-aad33ea2": (150, 0.5), "upgrade-sqlite": (150, 0.5),
-    "chaos-one-node": (150, 0.5), "tests/nodes": (150, 1), "tests/access": (120, 1), "fuzz": (120, 1),
-    "storms/access": (100, 1), "count/heap": (100, 1), "storms/servers": (60, 1), "storms": (50, 1),
-    "operators/1": (40, 1), "upgrade-tokens": (40, 1),
+    "fuzz": (120, 1), "interop": (110, 0.5), "count/heap": (110, 1), "chaos-one-node": (100, 0.5), "tests/nodes": (90, 1),
+    "storms": (70, 1), "storms/access": (60, 1), "storms/servers": (40, 1), "operators/1": (45, 1), "upgrade-tokens": (40, 1),
 }
 # The sum for the jobs that are not listed.
-OTHER_CORE_SECONDS = 400
+OTHER_CORE_SECONDS = 500
 # `lint` runs before these jobs, and `speed` after them.
 LINT_SECONDS = 60
 ALONE = {
