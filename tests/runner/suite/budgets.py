@@ -10,7 +10,7 @@ LIMIT_SECONDS = 100 * 60
 CORES = 2
 # The jobs that run in parallel. A job that is not listed needs one core for a few seconds.
 PARALLEL = {
-    "federation": (800, 1.5), "admin": (1900, 0.5), "tests/cluster": (1250, 0.5), "helm": (900, 0.5), "migration": (660, 1),
+    "federation": (800, 1.5), "admin": (1900, 0.5), "tests/cluster": (1250, 0.5), "helm": (900, 1), "migration": (660, 1),
     "docker": (600, 0.5), "chaos": (480, 0.5), "postgres-interop": (450, 0.5), "tests/stores": (460, 1),
     "docker-guides": (400, 0.5), "guides": (400, 0.5), "packaging": (300, 1), "tests/scenarios-replica": (360, 1),
     "tests/meerkatctl": (300, 1), "tests/postgres": (270, 1), "tests/kafka": (250, 0.5), "tests/access": (210, 1),
@@ -25,8 +25,8 @@ OTHER_CORE_SECONDS = 500
 # `lint` runs before these jobs, and `speed` after them.
 LINT_SECONDS = 60
 ALONE = {
-    "speed/chaos-sqlite": 540, "speed/failover": 125, "speed/admin": 120, "speed/docker": 30, "speed/tests/outages": 150,
-    "speed/tests/postgres": 100, "speed/tests/redis": 30, "speed/tests/kafka": 30, "speed/tests/cluster": 20,
+    "speed/chaos-sqlite": 540, "speed/failover": 45, "speed/admin": 90, "speed/docker": 30, "speed/tests/outages": 150,
+    "speed/tests/postgres": 70, "speed/tests/redis": 35, "speed/tests/kafka": 45, "speed/tests/cluster": 20,
     "speed/tests/uploads": 15, "speed/cluster/timely": 15,
 }
 
