@@ -19,6 +19,9 @@ use crate::upgrade::upgrade;
 const TIMEOUT: Duration = Duration::from_secs(60);
 /// The number of messages that a stopped replica misses if speed thresholds are checked.
 const MISSED_MESSAGES: u32 = 20_000;
+/// A node whose Raft log has failed needs 15 s to stop, because its sessions cannot end. The
+/// convergence threshold applies to its return, so the fault must outlast that stop.
+const STOP_WITHOUT_LOG: Duration = Duration::from_secs(20);
 const LOG_FAILURE: &str = "failed to write the Raft log";
 const APPLY_FAILURE: &str = "failed to apply the cluster's writes";
 
@@ -250,7 +253,14 @@ pub async fn happen(
             sleep_until(end).await;
             nodes.pause(node, true);
         }
-        Fault::FullDisk => full_disks(nodes, world, &[follower], lasts, &mut seen).await,
+        Fault::FullDisk => {
+            let lasts = if speed::is_checked() {
+                lasts.max(STOP_WITHOUT_LOG)
+            } else {
+                lasts
+            };
+            full_disks(nodes, world, &[follower], lasts, &mut seen).await
+        }
         Fault::AllDisksFull => full_disks(nodes, world, &all, lasts, &mut seen).await,
         Fault::DatabaseAway => {
             let witness = log_in_witness(nodes, follower, &mut seen).await;
