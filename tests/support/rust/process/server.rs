@@ -346,7 +346,8 @@ fn build() -> Binaries {
         "binaries",
     ]);
     build.args(["--message-format", "json"]);
-    build.current_dir(env!("CARGO_MANIFEST_DIR"));
+    // The compiler wrapper of `tests/run` has a path relative to the workspace.
+    build.current_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/.."));
     if !cfg!(debug_assertions) {
         build.arg("--release");
     }
