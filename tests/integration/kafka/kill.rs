@@ -22,10 +22,7 @@ const WINDOW: u64 = 16;
 /// Returns the minimum duration of the fault injection. Set `MEERKAT_OUTAGE_SECONDS=60` for a
 /// thorough run.
 fn killing() -> Duration {
-    let seconds = std::env::var("MEERKAT_OUTAGE_SECONDS")
-        .ok()
-        .and_then(|seconds| seconds.parse().ok());
-    Duration::from_secs(seconds.unwrap_or(3))
+    Duration::from_secs(meerkat_tests::parameter("MEERKAT_OUTAGE_SECONDS", 3))
 }
 
 /// One sender's record, across server restarts.

@@ -27,10 +27,7 @@ pub struct Live {
 /// Returns the duration of an outage, by default that of a database restart. Set
 /// `MEERKAT_OUTAGE_SECONDS=60` for a thorough run.
 pub fn outage() -> Duration {
-    let seconds = std::env::var("MEERKAT_OUTAGE_SECONDS")
-        .ok()
-        .and_then(|seconds| seconds.parse().ok());
-    Duration::from_secs(seconds.unwrap_or(10))
+    Duration::from_secs(meerkat_tests::parameter("MEERKAT_OUTAGE_SECONDS", 10))
 }
 
 /// Returns the next stanza that contains `text`.

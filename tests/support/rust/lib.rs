@@ -26,3 +26,11 @@ pub fn skip(reason: &str) {
     let line = format!("\nskipped: {reason}\n");
     std::io::Write::write_all(&mut std::io::stderr(), line.as_bytes()).expect("standard error");
 }
+
+/// Returns a size that `tests/runner/suite/forms.py` sets in an environment variable, or `usual`.
+pub fn parameter(variable: &str, usual: u64) -> u64 {
+    std::env::var(variable).map_or(usual, |text| {
+        text.parse()
+            .unwrap_or_else(|_| panic!("{variable} must be a number, not {text:?}"))
+    })
+}

@@ -29,8 +29,7 @@ const ACCOUNTS: usize = 4;
 
 /// Returns the number of slow readers. The cap has room for fewer than 200.
 fn readers() -> usize {
-    let readers = std::env::var("MEERKAT_FLOOD_READERS");
-    readers.map_or(600, |readers| readers.parse().expect("a number"))
+    meerkat_tests::parameter("MEERKAT_FLOOD_READERS", 600) as usize
 }
 
 /// The floods at full size run one at a time, because each also takes a gigabyte of socket buffers.
