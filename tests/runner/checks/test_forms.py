@@ -89,6 +89,11 @@ class FormsTest(unittest.TestCase):
         self.assertEqual(image.environment["MEERKAT_BIN"], "target/dist/meerkat")
         self.assertIn("build/dist", [build.name for build in image.builds])
 
+    def test_soak_keeps_the_debug_assertions_outside_the_deployments(self):
+        for form, expected in ((forms.LONG, forms.LONG.shipped), (forms.soak(), forms.DEPLOYMENTS)):
+            parallel, _ = plan(form)
+            self.assertCountEqual([name for name, job in parallel.items() if "MEERKAT_BIN" in job.environment], expected)
+
     def test_the_seed_of_soak_is_new_and_repeatable(self):
         def fingerprints(seed):
             return {name: job.fingerprint for name, job in all_jobs(forms.soak(seed)).items()}

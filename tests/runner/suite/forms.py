@@ -31,6 +31,8 @@ class Form:
     three_replicas_stride: int
     # The fault jobs, as glob patterns, that run under full load, and that `speed` runs alone with their thresholds.
     timed: tuple[str, ...]
+    # The jobs that test the programs that ship. These need less CPU time than the test build, but have no debug assertions.
+    shipped: tuple[str, ...]
     # The factor for the jobs' time limits.
     patience: int
 
@@ -42,17 +44,19 @@ class Form:
         return any(fnmatch.fnmatchcase(job, pattern) for pattern in self.timed)
 
 
+DEPLOYMENTS = ("docker", "docker-guides", "guides", "helm")
 SOAK = Form(
     name="soak", seed=None, sqlite_kills=200, postgres_kills=50, operator_seeds=500, simulation_seeds=100, access_seeds=200,
     server_seeds=60, fuzz_seconds=60, fault_seconds=60, one_node_fault_seconds=20, upgrade_seconds=60, outage_seconds=60,
-    directory_users=20_000, rooms=1_000_000, flood_readers=2_000, three_replicas_stride=1, timed=("*",), patience=4)
+    directory_users=20_000, rooms=1_000_000, flood_readers=2_000, three_replicas_stride=1, timed=("*",), shipped=DEPLOYMENTS,
+    patience=4)
 LONG = Form(
     name="all", seed=None, sqlite_kills=40, postgres_kills=10, operator_seeds=10, simulation_seeds=8, access_seeds=8,
     server_seeds=6, fuzz_seconds=10, fault_seconds=10, one_node_fault_seconds=10, upgrade_seconds=18, outage_seconds=15,
     directory_users=2_000, rooms=100_000, flood_readers=600, three_replicas_stride=8,
-    timed=("chaos-sqlite", "failover"), patience=2)
+    timed=("chaos-sqlite", "failover"), shipped=(*DEPLOYMENTS, "admin", "federation", "migration", "postgres-interop"), patience=2)
 SHORT = replace(LONG, name="short", sqlite_kills=20, postgres_kills=5, operator_seeds=3, outage_seconds=None,
-                timed=("chaos", "failover"), patience=1)
+                timed=("chaos", "failover"), shipped=(), patience=1)
 
 
 def soak(seed: int | None = None) -> Form:

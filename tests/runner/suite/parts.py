@@ -201,6 +201,7 @@ def run(wanted, form, source, progress):
         preparing.finish()
         plan = Plan(form, wanted, source, programs)
         os.environ["MEERKAT_BIN"] = str(plan.binaries["meerkat"])
+        os.environ["MEERKAT_TEST_BUILD"] = str(plan.binaries["meerkat"].parent)
         parallel, alone = plan.jobs()
         progress.pending = []
         progress.run(parallel, alone)
@@ -290,8 +291,8 @@ def dist_program(name):
 
 
 def as_shipped(plan, job):
-    """In the long form, the job gets the programs that ship."""
-    if not plan.form.is_long:
+    """Gives the job the programs that ship, if the form lists it."""
+    if job.name not in plan.form.shipped:
         return job
     return replace(job, environment={**job.environment, "MEERKAT_BIN": str(dist_program("meerkat"))},
                    builds=(dist_build(plan), *job.builds))
@@ -332,7 +333,8 @@ def interop(plan):
 
 def pytest_job(plan, name, suite, long_shares, short_shares, *options, **more):
     command = [f"tests/interop/{suite}/run", *["--long"] * plan.form.is_long, *options]
-    return job(plan, name, command, limit=3600, port_shares=long_shares if plan.form.is_long else short_shares, **more)
+    shares = long_shares if plan.form.is_long else short_shares
+    return as_shipped(plan, job(plan, name, command, limit=3600, port_shares=shares, **more))
 
 
 def admin_sizes(plan):
@@ -407,7 +409,8 @@ def chaos_job(plan, name, seconds, *arguments):
 
 
 def federation(plan):
-    return [job(plan, "federation", ["tests/interop/network/run", *["--long"] * plan.form.is_long], limit=3600, needs=(namespaces,))]
+    command = ["tests/interop/network/run", *["--long"] * plan.form.is_long]
+    return [as_shipped(plan, job(plan, "federation", command, limit=3600, needs=(namespaces,)))]
 
 
 def failover(plan):

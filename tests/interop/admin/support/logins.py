@@ -8,6 +8,7 @@ import subprocess
 from contextlib import contextmanager
 from pathlib import Path
 
+from meerkat_tests.programs import TEST_BUILD
 from meerkat_tests.server import DOMAIN
 from meerkat_tests.stream import Refused, Stream, name
 from meerkat_tests.waiting import TIMEOUT, eventually
@@ -71,7 +72,7 @@ def gajim(account, to, body, port=None, certificate=""):
 def tokio_xmpp(account):
     """Runs a client that binds its login to the TLS channel."""
     server = account.server
-    program = os.environ.get("TOKIO_XMPP_BIN") or Path(os.environ["MEERKAT_BIN"]).with_name("tokio-xmpp-client")
+    program = os.environ.get("TOKIO_XMPP_BIN") or TEST_BUILD / "tokio-xmpp-client"
     command = [program, account.jid, account.password, f"{server.address}:{server.starttls}", "starttls"]
     with subprocess.Popen(command, stdin=subprocess.PIPE, env={"SSL_CERT_FILE": server.certificates.ca}) as client:
         try:

@@ -5,6 +5,7 @@ import pytest
 from meerkat_tests import component, http
 from meerkat_tests.databases import PostgresServer
 from meerkat_tests.dns import EmptyNameServer
+from meerkat_tests.programs import TEST_BUILD
 from meerkat_tests.server import DOMAIN, OTHER_DOMAIN, Server
 from meerkat_tests.waiting import TIMEOUT, eventually
 from meerkat_tests.xmpp import PUBSUB
@@ -13,6 +14,8 @@ from support.rooms import await_text, light_room, muc_room
 
 
 class PanickingServer(Server):
+    program = TEST_BUILD / "meerkat"
+
     def __init__(self, folder, settings=None):
         self.requests = folder / "panics"
         super().__init__(folder, settings, prefix=["env", f"MEERKAT_TESTS_PANICS={self.requests}"])

@@ -53,6 +53,7 @@ class Account:
 
 class Server(Daemon):
     address = "127.0.0.1"
+    program = MEERKAT
 
     def __init__(self, folder, settings=None, prefix=()):
         """`settings` is merged into the default configuration, table by table. `prefix` is a command that runs the server."""
@@ -86,7 +87,7 @@ class Server(Daemon):
         self.config.write_text(tomli_w.dumps(merge(defaults, settings or {})))
 
     def launch(self):
-        return spawn([*self.prefix, MEERKAT, "--config", self.config, "--data", self.data], self.log)
+        return spawn([*self.prefix, self.program, "--config", self.config, "--data", self.data], self.log)
 
     def is_ready(self):
         return http.request(self.metrics_port, "GET", "/readyz").status == 200 and (self.data / "ctl.sock").exists()
