@@ -17,13 +17,14 @@ MACHINES = ["machine-1", "machine-2", "machine-3"]
 def main():
     parser = argparse.ArgumentParser(prog="tests/deploy/kubernetes/run", description=__doc__)
     parser.add_argument("steps", nargs="*", metavar="STEP", help="only these, after `install` if they need it")
+    parser.add_argument("--except", dest="omitted", action="append", default=[], metavar="STEP", help="not this one")
     parser.add_argument("--list", action="store_true", help="print the steps")
     chosen = parser.parse_args()
-    if unknown := set(chosen.steps) - set(STEPS):
+    if unknown := {*chosen.steps, *chosen.omitted} - set(STEPS):
         parser.error(f"there is no step {' or '.join(sorted(unknown))}; --list prints them")
     if chosen.list:
         return print("\n".join(f"{name:21}{step.__doc__}" for name, step in STEPS.items()))
-    names = {*chosen.steps} or {*STEPS}
+    names = {*(chosen.steps or STEPS)} - {*chosen.omitted}
     if names - {*INDEPENDENT}:
         names.add("install")
     steps = {name: step for name, step in STEPS.items() if name in names}

@@ -44,7 +44,7 @@ class Form:
         return any(fnmatch.fnmatchcase(job, pattern) for pattern in self.timed)
 
 
-DEPLOYMENTS = ("docker", "docker-guides", "guides", "helm")
+DEPLOYMENTS = ("docker", "docker-guides", "guides", "helm", "helm-guide")
 SOAK = Form(
     name="soak", seed=None, sqlite_kills=200, postgres_kills=50, operator_seeds=500, simulation_seeds=100, access_seeds=200,
     server_seeds=60, fuzz_seconds=60, fault_seconds=60, one_node_fault_seconds=20, upgrade_seconds=60, outage_seconds=60,

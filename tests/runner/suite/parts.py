@@ -457,8 +457,10 @@ def guides(plan):
 
 
 def helm(plan):
-    return [as_shipped(plan, job(plan, "helm", ["tests/deploy/kubernetes/run"], limit=3600, needs=(namespaces,),
-                                 tells=r"^\S+ +(?:passed|failed) .*"))]
+    # The guide installs four releases at once, and needs a core. The other steps mostly wait.
+    selections = {"helm": "--except=guide", "helm-guide": "guide"}
+    return [as_shipped(plan, job(plan, name, ["tests/deploy/kubernetes/run", steps], limit=3600, needs=(namespaces,),
+                                 tells=r"^\S+ +(?:passed|failed) .*")) for name, steps in selections.items()]
 
 
 def count(plan):
