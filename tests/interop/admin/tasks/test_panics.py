@@ -24,10 +24,11 @@ class PanickingServer(Server):
     def panic_at_next_wake_up(self, task):
         (self.requests / task).touch()
 
-    def await_panic(self, task):
+    def await_panic(self, *tasks):
+        """Waits for a panic in any of these tasks."""
         def is_logged():
             return any("ERROR" in line and "panicked" in line and f'task="{task}"' in line
-                       for line in self.log_text().splitlines())
+                       for line in self.log_text().splitlines() for task in tasks)
 
         eventually(is_logged, self.log_text)
 
@@ -233,7 +234,8 @@ def test_federated_messages_arrive_once_after_a_panic(federation, log_in, side, 
     server = verona if side == "sender" else mantua
     server.panic_at_next_wake_up(task)
     juliet.say(friar.jid, "during")
-    server.await_panic("inbound stanza" if task == "recipient lookup" else task)
+    # The stanza gets its own task only if it has to wait. On a busy machine, the database's thread can answer before that.
+    server.await_panic("s2s exchange", *["inbound stanza"] * (task == "recipient lookup"))
     juliet.say(friar.jid, "afterwards")
     friar = log_in(friar)
     friar.hears("afterwards")
