@@ -69,7 +69,8 @@ class FormsTest(unittest.TestCase):
 
     def test_python_tests_with_thresholds_run_only_in_speed(self):
         jobs = all_jobs(forms.LONG)
-        self.assertEqual(jobs["admin"].command[-1], f"not ({jobs['speed/admin'].command[-1]})")
+        for name in ("admin", *parts.ADMIN_JOBS):
+            self.assertEqual(jobs[name].command[-1], f"not ({jobs['speed/admin'].command[-1]})")
         self.assertEqual(jobs["docker"].command[1:], [f"--except={name}" for name in jobs["speed/docker"].command[1:]])
 
     def test_only_jobs_that_run_alone_check_thresholds(self):

@@ -54,8 +54,8 @@ LONG = Form(
     name="all", seed=None, sqlite_kills=40, postgres_kills=10, operator_seeds=10, simulation_seeds=8, access_seeds=8,
     server_seeds=6, fuzz_seconds=10, fault_seconds=10, one_node_fault_seconds=10, upgrade_seconds=18, outage_seconds=15,
     directory_users=2_000, rooms=100_000, flood_readers=600, three_replicas_stride=8,
-    timed=("chaos-sqlite", "failover"), shipped=(*DEPLOYMENTS, "admin", "federation", "migration", "postgres-interop"),
-    patience=2)
+    timed=("chaos-sqlite", "failover"), patience=2,
+    shipped=(*DEPLOYMENTS, "admin", "admin-console", "admin-organizations", "federation", "migration", "postgres-interop"))
 SHORT = replace(LONG, name="short", sqlite_kills=20, postgres_kills=5, operator_seeds=3, outage_seconds=None,
                 timed=("chaos", "failover"), shipped=(), patience=1)
 

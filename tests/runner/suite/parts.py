@@ -55,6 +55,8 @@ TOOLS_OF_LONG_PARTS = {"admin": ["keycloak", "smack", "web_client"], "migration"
 TOOLS_FROM_CONDA_FORGE = {"keycloak", "minio"}
 # The commits from which a cluster must upgrade, oldest first. `helm` uses only the first.
 RELEASES = (cache.CHECKOUT / "tests/compat/releases.txt").read_text().split()
+# The directories of `admin` that are separate jobs in the long form. As one job, it would take half an hour to repeat.
+ADMIN_JOBS = {"admin-console": ["console", "filter"], "admin-organizations": ["organizations"]}
 # The load of a fault job that is not timed. It leaves most of the machine to the jobs beside it.
 SEND_INTERVAL_MS = 40
 # The tests that `storms` runs with more seeds, by suite.
@@ -352,8 +354,11 @@ def docker_thresholds(plan):
 
 def admin(plan):
     selection = ["-k", f"not ({admin_thresholds(plan)})"] if "speed" in plan.wanted else []
+    apart = ADMIN_JOBS if plan.form.is_long else {}
+    rest = [f"--ignore={directory}" for directories in apart.values() for directory in directories]
     # Each of its servers has eight listeners.
-    return [pytest_job(plan, "admin", "admin", 8, 2, *selection, environment=admin_sizes(plan))]
+    return [pytest_job(plan, name, "admin", 3 if name in apart else 5, 2, *paths, *selection, environment=admin_sizes(plan))
+            for name, paths in (apart | {"admin": rest}).items()]
 
 
 def migration(plan):
