@@ -20,7 +20,7 @@ use meerkat_tests::services::postgres::PostgresServer;
 use parking_lot::Mutex;
 use serde_json::Value;
 use sqlx::{Connection, Executor, PgConnection};
-use tokio::sync::watch;
+use tokio::sync::{Notify, watch};
 
 use crate::postgres::fixture::{bare, create, eventually, options};
 use crate::postgres::partitions::{execute, number};
@@ -40,10 +40,12 @@ struct Recorder {
     node: usize,
     log: Log,
     is_available: watch::Receiver<bool>,
+    formatting: Arc<Notify>,
 }
 
 impl EventStream for Recorder {
     fn is_enabled(&self, _: Topic) -> bool {
+        self.formatting.notify_one();
         true
     }
 
@@ -81,6 +83,8 @@ impl EventStream for Recorder {
 struct Broker {
     log: Log,
     is_available: watch::Sender<bool>,
+    /// Notified while a node formats an event.
+    formatting: Arc<Notify>,
 }
 
 impl Broker {
@@ -89,6 +93,7 @@ impl Broker {
             node,
             log: self.log.clone(),
             is_available: self.is_available.subscribe(),
+            formatting: self.formatting.clone(),
         });
         let settings = EventSettings {
             limits: LIMITS,
@@ -356,4 +361,26 @@ async fn events_are_published_once_under_a_lease_of_one_second() {
     tokio::time::sleep(LONG).await;
     assert_eq!(store.outbox_size().await.map(|size| size.rows), Ok(0));
     assert_eq!(broker.log.lock().len(), 10 * 3);
+}
+
+/// The task that formats a batch also renews the lease, so it must yield in between.
+#[tokio::test(start_paused = true)]
+async fn relay_yields_between_the_rows_of_a_batch() {
+    const ROWS: u64 = 40;
+    let gate = Arc::new(OutboxGate::new(LIMITS));
+    let store = Arc::new(MemoryStore::with_outbox(Some(gate)));
+    for number in 0..ROWS {
+        send(&*store, number..number + 1).await;
+    }
+    assert_eq!(store.outbox_size().await.map(|size| size.rows), Ok(ROWS));
+    let broker = Broker::default();
+    let _node = broker.start(0, store, RelayLeases::default());
+    // The broker is unavailable, so the node formats only one batch.
+    let mut turns = 0;
+    let next_turn =
+        || tokio::time::timeout(Duration::from_millis(100), broker.formatting.notified());
+    while next_turn().await.is_ok() {
+        turns += 1;
+    }
+    assert!(turns >= ROWS / 2, "{turns} turns");
 }

@@ -250,6 +250,8 @@ impl Kafka {
                 break;
             }
             self.window.sent(window);
+            // A batch can have tens of thousands of events, and the caller's task also renews its lease.
+            tokio::task::coop::consume_budget().await;
             if one_by_one {
                 self.until_settled(&producer).await;
             }

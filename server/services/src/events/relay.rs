@@ -84,7 +84,7 @@ impl Events {
             .iter()
             .map(|(row, shards)| (row.position, *shards))
             .collect();
-        let mut batch = self.batch(stream, rows);
+        let mut batch = self.batch(stream, rows).await;
         while let Sent::Some = self.deliver(stream, &mut batch).await {
             sleep(RETRY_DELAY).await;
         }
@@ -105,7 +105,13 @@ impl Events {
         Ok(rows.into_iter().map(|row| (row, ShardSet::ALL)).collect())
     }
 
-    fn batch(&self, stream: &dyn EventStream, rows: Vec<(OutboxRow, ShardSet)>) -> EventBatch {
+    /// Yields after each row, because the same task renews the lease. A node that is short of CPU time
+    /// would otherwise lose the lease during every full batch, and never publish it.
+    async fn batch(
+        &self,
+        stream: &dyn EventStream,
+        rows: Vec<(OutboxRow, ShardSet)>,
+    ) -> EventBatch {
         let mut events: Vec<Event> = Vec::new();
         for (row, shards) in rows {
             if self
@@ -122,6 +128,7 @@ impl Events {
                 tracing::error!(position = row.position.0, "skipped a corrupt outbox row");
                 self.metrics.dropped.add(1);
             }
+            tokio::task::yield_now().await;
         }
         let mut batch = EventBatch::default();
         let max_bytes = stream.max_event_bytes();

@@ -45,7 +45,7 @@ impl Events {
         settled: OutboxPosition,
     ) -> Result<(), StoreError> {
         let (rows, end) = self.settled_rows(cursor, settled).await?;
-        let (events, positions) = webhook.format_rows(rows);
+        let (events, positions) = webhook.format_rows(rows).await;
         let mut done = 0;
         loop {
             // The cursor stays before a row until all of its events are delivered.
@@ -85,7 +85,7 @@ impl Events {
                 }
                 match self.settled_rows(read, settled).await {
                     Ok((rows, end)) => {
-                        let (events, positions) = webhook.format_rows(rows);
+                        let (events, positions) = webhook.format_rows(rows).await;
                         for (event, position) in events.into_iter().zip(positions) {
                             queue.push(event, position);
                         }
@@ -121,7 +121,7 @@ impl Events {
 
 impl Webhook {
     /// Returns the webhook's events in these rows, and the position of each event's row.
-    fn format_rows(&self, rows: Vec<OutboxRow>) -> (Vec<Event>, Vec<OutboxPosition>) {
+    async fn format_rows(&self, rows: Vec<OutboxRow>) -> (Vec<Event>, Vec<OutboxPosition>) {
         let (mut events, mut positions) = (Vec::new(), Vec::new());
         for row in rows {
             let wants = |topic, owner: &str| self.wants(topic, owner);
@@ -133,6 +133,8 @@ impl Webhook {
                 tracing::error!(webhook, position, "skipped a corrupt outbox row");
             }
             positions.resize(events.len(), row.position);
+            // The same task renews the lease.
+            tokio::task::yield_now().await;
         }
         (events, positions)
     }
