@@ -22,7 +22,7 @@ async def audit(load, node, report, boundary):
     refused = [entry for entry in entries if entry.refusal]
     lost = [entry for entry in ledger.acknowledged() if min(copies(entry)) == 0 or not is_delivered(entry, load)]
     duplicated = [entry for entry in entries if max(copies(entry)) > 1 or is_delivered_twice(entry, ledger)]
-    leaked = [entry for entry in refused if any(copies(entry)) or ledger.recipients(entry.token)]
+    leaked = [entry for entry in refused if entry.must_be_absent and (any(copies(entry)) or ledger.recipients(entry.token))]
     report.counts.update(sent=len(entries), acknowledged=len(ledger.acknowledged()), refused=len(refused),
                          lost=len(lost), duplicated=len(duplicated), leaked=len(leaked))
     for problem, found in {
@@ -31,7 +31,7 @@ async def audit(load, node, report, boundary):
         "refused yet delivered or archived": leaked,
         "never answered": [entry for entry in entries if not entry.is_answered],
     }.items():
-        examples = ", ".join(f"{entry.token} (stored {copies(entry)})" for entry in found[:4])
+        examples = ", ".join(f"{entry.token} (attempts {entry.attempts}, stored {copies(entry)})" for entry in found[:4])
         report.check(not found, f"{len(found)} {problem}: {examples}")
 
 

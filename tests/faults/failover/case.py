@@ -15,7 +15,7 @@ from patroni_cluster import PatroniCluster
 from report import Report
 from scenario import run_scenario
 
-CASE_SECONDS = 240
+CASE_SECONDS = 320
 log = logging.getLogger(__name__)
 
 

@@ -124,6 +124,8 @@ class Client:
     def _send(self, xml, entry=None):
         if not self._unacknowledged:
             self._waiting_since = now()
+        if entry:
+            entry.attempts += 1
         self._unacknowledged.append((xml, entry))
         self._stream.send(f"{xml}<r {SM}/>")
 

@@ -24,11 +24,18 @@ class Entry:
     confirmed_by: str | None = None
     # The condition of the error, if one came back.
     refusal: str | None = None
+    # A client sends it again if its stream ends before the answer.
+    attempts: int = 0
 
     @property
     def is_acknowledged(self):
         """`h` also counts a message that was answered with an error. That one is refused, not acknowledged."""
         return self.confirmed_at is not None and not self.refusal
+
+    @property
+    def must_be_absent(self):
+        """The error for a repeated IQ says nothing about the unanswered one before it (delivery: unanswered-commit)."""
+        return self.refusal is not None and (self.kind != "item" or self.attempts == 1)
 
     @property
     def is_answered(self):

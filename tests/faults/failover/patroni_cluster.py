@@ -99,7 +99,8 @@ class PatroniCluster:
               self._logs / "etcd.log")
         await until(lambda: self._etcd("PUT", "/v2/keys/started", "value=yes"), "etcd")
         self.old.start()
-        await until(lambda: self.old.has_role("primary"), "the primary")
+        # Patroni's start and initdb can take a minute on a busy machine.
+        await until(lambda: self.old.has_role("primary"), "the primary", timeout=120)
         self.new.start()
         await self.old.query("CREATE ROLE meerkat LOGIN PASSWORD 'secret'")
         await self.old.query("CREATE DATABASE meerkat OWNER meerkat")
