@@ -465,7 +465,7 @@ def helm(plan):
     # The guide installs four releases at once, and needs a core. The other steps mostly wait.
     selections = {"helm": "--except=guide", "helm-guide": "guide"}
     return [as_shipped(plan, job(plan, name, ["tests/deploy/kubernetes/run", steps], limit=3600, needs=(namespaces,),
-                                 tells=r"^\S+ +(?:passed|failed) .*")) for name, steps in selections.items()]
+                                 tells=r"^\S+ +(?:passed|failed) +\d+ s$")) for name, steps in selections.items()]
 
 
 def count(plan):
