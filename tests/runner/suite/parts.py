@@ -72,7 +72,7 @@ LONGEST = {
     "interop": 0.5, "admin": 1, "kafka": 0.5, "outages": 0.5, "stores": 1, "postgres": 1, "scenarios": 1,
     "helm": 1, "guides": 1, "failover": 1, "chaos": 1,
     "migration": 1, "meerkatctl": 1, "compat": 1, "chart": 1, "cold": 1, "count": 1, "access": 1, "redis": 0.5,
-    "store_faults": 0.5, "phones": 0.5,
+    "store_faults": 0.5, "stub": 0.5, "phones": 0.5, "postgres-interop": 0.5,
     "docker": 0.5, "uploads": 0.5, "timely": 0.5, "monitoring": 0.5, "links": 0.5, "diagnostics": 0.5,
 }
 # Rust tests that only the long form runs, by suite. Keep the summary in docs/development/testing.md current.
