@@ -21,6 +21,7 @@
 //! 6  the running hash of the log, in requests and snapshots; comparisons of the store's copies;
 //!    idempotency keys and report events in the store's records; room requests with a key, an author,
 //!    a management operation or effects that the filter must approve
+//! 7  reports of links and of lag to the leader; the transfer of hibernating sessions
 //! ```
 //!
 //! Add any new or changed command, request or peer message to the newest version in this table.
@@ -34,7 +35,7 @@ use xmpp_core::Jid;
 pub const FIRST: u8 = 1;
 /// The newest version that this build supports, and the version of a new cluster. All earlier
 /// versions are supported too, because they may be on disk.
-pub const READS: u8 = 6;
+pub const READS: u8 = 7;
 /// The first version in which the log has a running hash.
 pub const HASHED: u8 = 6;
 
