@@ -5,14 +5,15 @@
 //! request: R + Raft RPC   P + batch   J + node, name, address   L + node (leave)   T + node (lead)
 //!          V + version (raise the cluster version; since version 2)
 //!          S + record   I (read index; both since version 4)
+//!          C + has store, is draining, lag, exclusion, silent nodes, closed nodes (since version 7)
 //! reply:   R + Raft RPC   Y (done)    N + leader, if known   T (retry)   X (sender was removed)
-//!          I + index
+//!          I + index       C + exclusion, committed index
 //! ```
 
 use bytes::Bytes;
 
-use crate::wire::{Malformed, Reader, put_bytes, put_number, put_option, put_text};
-use crate::{NodeAddress, NodeId};
+use crate::wire::{Malformed, REPORTS, Reader, put_bytes, put_number, put_option, put_text};
+use crate::{Exclusion, NodeAddress, NodeId};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum LeaderRequest {
@@ -30,7 +31,40 @@ pub(crate) enum LeaderRequest {
     Append(Bytes),
     /// Return the index up to which a node must apply the log before a linearizable read.
     ReadIndex,
+    /// Take note of the sender's condition, and decide whether it may serve clients.
+    Report(Report),
 }
+
+/// A node's condition.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Report {
+    pub has_store: bool,
+    pub is_draining: bool,
+    pub lag: LagLevel,
+    /// The last decision that the node has received.
+    pub exclusion: Option<Exclusion>,
+    /// The members whose links for peer messages are silent.
+    pub silent: Vec<NodeId>,
+    /// The members that have closed or refused the node's connection.
+    pub closed: Vec<NodeId>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum LagLevel {
+    Current,
+    /// The node still serves its own clients, but should take no further ones.
+    Strained,
+    Lagging,
+}
+
+/// A value is encoded as its position in one of these lists.
+const LAG_LEVELS: [LagLevel; 3] = [LagLevel::Current, LagLevel::Strained, LagLevel::Lagging];
+const EXCLUSIONS: [Option<Exclusion>; 4] = [
+    None,
+    Some(Exclusion::Links),
+    Some(Exclusion::Lag),
+    Some(Exclusion::Store),
+];
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum LeaderReply {
@@ -44,6 +78,11 @@ pub(crate) enum LeaderReply {
     Removed,
     /// The reply to `ReadIndex`.
     Index(u64),
+    /// The reply to `Report`.
+    Decision {
+        exclusion: Option<Exclusion>,
+        committed: u64,
+    },
 }
 
 pub(crate) enum IncomingRequest {
@@ -97,6 +136,14 @@ pub(crate) fn read_request(bytes: Bytes) -> Result<IncomingRequest, Malformed> {
         },
         b'S' => LeaderRequest::Append(reader.bytes()?),
         b'I' => LeaderRequest::ReadIndex,
+        b'C' => LeaderRequest::Report(Report {
+            has_store: reader.flag()?,
+            is_draining: reader.flag()?,
+            lag: read_listed(&mut reader, &LAG_LEVELS)?,
+            exclusion: read_listed(&mut reader, &EXCLUSIONS)?,
+            silent: read_nodes(&mut reader)?,
+            closed: read_nodes(&mut reader)?,
+        }),
         _ => return Err(Malformed),
     };
     reader.end()?;
@@ -110,6 +157,7 @@ impl LeaderRequest {
         let since = match self {
             LeaderRequest::Upgrade { .. } => 2,
             LeaderRequest::Append(_) | LeaderRequest::ReadIndex => 4,
+            LeaderRequest::Report(_) => REPORTS,
             _ => 1,
         };
         let mut out = vec![version.max(since)];
@@ -138,6 +186,13 @@ impl LeaderRequest {
                 put_bytes(&mut out, record);
             }
             LeaderRequest::ReadIndex => out.push(b'I'),
+            LeaderRequest::Report(report) => {
+                out.extend([b'C', report.has_store.into(), report.is_draining.into()]);
+                put_listed(&mut out, report.lag, &LAG_LEVELS);
+                put_listed(&mut out, report.exclusion, &EXCLUSIONS);
+                put_nodes(&mut out, &report.silent);
+                put_nodes(&mut out, &report.closed);
+            }
         }
         out.into()
     }
@@ -160,6 +215,14 @@ impl LeaderReply {
                 out.push(b'I');
                 put_number(&mut out, index);
             }
+            LeaderReply::Decision {
+                exclusion,
+                committed,
+            } => {
+                out.push(b'C');
+                put_listed(&mut out, exclusion, &EXCLUSIONS);
+                put_number(&mut out, committed);
+            }
         }
         out.into()
     }
@@ -172,11 +235,37 @@ impl LeaderReply {
             b'T' => LeaderReply::RetryLater,
             b'X' => LeaderReply::Removed,
             b'I' => LeaderReply::Index(reader.number()?),
+            b'C' => LeaderReply::Decision {
+                exclusion: read_listed(&mut reader, &EXCLUSIONS)?,
+                committed: reader.number()?,
+            },
             _ => return Err(Malformed),
         };
         reader.end()?;
         Ok(reply)
     }
+}
+
+fn put_listed<T: PartialEq>(out: &mut Vec<u8>, value: T, list: &[T]) {
+    let position = list.iter().position(|listed| *listed == value);
+    out.push(position.expect("the list has every value") as u8);
+}
+
+fn read_listed<T: Copy>(reader: &mut Reader, list: &[T]) -> Result<T, Malformed> {
+    let position = usize::from(reader.byte()?);
+    list.get(position).copied().ok_or(Malformed)
+}
+
+fn put_nodes(out: &mut Vec<u8>, nodes: &[NodeId]) {
+    put_number(out, nodes.len() as u64);
+    for node in nodes {
+        put_number(out, u64::from(node.0));
+    }
+}
+
+fn read_nodes(reader: &mut Reader) -> Result<Vec<NodeId>, Malformed> {
+    let nodes = 0..reader.count()?;
+    nodes.map(|_| reader.small().map(NodeId)).collect()
 }
 
 #[cfg(test)]
@@ -266,5 +355,29 @@ mod tests {
         let stored = Bytes::from_static(b"\x04I\xac\x02");
         assert_eq!(LeaderReply::Index(300).encode(4), stored);
         assert_eq!(LeaderReply::decode(stored), Ok(LeaderReply::Index(300)));
+    }
+
+    /// These bytes must never change: version 7 nodes send them.
+    #[test]
+    fn version_7_envelopes_keep_their_encoding() {
+        let request = LeaderRequest::Report(Report {
+            has_store: true,
+            is_draining: false,
+            lag: LagLevel::Lagging,
+            exclusion: Some(Exclusion::Links),
+            silent: vec![NodeId(2), NodeId(300)],
+            closed: vec![NodeId(4)],
+        });
+        let stored = Bytes::from_static(b"\x07C\x01\0\x02\x01\x02\x02\xac\x02\x01\x04");
+        assert_eq!(request.encode(7), stored);
+        let read = read_request(stored);
+        assert!(matches!(read, Ok(IncomingRequest::Leader(read)) if read == request));
+        let reply = LeaderReply::Decision {
+            exclusion: Some(Exclusion::Store),
+            committed: 300,
+        };
+        let stored = Bytes::from_static(b"\x07C\x03\xac\x02");
+        assert_eq!(reply.encode(7), stored);
+        assert_eq!(LeaderReply::decode(stored), Ok(reply));
     }
 }

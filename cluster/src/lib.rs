@@ -14,6 +14,7 @@ mod member;
 mod messages;
 mod owner_node;
 mod raft;
+mod service;
 mod settings;
 mod single;
 mod stall;
@@ -39,6 +40,7 @@ pub use raft::{
     ReadError, RecordPage, StartError, StoredLog, force_new_cluster, last_log, log_damage,
     read_stored_records,
 };
+pub use service::{Exclusion, NodeCondition, ServiceStatus};
 pub use settings::{BadSetting, Settings};
 pub use single::SingleNode;
 pub use stall::Stall;
@@ -247,6 +249,13 @@ pub trait Cluster: Send + Sync {
     /// Returns whether there was recent contact with a leader, so that changes can be committed.
     fn hears_leader(&self) -> bool {
         true
+    }
+    /// Describes the application's condition, which this node reports to the leader. Call it several
+    /// times a second if it includes an applied index.
+    fn set_condition(&self, _condition: NodeCondition) {}
+    /// Returns this node's ability to serve clients. Reads local memory only.
+    fn service_status(&self) -> ServiceStatus {
+        ServiceStatus::default()
     }
     /// Returns the cluster version, in which all data between nodes is encoded. Cheap; reads local
     /// memory only.

@@ -1,6 +1,8 @@
 //! Peer message delivery. Between two nodes, messages arrive in order and at most once, or are
 //! returned to the sender.
 
+use std::time::Duration;
+
 use crate::{EncodedMessage, NodeId};
 
 /// Sends peer messages. An accepted message is delivered, or returned through
@@ -13,6 +15,11 @@ pub trait MessageSender: Send + Sync + 'static {
     /// Reports that a node is down. Its unacknowledged messages go to
     /// [`MessageReceiver::returned`].
     fn node_down(&self, node: NodeId);
+
+    /// Returns the time since the node last showed that it receives this node's messages.
+    fn silent_for(&self, _node: NodeId) -> Duration {
+        Duration::ZERO
+    }
 }
 
 /// Receives peer messages. Implemented by the router.

@@ -21,7 +21,8 @@
 //! 6  the running hash of the log, in requests and snapshots; comparisons of the store's copies;
 //!    idempotency keys and report events in the store's records; room requests with a key, an author,
 //!    a management operation or effects that the filter must approve
-//! 7  reports of links and of lag to the leader; the transfer of hibernating sessions
+//! 7  the request C, by which a node reports its condition to the leader (`member/reporting.rs`); the
+//!    transfer of hibernating sessions
 //! ```
 //!
 //! Add any new or changed command, request or peer message to the newest version in this table.
@@ -38,6 +39,8 @@ pub const FIRST: u8 = 1;
 pub const READS: u8 = 7;
 /// The first version in which the log has a running hash.
 pub const HASHED: u8 = 6;
+/// The first version in which nodes report their condition to the leader.
+pub(crate) const REPORTS: u8 = 7;
 
 /// The input is not valid in the version that it declares.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]

@@ -81,18 +81,37 @@ async fn connect_to_address(
         return Err(ConnectError::Refused(Reason::NotPrivate));
     }
     let connecting = timeout(inner.bounds.connect, TcpStream::connect(address)).await;
-    let stream =
-        connecting.map_err(|_| ConnectError::Unreachable("connection timed out".into()))??;
-    handshake::initiate(
-        inner,
-        stream,
-        &Hello {
-            kind,
-            node_info: inner.node_info(),
-            to,
-        },
+    let connected =
+        connecting.map_err(|_| ConnectError::Unreachable("connection timed out".into()))?;
+    let watched = to.filter(|_| kind == ConnectionKind::Raft);
+    let set_closed = |is_closed| {
+        if let Some(peer_link) = watched.and_then(|node| inner.find_peer(node)) {
+            peer_link.set_closed(is_closed);
+        }
+    };
+    let stream = connected.inspect_err(|error| {
+        if is_closed_by_peer(error) {
+            set_closed(true);
+        }
+    })?;
+    set_closed(false);
+    let hello = Hello {
+        kind,
+        node_info: inner.node_info(),
+        to,
+    };
+    let link = handshake::initiate(inner, stream, &hello).await;
+    // A proxy in front of a dead process accepts the connection, and then closes it.
+    set_closed(matches!(link, Err(ConnectError::Unreachable(_))));
+    link
+}
+
+fn is_closed_by_peer(error: &io::Error) -> bool {
+    use io::ErrorKind::{BrokenPipe, ConnectionRefused, ConnectionReset, UnexpectedEof};
+    matches!(
+        error.kind(),
+        BrokenPipe | ConnectionRefused | ConnectionReset | UnexpectedEof
     )
-    .await
 }
 
 /// Maintains a connection to the peer until the peer is forgotten.
@@ -174,6 +193,7 @@ async fn run_link(
     };
     up.store(false, Ordering::Relaxed);
     if kind == ConnectionKind::Raft {
+        peer_link.set_closed(is_closed_by_peer(&error));
         peer_link.requests.handle_disconnect();
     }
     error

@@ -411,6 +411,10 @@ impl Transport for Links {
     fn forget(&self, node: NodeId) {
         Links::forget(self, node);
     }
+
+    fn closed_for(&self, node: NodeId) -> Option<Duration> {
+        self.inner.find_peer(node)?.closed_for()
+    }
 }
 
 impl MessageSender for Links {
@@ -438,6 +442,11 @@ impl MessageSender for Links {
                 .messages
                 .spawn(async move { handlers.message_receiver.returned(node, messages) });
         }
+    }
+
+    fn silent_for(&self, node: NodeId) -> Duration {
+        let peer_link = self.inner.find_peer(node);
+        peer_link.map_or(Duration::ZERO, |peer_link| peer_link.silent_for())
     }
 }
 

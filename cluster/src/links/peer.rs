@@ -21,6 +21,8 @@ use crate::{NodeAddress, NodeId};
 
 /// Number of a peer's earlier incarnations for which the last received message number is kept.
 const INCARNATIONS_MAX: usize = 4;
+/// Pings are frequent, because the time since the last pong counts against the node timeout.
+const PINGS_PER_TIMEOUT: u32 = 10;
 
 pub struct PeerLink {
     pub node: NodeId,
@@ -57,11 +59,16 @@ pub struct PeerLink {
 /// Details from the peer's last handshake, and the outcome of the last connection attempt.
 #[derive(Default)]
 struct PeerDetails {
+    incarnation: u64,
     name: String,
     software: String,
     wire_version: u8,
     refused: Option<Reason>,
     last_contact: Option<Instant>,
+    /// When the outgoing connection for peer messages last received data, or the peer last started.
+    message_contact: Option<Instant>,
+    /// Since when the peer has closed or refused the outgoing connection for requests.
+    closed_since: Option<Instant>,
 }
 
 #[derive(Default)]
@@ -137,7 +144,10 @@ impl PeerLink {
             connected_incarnation: AtomicU64::new(0),
             is_message_link_up: AtomicBool::new(false),
             dials: AtomicU64::new(0),
-            details: Mutex::default(),
+            details: Mutex::new(PeerDetails {
+                message_contact: Some(Instant::now()),
+                ..PeerDetails::default()
+            }),
         }
     }
 
@@ -181,6 +191,36 @@ impl PeerLink {
         details.software.clone_from(&node_info.software);
         details.wire_version = wire_version;
         details.last_contact = Some(Instant::now());
+        details.closed_since = None;
+        // The silence of the previous process says nothing about the link to this one.
+        if std::mem::replace(&mut details.incarnation, node_info.incarnation)
+            != node_info.incarnation
+        {
+            details.message_contact = details.last_contact;
+        }
+    }
+
+    pub fn record_message_contact(&self) {
+        self.details.lock().message_contact = Some(Instant::now());
+    }
+
+    /// See `MessageSender::silent_for`.
+    pub fn silent_for(&self) -> Duration {
+        let contact = self.details.lock().message_contact;
+        contact.map_or(Duration::ZERO, |at| at.elapsed())
+    }
+
+    /// Records whether the peer has closed or refused the connection for requests, or accepted one.
+    pub fn set_closed(&self, is_closed: bool) {
+        let since = &mut self.details.lock().closed_since;
+        *since = is_closed.then(|| since.unwrap_or_else(Instant::now));
+    }
+
+    /// See `Transport::closed_for`.
+    pub fn closed_for(&self) -> Option<Duration> {
+        let details = self.details.lock();
+        let since = details.closed_since?;
+        Some(since.max(details.last_contact.unwrap_or(since)).elapsed())
     }
 
     pub fn set_refused(&self, refused: Option<Reason>) {
@@ -286,7 +326,7 @@ impl Liveness<'_> {
             if quiet >= limit {
                 return io::Error::new(io::ErrorKind::TimedOut, "the peer stopped responding");
             }
-            if pinged.is_none_or(|at| at.elapsed() >= limit / 3) {
+            if pinged.is_none_or(|at| at.elapsed() >= limit / PINGS_PER_TIMEOUT) {
                 pinged = Some(Instant::now());
                 send_ping();
             }
@@ -319,7 +359,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn silent_peer_is_pinged_three_times_and_then_times_out() {
+    async fn silent_peer_is_pinged_ten_times_and_then_times_out() {
         let peer_link = PeerLink::new(NodeId(1), &Bounds::default());
         let liveness = Liveness::new(&peer_link);
         let begin = Instant::now();
@@ -330,7 +370,7 @@ mod tests {
                 pinged.fetch_add(1, Ordering::Relaxed);
             })
             .await;
-        assert_eq!(pinged.into_inner(), 3);
+        assert_eq!(pinged.into_inner(), 10);
         assert!(
             (limit..limit + limit / 10).contains(&begin.elapsed()),
             "{:?}",

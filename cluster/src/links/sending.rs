@@ -33,6 +33,7 @@ pub async fn run_sender(inner: &Inner, peer_link: &PeerLink, link: EstablishedLi
         peer_link.outbox.wake_writer();
     };
     let handle_frame = |frame: Frame| {
+        peer_link.record_message_contact();
         if frame.kind == FrameKind::Ack {
             peer_link.outbox.confirmed(frame.number);
         }

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
+use tokio::time::Instant;
 
 use super::{Inner, leader_duties, upgrade};
 use crate::envelope::{self, IncomingRequest, LeaderReply, LeaderRequest};
@@ -79,6 +80,10 @@ impl Inner {
             LeaderRequest::Lead { node } => self.handle_leadership_transfer(node).await,
             LeaderRequest::Upgrade { version } => upgrade::raise(self, version).await,
             LeaderRequest::Append(record) => self.append_record(&record).await,
+            LeaderRequest::Report(report) => LeaderReply::Decision {
+                exclusion: self.exclusions.lock().record(from, report, Instant::now()),
+                committed: self.log_observer.applied_index(),
+            },
             LeaderRequest::ReadIndex => {
                 if let Some(last) = last_leader
                     && let Some(index) = self.raft.read_index_for(from, last).await

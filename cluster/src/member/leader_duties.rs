@@ -1,4 +1,5 @@
-//! The leader's periodic duties: it detects failed nodes and selects voters.
+//! The leader's periodic duties: it detects failed nodes, excludes those that cannot serve, and
+//! selects voters.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -7,12 +8,17 @@ use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
 use super::Inner;
+use super::exclusions::{Exclusions, Observation};
 use super::voters::{Health, choose_voters};
 use crate::envelope::LeaderReply;
 use crate::raft::RaftStatus;
-use crate::{Batch, Boot, Command, NodeId};
+use crate::wire::REPORTS;
+use crate::{Batch, Boot, Command, Exclusion, NodeId};
 
-const TICK: Duration = Duration::from_millis(200);
+const TICK: Duration = Duration::from_millis(100);
+/// How long a node that has closed its connections may take to accept a new one. This covers the
+/// first reconnect across regions.
+const CLOSED_TIMEOUT: Duration = Duration::from_millis(250);
 /// A longer gap between ticks means that this process was suspended, so missed heartbeats are no
 /// evidence of a peer's failure.
 const SUSPEND_THRESHOLD: Duration = Duration::from_secs(1);
@@ -32,13 +38,14 @@ pub async fn run(inner: Arc<Inner>) {
         let status = inner.raft.status();
         if status.leader != Some(inner.id) {
             watch = FailureDetector::default();
+            *inner.exclusions.lock() = Exclusions::default();
             continue;
         }
-        let has_quorum = status.since_leader_contact < 2 * inner.settings.election_max;
+        let has_quorum = status.has_quorum(&inner.settings);
         let guard = &inner.raft.guard;
         guard.set_quorum(has_quorum, status.voters.len(), status.membership_index);
         watch.update(&inner, &status, now);
-        declare_down(&inner, &mut watch, now).await;
+        declare_down(&inner, &status, &mut watch, now).await;
         reconcile_voters(&inner, &status, &watch, now).await;
     }
 }
@@ -91,15 +98,49 @@ impl FailureDetector {
         }
     }
 
-    /// Returns the boots that have been silent for `limit`. Silence before a boot does not count,
-    /// because a node can commit its `NodeUp` before the leader has reconnected to it.
-    fn silent_boots(&self, limit: Duration, now: Instant) -> Vec<(NodeId, Boot)> {
-        self.boots
-            .iter()
-            .filter(|(_, (_, since))| now.duration_since(*since) >= limit)
-            .filter(|(node, _)| self.silent_for(**node, now) >= limit)
-            .map(|(node, (boot, _))| (*node, *boot))
-            .collect()
+    /// Returns the boots that must be declared down.
+    fn failed_boots(&self, inner: &Inner, status: &RaftStatus, now: Instant) -> Vec<FailedBoot> {
+        let mut exclusions = inner.exclusions.lock();
+        let limit = inner.settings.node_timeout;
+        let mut failed = Vec::new();
+        for (node, (boot, since)) in &self.boots {
+            // Silence before a boot does not count, because a node can commit its `NodeUp` before
+            // the leader has reconnected to it. A node whose disk holds up Raft still reports.
+            let last_sign = exclusions.last_report(*node).unwrap_or(*since).max(*since);
+            let closed_for = inner.transport.closed_for(*node);
+            if now - last_sign >= limit && self.silent_for(*node, now) >= limit {
+                failed.push((*node, *boot, Failure::Silent));
+            } else if closed_for.is_some_and(|time| time.min(now - last_sign) >= CLOSED_TIMEOUT)
+                && exclusions.confirms_closed(*node, inner.id, now)
+            {
+                failed.push((*node, *boot, Failure::Closed));
+            }
+        }
+        if inner.table.version() >= REPORTS && status.has_quorum(&inner.settings) {
+            let members = status.members.keys();
+            let members = Vec::from_iter(members.map(|node| self.observe(inner, *node, now)));
+            let quorum = status.voters.len() / 2 + 1;
+            for (node, boot, cause) in exclusions.update(&members, quorum, limit, now) {
+                if failed.iter().all(|(other, ..)| *other != node) {
+                    failed.push((node, boot, Failure::Excluded(cause)));
+                }
+            }
+        }
+        failed
+    }
+
+    fn observe(&self, inner: &Inner, node: NodeId, now: Instant) -> Observation {
+        let boot = self.boots.get(&node);
+        let boot = boot.map(|(boot, since)| (*boot, now - *since));
+        let silence = self.silent_for(node, now);
+        let silence = boot.map_or(silence, |(_, age)| silence.min(age));
+        Observation {
+            node,
+            boot,
+            is_raft_silent: silence >= inner.settings.node_timeout,
+            is_leader: node == inner.id,
+            sessions: inner.table.count_of(node),
+        }
     }
 
     fn silent_for(&self, node: NodeId, now: Instant) -> Duration {
@@ -111,27 +152,56 @@ impl FailureDetector {
     }
 }
 
-async fn declare_down(inner: &Inner, watch: &mut FailureDetector, now: Instant) {
-    let mut silent = watch.silent_boots(inner.settings.node_timeout, now);
-    silent.truncate(crate::BATCH_MAX_COMMANDS);
+/// The reason why a node is declared down. A mistake costs availability, never safety: a node that
+/// is still running finds the decision in the log, and comes up again.
+#[derive(Clone, Copy)]
+enum Failure {
+    /// Nothing has arrived from the node for the node timeout.
+    Silent,
+    /// The node has closed its connections, and accepts no new one.
+    Closed,
+    Excluded(Exclusion),
+}
+
+type FailedBoot = (NodeId, Boot, Failure);
+
+async fn declare_down(
+    inner: &Inner,
+    status: &RaftStatus,
+    watch: &mut FailureDetector,
+    now: Instant,
+) {
+    let mut failed = watch.failed_boots(inner, status, now);
+    failed.truncate(crate::BATCH_MAX_COMMANDS);
     // A leader without a quorum proposes this on every tick without committing it, so log it only
     // once.
     watch
         .logged_down
-        .retain(|node| silent.iter().any(|(silent, _)| silent == node));
-    for (node, _) in &silent {
+        .retain(|node| failed.iter().any(|(failed, ..)| failed == node));
+    for (node, _, failure) in &failed {
         if !watch.logged_down.insert(*node) {
             continue;
         }
-        if inner.log_observer.has_announced_stop(*node) {
-            tracing::info!(node = node.0, "node has stopped, declared down");
-        } else {
-            tracing::warn!(node = node.0, "node is not responding, declared down");
+        let has_stopped = inner.log_observer.has_announced_stop(*node);
+        let node = node.0;
+        match failure {
+            _ if has_stopped => tracing::info!(node, "node has stopped, declared down"),
+            Failure::Silent | Failure::Closed => {
+                let is_port_closed = matches!(failure, Failure::Closed);
+                tracing::warn!(
+                    node,
+                    is_port_closed,
+                    "node is not responding, declared down"
+                );
+            }
+            Failure::Excluded(cause) => {
+                tracing::warn!(node, ?cause, "node cannot serve clients, declared down");
+            }
         }
     }
-    let commands: Vec<Command> = silent
+    let commands: Vec<Command> = failed
         .into_iter()
-        .map(|(node, boot)| Command::NodeDown { node, boot })
+        .map(|(node, boot, _)| Command::NodeDown { node, boot })
         .collect();
     if !commands.is_empty() {
         // On a timeout or loss of leadership, the next tick or the next leader proposes it again.

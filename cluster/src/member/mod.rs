@@ -2,16 +2,20 @@
 //!
 //! Each node submits its commands through its own `proposer`, one batch at a time. The result comes
 //! from the local table when the log entry is applied, so a caller that has a reply also sees the
-//! change in `find`. On the leader, `leader_duties` detects failed nodes and selects voters.
+//! change in `find`. On the leader, `leader_duties` detects failed nodes, excludes those that
+//! cannot serve, and selects voters.
 
 mod answers;
 mod compaction;
+mod exclusions;
 mod history;
+mod lag;
 mod leader_duties;
 mod log_observer;
 mod proposer;
 mod records;
 mod rejoin;
+mod reporting;
 mod status;
 mod upgrade;
 mod voters;
@@ -30,13 +34,15 @@ use crate::raft::{RaftNode, RaftParts};
 use crate::transport::{Answers, Transport};
 use crate::{
     AccountSessions, Boot, BootstrapError, Cluster, ClusterError, Command, Disk, EncodedMessage,
-    Entry, Fut, LostSession, MessageSender, NodeAddress, NodeId, Opened, Presence, Reply,
-    SessionId, SessionTable, Settings, StartError, WillingChange, stall,
+    Entry, Fut, LostSession, MessageSender, NodeAddress, NodeCondition, NodeId, Opened, Presence,
+    Reply, ServiceStatus, SessionId, SessionTable, Settings, StartError, WillingChange, stall,
 };
+use exclusions::Exclusions;
 use log_observer::LogObserver;
 use proposer::{Overflow, PendingCommand, Proposer};
 use records::RecordReader;
 pub use records::{AppendError, RECORD_MAX_BYTES, RecordLog};
+use reporting::OwnCondition;
 pub use status::{ClusterStatus, NodeStatus, Role};
 pub use upgrade::UpgradeError;
 
@@ -141,6 +147,7 @@ struct Inner {
     settings: Settings,
     table: Arc<SessionTable>,
     sender: Arc<dyn MessageSender>,
+    transport: Arc<dyn Transport>,
     raft: RaftNode,
     log_observer: Arc<LogObserver>,
     events: Arc<dyn Events>,
@@ -156,6 +163,9 @@ struct Inner {
     join_lock: tokio::sync::RwLock<()>,
     /// `None` if the log carries no records.
     record_reader: Option<RecordReader>,
+    own_condition: OwnCondition,
+    /// Empty unless this node is the leader.
+    exclusions: Mutex<Exclusions>,
 }
 
 impl Member {
@@ -208,7 +218,7 @@ impl Member {
         let raft_parts = RaftParts {
             id,
             disk,
-            transport,
+            transport: transport.clone(),
             table: table.clone(),
             applied: local.clone(),
             seed,
@@ -224,6 +234,7 @@ impl Member {
             settings,
             table,
             sender: message_sender,
+            transport,
             raft,
             log_observer: local,
             events,
@@ -233,15 +244,19 @@ impl Member {
             compaction_requested_at: AtomicU64::new(0),
             join_lock: Default::default(),
             record_reader,
+            own_condition: OwnCondition::default(),
+            exclusions: Mutex::default(),
         });
         let proposer = stall::spawn(Proposer::new(inner.clone(), pending, start).run());
         let duties = stall::spawn(leader_duties::run(inner.clone()));
         let rejoin = stall::spawn(rejoin::run(inner.clone()));
         let announcing = stall::spawn(upgrade::announce_version(inner.clone()));
         let compaction = stall::spawn(compaction::run(inner.clone()));
+        let reporting = stall::spawn(reporting::run(inner.clone()));
+        let tasks = vec![proposer, duties, rejoin, announcing, compaction, reporting];
         Ok(Member {
             inner,
-            tasks: Mutex::new(vec![proposer, duties, rejoin, announcing, compaction]),
+            tasks: Mutex::new(tasks),
         })
     }
 
@@ -523,6 +538,14 @@ impl Cluster for Member {
 
     fn hears_leader(&self) -> bool {
         self.status().has_quorum
+    }
+
+    fn set_condition(&self, condition: NodeCondition) {
+        *self.inner.own_condition.application.lock() = condition;
+    }
+
+    fn service_status(&self) -> ServiceStatus {
+        reporting::service_status(&self.inner)
     }
 
     fn version(&self) -> u8 {

@@ -174,8 +174,9 @@ impl Proposer {
         }
     }
 
-    /// Proposes `NodeUp` until it is committed.
+    /// Proposes `NodeUp` until it is committed, but not while this node is excluded.
     async fn announce_up(&mut self) {
+        self.inner.own_condition.until_included().await;
         let node = self.inner.id;
         let start = self.start;
         self.inner.log_observer.expect_start(start);

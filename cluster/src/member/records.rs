@@ -62,7 +62,9 @@ impl RecordLog {
             match self.ask_leader(LeaderRequest::Append(record)).await? {
                 LeaderReply::Done => Ok(()),
                 LeaderReply::NotLeader(_) | LeaderReply::Removed => Err(AppendError::NoLeader),
-                LeaderReply::RetryLater | LeaderReply::Index(_) => Err(AppendError::Unconfirmed),
+                LeaderReply::RetryLater | LeaderReply::Index(_) | LeaderReply::Decision { .. } => {
+                    Err(AppendError::Unconfirmed)
+                }
             }
         })
     }
@@ -157,7 +159,7 @@ impl Inner {
     /// Appends a record; runs on the leader.
     pub(super) async fn append_record(&self, record: &[u8]) -> LeaderReply {
         // Without a quorum the entry would be in doubt. Refusing it gives its sender a clear error.
-        let is_isolated = self.raft.status().since_leader_contact >= 2 * self.settings.election_max;
+        let is_isolated = !self.raft.status().has_quorum(&self.settings);
         if self.record_reader.is_none() || record.len() > RECORD_MAX_BYTES || is_isolated {
             return LeaderReply::NotLeader(None);
         }

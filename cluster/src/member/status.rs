@@ -81,8 +81,7 @@ pub fn status(inner: &Inner) -> ClusterStatus {
     });
     ClusterStatus {
         leader: raft.leader,
-        has_quorum: raft.leader.is_some()
-            && raft.since_leader_contact < 2 * inner.settings.election_max,
+        has_quorum: raft.has_quorum(&inner.settings),
         term: raft.term,
         last_log: raft.last_log,
         applied: raft.applied,

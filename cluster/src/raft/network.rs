@@ -30,6 +30,9 @@ const CHUNK_TIMEOUT: Duration = Duration::from_secs(5);
 const INSTALL_BYTES_PER_SECOND: u64 = 2 * 1024 * 1024;
 /// Timeout for appending entries. A follower with a slower disk is treated as unavailable.
 const APPEND_TIMEOUT: Duration = Duration::from_secs(1);
+/// Timeout for the requests of an election. A voter syncs its vote before it responds, so a shorter
+/// one would leave a cluster with slow disks without a leader. A late vote is harmless.
+pub(super) const VOTE_TIMEOUT: Duration = Duration::from_secs(5);
 
 pub struct RaftNetwork {
     pub transport: Arc<dyn Transport>,
@@ -41,6 +44,9 @@ pub struct RaftNetwork {
     pub transfers: Arc<AtomicU64>,
     /// Runs the reads of a snapshot that is being sent.
     pub snapshots: SnapshotStore,
+    /// Half of the leader's lease. Heartbeats are sent one after another, so this is both the
+    /// longest round trip that can renew the lease, and the longest gap that a follower sees.
+    pub heartbeat_timeout: Duration,
 }
 
 pub struct RaftConnection {
@@ -49,6 +55,7 @@ pub struct RaftConnection {
     to: NodeId,
     transfers: Arc<AtomicU64>,
     snapshots: SnapshotStore,
+    heartbeat_timeout: Duration,
 }
 
 impl RaftNetworkFactory<Types> for RaftNetwork {
@@ -63,6 +70,7 @@ impl RaftNetworkFactory<Types> for RaftNetwork {
             to,
             transfers: self.transfers.clone(),
             snapshots: self.snapshots.clone(),
+            heartbeat_timeout: self.heartbeat_timeout,
         }
     }
 }
@@ -142,11 +150,10 @@ impl RaftNetworkV2<Types> for RaftConnection {
     async fn append_entries(
         &mut self,
         request: AppendEntriesRequest<Types>,
-        option: RPCOption,
+        _option: RPCOption,
     ) -> Result<AppendEntriesResponse<Types>, RPCError<Types>> {
-        // A slow heartbeat is useless, but entries may have to wait for a disk flush.
         let limit = if request.entries.is_empty() {
-            option.soft_ttl()
+            self.heartbeat_timeout
         } else {
             APPEND_TIMEOUT
         };
@@ -159,12 +166,9 @@ impl RaftNetworkV2<Types> for RaftConnection {
     async fn vote(
         &mut self,
         request: VoteRequest<Types>,
-        option: RPCOption,
+        _option: RPCOption,
     ) -> Result<VoteResponse<Types>, RPCError<Types>> {
-        match self
-            .send_rpc(&Request::Vote(request), option.soft_ttl())
-            .await?
-        {
+        match self.send_rpc(&Request::Vote(request), VOTE_TIMEOUT).await? {
             Response::Vote(answer) => Ok(answer),
             _ => Err(LinkError::Failed.into()),
         }
@@ -176,7 +180,7 @@ impl RaftNetworkV2<Types> for RaftConnection {
         option: RPCOption,
     ) -> Result<VoteResponse<Types>, RPCError<Types>> {
         match self
-            .send_rpc(&Request::PreVote(request), option.soft_ttl())
+            .send_rpc(&Request::PreVote(request), option.hard_ttl())
             .await?
         {
             Response::Vote(answer) => Ok(answer),
@@ -205,10 +209,10 @@ impl RaftNetworkV2<Types> for RaftConnection {
     async fn transfer_leader(
         &mut self,
         request: TransferLeaderRequest<Types>,
-        option: RPCOption,
+        _option: RPCOption,
     ) -> Result<TransferLeaderResponse<Types>, RPCError<Types>> {
         match self
-            .send_rpc(&Request::TransferLeader(request), option.soft_ttl())
+            .send_rpc(&Request::TransferLeader(request), VOTE_TIMEOUT)
             .await?
         {
             Response::Transferred => Ok(Ok(())),

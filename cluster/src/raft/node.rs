@@ -124,6 +124,13 @@ pub(crate) struct RaftStatus {
     pub is_dead: bool,
 }
 
+impl RaftStatus {
+    /// Returns whether there was recent contact with a leader or, on the leader, with a quorum.
+    pub fn has_quorum(&self, settings: &Settings) -> bool {
+        self.leader.is_some() && self.since_leader_contact < 2 * settings.election_max
+    }
+}
+
 impl RaftNode {
     pub async fn start(settings: &Settings, parts: RaftParts) -> Result<RaftNode, StartError> {
         settings.check().map_err(StartError::Setting)?;
@@ -166,6 +173,7 @@ impl RaftNode {
             table: table.clone(),
             transfers: Arc::default(),
             snapshots: store.clone(),
+            heartbeat_timeout: settings.election_max / 2,
         };
         let reader = log.clone();
         let machine = StateMachine::open(table, store.clone(), history, applied)

@@ -1,7 +1,7 @@
 //! An in-memory network for nodes in one process. It simulates delay, packet loss, partitions and
 //! crashes, deterministically from a seed.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
@@ -60,8 +60,10 @@ struct Inner {
     stalls: BTreeMap<NodeId, Stall>,
     /// A hash of all traffic so far. Two runs with the same hash are identical.
     trace: u64,
-    /// Blocked directions, as `(from, to)`.
-    cuts: BTreeSet<(NodeId, NodeId)>,
+    /// Blocked directions, as `(from, to)`, and when each was blocked.
+    cuts: BTreeMap<(NodeId, NodeId), Instant>,
+    /// The nodes that refuse connections, and since when.
+    closed_ports: BTreeMap<NodeId, Instant>,
     conditions: NetworkConditions,
     rng_state: u64,
     messages: MessageQueues,
@@ -81,7 +83,7 @@ impl MemoryNetwork {
     pub fn new(seed: u64, conditions: NetworkConditions) -> MemoryNetwork {
         let nodes = BTreeMap::new();
         let stalls = BTreeMap::new();
-        let cuts = BTreeSet::new();
+        let cuts = BTreeMap::new();
         let trace = 0;
         let started = Instant::now();
         let inner = Inner {
@@ -91,6 +93,7 @@ impl MemoryNetwork {
             trace,
             started_at: started,
             cuts,
+            closed_ports: BTreeMap::new(),
             conditions,
             rng_state: seed,
             messages: Default::default(),
@@ -112,10 +115,9 @@ impl MemoryNetwork {
     /// earlier process with the same id reach this one.
     pub fn attach(&self, node: NodeId, answers: &Arc<impl Answers>) {
         let answers: Weak<dyn Answers> = Arc::downgrade(answers) as Weak<dyn Answers>;
-        self.inner
-            .lock()
-            .nodes
-            .insert(node, (answers, Handle::current()));
+        let mut inner = self.inner.lock();
+        inner.closed_ports.remove(&node);
+        inner.nodes.insert(node, (answers, Handle::current()));
     }
 
     /// Registers the version that a node writes and the newest that it reads. As on real links,
@@ -133,6 +135,12 @@ impl MemoryNetwork {
         self.inner.lock().nodes.remove(&node);
     }
 
+    /// Makes a killed node refuse connections until it is attached again, as a machine does on which
+    /// only the process has ended.
+    pub fn close_port(&self, node: NodeId) {
+        self.inner.lock().closed_ports.insert(node, Instant::now());
+    }
+
     /// Sets the delay and loss rate for subsequent traffic.
     pub fn set_conditions(&self, conditions: NetworkConditions) {
         self.inner.lock().conditions = conditions;
@@ -146,7 +154,8 @@ impl MemoryNetwork {
 
     /// Blocks traffic in one direction.
     pub fn cut_one_way(&self, from: NodeId, to: NodeId) {
-        self.inner.lock().cuts.insert((from, to));
+        let cuts = &mut self.inner.lock().cuts;
+        cuts.entry((from, to)).or_insert_with(Instant::now);
     }
 
     /// Blocks traffic between two nodes in both directions.
@@ -181,7 +190,7 @@ impl MemoryNetwork {
             delay.as_micros() as u64,
             u64::from(is_lost),
         ]);
-        (!is_lost && !inner.cuts.contains(&(from, to))).then_some(delay)
+        (!is_lost && !inner.cuts.contains_key(&(from, to))).then_some(delay)
     }
 
     pub(super) fn with_messages<T>(&self, change: impl FnOnce(&mut MessageQueues) -> T) -> T {
@@ -209,9 +218,16 @@ impl MemoryNetwork {
         self.inner.lock().trace
     }
 
+    /// Returns for how long either direction between two nodes has been blocked.
+    pub(super) fn cut_for(&self, one: NodeId, other: NodeId) -> Option<Duration> {
+        let cuts = &self.inner.lock().cuts;
+        let directions = [cuts.get(&(one, other)), cuts.get(&(other, one))];
+        directions.into_iter().flatten().map(Instant::elapsed).max()
+    }
+
     fn is_cut(&self, from: NodeId, to: NodeId) -> bool {
         let inner = self.inner.lock();
-        inner.cuts.contains(&(from, to)) || !inner.have_common_version(from, to)
+        inner.cuts.contains_key(&(from, to)) || !inner.have_common_version(from, to)
     }
 
     fn node(&self, node: NodeId) -> Option<(Arc<dyn Answers>, Handle)> {
@@ -292,4 +308,10 @@ impl Transport for MemoryTransport {
     }
 
     fn know(&self, _node: NodeId, _peer: &NodeAddress) {}
+
+    fn closed_for(&self, node: NodeId) -> Option<Duration> {
+        let since = *self.network.inner.lock().closed_ports.get(&node)?;
+        let is_reachable = self.network.cut_for(self.own_id, node).is_none();
+        is_reachable.then(|| since.elapsed())
+    }
 }

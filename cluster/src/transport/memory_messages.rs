@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use tokio::time::sleep;
+use tokio::time::{Instant, sleep, sleep_until};
 
 use super::memory::MemoryNetwork;
 use crate::messages::{MessageReceiver, MessageSender};
@@ -15,6 +15,8 @@ use crate::{EncodedMessage, NodeId};
 const QUEUE_MAX: usize = 64 * 1024;
 /// Retry interval for a peer message that cannot be delivered.
 const RETRY_INTERVAL: Duration = Duration::from_millis(50);
+/// A shorter delay separates each message from the next, so that other events fall between them.
+const PIPELINED_DELAY: Duration = Duration::from_millis(5);
 
 /// Placeholder for the receiver of a killed node.
 struct NoopReceiver;
@@ -27,7 +29,8 @@ impl MessageReceiver for NoopReceiver {
 #[derive(Default)]
 pub(super) struct MessageQueues {
     receivers: BTreeMap<NodeId, Weak<dyn MessageReceiver>>,
-    in_flight: BTreeMap<(NodeId, NodeId), VecDeque<EncodedMessage>>,
+    /// The messages of each direction, with the time at which they were sent.
+    in_flight: BTreeMap<(NodeId, NodeId), VecDeque<(EncodedMessage, Instant)>>,
     /// Directions whose queue is simulated as full.
     full: BTreeSet<(NodeId, NodeId)>,
 }
@@ -81,13 +84,18 @@ impl MemoryNetwork {
     /// Delivers queued messages in order until the queue is empty.
     async fn deliver(self, from: NodeId, to: NodeId) {
         loop {
-            match self.transmit(from, to) {
-                Some(delay) => sleep(delay).await,
-                None => {
-                    sleep(RETRY_INTERVAL).await;
-                    continue;
-                }
-            }
+            let Some(delay) = self.transmit(from, to) else {
+                sleep(RETRY_INTERVAL).await;
+                continue;
+            };
+            // As on a real link, a message travels while the ones before it do.
+            let oldest = self.with_messages(|messages| {
+                let queue = messages.in_flight.get(&(from, to))?;
+                queue.front().map(|(_, sent)| *sent)
+            });
+            let is_distant = delay > PIPELINED_DELAY;
+            let departure = oldest.filter(|_| is_distant).unwrap_or_else(Instant::now);
+            sleep_until(departure + delay).await;
             let Some(receiver) = self.receiver(to) else {
                 // The node has no receiver. Keep the messages until it is declared down.
                 sleep(RETRY_INTERVAL).await;
@@ -107,7 +115,7 @@ impl MemoryNetwork {
                 next
             });
             match next {
-                Some(message) => {
+                Some((message, _)) => {
                     self.stalls_of(to)
                         .gate(async { receiver.received(from, message) })
                         .await
@@ -135,7 +143,7 @@ impl MessageSender for MemoryMessageSender {
             if queue.len() >= QUEUE_MAX {
                 return Err(message);
             }
-            queue.push_back(message);
+            queue.push_back((message, Instant::now()));
             Ok(())
         })?;
         if is_first {
@@ -153,7 +161,12 @@ impl MessageSender for MemoryMessageSender {
             queue.filter(|q| !q.is_empty()),
             self.network.receiver(self.own_id),
         ) {
-            receiver.returned(node, queue.into());
+            let messages = queue.into_iter().map(|(message, _)| message);
+            receiver.returned(node, messages.collect());
         }
+    }
+
+    fn silent_for(&self, node: NodeId) -> Duration {
+        self.network.cut_for(self.own_id, node).unwrap_or_default()
     }
 }

@@ -45,6 +45,12 @@ pub trait Transport: Send + Sync + 'static {
 
     /// Reports that a node has left the membership.
     fn forget(&self, _node: NodeId) {}
+
+    /// Returns for how long there has been no sign of a node that has closed or refused this node's
+    /// connection. That suggests that its process has ended, but does not prove it.
+    fn closed_for(&self, _node: NodeId) -> Option<Duration> {
+        None
+    }
 }
 
 /// Handles requests from other nodes. The transport authenticates the sender.
