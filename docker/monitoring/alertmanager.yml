@@ -16,7 +16,7 @@ receivers:
 inhibit_rules:
   # Loss of quorum implies missing nodes and low traffic, so report only the cause.
   - source_matchers: [alertname = QuorumLost]
-    target_matchers: [alertname =~ "NodeMissing|MessagesFew|RegistrationsFew"]
+    target_matchers: [alertname =~ "NodeMissing|NodeOutOfService|MessagesFew|RegistrationsFew"]
     equal: [namespace, job]
   - source_matchers: [alertname = OutboxFull]
     target_matchers: [alertname = OutboxLag]

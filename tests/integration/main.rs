@@ -5,6 +5,7 @@
 
 mod access;
 mod admin;
+mod availability;
 mod cluster;
 mod cold;
 #[path = "../compat/mod.rs"]

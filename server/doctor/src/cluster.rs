@@ -8,13 +8,21 @@ use std::time::Duration;
 use futures_util::future::join_all;
 use meerkat_base::finding::{Finding, Level};
 use meerkat_config::Config;
-use meerkat_membership::{ClusterPlan, ClusterReport, NodeReport, PeerNode, Plan, Role};
+use meerkat_membership::{
+    ClusterPlan, ClusterReport, LinkReport, NodeReport, PeerNode, Plan, Role,
+};
 use meerkat_node::Node;
+use meerkat_node::clocks::TOLERATED_OFFSET_MS;
 use tokio::net::TcpStream;
 
 use super::ServerState;
 
 const CHECK: &str = "cluster";
+const LINK_CHECK: &str = "cluster link";
+/// The supported round trip of 150 ms, with a margin for the noise of one measurement.
+const SLOW_ROUND_TRIP_MS: f64 = 200.0;
+/// The lag at which logins begin to fail.
+const HIGH_LAG_MS: u64 = 2_000;
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 /// The maximum number of addresses of `cluster.dns` that are probed.
 const MAX_DISCOVERED: usize = 64;
@@ -87,11 +95,13 @@ pub(super) async fn diagnose(
         }
     }
     let mut configured = others(&part);
+    let mut links = Vec::new();
     let mut is_outside = !matches!(state, ServerState::Stopped | ServerState::Running);
     if let Some(node) = node {
         let report = node.cluster_report().await;
         is_outside = report.reason.is_some();
         findings.extend(check_membership(&report));
+        links = report.links.iter().map(check_link).collect();
         // An isolated node sees healthy members as down, and must not recommend their removal.
         let members = if is_outside && report.advice.is_none() {
             Vec::new()
@@ -119,13 +129,28 @@ pub(super) async fn diagnose(
     let mut peers = join_all(probes).await;
     peers.retain(|finding| is_outside || finding.level != Level::Ok);
     findings.extend(peers);
-    if findings.is_empty() {
+    if findings.is_empty() && links.iter().all(|link: &Finding| link.level == Level::Ok) {
         findings.push(Finding::ok(
             CHECK,
             format!("{name} at {}: all known nodes are reachable", part.address),
         ));
     }
+    findings.extend(links);
     findings
+}
+
+fn check_link(link: &LinkReport) -> Finding {
+    let advice = match link.round_trip_ms {
+        None => "check the network between the two nodes, and the load of both",
+        Some(_) if link.has_offset_above(TOLERATED_OFFSET_MS) => {
+            "synchronize the clocks of all nodes with NTP: messages get their time from the node that receives them"
+        }
+        Some(round_trip) if round_trip > SLOW_ROUND_TRIP_MS => {
+            "the default timeouts are for round trips of up to 150 ms: check the network and the load of both nodes"
+        }
+        Some(_) => return Finding::ok(LINK_CHECK, link.to_string()),
+    };
+    Finding::warning(LINK_CHECK, link.to_string(), advice)
 }
 
 fn check_membership(report: &ClusterReport) -> Vec<Finding> {
@@ -137,6 +162,15 @@ fn check_membership(report: &ClusterReport) -> Vec<Finding> {
             _ => "this node takes no part in the cluster",
         };
         findings.push(Finding::failed(CHECK, seen, reason));
+    }
+    if let Some(reason) = &report.out_of_service {
+        let advice = "fix the cause; the node then returns by itself";
+        let seen = format!("this node serves no clients: {reason}");
+        findings.push(Finding::failed(CHECK, seen, advice));
+    } else if report.lag_ms >= HIGH_LAG_MS {
+        let seen = format!("this node is {} ms behind the cluster's log", report.lag_ms);
+        let advice = "check the latency of its disk, and its load";
+        findings.push(Finding::warning(CHECK, seen, advice));
     }
     if let Some(advice) = &report.advice {
         findings.push(Finding::failed(CHECK, "the cluster has no quorum", advice));

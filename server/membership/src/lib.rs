@@ -67,7 +67,7 @@ pub use opening::{MembershipParts, check_credentials};
 pub use plan::{ClusterPlan, Credentials, PeerNode, Plan, Role};
 use raft_thread::RaftThread;
 pub use replicated::open_store;
-pub use status_report::{ClusterReport, MemberReport, NodeReport, SessionReport};
+pub use status_report::{ClusterReport, LinkReport, MemberReport, NodeReport, SessionReport};
 
 /// This node's cluster membership.
 pub struct Membership {

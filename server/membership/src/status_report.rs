@@ -1,5 +1,7 @@
 //! Cluster status reports for operators, from this node's point of view.
 
+use std::fmt;
+
 use cluster::links::LinkStatus;
 use cluster::{Cluster, ClusterStatus, NodeId, Presence, Role};
 use meerkat_storage::NodeState;
@@ -35,7 +37,7 @@ pub struct NodeReport {
 }
 
 /// The status of the cluster, as this node sees it.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct ClusterReport {
@@ -80,6 +82,50 @@ pub struct ClusterReport {
     /// Number of uploads that this node has not fetched yet. Set only by `cluster status`, on SQLite.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub missing_uploads: Option<u64>,
+    /// Milliseconds by which this node is behind the committed log.
+    #[serde(default)]
+    pub lag_ms: u64,
+    /// The reason why this node serves no clients at the moment. Set only by `cluster status`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub out_of_service: Option<String>,
+    /// The links to the other nodes that are up. Set only by `cluster status`.
+    #[serde(default)]
+    pub links: Vec<LinkReport>,
+}
+
+/// One measurement of the link to another node.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct LinkReport {
+    pub node: String,
+    /// The round-trip time in milliseconds; `None` if the node did not respond within a second.
+    pub round_trip_ms: Option<f64>,
+    /// Milliseconds by which that node's clock is ahead of this one's; `None` if it did not say.
+    pub clock_offset_ms: Option<i64>,
+}
+
+impl LinkReport {
+    /// Returns whether the clocks certainly differ by more than `limit_ms`. The error of the
+    /// measurement is at most half of the round trip.
+    pub fn has_offset_above(&self, limit_ms: u64) -> bool {
+        let error_ms = self.round_trip_ms.unwrap_or_default() as u64 / 2;
+        self.clock_offset_ms
+            .is_some_and(|offset| offset.unsigned_abs() > limit_ms + error_ms)
+    }
+}
+
+impl fmt::Display for LinkReport {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Some(round_trip) = self.round_trip_ms else {
+            return write!(f, "{}: no response", self.node);
+        };
+        write!(f, "{}: round trip {round_trip:.1} ms", self.node)?;
+        match self.clock_offset_ms {
+            Some(offset) => write!(f, ", clock offset {offset:+} ms"),
+            None => Ok(()),
+        }
+    }
 }
 
 /// The newest wire version that a member reads, as it announced at its last start.
@@ -165,6 +211,9 @@ impl Membership {
             upgrade_waits_for: Vec::new(),
             advice: None,
             missing_uploads: None,
+            lag_ms: 0,
+            out_of_service: None,
+            links: Vec::new(),
         }
     }
 
@@ -209,6 +258,8 @@ impl Membership {
             is_joined: matches!(local.state.as_str(), "up" | "alone"),
             has_quorum: local.quorum,
             is_leader: local.leader.as_ref() == Some(&local.node),
+            is_out_of_service: false,
+            lag_ms: local.lag_ms,
             term: local.term,
             log: local.log,
             applied: local.applied,
@@ -353,6 +404,9 @@ impl ClusterNode {
             upgrade_waits_for: Vec::new(),
             advice: None,
             missing_uploads: None,
+            lag_ms: self.member.service_status().lag.as_millis() as u64,
+            out_of_service: None,
+            links: Vec::new(),
         }
     }
 

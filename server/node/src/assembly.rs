@@ -182,6 +182,7 @@ impl<'a> Assembly<'a> {
             restart_requested: AtomicBool::new(false),
         });
         node.handle_commands();
+        node.handle_clock_requests();
         node.handle_key_exchanges();
         node.socks5.proxy.handle_activations(&node.router);
         node.domains.start(&node.router, &node);

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use cluster::{Entry, Presence, RESERVED_DOMAIN, SessionId};
 use meerkat_base::future::Fut;
-use meerkat_base::task::{JobBuilder, NextStep, StepResult, Worker};
+use meerkat_base::task::{NextStep, StepResult, Worker};
 use meerkat_router::Router;
 use meerkat_storage::{Capability, Failover, Lineage};
 use tokio::sync::watch;
@@ -70,7 +70,8 @@ impl Node {
     }
 
     /// Keeps the `store` condition of `/readyz` up to date.
-    pub(super) fn watch_store(self: &Arc<Self>, mut job: JobBuilder) {
+    pub fn watch_store(self: &Arc<Self>) {
+        let mut job = self.job("store health");
         if self.router.store().failover().is_some() {
             job = job.backoff(RETRY_EVERY, RETRY_EVERY);
         }

@@ -77,7 +77,10 @@ impl Node {
             .at_start()
             .spawn(self, Node::close_sessions_on_removal);
         self.run_broadcasts(self.job("broadcasts"));
-        self.watch_store(self.job("store health"));
+        self.watch_store();
+        if !self.membership.is_standalone() {
+            self.watch_service();
+        }
         let clock = self.job("expiry clock").every(EXPIRY_CLOCK_INTERVAL);
         clock.at_start().spawn(self, Node::save_expiry_clock);
         self.daily(self.job("partitions"), Job::Partitions);

@@ -6,6 +6,7 @@ mod admin_ports;
 pub mod allocator;
 mod assembly;
 pub mod broadcasts;
+pub mod clocks;
 mod cluster_report;
 pub mod commands;
 mod copy_comparison;
@@ -22,6 +23,7 @@ mod monitoring;
 mod overload;
 mod ports;
 pub mod preflight;
+mod service;
 mod settings;
 pub mod shared_directories;
 mod start_error;
@@ -64,6 +66,7 @@ use meerkat_services::uploads::{PublicUrl, Uploads};
 use meerkat_storage::Store;
 use meerkat_storage::cold_archive::TieredStore;
 use meerkat_storage::jobs::expiry_clock::ExpiryClock;
+use meerkat_telemetry::cluster::ClusterReading;
 use meerkat_telemetry::health::{Condition, Health};
 use meerkat_telemetry::labels::Queue;
 use meerkat_telemetry::metrics::Metrics;
@@ -456,7 +459,10 @@ impl Node {
         length(Queue::Commits, self.router.commit_queue_len());
         length(Queue::StoreWrites, self.router.store().queued_writes());
         length(Queue::Hashing, self.c2s.passwords.waiting());
-        self.metrics.cluster.set(self.membership.metrics_reading());
+        self.metrics.cluster.set(ClusterReading {
+            is_out_of_service: self.router.is_out_of_service(),
+            ..self.membership.metrics_reading()
+        });
         let status = self.router.store().replica().map(|copy| copy.status());
         self.metrics.replica.set(status);
         if let Some(blobs) = self.uploads.backends.replicated() {

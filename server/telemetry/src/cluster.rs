@@ -2,6 +2,7 @@
 //! cluster.
 
 use std::fmt;
+use std::sync::atomic::{AtomicI64, Ordering};
 
 use parking_lot::Mutex;
 use prometheus_client::registry::Unit;
@@ -10,7 +11,10 @@ use crate::page::Page;
 
 /// The latest cluster status, for the metrics page.
 #[derive(Debug, Default)]
-pub struct ClusterMetrics(Mutex<ClusterReading>);
+pub struct ClusterMetrics {
+    reading: Mutex<ClusterReading>,
+    clock_offset_ms: AtomicI64,
+}
 
 /// The cluster status at one point in time.
 #[derive(Debug, Clone, Copy, Default)]
@@ -25,6 +29,10 @@ pub struct ClusterReading {
     pub has_quorum: bool,
     /// Whether this node is the leader.
     pub is_leader: bool,
+    /// Whether this node has closed its clients' streams because it cannot serve them.
+    pub is_out_of_service: bool,
+    /// Milliseconds by which this node is behind the committed log.
+    pub lag_ms: u64,
     /// The current Raft term.
     pub term: u64,
     /// The index of the last entry in this node's log.
@@ -65,11 +73,16 @@ pub struct LinkTotals {
 impl ClusterMetrics {
     /// Replaces the status.
     pub fn set(&self, seen: ClusterReading) {
-        *self.0.lock() = seen;
+        *self.reading.lock() = seen;
+    }
+
+    /// Records by how much this node's clock is ahead of the median of all nodes' clocks.
+    pub fn set_clock_offset(&self, milliseconds: i64) {
+        self.clock_offset_ms.store(milliseconds, Ordering::Relaxed);
     }
 
     pub(crate) fn write_metrics(&self, page: &mut Page) -> fmt::Result {
-        let seen = *self.0.lock();
+        let seen = *self.reading.lock();
         let number = |count: u64| i64::try_from(count).unwrap_or(i64::MAX);
         let gauges = [
             ("meerkat_cluster_nodes", "Nodes in the cluster.", seen.nodes),
@@ -92,6 +105,11 @@ impl ClusterMetrics {
                 "meerkat_cluster_leader",
                 "1 if this node is the Raft leader.",
                 seen.is_leader.into(),
+            ),
+            (
+                "meerkat_cluster_out_of_service",
+                "1 if this node refuses clients because of its links, its lag or its database.",
+                seen.is_out_of_service.into(),
             ),
             ("meerkat_cluster_term", "Current Raft term.", seen.term),
             (
@@ -130,6 +148,22 @@ impl ClusterMetrics {
             Some(Unit::Bytes),
             number(seen.links.queued_bytes),
         )?;
+        let times = [
+            (
+                "meerkat_cluster_lag",
+                "Time by which this node is behind the committed Raft log.",
+                number(seen.lag_ms),
+            ),
+            (
+                "meerkat_cluster_clock_offset",
+                "Time by which this node's clock is ahead of the median of all nodes' clocks.",
+                self.clock_offset_ms.load(Ordering::Relaxed),
+            ),
+        ];
+        for (name, help, milliseconds) in times {
+            let seconds = milliseconds as f64 / 1000.0;
+            page.gauge(name, help, Some(Unit::Seconds), seconds)?;
+        }
         let counters = [
             (
                 "meerkat_cluster_elections",

@@ -32,7 +32,7 @@ use crate::admission::Admission;
 use crate::exchange::sender::{Attachment, Detached};
 use crate::exchange::{Control, Exchange};
 use crate::listener::AcceptedConnection;
-use crate::overload::refuse_login;
+use crate::overload::{out_of_service, refuse_login};
 
 /// How often a connection checks the component's other connections and the configuration.
 const CHECK_INTERVAL: Duration = Duration::from_millis(250);
@@ -111,6 +111,10 @@ impl Components {
         let Frame::Header(header) = xml.negotiate().await? else {
             return Err(StreamEnd::Received(None));
         };
+        if self.router.is_out_of_service() {
+            component::write_header(None, id, &mut xml.out);
+            return Err(out_of_service().into());
+        }
         if self.router.memory_pressure().refuses_logins() {
             component::write_header(None, id, &mut xml.out);
             return Err(refuse_login(self.router.metrics()).into());

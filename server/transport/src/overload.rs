@@ -1,4 +1,5 @@
-//! The stream errors of a server that is close to its memory budget (docs/operate/overload.md).
+//! The stream errors of a server that cannot serve a stream: it is close to its memory budget
+//! (docs/operate/overload.md), or out of service (delivery: served-or-closed).
 
 use meerkat_telemetry::limit::LimitKind;
 use meerkat_telemetry::metrics::Metrics;
@@ -9,6 +10,12 @@ use xmpp_core::{StreamCondition, StreamError};
 pub fn overloaded() -> StreamError {
     StreamError::new(StreamCondition::ResourceConstraint)
         .with_text("the server is overloaded; try again later")
+}
+
+/// Returns the error that makes a peer try another node (RFC 6120 section 4.9.3.20).
+pub fn out_of_service() -> StreamError {
+    StreamError::new(StreamCondition::SystemShutdown)
+        .with_text("this node is out of service; connect to another")
 }
 
 /// Counts a refused login, and returns its error.

@@ -45,6 +45,29 @@ tests:
               summary: "meerkat: 1 nodes of the cluster have been down for ten minutes"
               runbook_url: docs/operate/runbooks.md#nodemissing
 
+  - name: a node that stays out of service, one that returns, and a clock that is behind
+    interval: 1m
+    input_series:
+      - { series: 'meerkat_cluster_out_of_service{instance="a"}', values: "0 1x10" }
+      - { series: 'meerkat_cluster_out_of_service{instance="b"}', values: "0 1 0x10" }
+      - { series: 'meerkat_cluster_clock_offset_seconds{instance="a"}', values: "0.5x10" }
+      - { series: 'meerkat_cluster_clock_offset_seconds{instance="b"}', values: "-90x10" }
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: NodeOutOfService
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations:
+              summary: "a refuses clients because of its links, its lag or its database"
+              runbook_url: docs/operate/runbooks.md#nodeoutofservice
+      - eval_time: 6m
+        alertname: ClockOffset
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: b }
+            exp_annotations:
+              summary: "The clock of b differs from the other nodes' by 1m 30s"
+              runbook_url: docs/operate/runbooks.md#clockoffset
+
   - name: replicas that stall, lag, fetch a copy, and recover at once; lag has an alert only without another cause
     interval: 1m
     input_series:

@@ -6,6 +6,7 @@ mod concurrent_resumption;
 mod disconnects;
 mod fan_out;
 mod links;
+mod liveness;
 mod node_failure;
 mod presence;
 mod pubsub;

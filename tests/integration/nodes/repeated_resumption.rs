@@ -5,23 +5,11 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use cluster::transport::NetworkConditions;
+use meerkat_tests::random::Random;
 use meerkat_tests::seeds::seeds;
 use xmpp_core::{Kind, Stanza, Type, ns};
 
 use super::{Servers, pause};
-
-/// SplitMix64.
-struct SplitMix64(u64);
-
-impl SplitMix64 {
-    fn below(&mut self, bound: u64) -> u64 {
-        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mut mixed = self.0;
-        mixed = (mixed ^ (mixed >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-        (mixed ^ (mixed >> 31)) % bound
-    }
-}
 
 /// `MEERKAT_SEED` runs one seed, and `MEERKAT_SEEDS` sets the number of seeds.
 #[tokio::test(start_paused = true)]
@@ -34,7 +22,7 @@ async fn messages_arrive_in_order_across_repeated_resumptions() {
 async fn follow(seed: u64) {
     const MESSAGES: u64 = 500;
     let servers = Servers::new(3).await;
-    let mut chance = SplitMix64(seed);
+    let mut chance = Random::new(seed);
     let (mut romeo, _) = servers.log_in(0, "romeo", "orchard").await;
     let (mut juliet, id) = servers.log_in(1, "juliet", "balcony").await;
     let mut sent = 0;
@@ -110,7 +98,7 @@ async fn follow_three(seed: u64) {
         delay: Duration::from_micros(200)..Duration::from_millis(20),
         lost_per_mille: 0,
     });
-    let mut chance = SplitMix64(seed);
+    let mut chance = Random::new(seed);
     let mut senders = Vec::new();
     for node in 0..3 {
         senders.push(servers.log_in(node, "romeo", &format!("r{node}")).await.0);
@@ -140,7 +128,7 @@ async fn follow_three(seed: u64) {
         }
     };
     let sending = async {
-        let mut chance = SplitMix64(!seed);
+        let mut chance = Random::new(!seed);
         for number in 0..MESSAGES_PER_SENDER {
             for (at, romeo) in senders.iter_mut().enumerate() {
                 let to = if chance.below(2) == 0 {

@@ -99,22 +99,7 @@ impl Servers {
 
     pub async fn befriend(&self) {
         for (owner, contact) in [("romeo", "juliet"), ("juliet", "romeo")] {
-            let account = self
-                .store
-                .account(&bare(owner))
-                .await
-                .expect("a store")
-                .expect("an account");
-            let item = RosterItem {
-                subscription: Subscription::Both,
-                ..RosterItem::new(bare(contact))
-            };
-            let write = Write::PutRosterItem {
-                owner: account.number,
-                item,
-                limit: 10,
-            };
-            self.store.write(write).await.expect("a store");
+            subscribe(&self.store, owner, contact).await;
         }
     }
 
@@ -184,4 +169,23 @@ impl Servers {
             None => Err(vec!["no answer".into()]),
         }
     }
+}
+
+/// Stores a roster item with a mutual subscription.
+pub async fn subscribe(store: &MemoryStore, owner: &str, contact: &str) {
+    let account = store
+        .account(&bare(owner))
+        .await
+        .expect("a store")
+        .expect("an account");
+    let item = RosterItem {
+        subscription: Subscription::Both,
+        ..RosterItem::new(bare(contact))
+    };
+    let write = Write::PutRosterItem {
+        owner: account.number,
+        item,
+        limit: 10,
+    };
+    store.write(write).await.expect("a store");
 }

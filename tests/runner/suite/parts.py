@@ -61,7 +61,7 @@ ADMIN_JOBS = {"admin-console": ["console", "filter"], "admin-organizations": ["o
 SEND_INTERVAL_MS = 40
 # The tests that `storms` runs with more seeds, by suite.
 STORM_TESTS = {"cluster/simulation": [""], "tests/access": ["_the_model_on_"],
-               "tests/nodes": ["rooms_survive", "notifications_survive", "messages_survive"]}
+               "tests/nodes": ["rooms_survive", "notifications_survive", "messages_survive", "under_random_faults"]}
 
 # The long form has its own order (budgets.py).
 # What takes longest, in the order in which it begins, with how many processors it keeps busy, databases included. Everything
@@ -78,6 +78,7 @@ LONGEST = {
 # Rust tests that only the long form runs, by suite. Keep the summary in docs/development/testing.md current.
 SLOW_TESTS = {
     "tests/access": ["opt_outs::"],
+    "tests/availability": [""],
     "tests/compat": ["snapshots_between_releases"],
     "tests/stores": ["on_postgres_over_tls::", "on_three_replicas", "copies::random_writes", "copies::the_upgrade",
                      "copies::a_node_that_missed"],

@@ -1,9 +1,10 @@
-//! Injects a single sync failure on demand. It uses a preloaded library, because the available file
+//! Injects a single sync failure, or slow syncs, on demand. It uses a preloaded library, because the available file
 //! systems have no fault injection.
 
 use std::io::Write;
 use std::path::PathBuf;
 use std::process::{Command, Stdio};
+use std::time::Duration;
 
 use tempfile::TempDir;
 
@@ -38,11 +39,12 @@ impl FailingSync {
 
     /// Returns the environment variables that enable the injection for files whose names end in
     /// `name`, which may have wildcards.
-    pub fn environment(&self, name: &str) -> [(&'static str, String); 3] {
+    pub fn environment(&self, name: &str) -> [(&'static str, String); 4] {
         let path = |name| self.folder.path().join(name).display().to_string();
         [
             ("LD_PRELOAD", path("library.so")),
             ("FAILS_ONCE", path("fail")),
+            ("SLOW_BY", path("slow")),
             ("FAILS_AT", format!("*{name}")),
         ]
     }
@@ -50,6 +52,12 @@ impl FailingSync {
     /// Makes the next sync of a matching file fail.
     pub fn fail(&self) {
         std::fs::write(self.trigger(), "").expect("failed to write the trigger file");
+    }
+
+    /// Delays the syncs of all files from now on.
+    pub fn slow_down(&self, delay: Duration) {
+        let bytes = vec![0; delay.as_millis() as usize];
+        std::fs::write(self.folder.path().join("slow"), bytes).expect("failed to write the delay");
     }
 
     pub fn has_failed(&self) -> bool {

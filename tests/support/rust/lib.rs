@@ -10,6 +10,7 @@ pub mod ports;
 pub mod process;
 pub mod proxy;
 pub mod pubsub;
+pub mod random;
 pub mod released;
 pub mod replicas;
 pub mod scenario;

@@ -288,6 +288,9 @@ impl fmt::Display for Printed<ClusterReport> {
         if let Some(advice) = &report.advice {
             row(f, "advice", advice)?;
         }
+        if let Some(reason) = &report.out_of_service {
+            row(f, "service", format!("none: {reason}"))?;
+        }
         row(f, "voters", report.voters)?;
         let term = format!(
             "{}, {} elections and {} leader changes seen",
@@ -295,8 +298,8 @@ impl fmt::Display for Printed<ClusterReport> {
         );
         row(f, "term", term)?;
         let log = format!(
-            "{}, applied {}, snapshot {}",
-            report.log, report.applied, report.snapshot
+            "{}, applied {}, snapshot {}, lag {} ms",
+            report.log, report.applied, report.snapshot, report.lag_ms
         );
         row(f, "log", log)?;
         let links = format!(
@@ -304,6 +307,9 @@ impl fmt::Display for Printed<ClusterReport> {
             report.queued_messages, report.queued_bytes
         );
         row(f, "links", links)?;
+        for link in &report.links {
+            row(f, "link", link)?;
+        }
         if let Some(missing) = report.missing_uploads {
             row(f, "uploads", format!("{missing} missing on this node"))?;
         }

@@ -145,6 +145,11 @@ impl<'a> Federation<'a> {
     /// Signals all routes on this node to end, and prevents new ones from opening.
     pub fn close(self) {
         self.state().is_closed.store(true, Ordering::SeqCst);
+        self.end_routes();
+    }
+
+    /// Signals all routes on this node to end.
+    pub fn end_routes(self) {
         self.routes()
             .iter()
             .for_each(|route| route.signal(Signal::End));

@@ -9,6 +9,7 @@ use cluster::wire::{Malformed, Reader};
 use futures_util::future::join_all;
 
 use super::{PeerReply, PeerRequest, Peers};
+use crate::Router;
 
 /// Timeout for a node's reply.
 const REPLY_TIMEOUT: Duration = Duration::from_secs(1);
@@ -36,6 +37,20 @@ pub struct Readiness {
 /// This node's drain state.
 #[derive(Default)]
 pub struct DrainState(AtomicU8);
+
+impl Router {
+    /// Returns whether this node refuses all streams, because it could not serve them
+    /// (delivery: served-or-closed).
+    pub fn is_out_of_service(&self) -> bool {
+        self.peers.is_out_of_service.load(Ordering::Relaxed)
+    }
+
+    /// Sets whether this node refuses new streams. The caller closes the open ones.
+    pub fn set_out_of_service(&self, is_out: bool) {
+        let flag = &self.peers.is_out_of_service;
+        flag.store(is_out, Ordering::Relaxed);
+    }
+}
 
 impl Peers<'_> {
     /// Returns this node's drain state.

@@ -1,5 +1,7 @@
 //! State about other nodes, and operations in flight between them and this node.
 
+use std::sync::atomic::AtomicBool;
+
 use super::commands::CommandHandlers;
 use super::missed_pushes::MissedPushes;
 use super::node_down::ValidBoots;
@@ -19,6 +21,8 @@ use super::table_barrier::TableBarrier;
 pub(crate) struct PeerState {
     /// Whether this node accepts clients.
     pub(super) drain: DrainState,
+    /// Whether this node cannot serve clients at the moment.
+    pub(super) is_out_of_service: AtomicBool,
     /// Executes the commands sent to this node.
     pub(super) commands: CommandHandlers,
     /// Requests that await replies.

@@ -30,6 +30,12 @@ impl Events for PeerReceiver {
     fn node_down(&self, node: NodeId, gone: &[LostSession]) {
         let Some(router) = self.router() else { return };
         if router.node == node {
+            if router.is_out_of_service() {
+                // Their clients have left, so these sessions must not reappear when the node returns.
+                let sessions = gone.iter().map(|gone| gone.entry.session);
+                let sessions = sessions.filter_map(|session| router.sessions.find(session));
+                sessions.for_each(|session| _ = session.end(End::Shutdown));
+            }
             router.withhold_until_verified(gone);
             router.peers().expect_backlogs(gone);
             // Before this process has joined for the first time, the lost sessions belonged to an

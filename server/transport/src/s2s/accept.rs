@@ -22,7 +22,7 @@ use super::S2s;
 use super::connect::Security;
 use super::stream::Stream;
 use crate::listener::AcceptedConnection;
-use crate::overload::refuse_login;
+use crate::overload::{out_of_service, refuse_login};
 
 /// The peer of a connection that is being negotiated.
 struct IncomingPeer<'a> {
@@ -180,6 +180,9 @@ impl IncomingPeer<'_> {
 impl Host for IncomingPeer<'_> {
     fn admit(&self, ours: &str, theirs: Option<&str>) -> Result<(), StreamError> {
         let router = &self.s2s.router;
+        if router.is_out_of_service() {
+            return Err(out_of_service());
+        }
         if router.memory_pressure().refuses_logins()
             && self.overload_slot.get().is_none()
             && !self.take_overload_slot(ours, theirs)

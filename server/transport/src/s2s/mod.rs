@@ -125,13 +125,17 @@ impl S2s {
             tokio::time::sleep(Duration::from_millis(10)).await;
         }
         let streams = self.domains.streams();
-        streams.iter().for_each(|(_, stream)| {
-            stream
-                .control
-                .close(Some(StreamError::new(StreamCondition::SystemShutdown)))
-        });
+        self.close_streams();
         for (_, stream) in &streams {
             stream.ended.wait().await;
+        }
+    }
+
+    /// Begins to close all streams with `system-shutdown`.
+    pub fn close_streams(&self) {
+        for (_, stream) in self.domains.streams() {
+            let error = StreamError::new(StreamCondition::SystemShutdown);
+            stream.control.close(Some(error));
         }
     }
 

@@ -16,25 +16,17 @@ mod resizing;
 mod reverts;
 mod waiting;
 
-use std::io::{Read, Write};
-use std::net::{Ipv4Addr, SocketAddr, TcpStream};
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use meerkat_tests::client::BlockingClient;
-use meerkat_tests::process::cluster::{ProcessCluster, until, up, voters};
+use meerkat_tests::process::cluster::{DEFAULT_TIMEOUTS, ProcessCluster, until, up, voters};
+use meerkat_tests::process::http::get;
 use meerkat_tests::process::server::ProcessServer;
 
 const TIMEOUT: Duration = Duration::from_secs(30);
 /// The delay before a sender continues after an error.
 const RETRY_DELAY: Duration = Duration::from_millis(50);
-/// Replaces the harness's long timeouts, with which an election outlasts a write's timeout.
-const DEFAULT_TIMEOUTS: [(&str, &str); 4] = [
-    ("MEERKAT__CLUSTER__HEARTBEAT_MS", "100"),
-    ("MEERKAT__CLUSTER__ELECTION_MIN_MS", "300"),
-    ("MEERKAT__CLUSTER__ELECTION_MAX_MS", "600"),
-    ("MEERKAT__CLUSTER__NODE_TIMEOUT_MS", "3500"),
-];
 
 /// Romeo's session, which sends numbered messages to Juliet and records the accepted ones.
 struct Sender {
@@ -163,21 +155,4 @@ fn online(server: &ProcessServer, name: &str) -> BlockingClient {
 
 fn database(server: &ProcessServer) -> PathBuf {
     server.data().join("meerkat.db")
-}
-
-/// Sends a GET request to the server's first listener of this kind. Returns the whole response.
-fn get(server: &ProcessServer, listener: &str, path: &str) -> String {
-    let status = server.json(&["status"]);
-    // A metrics listener is reported as a plain address, and the others as objects.
-    let entry = &status["server"]["status"][listener][0];
-    let address = entry.get("address").unwrap_or(entry).as_str();
-    let address: SocketAddr = address.expect("a listener").parse().expect("an address");
-    let mut stream =
-        TcpStream::connect((Ipv4Addr::LOCALHOST, address.port())).expect("a connection");
-    stream.set_read_timeout(Some(TIMEOUT)).expect("a timeout");
-    let request = format!("GET {path} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n");
-    stream.write_all(request.as_bytes()).expect("sent");
-    let mut response = String::new();
-    stream.read_to_string(&mut response).expect("a response");
-    response
 }

@@ -16,6 +16,14 @@ use crate::services::postgres::PostgresServer;
 
 pub const COOKIE: &str = "what all of them know";
 
+/// Replaces the harness's long timeouts, with which an election outlasts a write's timeout.
+pub const DEFAULT_TIMEOUTS: [(&str, &str); 4] = [
+    ("MEERKAT__CLUSTER__HEARTBEAT_MS", "100"),
+    ("MEERKAT__CLUSTER__ELECTION_MIN_MS", "300"),
+    ("MEERKAT__CLUSTER__ELECTION_MAX_MS", "600"),
+    ("MEERKAT__CLUSTER__NODE_TIMEOUT_MS", "3500"),
+];
+
 /// Timeout for a condition that the cluster reaches on its own.
 const TIMEOUT: Duration = Duration::from_secs(30);
 

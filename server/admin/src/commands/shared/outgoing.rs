@@ -1,6 +1,6 @@
 //! The one function by which commands route stanzas, and its reach check.
 
-use meerkat_router::Rejection;
+use meerkat_router::{Rejection, retry_later_error};
 use meerkat_storage::idempotency::NewKey;
 use xmpp_core::{BareJid, Jid, Stanza, StanzaError};
 
@@ -29,6 +29,11 @@ pub async fn send(admin: &Admin, stanza: Stanza, sender: SendAs<'_>) -> Result<(
         && stanza.from.as_ref().is_none_or(|from| from.bare() != *user)
     {
         return Err(StanzaError::forbidden().into());
+    }
+    // The stanza might not reach the other nodes (delivery: served-or-closed).
+    if router.is_out_of_service() {
+        let error = retry_later_error().with_text("this node is out of service; use another");
+        return Err(error.into());
     }
     // A removal follows its message, as it does past a block.
     if let (Some(from), Some(to)) = (&stanza.from, &stanza.to)

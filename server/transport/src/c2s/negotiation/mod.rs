@@ -36,7 +36,7 @@ use super::settings::{ListenerRate, Settings};
 use super::task::{Connection, SessionTask};
 use super::{C2s, resume};
 use crate::admission::Permit;
-use crate::overload::refuse_login;
+use crate::overload::{out_of_service, refuse_login};
 use certificate::CertificateState;
 use login::LoginState;
 
@@ -203,6 +203,9 @@ impl Negotiator {
                     Ok(Some(Frame::Header(_))) if self.c2s.memory_pressure().refuses_logins() => {
                         let error = refuse_login(self.c2s.metrics());
                         self.negotiation.handle_error(error);
+                    }
+                    Ok(Some(_)) if self.c2s.router.is_out_of_service() => {
+                        self.negotiation.handle_error(out_of_service());
                     }
                     Ok(Some(frame)) => {
                         if let CertificateState::Refused(error) = &self.certificate {

@@ -1,0 +1,60 @@
+//! Tells a partitioned node, through the shared database, that the others have declared it down.
+//! Its links look the same to it as if all others had failed, and it must then keep its clients.
+
+use std::sync::Arc;
+
+use meerkat_base::task::{JobBuilder, NextStep, StepResult, Worker};
+use meerkat_router::Router;
+use meerkat_router::shared::Table;
+use meerkat_storage::StoreError;
+
+use crate::Node;
+
+/// Node IDs, each with the boot that has ended. Boots are never reused, so an item cannot become
+/// wrong, and need not be deleted when its nodes return.
+type DownNodes = Vec<(u32, u64)>;
+
+const TABLE: Table<DownNodes> = Table::new("cluster", "down nodes");
+const KEY: &str = "latest";
+
+/// Starts the job that stores the nodes that are down.
+pub fn record(node: &Node, job: JobBuilder) {
+    job.spawn_worker(&node.router, Recorder::default());
+}
+
+/// Returns whether the current boot of this node is recorded as down.
+pub async fn include_this_one(router: &Router) -> Result<bool, StoreError> {
+    let (node, boot) = router.cluster().this_node();
+    let recorded = TABLE.read(router.store(), KEY).await?;
+    Ok(recorded.is_some_and(|recorded| recorded.contains(&(node.0, boot.0))))
+}
+
+#[derive(Default)]
+struct Recorder {
+    written: DownNodes,
+}
+
+impl Worker<Router> for Recorder {
+    async fn step(&mut self, router: &Arc<Router>) -> StepResult {
+        let status = router.cluster().service_status();
+        let down = status.down.iter().map(|(node, boot)| (node.0, boot.0));
+        let down: DownNodes = down.collect();
+        let is_new = down.iter().any(|one| !self.written.contains(one));
+        // Every node writes, because any one of them may have no database.
+        if is_new && status.has_quorum {
+            let merge = |item: &mut Option<DownNodes>| merge(item.get_or_insert_default(), &down);
+            TABLE.update(router, KEY, merge).await?;
+            self.written = down;
+        }
+        Ok(NextStep::Regular)
+    }
+}
+
+/// Keeps the latest boot of each node, so that a writer whose table lags undoes nothing.
+fn merge(recorded: &mut DownNodes, down: &DownNodes) {
+    const NODES_MAX: usize = 256;
+    recorded.extend(down);
+    recorded.sort_unstable_by(|one, other| other.cmp(one));
+    recorded.dedup_by_key(|(node, _)| *node);
+    recorded.truncate(NODES_MAX);
+}

@@ -1,0 +1,241 @@
+//! Partial failures and crashes of three real nodes, on both stores (delivery: served-or-closed).
+//! `nodes/liveness` generates such faults on the simulated clock.
+
+mod network;
+mod site;
+
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::thread;
+use std::time::{Duration, Instant};
+
+use meerkat_tests::client::{BlockingClient, requests};
+use meerkat_tests::process::cluster::{ProcessCluster, kill, status};
+use meerkat_tests::process::http::get;
+use meerkat_tests::speed;
+
+use network::Network;
+use site::{Site, User, is_ready};
+
+const PROMISED: Duration = Duration::from_secs(10);
+
+#[test]
+fn users_of_sqlite_are_served_in_time() {
+    suffer_partial_failures(ProcessCluster::embedded(230));
+}
+
+#[test]
+fn users_of_postgres_are_served_in_time() {
+    suffer_partial_failures(ProcessCluster::new(231));
+}
+
+#[test]
+fn crashes_on_sqlite_are_overcome_in_time() {
+    suffer_crashes(ProcessCluster::embedded(232));
+}
+
+#[test]
+fn crashes_on_postgres_are_overcome_in_time() {
+    suffer_crashes(ProcessCluster::new(233));
+}
+
+fn suffer_partial_failures(cluster: ProcessCluster) {
+    let network = Network::default();
+    let mut site = Site::start(cluster, Some(network.clone()));
+    span_regions(&mut site, &network);
+    break_link_between_followers(&mut site, &network);
+    isolate_a_node(&mut site, &network);
+    slow_down_a_follower(&mut site);
+    stall_a_login(&mut site);
+    change_presence_on_a_lagging_node(&mut site);
+}
+
+fn span_regions(site: &mut Site, network: &Network) {
+    let names = [0, 1, 2].map(|_| site.new_account());
+    network.set_round_trip(Duration::from_millis(150));
+    let term = status(&site.servers[0])["term"].clone();
+    // The fault is the silence itself, in which only heartbeats can renew the leader's lease.
+    thread::sleep(Duration::from_secs(10));
+    let mut users = [0, 1, 2].map(|node| site.log_in(node, &names[node]).expect("a login"));
+    for node in 0..3 {
+        let (next, body) = ((node + 1) % 3, format!("across regions {node}"));
+        users[node].chat(&names[next], &body);
+        users[next].client.read_until(&body);
+    }
+    let status = status(&site.servers[0]);
+    assert_eq!(status["term"], term, "{status}");
+    for link in status["links"].as_array().expect("a list") {
+        assert!(link["roundTripMs"].as_f64() >= Some(150.0), "{status}");
+        assert!(link["clockOffsetMs"].is_i64(), "{status}");
+    }
+    let doctor = site.servers[0].ctl(&["doctor"]).out;
+    assert_eq!(doctor.matches(": round trip ").count(), 2, "{doctor}");
+    network.set_round_trip(Duration::ZERO);
+}
+
+fn break_link_between_followers(site: &mut Site, network: &Network) {
+    let [_, one, other] = site.roles();
+    let (mut romeo, mut juliet) = (site.new_user(one), site.new_user(other));
+    network.cut(one, other);
+    romeo.chat(&juliet.name, "for Juliet");
+    juliet.chat(&romeo.name, "for Romeo");
+    let begun = Instant::now();
+    site.receive(&mut juliet, "for Juliet");
+    site.receive(&mut romeo, "for Romeo");
+    assert_served("a broken link", begun, PROMISED);
+
+    let is_out = |node: &usize| !is_ready(&site.servers[*node]);
+    let out = Vec::from_iter((0..3).filter(is_out));
+    assert!(out == [one] || out == [other], "{out:?}");
+    let (server, reason) = (&site.servers[out[0]], "no working link to meerkat@");
+    for report in [
+        get(server, "metrics", "/readyz"),
+        server.log(),
+        server.ctl(&["doctor"]).out,
+        server.ctl(&["cluster", "status"]).out,
+    ] {
+        assert!(report.contains(reason), "{report}");
+    }
+    let metrics = get(server, "metrics", "/metrics");
+    assert!(metrics.contains("\nmeerkat_cluster_out_of_service 1\n"));
+    assert!(site.log_in(out[0], &romeo.name).is_err());
+    network.heal();
+    site.until_whole();
+}
+
+fn isolate_a_node(site: &mut Site, network: &Network) {
+    let [leader, isolated, other] = site.roles();
+    let (mut romeo, mut juliet) = (site.new_user(leader), site.new_user(isolated));
+    network.cut(isolated, leader);
+    network.cut(isolated, other);
+    romeo.chat(&juliet.name, "beyond the wall");
+    let begun = Instant::now();
+    site.receive(&mut juliet, "beyond the wall");
+    assert_served("an isolated node", begun, PROMISED);
+    assert!(!is_ready(&site.servers[isolated]));
+    network.heal();
+    site.until_whole();
+}
+
+/// Users keep logging in on a node whose syncs take two seconds, while the others chat.
+fn slow_down_a_follower(site: &mut Site) {
+    let [leader, slow, _] = site.roles();
+    let (mut romeo, name) = (site.new_user(leader), site.new_account());
+    let (mut talker, listener) = (site.new_user(leader), site.new_account());
+    let is_over = AtomicBool::new(false);
+    site.disks[slow].slow_down(Duration::from_secs(2));
+    let begun = Instant::now();
+    thread::scope(|scope| {
+        scope.spawn(|| {
+            while !is_over.load(Ordering::Relaxed) && begun.elapsed() < Duration::from_secs(60) {
+                talker.chat(&listener, "traffic");
+                thread::sleep(Duration::from_millis(200));
+            }
+        });
+        while begun.elapsed() < Duration::from_secs(20) {
+            let body = format!("pending since {:?}", begun.elapsed());
+            romeo.chat(&name, &body);
+            let juliet = site.log_in(slow, &name);
+            let mut juliet = juliet
+                .or_else(|_| site.log_in(leader, &name))
+                .expect("a login");
+            let connected = Instant::now();
+            site.receive(&mut juliet, &body);
+            speed::assert_under("a slow follower", connected.elapsed(), PROMISED);
+            thread::sleep(Duration::from_millis(500));
+        }
+        is_over.store(true, Ordering::Relaxed);
+    });
+    println!(
+        "the slow follower is ready: {}",
+        is_ready(&site.servers[slow])
+    );
+    site.disks[slow].slow_down(Duration::ZERO);
+    site.until_whole();
+}
+
+/// No node can commit for four seconds, just when a client sends its initial presence.
+fn stall_a_login(site: &mut Site) {
+    let [leader, follower, _] = site.roles();
+    let (mut romeo, name) = (site.new_user(leader), site.new_account());
+    romeo.chat(&name, "after the stall");
+    let client = BlockingClient::login(site.ports[follower], &name, "phone");
+    let set_syncs = |time| site.disks.iter().for_each(|disk| disk.slow_down(time));
+    set_syncs(Duration::from_secs(4));
+    let mut juliet = User::appear(client, &name, follower).expect("stream management");
+    thread::sleep(Duration::from_secs(1));
+    set_syncs(Duration::ZERO);
+    let begun = Instant::now();
+    site.receive(&mut juliet, "after the stall");
+    assert_served("a stalled login", begun, PROMISED);
+    site.until_whole();
+}
+
+/// A user's other device changes its presence before its node has learned of the new session.
+fn change_presence_on_a_lagging_node(site: &mut Site) {
+    let [leader, lagging, _] = site.roles();
+    let name = site.new_account();
+    let mut laptop = BlockingClient::login(site.ports[lagging], &name, "laptop");
+    laptop.send("<presence><status>first</status></presence>");
+    laptop.read_until("first");
+    site.disks[lagging].slow_down(Duration::from_millis(300));
+    let mut phone = site.log_in(leader, &name).expect("a login");
+    phone.client.read_until("first");
+    laptop.send("<presence><status>second</status></presence>");
+    phone.client.read_until("second");
+    site.disks[lagging].slow_down(Duration::ZERO);
+}
+
+fn suffer_crashes(cluster: ProcessCluster) {
+    let mut site = Site::start(cluster, None);
+    for (role, what, limit) in [(1, "a follower", 1_000), (0, "the leader", 2_000)] {
+        let roles = site.roles();
+        let (victim, survivor) = (roles[role], roles[2]);
+        let (mut romeo, mut juliet) = (site.new_user(survivor), site.new_user(victim));
+        // Some of these rooms are on the victim, except once in 17,000 runs.
+        let rooms = Vec::from_iter((0..24).map(|n| format!("{role}-{n}@conference.localhost")));
+        for room in &rooms {
+            let x = "<x xmlns='http://jabber.org/protocol/muc'/>";
+            let join = format!("<presence to='{room}/romeo'>{x}</presence>");
+            romeo.client.send(&join);
+            romeo.client.read_until("<subject");
+        }
+        romeo.chat(&juliet.name, "pending");
+        juliet.client.read_until("pending");
+
+        let begun = Instant::now();
+        kill(&mut site.servers[victim]);
+        let limit = Duration::from_millis(limit);
+        thread::scope(|scope| {
+            let rooms_paused = scope.spawn(|| {
+                for room in &rooms {
+                    let body = "<body>still there?</body>";
+                    let post = format!("<message to='{room}' type='groupchat'>{body}</message>");
+                    romeo.client.send(&post);
+                }
+                for _ in &rooms {
+                    let echo = romeo.client.read_until("still there?");
+                    assert!(!echo.contains("type='error'"), "{echo}");
+                }
+                begun.elapsed()
+            });
+            let mut client = BlockingClient::authenticated(site.ports[survivor], &juliet.name);
+            client.send(&requests::resume(&juliet.resumption_id, 0));
+            client.read_until("<failed");
+            let bind = requests::bind("phone");
+            client.send(&format!("<iq type='set' id='b'>{bind}</iq><presence/>"));
+            client.read_until("pending");
+            assert_served(&format!("a crash of {what}"), begun, limit);
+            let paused = rooms_paused.join().expect("the rooms answer");
+            println!("the rooms after a crash of {what}: {paused:?}");
+            speed::assert_under("the rooms", paused, limit + Duration::from_millis(500));
+        });
+        site.run(victim);
+        site.until_whole();
+    }
+}
+
+#[track_caller]
+fn assert_served(fault: &str, begun: Instant, limit: Duration) {
+    println!("the message after {fault}: {:?}", begun.elapsed());
+    speed::assert_under(fault, begun.elapsed(), limit);
+}
