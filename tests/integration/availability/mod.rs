@@ -168,6 +168,9 @@ fn stall_a_login(site: &mut Site) {
     site.receive(&mut juliet, "after the stall");
     assert_served("a stalled login", begun, PROMISED);
     site.until_whole();
+    romeo = site.new_user(leader);
+    romeo.chat(&name, "still there?");
+    site.receive(&mut juliet, "still there?");
 }
 
 /// A user's other device changes its presence before its node has learned of the new session.

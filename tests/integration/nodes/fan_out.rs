@@ -386,10 +386,11 @@ async fn delayed_event_does_not_follow_a_newer_one_after_a_transfer() {
     slow.publish_mood("old").await;
     other.log_out().await;
     fast.publish_mood("new").await;
-    pause(SETTLED).await;
+    // A longer cut would take a node out of service.
+    pause(2_000).await;
     assert_eq!(juliet.received().await, ["old", "new"]);
     juliet.move_to(&servers, 4, "juliet").await;
-    pause(2_000).await;
+    pause(500).await;
     servers.cluster.network.heal();
     pause(2_000).await;
     let received = juliet.received().await;
