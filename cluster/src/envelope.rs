@@ -55,10 +55,17 @@ pub(crate) enum LagLevel {
     /// The node still serves its own clients, but should take no further ones.
     Strained,
     Lagging,
+    /// The node was lagging a moment ago. That prolongs an exclusion, but does not start one.
+    Recovering,
 }
 
 /// A value is encoded as its position in one of these lists.
-const LAG_LEVELS: [LagLevel; 3] = [LagLevel::Current, LagLevel::Strained, LagLevel::Lagging];
+const LAG_LEVELS: [LagLevel; 4] = [
+    LagLevel::Current,
+    LagLevel::Strained,
+    LagLevel::Lagging,
+    LagLevel::Recovering,
+];
 const EXCLUSIONS: [Option<Exclusion>; 4] = [
     None,
     Some(Exclusion::Links),

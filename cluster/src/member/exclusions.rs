@@ -226,7 +226,8 @@ impl Candidate {
     }
 
     fn is_lagging(&self) -> bool {
-        self.report.lag == LagLevel::Lagging
+        let lag = self.report.lag;
+        lag == LagLevel::Lagging || (lag == LagLevel::Recovering && self.is_excluded)
     }
 
     fn is_cut_from(&self, other: &Candidate) -> bool {
@@ -287,10 +288,11 @@ mod tests {
                 nodes.for_each(|(node, level)| node.report.lag = *level);
             })
         };
-        use LagLevel::{Current, Lagging, Strained};
+        use LagLevel::{Current, Lagging, Recovering, Strained};
         assert_eq!(with(&[Current, Lagging, Current]), [(2, Exclusion::Lag)]);
         assert_eq!(with(&[Current, Lagging, Strained]), []);
         assert_eq!(with(&[Current, Lagging, Lagging]), []);
+        assert_eq!(with(&[Current, Recovering, Current]), [], "all were slow");
         assert_eq!(
             with(&[Lagging, Lagging, Current, Current, Current]).len(),
             2

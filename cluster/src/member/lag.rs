@@ -60,9 +60,16 @@ impl LagMeter {
         self.lag
     }
 
+    /// Returns whether the level is `Lagging` or `Recovering`.
+    pub fn is_lagging(&self) -> bool {
+        self.is_lagging
+    }
+
     pub fn level(&self) -> LagLevel {
-        if self.is_lagging {
+        if self.is_lagging && self.lag >= HIGH_LAG / 2 {
             LagLevel::Lagging
+        } else if self.is_lagging {
+            LagLevel::Recovering
         } else if self.lag >= HIGH_LAG / 2 || self.accumulated >= TOLERATED / 3 {
             LagLevel::Strained
         } else {
@@ -84,7 +91,7 @@ mod tests {
             let now = start + STEP * *step as u32;
             meter.record_committed(*step, now);
             meter.measure(applied_at(*step), now);
-            meter.level() == LagLevel::Lagging
+            meter.is_lagging()
         };
         (1..300).filter(is_lagging).collect()
     }

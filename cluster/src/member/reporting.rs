@@ -10,7 +10,7 @@ use tokio::time::{Instant, sleep_until, timeout};
 
 use super::Inner;
 use super::lag::LagMeter;
-use crate::envelope::{LagLevel, LeaderReply, LeaderRequest, Report};
+use crate::envelope::{LeaderReply, LeaderRequest, Report};
 use crate::raft::RaftStatus;
 use crate::wire::REPORTS;
 use crate::{Boot, Exclusion, NodeCondition, NodeId, ServiceStatus};
@@ -88,7 +88,7 @@ pub fn service_status(inner: &Inner) -> ServiceStatus {
             && (!history.is_hashed() || history.quorum().is_some()),
         exclusion: *own.exclusion.borrow(),
         lag: lag.lag(),
-        is_lagging: lag.level() == LagLevel::Lagging,
+        is_lagging: lag.is_lagging(),
         silent_peers: silent_peers(inner, &status),
         down: status.members.keys().filter_map(ended_boot).collect(),
     }
