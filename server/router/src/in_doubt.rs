@@ -14,8 +14,8 @@ use crate::session::{End, Session};
 use crate::{Router, retry_later_error};
 
 const IN_DOUBT: &str = "the outcome is unknown: the request may have been carried out";
-/// For this long after its bind, a session's messages may be retries.
-const AFTER_BIND: Millis = 60 * 1000;
+/// For this long after its bind, a session's stanzas may be retries, or part of its login.
+pub(crate) const AFTER_BIND: Millis = 60 * 1000;
 /// A retry is recognised if its original is no older.
 pub const RETRY_MAX_AGE: Millis = 24 * 60 * 60 * 1000;
 /// A session counts as stalled after this long. No client gives up on a stream sooner.

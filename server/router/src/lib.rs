@@ -29,6 +29,7 @@ mod domains;
 pub mod forwarded;
 mod in_doubt;
 mod iq;
+mod login_requests;
 mod lookup;
 mod message;
 pub mod observer;
@@ -72,6 +73,8 @@ use federation::{Federation, Routes};
 use hooks::registry::ModuleRegistry;
 use hooks::{RoutedStanza, Sender, Verdict};
 pub use in_doubt::{RETRY_MAX_AGE, in_doubt, is_in_doubt, retry_fingerprint};
+use login_requests::IncompleteLogins;
+pub use login_requests::LoginRequest;
 pub use lookup::SessionLocation;
 use peers::{PeerInvalidation, PeerState, Peers};
 use reach::ReachState;
@@ -122,6 +125,7 @@ pub struct Router {
     node: NodeId,
     account_changes: AccountChanges,
     access: AccessState,
+    incomplete_logins: IncompleteLogins,
     reach: ReachState,
     refreshers: shared::Refreshers,
     modules: OnceLock<ModuleRegistry>,
@@ -202,6 +206,7 @@ impl Router {
             node,
             account_changes: AccountChanges::default(),
             access: AccessState::default(),
+            incomplete_logins: IncompleteLogins::default(),
             reach: ReachState::default(),
             refreshers: Default::default(),
             modules: OnceLock::new(),
@@ -216,6 +221,9 @@ impl Router {
         access::handle_verification(&router);
         let contact = router.jobs.job("cluster contact").at_start();
         contact.spawn(&router, access::check_contact);
+        let logins = router.jobs.job("incomplete logins");
+        let logins = logins.on(&router.incomplete_logins.added);
+        logins.spawn(&router, login_requests::close_due);
         router
     }
 
@@ -415,6 +423,9 @@ impl Router {
     }
 
     async fn sent(self: &Arc<Self>, mut routed: Box<RoutedStanza>, account: &BareJid) -> Handled {
+        if routed.stanza.kind != Kind::Message {
+            self.forget_repeated_request(&routed);
+        }
         match self.accounts.find(account).get().await {
             Ok(account) => routed.sender_account = account,
             Err(_) => return self.refuse(&routed, &routed.refusal_if_unchecked()),
@@ -540,6 +551,10 @@ impl Router {
             ..
         } = routed;
         span.fail(&error.condition.as_str());
+        // The error for a limit has a text.
+        if *error == retry_later_error() {
+            self.report_outage_for(routed);
+        }
         match sender {
             // The operator may have stopped waiting.
             Sender::Operator(refuses) => _ = refuses.0.try_send(Rejection::of(routed, error)),

@@ -122,7 +122,7 @@ impl Router {
 
     /// Returns the session that receives the account's backlog: the first, in the table's order and
     /// on any node, that became available with non-negative priority.
-    pub(crate) fn first_willing(&self, account: &BareJid) -> Option<SessionId> {
+    pub fn first_willing(&self, account: &BareJid) -> Option<SessionId> {
         first_willing(&self.cluster.find(account))
     }
 

@@ -19,6 +19,7 @@ mod servers;
 mod shared_data;
 mod slow_database;
 mod snapshot;
+mod stalled_login;
 mod transfer;
 
 use std::time::Duration;

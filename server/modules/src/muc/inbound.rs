@@ -21,6 +21,7 @@ use super::blocked::BlockedAuthors;
 use super::light_service::join_refusal;
 use super::link::EstimateSize;
 use super::occupant::{OccupantSession, delivery, unavailable_presence};
+use super::outage::Outage;
 use super::reach::check_named_users;
 use super::replica::Waiter;
 use super::wire::{Action, Outcome, Reply, Request};
@@ -235,6 +236,9 @@ impl Rooms {
             // Clients recognize the reply to a join by its `<x/>` (XEP-0045 section 7.2.5).
             (Err(error), _) if stanza.type_ == Type::None => {
                 router.metrics().stanza_error(error.condition);
+                if Outage::has_caused(&error) {
+                    router.report_outage_for(&routed);
+                }
                 stanza
                     .error_reply(&error.with_by(room.jid()))
                     .map(|reply| reply.with_child(&Element::new("x", ns::MUC)))
@@ -363,9 +367,7 @@ impl Rooms {
         });
         let outcome = match (is_own, self.is_partitioned()) {
             (true, false) => Ok(Reply::Done),
-            (true, true) => Err(temporary_error(
-                "this node has lost contact with the cluster",
-            )),
+            (true, true) => Err(Outage::Quorum.error()),
             (false, _) => {
                 self.send_request(
                     room,

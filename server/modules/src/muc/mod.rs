@@ -27,6 +27,7 @@ pub mod nick;
 mod occupant;
 mod occupant_id;
 pub mod operator;
+mod outage;
 mod reach;
 pub mod record;
 mod relay;
@@ -61,6 +62,7 @@ use link::Inbox;
 use maintenance::ClusterLayout;
 use occupant::OccupantSession;
 pub use occupant_id::OccupantIds;
+use outage::Outage;
 use remote_rooms::RemoteRooms;
 use replica::{Event, ReplicaHandle, Waiter};
 use room::Claims;
@@ -384,5 +386,5 @@ fn temporary_error(reason: &str) -> StanzaError {
 }
 
 fn store_unavailable<E>(_: E) -> StanzaError {
-    temporary_error("the server's database is temporarily unavailable")
+    Outage::Store.error()
 }

@@ -5,6 +5,7 @@ mod directed;
 mod probe;
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use arc_swap::ArcSwap;
 use cluster::{ClusterError, Presence};
@@ -14,8 +15,13 @@ use meerkat_router::hooks::registry::{Module, RegistryBuilder};
 use meerkat_router::hooks::{MaybeReady, OnReceived, OnSent, OnSession, RoutedStanza, Verdict};
 use meerkat_router::presence_broadcast::unavailable_from;
 use meerkat_router::session::{OwnPresence, Session, Wants};
-use meerkat_router::{Router, retry_later_error};
+use meerkat_router::{Router, in_doubt, retry_later_error};
+use tokio::time::{Instant, sleep};
 use xmpp_core::{BareJid, Kind, Stanza, StanzaError, Type, ns};
+
+/// How long presence waits for the session table beyond `cluster.quorum_wait_ms`.
+const LATE_CHANGE_TIMEOUT: Duration = Duration::from_secs(7);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 pub struct PresenceModule {
     pub live: Arc<ArcSwap<Config>>,
@@ -131,7 +137,14 @@ async fn available(
     // that they are delivered after the offline messages.
     let backlog = is == Presence::Willing && was != is && session.begin_backlog();
     session.set_changes_presence(true);
-    let first_willing = match reclassify(&session, was, is, router).await {
+    // Clients ignore an error for their presence, and never repeat it (delivery: served-or-closed).
+    let reclassified = match reclassify(&session, was, is, router).await {
+        // Until the table has the change, the session only receives more than it asked for.
+        Err(ClusterError::NoQuorum) if was == Presence::Willing => Ok(false),
+        Err(ClusterError::NoQuorum) => Box::pin(until_reclassified(&session, is, router)).await,
+        reclassified => reclassified,
+    };
+    let first_willing = match reclassified {
         Ok(first) => first,
         Err(error) => {
             session.set_changes_presence(false);
@@ -139,7 +152,8 @@ async fn available(
                 router.read_or_release_backlog(&session, false);
             }
             return match error {
-                ClusterError::NoQuorum => Verdict::Refuse(retry_later_error()),
+                // This closes the session.
+                ClusterError::NoQuorum => Verdict::Refuse(in_doubt()),
                 ClusterError::Unknown | ClusterError::Stopped => Verdict::Done,
             };
         }
@@ -184,6 +198,28 @@ async fn reclassify(
         router.send_backlog_to(next);
     }
     Ok(first.first_willing)
+}
+
+/// Waits for a change that `reclassify` has given up on, and that the cluster keeps retrying. A
+/// second command would only queue behind it. Returns the same as `reclassify`.
+async fn until_reclassified(
+    session: &Session,
+    is: Presence,
+    router: &Router,
+) -> Result<bool, ClusterError> {
+    let (account, deadline) = (session.jid.bare(), Instant::now() + LATE_CHANGE_TIMEOUT);
+    while session.ended().is_none() {
+        let entries = router.cluster().find(&account);
+        let own = entries.iter().find(|entry| entry.session == session.id);
+        if own.is_some_and(|own| own.presence == is) {
+            return Ok(router.first_willing(&account) == Some(session.id));
+        }
+        if Instant::now() >= deadline {
+            return Err(ClusterError::NoQuorum);
+        }
+        sleep(POLL_INTERVAL).await;
+    }
+    Err(ClusterError::Unknown)
 }
 
 /// Stores and broadcasts the session's presence. Returns false if the session has ended: its

@@ -10,7 +10,7 @@ use meerkat_router::account_cache::privacy::Traffic;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder};
 use meerkat_router::hooks::{MaybeReady, OnReceived, OnSent, OnSession, RoutedStanza, Verdict};
 use meerkat_router::session::{Delivery, PutResult, Session};
-use meerkat_router::{Router, retry_later_error, stanza_error};
+use meerkat_router::{LoginRequest, Router, retry_later_error, stanza_error};
 use meerkat_services::groups::Groups;
 use meerkat_services::invites::Invites;
 use meerkat_services::spam::SpamLists;
@@ -207,13 +207,12 @@ impl SubscriptionModule {
     }
 }
 
-async fn deliver_pending_requests(session: &Session, spam: &SpamLists, router: &Router) {
+async fn deliver_pending_requests(session: &Arc<Session>, spam: &SpamLists, router: &Router) {
     let requests = match router.store().subscription_requests(session.account).await {
         Ok(requests) => requests,
         Err(error) => {
-            // They are delivered at the next login.
             tracing::warn!(jid = %session.jid, %error, "failed to load subscription requests");
-            return;
+            return router.close_after_outage(session, LoginRequest::SubscriptionRequests);
         }
     };
     let info = session.info.load_full();

@@ -93,13 +93,13 @@ impl Peers<'_> {
     }
 
     /// Writes a session's actual presence to the session table, after a presence change was applied
-    /// there although the client had already received a temporary error.
+    /// there late, or beside an operator's.
     pub(super) async fn repair_table_presence(self, session: SessionId) {
         for _ in 0..REPAIR_ATTEMPTS {
             let Some(session) = self.router.sessions.find(session) else {
                 return;
             };
-            // The client is retrying. Its change comes later, and takes precedence.
+            // The client's own change is in progress, and takes precedence.
             if session.changes_presence() {
                 return;
             }
@@ -129,7 +129,7 @@ impl Peers<'_> {
                     self.router.deliver_backlog(&session);
                 }
             }
-            // The client may have retried in the meantime.
+            // The client may have changed its presence in the meantime.
             tokio::time::sleep(PAUSE).await;
         }
     }

@@ -161,7 +161,8 @@ pub enum End {
     HostGone,
     /// The server is shutting down.
     Shutdown,
-    /// The outcome of one of the session's stanzas is unknown (delivery: unanswered-commit).
+    /// The outcome of one of the session's stanzas is unknown (delivery: unanswered-commit), or an
+    /// outage has left its login incomplete (delivery: served-or-closed).
     InDoubt,
     /// The database has lost roster changes that the client has seen
     /// (delivery: unique-identifiers).

@@ -18,6 +18,8 @@ pub struct InProcessCluster {
     pub network: MemoryNetwork,
     /// The newest cluster version that the members started from now on can read.
     pub reads: u8,
+    /// The disk of each member, in the order of their start.
+    pub disks: Vec<MemoryDisk>,
     members: Vec<Arc<Member>>,
     /// Keeps the receivers alive: the network holds only weak references to them.
     arrivals: Vec<Arc<CountingReceiver>>,
@@ -28,6 +30,7 @@ impl Default for InProcessCluster {
         InProcessCluster {
             network: MemoryNetwork::new(1, NetworkConditions::reliable()),
             reads: cluster::wire::READS,
+            disks: Vec::new(),
             members: Vec::new(),
             arrivals: Vec::new(),
         }
@@ -40,6 +43,7 @@ impl InProcessCluster {
         let id = NodeId(self.members.len() as u32 + 1);
         let arrivals = Arc::new(PeerReceiver::default());
         let disk = MemoryDisk::default();
+        self.disks.push(disk.clone());
         let starting = members::start(&self.network, id, disk, 1_000_000, self.reads, &arrivals);
         let member = self.network.stalls_of(id).scope(starting).await;
         let member = member.map_err(|error| error.to_string())?;

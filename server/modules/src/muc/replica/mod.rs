@@ -26,8 +26,9 @@ use xmpp_core::{BareJid, Jid, Stanza, Type};
 use super::link::{EstimateSize, Inbox, Link, RETRY};
 use super::log::RequestId;
 use super::occupant::{Occupant, OccupantSession, avatar_update};
+use super::outage::Outage;
 use super::wire::{Action, Entry, Item, Outcome, Request, RoomPeerMessage, ToOwner, ToReplica};
-use super::{IDLE_TIMEOUT, Rooms, temporary_error};
+use super::{IDLE_TIMEOUT, Rooms};
 use catch_up::CatchUp;
 use follower::Follower;
 pub use transfer::TransferredFollower;
@@ -411,8 +412,7 @@ impl Replica {
             let error = if request.may_have_taken_effect() {
                 (is_overdue || self.rooms.is_stopped()).then(in_doubt)
             } else {
-                (is_overdue || cannot_succeed)
-                    .then(|| temporary_error("the room is temporarily unreachable"))
+                (is_overdue || cannot_succeed).then(|| Outage::Room.error())
             };
             let Some(error) = error else { return };
             if self.sent > 0 {

@@ -18,9 +18,10 @@ use crate::muc::blocked::BlockedAuthors;
 use crate::muc::config::RoomConfig;
 use crate::muc::log::{Log, Message};
 use crate::muc::occupant::{Occupant, OccupantSession, PresenceDetails};
+use crate::muc::outage::Outage;
 use crate::muc::record::RoomRecord;
 use crate::muc::wire::Joiner;
-use crate::muc::{nick, occupant_id, store_unavailable, temporary_error};
+use crate::muc::{nick, occupant_id, store_unavailable};
 
 /// Time after which a new room that its owner has not configured is unlocked with the default
 /// configuration (section 10.1.1).
@@ -58,7 +59,7 @@ impl Room {
         {
             self.request_attach(&[node], true).await;
             self.replica_on(node)
-                .ok_or_else(|| temporary_error("the session's node did not respond"))?;
+                .ok_or_else(|| Outage::Replica.error())?;
         }
         if is_new {
             self.create_by_joining(&account).await?;

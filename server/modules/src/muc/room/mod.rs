@@ -61,6 +61,7 @@ use super::log::{Log, Mark};
 use super::maintenance::is_purge;
 use super::management::RoomOperation;
 use super::occupant::{Occupant, PresenceDetails};
+use super::outage::Outage;
 use super::record::{Member, RoomRecord};
 use super::wire::{Action, Outcome, Position, Reply, Request};
 use super::{RoomInbox, Rooms, nick, temporary_error};
@@ -418,9 +419,7 @@ impl Room {
     /// not cover changes that are not saved.
     fn check_quorum(&self) -> Result<(), StanzaError> {
         if self.rooms.is_partitioned() {
-            Err(temporary_error(
-                "this node has lost contact with the cluster",
-            ))
+            Err(Outage::Quorum.error())
         } else {
             Ok(())
         }

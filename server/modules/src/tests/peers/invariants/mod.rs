@@ -402,10 +402,9 @@ fn node_applies_a_peers_failure_after_the_peer_returned() {
     run_one(3, 73);
 }
 
-/// Seed 139 with five nodes: a client's presence gets a temporary error, and the first attempt
-/// reaches the table just as the client retries.
+/// Seed 139 with five nodes: a client's presence reaches the table late.
 #[test]
-fn presence_is_applied_late_while_the_client_retries() {
+fn presence_is_applied_late() {
     run_one(5, 139);
 }
 
