@@ -118,6 +118,7 @@ impl OnReceived for LastActivity {
         routed: &'a mut RoutedStanza,
         router: &'a Arc<Router>,
     ) -> MaybeReady<'a, Verdict> {
+        let routed: &'a RoutedStanza = routed;
         let stanza = &routed.stanza;
         let is_query =
             stanza.kind == Kind::Iq && stanza.type_ == Type::Get && stanza.payload.has_ns(ns::LAST);
@@ -138,13 +139,13 @@ impl OnReceived for LastActivity {
                 },
             );
         }
-        let directed = router
-            .session_at(to)
-            .is_some_and(|session| session.has_directed(from));
-        MaybeReady::Now(if directed {
-            Verdict::Pass
-        } else {
-            Verdict::Refuse(StanzaError::forbidden())
+        // Only the session's own node knows the recipients of its directed presence.
+        MaybeReady::later(async move {
+            if router.presences(to, from, false).await.is_empty() {
+                Verdict::Refuse(StanzaError::forbidden())
+            } else {
+                Verdict::Pass
+            }
         })
     }
 

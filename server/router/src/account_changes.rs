@@ -172,8 +172,6 @@ impl Router {
         accounts
             .iter()
             .for_each(|account| self.accounts.invalidate(account));
-        let is_push =
-            |effect: &&Effect| matches!(effect, Effect::Push { .. } | Effect::PushRemoved { .. });
         let effects: Vec<Effect> = effects
             .iter()
             .filter(|effect| !is_push(effect))
@@ -209,6 +207,11 @@ impl Router {
     }
 
     async fn apply(self: &Arc<Self>, accounts: &[BareJid], effects: &[Effect]) {
+        // A session that the table lacks may have read its account before the change. It detects a
+        // missed push, but no other effect.
+        if !effects.iter().all(is_push) {
+            Box::pin(self.peers().catch_up_with_table()).await;
+        }
         let named = accounts.iter().chain(effects.iter().flat_map(accounts_of));
         let changed: BTreeSet<&BareJid> =
             named.filter(|jid| self.is_served(jid.domain())).collect();
@@ -468,6 +471,10 @@ impl Router {
         change.end(&written, &[]).await;
         written.map(drop)
     }
+}
+
+fn is_push(effect: &Effect) -> bool {
+    matches!(effect, Effect::Push { .. } | Effect::PushRemoved { .. })
 }
 
 fn is_delivery(effect: &Effect) -> bool {

@@ -425,6 +425,9 @@ impl Router {
     async fn sent(self: &Arc<Self>, mut routed: Box<RoutedStanza>, account: &BareJid) -> Handled {
         if routed.stanza.kind != Kind::Message {
             self.forget_repeated_request(&routed);
+            if self.peers().may_miss_recipient(&routed) {
+                Box::pin(self.peers().catch_up_with_table()).await;
+            }
         }
         match self.accounts.find(account).get().await {
             Ok(account) => routed.sender_account = account,

@@ -41,6 +41,12 @@ impl Router {
             .map_or(SessionLocation::Gone, |entry| self.locate(entry.session))
     }
 
+    /// Returns whether a session on any node has this full JID.
+    pub fn is_bound(&self, jid: &Jid) -> bool {
+        let entries = self.cluster.find(&jid.bare());
+        entries.iter().any(|entry| entry.jid == *jid)
+    }
+
     /// Returns the account's sessions on this node.
     pub fn sessions_of(&self, account: &BareJid) -> SmallVec<[Arc<Session>; 4]> {
         let entries = self.cluster.find(account);

@@ -84,7 +84,7 @@ impl PresenceBroadcast<'_> {
         if to.domain() != self.from.domain() && !router.is_served(to.domain()) {
             return self.to_route(to, router);
         }
-        let entries = router.cluster.find(to);
+        let entries = router.viewers(to);
         let mut shared: Option<Arc<Delivery>> = None;
         for entry in entries
             .iter()
@@ -271,7 +271,7 @@ impl Router {
         let own = jid.bare();
         let mut viewers = Vec::new();
         for account in contacts.filter(|contact| **contact != own).chain([&own]) {
-            for entry in self.cluster.find(account).iter() {
+            for entry in self.viewers(account).iter() {
                 let is_shown = entry.session.node == node && entry.presence != Presence::None;
                 if is_shown
                     && self.reaches(jid, &entry.jid, info)

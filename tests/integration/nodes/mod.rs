@@ -4,7 +4,9 @@
 
 mod concurrent_resumption;
 mod disconnects;
+mod equivalence;
 mod fan_out;
+mod lagging_table;
 mod links;
 mod liveness;
 mod node_failure;
@@ -104,13 +106,17 @@ fn bare(name: &str) -> BareJid {
 fn for_each_seed<T>(simulation: impl AsyncFn(u64) -> T) -> Vec<T> {
     let run = |seed| {
         println!("seed {seed}");
-        let runtime = tokio::runtime::Builder::new_current_thread()
-            .enable_all()
-            .start_paused(true)
-            .build();
-        runtime.expect("a runtime").block_on(simulation(seed))
+        paused_runtime().block_on(simulation(seed))
     };
     seeds(0..3).map(run).collect()
+}
+
+fn paused_runtime() -> tokio::runtime::Runtime {
+    let runtime = tokio::runtime::Builder::new_current_thread()
+        .enable_all()
+        .start_paused(true)
+        .build();
+    runtime.expect("a runtime")
 }
 
 async fn pause(milliseconds: u64) {

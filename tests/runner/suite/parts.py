@@ -61,7 +61,8 @@ ADMIN_JOBS = {"admin-console": ["console", "filter"], "admin-organizations": ["o
 SEND_INTERVAL_MS = 40
 # The tests that `storms` runs with more seeds, by suite.
 STORM_TESTS = {"cluster/simulation": [""], "tests/access": ["_the_model_on_"],
-               "tests/nodes": ["rooms_survive", "notifications_survive", "messages_survive", "under_random_faults"]}
+               "tests/nodes": ["rooms_survive", "notifications_survive", "messages_survive", "under_random_faults",
+                               "behave_like_one_server"]}
 
 # The long form has its own order (budgets.py).
 # What takes longest, in the order in which it begins, with how many processors it keeps busy, databases included. Everything

@@ -149,18 +149,22 @@ impl Carbons {
 
     /// Sends `<copy_sent/>` carbons (section 8).
     fn copy_sent(&self, delivered: &Delivered<'_>, sender: SessionId, jid: &Jid, router: &Router) {
-        let copies = copies_for(delivered.sender.sessions, router, |session| {
-            session != sender
-        });
-        if copies.is_empty() {
+        let sessions = delivered.sender.sessions;
+        if sessions.iter().all(|entry| entry.session == sender) {
             return;
         }
+        // Also on a node that makes no copy: the recipient's sessions there may need one of the
+        // error (delivery: one-server).
         if let Some(key) = self.key(
             &delivered.sent.from,
             &delivered.sent.to,
             delivered.sent.id.as_deref(),
         ) {
             self.copied.lock().put(key, ());
+        }
+        let copies = copies_for(sessions, router, |session| session != sender);
+        if copies.is_empty() {
+            return;
         }
         let sent = match delivered.sender.in_archive {
             Some((number, id)) => router.with_stanza_id(delivered.sent, &jid.bare(), number, id),

@@ -252,6 +252,7 @@ async fn send_contact_presence(session: &Session, router: &Arc<Router>) {
         .chain([&info.jid])
         .cloned()
         .collect();
+    router.peers().skip_earlier_ends(session, &seen);
     router.probe_contacts(&seen, session, &info).await;
 }
 

@@ -132,7 +132,7 @@ impl SubscriptionModule {
         if verb != SubscriptionType::Subscribe
             && to.is_full()
             && to_is_served
-            && (routed.is_recipient_hidden || router.session_at(to).is_none())
+            && (routed.is_recipient_hidden || !router.is_bound(to))
         {
             return Verdict::Done;
         }

@@ -84,7 +84,7 @@ impl Router {
                     self.federation().notify(presence.with_to(remote.clone()));
                 }
             }
-            for entry in self.cluster.find(&contact.jid).iter() {
+            for entry in self.viewers(&contact.jid).iter() {
                 match (before.blocks(&entry.jid), after.blocks(&entry.jid)) {
                     (false, true) => sight.blocked.push(entry.session),
                     (true, false) => sight.unblocked.push(entry.session),

@@ -121,7 +121,7 @@ impl Router {
             {
                 broadcast.to_remote(&contact.jid, self);
             }
-            for entry in self.cluster.find(&contact.jid).iter() {
+            for entry in self.viewers(&contact.jid).iter() {
                 if let Some(broadcast) = broadcast(&entry.jid) {
                     broadcast.to_sessions(&[entry.session], self);
                 }

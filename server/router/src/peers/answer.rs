@@ -26,6 +26,7 @@ impl Peers<'_> {
                 to,
                 available,
             } => {
+                self.catch_up_with_table().await;
                 self.router
                     .send_local_account_presence(&account, &to, available)
                     .await
@@ -113,6 +114,7 @@ impl Peers<'_> {
 
     /// Sends the presence of the contacts' local sessions to a viewer on another node.
     async fn send_contact_presence_to(self, viewer: SessionId, jid: &Jid, contacts: &[BareJid]) {
+        self.state().early_viewers.add(viewer, jid);
         let Ok(Some(own)) = self.router.accounts.find(&jid.bare()).get().await else {
             return;
         };

@@ -10,6 +10,7 @@ mod backlog_check;
 mod codec;
 mod commands;
 mod directed_presence;
+mod early_viewers;
 mod invalidation_audit;
 mod missed_pushes;
 mod node_down;
@@ -95,6 +96,9 @@ impl<'a> Peers<'a> {
         job("presence checks")
             .on(&state.presence.check_added)
             .spawn(router, presence_checks::run_due);
+        job("early viewers")
+            .on(&state.early_viewers.added)
+            .spawn(router, early_viewers::forget_listed);
         job("invalidation audit").spawn_worker(router, invalidation_audit::Audit::default());
         job("missed pushes")
             .on(&state.missed_pushes.begun)

@@ -6,12 +6,14 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::Duration;
 
+use ahash::HashMap;
 use meerkat_base::task::StepResult;
 use tokio::time::Instant;
-use xmpp_core::Jid;
+use xmpp_core::{BareJid, Jid};
 
 use super::{Peers, pause_until};
 use crate::Router;
+use crate::session::Session;
 
 /// How long the unavailable presence may lag behind its log entry.
 const GRACE: Duration = Duration::from_secs(2);
@@ -21,12 +23,16 @@ const MAX_PENDING: usize = 65_536;
 #[derive(Default)]
 pub struct DueChecks {
     of_address: VecDeque<(Instant, Jid)>,
+    /// The JIDs of `of_address`, by account and in the same order.
+    of_account: HashMap<BareJid, VecDeque<Jid>>,
     of_all: Option<Instant>,
 }
 
 impl DueChecks {
     pub fn add(&mut self, jid: &Jid) {
         if self.of_address.len() < MAX_PENDING {
+            let of_account = self.of_account.entry(jid.bare()).or_default();
+            of_account.push_back(jid.clone());
             self.of_address
                 .push_back((Instant::now() + GRACE, jid.clone()))
         } else {
@@ -36,6 +42,11 @@ impl DueChecks {
 
     pub fn add_all(&mut self) {
         self.of_all = Some(Instant::now() + GRACE);
+    }
+
+    /// Returns the account's JIDs that await their check.
+    pub fn of_account(&self, account: &BareJid) -> impl Iterator<Item = &Jid> {
+        self.of_account.get(account).into_iter().flatten()
     }
 
     pub fn next(&self) -> Option<Instant> {
@@ -60,11 +71,33 @@ impl DueChecks {
             .iter()
             .take_while(|(at, _)| *at <= now)
             .count();
-        Some(self.of_address.drain(..due).map(|(_, jid)| jid).collect())
+        let due: Vec<Jid> = self.of_address.drain(..due).map(|(_, jid)| jid).collect();
+        for account in due.iter().map(Jid::bare) {
+            let left = self.of_account.get_mut(&account);
+            if left.is_some_and(|left| left.pop_front().is_none() || left.is_empty()) {
+                self.of_account.remove(&account);
+            }
+        }
+        Some(due)
     }
 }
 
 impl Peers<'_> {
+    /// Exempts a session that has just become a viewer on this node from the pending checks of these
+    /// accounts. Their resources left before it came (delivery: one-server).
+    pub fn skip_earlier_ends<'b>(
+        self,
+        viewer: &Session,
+        accounts: impl IntoIterator<Item = &'b BareJid>,
+    ) {
+        let presence = &self.state().presence;
+        for jid in presence.awaiting_check(accounts) {
+            if self.router.available_on(&jid).is_none() {
+                presence.record_end_known(&jid, viewer.id.number);
+            }
+        }
+    }
+
     /// Sends unavailable presence for every JID that local sessions see as available but the
     /// session table does not list.
     pub(super) async fn check_all(self) {
@@ -82,13 +115,7 @@ impl Peers<'_> {
         if !all && !self.router.cluster.hears_leader() {
             return due.iter().for_each(|jid| presence.check_later(jid));
         }
-        let is_bound = |jid: &Jid| {
-            self.router
-                .cluster
-                .find(&jid.bare())
-                .iter()
-                .any(|entry| entry.jid == *jid)
-        };
+        let is_bound = |jid: &Jid| self.router.is_bound(jid);
         self.send_unavailable(presence.check(due, is_bound, |jid| self.router.available_on(jid)))
             .await;
     }

@@ -27,7 +27,7 @@ use cluster::{Entry, LostSession, NodeId, Presence};
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 use tokio::time::Instant;
-use xmpp_core::{Jid, Stanza, Type};
+use xmpp_core::{BareJid, Jid, Stanza, Type};
 
 use super::directed_presence::DirectedSenders;
 use super::presence_checks::DueChecks;
@@ -55,7 +55,8 @@ struct State {
 /// A full JID under which local sessions saw a session of another node.
 struct Resource {
     visibility: Visibility,
-    /// Transferred sessions that already received its unavailable presence on their previous node.
+    /// Sessions that need no unavailable presence: they have received it already, or came after the
+    /// resource had left.
     end_known_to: Vec<SessionNumber>,
 }
 
@@ -119,8 +120,7 @@ impl RemotePresence {
         });
     }
 
-    /// Records that a session transferred to this node already received this JID's unavailable
-    /// presence.
+    /// Records that a session needs no unavailable presence from this JID.
     pub(super) fn record_end_known(&self, jid: &Jid, session: SessionNumber) {
         if !self.is_empty() {
             self.change(|state| {
@@ -304,6 +304,19 @@ impl RemotePresence {
     pub fn check_all_later(&self) {
         self.change(|state| state.checks.add_all());
         self.check_added.notify_one();
+    }
+
+    /// Returns the JIDs of these accounts whose check is scheduled.
+    pub(super) fn awaiting_check<'a>(
+        &self,
+        accounts: impl IntoIterator<Item = &'a BareJid>,
+    ) -> Vec<Jid> {
+        if self.is_empty() {
+            return Vec::new();
+        }
+        let checks = &self.state.lock().checks;
+        let jids = accounts.into_iter().flat_map(|it| checks.of_account(it));
+        jids.cloned().collect()
     }
 
     pub(super) fn next_check(&self) -> Option<Instant> {

@@ -3,6 +3,7 @@
 use std::sync::atomic::AtomicBool;
 
 use super::commands::CommandHandlers;
+use super::early_viewers::EarlyViewers;
 use super::missed_pushes::MissedPushes;
 use super::node_down::ValidBoots;
 use super::orderly_stop::StopNotices;
@@ -41,6 +42,8 @@ pub(crate) struct PeerState {
     pub(super) stop_notices: StopNotices,
     /// Sessions on other nodes that local clients see as available.
     pub(super) presence: RemotePresence,
+    /// Sessions on other nodes that the session table may not list as available yet.
+    pub(super) early_viewers: EarlyViewers,
     /// Held from a session lookup until the stanza is on a link.
     pub(super) fence: SendFence,
     /// Shows when the session table is current.

@@ -10,12 +10,16 @@ use std::time::Duration;
 use cluster::{CANDIDATES, ClusterError};
 use meerkat_storage::Capability;
 use tokio::sync::Mutex;
-use tokio::time::{Instant, sleep};
+use tokio::time::{Instant, sleep, timeout};
+use xmpp_core::{Kind, Type};
 
 use super::Peers;
+use crate::hooks::RoutedStanza;
 
 /// Delay before each barrier. All callers share one, so a node asks the leader at most twice a second.
 const INTERVAL: Duration = Duration::from_millis(500);
+/// How long a stanza waits for the table. It is then routed by the table as it is.
+const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The time at which the last completed barrier was submitted. The lock is held while a barrier is
 /// in progress, which queues the other callers.
@@ -47,6 +51,31 @@ impl Peers<'_> {
                 Err(_) => {}
             }
         }
+    }
+
+    /// Like [`Peers::until_table_includes`] for the present, but starts at once and gives up soon.
+    /// It costs a request to the leader, so it suits only rare stanzas (delivery: one-server).
+    pub(crate) async fn catch_up_with_table(self) {
+        let cluster = &self.router.cluster;
+        if !self.is_alone() && self.supports_targeting() && cluster.hears_leader() {
+            let _ = timeout(CATCH_UP_TIMEOUT, cluster.catch_up()).await;
+        }
+    }
+
+    /// Returns whether a client's IQ or presence may be for a session that the table lacks so far.
+    /// Neither is stored, so that session could not get it later.
+    pub(crate) fn may_miss_recipient(self, routed: &RoutedStanza) -> bool {
+        let stanza = &routed.stanza;
+        let Some(to) = stanza.to.as_ref().filter(|to| to.local().is_some()) else {
+            return false;
+        };
+        let is_directed_presence =
+            stanza.kind == Kind::Presence && matches!(stanza.type_, Type::None | Type::Unavailable);
+        (to.is_full() || is_directed_presence)
+            && routed.session().is_some()
+            && !self.is_alone()
+            && self.router.is_served(to.domain())
+            && !(to.is_full() && self.router.is_bound(to))
     }
 
     /// Submits a command at once, after this node's earlier ones, and waits until it is applied here.

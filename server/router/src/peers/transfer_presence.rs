@@ -23,7 +23,9 @@ impl Peers<'_> {
             .contacts()
             .iter()
             .filter(|contact| contact.subscription.to());
-        for account in contacts.map(|contact| &contact.jid).chain([&own]) {
+        let accounts: Vec<_> = contacts.map(|contact| &contact.jid).chain([&own]).collect();
+        self.skip_earlier_ends(session, accounts.iter().copied());
+        for account in accounts {
             for entry in self.router.cluster.find(account).iter() {
                 let is_shown = entry.presence != Presence::None && entry.jid != session.jid;
                 if is_shown && entry.session.node != self.router.node {

@@ -59,8 +59,7 @@ use transfer::Transfer;
 /// table is about to be updated.
 const TRANSFERRED_IN: u16 = 256;
 const CHANGES_PRESENCE: u16 = 512;
-/// The client retrieves offline messages itself (XEP-0013). A transfer to another node drops this
-/// flag.
+/// The client retrieves offline messages itself (XEP-0013).
 const RETRIEVES_OFFLINE: u16 = 1024;
 /// An operator has opened the session, so it does not depend on the account's password.
 const OPERATORS: u16 = 1 << 13;

@@ -151,7 +151,8 @@ impl SessionTask {
         self.hibernates_until = None;
         // If the old connection was still open, the hibernation counts as starting now.
         let now = self.router.now();
-        let start = self.hibernated.as_ref().map_or(now, |period| period.start);
+        let current = self.hibernated.take().filter(|it| it.end == u64::MAX);
+        let start = current.map_or(now, |period| period.start);
         self.hibernated = Some(start..now);
         self.pending_ping = None;
         // XEP-0352 section 5: a resumed client is active.

@@ -88,7 +88,10 @@ impl Room {
         self.history
             .iter_mut()
             .for_each(|history| history.keep_last(self.record.config.history));
-        for occupant in self.occupants.values().cloned().collect::<Vec<_>>() {
+        // Each occupant sees those leave who are removed before it, so the order must not be random.
+        let mut occupants: Vec<_> = self.occupants.values().cloned().collect();
+        occupants.sort_unstable_by(|one, other| one.address.as_str().cmp(other.address.as_str()));
+        for occupant in occupants {
             let is_visible = self.should_broadcast_presence(occupant.role, occupant.is_visible);
             if self.record.config.members_only && occupant.affiliation == Affiliation::None {
                 self.remove_sessions(Occupant::clone(&occupant), PresenceDetails::with_code(322));

@@ -104,12 +104,14 @@ impl MessageReceiver for PeerReceiver {
                     let told = to
                         .iter()
                         .filter_map(|number| router.session_numbered(*number));
-                    told.for_each(|session| {
-                        router
-                            .peers
-                            .presence
-                            .record_directed(&session, &stanza, from)
-                    });
+                    let presence = &router.peers.presence;
+                    for session in told {
+                        presence.record_directed(&session, &stanza, from);
+                        // The sender stays available to others, and its end is no news to these.
+                        if let Some(sender) = stanza.from.as_ref().filter(|_| !is_end) {
+                            presence.record_end_known(sender, session.id.number);
+                        }
+                    }
                 }
             }
             PeerMessage::Push {
