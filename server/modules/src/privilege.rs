@@ -233,7 +233,7 @@ impl OnRemote for Privilege {
             .component(name.as_str())
             .filter(|c| c.privileges.presence != PresenceAccess::None);
         let Some(component) = component else { return };
-        let mut sessions = router.sessions().all();
+        let mut sessions = router.local_sessions().all();
         sessions.retain(|session| {
             config
                 .hosts_of(component)

@@ -114,7 +114,7 @@ impl Node {
         });
         REPORT_JOINED_ROOMS.handle(router, &self.rooms, |rooms, router, number| {
             let node = router.node();
-            let session = router.sessions().find(SessionId { node, number });
+            let session = router.local_sessions().find(SessionId { node, number });
             ready(session.map_or(Vec::new(), |it| rooms.joined_by(&it)))
         });
     }

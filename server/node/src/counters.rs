@@ -69,7 +69,7 @@ impl Node {
         let remote_sent = |kind: &StreamKind| metrics.remote.sent.of(*kind).value();
         Counters {
             uptime_ms: self.started.elapsed().as_millis() as u64,
-            sessions: self.router.sessions().len(),
+            sessions: self.router.local_sessions().len(),
             connections: self.c2s.admission.connections(),
             queued_writes: self.router.store().queued_writes(),
             queued_commits: self.router.commit_queue_len(),

@@ -46,7 +46,7 @@ impl Node {
         self.router.peers().set_drain(Drain::Draining);
         self.closing.send_replace(true);
         let limit = Duration::from_secs(self.config.load().general.drain_seconds.into());
-        let sessions = self.router.sessions().all();
+        let sessions = self.router.local_sessions().all();
         tracing::info!(sessions = sessions.len(), "draining this node");
         let ended = async {
             self.drain(&sessions, limit).await;
@@ -63,7 +63,7 @@ impl Node {
         let left = if is_in_time {
             0
         } else {
-            self.router.sessions().len()
+            self.router.local_sessions().len()
         };
         tracing::info!(fetched, left, "finished draining this node");
         Drained {
@@ -143,7 +143,7 @@ impl Node {
     /// Closes the remaining sessions: those that did not close in time, and those that were logging
     /// in when the ports closed.
     pub(super) fn end_all(&self) -> Vec<Arc<Session>> {
-        let left = self.router.sessions().all();
+        let left = self.router.local_sessions().all();
         left.iter()
             .for_each(|session| _ = session.end(End::Shutdown));
         left

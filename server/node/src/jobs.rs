@@ -164,7 +164,7 @@ impl Node {
     async fn close_sessions_on_removal(self: Arc<Self>) -> StepResult {
         self.membership.until_out().await;
         self.router
-            .sessions()
+            .local_sessions()
             .all()
             .iter()
             .for_each(|session| _ = session.end(End::Shutdown));

@@ -376,7 +376,7 @@ impl Node {
         self.router.peers().set_drain(Drain::Draining);
         let drain = Duration::from_secs(self.config.load().general.drain_seconds.into());
         let deadline = Instant::now() + drain;
-        let sessions = self.router.sessions().all();
+        let sessions = self.router.local_sessions().all();
         tracing::info!(sessions = sessions.len(), "the server is stopping");
         self.broadcasts.finish_batches().await;
         if self.router.peers().is_alone() {
@@ -387,7 +387,7 @@ impl Node {
             self.uploads.wait_until_idle().await;
         };
         if tokio::time::timeout(drain, ended).await.is_err() {
-            let left = self.router.sessions().len();
+            let left = self.router.local_sessions().len();
             let uploads = self.uploads.in_progress();
             tracing::warn!(
                 left,

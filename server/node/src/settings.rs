@@ -140,7 +140,7 @@ impl Node {
     }
 
     async fn end_sessions_except(&self, stays: impl Fn(&str) -> bool) {
-        let mut sessions = self.router.sessions().all();
+        let mut sessions = self.router.local_sessions().all();
         sessions.retain(|session| !stays(session.jid.domain()) && session.end(End::HostGone));
         let ended = async {
             for session in &sessions {

@@ -276,7 +276,7 @@ impl Router {
             .refresh_locks
             .lock(std::slice::from_ref(account))
             .await;
-        let sessions = self.sessions_of(account);
+        let sessions = self.local_sessions_of(account);
         if sessions.is_empty() {
             return;
         }
@@ -350,7 +350,7 @@ impl Router {
         step: PushTransition,
         payload: &Payload,
     ) {
-        for session in self.sessions_of(owner) {
+        for session in self.local_sessions_of(owner) {
             let push = || self.build_push(&session, payload.clone());
             let pushed = match step {
                 PushTransition::Roster(version) => session.push_roster(version, push),

@@ -68,7 +68,7 @@ impl OfflineCursor {
             return Ok(None);
         };
         (self.after, self.left) = (last.id, self.left.saturating_sub(page.len()));
-        let sessions = router.sessions_of(&self.account);
+        let sessions = router.local_sessions_of(&self.account);
         page.retain(|StoredMessage { id, .. }| {
             !self.held_elsewhere.contains(id) && !sessions.iter().any(|s| s.has_unacknowledged(*id))
         });
@@ -143,7 +143,7 @@ impl Router {
                 }
                 let held = held_elsewhere.contains(&waiting.id)
                     || self
-                        .sessions_of(&account)
+                        .local_sessions_of(&account)
                         .iter()
                         .any(|s| s.id != session.id && s.has_unacknowledged(waiting.id));
                 // XEP-0013 section 2.2. Newer messages may be live ones that found no room in the

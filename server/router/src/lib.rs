@@ -290,7 +290,7 @@ impl Router {
 
     /// Returns the sessions of this node.
     #[inline]
-    pub fn sessions(&self) -> &Sessions {
+    pub fn local_sessions(&self) -> &Sessions {
         &self.sessions
     }
 

@@ -48,7 +48,7 @@ impl Router {
     }
 
     /// Returns the account's sessions on this node.
-    pub fn sessions_of(&self, account: &BareJid) -> SmallVec<[Arc<Session>; 4]> {
+    pub fn local_sessions_of(&self, account: &BareJid) -> SmallVec<[Arc<Session>; 4]> {
         let entries = self.cluster.find(account);
         entries
             .iter()
@@ -57,7 +57,7 @@ impl Router {
     }
 
     /// Returns the session with this full JID, if it is on this node.
-    pub fn session_at(&self, jid: &Jid) -> Option<Arc<Session>> {
+    pub fn local_session_at(&self, jid: &Jid) -> Option<Arc<Session>> {
         let entries = self.cluster.find(&jid.bare());
         let entry = entries.iter().find(|e| e.jid == *jid)?;
         self.sessions.find(entry.session)
@@ -81,7 +81,7 @@ impl Router {
     }
 
     /// Returns the local session that a client of this account can resume with this ID.
-    pub fn resumable(&self, account: &BareJid, id: &SmId) -> Option<Arc<Session>> {
+    pub fn local_resumable(&self, account: &BareJid, id: &SmId) -> Option<Arc<Session>> {
         // A session number is valid only on its original node. A transferred session is found among
         // its account's sessions, which exclude one whose transfer is still undecided.
         let numbered = (id.node() == self.node.0)
@@ -97,6 +97,6 @@ impl Router {
         };
         numbered
             .filter(is_it)
-            .or_else(|| self.sessions_of(account).into_iter().find(is_it))
+            .or_else(|| self.local_sessions_of(account).into_iter().find(is_it))
     }
 }

@@ -55,7 +55,7 @@ impl PresenceBroadcast<'_> {
         if !self.reaches(to, router) {
             return;
         }
-        for session in router.sessions_of(to) {
+        for session in router.local_sessions_of(to) {
             if session.is_available() && self.is_for(&session) && is_for(&session) {
                 session.put(self.addressed(to.jid()));
             }
@@ -324,7 +324,7 @@ impl Router {
         if !is_reachable {
             return;
         }
-        for session in self.sessions_of(from) {
+        for session in self.local_sessions_of(from) {
             let _turn = session.presence_lock.lock();
             let Some(presence) = session.presence() else {
                 continue;
@@ -376,7 +376,7 @@ impl Router {
     }
 
     pub(crate) fn local_presences(&self, to: &Jid, prober: &Jid, subscribed: bool) -> Vec<Stanza> {
-        let mut sessions = self.sessions_of(&to.bare());
+        let mut sessions = self.local_sessions_of(&to.bare());
         sessions.retain(|session| {
             let info = session.info.load();
             info.as_deref()
@@ -482,7 +482,7 @@ impl Router {
         viewer: &Session,
         viewer_info: &AccountInfo,
     ) -> PutResult {
-        for session in self.sessions_of(contact) {
+        for session in self.local_sessions_of(contact) {
             if session.id == viewer.id {
                 continue;
             }

@@ -199,7 +199,7 @@ impl Router {
         but: Option<&Jid>,
         limit: Duration,
     ) -> bool {
-        let sessions = self.sessions_of(account).into_iter();
+        let sessions = self.local_sessions_of(account).into_iter();
         let sleeping =
             sessions.filter(|s| s.control.is_hibernating() && but.is_none_or(|but| s.jid != *but));
         let Some(oldest) = sleeping.min_by_key(|session| session.last_activity()) else {

@@ -100,7 +100,7 @@ async fn one_of_three_concurrent_resumptions_wins_and_no_message_is_lost() {
             let left: usize = servers
                 .nodes
                 .iter()
-                .map(|node| node.router.sessions().len())
+                .map(|node| node.router.local_sessions().len())
                 .sum();
             assert_eq!(
                 left, 2,
@@ -163,7 +163,7 @@ async fn transfer_completes_after_the_client_has_disconnected() {
         let left: usize = servers
             .nodes
             .iter()
-            .map(|node| node.router.sessions().len())
+            .map(|node| node.router.local_sessions().len())
             .sum();
         assert_eq!(left, 2, "{when}: Romeo's and Juliet's");
     }

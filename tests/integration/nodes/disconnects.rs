@@ -24,7 +24,7 @@ fn assert_no_sessions(servers: &Servers, when: &str) {
         servers
             .nodes
             .iter()
-            .all(|node| node.router.sessions().is_empty()),
+            .all(|node| node.router.local_sessions().is_empty()),
         "{when}: on its node"
     );
 }

@@ -92,7 +92,7 @@ fn sessions(servers: &Servers, nodes: &[usize]) -> usize {
         .map(|node| {
             servers.nodes[*node]
                 .router
-                .sessions_of(&bare("juliet"))
+                .local_sessions_of(&bare("juliet"))
                 .len()
         })
         .sum()

@@ -104,7 +104,7 @@ async fn transfer_fails_when_the_new_node_cannot_reach_the_leader() {
     send(&romeo, 5..6).await;
     assert_eq!(bodies(juliet.all().await), ["body 5"]);
     assert_agreed(&servers, "healed");
-    assert_eq!(servers.nodes[2].router.sessions().len(), 0);
+    assert_eq!(servers.nodes[2].router.local_sessions().len(), 0);
 }
 
 /// The transfer is committed, but the new node learns of it only after giving up. The session ends
@@ -157,7 +157,7 @@ async fn session_ends_when_the_new_node_learns_of_the_transfer_too_late() {
             .count();
         assert_eq!(ends, 1, "{when}: {got:?}");
         assert_agreed(&servers, &when);
-        assert_eq!(servers.nodes[2].router.sessions().len(), 0, "{when}");
+        assert_eq!(servers.nodes[2].router.local_sessions().len(), 0, "{when}");
     }
     assert!(heard_too_late > 0);
 }

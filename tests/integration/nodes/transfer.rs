@@ -45,7 +45,7 @@ async fn transfer_to_another_node_and_back_is_invisible_to_contacts() {
         servers
             .nodes
             .iter()
-            .map(|node| node.router.sessions().len())
+            .map(|node| node.router.local_sessions().len())
             .sum::<usize>(),
         2
     );

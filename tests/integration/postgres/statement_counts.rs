@@ -80,7 +80,7 @@ async fn bind(router: &Arc<Router>, number: usize) -> Arc<Session> {
     let id = router.cluster().next_session();
     let bounds = MailboxBounds::new(64, 1 << 20);
     let session = Session::new(jid, id, account.number, 0, peer, bounds);
-    router.sessions().insert(session.clone());
+    router.local_sessions().insert(session.clone());
     router
         .cluster()
         .open(&session.jid, id)

@@ -461,7 +461,11 @@ async fn list(
     mut items: ItemSender<'_, Printed<NodeReport>>,
 ) -> Result<(), Refusal> {
     let router = &admin.node.router;
-    let mut nodes = admin.node.membership.list(router.sessions().len()).await;
+    let mut nodes = admin
+        .node
+        .membership
+        .list(router.local_sessions().len())
+        .await;
     let standings = router.peers().readiness_of_others().await;
     for node in nodes.iter_mut().filter(|node| node.state == "up") {
         let reply = standings

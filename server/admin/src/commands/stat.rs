@@ -102,7 +102,7 @@ async fn global(admin: &Admin) -> Result<GlobalStats, Refusal> {
     Ok(GlobalStats {
         uptime_seconds: node.started.elapsed().as_secs(),
         registered_users,
-        online_users_node: node.router.sessions().len(),
+        online_users_node: node.router.local_sessions().len(),
         online_users: session::all(admin, None)?.len(),
         incoming_s2s: streams("in"),
         outgoing_s2s: streams("out"),

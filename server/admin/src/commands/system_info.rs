@@ -93,7 +93,9 @@ impl CetsCommand {
 
 async fn nodes_by_state(admin: &Admin) -> Result<NodesByState, Refusal> {
     let membership = &admin.node.membership;
-    let nodes = membership.list(admin.node.router.sessions().len()).await;
+    let nodes = membership
+        .list(admin.node.router.local_sessions().len())
+        .await;
     let names = |has_state: fn(&str) -> bool| {
         let nodes = nodes.iter().filter(|node| has_state(&node.state));
         nodes.map(|node| node.node.clone()).collect()

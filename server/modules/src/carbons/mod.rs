@@ -199,7 +199,7 @@ fn copies_for(entries: &[Entry], router: &Router, lacks: impl Fn(SessionId) -> b
         .iter()
         .map(|entry| entry.session)
         .filter(|session| lacks(*session));
-    let sessions = lacking.filter_map(|session| router.sessions().find(session));
+    let sessions = lacking.filter_map(|session| router.local_sessions().find(session));
     sessions
         .filter(|session| session.wants(Wants::Carbons))
         .collect()

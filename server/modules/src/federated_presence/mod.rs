@@ -234,14 +234,17 @@ impl FederatedPresence {
     async fn handle_route_event(self, pair: Pair, event: RouteEvent, router: Arc<Router>) {
         let started = Instant::now();
         let ids = self.seen.lock().sessions(&pair);
-        let sessions = || ids.iter().filter_map(|id| router.sessions().find(*id));
+        let sessions = || {
+            ids.iter()
+                .filter_map(|id| router.local_sessions().find(*id))
+        };
         if event == RouteEvent::Lost {
             return sessions()
                 .for_each(|session| self.send_unavailable(&pair, &session, &router, |_, _| true));
         }
         let mut stanzas = 0;
         for id in &ids {
-            let Some(session) = router.sessions().find(*id) else {
+            let Some(session) = router.local_sessions().find(*id) else {
                 continue;
             };
             stanzas += self.self_ping_rooms(&pair, &session, &router);

@@ -279,7 +279,7 @@ async fn broadcast_unavailable(
     // A session that has taken over this JID may already be available. The JID must then not appear
     // offline (RFC 6120 section 7.7.2.2).
     let successor = router
-        .session_at(&session.jid)
+        .local_session_at(&session.jid)
         .filter(|successor| successor.id != session.id);
     let (presence, directed) = {
         let _permit = session.presence_lock.lock();

@@ -104,7 +104,7 @@ impl Push {
         else {
             return;
         };
-        let local = |entry: &Entry| router.sessions().find(entry.session);
+        let local = |entry: &Entry| router.local_sessions().find(entry.session);
         for device in account.push.iter().filter(|device| is_for(device, stanza)) {
             let own = session_of(device, sessions);
             // Only the sessions that received a no-store message will ever see it.
@@ -175,7 +175,7 @@ impl Push {
                 .as_ref()
                 .is_some_and(|own| own.push.is_empty())
         };
-        if !router.sessions().find(id).is_some_and(lacks_push)
+        if !router.local_sessions().find(id).is_some_and(lacks_push)
             && let Some(read) = ReadProgress::of(stanza)
         {
             self.pending.mark_read(
@@ -287,7 +287,7 @@ impl Push {
             Some(own) if own.node != router.node() => 0,
             Some(own)
                 if router
-                    .sessions()
+                    .local_sessions()
                     .find(own)
                     .is_some_and(|own| own.is_connected()) =>
             {
@@ -319,7 +319,7 @@ impl Push {
         let mut others = sessions
             .iter()
             .filter(|entry| Some(entry.session) != own)
-            .filter_map(|entry| router.sessions().find(entry.session));
+            .filter_map(|entry| router.local_sessions().find(entry.session));
         let is_deferred = notification.priority() < Priority::Call
             && others.any(|other| {
                 other.is_connected() && other.is_available() && !other.control.is_inactive()

@@ -133,7 +133,7 @@ impl SpamFilter {
     /// room, or has recently written to it.
     fn has_approached_here(&self, account: &BareJid, peer: &BareJid, router: &Router) -> bool {
         self.recent.contains(account, peer, router.now())
-            || router.sessions_of(account).iter().any(|session| {
+            || router.local_sessions_of(account).iter().any(|session| {
                 let directed = session.directed();
                 directed.iter().any(|to| to.bare_str() == peer.as_str())
             })

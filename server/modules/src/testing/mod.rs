@@ -236,9 +236,9 @@ impl TestServer {
             .account(Jid::parse(jid).expect("valid JID").bare_str())
             .await;
         let session = session(jid, self.router.cluster(), account);
-        self.router.sessions().insert(session.clone());
+        self.router.local_sessions().insert(session.clone());
         let Ok(opened) = self.router.cluster().open(&session.jid, session.id).await else {
-            self.router.sessions().remove(session.id);
+            self.router.local_sessions().remove(session.id);
             return None;
         };
         if let Some(old) = opened.replaced {

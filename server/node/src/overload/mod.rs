@@ -113,7 +113,7 @@ impl Monitor {
     fn check(&mut self, node: &Node) -> Duration {
         let usage = self.measure(node);
         let now = Instant::now();
-        let sessions = || node.router.sessions().len();
+        let sessions = || node.router.local_sessions().len();
         let stage = self
             .stages
             .update(usage.map_or(0, Usage::percent), sessions, now);
@@ -132,7 +132,7 @@ impl Monitor {
     /// that no load is shed for it.
     fn measure(&mut self, node: &Node) -> Option<Usage> {
         let setting = node.config.load().limits.memory_bytes;
-        let sessions = node.router.sessions().len();
+        let sessions = node.router.local_sessions().len();
         let usage = self.budget.measure(setting, sessions)?;
         let current = self.stages.by_memory();
         let reached = stages::reached(usage.percent());

@@ -243,7 +243,7 @@ fn drop_caches(node: &Node) {
 fn holders(node: &Node, usage: Usage) -> impl Iterator<Item = Holder> {
     let config = node.config();
     let can_save = node.store_condition.is_good();
-    let sessions = node.router.sessions().all().into_iter();
+    let sessions = node.router.local_sessions().all().into_iter();
     sessions
         .filter(|session| session.ended().is_none())
         .filter(move |session| can_save || config.save(session.jid.domain()) == Save::Always)

@@ -81,7 +81,7 @@ impl Node {
     /// Closes the streams of all clients, servers and components. The sessions stay resumable for
     /// as long as they may still be in the session table.
     fn close_streams(&self, is_down: bool) {
-        for session in self.router.sessions().all() {
+        for session in self.router.local_sessions().all() {
             if is_down || session.sm_id.get().is_none() {
                 session.end(End::Shutdown);
             } else if !session.control.is_hibernating() {

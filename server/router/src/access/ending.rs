@@ -91,7 +91,7 @@ impl Router {
 
     /// This node's part of [`Router::verify_sessions`]. Returns false if the store failed.
     async fn verify_local_sessions(&self, account: &BareJid) -> bool {
-        for session in self.sessions_of(account) {
+        for session in self.local_sessions_of(account) {
             match self.verify_access(&session, Stage::Established).await {
                 Ok(None) => {}
                 Ok(Some(_)) => _ = timeout(RETRY_DELAY, session.control.until_finished()).await,

@@ -110,7 +110,7 @@ impl Router {
         sight: &VisibilityChange,
         after: &Arc<AccountInfo>,
     ) {
-        let own_sessions = self.sessions_of(&after.jid);
+        let own_sessions = self.local_sessions_of(&after.jid);
         for session in &own_sessions {
             let _turn = session.presence_lock.lock();
             let Some(presence) = session.presence() else {

@@ -50,7 +50,7 @@ impl Peers<'_> {
                 return PeerReply::Stanzas(self.router.local_presences(&to, &from, subscribed));
             }
             PeerRequest::Unacknowledged { account } => {
-                let sessions = self.router.sessions_of(&account);
+                let sessions = self.router.local_sessions_of(&account);
                 return PeerReply::Unacknowledged(
                     sessions
                         .iter()
@@ -120,7 +120,7 @@ impl Peers<'_> {
         };
         for session in contacts
             .iter()
-            .flat_map(|contact| self.router.sessions_of(contact))
+            .flat_map(|contact| self.router.local_sessions_of(contact))
         {
             let _turn = session.presence_lock.lock();
             let Some(stanza) = self.router.presence_for_viewer(&session, jid, &own) else {

@@ -87,7 +87,7 @@ impl Peers<'_> {
         self.router.refresh_account(account).await;
         if self
             .router
-            .sessions_of(account)
+            .local_sessions_of(account)
             .iter()
             .any(|session| session.has_missed_push())
         {
@@ -100,7 +100,7 @@ impl Peers<'_> {
     pub(super) async fn resync_accounts(self, accounts: &[BareJid]) {
         for account in accounts {
             self.router.refresh_account(account).await;
-            self.send_missed_pushes(&self.router.sessions_of(account));
+            self.send_missed_pushes(&self.router.local_sessions_of(account));
         }
         if accounts.is_empty() {
             self.router.accounts.invalidate_all();
@@ -139,7 +139,7 @@ impl Peers<'_> {
         let sessions = match self.state().missed_pushes.take_due() {
             Some(accounts) => accounts
                 .iter()
-                .flat_map(|account| self.router.sessions_of(account))
+                .flat_map(|account| self.router.local_sessions_of(account))
                 .collect(),
             None => self.router.sessions.all(),
         };

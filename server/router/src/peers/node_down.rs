@@ -88,7 +88,7 @@ impl Peers<'_> {
         let accounts: BTreeSet<BareJid> = gone.iter().map(|gone| gone.entry.jid.bare()).collect();
         for account in accounts
             .iter()
-            .filter(|account| !self.router.sessions_of(account).is_empty())
+            .filter(|account| !self.router.local_sessions_of(account).is_empty())
         {
             self.resync_accounts(std::slice::from_ref(account)).await;
         }

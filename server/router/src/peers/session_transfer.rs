@@ -205,7 +205,7 @@ impl Peers<'_> {
         let mut nodes = self.nodes_of(account);
         let leaving = self
             .router
-            .sessions_of(account)
+            .local_sessions_of(account)
             .into_iter()
             .filter(|session| session.has_sm_id(id));
         let further = leaving
@@ -233,7 +233,7 @@ impl Peers<'_> {
         let Some(id) = SmId::parse(sm_id) else {
             return PeerReply::Failed;
         };
-        let Some(session) = self.router.resumable(account, &id) else {
+        let Some(session) = self.router.local_resumable(account, &id) else {
             return PeerReply::MayBeAt(self.nodes_with(account, &id).into_vec());
         };
         let packing = tokio::time::timeout(QUIESCE_TIMEOUT, self.snapshot_session(&session, h, to));

@@ -96,7 +96,7 @@ impl Peers<'_> {
             let is_for = |there: &Arc<Session>| to.is_bare() || there.jid == to;
             for there in self
                 .router
-                .sessions_of(&to.bare())
+                .local_sessions_of(&to.bare())
                 .iter()
                 .filter(|there| is_for(there))
             {

@@ -97,7 +97,7 @@ struct CertificateWatch {
 impl Worker<Access> for CertificateWatch {
     async fn step(&mut self, owner: &Arc<Access>) -> StepResult {
         let has_changed = std::mem::take(&mut self.has_changed);
-        let (access, mut sessions) = (owner.clone(), owner.router()?.sessions().all());
+        let (access, mut sessions) = (owner.clone(), owner.router()?.local_sessions().all());
         // Each check verifies signatures, which takes seconds for a fleet.
         let checked = tokio::task::spawn_blocking(move || {
             let failure = access.reload_certificates().err();

@@ -39,7 +39,7 @@ impl AccountManager {
     }
 
     fn external_accounts_with_sessions(&self) -> Result<BTreeSet<BareJid>, AccountError> {
-        let sessions = self.router()?.sessions().all();
+        let sessions = self.router()?.local_sessions().all();
         let accounts = sessions.iter().map(|session| session.jid.bare());
         Ok(accounts.filter(|jid| !self.is_internal(jid)).collect())
     }
@@ -49,7 +49,7 @@ impl AccountManager {
             return Ok(());
         }
         let router = self.router()?;
-        let sessions = router.sessions_of(jid);
+        let sessions = router.local_sessions_of(jid);
         let Some(owner) = sessions.first().map(|session| session.account) else {
             return Ok(());
         };

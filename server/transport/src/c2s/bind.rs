@@ -114,11 +114,11 @@ async fn open(
     let session = Session::new(jid, id, account.number, router.now(), peer, bounds);
     session.set_credentials(credentials);
     // Register locally first, so that every session in the session table can be found here.
-    router.sessions().insert(session.clone());
+    router.local_sessions().insert(session.clone());
     let opened = match router.cluster().open(&session.jid, id).await {
         Ok(opened) => opened,
         Err(error) => {
-            router.sessions().remove(id);
+            router.local_sessions().remove(id);
             session.control.finished();
             return Err(refused(error));
         }

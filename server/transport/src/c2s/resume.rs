@@ -127,7 +127,7 @@ pub async fn find(
     credentials: Credentials,
 ) -> Result<Arc<Session>, Option<u32>> {
     let id = SmId::parse(&resume.previd).ok_or(None)?;
-    let Some(session) = c2s.router.resumable(account, &id) else {
+    let Some(session) = c2s.router.local_resumable(account, &id) else {
         let taken_over =
             transfer_in::take_over(c2s, settings, account, id, resume, peer, credentials);
         return Box::pin(taken_over)

@@ -104,7 +104,7 @@ impl TransferIn {
             .for_each(|id| router.store().acknowledged(snapshot.account, *id));
         // Register locally before the session table is updated, and load the account, whose block
         // list filters presence.
-        router.sessions().insert(session.clone());
+        router.local_sessions().insert(session.clone());
         router.refresh_session(&session).await;
         router.peers().record_presence_seen_by(&session, &carried);
         Some(TransferIn {
@@ -156,7 +156,7 @@ impl TransferIn {
     /// Discards the snapshot. The session is still on its previous node, or has ended.
     fn abandon(self) {
         tracing::debug!(jid = %self.session.jid, "session transfer abandoned");
-        self.c2s.router.sessions().remove(self.session.id);
+        self.c2s.router.local_sessions().remove(self.session.id);
         self.session.end(End::Lost);
         self.session.control.finished();
     }

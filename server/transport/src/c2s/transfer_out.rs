@@ -185,7 +185,7 @@ impl SessionTask {
         {
             self.forward_mailbox(leaving.to).await;
         }
-        router.sessions().remove(session.id);
+        router.local_sessions().remove(session.id);
         session.end(End::Lost);
         self.forward_mailbox(leaving.to).await;
         session.control.finished();

@@ -131,7 +131,7 @@ impl Nodes {
         let jid = Jid::parse(jid).expect("a JID");
         let bounds = MailboxBounds::new(64, 1 << 20);
         let session = Session::new(jid, cluster.next_session(), account, 0, connection, bounds);
-        router.sessions().insert(session.clone());
+        router.local_sessions().insert(session.clone());
         let (jid, id) = (&session.jid, session.id);
         cluster.open(jid, id).await.expect("binds");
         let willing = cluster.presence(jid, id, Presence::Willing).await;

@@ -438,7 +438,7 @@ async fn change_password(
             return Err(AccountError::ExternallyManaged(jid.domain().to_owned()).into());
         }
         None => {
-            let sessions = admin.node.router.sessions();
+            let sessions = admin.node.router.local_sessions();
             let by = admin.caller_session.and_then(|id| sessions.find(id));
             let by = by.filter(|session| session.jid.bare() == jid);
             let access = &admin.node.access;

@@ -231,7 +231,7 @@ pub(super) async fn status(admin: &Admin) -> Result<Status, Refusal> {
             .iter()
             .map(|address| address.to_string())
             .collect(),
-        sessions: node.router.sessions().len(),
+        sessions: node.router.local_sessions().len(),
         memory: node.memory_report().map(|report| MemoryStatus {
             used_bytes: report.used_bytes,
             budget_bytes: report.budget_bytes,

@@ -26,7 +26,7 @@ pub(in crate::commands) fn all(
     let router = &admin.node.router;
     let domain = domain.map(|domain| args::served_domain(admin, domain));
     let domain = domain.transpose()?;
-    let here = router.sessions().all().into_iter();
+    let here = router.local_sessions().all().into_iter();
     let here = here.map(|session| SessionRef {
         jid: session.jid.clone(),
         id: session.id,
@@ -75,7 +75,7 @@ pub(super) async fn of_user(admin: &Admin, user: &str) -> Result<Vec<SessionRef>
     let sessions = entries.iter().filter(is_visible).map(|entry| SessionRef {
         jid: entry.jid.clone(),
         id: entry.session,
-        here: admin.node.router.sessions().find(entry.session),
+        here: admin.node.router.local_sessions().find(entry.session),
     });
     let mut sessions: Vec<SessionRef> = sessions.collect();
     sessions.sort_unstable_by(by_jid);

@@ -117,7 +117,7 @@ impl OnRemote for PrivacyModule {
     /// A contact that moves to another roster group can become hidden or visible.
     fn on_roster_push(&self, owner: &BareJid, _: &dyn Fn() -> Payload, router: &Arc<Router>) {
         if router
-            .sessions_of(owner)
+            .local_sessions_of(owner)
             .iter()
             .any(|session| session.has_privacy_change())
         {

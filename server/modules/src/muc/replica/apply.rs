@@ -304,7 +304,7 @@ impl Replica {
         let subject = &self.view.state.as_ref()?.subject;
         let session = joiner
             .session()
-            .and_then(|id| self.router.sessions().find(id));
+            .and_then(|id| self.router.local_sessions().find(id));
         Some(if session.is_some_and(|session| session.denies(subject)) {
             Stanza::message(Type::Groupchat)
                 .with_from(self.view.room.jid())
@@ -510,7 +510,7 @@ impl Replica {
             self.rooms.set_followed(id, &self.view.room, true);
             session = self
                 .router
-                .sessions()
+                .local_sessions()
                 .find(id)
                 .filter(|session| session.ended().is_none());
             if session.is_none() {

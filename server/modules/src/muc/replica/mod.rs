@@ -457,7 +457,7 @@ impl Replica {
             && self
                 .members
                 .keys()
-                .all(|member| self.router.sessions_of(member).is_empty())
+                .all(|member| self.router.local_sessions_of(member).is_empty())
     }
 
     /// Unregisters the replica. Returns false if new events have arrived in the meantime.

@@ -316,7 +316,7 @@ impl Pubsub {
 async fn probe_remote_contacts(router: Arc<Router>) {
     let mut accounts = HashSet::default();
     let mut probes = 0;
-    for session in router.sessions().all() {
+    for session in router.local_sessions().all() {
         let Some(own) = session
             .info
             .load_full()

@@ -286,7 +286,8 @@ impl Pubsub {
             });
         drop(order);
         router.metrics().pubsub.events.add(count as u64);
-        if event.name == ns::AVATAR_METADATA && !router.sessions_of(&event.service).is_empty() {
+        if event.name == ns::AVATAR_METADATA && !router.local_sessions_of(&event.service).is_empty()
+        {
             Task::isolated("avatar change").spawn(
                 self.clone()
                     .broadcast_avatar_change(event.service.clone(), router.clone()),

@@ -80,7 +80,7 @@ impl Listeners {
     /// Returns the listeners for a subscriber: the session of a full JID, or the available sessions
     /// of a bare JID.
     pub fn of_subscriber(&self, jid: &Jid, router: &Router) -> Vec<Arc<Listener>> {
-        let sessions = router.sessions_of(&jid.bare());
+        let sessions = router.local_sessions_of(&jid.bare());
         sessions
             .iter()
             .filter(|session| session.jid == *jid || jid.is_bare() && session.is_available())

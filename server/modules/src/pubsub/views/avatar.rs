@@ -288,7 +288,7 @@ impl Pubsub {
         };
         let hash = visible_hash(&items, true);
         let public_hash = visible_hash(&items, false);
-        for session in router.sessions_of(&account) {
+        for session in router.local_sessions_of(&account) {
             // Call the hooks before taking the presence lock, which must not be held while a room's
             // replica is locked.
             router

@@ -113,7 +113,10 @@ async fn iq_to_another_node_is_always_answered() {
     cluster.settle().await;
     assert!(romeo.received().await.concat().contains("type='result'"));
     // The session has ended, but is still in the session table.
-    cluster.nodes[1].router.sessions().remove(juliet.session.id);
+    cluster.nodes[1]
+        .router
+        .local_sessions()
+        .remove(juliet.session.id);
     romeo.send(query).await;
     cluster.settle().await;
     assert!(

@@ -29,7 +29,7 @@ impl Access {
         let job = job.every(Duration::from_secs(seconds.unwrap_or(RECHECK_SECONDS)));
         job.spawn(self, |access| async move {
             let (router, mut failure) = (access.router()?, None);
-            for session in router.sessions().all() {
+            for session in router.local_sessions().all() {
                 if session.credentials().issued.is_some()
                     && let Err(error) = router.verify_access(&session, Stage::Established).await
                 {
