@@ -32,6 +32,7 @@ mod iq;
 mod login_requests;
 mod lookup;
 mod message;
+mod missed_errors;
 pub mod observer;
 pub mod peers;
 mod presence;
@@ -76,6 +77,7 @@ pub use in_doubt::{RETRY_MAX_AGE, in_doubt, is_in_doubt, retry_fingerprint};
 use login_requests::IncompleteLogins;
 pub use login_requests::LoginRequest;
 pub use lookup::SessionLocation;
+use missed_errors::MissedErrors;
 use peers::{PeerInvalidation, PeerState, Peers};
 use reach::ReachState;
 pub use read_position::may_overtake_read_position;
@@ -127,6 +129,7 @@ pub struct Router {
     access: AccessState,
     incomplete_logins: IncompleteLogins,
     reach: ReachState,
+    missed_errors: MissedErrors,
     refreshers: shared::Refreshers,
     modules: OnceLock<ModuleRegistry>,
     /// The queue of the commit task.
@@ -208,6 +211,7 @@ impl Router {
             access: AccessState::default(),
             incomplete_logins: IncompleteLogins::default(),
             reach: ReachState::default(),
+            missed_errors: MissedErrors::default(),
             refreshers: Default::default(),
             modules: OnceLock::new(),
             commits,
@@ -218,6 +222,7 @@ impl Router {
         router.accounts.set_peers(PeerInvalidation::of(&router));
         Task::job("commit queue").spawn(commit::run(Arc::downgrade(&router), pending));
         router.peers().spawn_jobs();
+        router.spawn_error_storage();
         access::handle_verification(&router);
         let contact = router.jobs.job("cluster contact").at_start();
         contact.spawn(&router, access::check_contact);
@@ -564,6 +569,9 @@ impl Router {
             Sender::Session(session) if is_in_doubt(error) => self.abandon_session(session),
             Sender::Remote(receipt) if is_in_doubt(error) => receipt.abandon(),
             Sender::Remote(receipt) => self.federation().refuse(receipt, stanza, error),
+            Sender::Server if routed.is_requeued && !is_in_doubt(error) => {
+                self.bounce_later(stanza, error)
+            }
             Sender::Server => {
                 _ = stanza
                     .error_reply(error)
@@ -573,7 +581,9 @@ impl Router {
                 if let Some(reply) = stanza.error_reply(error) {
                     self.metrics.stanza_error(error.condition);
                     let delivery = Arc::new(Delivery::new(reply, self.now()));
-                    session.put_rejection(delivery.clone(), error);
+                    if !session.put_rejection(delivery.clone(), error) {
+                        self.keep_error(&session.jid.bare(), &delivery.stanza, delivery.time);
+                    }
                     self.copy_error(session, &delivery);
                 }
             }

@@ -65,6 +65,7 @@ impl Router {
                 return Next::ArchiveForSender(routed, Verdict::Refuse(unavailable()));
             }
             Targets::Drop => {
+                self.keep_late_error(&routed);
                 self.copy_undelivered(&routed);
                 return Next::ArchiveForSender(routed, Verdict::Drop);
             }
@@ -144,6 +145,7 @@ impl Router {
     /// the message has a body (delivery: session-end), but none for a chat state. The recipient's
     /// sessions get no carbon of it.
     pub(crate) fn bounce_undelivered(self: &Arc<Self>, routed: &RoutedStanza) -> Handled {
+        self.keep_late_error(routed);
         self.copy_undelivered(routed);
         let says_something = routed.stanza.payload.has("body", xmpp_core::ns::CLIENT);
         let silent = matches!(routed.stanza.type_, Type::Headline | Type::Error) || !says_something;

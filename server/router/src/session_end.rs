@@ -15,7 +15,7 @@ use crate::message::unavailable;
 use crate::peers::PeerRequest;
 use crate::session::{Delivery, End, Session};
 use crate::storable::is_queued;
-use crate::{Router, SessionLocation, until_handled};
+use crate::{Router, SessionLocation, retry_later_error, until_handled};
 
 /// The size of the undelivered messages that may await their commit under memory pressure.
 pub(crate) const REQUEUE_BYTES: u32 = 2 << 20;
@@ -76,7 +76,7 @@ impl Router {
     }
 
     /// Waits until the stanzas in the commit queue have been handled, including the messages that
-    /// ended sessions have left to be saved.
+    /// ended sessions have left to be saved, and their errors.
     pub async fn flush_commit_queue(self: &Arc<Self>) {
         // This stanza is neither saved nor delivered, and is handled after all earlier ones.
         let passed = until_handled(|sender| {
@@ -85,6 +85,7 @@ impl Router {
         });
         // A rejection means that the commit task has ended.
         let _ = passed.await;
+        self.flush_missed_errors().await;
     }
 
     /// Ends a session on any node, and waits up to `limit` for its cleanup.
@@ -129,8 +130,10 @@ impl Router {
     /// Saves a message that no session took under `unless-delivered`. It then goes to the offline
     /// queue, or to another session of the account.
     async fn save_undelivered(self: &Arc<Self>, account: &BareJid, delivery: &Delivery) {
-        let Ok(Some(recipient)) = self.accounts.find(account).get().await else {
-            return;
+        let recipient = match self.accounts.find(account).get().await {
+            Ok(Some(recipient)) => recipient,
+            Ok(None) => return,
+            Err(_) => return self.bounce_later(&delivery.stanza, &retry_later_error()),
         };
         if recipient.is_guest() {
             return self
@@ -150,6 +153,7 @@ impl Router {
         routed.owners.push(Owner::queued(recipient.number));
         routed.recipient = Some(recipient);
         routed.reservation = reservation;
+        routed.is_requeued = true;
         // Use the bare JID, because the addressed session has ended.
         self.commit(PendingStanza::new(routed, account.jid())).await;
     }
@@ -187,6 +191,7 @@ impl Router {
             {
                 self.bounce(stanza, &unavailable()).await;
             }
+            (Kind::Message, Type::Error) => self.keep_error(recipient, stanza, delivery.time),
             _ => {}
         }
     }

@@ -34,8 +34,9 @@ class Entry:
 
     @property
     def must_be_absent(self):
-        """The error for a repeated IQ says nothing about the unanswered one before it (delivery: unanswered-commit)."""
-        return self.refusal is not None and (self.kind != "item" or self.attempts == 1)
+        """An error concerns one attempt: that for a repeated IQ says nothing about the unanswered one before it (delivery:
+        unanswered-commit), and a message's stored error may be that of the first (delivery: never-looks-delivered)."""
+        return self.refusal is not None and self.attempts == 1
 
     @property
     def is_answered(self):

@@ -49,7 +49,8 @@ struct App<'a> {
     refused: BTreeSet<String>,
     /// The chat messages received, by id, with the number of deliveries to the current session.
     received: BTreeMap<String, usize>,
-    retries: usize,
+    /// The IDs of the messages that were sent again.
+    retried: BTreeSet<String>,
 }
 
 fn name(number: usize) -> String {
@@ -83,7 +84,7 @@ impl<'a> App<'a> {
             sent: Vec::new(),
             refused: BTreeSet::new(),
             received: BTreeMap::new(),
-            retries: 0,
+            retried: BTreeSet::new(),
         };
         app.write(None).await;
         app.read().await;
@@ -223,7 +224,7 @@ impl<'a> App<'a> {
             again.push_front(None);
         }
         for message in again {
-            self.retries += usize::from(message.is_some());
+            self.retried.extend(message.iter().map(|it| it.id.clone()));
             self.write(message).await;
         }
     }
@@ -233,17 +234,19 @@ impl<'a> App<'a> {
 struct Stored {
     archive: BTreeMap<String, usize>,
     queue: BTreeMap<String, usize>,
+    /// The IDs in the archive, in its order.
+    order: Vec<String>,
 }
 
 async fn stored(servers: &Servers, owner: &BareJid) -> Stored {
-    let count = |messages: Vec<StoredMessage>| {
+    let id = |saved: &StoredMessage| {
+        let stanza = Stanza::read(&saved.stanza).expect("a stanza");
+        stanza.id.expect("an id").to_string()
+    };
+    let count = |messages: &[StoredMessage]| {
         let mut counts = BTreeMap::new();
         for saved in messages {
-            let id = Stanza::read(&saved.stanza)
-                .expect("a stanza")
-                .id
-                .expect("an id");
-            *counts.entry(id.to_string()).or_default() += 1;
+            *counts.entry(id(saved)).or_default() += 1;
         }
         counts
     };
@@ -255,19 +258,14 @@ async fn stored(servers: &Servers, owner: &BareJid) -> Stored {
         .expect("reads")
         .expect("an owner")
         .number;
+    let filter = ArchiveFilter::default();
+    let archive = store.archived(owner, &filter, PageEnd::Oldest, all).await;
+    let archive = archive.expect("reads");
+    let queue = store.waiting(owner, MessageId(0), all).await;
     Stored {
-        archive: count(
-            store
-                .archived(owner, &ArchiveFilter::default(), PageEnd::Oldest, all)
-                .await
-                .expect("reads"),
-        ),
-        queue: count(
-            store
-                .waiting(owner, MessageId(0), all)
-                .await
-                .expect("reads"),
-        ),
+        archive: count(&archive),
+        queue: count(&queue.expect("reads")),
+        order: archive.iter().map(id).collect(),
     }
 }
 
@@ -332,7 +330,18 @@ async fn storm(seed: u64) -> usize {
         let own = stored(&servers, &bare(&name(app.number))).await;
         let recipient = stored(&servers, &bare(&name(app.number + 1))).await;
         let room = stored(&servers, &room(app.number)).await;
+        // Only a message whose first attempt was rejected may follow a later one
+        // (delivery: sender-order).
+        for Stored { order, .. } in [&recipient, &room] {
+            let accepted = app.sent.iter().filter(|it| !app.refused.contains(&it.id));
+            let positions = accepted.filter_map(|it| order.iter().position(|id| *id == it.id));
+            assert!(positions.is_sorted(), "app {}: {order:?}", app.number);
+        }
         for Message { id, to } in &app.sent {
+            // A stored error may concern only the first attempt.
+            if app.refused.contains(id) && app.retried.contains(id) {
+                continue;
+            }
             let expected = usize::from(!app.refused.contains(id));
             for Stored { archive, .. } in if to.domain() == "localhost" {
                 vec![&recipient, &own]
@@ -356,7 +365,7 @@ async fn storm(seed: u64) -> usize {
             );
         }
     }
-    apps.iter().map(|app| app.retries).sum()
+    apps.iter().map(|app| app.retried.len()).sum()
 }
 
 #[test]

@@ -247,7 +247,7 @@ impl Rooms {
         };
         match (answer, routed.session()) {
             (Some(answer), Some(session)) => match answer.error() {
-                Some(error) => session.put_rejection(delivery(answer), &error),
+                Some(error) => _ = session.put_rejection(delivery(answer), &error),
                 None => _ = session.put(delivery(answer)),
             },
             (Some(answer), None) => router

@@ -4,7 +4,6 @@
 //! delivery, this also causes them to be saved for recipients who are online.
 
 pub mod retrieval;
-mod tally;
 
 use std::sync::Arc;
 
@@ -16,16 +15,16 @@ use meerkat_router::hooks::{
     AnswerIq, Iq, IqResult, MaybeReady, OnReceived, OnSession, RoutedStanza, Verdict,
 };
 use meerkat_router::observer::is_consumer;
-use meerkat_router::quota::OfflineQuota;
+use meerkat_router::quota::{MessageClass, OfflineQuota, QueueTallies};
 use meerkat_router::session::Session;
 use meerkat_router::storable::is_queued;
 use meerkat_router::{Router, offline_queue_full_error, retry_later_error};
 use meerkat_storage::{AccountNumber, StoreFut};
 use meerkat_telemetry::limit::LimitKind;
-use xmpp_core::ns;
+use xmpp_core::{Stanza, ns};
 
+use crate::push::is_shown_to_user;
 use retrieval::FLEXIBLE_OFFLINE;
-use tally::{MessageClass, QueueTallies};
 
 pub struct Offline {
     live: Arc<ArcSwap<Config>>,
@@ -38,7 +37,7 @@ impl Offline {
         Offline {
             live,
             quota: Arc::default(),
-            tallies: QueueTallies::default(),
+            tallies: QueueTallies::new(class_of),
         }
     }
 }
@@ -125,7 +124,7 @@ impl Offline {
             .await;
         // Only a queue that has reached the limit as a whole is counted by class.
         if matches!(slot, Ok(None)) {
-            let class = MessageClass::of(&routed.stanza);
+            let class = class_of(&routed.stanza);
             let count =
                 || -> StoreFut<'_, u64> { Box::pin(self.tallies.count(owner, class, store)) };
             slot = Box::pin(self.quota.take(owner, limit, count)).await;
@@ -142,6 +141,24 @@ impl Offline {
             }
             Err(_) => Verdict::Refuse(retry_later_error()),
         }
+    }
+}
+
+fn class_of(stanza: &Stanza) -> MessageClass {
+    let mut children = stanza.payload.children();
+    if !is_shown_to_user(stanza) && children.any(|child| is_signal(child.name, child.ns)) {
+        MessageClass::Signal
+    } else {
+        MessageClass::Content
+    }
+}
+
+fn is_signal(name: &str, namespace: &str) -> bool {
+    match namespace {
+        ns::RECEIPTS => name == "received",
+        ns::CHAT_MARKERS => name != "markable",
+        ns::REACTIONS | ns::OMEMO | ns::OMEMO_LEGACY => true,
+        _ => false,
     }
 }
 

@@ -5,16 +5,13 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 use meerkat_base::time::Millis;
-use meerkat_storage::{AccountNumber, MessageId, Owner, StoreError, StoredMessage};
-use xmpp_core::{ErrorType, Jid, Kind, Stanza, StanzaError, Type, ns};
+use meerkat_storage::{AccountNumber, MessageId, StoreError, StoredMessage};
+use xmpp_core::{Jid, Kind, Stanza, StanzaError, Type, ns};
 
 use super::queue::{PageRead, Queue};
 use super::{Destination, Federation, REMOTE_OCCUPANT_TIMEOUT, Route, Signal};
 use crate::backlog::add_delay;
-use crate::commit::PendingStanza;
-use crate::hooks::{RoutedStanza, Sender};
 use crate::session::Delivery;
-use crate::until_handled;
 
 /// Stanzas read from the store per page.
 const PAGE: usize = 128;
@@ -212,17 +209,9 @@ impl Federation<'_> {
             return true;
         };
         self.router.metrics.stanza_error(error.condition);
-        let saved = until_handled(|watcher: Sender| {
-            let mut routed = Box::new(RoutedStanza::new(reply, watcher, self.router.now()));
-            routed.owners.push(Owner::queued(account.number));
-            routed.recipient = Some(account);
-            self.router
-                .commit(PendingStanza::new(routed, sender.clone()))
-        });
-        !saved
+        self.router
+            .save_error(&account, &reply, sender.clone())
             .await
-            .map_err(StanzaError::from)
-            .is_err_and(|refusal| refusal.type_ == ErrorType::Wait)
     }
 
     /// Has each route read its queue again, or ends it if the database has lost its account.

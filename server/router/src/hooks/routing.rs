@@ -109,6 +109,8 @@ pub struct RoutedStanza {
     pub is_recipient_hidden: bool,
     /// A hook found the recipient's offline queue full. The stanza error must not reveal this.
     pub is_offline_queue_full: bool,
+    /// The message was acknowledged to its sender, and is saved only now because no session took it.
+    pub is_requeued: bool,
     /// The stanza is routed beside earlier ones of its session; see [`RoutedStanza::until_turn`].
     pub overlaps: bool,
     /// The tracing span, which ends when the stanza is handled.
@@ -134,6 +136,7 @@ impl RoutedStanza {
             is_removal_notice: false,
             is_recipient_hidden: false,
             is_offline_queue_full: false,
+            is_requeued: false,
             overlaps: false,
             span: Span::default(),
         }

@@ -97,7 +97,7 @@ impl Router {
         let reply = reply.map(|reply| reply.with_child(&Element::new("x", ns::MUC)));
         match (reply, &routed.sender) {
             (Some(reply), Sender::Session(session)) => {
-                session.put_rejection(Arc::new(Delivery::new(reply, self.now())), error)
+                session.put_rejection(Arc::new(Delivery::new(reply, self.now())), error);
             }
             (Some(reply), Sender::Remote(_)) => self.federation().answer(routed.instance(), reply),
             _ => return self.refuse(routed, error),

@@ -148,10 +148,12 @@ impl SessionTask {
         self.close_stream(end).await;
         self.session.control.stop_reader();
         let left = self.take_undelivered();
-        // `h` counts rejected stanzas too: a client that missed an error must not assume that its
-        // stanza was delivered.
+        // `h` counts rejected stanzas too. The error of a message is stored, but a client that missed
+        // any other must send its stanza again (delivery: never-looks-delivered).
+        let must_resend =
+            |stanza: &Stanza| stanza.kind != Kind::Message && is_temporary_error(stanza);
         if matches!(end, End::Lost | End::InDoubt | End::Overloaded)
-            && !left.iter().any(|left| is_temporary_error(&left.stanza))
+            && !left.iter().any(|left| must_resend(&left.stanza))
         {
             self.c2s.timed_out.record(&self.session);
         }
@@ -165,10 +167,13 @@ impl SessionTask {
         refuse_pending(&self.session);
     }
 
-    /// Returns whether a temporary error is still queued. A final `<a/>` without that error would
-    /// confirm a rejected stanza, whereas a client resends an unacknowledged one.
+    /// Returns whether a temporary error, or the error of a message, is still queued. An `<a/>`
+    /// without that error would confirm a rejected stanza.
     pub(super) fn has_unsent_rejection(&self) -> bool {
-        let is_rejection = |delivery: &Delivery| is_temporary_error(&delivery.stanza);
+        let is_rejection = |delivery: &Delivery| match delivery.stanza.kind {
+            Kind::Message => delivery.stanza.is_error() && !delivery.copy,
+            Kind::Iq | Kind::Presence => is_temporary_error(&delivery.stanza),
+        };
         self.send_queue.iter().any(|queued| is_rejection(queued))
             || self.session.has_queued(is_rejection)
     }

@@ -11,7 +11,7 @@ use meerkat_base::memory_pressure::THROTTLED_READ_BYTES;
 use meerkat_base::rate_limit::token_bucket::TokenBucket;
 use meerkat_base::task::Task;
 use meerkat_net::socket::{Socket, buffers};
-use meerkat_router::session::{Delivery, End, Session};
+use meerkat_router::session::{Delivery, End, PutResult, Session};
 use meerkat_router::{Handled, Router, may_overtake_read_position};
 use meerkat_telemetry::limit::LimitKind;
 use tokio::sync::Notify;
@@ -352,8 +352,12 @@ impl Reader {
         if let Some(reply) = malformed.error_reply() {
             self.router.metrics().stanza_error(malformed.condition);
             let reply = Arc::new(Delivery::new(reply, self.router.now()));
-            let session = self.session.clone();
-            let put = Box::pin(async move { session.put_waiting(reply).await });
+            let (router, session) = (self.router.clone(), self.session.clone());
+            let put = Box::pin(async move {
+                if session.put_waiting(reply.clone()).await == PutResult::Gone {
+                    router.keep_error(&session.jid.bare(), &reply.stanza, reply.time);
+                }
+            });
             self.session.respond(put).await;
         }
         self.session.inbound.handled_now();

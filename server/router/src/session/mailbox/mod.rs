@@ -77,11 +77,17 @@ impl Session {
     /// Puts the error for one of the client's own stanzas, before `h` counts that stanza. If a
     /// temporary error can no longer be sent, counting stops: the stream's last `<a/>` would
     /// confirm the stanza, whereas the client resends an uncounted one (delivery: saved-first).
-    pub fn put_rejection(&self, reply: Arc<Delivery>, error: &StanzaError) {
-        let is_dropped = self.put(reply) != PutResult::Accepted;
-        if is_dropped && error.type_ == ErrorType::Wait && self.inbound.is_managed() {
+    ///
+    /// Returns `false` if the error is dropped although the stanza counts as handled.
+    pub fn put_rejection(&self, reply: Arc<Delivery>, error: &StanzaError) -> bool {
+        if self.put(reply) == PutResult::Accepted {
+            return true;
+        }
+        let is_resent = error.type_ == ErrorType::Wait && self.inbound.is_managed();
+        if is_resent {
             self.inbound.abandon_connection();
         }
+        is_resent
     }
 
     /// Like `put`, for a session that has not ended, and without the transfer check.

@@ -1,6 +1,8 @@
 //! Exact enforcement of the offline queue limit. A message reserves a slot before it is saved, so
 //! concurrent messages cannot all claim the last one.
 
+mod tally;
+
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
 use std::sync::Arc;
@@ -9,6 +11,8 @@ use ahash::RandomState;
 use meerkat_storage::{AccountNumber, StoreError, StoreFut};
 use parking_lot::Mutex;
 use tokio::sync::Notify;
+
+pub use tally::{MessageClass, QueueTallies};
 
 /// The reserved slots of each account. An account has an entry only while a slot is requested or
 /// held, so the map is bounded by the messages in flight.
