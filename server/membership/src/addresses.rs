@@ -15,6 +15,11 @@ pub fn is_working(link: &LinkStatus) -> bool {
     link.is_raft_connected && link.last_contact.is_some_and(|silence| silence < SILENCE)
 }
 
+/// Unlike a link that is not connected yet, this one has stopped working.
+pub fn has_fallen_silent(link: &LinkStatus) -> bool {
+    link.last_contact.is_some_and(|silence| silence >= SILENCE)
+}
+
 impl ClusterNode {
     /// Connects to a member at a reported address, unless the link to it works. The report may be
     /// outdated, but a working link proves its address.

@@ -155,7 +155,8 @@ pub enum PeerService {
 /// Requests to the other members. They use their own connections, so that large transfers delay
 /// neither Raft nor stanzas. A request or a response may have up to 4 MiB.
 pub trait PeerCalls: Send + Sync {
-    /// Returns the other members that are up, with the leader last.
+    /// Returns the other members that are up. The leader comes last, except for members whose
+    /// link has fallen silent.
     fn peers(&self) -> Vec<NodeId>;
     /// Returns whether a member is known to have another history than this node.
     fn has_diverged(&self, _node: NodeId) -> bool {

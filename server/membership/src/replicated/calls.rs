@@ -19,6 +19,10 @@ use serde::de::DeserializeOwned;
 
 use super::protocol::{MembershipRequest, decode, encode};
 use crate::ClusterNode;
+use crate::addresses::has_fallen_silent;
+
+/// The interval at which a call checks whether its node is still up.
+const DOWN_CHECK_INTERVAL: Duration = Duration::from_millis(250);
 
 /// The reason why a call got no usable response.
 #[derive(Debug, thiserror::Error)]
@@ -83,6 +87,20 @@ impl Calls {
         }
     }
 
+    /// Resolves when a node that is up now has been declared down.
+    async fn until_gone(&self, node: NodeId) {
+        let is_up = || {
+            let members = self.node().map(|own| own.member.status().nodes);
+            members.is_some_and(|all| all.iter().any(|one| one.node == node && one.is_up))
+        };
+        if !is_up() {
+            return std::future::pending().await;
+        }
+        while is_up() {
+            tokio::time::sleep(DOWN_CHECK_INTERVAL).await;
+        }
+    }
+
     async fn dispatch(&self, cluster: Option<Bytes>, request: Bytes) -> Result<Bytes, StoreError> {
         let refused = |reason: &str| StoreError::Unavailable(reason.to_owned());
         let service = *request.first().ok_or_else(|| refused("empty request"))?;
@@ -117,7 +135,10 @@ impl PeerCalls for Calls {
         };
         let mut members = own.member.status().nodes;
         members.retain(|member| member.is_up && member.node != own.id);
-        members.sort_by_key(|member| member.role == Role::Leader);
+        let mut silent = self.links.status();
+        silent.retain(has_fallen_silent);
+        let is_silent = |node| silent.iter().any(|link| link.node == node);
+        members.sort_by_key(|member| (is_silent(member.node), member.role == Role::Leader));
         members.iter().map(|member| member.node).collect()
     }
 
@@ -145,7 +166,14 @@ impl PeerCalls for Calls {
                     node.0
                 )));
             };
-            let response = self.send(&address, service, &request, limit).await;
+            let response = tokio::select! {
+                biased;
+                response = self.send(&address, service, &request, limit) => response,
+                // A machine that has lost its network resets no connection.
+                () = self.until_gone(node) => {
+                    return Err(StoreError::Unavailable(format!("{name} is down")));
+                }
+            };
             response.map_err(|error| StoreError::Unavailable(format!("{name}: {error}")))
         })
     }

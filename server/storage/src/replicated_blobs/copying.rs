@@ -3,14 +3,20 @@
 use std::time::Duration;
 
 use cluster::NodeId;
+use tokio::time::timeout;
 
 use super::ReplicatedBlobs;
+use super::hedging::{PATIENCE, ask_any};
 use super::wire::{BLOCK_BYTES, FOUND, INVALID, Request};
 use crate::replica::PeerService::Uploads;
 use crate::{BlobName, StoreError};
 
 /// The time that another node has to copy a blob, plus one second for each block.
 const COPY_TIMEOUT: Duration = Duration::from_secs(15);
+/// The same for the time after which a further node is asked. Both then share this node's link.
+const COPY_PATIENCE: Duration = Duration::from_secs(2);
+/// The time in which an upload's second copy must be found. Otherwise it gets another.
+const CONFIRM_TIMEOUT: Duration = Duration::from_secs(2);
 /// The time that another node has to report which blobs it has.
 const QUERY_TIMEOUT: Duration = Duration::from_secs(10);
 
@@ -21,10 +27,10 @@ impl ReplicatedBlobs {
     /// have left with it (delivery: handover).
     pub async fn confirm(&self, name: &BlobName, size: u64) -> Result<(), StoreError> {
         let _ = self.new_blobs.try_send((name.clone(), size));
-        for node in self.calls.peers() {
-            if self.has_one(node, name, size).await == Ok(true) {
-                return Ok(());
-            }
+        let has = |node| async move { Ok(self.has_one(node, name, size).await?.then_some(())) };
+        let found = timeout(CONFIRM_TIMEOUT, ask_any(self.calls.peers(), PATIENCE, has));
+        if let Ok(Ok(Some(_))) = found.await {
+            return Ok(());
         }
         self.replicate(name, size).await
     }
@@ -33,20 +39,26 @@ impl ReplicatedBlobs {
     pub(super) async fn replicate(&self, name: &BlobName, size: u64) -> Result<(), StoreError> {
         let permit = self.copies.acquire().await;
         let _permit = permit.map_err(|_| StoreError::closed())?;
-        let mut failure = None;
-        for node in self.calls.peers() {
-            match self.copy_to(node, name, size).await {
-                Ok(()) => return Ok(()),
-                Err(error) => failure = Some(error),
-            }
-        }
-        match failure {
-            Some(error) if !self.calls.peers().is_empty() => Err(StoreError::Unavailable(format!(
+        match self.copy_to_any(name, size).await {
+            Err(error) if !self.calls.peers().is_empty() => Err(StoreError::Unavailable(format!(
                 "failed to copy the upload {name} to a second node: {}",
                 error.reason()
             ))),
             _ => Ok(()),
         }
+    }
+
+    /// A large copy takes too long to show whether its node is silent, so a query precedes it.
+    async fn copy_to_any(&self, name: &BlobName, size: u64) -> Result<(), StoreError> {
+        let mut nodes = self.calls.peers();
+        let has = |node| async move { self.has_one(node, name, size).await.map(Some) };
+        let Some((responding, false)) = ask_any(nodes.clone(), PATIENCE, has).await? else {
+            return Ok(());
+        };
+        nodes.sort_by_key(|node| *node != responding);
+        let patience = COPY_PATIENCE + Duration::from_secs(size / BLOCK_BYTES);
+        let copy = |node| async move { self.copy_to(node, name, size).await.map(Some) };
+        ask_any(nodes, patience, copy).await.map(drop)
     }
 
     /// Copies each new blob to the nodes that lack it. A node's own pass makes up for a failure.

@@ -9,6 +9,7 @@
 mod checkpoint;
 mod copying;
 mod handover;
+mod hedging;
 mod ownership;
 mod pages;
 mod peer_reader;

@@ -9,12 +9,15 @@ use bytes::Bytes;
 use cluster::NodeId;
 use futures_util::{StreamExt, stream};
 
+use super::hedging::{PATIENCE, ask_any};
 use super::wire::{BLOCK_BYTES, FOUND, Request};
 use crate::replica::{PeerCalls, PeerService};
 use crate::{BlobName, Content, StoreError};
 
 /// The time that a node has to return one block.
 const BLOCK_TIMEOUT: Duration = Duration::from_secs(10);
+/// The time after which another node is asked too, once a node has returned a block.
+const SOURCE_PATIENCE: Duration = Duration::from_secs(3);
 
 /// A read in progress. If its source fails, it continues with another node that has the blob.
 pub(super) struct PeerReader {
@@ -66,29 +69,33 @@ impl PeerReader {
         let request = Request::Read(self.name.clone(), start..start + length).encode();
         let mut nodes = self.calls.peers();
         nodes.sort_by_key(|node| Some(*node) != self.source);
-        let mut failure = None;
-        for node in nodes {
-            let response = self
-                .calls
-                .call(node, PeerService::Uploads, request.clone(), BLOCK_TIMEOUT)
-                .await;
-            match response {
-                Ok(bytes) if bytes.is_empty() => {}
-                Ok(bytes) if bytes.starts_with(&[FOUND]) && bytes.len() as u64 == length + 1 => {
-                    self.source = Some(node);
-                    self.range.start += length;
-                    return Ok(Some(bytes.slice(1..)));
+        let patience = self.source.map_or(PATIENCE, |_| SOURCE_PATIENCE);
+        let (calls, request) = (&*self.calls, &request);
+        let read = |node: NodeId| async move {
+            let service = PeerService::Uploads;
+            let bytes = calls.call(node, service, request.clone(), BLOCK_TIMEOUT);
+            match bytes.await? {
+                bytes if bytes.is_empty() => Ok(None),
+                bytes if bytes.starts_with(&[FOUND]) && bytes.len() as u64 == length + 1 => {
+                    Ok(Some(bytes.slice(1..)))
                 }
-                Ok(_) => failure = Some(format!("node {} sent an invalid block", node.0)),
-                Err(error) => failure = Some(error.reason()),
+                _ => Err(StoreError::Unavailable(format!(
+                    "node {} sent an invalid block",
+                    node.0
+                ))),
             }
-        }
-        match failure {
-            None => Ok(None),
-            Some(reason) => Err(StoreError::Unavailable(format!(
-                "failed to read the upload {} from another node: {reason}",
-                self.name
-            ))),
-        }
+        };
+        let found = ask_any(nodes, patience, read).await.map_err(|error| {
+            StoreError::Unavailable(format!(
+                "failed to read the upload {} from another node: {}",
+                self.name,
+                error.reason()
+            ))
+        })?;
+        Ok(found.map(|(node, block)| {
+            self.source = Some(node);
+            self.range.start += length;
+            block
+        }))
     }
 }

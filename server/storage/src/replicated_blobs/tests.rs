@@ -35,12 +35,13 @@ impl PeerCalls for MemoryCalls {
         node: NodeId,
         _: PeerService,
         request: Bytes,
-        _: Duration,
+        limit: Duration,
     ) -> StoreFut<'_, Bytes> {
         let handler = self.network.lock().get(&node).and_then(Weak::upgrade);
         Box::pin(async move {
             let handler = handler.ok_or_else(StoreError::closed)?;
-            handler.answer(request).await
+            let answer = tokio::time::timeout(limit, handler.answer(request)).await;
+            answer.map_err(|_| StoreError::Unavailable("timed out".to_owned()))?
         })
     }
 
@@ -114,6 +115,15 @@ impl PeerCallHandler for EarlierRelease {
             return Box::pin(std::future::ready(Err(StoreError::Unavailable(reason))));
         }
         self.0.clone().answer(request)
+    }
+}
+
+/// A node that has lost its network, and still counts as up.
+struct Unplugged;
+
+impl PeerCallHandler for Unplugged {
+    fn answer(self: Arc<Self>, _: Bytes) -> StoreFut<'static, Bytes> {
+        Box::pin(std::future::pending())
     }
 }
 
@@ -191,7 +201,7 @@ async fn read_to_end(mut content: Content) -> Vec<u8> {
     bytes
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn put_returns_once_a_second_node_has_the_blob() {
     let network = Network::default();
     let [first, second, third] = [1, 2, 3].map(|id| TestNode::start(&network, id));
@@ -202,7 +212,7 @@ async fn put_returns_once_a_second_node_has_the_blob() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn put_fails_only_if_nodes_are_up_and_none_stores_a_copy() {
     let network = Network::default();
     let [first, second, third] = [1, 2, 3].map(|id| TestNode::start(&network, id));
@@ -220,7 +230,7 @@ async fn put_fails_only_if_nodes_are_up_and_none_stores_a_copy() {
     assert_eq!(first.put(&blob(2), b"two").await, Ok(()));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn read_uses_other_nodes_and_survives_the_loss_of_its_source() {
     let network = Network::default();
     let [first, _second, third] = [1, 2, 3].map(|id| TestNode::start(&network, id));
@@ -234,7 +244,7 @@ async fn read_uses_other_nodes_and_survives_the_loss_of_its_source() {
     assert!(read == data[5..]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn pass_fetches_missing_and_truncated_blobs() {
     let network = Network::default();
     let rows = Rows::new().await;
@@ -255,7 +265,7 @@ async fn pass_fetches_missing_and_truncated_blobs() {
     assert_eq!(first.local(&blob(1)), Some(b"whole".to_vec()));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn pass_removes_only_old_blobs_that_no_row_needs() {
     let node = TestNode::start(&Network::default(), 1);
     let rows = Rows::new().await;
@@ -284,7 +294,7 @@ async fn pass_removes_only_old_blobs_that_no_row_needs() {
     assert!(orphans.iter().all(|name| node.local(name).is_none()));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn uploads_of_a_previous_database_are_set_aside() {
     for marker in [None, Some("1\n"), Some("")] {
         let node = TestNode::start(&Network::default(), 1);
@@ -315,7 +325,7 @@ async fn uploads_of_a_previous_database_are_set_aside() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn failed_move_does_not_mark_the_directory() {
     let node = TestNode::start(&Network::default(), 1);
     let rows = Rows::new().await;
@@ -327,7 +337,7 @@ async fn failed_move_does_not_mark_the_directory() {
     assert!(node.local(&blob(1)).is_some());
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn invalid_requests_are_rejected() {
     let node = TestNode::start(&Network::default(), 1);
     let read = |start: u64, end: u64| Request::Read(blob(1), start..end).encode();
@@ -346,7 +356,7 @@ async fn invalid_requests_are_rejected() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn handover_copies_every_upload_to_all_remaining_nodes() {
     // The departing node runs it for `leave`, and a remaining one for `remove`.
     for is_leave in [true, false] {
@@ -388,7 +398,7 @@ async fn handover_copies_every_upload_to_all_remaining_nodes() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn failed_handover_names_the_node_and_the_loss() {
     let (network, rows) = (Network::default(), Rows::new().await);
     let first = TestNode::start(&network, 1);
@@ -423,7 +433,7 @@ async fn failed_handover_names_the_node_and_the_loss() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn upload_is_copied_again_if_its_second_node_left_before_the_row() {
     let network = Network::default();
     let [first, _second, third] = [1, 2, 3].map(|id| TestNode::start(&network, id));
@@ -433,7 +443,7 @@ async fn upload_is_copied_again_if_its_second_node_left_before_the_row() {
     assert!(third.local(&blob(1)).is_some());
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn uploads_that_a_reverted_database_never_listed_are_kept() {
     let (network, rows) = (Network::default(), Rows::new().await);
     let node = TestNode::start(&network, 1);
@@ -467,7 +477,7 @@ async fn uploads_that_a_reverted_database_never_listed_are_kept() {
     assert_eq!(node.local(&unlisted), Some(b"y".to_vec()));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn only_the_same_upload_is_recovered_from_a_discarded_directory() {
     let parent = TempDir::new().expect("a temporary directory");
     let directory = TempDir::new_in(parent.path()).expect("a temporary directory");
@@ -486,4 +496,29 @@ async fn only_the_same_upload_is_recovered_from_a_discarded_directory() {
     assert_eq!(node.blobs.missing(), 2);
     assert_eq!(node.local(&blob(1)), Some(b"old".to_vec()));
     assert!(kept.join(path_of(&blob(1))).exists());
+}
+
+#[tokio::test(start_paused = true)]
+async fn unplugged_node_delays_neither_uploads_nor_downloads() {
+    let (network, unplugged) = (Network::default(), Arc::new(Unplugged));
+    let [first, third, fourth] = [2, 3, 4].map(|id| TestNode::start(&network, id));
+    // Every node asks this one first.
+    let handler = Arc::<Unplugged>::downgrade(&unplugged);
+    network.lock().insert(NodeId(1), handler);
+    let (name, data) = (blob(1), large());
+    let size = data.len() as u64;
+
+    let begun = tokio::time::Instant::now();
+    assert_eq!(first.put(&name, &data).await, Ok(()));
+    assert_eq!(first.blobs.confirm(&name, size).await, Ok(()));
+    assert!(third.local(&name) == Some(data.clone()));
+    // The query, the copy's first block and the confirmation each wait once.
+    let took = begun.elapsed();
+    assert!(took < 4 * hedging::PATIENCE, "{took:?}");
+
+    let begun = tokio::time::Instant::now();
+    let content = fourth.open(&name, 0..size).await.expect("the blob");
+    assert!(read_to_end(content).await == data);
+    let took = begun.elapsed();
+    assert!(took < 2 * hedging::PATIENCE, "{took:?}");
 }

@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use cluster::NodeId;
+use futures_util::{StreamExt, stream};
 use meerkat_base::task::job;
 use meerkat_storage::replica::{CopyStage, PeerService, ReplicaParts};
 use meerkat_storage::{Store, StoreError};
@@ -16,7 +17,7 @@ use tokio::io::AsyncWriteExt;
 use tokio::time::{Instant, sleep, timeout};
 use xmpp_core::backoff::Backoff;
 
-use super::{CopyOffer, CopyRequest, codec_error, file_error, incoming_path};
+use super::{BLOCK_BYTES, CopyOffer, CopyRequest, codec_error, file_error, incoming_path};
 use crate::replicated::{QUORUM_TIMEOUT, ReplicatedStore, since_epoch};
 use crate::sqlite::{Sqlite, backup, suffixed};
 
@@ -26,6 +27,9 @@ const POLL_INTERVAL: Duration = Duration::from_millis(50);
 const PREPARE_TIMEOUT: Duration = Duration::from_secs(3600);
 /// The number of attempts for one block, so that a broken connection does not restart the copy.
 const BLOCK_ATTEMPTS: u32 = 5;
+/// The number of blocks that are requested at a time. With one, a round trip of 150 ms would limit
+/// a copy to 7 MB/s.
+const CONCURRENT_BLOCKS: usize = 4;
 const RETRY: Backoff = Backoff::new(Duration::from_millis(100), Duration::from_secs(5));
 
 impl ReplicatedStore {
@@ -134,9 +138,12 @@ impl ReplicatedStore {
         private.write(true).create(true).truncate(true).mode(0o600);
         let mut file = private.open(&path).await.map_err(error)?;
         let (mut hash, mut offset) = (Sha256::new(), 0);
+        let mut blocks = stream::iter((0..offer.bytes).step_by(BLOCK_BYTES))
+            .map(|offset| read_block(cluster, source, offer, offset))
+            .buffered(CONCURRENT_BLOCKS);
         while offset < offer.bytes {
             self.status.lock().copy_stage = Some(CopyStage::Receiving(offset * 100 / offer.bytes));
-            let block = read_block(cluster, source, offer, offset).await?;
+            let block = blocks.next().await.ok_or_else(|| failed("ended early"))??;
             hash.update(&block);
             file.write_all(&block).await.map_err(error)?;
             offset += block.len() as u64;
@@ -234,11 +241,18 @@ async fn read_block(
     loop {
         match call(cluster, source, &CopyRequest::Read { sum, offset }).await {
             Ok(block) if block.is_empty() => return Err(failed("ended early")),
+            Err(error) if is_replaceable(cluster, source) => return Err(error),
             Err(_) if attempt < BLOCK_ATTEMPTS => sleep(RETRY.delay_after(attempt + 1)).await,
             block => return block,
         }
         attempt += 1;
     }
+}
+
+/// Returns whether the source is down, while another node is up.
+fn is_replaceable(cluster: &ReplicaParts, source: NodeId) -> bool {
+    let peers = cluster.calls.peers();
+    !peers.is_empty() && !peers.contains(&source)
 }
 
 async fn call(
