@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::time::Duration;
 
+use futures_util::FutureExt;
 use meerkat_membership::{ClusterDirectory, Departure};
 use rand::Rng;
 use rand::seq::{IndexedRandom, SliceRandom};
@@ -15,6 +16,8 @@ use crate::world::{MACHINES, World};
 
 /// The time in which a cluster forms, or heals itself.
 const HEALING_TIME: Duration = Duration::from_secs(40);
+/// After this time, no call finds an open connection, and Raft sends only heartbeats.
+const IDLE_TIME: Duration = Duration::from_secs(12);
 
 impl World {
     /// Grows a cluster to three nodes. Each size leaves snapshots.
@@ -83,6 +86,48 @@ impl World {
             self.run_until(HEALING_TIME, &has_lost_node),
             "a kill has no effect"
         );
+    }
+
+    /// An empty node enrolls with a reverted one, which stops before it has provided a copy.
+    pub fn check_joining_through_a_diverged_node(&mut self) {
+        self.network.partition([0, 3].into());
+        // This snapshot is from the time when the first node was alone.
+        self.replace_disk(0, self.machines[0].snapshots[0].snapshot());
+        self.start(0);
+        assert!(self.run_until(HEALING_TIME, &|world| world.is_ready(0)));
+        self.start(3);
+        let has_enrolled = |world: &World| {
+            let directory = ClusterDirectory::of(world.machines[3].disk.path());
+            matches!(directory.read(), Ok(Some(_)))
+        };
+        assert!(self.run_until(HEALING_TIME, &has_enrolled));
+        self.kill(0);
+        self.network.partition(BTreeSet::new());
+        assert!(
+            self.run_until(HEALING_TIME, &|world| world.is_ready(3)),
+            "a new node waits beside a quorum: {}",
+            self.describe()
+        );
+    }
+
+    /// Every write succeeds at once, in an idle cluster and in a busy one, and a lost disk is
+    /// replaced.
+    pub fn check_writes_and_copies(&mut self) {
+        self.run_until(IDLE_TIME, &|_| false);
+        for writers in [1, 30] {
+            let write = |at: usize| self.spawn(at % 3, |node| self.ledger.clone().write(node));
+            let writes: Vec<_> = (1..=writers).filter_map(write).collect();
+            let are_finished = |_: &World| writes.iter().all(|write| write.is_finished());
+            self.run_until(HEALING_TIME, &are_finished);
+            note(format_args!("{writers} writers have finished"));
+            for write in writes {
+                assert_eq!(write.now_or_never().and_then(Result::ok), Some(Ok(())));
+            }
+        }
+        self.wipe(0);
+        self.start(0);
+        self.until_healthy();
+        self.recover();
     }
 
     pub fn act_at_random(&mut self) {

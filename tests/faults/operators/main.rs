@@ -3,6 +3,7 @@
 //! Each node runs the production code of membership, links, Raft and the replicated store, on real
 //! files and a simulated clock. A seed fixes the operator's random choices. It does not fix the
 //! timing of threads, so a failure prints its transcript, as every seed does with `--verbose`.
+//! With `--distant`, the nodes of every seed are in different regions.
 
 mod actions;
 mod clients;
@@ -15,6 +16,7 @@ mod world;
 
 use std::panic::UnwindSafe;
 use std::process::ExitCode;
+use std::time::Duration;
 
 use world::World;
 
@@ -22,22 +24,49 @@ use world::World;
 const SINGLE_FAULTS: usize = 1;
 /// The number of actions that follow, in any order and without waiting for recovery.
 const ACTIONS: usize = 10;
+/// Half of the longest supported round trip, rounded up to the simulation's steps.
+const DISTANT: Duration = Duration::from_millis(80);
+
+/// A fixed case, for a cluster of three nodes: its name, the network's latency, and its check.
+type Case = (&'static str, Duration, fn(&mut World));
+
+const CASES: [Case; 3] = [
+    ("faults", Duration::ZERO, World::check_faults),
+    (
+        "diverged sponsor",
+        Duration::ZERO,
+        World::check_joining_through_a_diverged_node,
+    ),
+    ("regions", DISTANT, World::check_writes_and_copies),
+];
 
 fn main() -> ExitCode {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
     let number = |at: usize| arguments.get(at)?.parse::<u64>().ok();
     let (Some(first), Some(count)) = (number(0), number(1)) else {
-        eprintln!("usage: operators FIRST_SEED COUNT [--verbose]");
+        eprintln!("usage: operators FIRST_SEED COUNT [--verbose] [--distant]");
         return ExitCode::FAILURE;
     };
     transcript::install();
     let is_verbose = arguments.iter().any(|one| one == "--verbose");
-    let mut failed = u64::from(!passes("faults", is_verbose, || check_faults(first)));
+    let is_distant = arguments.iter().any(|one| one == "--distant");
+    let latency = if is_distant { DISTANT } else { Duration::ZERO };
+    let mut failed = 0;
+    for (name, latency, check) in CASES {
+        failed += u64::from(!passes(name, is_verbose, || {
+            check(&mut formed(first, latency))
+        }));
+    }
     for seed in first..first + count {
-        failed += u64::from(!passes(&format!("seed {seed}"), is_verbose, || play(seed)));
+        failed += u64::from(!passes(&format!("seed {seed}"), is_verbose, || {
+            play(formed(seed, latency))
+        }));
     }
     println!("{}", transcript::action_counts());
-    println!("{} passed, {failed} failed", count + 1 - failed);
+    println!(
+        "{} passed, {failed} failed",
+        count + CASES.len() as u64 - failed
+    );
     ExitCode::from(u8::from(failed > 0))
 }
 
@@ -52,15 +81,14 @@ fn passes(name: &str, is_verbose: bool, test: impl FnOnce() + UnwindSafe) -> boo
     failure.is_none()
 }
 
-fn check_faults(seed: u64) {
+fn formed(seed: u64, latency: Duration) -> World {
     let mut world = World::new(seed);
+    world.network.latency = latency;
     world.form_cluster();
-    world.check_faults();
+    world
 }
 
-fn play(seed: u64) {
-    let mut world = World::new(seed);
-    world.form_cluster();
+fn play(mut world: World) {
     for _ in 0..SINGLE_FAULTS {
         world.survive_single_fault();
     }

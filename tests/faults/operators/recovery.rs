@@ -93,10 +93,6 @@ impl World {
                     "m{at} exits without a remedy: {complaints}"
                 );
                 self.wipe(at);
-            } else if chosen.is_some()
-                && complaints.contains("no other node is up to provide a copy")
-            {
-                self.wipe(at);
             } else if let Some(chosen) =
                 chosen.filter(|chosen| !self.is_ready(at) || !self.is_beside(at, *chosen))
             {

@@ -177,6 +177,7 @@ impl World {
 
     fn step(&mut self) {
         self.time += STEP;
+        self.network.advance_to(self.time);
         for at in 0..MACHINES {
             transcript::set_context(self.time, at);
             let Some(process) = &self.machines[at].process else {

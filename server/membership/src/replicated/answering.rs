@@ -17,7 +17,8 @@ use super::calls::Calls;
 use super::greeting;
 use super::local_state::LocalState;
 use super::protocol::{
-    Applicant, Enrollment, Greeting, Location, MembershipRequest, Standing, decode, encode,
+    Applicant, Enrollment, Greeting, Location, MembershipRequest, Newcomer, Recognition, Standing,
+    decode, encode,
 };
 use super::summary::{DataSummary, Relation};
 use crate::{ClusterNode, MembershipParts, log_position};
@@ -47,6 +48,7 @@ impl PeerCallHandler for MembershipService {
             Ok(match request {
                 MembershipRequest::Enroll(applicant) => encode(&self.enroll(applicant).await?),
                 MembershipRequest::Greet(greeting) => encode(&self.standing(greeting).await?),
+                MembershipRequest::Recognize(newcomer) => encode(&self.recognize(newcomer).await?),
             })
         })
     }
@@ -179,6 +181,22 @@ impl MembershipService {
             id,
             cluster,
             members,
+        })
+    }
+
+    async fn recognize(&self, newcomer: Newcomer) -> Result<Recognition, StoreError> {
+        let Some(node) = self.calls.node().filter(|node| node.is_in_quorum()) else {
+            return Ok(Recognition::NoQuorum);
+        };
+        let is_its_row = |row: &NodeRow| {
+            row.id == newcomer.id && row.name == newcomer.name && row.state != NodeState::Removed
+        };
+        let is_known = node.joined_as.identity == newcomer.identity
+            && self.store.nodes().await?.iter().any(is_its_row);
+        Ok(if is_known {
+            Recognition::Known
+        } else {
+            Recognition::Unknown
         })
     }
 

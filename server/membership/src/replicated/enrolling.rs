@@ -10,6 +10,7 @@ use xmpp_core::backoff::Backoff;
 use super::calls::CallError;
 use super::protocol::{Applicant, Enrollment, MembershipRequest};
 use super::starting::Starting;
+use crate::cluster_directory::JoinState;
 use crate::joining::{display_name, is_final};
 use crate::{OpenError, PeerNode};
 
@@ -62,6 +63,8 @@ impl Starting<'_> {
     ) -> Result<Attempt, OpenError> {
         let name = self.opening.plan.name.clone();
         let marker = self.directory.read().ok().flatten();
+        // The id of an unfinished join may come from a diverged node, and be another member's.
+        let marker = marker.filter(|marker| marker.state != JoinState::Joining);
         let request = MembershipRequest::Enroll(Applicant {
             name: name.to_string(),
             address: self.surveyor.part.address.clone(),

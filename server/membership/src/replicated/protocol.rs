@@ -16,6 +16,26 @@ pub enum MembershipRequest {
     Enroll(Applicant),
     /// A member introduces itself. The response is a [`Standing`].
     Greet(Greeting),
+    /// A node that has enrolled, but has no copy yet, asks whether its id counts. The response is a
+    /// [`Recognition`].
+    Recognize(Newcomer),
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub struct Newcomer {
+    pub id: u32,
+    pub name: String,
+    /// The identity of the cluster in which it has enrolled.
+    pub identity: String,
+}
+
+#[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Recognition {
+    Known,
+    Unknown,
+    /// The receiver has no quorum, so its database may be outdated.
+    NoQuorum,
 }
 
 #[derive(Debug, Serialize, Deserialize)]

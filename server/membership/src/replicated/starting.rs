@@ -124,7 +124,7 @@ pub async fn open(
     node.spawn_tasks();
     greeting::spawn(&node, service);
     stepping_down::spawn(&node);
-    until_readable(&node, replica, &store).await?;
+    until_readable(&node, &surveyor, replica, &store).await?;
     Ok((ClusterMode::In(node), surveyor))
 }
 
@@ -132,6 +132,7 @@ pub async fn open(
 /// is, so that an operator can reach it.
 async fn until_readable(
     node: &ClusterNode,
+    surveyor: &Surveyor,
     replica: &dyn Replica,
     store: &Condition,
 ) -> Result<(), OpenError> {
@@ -159,6 +160,15 @@ async fn until_readable(
         }
         if node.member.status().is_dead {
             return Err(OpenError::LogFailed(node.directory.path().into()));
+        }
+        // The node that has enrolled this one had diverged, or its cluster was re-created since.
+        // Without a copy, this node has nothing to lose by enrolling again.
+        if is_stranded
+            && node.joined_as.state == JoinState::Joining
+            && surveyor.is_unknown_to_quorum(node).await
+        {
+            let cause = "the nodes that have a quorum do not know this node's id";
+            node.rejoin_as_new(cause).await;
         }
         store.bad(
             status

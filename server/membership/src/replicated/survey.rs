@@ -13,15 +13,17 @@ use super::answering::MembershipService;
 use super::decision::{Decision, Facts, FileState, LogState, Obstacle, Report, decide};
 use super::greeting::{self, Response};
 use super::local_state::LocalState;
+use super::protocol::{MembershipRequest, Newcomer, Recognition};
 use super::starting::may_create_cluster;
 use super::summary::Relation;
 use crate::cluster_directory::{ClusterDirectory, JoinState};
 use crate::joining::{display_name, is_final, join_candidates};
-use crate::{ClusterPlan, OpenError, PeerNode, Role, clones, conflicts};
+use crate::{ClusterNode, ClusterPlan, OpenError, PeerNode, Role, clones, conflicts};
 
 /// The time for which a node listens for other members before it leads a cluster alone.
 const LISTEN_TIME: Duration = Duration::from_secs(2);
 const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
+const RECOGNITION_TIMEOUT: Duration = Duration::from_secs(2);
 /// Enough to outlast the start of a node, and an election.
 const QUORUM_POLLS: u32 = 20;
 
@@ -150,6 +152,20 @@ impl Surveyor {
             sleep(super::standby::SURVEY_INTERVAL).await;
         }
         false
+    }
+
+    /// Returns whether there is a quorum, but none that knows the id with which this node is joining.
+    pub async fn is_unknown_to_quorum(&self, node: &ClusterNode) -> bool {
+        let request = MembershipRequest::Recognize(Newcomer {
+            id: node.id.0,
+            name: node.name.to_string(),
+            identity: node.joined_as.identity.clone(),
+        });
+        let (calls, candidates) = (&self.service.calls, self.candidates(&node.sponsors).await);
+        let ask = |address| calls.ask::<Recognition>(address, &request, RECOGNITION_TIMEOUT);
+        let replies = join_all(candidates.iter().map(|other| ask(&other.address))).await;
+        let replies = Vec::from_iter(replies.into_iter().flatten());
+        replies.contains(&Recognition::Unknown) && !replies.contains(&Recognition::Known)
     }
 
     fn assess(&self, local: &LocalState, mut responses: Vec<Response>) -> Survey {
