@@ -1266,5 +1266,8 @@ BEGIN
 END
 $$;
 
-INSERT INTO meerkat_schema (one, version, prepared, changed) VALUES (true, 21, 21, now());
+-- No changes. The cluster version is raised only once this migration is finished, so until then a
+-- node can return to a release that supports schema 21 and cluster version 6.
+
+INSERT INTO meerkat_schema (one, version, prepared, changed) VALUES (true, 22, 22, now());
 COMMIT;

@@ -341,7 +341,9 @@ CREATE TABLE idempotency_key (
     expires INTEGER NOT NULL,
     value BLOB NOT NULL
 ) STRICT;
+-- No changes. The cluster version is raised only once this migration is finished, so until then a
+-- node can return to a release that supports schema 21 and cluster version 6.
 
-UPDATE meerkat_schema SET prepared = 21, knows = 21;
-PRAGMA application_id = 1298875458; PRAGMA user_version = 21;
+UPDATE meerkat_schema SET prepared = 22, knows = 22;
+PRAGMA application_id = 1298875458; PRAGMA user_version = 22;
 COMMIT;

@@ -5,11 +5,11 @@ use std::path::Path;
 
 use meerkat_tests::client::BlockingClient;
 use meerkat_tests::ports::free_port;
-use meerkat_tests::process::server::tool;
+use meerkat_tests::process::server::{ProcessServer, tool};
 use serde_json::Value;
 
 use crate::compat::app_data::send_iq;
-use crate::compat::stored_data::open;
+use crate::compat::stored_data::{node_variables, open};
 
 const PRIVACY_LIST: &str = "<query xmlns='jabber:iq:privacy'><list name='quiet'>\
                             <item action='deny' order='1'><message/></item></list></query>";
@@ -96,17 +96,48 @@ fn directory_groups_wait_for_the_finished_upgrade() {
 fn features_of_the_earlier_release_stay_available_during_the_upgrade() {
     let version = Path::new(env!("CARGO_MANIFEST_DIR")).join("compat/e7a1fcc9");
     let server = open(&version, "sqlite", &[]);
-    let (config, data) = (version.join("sqlite.toml"), server.data());
-    let [config, data] = [&config, &data].map(|path| path.to_str().expect("UTF-8"));
-    let command = ["db", "status", "--json", "--config", config, "--data", data];
-    let reply: Value = serde_json::from_str(&tool(&command, "").done()).expect("JSON");
-    let status = &reply["data"]["db"]["status"];
+    let status = database_status(&server, &version);
     assert_eq!(status["schema"], 18, "{status}");
     assert!(status["preparedSchema"].as_u64() > Some(18), "{status}");
 
     let mut romeo = BlockingClient::login(server.client_port(), "romeo", "orchard");
     succeeds(&mut romeo, PRIVACY_LIST);
     succeeds(&mut romeo, CONTACT);
+}
+
+/// A finished copy would end the way back, and could not be sent to a node of the earlier release.
+#[test]
+fn new_node_does_not_finish_the_upgrade_from_a_release_with_replication() {
+    let version = Path::new(env!("CARGO_MANIFEST_DIR")).join("compat/aad33ea2");
+    let port = free_port();
+    let [first_address, second_address] = [1, 2].map(|host| format!("127.9.193.{host}:{port}"));
+    let mut variables = node_variables(&first_address);
+    variables.push(("JOIN_CLUSTER", "false"));
+    let first = open(&version, "sqlite", &variables);
+
+    let config = version.join("sqlite.toml");
+    let mut variables = node_variables(&second_address);
+    variables.extend([
+        ("MEERKAT_CONFIG", config.to_str().expect("UTF-8")),
+        ("NODE_HOST", "second"),
+        ("CLUSTER_WITH", "meerkat@127.9.193.1"),
+    ]);
+    let mut second = ProcessServer::absent();
+    second.run(&variables);
+    second.started();
+    for server in [&first, &second] {
+        let status = database_status(server, &version);
+        assert_eq!(status["schema"], 21, "{status}");
+        assert!(status["preparedSchema"].as_u64() > Some(21), "{status}");
+    }
+}
+
+fn database_status(server: &ProcessServer, version: &Path) -> Value {
+    let (config, data) = (version.join("sqlite.toml"), server.data());
+    let [config, data] = [&config, &data].map(|path| path.to_str().expect("UTF-8"));
+    let command = ["db", "status", "--json", "--config", config, "--data", data];
+    let mut reply: Value = serde_json::from_str(&tool(&command, "").done()).expect("JSON");
+    reply["data"]["db"]["status"].take()
 }
 
 fn succeeds(client: &mut BlockingClient, payload: &str) {

@@ -151,6 +151,13 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: the nodes' copies of the database differ"
           runbook_url: docs/operate/runbooks.md#replicasdiffer
+      - alert: UnclusteredServers
+        expr: meerkat_database_unclustered_servers > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} shares its database and a domain with a server outside its cluster"
+          runbook_url: docs/operate/runbooks.md#unclusteredservers
       - alert: OutboxLag
         expr: max by (namespace, job) (meerkat_outbox_age_seconds) > 60
         for: 1m

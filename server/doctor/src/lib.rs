@@ -103,6 +103,7 @@ pub fn check_running_server<'a>(
             tokio::join!(diagnose(&subject), node.examine_shared_directories());
         findings.extend(general);
         findings.extend(directories);
+        findings.extend(node.unclustered_servers());
         findings.extend(copies::diagnose(node).await);
         findings.extend(push::diagnose(node));
         findings.extend(turn::diagnose(node).await);

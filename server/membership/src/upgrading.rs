@@ -33,7 +33,9 @@ pub fn spawn(node: &Arc<ClusterNode>) {
 /// return.
 #[expect(clippy::disallowed_methods, reason = "drives the upgrade")]
 async fn is_database_upgraded(store: &dyn Store) -> Result<bool, StoreError> {
-    Ok(store.schema().await?.is_finished())
+    // The empty file that a copy will replace has the newest schema.
+    let is_copying = store.replica().is_some_and(|it| it.status().is_copying);
+    Ok(!is_copying && store.schema().await?.is_finished())
 }
 
 impl ClusterNode {
@@ -68,6 +70,12 @@ impl ClusterNode {
 }
 
 impl Membership {
+    /// Returns whether a member supports only earlier cluster versions than this node.
+    pub fn has_older_member(&self) -> bool {
+        let status = self.inner().map(|inner| inner.member.status());
+        status.is_ok_and(|status| status.common_version() < cluster::wire::READS)
+    }
+
     /// Raises the cluster version to the newest that all members read, regardless of the state of
     /// the database.
     pub async fn upgrade(&self) -> Result<String, ActionError> {

@@ -174,6 +174,7 @@ impl<'a> Assembly<'a> {
             listeners_condition,
             started: Instant::now(),
             holder: lease::holder(),
+            unclustered: Default::default(),
             broadcasts: Default::default(),
             domains: Mirror::new("readDomains", settings::ANNOUNCE_TIMEOUT),
             domains_read: Default::default(),

@@ -87,6 +87,7 @@ impl Node {
         self.daily(self.job("retention"), Job::Retention);
         self.spawn_schema_upgrade();
         self.watch_shared_directories(self.job("shared directories"));
+        self.watch_unclustered_servers(!self.membership.is_standalone());
     }
 
     /// Declares a job that starts no more steps once a stop has been requested.
@@ -146,6 +147,9 @@ impl Node {
     async fn finish_upgrade(self: Arc<Self>) -> StepResult {
         let store = self.router.store();
         let schema = match self.config().storage.finish_after() {
+            Some(_) if store.replica().is_some() && self.membership.has_older_member() => {
+                store.finish_schema(Finish::Later).await
+            }
             Some(time) => store.finish_schema(Finish::After(time)).await,
             #[expect(clippy::disallowed_methods, reason = "drives the upgrade")]
             None => store.schema().await,

@@ -29,6 +29,7 @@ pub mod shared_directories;
 mod start_error;
 mod token_key;
 mod turn;
+mod unclustered;
 mod wiring;
 
 use std::path::{Path, PathBuf};
@@ -170,6 +171,8 @@ pub struct Node {
     draining: tokio::sync::Mutex<()>,
     /// Whether the process restarts after the node has stopped.
     restart_requested: AtomicBool,
+    /// The servers outside the cluster that serve its domains from the same database.
+    unclustered: parking_lot::Mutex<Vec<meerkat_base::finding::Finding>>,
     store_condition: Condition,
     listeners_condition: Condition,
 }

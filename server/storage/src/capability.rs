@@ -114,6 +114,8 @@ capabilities! {
     PrivacyLists("privacy lists", schema = 18),
     /// Avatars and bookmarks are stored only in PEP. Earlier releases read vCards and private XML.
     PepViews("avatars and bookmarks in PEP", schema = 18),
+    /// Earlier releases would open one node's SQLite file, and ignore the other copies.
+    Replicas("copies of an SQLite database", schema = 18),
 
     /// The count of an account's recoveries, which earlier releases would not honor.
     RecoveryCounts("recovery counts", schema = 19),

@@ -12,8 +12,8 @@ use std::time::Duration;
 use meerkat_base::time::Millis;
 use serde::{Deserialize, Serialize};
 
-use crate::StoreFut;
 use crate::wrapper::store_trait;
+use crate::{StoreFut, WriterId};
 
 /// The migration status of a database, as seen by this binary. For a binary whose newest migration
 /// is 10:
@@ -94,11 +94,17 @@ pub enum Finish {
     Now,
     /// Only if no node that lacks one of the migrations has used the database for this long.
     After(Duration),
+    /// Not yet, because a node of an earlier release has another copy of this database. Restarts
+    /// the period of [`Finish::After`].
+    Later,
 }
 
 /// A node that uses the database, for display to the operator.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct DatabaseClient {
+    /// The node's process.
+    #[serde(skip)]
+    pub id: WriterId,
     /// The node's host name.
     pub name: String,
     /// The newest migration that the node supports.
@@ -122,6 +128,10 @@ store_trait! {
         /// database.
         #[forward(Local)]
         fn finish_schema<'a>(&'a self, when: Finish) -> StoreFut<'a, SchemaStatus>;
+        /// Returns the servers that have recently written to the database or checked its health,
+        /// including this one. Returns none if only one process can open the database.
+        #[forward(Local)]
+        fn servers<'a>(&'a self) -> StoreFut<'a, Vec<DatabaseClient>>;
     }
 }
 

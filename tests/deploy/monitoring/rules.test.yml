@@ -122,6 +122,20 @@ tests:
               runbook_url: docs/operate/runbooks.md#replicasdiffer
       - { eval_time: 5m, alertname: ReplicasDiffer }
 
+  - name: a server shares its database with one outside its cluster
+    interval: 1m
+    input_series:
+      - { series: 'meerkat_database_unclustered_servers{job="meerkat",instance="a"}', values: "0 1x8" }
+    alert_rule_test:
+      - { eval_time: 5m, alertname: UnclusteredServers }
+      - eval_time: 7m
+        alertname: UnclusteredServers
+        exp_alerts:
+          - exp_labels: { severity: warning, job: meerkat, instance: a }
+            exp_annotations:
+              summary: "a shares its database and a domain with a server outside its cluster"
+              runbook_url: docs/operate/runbooks.md#unclusteredservers
+
   - name: certificates with 13 and 15 days left, on a node that reports no lifetime; time starts in 1970
     interval: 1m
     input_series:

@@ -25,6 +25,7 @@ mod slow_database;
 mod snapshot;
 mod stalled_login;
 mod transfer;
+mod unclustered;
 
 use std::time::Duration;
 

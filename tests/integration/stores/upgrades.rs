@@ -152,6 +152,20 @@ async fn upgrade_finishes_a_day_after_the_last_older_server(fixture: Fixture) {
     assert!(finish(&fixture).await);
 }
 
+/// A node cannot see the releases of the other nodes in its own copy.
+#[tokio::test]
+async fn older_member_restarts_the_day_of_an_sqlite_file() {
+    let fixture = Fixture::released_sqlite().await;
+    let_a_day_pass(&fixture).await;
+    for when in [Finish::Later, Finish::After(DAY)] {
+        let schema = fixture.store.finish_schema(when).await.expect("looks");
+        assert!(!schema.is_finished(), "{when:?}");
+    }
+    let_a_day_pass(&fixture).await;
+    let schema = fixture.store.finish_schema(Finish::After(DAY)).await;
+    assert!(schema.expect("finishes").is_finished());
+}
+
 async fn a_day_without_any_server_does_not_count(fixture: Fixture) {
     fixture.store.health().await.expect("writes");
     fixture.store.close().await;

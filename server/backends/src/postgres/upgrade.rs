@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use meerkat_base::time::Millis;
 use meerkat_storage::schema::DatabaseClient;
-use meerkat_storage::{Finish, SchemaStatus, StoreError, StoreFut, Upgrade};
+use meerkat_storage::{Finish, SchemaStatus, StoreError, StoreFut, Upgrade, WriterId};
 use sqlx::postgres::PgConnection;
 
 use super::connect::{self, OpenError};
@@ -33,6 +33,15 @@ impl Upgrade for Postgres {
     fn finish_schema<'a>(&'a self, when: Finish) -> StoreFut<'a, SchemaStatus> {
         Box::pin(finish(&self.pool.options, when))
     }
+
+    fn servers<'a>(&'a self) -> StoreFut<'a, Vec<DatabaseClient>> {
+        Box::pin(async move {
+            let (gone_after, oldest) = (GONE_AFTER.as_secs_f64(), RELEASED as i32);
+            let query = || sqlx::query_as(SERVERS).bind(gone_after).bind(oldest);
+            let starts: Vec<Start> = self.pool.all(&query).await?;
+            Ok(starts.into_iter().map(client).collect())
+        })
+    }
 }
 
 /// Finishes the schema upgrade. Uses a dedicated connection, because it may take longer than any
@@ -47,6 +56,8 @@ pub async fn finish(options: &Options, when: Finish) -> Result<SchemaStatus, Sto
     }
     match when {
         Finish::Now => wait_for_older_nodes(&mut connection, named).await?,
+        // The database itself records the nodes of earlier releases.
+        Finish::Later => return Ok(schema),
         Finish::After(time) => {
             if !is_new_for(&mut connection, time).await.map_err(error)? {
                 return Ok(schema);
@@ -111,12 +122,16 @@ pub async fn servers(connection: &mut PgConnection) -> Result<Vec<DatabaseClient
     {
         return Ok(Vec::new());
     }
-    let seen = |(_, name, knows, seen): Start| DatabaseClient {
+    Ok(starts(connection).await?.into_iter().map(client).collect())
+}
+
+fn client((boot, name, knows, seen): Start) -> DatabaseClient {
+    DatabaseClient {
+        id: WriterId(boot as u64),
         name,
         knows: knows.max(0) as u32,
         seen: seen.max(0) as Millis,
-    };
-    Ok(starts(connection).await?.into_iter().map(seen).collect())
+    }
 }
 
 /// Waits until recently stopped nodes of older releases count as stopped. Fails as soon as such a

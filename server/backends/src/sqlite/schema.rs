@@ -5,6 +5,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use meerkat_base::time::Millis;
+use meerkat_storage::schema::DatabaseClient;
 use meerkat_storage::{Finish, SchemaStatus, StoreError, StoreFut, Upgrade};
 use xmpp_core::date::parse_utc;
 
@@ -133,6 +134,10 @@ pub fn probe(connection: &Connection) -> Result<(), SqliteError> {
 /// Finishes the prepared migrations if they are due. Runs inside the writer's transaction or on its
 /// own.
 pub fn finish(connection: &mut Connection, when: Finish) -> Result<(), SqliteError> {
+    if when == Finish::Later {
+        let restart = format!("UPDATE meerkat_schema SET since = {NOW}");
+        return connection.execute(&restart, &[]).map(drop);
+    }
     let schema = read_status(connection)?;
     if let Finish::After(time) = when
         && !is_new_for(connection, time)?
@@ -171,6 +176,10 @@ pub fn new_since(connection: &Connection) -> Result<Option<Millis>, SqliteError>
 }
 
 impl Upgrade for Sqlite {
+    fn servers<'a>(&'a self) -> StoreFut<'a, Vec<DatabaseClient>> {
+        Box::pin(async { Ok(Vec::new()) })
+    }
+
     fn schema<'a>(&'a self) -> StoreFut<'a, SchemaStatus> {
         Box::pin(async {
             let sql = "SELECT user_version, prepared FROM pragma_user_version, meerkat_schema";

@@ -659,7 +659,10 @@ impl Store for MemoryStore {
     }
 
     fn health<'a>(&'a self) -> StoreFut<'a, ()> {
-        Box::pin(self.change(|_| Ok(())))
+        Box::pin(self.change(|state| {
+            *state.health_checks.entry(self.writer_id).or_default() += 1;
+            Ok(())
+        }))
     }
 
     fn close<'a>(&'a self) -> Fut<'a, ()> {

@@ -33,6 +33,8 @@ pub struct State {
     pub pubsub: PubsubNodes,
     pub small_tables: SmallTableRows,
     pub write_counts: WriteCounts,
+    /// The number of health checks through each handle.
+    pub health_checks: BTreeMap<WriterId, u64>,
     /// The id of the newest handle on this state.
     pub last_writer: WriterId,
     /// The start of a simulated upgrade that is prepared but not finished.

@@ -3,6 +3,7 @@
 use tokio::time::Instant;
 
 use super::MemoryStore;
+use crate::schema::DatabaseClient;
 use crate::*;
 
 /// The schema version before the simulated upgrade. The one after it has every capability.
@@ -16,6 +17,19 @@ impl MemoryStore {
 }
 
 impl Upgrade for MemoryStore {
+    /// A handle's number of health checks stands for the time at which it was last seen.
+    fn servers<'a>(&'a self) -> StoreFut<'a, Vec<DatabaseClient>> {
+        self.read(|state| {
+            let client = |(id, checks): (&WriterId, &u64)| DatabaseClient {
+                id: *id,
+                name: format!("host-{}", id.0),
+                knows: EARLIER,
+                seen: *checks,
+            };
+            Ok(state.health_checks.iter().map(client).collect())
+        })
+    }
+
     fn schema<'a>(&'a self) -> StoreFut<'a, SchemaStatus> {
         self.read(|state| {
             let needed = Capability::ALL.iter().map(|it| it.schema_version());
@@ -35,6 +49,7 @@ impl Upgrade for MemoryStore {
                 state.prepared = state.prepared.filter(|since| match when {
                     Finish::Now => false,
                     Finish::After(time) => since.elapsed() < time,
+                    Finish::Later => true,
                 });
                 Ok(())
             })

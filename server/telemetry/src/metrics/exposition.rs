@@ -185,6 +185,12 @@ impl Metrics {
             None,
             self.database_rollbacks.value(),
         )?;
+        page.gauge(
+            "meerkat_database_unclustered_servers",
+            "Servers that serve one of this node's domains from the same database, but are not clustered with it.",
+            None,
+            self.unclustered_servers.value(),
+        )?;
         let help = "Requests to the shared Redis cache.";
         page.counters("meerkat_cache_operations", help, &self.cache_operations)?;
         page.gauges(

@@ -71,6 +71,8 @@ pub struct Metrics {
     pub commits_in_doubt: Counter,
     /// Failovers and restores that lost acknowledged commits.
     pub database_rollbacks: Counter,
+    /// Servers outside the cluster that serve one of this node's domains from the same database.
+    pub unclustered_servers: Gauge,
     /// Metrics of backends.
     pub backends: BackendMetrics,
     /// Requests to the shared Redis cache, by action and outcome.
@@ -149,6 +151,7 @@ impl Default for Metrics {
             store_failures: Per::default(),
             commits_in_doubt: Counter::default(),
             database_rollbacks: Counter::default(),
+            unclustered_servers: Gauge::default(),
             backends: BackendMetrics::default(),
             cache_operations: Per::default(),
             queue_length: Per::default(),

@@ -1,0 +1,2 @@
+-- No changes. The cluster version is raised only once this migration is finished, so until then a
+-- node can return to a release that supports schema 21 and cluster version 6.
