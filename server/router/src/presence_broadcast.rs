@@ -483,12 +483,13 @@ impl Router {
         viewer_info: &AccountInfo,
     ) -> PutResult {
         for session in self.local_sessions_of(contact) {
-            if session.id == viewer.id {
+            let is_denied = denies(viewer_info, &viewer.jid, Traffic::PresenceIn, &session.jid);
+            if session.id == viewer.id || is_denied {
                 continue;
             }
             let put = viewer.put_when_room(|| {
                 let turn = session.presence_lock.lock();
-                let stanza = self.presence_for_viewer(&session, &viewer.jid, viewer_info)?;
+                let stanza = self.presence_for_viewer(&session, &viewer.jid)?;
                 Some((Arc::new(Delivery::new(stanza, self.now())), turn))
             });
             if put.await == PutResult::Gone {
@@ -498,27 +499,21 @@ impl Router {
         PutResult::Accepted
     }
 
-    /// Returns a session's presence, addressed to a viewer, if the viewer may see it. The caller
-    /// must hold `session.presence_lock`.
-    pub(crate) fn presence_for_viewer(
-        &self,
-        session: &Session,
-        viewer: &Jid,
-        viewer_info: &AccountInfo,
-    ) -> Option<Stanza> {
+    /// Returns a session's presence, addressed to a viewer, if its account lets the viewer see it.
+    /// The viewer's own lists are not checked. The caller must hold `session.presence_lock`.
+    pub(crate) fn presence_for_viewer(&self, session: &Session, viewer: &Jid) -> Option<Stanza> {
         let presence = session.presence()?;
         let info = session.info.load();
         let info = info
             .as_deref()
-            .filter(|info| info.shows_presence_to(&viewer_info.jid))?;
+            .filter(|info| info.shows_presence_to(&viewer.bare()))?;
         if denies(info, &session.jid, Traffic::PresenceOut, viewer)
-            || denies(viewer_info, viewer, Traffic::PresenceIn, &session.jid)
             || !self.reaches(&session.jid, viewer, Some(info))
         {
             return None;
         }
         Some(Stanza {
-            to: Some(viewer_info.jid.jid()),
+            to: Some(viewer.to_bare()),
             ..presence.stanza.as_ref().clone()
         })
     }

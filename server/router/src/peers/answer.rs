@@ -35,7 +35,7 @@ impl Peers<'_> {
                 viewer,
                 jid,
                 contacts,
-            } => self.send_contact_presence_to(viewer, &jid, &contacts).await,
+            } => self.send_contact_presence_to(viewer, &jid, &contacts),
             PeerRequest::ChangeVisibility(sight) => {
                 let Ok(Some(after)) = self.router.accounts.find(&sight.account).get().await else {
                     return PeerReply::Failed;
@@ -112,18 +112,16 @@ impl Peers<'_> {
         PeerReply::Done
     }
 
-    /// Sends the presence of the contacts' local sessions to a viewer on another node.
-    async fn send_contact_presence_to(self, viewer: SessionId, jid: &Jid, contacts: &[BareJid]) {
+    /// Sends the presence of the contacts' local sessions to a viewer on another node. That node
+    /// applies the viewer's lists, so the answer does not depend on the store.
+    fn send_contact_presence_to(self, viewer: SessionId, jid: &Jid, contacts: &[BareJid]) {
         self.state().early_viewers.add(viewer, jid);
-        let Ok(Some(own)) = self.router.accounts.find(&jid.bare()).get().await else {
-            return;
-        };
         for session in contacts
             .iter()
             .flat_map(|contact| self.router.local_sessions_of(contact))
         {
             let _turn = session.presence_lock.lock();
-            let Some(stanza) = self.router.presence_for_viewer(&session, jid, &own) else {
+            let Some(stanza) = self.router.presence_for_viewer(&session, jid) else {
                 continue;
             };
             // Hold the lock until the presence is on the link, so that newer presence cannot

@@ -20,6 +20,7 @@ mod presence_checks;
 mod protocol;
 mod readiness;
 mod receive;
+mod recent_transfers;
 mod remote_iqs;
 mod remote_presence;
 mod request_codec;

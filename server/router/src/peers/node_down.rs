@@ -112,7 +112,11 @@ impl Peers<'_> {
         for (_, hook) in &self.router.modules().session {
             hook.on_node_crash(&gone, self.router);
         }
-        tokio::join!(hooks, self.recheck_backlogs());
+        tokio::join!(
+            hooks,
+            self.recheck_backlogs(),
+            self.resync_recent_transfers()
+        );
     }
 
     /// Sends local sessions unavailable presence for these JIDs, except those that are available

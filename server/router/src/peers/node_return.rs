@@ -145,6 +145,11 @@ impl Peers<'_> {
                 && self.router.is_served(to.domain())
                 && !matches!(self.router.locate_jid(to), SessionLocation::Local(_))
         });
+        self.exchange_presence(session).await;
+    }
+
+    /// Sends a session's presence to the other nodes, and asks them for that of its contacts.
+    pub(super) async fn exchange_presence(self, session: &Arc<Session>) {
         let Some(info) = session.info.load_full() else {
             return;
         };

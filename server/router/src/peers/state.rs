@@ -8,6 +8,7 @@ use super::missed_pushes::MissedPushes;
 use super::node_down::ValidBoots;
 use super::orderly_stop::StopNotices;
 use super::readiness::DrainState;
+use super::recent_transfers::RecentTransfers;
 use super::remote_iqs::RemoteIqs;
 use super::remote_presence::RemotePresence;
 use super::requests::PendingRequests;
@@ -44,6 +45,8 @@ pub(crate) struct PeerState {
     pub(super) presence: RemotePresence,
     /// Sessions on other nodes that the session table may not list as available yet.
     pub(super) early_viewers: EarlyViewers,
+    /// Sessions that have just been transferred to this node.
+    pub(super) recent_transfers: RecentTransfers,
     /// Held from a session lookup until the stanza is on a link.
     pub(super) fence: SendFence,
     /// Shows when the session table is current.

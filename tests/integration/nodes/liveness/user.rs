@@ -72,6 +72,7 @@ struct App {
     actions: mpsc::UnboundedReceiver<Action>,
     processes: Processes,
     random: Random,
+    began: Instant,
     preferred: Option<usize>,
     resumption_id: Option<String>,
     received: u32,
@@ -88,7 +89,13 @@ enum Retry {
 }
 
 impl User {
-    pub fn start(name: String, node: usize, processes: Processes, seed: u64) -> User {
+    pub fn start(
+        name: String,
+        node: usize,
+        processes: Processes,
+        seed: u64,
+        began: Instant,
+    ) -> User {
         let (actions, receiver) = mpsc::unbounded_channel();
         let seen = Arc::<Mutex<Seen>>::default();
         let app = App {
@@ -97,6 +104,7 @@ impl User {
             actions: receiver,
             processes,
             random: Random::new(seed),
+            began,
             preferred: Some(node),
             resumption_id: None,
             received: 0,
@@ -136,6 +144,7 @@ impl App {
                     wanted = self.use_connection(&mut client, index) => pause = wanted,
                 }
                 client.disconnect();
+                self.log(format_args!("left node {index}, pause {pause:?}"));
                 let mut seen = self.seen.lock();
                 let was_connected = seen.connection.take().is_some();
                 seen.closed += u32::from(was_connected && pause.is_none());
@@ -147,9 +156,11 @@ impl App {
     /// Returns the time until the next connection, or `None` if the server ended this one.
     async fn use_connection(&mut self, client: &mut Client, index: usize) -> Option<Duration> {
         client.authenticate(&self.name, PASSWORD).await.ok()?;
-        if !self.resume(client).await? {
+        let is_resumed = self.resume(client).await?;
+        if !is_resumed {
             self.bind(client).await?;
         }
+        self.log(format_args!("on node {index}, resumed: {is_resumed}"));
         {
             let mut seen = self.seen.lock();
             (seen.connection, seen.connecting_since) = (Some((index, Instant::now())), None);
@@ -239,6 +250,11 @@ impl App {
         None
     }
 
+    /// The transcript is shown if the test fails.
+    fn log(&self, event: std::fmt::Arguments<'_>) {
+        println!("{:.3?} {} {event}", self.began.elapsed(), self.name);
+    }
+
     fn presence(&self, id: &str) -> String {
         let status = self.seen.lock().own_status;
         format!("<presence id='{id}'><status>{status}</status></presence>")
@@ -250,6 +266,7 @@ impl App {
     }
 
     async fn send(&mut self, client: &Client, number: Option<u32>, xml: String) {
+        self.log(format_args!("sends {xml}"));
         client.send(&format!("{xml}<r xmlns='{}'/>", ns::SM)).await;
         self.unacknowledged.push_back((number, xml));
     }
@@ -282,7 +299,13 @@ impl App {
     }
 
     fn handle_stanza(&mut self, stanza: &Stanza) {
-        let number = |child| stanza.payload.text_of(child, ns::CLIENT)?.parse().ok();
+        let number = |child| {
+            stanza
+                .payload
+                .text_of(child, ns::CLIENT)?
+                .parse::<u32>()
+                .ok()
+        };
         let mut seen = self.seen.lock();
         let from = stanza.from.as_ref();
         let is_room = from.is_some_and(|from| from.bare_str() == ROOM);
@@ -295,8 +318,17 @@ impl App {
         });
         let name = name.unwrap_or_default().to_owned();
         let id = stanza.id.as_deref().unwrap_or_default();
+        let (kind, type_, value) = (
+            stanza.kind,
+            stanza.type_,
+            number("status").or(number("body")),
+        );
+        let place = if is_room { " in the room" } else { "" };
+        self.log(format_args!(
+            "gets {kind:?} {type_:?} {value:?} from {name}{place}"
+        ));
         let mut retry = None;
-        match (stanza.kind, stanza.type_) {
+        match (kind, type_) {
             (Kind::Message, Type::Error) => seen.rejected.extend(id.parse::<u32>()),
             (Kind::Message, _) => seen.received.extend(number("body")),
             (Kind::Presence, Type::Error) if is_room => retry = Some(Retry::Join),

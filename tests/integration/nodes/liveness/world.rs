@@ -100,7 +100,7 @@ impl World {
         sleep(Duration::from_secs(2)).await;
         for (number, name) in names.into_iter().enumerate() {
             let (processes, seed) = (world.processes.clone(), seed * 100 + number as u64);
-            let user = User::start(name, number % nodes, processes, seed);
+            let user = User::start(name, number % nodes, processes, seed, world.began);
             world.users.push(user);
         }
         world.converge().await;
