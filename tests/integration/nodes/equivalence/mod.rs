@@ -4,6 +4,7 @@
 //! A script with a difference is shrunk before it is printed. `MEERKAT_SEED` repeats it.
 
 mod device;
+mod known;
 mod observation;
 mod script;
 mod stanzas;

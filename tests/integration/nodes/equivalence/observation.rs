@@ -4,6 +4,7 @@
 use std::collections::HashMap;
 
 use meerkat_tests::xml::{Child, Node};
+use xmpp_core::ns;
 
 use super::stanzas::ID_PREFIX;
 
@@ -42,6 +43,10 @@ impl Observer {
                 attribute.value.clear();
             }
         }
+        // A room lists its occupants in no particular order.
+        if node.is("query", ns::DISCO_ITEMS) {
+            node.children.sort_by_cached_key(|item| format!("{item:?}"));
+        }
         for child in &mut node.children {
             match child {
                 Child::Element(child) => self.normalize(child),
@@ -59,9 +64,9 @@ impl Observer {
     }
 }
 
-/// Returns the kind of the stanza, its sender, and what else makes it a source of its own: the PubSub
-/// node of an event (delivery: item-order), or the addresses inside a carbon.
-fn source(node: &Node) -> [Option<String>; 5] {
+/// Returns the kind of the stanza, its sender, and what else makes it a source of its own: the
+/// addressee of presence, the PubSub node of an event, or the addresses inside a carbon.
+fn source(node: &Node) -> [Option<String>; 6] {
     let child = |names: &[&str]| node.elements().find(|it| names.contains(&it.name.as_str()));
     let event = child(&["event"]).and_then(|event| event.elements().next());
     let forwarded = child(&["sent", "received"]).and_then(|carbon| carbon.elements().next());
@@ -69,6 +74,7 @@ fn source(node: &Node) -> [Option<String>; 5] {
     let parts = [
         Some(node.name.as_str()),
         node.attribute("from"),
+        node.attribute("to").filter(|_| node.name == "presence"),
         event.and_then(|event| event.attribute("node")),
         copied.and_then(|message| message.attribute("from")),
         copied.and_then(|message| message.attribute("to")),

@@ -13,7 +13,7 @@ const RESOURCES: [&str; 2] = ["phone", "desk"];
 const STEPS: usize = 300;
 
 /// The seeds use these in turn.
-const CONFIGS: [&str; 3] = [
+pub const CONFIGS: [&str; 3] = [
     "modules.muc.lock_new_rooms = false",
     "modules.muc.lock_new_rooms = false\n[[domain]]\nname = 'localhost'\nstrict_iq = true",
     "modules.muc.lock_new_rooms = false\nmodules.mam.default = 'never'\n\

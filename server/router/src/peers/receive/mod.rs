@@ -13,9 +13,9 @@ use tokio::sync::Semaphore;
 use xmpp_core::{Jid, Kind, Stanza, Type};
 
 use super::{Audience, PeerMessage, PeerReply, PeerRequest, SessionNumber};
-use crate::Router;
 use crate::message::unavailable;
 use crate::session::{Delivery, PutResult, Session, Wants};
+use crate::{Router, SessionLocation, is_answer_for_server};
 
 /// Maximum concurrent tasks for requests and undelivered stanzas.
 const TASKS: usize = 4_096;
@@ -257,11 +257,31 @@ impl PeerReceiver {
         let is_request = delivery.stanza.kind == Kind::Iq
             && matches!(delivery.stanza.type_, Type::Get | Type::Set);
         if is_request && !is_given {
+            self.refuse_request(router, delivery);
+        }
+    }
+
+    /// Answers an IQ that no session took (RFC 6121 section 8.5.3.2.3). As on one node, a client
+    /// gets the error even if its privacy list denies IQs (delivery: one-server).
+    fn refuse_request(&self, router: &Arc<Router>, request: Arc<Delivery>) {
+        let error = unavailable();
+        let _fence = router.peers().hold_fence();
+        if let Some(reply) = request.stanza.error_reply(&error)
+            && !is_answer_for_server(&reply)
+            && let Some(to) = &reply.to
+            && let SessionLocation::Remote(requester) = router.locate_jid(to)
+        {
+            router.metrics.stanza_error(error.condition);
+            let message = PeerMessage::Stanza {
+                stanza: reply,
+                time: router.now(),
+                to: vec![requester.number],
+                audience: Audience::All,
+            };
+            router.peers().send_or_queue(requester.node, &message);
+        } else {
             let router = router.clone();
-            // RFC 6121 section 8.5.3.2.3: a request always gets a reply.
-            self.spawn_bounded(
-                async move { router.bounce(&delivery.stanza, &unavailable()).await },
-            );
+            self.spawn_bounded(async move { router.bounce(&request.stanza, &error).await });
         }
     }
 
