@@ -124,7 +124,11 @@ fn assert_same(config: &'static str, steps: Vec<(&str, Action)>) {
         }
     };
     let steps = steps.into_iter().enumerate().map(step).collect();
-    let script = Script { config, steps };
+    let script = Script {
+        config,
+        steps,
+        allows_late_unavailable: false,
+    };
     if let Some(difference) = compare(&script) {
         panic!("{}", describe(&script, &difference));
     }
