@@ -13,7 +13,7 @@ use meerkat_router::session::{Delivery, Session};
 use meerkat_telemetry::limit::LimitKind;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
-use tokio::time::{sleep, timeout};
+use tokio::time::{Instant, sleep, sleep_until, timeout};
 use xmpp_core::BareJid;
 use xmpp_core::backoff::Backoff;
 
@@ -29,6 +29,8 @@ const CALL_ACK_TIMEOUT: Millis = 2_000;
 /// Minimum interval between two notifications to a device, so that a flood of messages causes few.
 const MIN_SEND_INTERVAL: Duration = Duration::from_millis(100);
 const SILENT_PUSH_INTERVAL: Duration = Duration::from_secs(900);
+/// The retries after a recovery are spread over this time.
+const RECOVERY_SPREAD: Duration = Duration::from_secs(1);
 const RETRY: Backoff = Backoff::new(FIRST_RETRY, Duration::from_secs(3_600));
 
 pub struct PendingNotifications {
@@ -120,6 +122,8 @@ async fn run(
                 _ = timeout(Duration::from_millis(millis), changed.notified()).await
             }
             Next::Send(notification, unacknowledged) => {
+                // A recovery during the attempt counts, because it may have failed before that.
+                let recovery = router.jobs().next_recovery();
                 let sending = Box::pin(push.notify_device(
                     &account,
                     registration,
@@ -136,11 +140,25 @@ async fn run(
                 };
                 push.pending
                     .requeue(&account, registration, notification, unacknowledged);
-                // A new message triggers an earlier retry, but not earlier than the service allows.
-                backoff.raise_to(shortest);
+                // A new message, or the return of the database or the quorum, triggers an earlier
+                // retry, but not earlier than the service allows.
+                let after_message = shortest.max(FIRST_RETRY);
+                backoff.raise_to(after_message);
                 let pause = backoff.next_delay();
-                sleep(with_jitter(shortest)).await;
-                let _ = timeout(with_jitter(pause - shortest), changed.notified()).await;
+                let paused = async {
+                    sleep(with_jitter(after_message)).await;
+                    let _ = timeout(with_jitter(pause - after_message), changed.notified()).await;
+                };
+                let earliest = Instant::now() + shortest;
+                let recovered = async {
+                    recovery.await;
+                    sleep_until(earliest).await;
+                    sleep(RECOVERY_SPREAD.mul_f64(rand::random())).await;
+                };
+                tokio::select! {
+                    () = paused => {}
+                    () = recovered => backoff.reset(),
+                }
             }
         }
     }

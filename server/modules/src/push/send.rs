@@ -60,7 +60,7 @@ pub struct Outcome {
     pub is_rejection: bool,
 }
 
-/// The attempt must be retried, no earlier than after this delay.
+/// The attempt must be retried, no earlier than the push service allows.
 pub struct RetryAfter(pub Duration);
 
 impl Outcome {
@@ -78,7 +78,7 @@ impl Outcome {
 
 impl From<StoreError> for RetryAfter {
     fn from(_: StoreError) -> RetryAfter {
-        RetryAfter(FIRST_RETRY)
+        RetryAfter(Duration::ZERO)
     }
 }
 

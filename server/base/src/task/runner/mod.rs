@@ -78,6 +78,8 @@ pub trait Worker<O>: Send + 'static {
 pub struct JobRunner {
     is_stopped: watch::Sender<bool>,
     recoveries: watch::Sender<()>,
+    /// Separate from `recoveries`, whose receivers `shut_down` waits for.
+    recovered: Notify,
 }
 
 impl JobRunner {
@@ -102,6 +104,12 @@ impl JobRunner {
     /// Retries every job whose last step failed. Call it when the database or the quorum returns.
     pub fn retry_failed(&self) {
         self.recoveries.send_replace(());
+        self.recovered.notify_waiters();
+    }
+
+    /// Resolves at the first `retry_failed` after this call, for a backoff outside of a job.
+    pub fn next_recovery(&self) -> impl Future<Output = ()> + Send + '_ {
+        self.recovered.notified()
     }
 
     /// Ends all jobs, and cancels the steps in progress.
