@@ -64,7 +64,7 @@ impl Node {
         let settings = Arc::new(port.settings.as_http());
         let pressure = self.router.memory_pressure().clone();
         let pacing = AcceptPacing::new(Limit::None, pressure, self.metrics.clone());
-        let (http, stopping) = (self.http.clone(), self.stopping.subscribe());
+        let (http, stopping) = (self.http.clone(), self.admin_closing.subscribe());
         let serve = move |connection| {
             http.clone().serve_admin(
                 connection,
@@ -73,7 +73,9 @@ impl Node {
                 stopping.clone(),
             )
         };
-        let accepting = port.listener.run(pacing, self.stopping.subscribe(), serve);
+        let accepting = port
+            .listener
+            .run(pacing, self.admin_closing.subscribe(), serve);
         Task::job("admin listener").spawn(accepting);
     }
 

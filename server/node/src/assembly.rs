@@ -179,6 +179,9 @@ impl<'a> Assembly<'a> {
             domains: Mirror::new("readDomains", settings::ANNOUNCE_TIMEOUT),
             domains_read: Default::default(),
             stopping: watch::Sender::new(false),
+            http_closing: watch::Sender::new(false),
+            admin_closing: watch::Sender::new(false),
+            stop_progress: Default::default(),
             draining: Default::default(),
             restart_requested: AtomicBool::new(false),
         });
@@ -194,6 +197,7 @@ impl<'a> Assembly<'a> {
         // Start this after the last read. If the cluster rejects this node's database, further
         // reads fail, and the node would exit instead of reporting why it is not ready.
         node.follow_failovers(generation);
+        node.handle_handovers();
         Ok(node)
     }
 

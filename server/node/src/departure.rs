@@ -6,6 +6,7 @@ use meerkat_membership::{ActionError, Departure};
 use meerkat_storage::disk::Disk;
 use meerkat_storage::replicated_blobs::{FileList, UploadPages};
 use meerkat_storage::{BlobKind, BlobLocation, BlobName, ColdFile, StoreError};
+use tokio::time::Instant;
 
 use super::Node;
 use super::shared_directories::SharedDirectory::{ColdArchive, Uploads};
@@ -18,6 +19,9 @@ impl Node {
     pub fn leave_cluster(&self, discard_data: bool) -> Fut<'_, Result<String, ActionError>> {
         Box::pin(async move {
             let departure = self.departure(self.router.node(), discard_data).await?;
+            // Once this node has left, no session can move (delivery: invisible-restart).
+            self.hand_over_hibernating(Instant::now() + self.drain_time())
+                .await;
             self.membership.leave(departure).await
         })
     }

@@ -1,21 +1,18 @@
-//! Drains a cluster node: closes client streams in batches, and keeps their sessions until they are
-//! resumed on another node.
+//! Drains a cluster node: closes its listeners, and moves its sessions and routes to other nodes.
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use cluster::NodeId;
+use futures_util::FutureExt;
+use meerkat_base::task::{Task, fatal_panic};
 use meerkat_router::peers::Drain;
 use meerkat_router::session::{End, Session};
 use tokio::time::{Instant, sleep};
 
 use super::Node;
 
-/// Number of streams closed per batch, so that clients do not all reconnect at once. Batches are
-/// larger if time would run out.
-const MIN_BATCH: usize = 256;
-const BATCH_INTERVAL: Duration = Duration::from_millis(100);
-/// The part of the drain time that is reserved for closing the sessions that were not resumed
+/// The part of the drain time that is reserved for closing the sessions that have not moved
 /// (delivery: session-end).
 const RESERVED_FOR_CLOSING: Duration = Duration::from_secs(5);
 
@@ -28,28 +25,25 @@ const ROUTE_CLOSE_TIMEOUT: Duration = Duration::from_secs(5);
 pub struct Drained {
     /// Number of sessions at the start of the drain.
     pub sessions: usize,
-    /// Number of sessions that were resumed on other nodes.
+    /// Number of sessions that have moved to other nodes.
     pub transferred: usize,
     /// Number of sessions that did not close in time.
     pub left: usize,
 }
 
 impl Node {
-    /// Stops accepting clients, and moves connected clients to other nodes within
+    /// Stops accepting clients, and moves their sessions to other nodes within
     /// `general.drain_seconds`. The node stays in the cluster but reports not ready. Draining a
     /// drained node has no further effect.
     pub async fn drain_clients(&self) -> Drained {
         let _turn = self.draining.lock().await;
-        // Fail the readiness check first, so that load balancers stop sending clients.
-        self.listeners_condition
-            .bad("this node is drained: clients should connect to other nodes");
-        self.router.peers().set_drain(Drain::Draining);
-        self.closing.send_replace(true);
-        let limit = Duration::from_secs(self.config.load().general.drain_seconds.into());
+        let reason = "this node is drained: clients should connect to other nodes";
+        let has_successors = self.refuse_clients(reason).await;
+        let limit = self.drain_time();
         let sessions = self.router.local_sessions().all();
         tracing::info!(sessions = sessions.len(), "draining this node");
         let ended = async {
-            self.drain(&sessions, limit).await;
+            self.drain(has_successors, limit).await;
             self.uploads.wait_until_idle().await;
         };
         let is_in_time = tokio::time::timeout(limit, ended).await.is_ok();
@@ -73,45 +67,55 @@ impl Node {
         }
     }
 
-    /// Transfers or closes the sessions within `limit`. A single or partitioned node closes them
-    /// all at once.
-    pub(super) async fn drain(&self, sessions: &[Arc<Session>], limit: Duration) {
-        let until = Instant::now() + limit.saturating_sub(RESERVED_FOR_CLOSING);
-        // Without a leader, no other node could resume the sessions.
-        if !self.router.peers().is_alone() && self.router.cluster().hears_leader() {
-            if self.membership.leads() {
-                self.membership
-                    .give_up_leadership(&self.available_nodes().await)
-                    .await;
-            }
-            for slice in sessions.chunks(batch_size(
-                sessions.len(),
-                until.duration_since(Instant::now()),
-            )) {
-                for session in slice {
-                    match session.sm_id.get() {
-                        Some(_) => session.control.signal(session, |said| said.detach = true),
-                        None => _ = session.end(End::Shutdown),
-                    }
-                }
-                sleep(BATCH_INTERVAL).await;
-            }
-            let waits = |session: &Arc<Session>| {
-                session.ended().is_none() && session.transfers_to().is_none()
-            };
-            while sessions.iter().any(waits) && Instant::now() < until {
-                sleep(BATCH_INTERVAL).await;
-            }
-            let left = sessions.iter().filter(|session| waits(session)).count();
+    pub(super) fn drain_time(&self) -> Duration {
+        Duration::from_secs(self.config.load().general.drain_seconds.into())
+    }
+
+    /// Returns whether Raft has stopped on this node, as it does when its disk is full.
+    pub(super) fn has_raft_failed(&self) -> bool {
+        self.membership.until_dead().now_or_never().is_some()
+    }
+
+    /// Fails the readiness check, and closes the listeners other than the admin API's. Returns
+    /// whether other nodes can take the clients.
+    pub(super) async fn refuse_clients(&self, reason: &str) -> bool {
+        self.listeners_condition.bad(reason);
+        self.router.peers().set_drain(Drain::Draining);
+        self.closing.send_replace(true);
+        let has_successors =
+            !self.has_raft_failed() && !self.router.peers().successors().await.is_empty();
+        // An XMPP client connects again by itself, but an upload or a download would fail until
+        // the load balancer has noticed (delivery: invisible-restart).
+        if has_successors && self.health.is_polled() && fatal_panic().is_none() {
+            let (closing, delay) = (self.http_closing.clone(), self.drain_time() / 2);
+            Task::isolated("HTTP closing").spawn(async move {
+                sleep(delay).await;
+                closing.send_replace(true);
+            });
+        } else {
+            self.http_closing.send_replace(true);
+        }
+        has_successors
+    }
+
+    /// Moves or closes the sessions within `limit`. Without successors it closes them all at once.
+    pub(super) async fn drain(&self, has_successors: bool, limit: Duration) {
+        let until = Instant::now() + limit - RESERVED_FOR_CLOSING.min(limit / 2);
+        if has_successors && self.membership.leads() {
+            self.membership
+                .give_up_leadership(&self.available_nodes().await)
+                .await;
+        }
+        if has_successors {
+            self.hand_over_clients(until).await;
+        }
+        let sessions = self.router.local_sessions().all();
+        let staying = sessions.iter().filter(|it| it.transfers_to().is_none());
+        let left = staying.filter(|session| session.end(End::Shutdown)).count();
+        if has_successors && left > 0 {
             tracing::info!(left, "closing the sessions that no other node resumed");
         }
-        for session in sessions
-            .iter()
-            .filter(|session| session.transfers_to().is_none())
-        {
-            session.end(End::Shutdown);
-        }
-        for session in sessions {
+        for session in &sessions {
             session.control.until_finished().await;
         }
     }
@@ -159,36 +163,5 @@ impl Node {
         let said = others.map(|(node, standing)| (node, standing.map(|standing| standing.drain)));
         let stays = |(node, drain)| (drain == Some(Drain::No)).then_some(node);
         said.chain([own]).filter_map(stays).collect()
-    }
-}
-
-/// Returns the batch size that closes all streams in half of `time`, leaving the other half for
-/// clients to reconnect.
-fn batch_size(sessions: usize, time: Duration) -> usize {
-    let slices = (time / 2).as_millis() / BATCH_INTERVAL.as_millis();
-    sessions.div_ceil(slices.max(1) as usize).max(MIN_BATCH)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn batches_close_all_streams_in_half_of_the_time() {
-        let time = Duration::from_secs(15);
-        assert_eq!(batch_size(0, time), MIN_BATCH);
-        assert_eq!(batch_size(10_000, time), MIN_BATCH);
-        for sessions in [51_201_usize, 300_000] {
-            let slices = sessions.div_ceil(batch_size(sessions, time)) as u32;
-            assert!(
-                slices * BATCH_INTERVAL <= time / 2,
-                "{sessions} in {slices} slices"
-            );
-        }
-        assert_eq!(
-            batch_size(1_000, Duration::ZERO),
-            1_000,
-            "no time: all at once"
-        );
     }
 }

@@ -37,6 +37,9 @@ impl Node {
             .subscribe(draining("block list subscriptions"), &self.router);
         if config.modules.push.enabled {
             self.push.recover(draining("push recovery"), &self.router);
+            self.push
+                .spawn_wake_ups(draining("push after lost sessions"), &self.router);
+            self.load_lost_sessions();
         }
         self.uploads
             .spawn_cleanup(self.job("upload cleanup"), self.job_lease(Job::Expiry));

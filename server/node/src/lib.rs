@@ -19,11 +19,13 @@ pub mod group_status;
 mod jobs;
 mod legacy_addresses;
 pub mod listener_text;
+mod lost_sessions;
 mod monitoring;
 mod overload;
 mod ports;
 pub mod preflight;
 mod service;
+mod session_handover;
 mod settings;
 pub mod shared_directories;
 mod start_error;
@@ -52,7 +54,7 @@ use meerkat_modules::push::health::{PushService, ServiceFailure};
 use meerkat_modules::spam::SpamFilter;
 use meerkat_net::tls::Tls;
 use meerkat_router::Router;
-use meerkat_router::peers::{Drain, PeerReceiver};
+use meerkat_router::peers::PeerReceiver;
 use meerkat_router::shared::Mirror;
 use meerkat_services::access::Access;
 use meerkat_services::accounts::AccountManager;
@@ -77,7 +79,7 @@ use meerkat_transport::http::Http;
 use meerkat_transport::s2s::S2s;
 use meerkat_transport::socks5::Socks5;
 use meerkat_transport::turn::Relay;
-use tokio::sync::{oneshot, watch};
+use tokio::sync::{OnceCell, oneshot, watch};
 use tokio::time::Instant;
 
 use assembly::Assembly;
@@ -167,6 +169,12 @@ pub struct Node {
     stopping: watch::Sender<bool>,
     /// True once the node accepts no more clients, because it is draining or stopping.
     closing: watch::Sender<bool>,
+    /// True once the HTTP listeners close, which can be later.
+    http_closing: watch::Sender<bool>,
+    /// True once the admin listeners close. They stay open during a drain.
+    admin_closing: watch::Sender<bool>,
+    /// Set when the node has stopped serving.
+    stop_progress: OnceCell<StopProgress>,
     /// Held for the duration of a drain.
     draining: tokio::sync::Mutex<()>,
     /// Whether the process restarts after the node has stopped.
@@ -175,6 +183,15 @@ pub struct Node {
     unclustered: parking_lot::Mutex<Vec<meerkat_base::finding::Finding>>,
     store_condition: Condition,
     listeners_condition: Condition,
+}
+
+/// The result of the first part of a stop.
+#[derive(Clone, Copy)]
+struct StopProgress {
+    /// The end of the drain time.
+    deadline: Instant,
+    /// Whether other nodes take this node's clients.
+    has_successors: bool,
 }
 
 /// A node that cannot be built before its cluster has provided the database.
@@ -367,28 +384,52 @@ impl Node {
     }
 
     /// Stops accepting connections, closes every stream with `system-shutdown`, and flushes pending
-    /// writes. In a cluster, it first transfers leadership, and keeps resumable sessions until they
-    /// are resumed elsewhere or the drain time is over.
+    /// writes. In a cluster, it first transfers leadership, and moves the resumable sessions to
+    /// other nodes.
     pub fn stop(&self) -> Fut<'_, ()> {
         Box::pin(self.stop_now())
     }
 
-    async fn stop_now(&self) {
+    /// Performs only the first part of `stop`: sessions and HTTP requests end, but the store stays
+    /// open.
+    pub fn stop_serving(&self) -> Fut<'_, ()> {
+        Box::pin(async { _ = self.stop_serving_once().await })
+    }
+
+    async fn stop_serving_once(&self) -> StopProgress {
+        let stop = || Box::pin(self.stop_serving_now());
+        *self.stop_progress.get_or_init(stop).await
+    }
+
+    async fn stop_serving_now(&self) -> StopProgress {
         self.request_stop();
-        self.listeners_condition.bad("the server is stopping");
-        self.router.peers().set_drain(Drain::Draining);
-        let drain = Duration::from_secs(self.config.load().general.drain_seconds.into());
-        let deadline = Instant::now() + drain;
-        let sessions = self.router.local_sessions().all();
-        tracing::info!(sessions = sessions.len(), "the server is stopping");
-        self.broadcasts.finish_batches().await;
-        if self.router.peers().is_alone() {
-            self.rooms.shut_down(&self.router).await;
-        }
-        let ended = async {
-            self.drain(&sessions, drain).await;
-            self.uploads.wait_until_idle().await;
+        let sessions = self.router.local_sessions().len();
+        tracing::info!(sessions, "the server is stopping");
+        // Without its Raft log, a replica can neither remove a session nor save anything.
+        let drain = if self.has_raft_failed() && self.router.store().replica().is_some() {
+            Duration::ZERO
+        } else {
+            self.drain_time()
         };
+        let deadline = Instant::now() + drain;
+        let has_successors = self.refuse_clients("the server is stopping").await;
+        let requests = async {
+            let _ = self.http_closing.subscribe().wait_for(|it| *it).await;
+            self.admin_closing.send_replace(true);
+            self.uploads.wait_until_idle().await;
+            // Without other nodes, a slow download would prolong the outage for everybody.
+            while has_successors && self.http.connections() > 0 {
+                tokio::time::sleep(Duration::from_millis(10)).await;
+            }
+        };
+        let sessions = async {
+            self.broadcasts.finish_batches().await;
+            if self.router.peers().is_alone() {
+                self.rooms.shut_down(&self.router).await;
+            }
+            self.drain(has_successors, drain).await;
+        };
+        let ended = futures_util::future::join(requests, sessions);
         if tokio::time::timeout(drain, ended).await.is_err() {
             let left = self.router.local_sessions().len();
             let uploads = self.uploads.in_progress();
@@ -398,6 +439,18 @@ impl Node {
                 "some sessions or uploads did not finish in time"
             );
         }
+        self.admin_closing.send_replace(true);
+        StopProgress {
+            deadline,
+            has_successors,
+        }
+    }
+
+    async fn stop_now(&self) {
+        let StopProgress {
+            deadline,
+            has_successors,
+        } = self.stop_serving_once().await;
         // The clients get a stream error, and their unacknowledged messages are kept.
         let left = self.end_all();
         let ended = async {
@@ -414,6 +467,10 @@ impl Node {
         }
         self.pubsub.finish_events(&self.router).await;
         self.drain_routes().await;
+        if has_successors {
+            self.finish_push(deadline).await;
+        }
+        self.save_lost_sessions();
         self.rooms.stop();
         if tokio::time::timeout(CLOSE_TIMEOUT, self.until_connections_closed())
             .await

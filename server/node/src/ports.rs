@@ -19,6 +19,7 @@ use meerkat_transport::listener::{AcceptedConnection, Listener};
 use meerkat_transport::socks5;
 use meerkat_transport::turn::{self, Relay};
 use parking_lot::Mutex;
+use tokio::sync::watch;
 
 use super::{Node, StartError};
 
@@ -149,7 +150,7 @@ impl Ports<'_> {
             );
             let http = self.node.http.clone();
             let at = Arc::new(at.clone());
-            let closing = self.node.closing.subscribe();
+            let closing = self.node.http_closing.subscribe();
             let settings = at.clone();
             let serve = move |connection| {
                 http.clone()
@@ -158,7 +159,8 @@ impl Ports<'_> {
             match bound {
                 Ok(listener) => {
                     addresses.push((listener.address, at.tls));
-                    self.spawn("HTTP listener", listener, at.connections_per_second, serve);
+                    let (rate, closing) = (at.connections_per_second, &self.node.http_closing);
+                    self.spawn_until(closing, "HTTP listener", listener, rate, serve);
                 }
                 // The certificate stays valid for weeks without this port, so XMPP must not stop.
                 Err(error) if at.redirect && is_port_taken(&error) => {
@@ -182,7 +184,7 @@ impl Ports<'_> {
     ) {
         let address = SocketAddr::new(at.ip, at.port);
         let (reserve, metrics) = (self.reserve.clone(), self.node.metrics.clone());
-        let mut closing = self.node.closing.subscribe();
+        let mut closing = self.node.http_closing.subscribe();
         let pressure = self.node.router.memory_pressure().clone();
         let pacing = AcceptPacing::new(at.connections_per_second, pressure, metrics.clone());
         unbound.lock().push(address);
@@ -345,7 +347,19 @@ impl Ports<'_> {
         connections_per_second: Limit,
         serve: impl Fn(AcceptedConnection) -> F + Send + Sync + 'static,
     ) {
-        let closing = self.node.closing.subscribe();
+        let closing = &self.node.closing;
+        self.spawn_until(closing, name, listener, connections_per_second, serve);
+    }
+
+    fn spawn_until<F: Future<Output = ()> + Send + 'static>(
+        &self,
+        closing: &watch::Sender<bool>,
+        name: &'static str,
+        listener: Listener,
+        connections_per_second: Limit,
+        serve: impl Fn(AcceptedConnection) -> F + Send + Sync + 'static,
+    ) {
+        let closing = closing.subscribe();
         let pressure = self.node.router.memory_pressure().clone();
         let pacing = AcceptPacing::new(connections_per_second, pressure, self.node.metrics.clone());
         Task::job(name).spawn(listener.run(pacing, closing, serve));

@@ -277,9 +277,14 @@ async fn serve(
             _ = hangup.recv() => drop(admin.reload().await),
         }
     }
-    admin.stop().await;
+    let stop = async {
+        // The admin API can still serve requests meanwhile, whose audit records must be saved.
+        node.stop_serving().await;
+        admin.stop().await;
+        node.stop().await;
+    };
     tokio::select! {
-        () = node.stop() => {}
+        () = stop => {}
         () = until_stop_is_overdue() => tracing::warn!("failed to stop in time after a panic; exiting anyway"),
     }
     // Remove the socket only after all writes are flushed: `meerkatctl stop` waits for that.

@@ -107,6 +107,9 @@ capabilities! {
     /// The greeting of a node shows whether it has a quorum.
     QuorumInGreetings("quorum reports in greetings", cluster = 6),
 
+    /// The request for a hibernating session whose client is not resuming it.
+    SessionHandover("the handover of hibernating sessions", cluster = 7),
+
     /// JIDs with current Unicode, and all JIDs of other servers. Earlier releases cannot parse them.
     CurrentJids("JIDs with current Unicode", schema = 15),
 

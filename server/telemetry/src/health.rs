@@ -2,6 +2,7 @@
 
 use std::fmt::Write;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 
 use parking_lot::Mutex;
 
@@ -9,6 +10,8 @@ use parking_lot::Mutex;
 #[derive(Debug, Clone, Default)]
 pub struct Health {
     conditions: Arc<Mutex<Vec<(&'static str, State)>>>,
+    /// How often `/readyz` has reported that the server is ready.
+    passed_probes: Arc<AtomicU64>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -48,6 +51,17 @@ impl Health {
             .lock()
             .iter()
             .all(|(_, state)| *state == State::Good)
+    }
+
+    /// Records that `/readyz` has reported that the server is ready.
+    pub fn record_passed_probe(&self) {
+        self.passed_probes.fetch_add(1, Ordering::Relaxed);
+    }
+
+    /// Whether something polls `/readyz`, as a load balancer does. A script that waits for the
+    /// start stops at its first success.
+    pub fn is_polled(&self) -> bool {
+        self.passed_probes.load(Ordering::Relaxed) >= 3
     }
 
     /// Returns the state of all conditions, one per line.

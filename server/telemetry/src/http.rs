@@ -74,6 +74,7 @@ async fn exposition(State(shown): State<MetricsSource>, headers: HeaderMap) -> i
 
 async fn readiness(State(health): State<Health>) -> impl IntoResponse {
     let status = if health.is_ready() {
+        health.record_passed_probe();
         StatusCode::OK
     } else {
         StatusCode::SERVICE_UNAVAILABLE

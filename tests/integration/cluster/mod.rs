@@ -13,6 +13,7 @@ mod leaving;
 mod lost_disks;
 mod operator;
 mod refused;
+mod restarts;
 mod restored;
 mod resumption;
 mod traces;

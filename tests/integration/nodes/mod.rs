@@ -16,6 +16,7 @@ mod quorum;
 mod refused;
 mod rejections;
 mod repeated_resumption;
+mod restarts;
 mod retry_order;
 mod room_access;
 mod rooms;

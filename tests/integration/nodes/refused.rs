@@ -41,7 +41,13 @@ async fn abandoned_transfer_ends_the_session_and_queues_its_messages() {
     let to = router.cluster().next_session();
     let fetched = router
         .peers()
-        .fetch_session(&bare("juliet"), &id, juliet.h, to, Duration::from_secs(5))
+        .fetch_session(
+            &bare("juliet"),
+            &id,
+            Some(juliet.h),
+            to,
+            Duration::from_secs(5),
+        )
         .await;
     let fetched = fetched.expect("the complete session");
     assert!(
@@ -85,7 +91,7 @@ async fn node_at_its_transfer_limit_rejects_and_the_session_stays() {
         let to = router.cluster().next_session();
         router
             .peers()
-            .fetch_session(&juliet, &nobodys, 0, to, Duration::from_secs(2))
+            .fetch_session(&juliet, &nobodys, Some(0), to, Duration::from_secs(2))
     }));
     let refused = async {
         pause(100).await;

@@ -51,7 +51,8 @@ impl Servers {
         Servers::start(count, &|_| {}, &|store| store.clone(), &reads).await
     }
 
-    async fn start(
+    /// Like `on`. `reads` returns the newest cluster version of each node.
+    pub async fn start(
         count: u32,
         configure: &dyn Fn(&mut Config),
         view: &dyn Fn(&Arc<MemoryStore>) -> Arc<dyn Store>,

@@ -113,7 +113,7 @@ SLOW_TESTS = {
                       "failover::a_node_that_starts_on_a_physical_copy_does_not_switch_the_cluster_to_it",
                       "backup::another_identity_is_final_only_when_no_other_node_is_joining",
                       "departures::statements::statements_do_not_grow_with_sessions",
-                      "directories::separate_directories_are_reported",
+                      "directories::separate_directories_are_reported", "cluster::restarts::",
                       "embedded::backups::", "embedded::faults::", "embedded::resizing::", "embedded::reconfiguring::",
                       "embedded::disks::", "embedded::flipped_bits::", "embedded::large_copy::", "embedded::handover::",
                       "embedded::forming::node_with_its_own_accounts_is_refused_and_keeps_them",

@@ -523,7 +523,7 @@ async fn drain(admin: &Admin, leaves: bool, discard_data: bool) -> Result<Draine
     let node = here.node;
     let message = match left {
         0 => format!(
-            "{node} was drained of {sessions} sessions; {fetched} resumed on other nodes{has_left}"
+            "{node} was drained of {sessions} sessions; {fetched} moved to other nodes{has_left}"
         ),
         _ => format!(
             "{node} was drained of {sessions} sessions; {left} did not close in time{has_left}"

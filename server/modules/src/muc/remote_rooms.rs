@@ -9,6 +9,7 @@ use meerkat_router::Router;
 use meerkat_router::account_cache::privacy::Traffic;
 use meerkat_router::session::Session;
 use parking_lot::Mutex;
+use serde::{Deserialize, Serialize};
 use xmpp_core::{BareJid, Stanza, Type, ns};
 
 use super::inbound::PRESENCE_BYTES;
@@ -23,7 +24,8 @@ pub struct RemoteRooms {
     joined: Mutex<HashMap<SessionId, HashMap<BareJid, Membership>>>,
 }
 
-struct Membership {
+#[derive(Clone, Serialize, Deserialize)]
+pub struct Membership {
     /// The session's presence as the room last reflected it, addressed to the occupant JID.
     presence: Stanza,
     /// Whether the empty `<photo/>` was set by the server, and therefore is not an opt-out by the
@@ -109,6 +111,20 @@ impl RemoteRooms {
         updates
             .into_iter()
             .for_each(|presence| router.federation().notify(presence));
+    }
+
+    /// Returns the rooms of a session that is transferred to another node.
+    pub fn memberships(&self, session: &Session) -> Vec<(BareJid, Membership)> {
+        let rooms = self.joined.lock().get(&session.id).cloned();
+        rooms.into_iter().flatten().collect()
+    }
+
+    /// Records the rooms of a session that has come from another node.
+    pub fn restore(&self, session: &Session, rooms: Vec<(BareJid, Membership)>) {
+        if !rooms.is_empty() {
+            let mut all = self.joined.lock();
+            all.entry(session.id).or_default().extend(rooms);
+        }
     }
 
     pub fn forget(&self, session: &Session) {

@@ -4,14 +4,17 @@ use std::sync::Arc;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use cluster::{LostSession, SessionId};
+use cluster::SessionId;
 use meerkat_router::Router;
 use meerkat_router::hooks::{MaybeReady, OnAvatar, OnRemote, OnSession};
 use meerkat_router::session::Session;
+use serde::{Deserialize, Serialize};
 use xmpp_core::{BareJid, Stanza};
 
 use super::Rooms;
+use super::log::Mark;
 use super::occupant::OccupantSession;
+use super::remote_rooms::Membership;
 use super::replica::{Event, Replica, TransferredFollower};
 
 /// Maximum size of the room state in a session transfer. The session is removed from the rooms that
@@ -20,6 +23,15 @@ const MAX_TRANSFER_BYTES: usize = 2 << 20;
 
 /// The hash is an item ID that the client chose, and must not inflate presence beyond its limit.
 const AVATAR_HASH_BYTES: usize = 128;
+
+/// The state that follows the followers in a session transfer. Earlier releases neither send nor
+/// read it.
+#[derive(Default, Serialize, Deserialize)]
+struct TransferAdditions {
+    /// `TransferredFollower::notified` of each follower.
+    notified: Vec<Option<Mark>>,
+    remote_rooms: Vec<(BareJid, Membership)>,
+}
 
 impl OnAvatar for Rooms {
     fn on_avatar_change(&self, session: &Session, hash: Option<&str>) {
@@ -62,17 +74,27 @@ impl OnSession for Rooms {
         self.each_replica(session, |replica| {
             all.extend(replica.transfer_out(session, &mut room_left))
         });
-        postcard::to_allocvec(&all)
-            .ok()
-            .filter(|_| !all.is_empty())
-            .map(|bytes| STANDARD.encode(bytes))
+        let additions = TransferAdditions {
+            notified: all.iter().map(|follower| follower.notified).collect(),
+            remote_rooms: self.remote.memberships(session),
+        };
+        if all.is_empty() && additions.remote_rooms.is_empty() {
+            return None;
+        }
+        Some(STANDARD.encode(postcard::to_allocvec(&(all, additions)).ok()?))
     }
 
     fn on_transfer_in(&self, session: &Arc<Session>, known: Option<&str>, router: &Arc<Router>) {
-        let all = known.and_then(|text| {
-            postcard::from_bytes::<Vec<TransferredFollower>>(&STANDARD.decode(text).ok()?).ok()
-        });
-        for carried in all.unwrap_or_default() {
+        let bytes = known.and_then(|text| STANDARD.decode(text).ok());
+        let bytes = bytes.unwrap_or_default();
+        let Ok((all, rest)) = postcard::take_from_bytes::<Vec<TransferredFollower>>(&bytes) else {
+            return;
+        };
+        let additions: TransferAdditions = postcard::from_bytes(rest).unwrap_or_default();
+        self.remote.restore(session, additions.remote_rooms);
+        let mut notified = additions.notified.into_iter();
+        for mut carried in all {
+            carried.notified = notified.next().flatten();
             let room = carried.own.address.bare();
             self.set_followed(session.id, &room, true);
             self.replica(&mut self.replicas.lock(), &room, router)
@@ -87,9 +109,8 @@ impl OnSession for Rooms {
         MaybeReady::Now(())
     }
 
-    fn on_node_down<'a>(&'a self, _: &'a [LostSession], _: &'a Arc<Router>) -> MaybeReady<'a, ()> {
+    fn before_node_down(&self) {
         self.cluster_changed.notify_one();
-        MaybeReady::Now(())
     }
 }
 

@@ -7,11 +7,12 @@
 //! ```
 //!
 //! Pending notifications are not persisted. Those lost with a node are rebuilt from the offline
-//! queues (`recover.rs`).
+//! queues (`recover.rs`). `lost_sessions.rs` wakes the devices whose sessions were lost with it.
 
 mod filter;
 pub mod gateway;
 pub mod health;
+mod lost_sessions;
 mod pending;
 mod read;
 mod recover;
@@ -43,6 +44,7 @@ use tokio::sync::Semaphore;
 use xmpp_core::{BareJid, Jid, Stanza, Type};
 
 use gateway::Gateway;
+use lost_sessions::LostSessions;
 use pending::{PendingNotifications, Unacknowledged};
 use read::ReadProgress;
 pub use recover::Recovery;
@@ -64,6 +66,7 @@ pub struct Push {
     pub recovery: Recovery,
     /// The push services that are failing.
     pub health: health::ServiceHealth,
+    lost_sessions: LostSessions,
     rooms: RoomQueues,
     retractions: Retractions,
     lookups: Arc<Semaphore>,
@@ -78,6 +81,7 @@ impl Push {
             pending: PendingNotifications::default(),
             recovery: Recovery::default(),
             health: health::ServiceHealth::default(),
+            lost_sessions: LostSessions::default(),
             rooms: RoomQueues::default(),
             retractions: Retractions::default(),
             lookups: Arc::new(Semaphore::new(MAX_CONCURRENT_LOOKUPS)),
@@ -116,11 +120,15 @@ impl Push {
             {
                 continue;
             }
-            if !own
-                .or(sessions.first())
-                .map_or(delivered.entered_here, |entry| {
-                    entry.session.node == router.node()
-                })
+            // The sender's node may have found the session here just before it moved.
+            let was_here = (delivered.delivered_to.iter())
+                .any(|to| to.session.node == router.node() && device.has_session(&to.jid));
+            if !was_here
+                && !own
+                    .or(sessions.first())
+                    .map_or(delivered.entered_here, |entry| {
+                        entry.session.node == router.node()
+                    })
             {
                 continue;
             }
@@ -329,6 +337,11 @@ impl Push {
         } else {
             0
         }
+    }
+
+    /// Returns whether this node has no notification left to send.
+    pub fn is_idle(&self, router: &Router) -> bool {
+        router.metrics().push.due.value() == 0 && self.rooms.is_empty()
     }
 
     fn is_full(&self, router: &Router) -> bool {

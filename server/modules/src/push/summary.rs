@@ -48,7 +48,7 @@ pub enum Priority {
 /// The reason for a notification. If a stanza has several, the last in this list applies.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Topic {
-    /// The device's session is about to end unless it is resumed.
+    /// The device's session is about to end unless it is resumed, or the server has lost it.
     KeepAlive,
     /// A read marker, a reaction or a retraction.
     Update,

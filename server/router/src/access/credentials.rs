@@ -1,18 +1,19 @@
 //! The credentials that a stream has proved, and the reasons why they stop being valid.
 
-use std::hash::{DefaultHasher, Hash, Hasher};
 use std::num::NonZeroU32;
 use std::sync::Arc;
 
 use meerkat_base::time::Millis;
 use meerkat_net::tls::ClientCertificate;
 use meerkat_storage::AccountNumber;
+use serde::{Deserialize, Serialize};
 
 use crate::session::End;
 
 /// The state of an account at a login. It contains no secret. A session without a client, and that
-/// of an anonymous user, has the default.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
+/// of an anonymous user, has the default. Its JSON is part of a session's snapshot.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
 pub struct Credentials {
     /// The account that an external backend has authenticated. For a local password, the salt
     /// identifies the account.
@@ -27,25 +28,27 @@ pub struct Credentials {
     /// The ID of the app password or browser session on which the login is based.
     pub issued: Option<Box<str>>,
     /// The certificate with which the client has logged in.
+    #[serde(with = "certificate")]
     pub certificate: Option<Arc<ClientCertificate>>,
 }
 
 /// The hash of a salt, which is smaller than the salt. It can be short, because the server
 /// chooses salts at random.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SaltDigest(NonZeroU32);
 
 impl SaltDigest {
-    /// Hashes a salt.
+    /// Hashes a salt with FNV-1a. Nodes of different releases compare the results.
     pub fn of(salt: &[u8]) -> SaltDigest {
-        let mut hasher = DefaultHasher::new();
-        salt.hash(&mut hasher);
-        SaltDigest(NonZeroU32::new(hasher.finish() as u32).unwrap_or(NonZeroU32::MIN))
+        let mix = |hash: u32, byte: &u8| (hash ^ u32::from(*byte)).wrapping_mul(0x0100_0193);
+        let hash = salt.iter().fold(0x811c_9dc5, mix);
+        SaltDigest(NonZeroU32::new(hash).unwrap_or(NonZeroU32::MIN))
     }
 }
 
 /// The state of a device's record at a login.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
 pub struct DeviceLogin {
     /// The device's ID.
     pub mark: String,
@@ -122,5 +125,29 @@ impl Denial {
     /// section 4.9.3.16). Only the text passes between nodes, so that every release can decode it.
     pub fn is_reset(reason: &str) -> bool {
         reason == Denial::PasswordChanged.text() || reason == Denial::Recovered.text()
+    }
+}
+
+mod certificate {
+    use std::sync::Arc;
+
+    use meerkat_net::tls::ClientCertificate;
+    use serde::de::Error;
+    use serde::{Deserialize, Deserializer, Serialize, Serializer};
+
+    type Chain = Option<Arc<ClientCertificate>>;
+
+    pub fn serialize<S: Serializer>(chain: &Chain, serializer: S) -> Result<S::Ok, S::Error> {
+        let text = chain.as_ref().map(|chain| chain.encode());
+        text.serialize(serializer)
+    }
+
+    pub fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Chain, D::Error> {
+        let Some(text) = Option::<String>::deserialize(deserializer)? else {
+            return Ok(None);
+        };
+        let chain = ClientCertificate::decode(&text);
+        let chain = chain.ok_or_else(|| D::Error::custom("invalid certificate"))?;
+        Ok(Some(Arc::new(chain)))
     }
 }

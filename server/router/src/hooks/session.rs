@@ -66,6 +66,10 @@ pub trait OnSession: Send + Sync {
     /// Called when the session has been resumed on a new connection.
     fn on_resume(&self, _session: &Arc<Session>, _router: &Arc<Router>) {}
 
+    /// Called as soon as another node has left the session table. `on_node_down` follows only after
+    /// the unavailable presence of all its sessions.
+    fn before_node_down(&self) {}
+
     /// Called on every surviving node when another node has stopped, failed or restarted, with the
     /// sessions for which no hook ran there.
     fn on_node_down<'a>(

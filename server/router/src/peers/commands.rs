@@ -100,7 +100,8 @@ impl<'a> Peers<'a> {
     pub(crate) fn command_recipients(self) -> Vec<NodeId> {
         let (own, nodes) = (self.router.node, self.router.cluster.nodes());
         let can_read = self.router.capabilities().has(Capability::NodeCommands);
-        let others = nodes.iter().filter(|node| **node != own && can_read);
+        let is_recipient = |node: &&NodeId| **node != own && can_read && self.is_running(**node);
+        let others = nodes.iter().filter(is_recipient);
         std::iter::once(own).chain(others.copied()).collect()
     }
 

@@ -31,6 +31,7 @@ mod send;
 mod send_fence;
 mod server_runtime;
 mod session_details;
+mod session_handover;
 mod session_presence;
 mod session_transfer;
 mod snapshot_codec;
@@ -63,6 +64,7 @@ pub use server_runtime::on_server_runtime;
 pub use session_details::{
     DESCRIBE_BATCH_SIZE, DetailsLookup, KickResult, RemoteDetails, SessionDetails,
 };
+pub use session_handover::Adoption;
 pub use session_presence::{PresenceChange, PresenceOutcome, SessionStatus};
 pub use session_transfer::ReceivedSession;
 pub(crate) use state::PeerState;

@@ -76,6 +76,9 @@ impl Peers<'_> {
         ends: PendingUnavailable,
     ) {
         let begun = tokio::time::Instant::now();
+        for (_, hook) in &self.router.modules().session {
+            hook.before_node_down();
+        }
         self.send_unavailable(ends).await;
         for slice in gone.chunks(BATCH_SIZE) {
             slice

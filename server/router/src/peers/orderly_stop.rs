@@ -86,6 +86,11 @@ enum Unannounced {
 }
 
 impl Peers<'_> {
+    /// Returns whether a node is up, and has not announced that it has stopped.
+    pub fn is_running(self, node: NodeId) -> bool {
+        self.router.cluster.nodes().contains(&node) && !self.state().stop_notices.has_stopped(node)
+    }
+
     /// Announces that this node stops. Call it after the last session and route have ended, and
     /// just before the links are closed.
     pub async fn announce_stop(self) {
@@ -196,6 +201,8 @@ impl Peers<'_> {
         if let Some(record) = record.filter(|record| record.is_up && record.boot == boot) {
             let (start, has_ended) = (record.start, true);
             notices.insert(node, Notice { start, has_ended });
+            drop(notices);
+            self.state().requests.node_down(node);
         }
     }
 

@@ -256,8 +256,9 @@ pub enum PeerRequest {
         sm_id: String,
         /// The authenticated account, to which the session must belong.
         account: BareJid,
-        /// The client's count of handled stanzas.
-        h: u32,
+        /// The client's count of handled stanzas. `None` in a handover, which needs
+        /// `Capability::SessionHandover`.
+        h: Option<u32>,
         /// The session's new ID on the requesting node.
         to: SessionId,
     },

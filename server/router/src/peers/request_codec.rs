@@ -78,10 +78,12 @@ pub(super) fn put_request(out: &mut Vec<u8>, ask: &PeerRequest) {
             h,
             to,
         } => {
-            out.push(b'O');
+            out.push(if h.is_some() { b'O' } else { b'o' });
             put_text(out, sm_id);
             put_text(out, account.as_str());
-            put_number(out, u64::from(*h));
+            if let Some(h) = h {
+                put_number(out, u64::from(*h));
+            }
             put_session(out, *to);
         }
         PeerRequest::IsTransferWanted { session } => {
@@ -168,10 +170,10 @@ pub(super) fn request(reader: &mut Reader) -> Result<PeerRequest, Malformed> {
             unblocked_contacts: accounts(reader)?,
         }),
         b'R' => PeerRequest::RecheckBacklogs,
-        b'O' => PeerRequest::TransferSession {
+        tag @ (b'O' | b'o') => PeerRequest::TransferSession {
             sm_id: reader.text()?,
             account: bare(reader)?,
-            h: reader.small()?,
+            h: (tag == b'O').then(|| reader.small()).transpose()?,
             to: session(reader)?,
         },
         b'W' => PeerRequest::IsTransferWanted {

@@ -84,7 +84,8 @@ impl Peers<'_> {
                 request: ask,
             },
         );
-        let told = if is_sent {
+        // A node that has stopped stays in the table until it is declared down.
+        let told = if is_sent && !self.state().stop_notices.has_stopped(node) {
             tokio::time::timeout(limit, told)
                 .await
                 .ok()

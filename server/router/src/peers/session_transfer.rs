@@ -27,7 +27,7 @@ use crate::session::{Delivery, Session};
 
 /// Time for the client's in-flight stanzas to be handled; otherwise the session stays. Shorter than
 /// the requesting node's timeout.
-const QUIESCE_TIMEOUT: Duration = Duration::from_secs(4);
+pub(super) const QUIESCE_TIMEOUT: Duration = Duration::from_secs(4);
 /// Approximate size of the stanzas in one `TransferPart` message.
 const PART_BYTES: usize = 256 * 1024;
 /// Maximum concurrent incoming transfers. The next two constants limit the bytes of one, and of
@@ -41,7 +41,7 @@ const MOVE_PROPAGATION_TIMEOUT: Duration = Duration::from_secs(1);
 /// How long a session waits for its previous node to finish forwarding.
 const FORWARDING_TIMEOUT: Duration = Duration::from_secs(3);
 /// Polling interval for the session table and the state of a transfer.
-const POLL_INTERVAL: Duration = Duration::from_millis(5);
+pub(super) const POLL_INTERVAL: Duration = Duration::from_millis(5);
 /// Interval between attempts to close a session while there is no quorum. There is no limit on
 /// attempts, because guessing the outcome would duplicate or lose the session's stanzas.
 const RETRY_INTERVAL: Duration = Duration::from_secs(1);
@@ -146,12 +146,12 @@ impl IncomingTransfers {
 
 impl Peers<'_> {
     /// Requests the session with this ID from the nodes that may have it, to continue as `to`, and
-    /// waits for its snapshot and stanzas.
+    /// waits for its snapshot and stanzas. `h` is `None` in a handover.
     pub async fn fetch_session(
         self,
         account: &BareJid,
         sm_id: &str,
-        h: u32,
+        h: Option<u32>,
         to: SessionId,
         limit: Duration,
     ) -> Option<ReceivedSession> {
@@ -227,18 +227,25 @@ impl Peers<'_> {
         self,
         sm_id: &str,
         account: &BareJid,
-        h: u32,
+        h: Option<u32>,
         to: SessionId,
     ) -> PeerReply {
         let Some(id) = SmId::parse(sm_id) else {
             return PeerReply::Failed;
         };
+        if h.is_some() {
+            self.until_handover_ends(account, &id).await;
+        }
         let Some(session) = self.router.local_resumable(account, &id) else {
             return PeerReply::MayBeAt(self.nodes_with(account, &id).into_vec());
         };
         let packing = tokio::time::timeout(QUIESCE_TIMEOUT, self.snapshot_session(&session, h, to));
         let Ok(Some((snapshot, deliveries))) = packing.await else {
-            return PeerReply::Failed;
+            if h.is_none() || !session.is_in_handover() {
+                return PeerReply::Failed;
+            }
+            self.until_handover_ends(account, &id).await;
+            return PeerReply::MayBeAt(self.nodes_with(account, &id).into_vec());
         };
         let mut part: Vec<Arc<Delivery>> = Vec::new();
         let mut bytes = 0;
@@ -264,7 +271,7 @@ impl Peers<'_> {
     async fn snapshot_session(
         self,
         session: &Session,
-        h: u32,
+        h: Option<u32>,
         to: SessionId,
     ) -> Option<(SessionSnapshot, Vec<Arc<Delivery>>)> {
         // The request may have been delayed and since abandoned. In that case leave the session
@@ -289,11 +296,14 @@ impl Peers<'_> {
         }
         let (packed, packing) = oneshot::channel();
         session.control.signal(session, |said| {
-            said.transfer_out = Some(TransferRequest {
-                to,
-                h,
-                snapshot: packed,
-            })
+            // A client's request overrides a handover.
+            if h.is_some() || said.transfer_out.is_none() {
+                said.transfer_out = Some(TransferRequest {
+                    to,
+                    h,
+                    snapshot: packed,
+                });
+            }
         });
         packing.await.ok()
     }
@@ -362,8 +372,9 @@ impl Peers<'_> {
     }
 
     /// Waits until every node has learned of the transfer, and the stanzas that it sent here
-    /// earlier have arrived. Each node's reply follows those stanzas on its link.
-    pub async fn wait_until_all_know_move(self, session: &Session) {
+    /// earlier have arrived. Each node's reply follows those stanzas on its link. Returns false if
+    /// a node did not reply in time.
+    pub async fn wait_until_all_know_move(self, session: &Session) -> bool {
         let nodes = self.router.cluster.nodes();
         let others: Vec<NodeId> = nodes
             .iter()
@@ -378,7 +389,9 @@ impl Peers<'_> {
             .iter()
             .map(|node| self.request_from(*node, ask.clone(), MOVE_PROPAGATION_TIMEOUT));
         // Also wait for local senders that are about to put a stanza into the old mailbox.
-        tokio::join!(join_all(asked), self.state().fence.pass());
+        let (replies, _) = tokio::join!(join_all(asked), self.state().fence.pass());
+        let is_done = |reply: &Option<PeerReply>| matches!(reply, Some(PeerReply::Done));
+        replies.iter().all(is_done)
     }
 
     /// Notifies the session's new node that forwarding has finished.

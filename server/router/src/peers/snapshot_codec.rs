@@ -8,6 +8,8 @@
 //! delivery  stanza saved? time flags
 //! flags     1 copy | 2 requested | 4 acknowledged | 8 to the full JID | 16 to the bare JID
 //! ```
+//!
+//! The additions are the text of a last module, `session`, which earlier releases ignore.
 
 use std::sync::Arc;
 
@@ -15,8 +17,10 @@ use cluster::wire::{Malformed, Reader, put_number, put_option, put_text};
 use meerkat_storage::MessageId;
 
 use super::codec::{account, message_id, put_session, put_stanza, session, stanza};
-use crate::session::transfer::SessionSnapshot;
+use crate::session::transfer::{SessionSnapshot, SnapshotAdditions};
 use crate::session::{Addressing, Delivery};
+
+const ADDITIONS: &str = "session";
 
 const COPY: u8 = 1;
 const ASKED_FOR: u8 = 2;
@@ -65,15 +69,20 @@ pub(super) fn put_snapshot(out: &mut Vec<u8>, snapshot: &SessionSnapshot) {
     put_ids(out, &snapshot.unacknowledged_ids);
     put_ids(out, &snapshot.acknowledged_ids);
     out.push(u8::from(snapshot.flushing));
-    put_number(out, snapshot.module_state.len() as u64);
-    for (module, known) in &snapshot.module_state {
+    let additions = Some(&snapshot.additions)
+        .filter(|additions| **additions != SnapshotAdditions::default())
+        .map(|additions| serde_json::to_string(additions).expect("it has no maps"))
+        .map(|text| (ADDITIONS.to_owned(), text));
+    let count = snapshot.module_state.len() + usize::from(additions.is_some());
+    put_number(out, count as u64);
+    for (module, known) in snapshot.module_state.iter().chain(&additions) {
         put_text(out, module);
         put_text(out, known);
     }
 }
 
 pub(super) fn snapshot(reader: &mut Reader) -> Result<SessionSnapshot, Malformed> {
-    Ok(SessionSnapshot {
+    let mut snapshot = SessionSnapshot {
         from: session(reader)?,
         jid: reader.jid()?,
         account: account(reader)?,
@@ -100,7 +109,12 @@ pub(super) fn snapshot(reader: &mut Reader) -> Result<SessionSnapshot, Malformed
         module_state: (0..reader.count()?)
             .map(|_| Ok((reader.text()?, reader.text()?)))
             .collect::<Result<_, _>>()?,
-    })
+        additions: SnapshotAdditions::default(),
+    };
+    if let Some((_, text)) = snapshot.module_state.pop_if(|(name, _)| name == ADDITIONS) {
+        snapshot.additions = serde_json::from_str(&text).map_err(|_| Malformed)?;
+    }
+    Ok(snapshot)
 }
 
 pub(super) fn put_deliveries(out: &mut Vec<u8>, deliveries: &[Arc<Delivery>]) {

@@ -15,6 +15,7 @@ use super::requests::PendingRequests;
 use super::resync_queue::ResyncQueue;
 use super::retry_queue::RetryQueue;
 use super::send_fence::SendFence;
+use super::session_handover::Adoptions;
 use super::session_transfer::IncomingTransfers;
 use super::table_barrier::TableBarrier;
 
@@ -53,4 +54,6 @@ pub(crate) struct PeerState {
     pub(super) table_barrier: TableBarrier,
     /// Sessions being transferred to this node.
     pub(super) transfers: IncomingTransfers,
+    /// Sessions being handed over to this node.
+    pub(super) adoptions: Adoptions,
 }

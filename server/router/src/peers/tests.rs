@@ -6,8 +6,9 @@ use meerkat_storage::{AccountNumber, MessageId, RosterVersion};
 use xmpp_core::{BareJid, Payload, Stanza};
 
 use super::*;
+use crate::access::SaltDigest;
 use crate::block_visibility::VisibilityChange;
-use crate::session::transfer::SessionSnapshot;
+use crate::session::transfer::{SessionSnapshot, SnapshotAdditions};
 use crate::session::{Delivery, End};
 
 #[test]
@@ -54,6 +55,35 @@ fn encoding_of_an_orderly_stop_is_stable() {
         let decoded = PeerMessage::decode_body(bytes).expect("decodes");
         assert_eq!(decoded.body_of_version_1(), stored);
     }
+}
+
+#[test]
+fn encoding_of_a_handover_is_stable() {
+    let request = PeerRequest::TransferSession {
+        sm_id: "id".into(),
+        account: BareJid::parse("romeo@example.com").expect("a JID"),
+        h: None,
+        to: SessionId {
+            node: NodeId(3),
+            number: 77,
+        },
+    };
+    let stored = Bytes::from_static(b"\x01A\x01o\x02id\x11romeo@example.com\x03M");
+    let bytes = PeerMessage::Request { number: 1, request }.body_of_version_1();
+    assert_eq!(bytes, stored);
+    let decoded = PeerMessage::decode_body(bytes).expect("decodes");
+    assert_eq!(decoded.body_of_version_1(), stored);
+
+    let stored = concat!(
+        r#"{"backlogThrough":7,"retrievesOffline":true,"hibernation":{"expiresIn":1,"silentFor":2,"#,
+        r#""address":"[::1]:5222","encrypted":true,"mechanism":"PLAIN","credentials":{"account":9,"#,
+        r#""salt":3826002220,"recoveries":1,"device":{"mark":"m","firstSeen":3,"revocations":0,"#,
+        r#""hasPassword":true,"needsToken":false},"issued":"i","certificate":null}}}"#,
+    );
+    let additions: SnapshotAdditions = serde_json::from_str(stored).expect("decodes");
+    assert_eq!(serde_json::to_string(&additions).expect("encodes"), stored);
+    let salt = additions.hibernation.and_then(|it| it.credentials.salt);
+    assert_eq!(salt, Some(SaltDigest::of(b"a")));
 }
 
 #[test]
@@ -133,6 +163,7 @@ fn peer_messages() -> [PeerMessage; 34] {
         acknowledged_ids: vec![MessageId(4)],
         flushing: true,
         module_state: vec![("last activity".into(), "Heading Home".into())],
+        additions: Default::default(),
     };
     let known = SessionDetails {
         number: 4,
@@ -274,7 +305,7 @@ fn peer_messages() -> [PeerMessage; 34] {
             request: PeerRequest::TransferSession {
                 sm_id: "id".into(),
                 account: romeo.clone(),
-                h: 9,
+                h: Some(9),
                 to: session,
             },
         },

@@ -76,8 +76,8 @@ pub struct Attach {
 pub struct TransferRequest {
     /// The session's new ID on that node.
     pub to: SessionId,
-    /// The client's `h`.
-    pub h: u32,
+    /// The client's `h`. `None` in a handover, which no client has requested.
+    pub h: Option<u32>,
     /// Receives the session's snapshot and stanzas. Dropped if the session stays.
     pub snapshot: oneshot::Sender<(SessionSnapshot, Vec<Arc<Delivery>>)>,
 }

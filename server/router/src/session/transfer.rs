@@ -8,18 +8,21 @@
 //! ```
 
 use std::collections::VecDeque;
+use std::net::SocketAddr;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use cluster::SessionId;
 use meerkat_base::time::Millis;
 use meerkat_storage::{AccountNumber, MessageId};
+use serde::{Deserialize, Serialize};
 use xmpp_core::{Jid, Kind, Stanza, Type};
 
 use super::delivery::Delivery;
 use super::ids::Ids;
 use super::mailbox::PutResult;
 use super::{Backlog, End, LiveBuffer, OwnPresence, Session, State, TRANSFERRED_IN};
+use crate::access::Credentials;
 
 /// The complete state of a session, except the stanzas in its queues.
 #[derive(Debug)]
@@ -64,6 +67,40 @@ pub struct SessionSnapshot {
     pub flushing: bool,
     /// Each module's state for the session, by module name.
     pub module_state: Vec<(String, String)>,
+    /// The fields that a node of an earlier release neither sends nor reads.
+    pub additions: SnapshotAdditions,
+}
+
+/// The part of a snapshot that is encoded as JSON. A new field needs a default, but no new cluster
+/// version.
+#[derive(Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+pub struct SnapshotAdditions {
+    /// The newest message that was delivered from the backlog (delivery: never-twice).
+    pub backlog_through: MessageId,
+    /// Whether the client retrieves offline messages itself (XEP-0013).
+    pub retrieves_offline: bool,
+    /// Set in a handover.
+    pub hibernation: Option<Hibernation>,
+}
+
+/// The state that a client's new connection replaces, and that only a handover needs
+/// (delivery: invisible-restart).
+#[derive(Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Hibernation {
+    /// Milliseconds until the session expires, unless a module extends that time.
+    pub expires_in: Millis,
+    /// Milliseconds since the client last sent anything.
+    pub silent_for: Millis,
+    /// The client's address on its last connection.
+    pub address: SocketAddr,
+    /// Whether that connection was encrypted.
+    pub encrypted: bool,
+    /// The SASL mechanism of the last login.
+    pub mechanism: String,
+    /// The credentials of that login, whose end must still close the session.
+    pub credentials: Credentials,
 }
 
 impl SessionSnapshot {
@@ -75,7 +112,11 @@ impl SessionSnapshot {
 
 pub(super) enum Transfer {
     /// The snapshot has been taken, and the session will continue as `to`.
-    Out { to: SessionId, flushing: bool },
+    Out {
+        to: SessionId,
+        flushing: bool,
+        is_handover: bool,
+    },
     /// Buffers the stanzas that arrive directly, because those forwarded by the old node go first.
     In { live: LiveBuffer },
 }
@@ -90,6 +131,8 @@ pub struct SessionContents {
     pub unacknowledged_ids: Vec<MessageId>,
     /// Whether the backlog was being delivered.
     pub flushing: bool,
+    /// The newest message that was delivered from the backlog.
+    pub backlog_through: MessageId,
 }
 
 impl State {
@@ -101,7 +144,7 @@ impl State {
 impl Session {
     /// Takes the session's stanzas for a snapshot. Stanzas put later are forwarded to `to`. This is
     /// atomic, so that nothing in the snapshot is also forwarded.
-    pub fn begin_transfer_out(&self, to: SessionId) -> SessionContents {
+    pub fn begin_transfer_out(&self, to: SessionId, is_handover: bool) -> SessionContents {
         let mut state = self.state.lock();
         let mut backlog = std::mem::take(&mut state.backlog);
         let flushing = !matches!(backlog, Backlog::Live);
@@ -113,15 +156,55 @@ impl Session {
                 state.queue.push_back(delivery);
             }
         }
-        state.transfer = Some(Box::new(Transfer::Out { to, flushing }));
+        state.transfer = Some(Box::new(Transfer::Out {
+            to,
+            flushing,
+            is_handover,
+        }));
         // A pending response may wait for this space.
         self.control.changed.notify_waiters();
+        // Every field is named, so that a new one cannot be left out of a transfer by accident.
+        let State {
+            queue,
+            delivered_ids,
+            unacknowledged_ids,
+            backlog_through,
+            // The session's task or a module reads these for the snapshot.
+            presence: _,
+            pushed_roster: _,
+            pushed_blocks: _,
+            directed: _,
+            directed_from: _,
+            salt: _,
+            access: _,
+            // These belong to work in progress on this node, whose output is forwarded.
+            reserved_slots: _,
+            responses: _,
+            closing: _,
+            before_privacy_change: _,
+            backlog: _,
+            transfer: _,
+            end: _,
+        } = &mut *state;
         SessionContents {
-            mailbox: std::mem::take(&mut state.queue),
-            delivered_ids: state.delivered_ids.all(),
-            unacknowledged_ids: state.unacknowledged_ids.all(),
+            mailbox: std::mem::take(queue),
+            delivered_ids: delivered_ids.all(),
+            unacknowledged_ids: unacknowledged_ids.all(),
             flushing,
+            backlog_through: *backlog_through,
         }
+    }
+
+    /// Returns whether the session's snapshot has been taken without a client's request.
+    pub fn is_in_handover(&self) -> bool {
+        let state = self.state.lock();
+        matches!(
+            state.transfer.as_deref(),
+            Some(Transfer::Out {
+                is_handover: true,
+                ..
+            })
+        )
     }
 
     /// Returns the session's new ID, once its snapshot has been taken.
@@ -150,6 +233,9 @@ impl Session {
         self.inbound.resume_counting(snapshot.handled);
         self.flags
             .store(u16::from(snapshot.wants), Ordering::SeqCst);
+        if snapshot.additions.retrieves_offline {
+            self.set_retrieves_offline();
+        }
         let bytes: usize = mailbox
             .iter()
             .chain(held_back)
@@ -170,6 +256,7 @@ impl Session {
         }
         state.delivered_ids = Ids::of(snapshot.delivered_ids.clone());
         state.unacknowledged_ids = Ids::of(snapshot.unacknowledged_ids.clone());
+        state.backlog_through = snapshot.additions.backlog_through;
         state.queue = mailbox.into();
         state.transfer = Some(Box::new(Transfer::In {
             live: LiveBuffer::default(),
@@ -374,10 +461,13 @@ mod tests {
             async move { session.put_waiting(message()).await }
         });
         settle().await;
-        let contents = session.begin_transfer_out(SessionId {
-            node: cluster::NodeId(2),
-            number: 1,
-        });
+        let contents = session.begin_transfer_out(
+            SessionId {
+                node: cluster::NodeId(2),
+                number: 1,
+            },
+            false,
+        );
         settle().await;
         assert_eq!(
             (contents.mailbox.len(), session.queued_stanzas()),
@@ -393,10 +483,13 @@ mod tests {
         let saved = Delivery::saved(Stanza::message(Type::Chat), 0, Some(MessageId(7)));
         assert_eq!(session.put(Arc::new(saved)), PutResult::Accepted);
         (0..5).for_each(|_| assert_eq!(session.put(message()), PutResult::Accepted));
-        let contents = session.begin_transfer_out(SessionId {
-            node: cluster::NodeId(2),
-            number: 1,
-        });
+        let contents = session.begin_transfer_out(
+            SessionId {
+                node: cluster::NodeId(2),
+                number: 1,
+            },
+            false,
+        );
         assert_eq!(contents.mailbox.len(), 4_101);
         assert!(contents.flushing && session.ended().is_none());
     }

@@ -202,6 +202,11 @@ impl C2s {
         self.router.memory_pressure()
     }
 
+    /// Returns whether the node accepts no more clients, because it is draining or stopping.
+    pub(crate) fn is_closing(&self) -> bool {
+        *self.stopping.borrow()
+    }
+
     pub(crate) fn now(&self) -> Millis {
         self.router.now()
     }

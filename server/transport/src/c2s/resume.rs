@@ -14,14 +14,18 @@ use meerkat_router::access::Credentials;
 use meerkat_router::session::control::{Attach, Enable};
 use meerkat_router::session::{ClientConnection, Session};
 use parking_lot::Mutex;
+use tokio::time::Instant;
 use xmpp_core::sm::{self, Enabled, Resume, SmId};
 use xmpp_core::{BareJid, Condition, StreamCondition, StreamError};
 
 use super::settings::Settings;
+use super::transfer_in::ResumingClient;
 use super::{C2s, transfer_in};
 
 /// Timeout for a hand-over. After it, resumption fails and the client binds a new session.
 pub const HAND_OVER_TIMEOUT: Duration = Duration::from_secs(5);
+/// How often a session that keeps moving between nodes is looked for.
+const FIND_ATTEMPTS: usize = 3;
 /// Number of timed-out sessions whose `h` is remembered.
 const TIMED_OUT_CAPACITY: usize = 10_000;
 
@@ -127,24 +131,46 @@ pub async fn find(
     credentials: Credentials,
 ) -> Result<Arc<Session>, Option<u32>> {
     let id = SmId::parse(&resume.previd).ok_or(None)?;
-    let Some(session) = c2s.router.local_resumable(account, &id) else {
-        let taken_over =
-            transfer_in::take_over(c2s, settings, account, id, resume, peer, credentials);
-        return Box::pin(taken_over)
-            .await
-            .ok_or_else(|| c2s.timed_out.h(&id));
+    let client = ResumingClient {
+        h: resume.h,
+        connection: peer,
+        credentials,
     };
+    let (router, until) = (&c2s.router, Instant::now() + HAND_OVER_TIMEOUT);
+    router.peers().until_handover_ends(account, &id).await;
+    for _ in 0..FIND_ATTEMPTS {
+        let entries = router.cluster().find(account);
+        let found = match router.local_resumable(account, &id) {
+            Some(session) => quiesce(session, &client.credentials).await,
+            None => {
+                let client = Some(client.clone());
+                Box::pin(transfer_in::take_over(c2s, settings, account, id, client)).await
+            }
+        };
+        if let Some(session) = found {
+            return Ok(session);
+        }
+        // A handover may have overtaken the search (delivery: invisible-restart).
+        router.peers().until_handover_ends(account, &id).await;
+        if router.cluster().find(account) == entries || until <= Instant::now() {
+            break;
+        }
+    }
+    Err(c2s.timed_out.h(&id))
+}
+
+/// Prepares a local session for a new connection, unless it has ended or left meanwhile.
+async fn quiesce(session: Arc<Session>, credentials: &Credentials) -> Option<Arc<Session>> {
     let quiet = async {
         session.control.without_reader().await;
         session.inbound.until_empty().await;
     };
-    match tokio::time::timeout(HAND_OVER_TIMEOUT, quiet).await {
-        Ok(()) if session.ended().is_none() && session.transfers_to().is_none() => {
-            session.set_credentials(credentials);
-            Ok(session)
-        }
-        _ => Err(None),
+    tokio::time::timeout(HAND_OVER_TIMEOUT, quiet).await.ok()?;
+    if session.ended().is_some() || session.transfers_to().is_some() {
+        return None;
     }
+    session.set_credentials(credentials.clone());
+    Some(session)
 }
 
 /// Attaches a new connection to the session. Its task writes `<resumed/>` and the stanzas that

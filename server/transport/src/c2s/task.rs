@@ -258,8 +258,9 @@ impl SessionTask {
         {
             self.lose_connection();
         }
-        // If a local resumption races with a transfer to another node, the local one wins.
-        let leave = leave.filter(|_| attach.is_none());
+        // If a local resumption races with a transfer to another node, the local one wins. In a
+        // handover, this node is giving up its clients.
+        let leave = leave.filter(|leave| attach.is_none() || leave.h.is_none());
         if let Some(attach) = attach {
             self.attach(attach);
         }

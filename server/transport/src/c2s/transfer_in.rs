@@ -1,5 +1,6 @@
 //! Resumes a session from another node (delivery: resume-whole). The session is re-created here in
-//! hibernation, and the client's connection is then attached as in a local resumption.
+//! hibernation, and the client's connection is then attached as in a local resumption. After a
+//! handover, it keeps hibernating (delivery: invisible-restart).
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -8,16 +9,26 @@ use cluster::ClusterError;
 use meerkat_base::task::Task;
 use meerkat_router::access::{Credentials, Stage};
 use meerkat_router::peers::ReceivedSession;
-use meerkat_router::session::transfer::SessionSnapshot;
+use meerkat_router::session::transfer::{Hibernation, SessionSnapshot};
 use meerkat_router::session::{ClientConnection, Delivery, End, MailboxBounds, Session};
 use tokio::time::Instant;
 use xmpp_core::BareJid;
-use xmpp_core::sm::{Outgoing, Resume, SmId};
+use xmpp_core::sasl::Mechanism;
+use xmpp_core::sm::{Outgoing, SmId};
 
 use super::C2s;
 use super::resume::HAND_OVER_TIMEOUT;
 use super::settings::Settings;
 use super::task::{SessionTask, Unacknowledged};
+
+/// A client that resumes a session.
+#[derive(Clone)]
+pub struct ResumingClient {
+    /// The client's count of handled stanzas.
+    pub h: u32,
+    pub connection: ClientConnection,
+    pub credentials: Credentials,
+}
 
 /// Transfers a session to this node. Returns `None` if no live node has it, or if the transfer did
 /// not complete in time.
@@ -26,19 +37,15 @@ pub async fn take_over(
     settings: &Arc<Settings>,
     account: &BareJid,
     id: SmId,
-    resume: &Resume,
-    peer: ClientConnection,
-    credentials: Credentials,
+    client: Option<ResumingClient>,
 ) -> Option<Arc<Session>> {
     let c2s = c2s.clone();
     let settings = settings.clone();
     let account = account.clone();
-    let resume = resume.clone();
     // Use a separate task: the connection may close at any time, and the transferred stanzas must
     // not be lost.
     let taken_over = async move {
-        let transfer = TransferIn::fetch(c2s, settings, &account, id, resume, peer).await?;
-        transfer.session.set_credentials(credentials);
+        let transfer = TransferIn::fetch(c2s, settings, &account, id, client).await?;
         transfer.claim().await
     };
     Task::isolated("session transfer")
@@ -46,6 +53,18 @@ pub async fn take_over(
         .await
         .ok()
         .flatten()
+}
+
+impl C2s {
+    /// Takes over a hibernating session at the request of its node. Returns whether it is now here.
+    pub async fn adopt_session(self: &Arc<Self>, account: &BareJid, id: SmId) -> bool {
+        let Some(_adoption) = self.router.peers().begin_adoption(&id) else {
+            return false;
+        };
+        let settings = self.settings.load_full();
+        let session = take_over(self, &settings, account, id, None).await;
+        session.is_some()
+    }
 }
 
 /// A session whose snapshot has arrived, but which the session table has not assigned to this node
@@ -65,19 +84,24 @@ impl TransferIn {
         settings: Arc<Settings>,
         account: &BareJid,
         id: SmId,
-        resume: Resume,
-        peer: ClientConnection,
+        client: Option<ResumingClient>,
     ) -> Option<TransferIn> {
         let router = &c2s.router;
         let to = router.cluster().next_session();
+        let h = client.as_ref().map(|client| client.h);
         let fetched = router
             .peers()
-            .fetch_session(account, &resume.previd, resume.h, to, HAND_OVER_TIMEOUT)
+            .fetch_session(account, &id.encode(), h, to, HAND_OVER_TIMEOUT)
             .await?;
         let ReceivedSession {
             snapshot,
             mut deliveries,
         } = fetched;
+        let hibernation = snapshot.additions.hibernation.as_ref();
+        let (peer, credentials) = match client {
+            Some(client) => (client.connection, client.credentials),
+            None => hibernation.map(|it| (last_connection(it), it.credentials.clone()))?,
+        };
         let limits = &settings.config.limits;
         let bounds = MailboxBounds::new(
             limits.mailbox_stanzas as usize,
@@ -92,6 +116,10 @@ impl TransferIn {
             bounds,
         );
         let _ = session.sm_id.set(Box::new(id));
+        session.set_credentials(credentials);
+        if let Some(hibernation) = hibernation {
+            session.record_activity(router.now().saturating_sub(hibernation.silent_for));
+        }
         let carried = deliveries.clone();
         let mailbox = deliveries.split_off(snapshot.queued());
         let held_back = deliveries.split_off(snapshot.unacknowledged as usize);
@@ -121,6 +149,11 @@ impl TransferIn {
     async fn claim(self) -> Option<Arc<Session>> {
         let router = self.c2s.router.clone();
         let session = self.session.clone();
+        // A handover is no new login, and its failure is the server's doing.
+        let (stage, end) = match self.snapshot.additions.hibernation {
+            Some(_) => (Stage::Established, End::Shutdown),
+            None => (Stage::Login, End::Lost),
+        };
         match router
             .cluster()
             .take_over(&session.jid, session.id, self.snapshot.from)
@@ -132,7 +165,7 @@ impl TransferIn {
                 // ends here.
                 Task::isolated("session transfer").spawn(async move {
                     if router.peers().close_and_check_arrived(&session).await {
-                        session.end(End::Lost);
+                        session.end(end);
                         self.start_session();
                     } else {
                         self.abandon();
@@ -149,7 +182,7 @@ impl TransferIn {
         self.start_session();
         // An event during the transfer may have missed the session on both nodes. A later one
         // finds it in the table, so a failure of the store does not end it.
-        let denial = router.verify_access(&session, Stage::Login).await;
+        let denial = router.verify_access(&session, stage).await;
         denial.unwrap_or(None).is_none().then_some(session)
     }
 
@@ -193,11 +226,11 @@ impl TransferIn {
         held_back
             .into_iter()
             .for_each(|delivery| task.enqueue(delivery));
-        task.hibernates_until = Some(Instant::now() + resume);
+        let hibernation = snapshot.additions.hibernation.as_ref();
+        let left = hibernation.map_or(resume, |it| Duration::from_millis(it.expires_in));
+        task.hibernates_until = Some(Instant::now() + left);
         task.hibernated = Some(snapshot.hibernated_from..u64::MAX);
         task.set_hibernating(true);
-        Task::isolated("session").spawn(Box::new(task).run());
-        router.peers().finish_transfer_in_time(&session);
         for (name, hook) in &router.modules().session {
             let known = snapshot
                 .module_state
@@ -206,7 +239,22 @@ impl TransferIn {
                 .map(|(_, known)| known.as_str());
             hook.on_transfer_in(&session, known, &router);
         }
+        // The task may end the session at once, which the modules must see after its arrival.
+        Task::isolated("session").spawn(Box::new(task).run());
+        router.peers().finish_transfer_in_time(&session);
         router.peers().push_later(&session.jid.bare());
         tracing::info!(jid = %session.jid, node = snapshot.from.node.0, "session taken over from another node");
+    }
+}
+
+fn last_connection(hibernation: &Hibernation) -> ClientConnection {
+    let names = Mechanism::ALL.into_iter().map(Mechanism::name);
+    let mut names = names.chain(["EXTERNAL"]);
+    let mechanism = names.find(|name| *name == hibernation.mechanism);
+    ClientConnection {
+        address: hibernation.address,
+        encrypted: hibernation.encrypted,
+        local_origin: None,
+        mechanism: mechanism.unwrap_or_default(),
     }
 }

@@ -5,8 +5,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use cluster::SessionId;
+use meerkat_base::time::Millis;
+use meerkat_router::peers::Drain;
 use meerkat_router::session::control::TransferRequest;
-use meerkat_router::session::transfer::SessionSnapshot;
+use meerkat_router::session::transfer::{Hibernation, SessionSnapshot, SnapshotAdditions};
 use meerkat_router::session::{Delivery, End};
 use meerkat_telemetry::labels::SessionState;
 use tokio::time::Instant;
@@ -17,6 +19,8 @@ use super::task::SessionTask;
 
 /// How much longer stanzas are forwarded for nodes that have not learned of the transfer.
 const FORWARDING_GRACE: Duration = Duration::from_secs(5);
+/// Replaces it on a node that gives up its sessions, if every node has confirmed the transfer.
+const SHORT_FORWARDING_GRACE: Duration = Duration::from_millis(500);
 
 pub(super) struct TransferOut {
     pub to: SessionId,
@@ -42,12 +46,16 @@ impl SessionTask {
         else {
             return;
         };
+        let is_handover = h.is_none();
+        if is_handover {
+            self.detach();
+        }
         // An `h` that is too high is left to the new node, which has the client's stream to report
         // it on.
         let taken = self
             .unacknowledged
             .as_mut()
-            .and_then(|unacknowledged| unacknowledged.queue.resume(h).ok());
+            .and_then(|unacknowledged| unacknowledged.queue.resume(h?).ok());
         taken
             .iter()
             .flatten()
@@ -63,7 +71,7 @@ impl SessionTask {
         self.set_hibernating(true);
         self.discard_stream_output();
         self.pending_ping = None;
-        let contents = self.session.begin_transfer_out(to);
+        let contents = self.session.begin_transfer_out(to, is_handover);
         contents
             .mailbox
             .into_iter()
@@ -109,9 +117,28 @@ impl SessionTask {
             acknowledged_ids: self.router.store().unwritten_acks(self.session.account),
             flushing: contents.flushing,
             module_state: self.module_states(),
+            additions: SnapshotAdditions {
+                backlog_through: contents.backlog_through,
+                retrieves_offline: self.session.retrieves_offline(),
+                hibernation: is_handover.then(|| self.hibernation()),
+            },
         };
         // If the requesting node has left, the session ends here when the transfer times out.
         let _ = packed.send((snapshot, deliveries));
+    }
+
+    fn hibernation(&self) -> Hibernation {
+        let now = Instant::now();
+        let left = self.hibernates_until.unwrap_or(now).duration_since(now);
+        let client = self.session.client.lock().clone();
+        Hibernation {
+            expires_in: left.as_millis() as Millis,
+            silent_for: (self.router.now()).saturating_sub(self.session.last_activity()),
+            address: client.address,
+            encrypted: client.encrypted,
+            mechanism: client.mechanism.to_owned(),
+            credentials: self.session.credentials(),
+        }
     }
 
     fn module_states(&self) -> Vec<(String, String)> {
@@ -154,6 +181,9 @@ impl SessionTask {
             .sessions
             .of(SessionState::Connected)
             .add(-1);
+        // The push notifications that are pending on this node must not take the device for connected.
+        let is_handover = self.session.is_in_handover();
+        self.session.control.set_hibernating(is_handover);
         tracing::info!(jid = %self.session.jid, node = leaving.to.node.0, "session moved to another node");
         // The new node has the contents of the queues.
         self.unacknowledged = None;
@@ -162,23 +192,29 @@ impl SessionTask {
             .for_each(|delivery| self.session.unqueued(delivery));
         let router = self.router.clone();
         let session = self.session.clone();
-        {
+        let is_known = {
             let known = router.peers().wait_until_all_know_move(&session);
             tokio::pin!(known);
             loop {
                 self.forward_mailbox(leaving.to).await;
                 tokio::select! {
-                    () = &mut known => break,
+                    is_known = &mut known => break is_known,
                     () = session.wake.notified() => {}
                 }
             }
-        }
+        };
         self.forward_mailbox(leaving.to).await;
         router.peers().end_forwarding(leaving.to);
         for (_, hook) in &router.modules().session {
             hook.on_ended(&session, &router).get().await;
         }
-        let late = Instant::now() + FORWARDING_GRACE;
+        let is_awaited = is_handover || router.peers().drain() != Drain::No;
+        let grace = if is_awaited && is_known {
+            SHORT_FORWARDING_GRACE
+        } else {
+            FORWARDING_GRACE
+        };
+        let late = Instant::now() + grace;
         while tokio::time::timeout_at(late, session.wake.notified())
             .await
             .is_ok()

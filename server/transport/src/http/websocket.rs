@@ -58,6 +58,10 @@ pub async fn upgrade(
         Ok(client) => client,
         Err(error) => return plain_text(StatusCode::FORBIDDEN, error.to_string()),
     };
+    // The HTTP listeners outlast the others. With this status, a proxy can try another node.
+    if site.c2s.is_closing() {
+        return plain_text(StatusCode::SERVICE_UNAVAILABLE, "This node is draining");
+    }
     if site.c2s.memory_pressure().refuses_logins() {
         refuse_login(site.c2s.metrics());
         let refusal = plain_text(StatusCode::SERVICE_UNAVAILABLE, "The server is overloaded");

@@ -21,6 +21,8 @@ pub struct InProcessCluster {
     /// The disk of each member, in the order of their start.
     pub disks: Vec<MemoryDisk>,
     members: Vec<Arc<Member>>,
+    /// The start number of the latest member, which a restart must exceed.
+    start: u64,
     /// Keeps the receivers alive: the network holds only weak references to them.
     arrivals: Vec<Arc<CountingReceiver>>,
 }
@@ -32,6 +34,7 @@ impl Default for InProcessCluster {
             reads: cluster::wire::READS,
             disks: Vec::new(),
             members: Vec::new(),
+            start: 1_000_000,
             arrivals: Vec::new(),
         }
     }
@@ -40,25 +43,49 @@ impl Default for InProcessCluster {
 impl InProcessCluster {
     /// Starts another member and waits until it has joined the cluster.
     pub async fn next(&mut self) -> Result<ClusterParts, String> {
-        let id = NodeId(self.members.len() as u32 + 1);
+        self.disks.push(MemoryDisk::default());
+        let index = self.members.len();
+        let (member, counting) = self.start_member(index).await?;
+        if !members::join(&member, &self.members, TIMEOUT).await {
+            return Err(format!("node {} failed to start", index + 1));
+        }
+        let parts = ClusterParts::of(member.clone(), counting.receiver.clone());
+        self.members.push(member);
+        self.arrivals.push(counting);
+        Ok(parts)
+    }
+
+    /// Starts a killed member again on its disk.
+    pub async fn restart(&mut self, index: usize) -> Result<ClusterParts, String> {
+        self.start += 1_000_000;
+        let (member, counting) = self.start_member(index).await?;
+        let parts = ClusterParts::of(member.clone(), counting.receiver.clone());
+        (self.members[index], self.arrivals[index]) = (member, counting);
+        Ok(parts)
+    }
+
+    /// Waits until a restarted member is up. Returns false on timeout.
+    pub async fn is_up_soon(&self, index: usize) -> bool {
+        self.members[index].is_up_within(TIMEOUT).await
+    }
+
+    async fn start_member(
+        &self,
+        index: usize,
+    ) -> Result<(Arc<Member>, Arc<CountingReceiver>), String> {
+        let id = NodeId(index as u32 + 1);
         let arrivals = Arc::new(PeerReceiver::default());
-        let disk = MemoryDisk::default();
-        self.disks.push(disk.clone());
-        let starting = members::start(&self.network, id, disk, 1_000_000, self.reads, &arrivals);
+        let disk = self.disks[index].clone();
+        let starting = members::start(&self.network, id, disk, self.start, self.reads, &arrivals);
         let member = self.network.stalls_of(id).scope(starting).await;
         let member = member.map_err(|error| error.to_string())?;
         let counting = Arc::new(CountingReceiver {
-            receiver: arrivals.clone(),
+            receiver: arrivals,
             count: AtomicUsize::new(0),
         });
         let receives: Arc<dyn MessageReceiver> = counting.clone();
         self.network.receive(id, &receives);
-        if !members::join(&member, &self.members, TIMEOUT).await {
-            return Err(format!("node {} failed to start", id.0));
-        }
-        self.members.push(member.clone());
-        self.arrivals.push(counting);
-        Ok(ClusterParts::of(member, arrivals))
+        Ok((member, counting))
     }
 
     /// Disconnects and stops a member, as the end of its process does. Members are indexed from 0.

@@ -449,6 +449,9 @@ impl Replica {
                 ),
             }
         }
+        if let Some(before) = before.as_ref().filter(|_| !self.view.is_light) {
+            self.notify_since(before.mark, None);
+        }
         if self.view.is_light {
             let members = joined
                 .into_values()

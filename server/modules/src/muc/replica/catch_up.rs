@@ -50,7 +50,7 @@ pub struct Page {
     after: MessageId,
     last: MessageId,
     /// `None` if more than `modules.muc.catch_up` messages follow `after`.
-    messages: Option<Vec<Message>>,
+    pub(super) messages: Option<Vec<Message>>,
 }
 
 /// The outcome of trying to fill a gap.
@@ -193,7 +193,7 @@ impl Replica {
     }
 }
 
-async fn read(
+pub(super) async fn read(
     room: AccountNumber,
     after: MessageId,
     last: MessageId,

@@ -22,6 +22,7 @@ use xmpp_core::{Kind, Stanza, Type};
 use super::view::ReplicaView;
 use crate::muc::affiliation::Role;
 use crate::muc::blocked::BlockedAuthors;
+use crate::muc::log::Mark;
 use crate::muc::occupant::{
     Occupant, OccupantSession, PresenceDetails, PresenceRecipient, delivery,
 };
@@ -52,6 +53,9 @@ pub struct Backlog {
     pub status: FollowerStatus,
     /// When the follower last accepted a stanza.
     pub last_progress: Instant,
+    /// Set until the room has confirmed a handover: the last message for which the previous node
+    /// called the *delivered* hooks.
+    pub notified: Option<Mark>,
 }
 
 /// The point from which a follower has missed stanzas.
@@ -87,6 +91,7 @@ impl Follower {
                 after_gap: Default::default(),
                 status: FollowerStatus::In,
                 last_progress: Instant::now(),
+                notified: None,
             })
         })
     }
@@ -156,11 +161,14 @@ impl Follower {
     /// node is responsible for the session.
     pub fn reader(&self) -> Option<RoomReader<'_>> {
         let session = self.session.as_ref()?;
-        (!matches!(
-            self.status(),
-            FollowerStatus::Out | FollowerStatus::Transferred
-        ))
-        .then(|| RoomReader {
+        let is_responsible = self.backlog.as_ref().is_none_or(|backlog| {
+            backlog.notified.is_none()
+                && !matches!(
+                    backlog.status,
+                    FollowerStatus::Out | FollowerStatus::Transferred
+                )
+        });
+        is_responsible.then(|| RoomReader {
             session,
             address: &self.own.address,
             occupant_id: &self.own.id,

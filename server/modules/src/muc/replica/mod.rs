@@ -6,6 +6,7 @@ mod apply;
 mod catch_up;
 mod follower;
 mod light_members;
+mod missed_messages;
 mod transfer;
 mod view;
 

@@ -7,10 +7,12 @@ use meerkat_base::time::Millis;
 use meerkat_router::session::{Delivery, Session};
 use meerkat_storage::MessageId;
 use serde::{Deserialize, Serialize};
+use tokio::time::Instant;
 use xmpp_core::Stanza;
 
 use super::Replica;
 use super::follower::{FollowerStatus, Gap};
+use crate::muc::log::Mark;
 use crate::muc::occupant::{Occupant, OccupantSession};
 use crate::muc::wire::{Action, Outcome, Reply, shared};
 
@@ -28,6 +30,9 @@ pub struct TransferredFollower {
     gap: Option<Gap>,
     after_gap: Vec<Queued>,
     is_out: bool,
+    /// In a handover, the last message that can have caused a push notification.
+    #[serde(skip)]
+    pub notified: Option<Mark>,
 }
 
 impl Replica {
@@ -44,6 +49,13 @@ impl Replica {
         let own = follower.own.clone();
         let is_out = follower.is_out();
         let backlog = follower.backlog();
+        // A MUC Light room notifies the devices without a connection itself.
+        let newest = self.view.state.as_ref().map(|_| self.view.log.newest());
+        let notified = (backlog.notified.or(newest))
+            .filter(|_| session.is_in_handover() && !self.view.is_light);
+        // An idle replica would detach, and the room would remove the occupant before the new node
+        // has reported it.
+        self.last_used = Instant::now();
         let queue = Vec::from(std::mem::take(&mut backlog.queue));
         let after_gap = std::mem::take(&mut backlog.after_gap);
         backlog.status = if is_out {
@@ -67,6 +79,7 @@ impl Replica {
                 gap: None,
                 after_gap: Vec::new(),
                 is_out: false,
+                notified: None,
             });
         };
         *room_left = left;
@@ -81,6 +94,7 @@ impl Replica {
             gap: backlog.gap.clone(),
             after_gap: pack(after_gap),
             is_out,
+            notified,
         })
     }
 
@@ -104,6 +118,7 @@ impl Replica {
         let backlog = follower.backlog();
         (backlog.queue, backlog.after_gap) = queues;
         backlog.gap = carried.gap;
+        backlog.notified = carried.notified;
         backlog.status = if carried.is_out {
             FollowerStatus::Out
         } else {
@@ -127,7 +142,10 @@ impl Replica {
             });
         match (follower, outcome) {
             (Some(follower), Ok(Reply::Resumed(own))) => {
-                (follower.own, follower.backlog().status) = (own.clone(), FollowerStatus::In)
+                (follower.own, follower.backlog().status) = (own.clone(), FollowerStatus::In);
+                if let Some(notified) = follower.backlog().notified.take() {
+                    self.notify_since(notified, Some(&occupant_session.jid));
+                }
             }
             (Some(_), _) => self.evict_follower(occupant_session),
             (None, _) => {}

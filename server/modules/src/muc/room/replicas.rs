@@ -236,14 +236,15 @@ impl Room {
                 .iter()
                 .any(|replica| replica.link.node == *node && replica.stage != Stage::Reporting)
         };
+        // A node that stops has just given this room up, and may not be declared down yet.
+        let can_report = |room: &Room, node: &NodeId| room.router.peers().is_running(*node);
         let deadline = Instant::now() + REPORT_TIMEOUT;
-        while (missing
+        while (missing.iter().any(|node| {
+            is_awaited(self, node) && !has_reported(self, node) && can_report(self, node)
+        }) || self
+            .replicas
             .iter()
-            .any(|node| is_awaited(self, node) && !has_reported(self, node))
-            || self
-                .replicas
-                .iter()
-                .any(|replica| replica.stage == Stage::Reporting))
+            .any(|replica| replica.stage == Stage::Reporting))
             && timeout_at(deadline, self.inbox.wake.notified())
                 .await
                 .is_ok()

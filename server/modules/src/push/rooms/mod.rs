@@ -7,7 +7,7 @@
 
 mod members;
 mod occupants;
-mod pace;
+pub(super) mod pace;
 mod round;
 
 use std::sync::Arc;
@@ -50,6 +50,11 @@ impl Default for RoomQueues {
 }
 
 impl RoomQueues {
+    pub(super) fn is_empty(&self) -> bool {
+        let has_members = !self.members.lock().is_empty();
+        !has_members && self.occupants.lock().is_empty()
+    }
+
     fn of(&self, side: Side) -> &Mutex<HashMap<BareJid, Round>> {
         match side {
             Side::Members => &self.members,

@@ -132,6 +132,15 @@ impl OnSession for PushModule {
         self.push.handle_held_iq(session, iq, router);
     }
 
+    fn on_ending<'a>(
+        &'a self,
+        session: &'a Arc<Session>,
+        _: &'a Arc<Router>,
+    ) -> MaybeReady<'a, ()> {
+        self.push.wake_if_lost(session);
+        MaybeReady::Now(())
+    }
+
     fn on_ended<'a>(&'a self, session: &'a Arc<Session>, _: &'a Arc<Router>) -> MaybeReady<'a, ()> {
         self.on_hibernate(session);
         MaybeReady::Now(())
@@ -142,8 +151,9 @@ impl OnSession for PushModule {
         MaybeReady::Now(())
     }
 
-    fn on_node_crash(&self, _: &[LostSession], _: &Arc<Router>) {
+    fn on_node_crash(&self, gone: &[LostSession], router: &Arc<Router>) {
         self.push.recovery.after_crash();
+        self.push.wake_after_crash(gone, router);
     }
 
     fn on_stop(&self) -> Option<Vec<BareJid>> {

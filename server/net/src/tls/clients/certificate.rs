@@ -47,7 +47,8 @@ impl ClientCertificate {
         Vec::from_iter(chain.map(|der| BASE64.encode(der))).join(" ")
     }
 
-    pub(super) fn decode(text: &str) -> Option<ClientCertificate> {
+    /// Parses the result of `encode`.
+    pub fn decode(text: &str) -> Option<ClientCertificate> {
         let chain = text
             .split(' ')
             .map(|one| Some(BASE64.decode(one).ok()?.into()));

@@ -529,7 +529,7 @@ impl Negotiator {
                 session
             }
             Outcome::Resumed { session, previd, h } => {
-                session.client.lock().address = self.peer;
+                *session.client.lock() = self.peer();
                 resume::attach(&session, self.socket.clone(), generation, previd, h);
                 self.resumed = Some(session.clone());
                 session
