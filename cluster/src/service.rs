@@ -38,6 +38,11 @@ pub enum Exclusion {
     Store,
 }
 
+impl Exclusion {
+    /// The time in which an excluded node transfers its sessions, before it is declared down.
+    pub const HANDOVER: Duration = Duration::from_millis(2500);
+}
+
 /// A node's ability to serve clients, as it sees it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]

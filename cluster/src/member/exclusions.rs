@@ -25,8 +25,6 @@ const REPORT_LIFETIME: Duration = Duration::from_millis(1500);
 const CONFIRMATION: Duration = Duration::from_millis(750);
 /// The same for a lost database. After a failover, the nodes do not all reconnect at once.
 const STORE_CONFIRMATION: Duration = Duration::from_secs(4);
-/// The time in which an excluded node transfers its sessions, before it is declared down.
-const HANDOVER: Duration = Duration::from_secs(2);
 /// How long the cause must be gone before a node returns.
 const RECOVERY: Duration = Duration::from_secs(3);
 
@@ -120,7 +118,7 @@ impl Exclusions {
             if let (Some((exclusion, since)), Some((boot, _))) = (state.excluded, member.boot) {
                 // A transfer needs both the log and the leader.
                 let can_hand_over = !member.is_raft_silent && !is_unheard;
-                if !can_hand_over || now - since >= HANDOVER {
+                if !can_hand_over || now - since >= Exclusion::HANDOVER {
                     due.push((member.node, boot, exclusion));
                 }
             }

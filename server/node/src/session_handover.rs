@@ -64,7 +64,11 @@ impl Node {
     }
 
     /// Distributes the resumable sessions among the nodes that accept clients.
-    fn move_sessions(&self, mut sessions: Vec<Arc<Session>>, until: Instant) -> Fut<'_, ()> {
+    pub(super) fn move_sessions(
+        &self,
+        mut sessions: Vec<Arc<Session>>,
+        until: Instant,
+    ) -> Fut<'_, ()> {
         sessions.retain(|session| is_here(session) && session.sm_id.get().is_some());
         Box::pin(async move {
             if sessions.is_empty() || !self.router.capabilities().has(Capability::SessionHandover) {

@@ -37,6 +37,7 @@ pub mod observer;
 pub mod peers;
 mod presence;
 pub mod presence_broadcast;
+mod presence_probes;
 pub mod quota;
 pub mod reach;
 mod read_position;

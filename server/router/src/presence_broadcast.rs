@@ -9,17 +9,13 @@ use std::sync::Arc;
 
 use cluster::{NodeId, Presence, SessionId};
 use meerkat_base::time::Millis;
-use smallvec::SmallVec;
 use xmpp_core::{BareJid, Element, Jid, Stanza, Type, ns};
 
 use crate::account_cache::AccountInfo;
 use crate::account_cache::privacy::Traffic;
 use crate::peers::{PEER_REQUEST_TIMEOUT, PeerMessage, PeerReply, PeerRequest, RemoteSessions};
-use crate::session::{Delivery, PutResult, Session};
+use crate::session::{Delivery, Session};
 use crate::{Router, SessionLocation};
-
-/// Contacts per request for presence from another node.
-const CONTACTS_PER_REQUEST: usize = 64;
 
 /// A presence stanza for many recipients, which share its payload.
 pub struct PresenceBroadcast<'a> {
@@ -403,120 +399,6 @@ impl Router {
             .map(|_| Stanza::presence(Type::None).with_from(to.clone()))
             .collect()
     }
-
-    /// Probes the contacts for a session that has become available (RFC 6121 section 4.3), and
-    /// delivers the presence that it may see. Waits for space in its mailbox.
-    pub async fn probe_contacts(
-        self: &Arc<Self>,
-        contacts: &[BareJid],
-        viewer: &Session,
-        viewer_info: &AccountInfo,
-    ) -> PutResult {
-        for contact in contacts {
-            if !self.is_served(contact.domain()) {
-                self.probe(viewer_info, contact);
-            } else if self.probe_local_contact(contact, viewer, viewer_info).await
-                == PutResult::Gone
-            {
-                return PutResult::Gone;
-            }
-        }
-        self.probe_contacts_on_peers(contacts, viewer).await
-    }
-
-    /// Sends a presence probe to a contact's server (RFC 6121 section 4.3.1).
-    pub fn probe(self: &Arc<Self>, own: &AccountInfo, contact: &BareJid) {
-        if !own.blocks(&contact.jid()) && self.reaches(&own.jid.jid(), &contact.jid(), Some(own)) {
-            self.federation().notify(
-                Stanza::presence(Type::Probe)
-                    .with_from(own.jid.jid())
-                    .with_to(contact.jid()),
-            );
-        }
-    }
-
-    /// Like `probe_contacts`, for the contacts' sessions on other nodes.
-    pub(crate) async fn probe_contacts_on_peers(
-        self: &Arc<Self>,
-        contacts: &[BareJid],
-        viewer: &Session,
-    ) -> PutResult {
-        let mut elsewhere: SmallVec<[(NodeId, Vec<BareJid>); 2]> = SmallVec::new();
-        for contact in contacts {
-            for node in self.peers().nodes_of(contact) {
-                let at = elsewhere
-                    .iter()
-                    .position(|(known, _)| *known == node)
-                    .unwrap_or(elsewhere.len());
-                if at == elsewhere.len() {
-                    elsewhere.push((node, Vec::new()));
-                }
-                if let Some((_, asked)) = elsewhere.get_mut(at) {
-                    asked.push(contact.clone());
-                }
-            }
-        }
-        for (node, contacts) in elsewhere {
-            for contacts in contacts.chunks(CONTACTS_PER_REQUEST) {
-                // The presence stanzas arrive on the link before the reply, and fit into half a
-                // mailbox.
-                if viewer.until_room().await == PutResult::Gone {
-                    return PutResult::Gone;
-                }
-                let ask = PeerRequest::ShowContacts {
-                    viewer: viewer.id,
-                    jid: viewer.jid.clone(),
-                    contacts: contacts.to_vec(),
-                };
-                self.peers()
-                    .request_from(node, ask, PEER_REQUEST_TIMEOUT)
-                    .await;
-            }
-        }
-        PutResult::Accepted
-    }
-
-    async fn probe_local_contact(
-        &self,
-        contact: &BareJid,
-        viewer: &Session,
-        viewer_info: &AccountInfo,
-    ) -> PutResult {
-        for session in self.local_sessions_of(contact) {
-            let is_denied = denies(viewer_info, &viewer.jid, Traffic::PresenceIn, &session.jid);
-            if session.id == viewer.id || is_denied {
-                continue;
-            }
-            let put = viewer.put_when_room(|| {
-                let turn = session.presence_lock.lock();
-                let stanza = self.presence_for_viewer(&session, &viewer.jid)?;
-                Some((Arc::new(Delivery::new(stanza, self.now())), turn))
-            });
-            if put.await == PutResult::Gone {
-                return PutResult::Gone;
-            }
-        }
-        PutResult::Accepted
-    }
-
-    /// Returns a session's presence, addressed to a viewer, if its account lets the viewer see it.
-    /// The viewer's own lists are not checked. The caller must hold `session.presence_lock`.
-    pub(crate) fn presence_for_viewer(&self, session: &Session, viewer: &Jid) -> Option<Stanza> {
-        let presence = session.presence()?;
-        let info = session.info.load();
-        let info = info
-            .as_deref()
-            .filter(|info| info.shows_presence_to(&viewer.bare()))?;
-        if denies(info, &session.jid, Traffic::PresenceOut, viewer)
-            || !self.reaches(&session.jid, viewer, Some(info))
-        {
-            return None;
-        }
-        Some(Stanza {
-            to: Some(viewer.to_bare()),
-            ..presence.stanza.as_ref().clone()
-        })
-    }
 }
 
 /// Builds server-generated unavailable presence for a resource.
@@ -540,7 +422,7 @@ pub fn removed_from_room(occupant: &Jid) -> Stanza {
 
 /// Whether the lists of `account` deny this presence for its session `own`.
 #[inline]
-fn denies(account: &AccountInfo, own: &Jid, traffic: Traffic, peer: &Jid) -> bool {
+pub(crate) fn denies(account: &AccountInfo, own: &Jid, traffic: Traffic, peer: &Jid) -> bool {
     account.has_filters() && account.denies(own.resource(), traffic, peer)
 }
 

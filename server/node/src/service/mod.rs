@@ -131,7 +131,12 @@ impl Worker<Node> for ServiceCheck {
             |(at, was_down): (Instant, bool)| at.elapsed() < SWEEP_INTERVAL && was_down == is_down;
         if !self.swept.is_some_and(is_recent) {
             node.close_streams(is_down);
-            self.swept = Some((Instant::now(), is_down));
+            let is_first = self.swept.replace((Instant::now(), is_down)).is_none();
+            if is_first && !is_down && status.has_quorum {
+                let sessions = node.router.local_sessions().all();
+                let until = Instant::now() + Exclusion::HANDOVER;
+                node.move_sessions(sessions, until).await;
+            }
         }
         Ok(NextStep::Regular)
     }

@@ -35,7 +35,17 @@ impl Peers<'_> {
                 viewer,
                 jid,
                 contacts,
-            } => self.send_contact_presence_to(viewer, &jid, &contacts),
+            } => {
+                let is_in_transit = self.state().recent_transfers.has_any_of(&contacts);
+                if is_in_transit {
+                    self.catch_up_with_table().await;
+                }
+                self.send_contact_presence_to(viewer, &jid, &contacts);
+                if is_in_transit {
+                    // The viewer's node finds out where. An earlier release ignores the reply.
+                    return PeerReply::MayBeAt(Vec::new());
+                }
+            }
             PeerRequest::ChangeVisibility(sight) => {
                 let Ok(Some(after)) = self.router.accounts.find(&sight.account).get().await else {
                     return PeerReply::Failed;

@@ -330,7 +330,8 @@ pub enum PeerReply {
     Stanzas(Vec<Stanza>),
     /// The snapshot of the session that is handed over.
     Transferred(Box<SessionSnapshot>),
-    /// The session is not on this node. It may be on one of these.
+    /// The session is not on this node. It may be on one of these. As the reply to `ShowContacts`, it
+    /// lists no node, and means that a contact's session may have been transferred.
     MayBeAt(Vec<NodeId>),
     /// The details of those requested sessions that exist.
     Described(Vec<SessionDetails>),

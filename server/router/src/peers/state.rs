@@ -46,7 +46,7 @@ pub(crate) struct PeerState {
     pub(super) presence: RemotePresence,
     /// Sessions on other nodes that the session table may not list as available yet.
     pub(super) early_viewers: EarlyViewers,
-    /// Sessions that have just been transferred to this node.
+    /// Accounts with a session that has just been transferred to or from this node.
     pub(super) recent_transfers: RecentTransfers,
     /// Held from a session lookup until the stanza is on a link.
     pub(super) fence: SendFence,

@@ -73,7 +73,6 @@ impl Events for PeerReceiver {
         if let Some(router) = self.router() {
             router.peers.iqs.moved(jid, to.node);
             if to.node == router.node {
-                router.peers.recent_transfers.add(to);
                 router.peers().presence_moves_in(jid, to)
             } else {
                 router.peers.presence.set_moved(jid, to.node)

@@ -293,6 +293,20 @@ impl PeerReceiver {
         delivery: Arc<Delivery>,
     ) {
         let session = router.session_numbered(number);
+        if let Some(session) = &session
+            && let Some(from) = router.peers().late_sender(session, &delivery.stanza)
+        {
+            let is_available = router.available_on(from).is_some();
+            if is_available {
+                let (router, contact, session) = (router.clone(), from.bare(), session.clone());
+                let refresh =
+                    async move { router.peers().refresh_presence_of(contact, session).await };
+                self.spawn_bounded(refresh);
+            }
+            if is_available != (delivery.stanza.type_ == Type::None) {
+                return;
+            }
+        }
         router
             .peers()
             .record_transferred_presence(number, &delivery.stanza);
