@@ -51,6 +51,20 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: {{ $value }} nodes of the cluster have been down for ten minutes"
           runbook_url: docs/operate/runbooks.md#nodemissing
+      - alert: NodeOutOfService
+        expr: meerkat_cluster_out_of_service == 1
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} refuses clients because of its links, its lag or its database"
+          runbook_url: docs/operate/runbooks.md#nodeoutofservice
+      - alert: ClockOffset
+        expr: abs(meerkat_cluster_clock_offset_seconds) > 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The clock of {{ $labels.instance }} differs from the other nodes' by {{ $value | humanizeDuration }}"
+          runbook_url: docs/operate/runbooks.md#clockoffset
       # ACME clients renew when a third of the lifetime is left, so a sixth means that renewals have failed for a while: 15 days of
       # 90, one day of six. The limit is 30 days at most, and 14 days for nodes that do not report the lifetime.
       - alert: CertificateExpiresSoon
