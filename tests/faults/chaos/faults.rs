@@ -19,9 +19,7 @@ use crate::upgrade::upgrade;
 const TIMEOUT: Duration = Duration::from_secs(60);
 /// The number of messages that a stopped replica misses if speed thresholds are checked.
 const MISSED_MESSAGES: u32 = 20_000;
-/// A node whose Raft log has failed needs 15 s to stop, because its sessions cannot end. The
-/// convergence threshold applies to its return, so the fault must outlast that stop.
-const STOP_WITHOUT_LOG: Duration = Duration::from_secs(20);
+const OUT_OF_SERVICE: &str = "this node is out of service";
 const LOG_FAILURE: &str = "failed to write the Raft log";
 const APPLY_FAILURE: &str = "failed to apply the cluster's writes";
 
@@ -211,18 +209,25 @@ pub async fn happen(
             let many = others(nodes, &few);
             let witness = log_in_witness(nodes, few[0], &mut seen).await;
             let end = Instant::now() + lasts;
+            let outages = |node: &usize| nodes.log(*node).matches(OUT_OF_SERVICE).count();
+            let before = Vec::from_iter(few.iter().map(outages));
             nodes.net.cut(&few, &many);
+            // Its messages are in doubt on SQLite, and saved but not forwarded on PostgreSQL.
+            if let Some(witness) = witness {
+                senders.spawn(witness.send(world.clone()));
+            }
             if nodes.net.passes(few[0], many[0]) {
                 seen.invalidate("the network was not partitioned");
             }
             continue_without(nodes, &few, &mut seen).await;
             refuses_binds(nodes, few[0], &mut seen).await;
-            if nodes.database().is_some() {
-                // A minority saves messages as long as it reaches PostgreSQL.
-                sleep_until(end).await;
-                nodes.cut_database(&few);
-            }
-            until_rejected(witness, world, senders, &mut seen).await;
+            let are_out = async || {
+                few.iter()
+                    .map(outages)
+                    .zip(&before)
+                    .all(|(now, was)| now > *was)
+            };
+            seen.until("the minority is out of service", are_out).await;
             sleep_until(end).await;
         }
         Fault::Deaf | Fault::Mute => {
@@ -253,14 +258,7 @@ pub async fn happen(
             sleep_until(end).await;
             nodes.pause(node, true);
         }
-        Fault::FullDisk => {
-            let lasts = if speed::is_checked() {
-                lasts.max(STOP_WITHOUT_LOG)
-            } else {
-                lasts
-            };
-            full_disks(nodes, world, &[follower], lasts, &mut seen).await
-        }
+        Fault::FullDisk => full_disks(nodes, world, &[follower], lasts, &mut seen).await,
         Fault::AllDisksFull => full_disks(nodes, world, &all, lasts, &mut seen).await,
         Fault::DatabaseAway => {
             let witness = log_in_witness(nodes, follower, &mut seen).await;

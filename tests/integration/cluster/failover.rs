@@ -70,6 +70,8 @@ fn retry_on_another_node(nodes: ProcessCluster, fault: Fault) {
     romeo.rest();
     proxy.route(Route::To(port));
     until_logged(&cut_off, "resolved an in-doubt commit");
+    // The node has been out of service without its database.
+    cut_off.started();
     let mut romeo = managed(&cut_off, "romeo", "third");
     romeo.send(&message("the end"));
     romeo.read_until("h='1'");

@@ -11,7 +11,7 @@ use serde_json::Value;
 const PAGE: &str = "docs/reference/meerkatctl.md";
 
 /// The most keys of a result that a table cell lists.
-const MAX_KEYS: usize = 24;
+const MAX_KEYS: usize = 26;
 
 /// The page has a region for each category, and `general` for the commands without one.
 #[test]
