@@ -293,7 +293,7 @@ impl World {
     }
 
     /// Answers the push service's requests, and returns the devices with the notes in them.
-    async fn notifications(&mut self) -> Outcome<BTreeMap<Device, Seen>> {
+    pub async fn notifications(&mut self) -> Outcome<BTreeMap<Device, Seen>> {
         let mut notified: BTreeMap<Device, Seen> = BTreeMap::new();
         for stanza in self.steward.drain().await? {
             let elements = descendants(&stanza);

@@ -43,6 +43,8 @@ turn = { enabled = true, ip = "127.0.0.65", host = "127.0.0.65", port = 0 }
 
 /// The time within which a cluster declares a node down, or takes it back.
 pub const MEMBERSHIP_CHANGE: Duration = Duration::from_secs(6);
+/// The time after which the devices of lost sessions get a push notification.
+const WAKE_UP_DELAY: Duration = Duration::from_secs(2);
 
 /// Changes the server's configuration, which the model does not see.
 pub type Adjust = fn(&mut Config);
@@ -137,7 +139,9 @@ impl World {
             let ids = (0..self.nodes()).map(|index| NodeId(index as u32 + 1));
             let (side, others): (Vec<_>, Vec<_>) = ids.partition(|id| id.0 as usize == cut + 1);
             network.partition(&side, &others);
-            sleep(MEMBERSHIP_CHANGE).await;
+            // The other nodes wake that node's phones, whose registrations the event may then end.
+            sleep(MEMBERSHIP_CHANGE + WAKE_UP_DELAY).await;
+            self.notifications().await?;
         }
         let is_accepted = Box::pin(self.perform(step.event, step.node)).await?;
         agree(verdict, is_accepted, || "the event is accepted".into())?;
