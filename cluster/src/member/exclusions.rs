@@ -47,6 +47,8 @@ pub struct Exclusions {
 #[derive(Default)]
 struct NodeState {
     report: Option<(Report, Instant)>,
+    /// Since when reports have arrived without a break.
+    reporting_since: Option<Instant>,
     boot: Option<Boot>,
     /// The decision, and when it was made.
     excluded: Option<(Exclusion, Instant)>,
@@ -60,6 +62,8 @@ struct Candidate {
     node: NodeId,
     report: Report,
     is_excluded: bool,
+    /// Whether the node has just started or returned, so that its links may still be reconnecting.
+    is_returning: bool,
     is_leader: bool,
     sessions: usize,
 }
@@ -72,6 +76,9 @@ impl Exclusions {
             // An earlier leader's decision stands until its cause is known to be gone.
             let inherited = report.exclusion.map(|exclusion| (exclusion, now));
             state.excluded = state.excluded.or(inherited);
+        }
+        if state.current_report(now).is_none() {
+            state.reporting_since = Some(now);
         }
         state.report = Some((report, now));
         state.excluded.map(|(exclusion, _)| exclusion)
@@ -105,7 +112,7 @@ impl Exclusions {
         for member in members {
             let state = self.nodes.entry(member.node).or_default();
             state.follow_boot(member);
-            candidates.extend(state.candidate(member, now));
+            candidates.extend(state.candidate(member, node_timeout, now));
         }
         let mut selected = select(candidates, quorum);
         let mut due = Vec::new();
@@ -150,7 +157,12 @@ impl NodeState {
         }
     }
 
-    fn candidate(&self, member: &Observation, now: Instant) -> Option<Candidate> {
+    fn candidate(
+        &self,
+        member: &Observation,
+        node_timeout: Duration,
+        now: Instant,
+    ) -> Option<Candidate> {
         let mut report = self.current_report(now)?.clone();
         if member.is_raft_silent {
             report.lag = LagLevel::Lagging;
@@ -160,6 +172,9 @@ impl NodeState {
             node: member.node,
             report,
             is_excluded: self.excluded.is_some(),
+            is_returning: self
+                .reporting_since
+                .is_none_or(|since| now - since < node_timeout),
             is_leader: member.is_leader,
             sessions: member.sessions,
         })
@@ -229,7 +244,10 @@ impl Candidate {
     }
 
     fn is_cut_from(&self, other: &Candidate) -> bool {
-        self.report.silent.contains(&other.node) || other.report.silent.contains(&self.node)
+        let is_silent =
+            self.report.silent.contains(&other.node) || other.report.silent.contains(&self.node);
+        let may_reconnect = self.is_returning || other.is_returning;
+        is_silent && (self.is_excluded || other.is_excluded || !may_reconnect)
     }
 }
 
@@ -250,6 +268,7 @@ mod tests {
                 closed: Vec::new(),
             },
             is_excluded: false,
+            is_returning: false,
             is_leader: id == 1,
             sessions: 10,
         };
@@ -274,6 +293,7 @@ mod tests {
             with(|node| node.is_excluded = true),
             [(2, Exclusion::Links)]
         );
+        assert_eq!(with(|node| node.is_returning = true), []);
         let star = |nodes: &mut [Candidate]| nodes[1].report.silent = [3, 4].map(NodeId).into();
         assert_eq!(selected(5, star), [(2, Exclusion::Links)]);
     }

@@ -41,6 +41,10 @@ impl LagMeter {
         }
     }
 
+    pub fn forget_awaited(&mut self) {
+        self.awaited.clear();
+    }
+
     pub fn measure(&mut self, applied: u64, now: Instant) {
         self.awaited.retain(|(index, _)| *index > applied);
         let oldest = self.awaited.front();

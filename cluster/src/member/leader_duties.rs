@@ -44,6 +44,12 @@ pub async fn run(inner: Arc<Inner>) {
         let has_quorum = status.has_quorum(&inner.settings);
         let guard = &inner.raft.guard;
         guard.set_quorum(has_quorum, status.voters.len(), status.membership_index);
+        // Without a quorum, silence says nothing about single nodes. A `NodeDown` would be committed
+        // when the partition heals, just as its node returns.
+        if status.since_leader_contact >= inner.settings.node_timeout / 2 && !has_quorum {
+            watch = FailureDetector::default();
+            continue;
+        }
         watch.update(&inner, &status, now);
         declare_down(&inner, &status, &mut watch, now).await;
         reconcile_voters(&inner, &status, &watch, now).await;
@@ -108,6 +114,8 @@ impl FailureDetector {
             // the leader has reconnected to it. A node whose disk holds up Raft still reports.
             let last_sign = exclusions.last_report(*node).unwrap_or(*since).max(*since);
             let closed_for = inner.transport.closed_for(*node);
+            // Unless a quorum has responded since, it may be this node that is cut off.
+            let closed_for = closed_for.filter(|time| status.since_leader_contact < *time);
             if now - last_sign >= limit && self.silent_for(*node, now) >= limit {
                 failed.push((*node, *boot, Failure::Silent));
             } else if closed_for.is_some_and(|time| time.min(now - last_sign) >= CLOSED_TIMEOUT)
@@ -173,8 +181,7 @@ async fn declare_down(
 ) {
     let mut failed = watch.failed_boots(inner, status, now);
     failed.truncate(crate::BATCH_MAX_COMMANDS);
-    // A leader without a quorum proposes this on every tick without committing it, so log it only
-    // once.
+    // This is proposed on every tick until it is committed, so log it only once.
     watch
         .logged_down
         .retain(|node| failed.iter().any(|(failed, ..)| failed == node));

@@ -62,6 +62,10 @@ fn report(inner: &Inner, status: &RaftStatus) -> Report {
     let applied = inner.log_observer.applied_index();
     let applied = applied.min(application.applied.unwrap_or(applied));
     let mut lag = own.lag.lock();
+    // A node that the leader does not reach is not slow. The leader notices that itself.
+    if !status.has_quorum(&inner.settings) {
+        lag.forget_awaited();
+    }
     lag.measure(applied, Instant::now());
     let is_closed = |node: &NodeId| inner.transport.closed_for(*node).is_some();
     Report {

@@ -63,19 +63,21 @@ impl Router {
     /// Has the error for one of the account's messages stored, because its session has not
     /// acknowledged it. `time` is when it arose. Ignores any other stanza.
     pub fn keep_error(&self, account: &BareJid, error: &Stanza, time: Millis) {
-        self.keep_error_within(UNSAVED_BYTES, account, error, time);
+        self.keep_error_within(UNSAVED_BYTES, account, reduce(error, ERROR_BYTES), time);
     }
 
     /// Has an error stored that arrives after its session has ended. RFC 6121 section 8.5.3.2.1
     /// would ignore it, which suits only the error of a local client: that has the message.
     pub(crate) fn keep_late_error(&self, routed: &RoutedStanza) {
-        let bytes = match routed.sender {
-            Sender::Server => UNSAVED_BYTES,
-            Sender::Remote(_) => UNSAVED_LATE_BYTES,
+        let (bytes, quoted_bytes) = match routed.sender {
+            Sender::Server => (UNSAVED_BYTES, ERROR_BYTES),
+            // Anybody can send such an error unasked, so its text could be spam.
+            Sender::Remote(_) => (UNSAVED_LATE_BYTES, 0),
             Sender::Session(_) | Sender::Operator(_) => return,
         };
         if let Some(to) = routed.stanza.to.as_ref().filter(|to| to.is_full()) {
-            self.keep_error_within(bytes, &to.bare(), &routed.stanza, routed.time);
+            let error = reduce(&routed.stanza, quoted_bytes);
+            self.keep_error_within(bytes, &to.bare(), error, routed.time);
         }
     }
 
@@ -92,8 +94,14 @@ impl Router {
         }
     }
 
-    fn keep_error_within(&self, max_bytes: usize, account: &BareJid, error: &Stanza, time: Millis) {
-        let Some(mut error) = reduce(error) else {
+    fn keep_error_within(
+        &self,
+        max_bytes: usize,
+        account: &BareJid,
+        error: Option<Stanza>,
+        time: Millis,
+    ) {
+        let Some(mut error) = error else {
             return;
         };
         add_delay(&mut error, account.domain(), time);
@@ -235,8 +243,9 @@ fn size(error: &Stanza) -> usize {
 }
 
 /// Returns a message's error without the payload that it may quote. An error is not screened like
-/// a message, so it must not carry content into an offline queue.
-fn reduce(stanza: &Stanza) -> Option<Stanza> {
+/// a message, so it must not carry content into an offline queue. Above `max_bytes`, only the
+/// condition is kept.
+fn reduce(stanza: &Stanza, max_bytes: usize) -> Option<Stanza> {
     let error = stanza.error().filter(|_| stanza.kind == Kind::Message)?;
     let with = |error: &StanzaError| Stanza {
         from: stanza.from.clone(),
@@ -245,7 +254,7 @@ fn reduce(stanza: &Stanza) -> Option<Stanza> {
         ..Stanza::message(Type::Error).with_child(&error.to_element())
     };
     let whole = with(&error);
-    if whole.payload.len_bytes() <= ERROR_BYTES {
+    if whole.payload.len_bytes() <= max_bytes {
         return Some(whole);
     }
     Some(with(

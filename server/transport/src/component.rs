@@ -387,6 +387,10 @@ impl Components {
                     StreamCondition::Conflict,
                     "replaced by a new connection of the component",
                 )),
+                Some(_) if self.router.is_out_of_service() => Some((
+                    StreamCondition::SystemShutdown,
+                    "this node is out of service; connect to another",
+                )),
                 Some(_) => route.has_signal(Signal::End).then_some((
                     StreamCondition::SystemShutdown,
                     "the server is shutting down",

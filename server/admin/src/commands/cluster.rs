@@ -289,7 +289,7 @@ impl fmt::Display for Printed<ClusterReport> {
             row(f, "advice", advice)?;
         }
         if let Some(reason) = &report.out_of_service {
-            row(f, "service", format!("none: {reason}"))?;
+            row(f, "service", format!("out of service, because {reason}"))?;
         }
         row(f, "voters", report.voters)?;
         let term = format!(

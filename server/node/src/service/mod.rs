@@ -199,6 +199,7 @@ fn quorum_patience(settings: &meerkat_config::Cluster) -> Duration {
 fn announce(node: &Node, outage: Option<&Outage>) {
     let condition = node.health.condition(CONDITION);
     match outage {
+        Some(reason) if node.router.is_out_of_service() => condition.bad(reason.to_string()),
         Some(reason) => {
             tracing::warn!(%reason, "this node is out of service, and closes its clients' streams");
             condition.bad(reason.to_string());

@@ -105,6 +105,21 @@ async fn isolated_node_closes_its_clients() {
     }
 }
 
+/// The links return one after another, as real ones do.
+#[tokio::test(start_paused = true)]
+async fn sessions_survive_a_loss_of_the_quorum() {
+    let mut world = World::new(3, Database::Replicated, 1).await;
+    world.inject(Fault::LoseQuorum, Duration::ZERO).await;
+    world.idle(seconds(12)).await;
+    assert_eq!(world.out_of_service(), [0, 1, 2]);
+    world.heal().await;
+    world.inject(Fault::Isolate(2), Duration::ZERO).await;
+    world.idle(seconds(1)).await;
+    world.heal().await;
+    world.converge().await;
+    assert_eq!(world.total(|seen| seen.sessions), 6);
+}
+
 #[tokio::test(start_paused = true)]
 async fn last_node_keeps_its_clients_if_it_has_the_database() {
     let mut world = World::new(3, Database::Shared, 1).await;

@@ -36,7 +36,7 @@ use super::settings::{ListenerRate, Settings};
 use super::task::{Connection, SessionTask};
 use super::{C2s, resume};
 use crate::admission::Permit;
-use crate::overload::{out_of_service, refuse_login};
+use crate::overload::refuse_login;
 use certificate::CertificateState;
 use login::LoginState;
 
@@ -204,9 +204,8 @@ impl Negotiator {
                         let error = refuse_login(self.c2s.metrics());
                         self.negotiation.handle_error(error);
                     }
-                    Ok(Some(_)) if self.c2s.router.is_out_of_service() => {
-                        self.negotiation.handle_error(out_of_service());
-                    }
+                    // Conversations tries the domain's next address only if it gets no stream header.
+                    Ok(Some(_)) if self.c2s.router.is_out_of_service() => return true,
                     Ok(Some(frame)) => {
                         if let CertificateState::Refused(error) = &self.certificate {
                             self.negotiation.handle_error(StreamError::clone(error));
