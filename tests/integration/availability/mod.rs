@@ -9,7 +9,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use meerkat_tests::client::{BlockingClient, requests};
-use meerkat_tests::process::cluster::{ProcessCluster, kill, status};
+use meerkat_tests::process::cluster::{ProcessCluster, kill, status, until};
 use meerkat_tests::process::http::get;
 use meerkat_tests::speed;
 
@@ -59,7 +59,7 @@ fn span_regions(site: &mut Site, network: &Network) {
     for node in 0..3 {
         let (next, body) = ((node + 1) % 3, format!("across regions {node}"));
         users[node].chat(&names[next], &body);
-        users[next].client.read_until(&body);
+        site.receive(&mut users[next], &body);
     }
     let status = status(&site.servers[0]);
     assert_eq!(status["term"], term, "{status}");
@@ -84,6 +84,7 @@ fn break_link_between_followers(site: &mut Site, network: &Network) {
     assert_served("a broken link", begun, PROMISED);
 
     let is_out = |node: &usize| !is_ready(&site.servers[*node]);
+    until(&site.servers[one], |_| is_out(&one) || is_out(&other));
     let out = Vec::from_iter((0..3).filter(is_out));
     assert!(out == [one] || out == [other], "{out:?}");
     let (server, reason) = (&site.servers[out[0]], "no working link to meerkat@");

@@ -31,6 +31,8 @@ pub struct User {
     pub client: BlockingClient,
     pub resumption_id: String,
     pub node: usize,
+    /// The text that `chat` has read while it waited for its acknowledgement.
+    skipped: String,
 }
 
 impl Site {
@@ -101,7 +103,12 @@ impl Site {
 
     pub fn new_user(&mut self, node: usize) -> User {
         let name = self.new_account();
-        self.log_in(node, &name).expect("a login")
+        let mut user = self.log_in(node, &name).expect("a login");
+        // Its answer follows the initial presence.
+        user.client
+            .send("<iq type='get' id='online'><ping xmlns='urn:xmpp:ping'/></iq>");
+        user.client.read_until("id='online'");
+        user
     }
 
     pub fn log_in(&self, node: usize, name: &str) -> Result<User, ClientError> {
@@ -112,6 +119,9 @@ impl Site {
     /// Reads up to `marker`. If the server closes the connection, the user moves to the next node
     /// that accepts it.
     pub fn receive(&self, user: &mut User, marker: &str) {
+        if user.skipped.contains(marker) {
+            return;
+        }
         let begun = Instant::now();
         while let Err(error) = user.client.try_read_until(marker) {
             let log = self.servers[user.node].log();
@@ -142,6 +152,7 @@ impl User {
             client,
             resumption_id,
             node,
+            skipped: String::new(),
         })
     }
 
@@ -152,6 +163,7 @@ impl User {
         ));
         let before = self.client.read_until("<a ");
         assert!(!before.contains("type='error'"), "{body}: {before}");
+        self.skipped = before;
     }
 }
 
