@@ -34,6 +34,9 @@ const MAX_INLINE_BYTES: u64 = CHECKPOINT_BYTES / 10;
 /// The log size at which commits wait because background checkpoints do not keep up. This bounds
 /// the log.
 const MAX_BYTES: u64 = 4 * CHECKPOINT_BYTES;
+/// A longer backlog was held up by a reader, such as a comparison of the copies. Checkpointing it
+/// between commits would stall them for many seconds.
+const LONG_BACKLOG_BYTES: u64 = 2 * MAX_BYTES;
 /// The approximate growth between checks of the log size. Each check costs a call.
 const CHECK_EVERY_BYTES: u64 = 1 << 20;
 const CHECKPOINT: &str = "PRAGMA wal_checkpoint(PASSIVE)";
@@ -47,6 +50,8 @@ pub struct Wal {
     /// The number of commits since a check found that the log had restarted.
     commits: u64,
     may_have_a_hole: bool,
+    /// The state of the log when the last checkpoint of a long backlog began.
+    long_backlog: Option<Backlog>,
     thread: Threads,
     /// The running checkpoint, which returns its connection.
     checkpoint: Option<Call<Result<Connection, SqliteError>>>,
@@ -60,6 +65,24 @@ pub struct Wal {
 /// checkpointed.
 type Checkpoint = (i64, i64, i64);
 
+/// The parts of the log that have been checkpointed, and that have not.
+#[derive(Clone, Copy)]
+struct Backlog {
+    folded: u64,
+    remaining: u64,
+}
+
+impl Backlog {
+    /// Returns whether the backlog is long, and may be checkpointed in the background. That ends
+    /// when a checkpoint has run but not gained on the commits, so the log remains bounded.
+    fn suits_background(self, before: Option<Backlog>) -> bool {
+        let is_losing = |before: Backlog| {
+            self.folded > before.folded && self.remaining > before.remaining / 4 * 3
+        };
+        self.remaining > LONG_BACKLOG_BYTES && !before.is_some_and(is_losing)
+    }
+}
+
 impl Wal {
     pub fn start(page_bytes: u64) -> Result<Wal, StoreError> {
         Ok(Wal {
@@ -68,6 +91,7 @@ impl Wal {
             checked_bytes: 0,
             commits: 0,
             may_have_a_hole: false,
+            long_backlog: None,
             thread: Threads::start("sqlite-wal", 1)?,
             checkpoint: None,
             connection: None,
@@ -126,7 +150,7 @@ impl Wal {
 
     pub fn is_due(&self) -> bool {
         let bytes = if self.checkpoint.is_some() {
-            MAX_BYTES
+            self.long_backlog.map_or(MAX_BYTES, |it| it.remaining / 2)
         } else {
             CHECK_EVERY_BYTES
         };
@@ -154,10 +178,13 @@ impl Wal {
         } else {
             CHECKPOINT_BYTES
         };
-        if bytes < limit || folded >= bytes {
+        let remaining = bytes.saturating_sub(folded);
+        let (backlog, before) = (Backlog { folded, remaining }, self.long_backlog);
+        self.long_backlog = backlog.suits_background(before).then_some(backlog);
+        if bytes < limit || remaining == 0 {
             return Ok(());
         }
-        if bytes - folded <= MAX_INLINE_BYTES || bytes >= MAX_BYTES {
+        if remaining <= MAX_INLINE_BYTES || (bytes >= MAX_BYTES && self.long_backlog.is_none()) {
             return connection.script(CHECKPOINT);
         }
         let options = options.clone();
@@ -193,5 +220,24 @@ impl Wal {
         // Check again soon, so that the remainder stays small.
         self.written = CHECK_EVERY_BYTES;
         Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Backlog;
+
+    #[test]
+    fn long_backlog_is_checkpointed_in_the_background_while_that_gains_on_the_commits() {
+        let mebibytes = |folded: u64, remaining: u64| Backlog {
+            folded: folded << 20,
+            remaining: remaining << 20,
+        };
+        let held = Some(mebibytes(10, 1_000));
+        assert!(mebibytes(10, 1_000).suits_background(None));
+        assert!(mebibytes(10, 1_001).suits_background(held), "still held");
+        assert!(mebibytes(1_010, 400).suits_background(held));
+        assert!(!mebibytes(1_010, 900).suits_background(held));
+        assert!(!mebibytes(1_010, 100).suits_background(held), "short");
     }
 }
