@@ -68,6 +68,8 @@ fn retry_on_another_node(nodes: ProcessCluster, fault: Fault) {
     romeo.read_until("h='1'");
     romeo.send("</stream:stream>");
     romeo.rest();
+    // The node can go out of service, and close the first stream, before the commit is in doubt.
+    until_logged(&cut_off, "the outcome of a commit is unknown");
     proxy.route(Route::To(port));
     until_logged(&cut_off, "resolved an in-doubt commit");
     // The node has been out of service without its database.
