@@ -417,7 +417,7 @@ impl Node {
             let _ = self.http_closing.subscribe().wait_for(|it| *it).await;
             self.admin_closing.send_replace(true);
             self.uploads.wait_until_idle().await;
-            // Without other nodes, a slow download would prolong the outage for everybody.
+            // Without other nodes, a slow download would prolong the outage for all users.
             while has_successors && self.http.connections() > 0 {
                 tokio::time::sleep(Duration::from_millis(10)).await;
             }

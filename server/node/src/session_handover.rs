@@ -130,17 +130,21 @@ fn is_here(session: &Session) -> bool {
     session.ended().is_none() && session.transfers_to().is_none()
 }
 
-/// Closes the streams in batches. A session that cannot be resumed ends.
+/// Closes the streams in batches.
 async fn detach(sessions: &[Arc<Session>], until: Instant) {
     let size = batch_size(sessions.len(), until.duration_since(Instant::now()));
     for batch in sessions.chunks(size) {
-        for session in batch {
-            match session.sm_id.get() {
-                Some(_) => session.control.signal(session, |said| said.detach = true),
-                None => _ = session.end(End::Shutdown),
-            }
-        }
+        batch.iter().for_each(close_stream);
         sleep(BATCH_INTERVAL).await;
+    }
+}
+
+/// Closes the session's stream, if it has one. A session that cannot be resumed ends.
+pub(super) fn close_stream(session: &Arc<Session>) {
+    if session.sm_id.get().is_none() {
+        session.end(End::Shutdown);
+    } else if !session.control.is_hibernating() {
+        session.control.signal(session, |said| said.detach = true);
     }
 }
 

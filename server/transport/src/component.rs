@@ -370,34 +370,36 @@ impl Components {
             }
             let is_replaced =
                 known.contains(&route.session) && known.last() != Some(&route.session);
+            let error = |condition, text| StreamError::new(condition).with_text(text);
             let end = match self
                 .config()
                 .component(&component.name)
                 .filter(|now| now.name == component.name)
             {
-                None => Some((
+                None => Some(error(
                     StreamCondition::HostGone,
                     "the component was removed from the configuration",
                 )),
-                Some(now) if now.secret != component.secret => Some((
+                Some(now) if now.secret != component.secret => Some(error(
                     StreamCondition::NotAuthorized,
                     "the component's secret was changed",
                 )),
-                Some(now) if now.several == ConnectionPolicy::Replace && is_replaced => Some((
-                    StreamCondition::Conflict,
-                    "replaced by a new connection of the component",
-                )),
-                Some(_) if self.router.is_out_of_service() => Some((
-                    StreamCondition::SystemShutdown,
-                    "this node is out of service; connect to another",
-                )),
-                Some(_) => route.has_signal(Signal::End).then_some((
-                    StreamCondition::SystemShutdown,
-                    "the server is shutting down",
-                )),
+                Some(now) if now.several == ConnectionPolicy::Replace && is_replaced => {
+                    Some(error(
+                        StreamCondition::Conflict,
+                        "replaced by a new connection of the component",
+                    ))
+                }
+                Some(_) if self.router.is_out_of_service() => Some(out_of_service()),
+                Some(_) => route.has_signal(Signal::End).then(|| {
+                    error(
+                        StreamCondition::SystemShutdown,
+                        "the server is shutting down",
+                    )
+                }),
             };
-            if let Some((condition, text)) = end.filter(|_| !control.is_closing()) {
-                control.close(Some(StreamError::new(condition).with_text(text)));
+            if end.is_some() && !control.is_closing() {
+                control.close(end);
             }
             self.router.federation().fill_route(route).await;
             if is_flowing == route.queue(|queue| queue.is_backlogged()) {

@@ -263,7 +263,7 @@ pub async fn happen(
         Fault::DatabaseAway => {
             let witness = log_in_witness(nodes, follower, &mut seen).await;
             let end = Instant::now() + lasts;
-            nodes.cut_database(&all);
+            nodes.cut_database();
             until_rejected(witness, world, senders, &mut seen).await;
             sleep_until(end).await;
             nodes.heal();

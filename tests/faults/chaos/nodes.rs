@@ -1,15 +1,14 @@
 //! The cluster under test: server processes, their database, and the network between them.
 
-use std::collections::HashSet;
-use std::net::{IpAddr, SocketAddr};
+use std::net::SocketAddr;
 use std::os::unix::process::ExitStatusExt;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, ExitStatus, Stdio};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use meerkat_tests::services::postgres::PostgresServer;
-use parking_lot::Mutex;
 use serde_json::Value;
 use tokio::io::copy_bidirectional;
 use tokio::net::{TcpListener, TcpStream};
@@ -19,9 +18,6 @@ use crate::net::{Net, OUTSIDE, address};
 
 const DATABASE_PORT: u16 = 5432;
 const SIGKILL: i32 = 9;
-
-/// The addresses of the nodes that cannot reach the database.
-type DatabaseCuts = Arc<Mutex<HashSet<IpAddr>>>;
 
 pub struct Nodes {
     pub net: Net,
@@ -34,7 +30,7 @@ pub struct Nodes {
     /// The binary that each node runs.
     binaries: Vec<PathBuf>,
     processes: Vec<Option<Child>>,
-    database_cuts: DatabaseCuts,
+    is_database_available: Arc<AtomicBool>,
     /// `None` if the nodes replicate SQLite.
     postgres: Option<PostgresServer>,
 }
@@ -48,7 +44,7 @@ impl Nodes {
         on_postgres: bool,
     ) -> Nodes {
         let postgres = on_postgres.then(|| PostgresServer::start(""));
-        let database_cuts = DatabaseCuts::default();
+        let is_database_available = Arc::new(AtomicBool::new(true));
         let processes = (0..count).map(|_| None).collect();
         let folder = folder.to_owned();
         let today = today.to_owned();
@@ -56,7 +52,7 @@ impl Nodes {
         let binaries = vec![released.clone().unwrap_or_else(|| today.clone()); count];
         let net = Net::new(count);
         if let Some(postgres) = &postgres {
-            tokio::spawn(lead_to(postgres.port(), database_cuts.clone()));
+            tokio::spawn(lead_to(postgres.port(), is_database_available.clone()));
         }
         Nodes {
             net,
@@ -66,7 +62,7 @@ impl Nodes {
             released,
             binaries,
             processes,
-            database_cuts,
+            is_database_available,
             postgres,
         }
     }
@@ -76,15 +72,14 @@ impl Nodes {
         Some(self.postgres.as_ref()?.url("postgres"))
     }
 
-    /// Makes PostgreSQL unreachable for these nodes, until `heal`.
-    pub fn cut_database(&self, nodes: &[usize]) {
-        let addresses = nodes.iter().map(|node| self.client_address(*node).ip());
-        self.database_cuts.lock().extend(addresses);
+    /// Makes PostgreSQL unreachable until `heal`.
+    pub fn cut_database(&self) {
+        self.is_database_available.store(false, Ordering::SeqCst);
     }
 
     /// Ends all partitions.
     pub fn heal(&self) {
-        self.database_cuts.lock().clear();
+        self.is_database_available.store(true, Ordering::SeqCst);
         self.net.heal();
     }
 
@@ -415,18 +410,18 @@ fn signal(process: u32, name: &str) {
     assert!(sent.is_ok_and(|status| status.success()), "SIG{name}");
 }
 
-/// Proxies the nodes' connections to the database, which listens only on loopback. Both open and new
-/// connections of the nodes in `cuts` are closed.
-async fn lead_to(port: u16, cuts: DatabaseCuts) {
+/// Proxies the nodes' connections to the database, which listens only on loopback. While `is_available`
+/// is false, both open and new connections are closed.
+async fn lead_to(port: u16, is_available: Arc<AtomicBool>) {
     let listener = TcpListener::bind((OUTSIDE, DATABASE_PORT)).await;
     let listener = match listener {
         Ok(listener) => listener,
         Err(error) => panic!("{OUTSIDE}:{DATABASE_PORT}: {error}"),
     };
-    while let Ok((mut client, from)) = listener.accept().await {
-        let cuts = cuts.clone();
+    while let Ok((mut client, _)) = listener.accept().await {
+        let is_available = is_available.clone();
         tokio::spawn(async move {
-            if cuts.lock().contains(&from.ip()) {
+            if !is_available.load(Ordering::SeqCst) {
                 return;
             }
             let Ok(mut server) = TcpStream::connect(("127.0.0.1", port)).await else {
@@ -437,14 +432,14 @@ async fn lead_to(port: u16, cuts: DatabaseCuts) {
                 .and_then(|()| server.set_nodelay(true));
             tokio::select! {
                 _ = copy_bidirectional(&mut client, &mut server) => {}
-                () = until_cut(&cuts, from.ip()) => {}
+                () = until_unavailable(&is_available) => {}
             }
         });
     }
 }
 
-async fn until_cut(cuts: &DatabaseCuts, address: IpAddr) {
-    while !cuts.lock().contains(&address) {
+async fn until_unavailable(is_available: &AtomicBool) {
+    while is_available.load(Ordering::SeqCst) {
         sleep(Duration::from_millis(20)).await;
     }
 }

@@ -18,6 +18,7 @@ use meerkat_backends::sqlite::{self, Sqlite};
 use meerkat_storage::{Store, Write};
 use meerkat_tests::client::{Client, PASSWORD};
 use meerkat_tests::ports::free_port;
+use meerkat_tests::random::Random;
 use meerkat_tests::services::postgres::PostgresServer;
 use tokio::net::TcpStream;
 use tokio::sync::Mutex;
@@ -78,7 +79,7 @@ async fn main() {
     let port = free_port();
     let config = write_config(folder.path(), port, database.as_deref());
     let ledgers: Vec<Arc<Ledger>> = (0..PAIRS).map(|_| Arc::default()).collect();
-    let mut rng = Random(seed);
+    let mut rng = Random::new(seed);
     for life in 0..kills {
         let acknowledged = acknowledged(&ledgers).await;
         let mut server = start(binary, &config, port).await;
@@ -396,16 +397,4 @@ async fn start(binary: &str, config: &Path, port: u16) -> Child {
 
 fn address(port: u16) -> SocketAddr {
     (Ipv4Addr::LOCALHOST, port).into()
-}
-
-/// A small deterministic random number generator, based on SplitMix64.
-struct Random(u64);
-
-impl Random {
-    fn below(&mut self, bound: u64) -> u64 {
-        let mut x = self.0.wrapping_add(0x9E37_79B9_7F4A_7C15);
-        self.0 = x;
-        x = (x ^ (x >> 30)).wrapping_mul(0xBF58_476D_1CE4_E5B9);
-        (x ^ (x >> 27)).wrapping_mul(0x94D0_49BB_1331_11EB) % bound
-    }
 }

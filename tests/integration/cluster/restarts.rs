@@ -1,4 +1,4 @@
-//! Restarts and crashes of real servers, as their users see them (delivery: invisible-restart).
+//! Restarts of real servers, as their users see them (delivery: invisible-restart).
 
 use std::collections::BTreeSet;
 use std::net::{SocketAddr, TcpStream};
@@ -7,9 +7,7 @@ use std::time::{Duration, Instant};
 use futures_util::{StreamExt, stream};
 use meerkat_tests::client::{BlockingClient, Client};
 use meerkat_tests::failing_sync::FailingSync;
-use meerkat_tests::process::cluster::{
-    DEFAULT_TIMEOUTS, ProcessCluster, kill, leader, until, up, voters,
-};
+use meerkat_tests::process::cluster::{ProcessCluster, until, up, voters};
 use meerkat_tests::process::http::{get, http_request, slot};
 use meerkat_tests::process::server::ProcessServer;
 use xmpp_core::{Kind, Stanza, Type, ns};
@@ -286,68 +284,4 @@ fn node_with_a_failed_raft_log_does_not_wait_for_its_sessions() {
         "{}",
         servers[2].log()
     );
-}
-
-#[test]
-fn crash_is_overcome_before_the_node_timeout_on_sqlite() {
-    crashes(&ProcessCluster::embedded(235));
-}
-
-#[test]
-fn crash_is_overcome_before_the_node_timeout_on_postgres() {
-    crashes(&ProcessCluster::new(236));
-}
-
-/// Kills a follower, and then the leader, with the default timeouts.
-fn crashes(nodes: &ProcessCluster) {
-    let settings = [&DEFAULT_TIMEOUTS[..], &OPEN_ROOMS].concat();
-    let mut servers = three_nodes(nodes, &settings);
-    servers[0].account("romeo");
-    servers[0].account("juliet");
-    let runtime = runtime();
-    for (role, offset) in [("a follower", 1), ("the leader", 0)] {
-        let victim = (leader(&servers) + offset) % 3;
-        let ports = [0, 1, 2].map(|next| servers[(victim + next) % 3].client_port());
-        let (message, rooms) = runtime.block_on(async {
-            let mut romeo = User::log_in(ports[1], "romeo").await;
-            // Some of them belong to the victim.
-            let rooms = offset * 12..offset * 12 + 12;
-            for room in rooms.clone() {
-                romeo.join(room).await;
-            }
-            let mut lost = User::log_in(ports[0], "juliet").await;
-            lost.client.must_send("<presence/>").await;
-            lost.catch_up().await;
-            romeo.client.message("juliet@localhost", role).await;
-            romeo.catch_up().await;
-            let began = Instant::now();
-            kill(&mut servers[victim]);
-            let message = async {
-                let login = Client::authenticated(ports[2], "juliet").await;
-                let mut client = login.expect("a login");
-                assert_eq!(client.resume(&lost.id, 0).await.expect("an answer"), None);
-                client.bind("phone").await.expect("a session");
-                client.must_send("<presence/>").await;
-                client.read_until(role).await.expect("the message");
-                began.elapsed()
-            };
-            let pause = async {
-                for room in rooms {
-                    let to = format!("room{room}@conference.localhost");
-                    let body = "<body>hello</body>";
-                    let message = format!("<message to='{to}' type='groupchat'>{body}</message>");
-                    romeo.client.must_send(&message).await;
-                    romeo
-                        .read_until(|it| it.payload.has("body", ns::CLIENT))
-                        .await;
-                }
-                began.elapsed()
-            };
-            tokio::join!(message, pause)
-        });
-        println!("{role} was killed: the message took {message:?}, and all rooms {rooms:?}");
-        assert!(message.max(rooms) < Duration::from_millis(3_500));
-        nodes.run(&mut servers[victim], victim as u8, &settings);
-        until_complete(&servers);
-    }
 }

@@ -12,11 +12,10 @@ use cluster::Presence;
 use meerkat_config::Config;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
 use meerkat_router::hooks::{
-    AnswerIq, Iq, IqResult, MaybeReady, OnReceived, OnSession, RoutedStanza, Verdict,
+    AnswerIq, Iq, IqResult, MaybeReady, OnReceived, RoutedStanza, Verdict,
 };
 use meerkat_router::observer::is_consumer;
 use meerkat_router::quota::{MessageClass, OfflineQuota, QueueTallies};
-use meerkat_router::session::Session;
 use meerkat_router::storable::is_queued;
 use meerkat_router::{Router, offline_queue_full_error, retry_later_error};
 use meerkat_storage::{AccountNumber, StoreFut};
@@ -49,7 +48,6 @@ impl Module for Offline {
 
     fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
         registry.on_received(self.clone());
-        registry.on_session(self.clone());
         registry.feature(ns::OFFLINE, Scope::Both);
         registry.feature(FLEXIBLE_OFFLINE, Scope::Both);
         registry.answer_iq(FLEXIBLE_OFFLINE, Scope::Account, self);
@@ -59,19 +57,6 @@ impl Module for Offline {
 impl AnswerIq for Offline {
     fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> MaybeReady<'a, IqResult> {
         MaybeReady::later(retrieval::answer(iq, router))
-    }
-}
-
-/// A client that retrieves its offline messages itself (XEP-0013) keeps doing so on another node.
-impl OnSession for Offline {
-    fn on_transfer_out(&self, session: &Session) -> Option<String> {
-        session.retrieves_offline().then(|| "retrieves".to_owned())
-    }
-
-    fn on_transfer_in(&self, session: &Arc<Session>, known: Option<&str>, _: &Arc<Router>) {
-        if known.is_some() {
-            session.set_retrieves_offline();
-        }
     }
 }
 

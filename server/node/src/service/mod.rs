@@ -14,6 +14,7 @@ use meerkat_router::session::End;
 use tokio::time::{Instant, timeout};
 
 use super::Node;
+use super::session_handover::close_stream;
 
 /// The condition of `/readyz`.
 pub(super) const CONDITION: &str = "service";
@@ -82,10 +83,10 @@ impl Node {
     /// as long as they may still be in the session table.
     fn close_streams(&self, is_down: bool) {
         for session in self.router.local_sessions().all() {
-            if is_down || session.sm_id.get().is_none() {
+            if is_down {
                 session.end(End::Shutdown);
-            } else if !session.control.is_hibernating() {
-                session.control.signal(&session, |said| said.detach = true);
+            } else {
+                close_stream(&session);
             }
         }
         // Other nodes take over only the routes that this one holds when it is declared down.

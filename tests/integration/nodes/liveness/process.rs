@@ -5,17 +5,18 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use cluster::transport::{MemoryMessageSender, MemoryNetwork};
+use cluster::wire::READS;
 use cluster::{
-    Disk, EncodedMessage, Member, MemberParts, MemoryDisk, MessageReceiver, MessageSender,
-    NodeAddress, NodeId, SessionTable, Settings,
+    EncodedMessage, Member, MemberParts, MemoryDisk, MessageReceiver, MessageSender, NodeId,
 };
 use meerkat_base::time::Clock;
 use meerkat_config::Config;
 use meerkat_node::{ClusterParts, Node};
-use meerkat_router::peers::{PeerReceiver, on_server_runtime};
+use meerkat_router::peers::PeerReceiver;
 use meerkat_storage::StoreError;
 use meerkat_storage::memory::MemoryStore;
 use meerkat_tests::faulty_store::FaultyStore;
+use meerkat_tests::in_process::members;
 use meerkat_tests::in_process::server::allow_test_logins;
 use tokio::sync::watch;
 
@@ -61,20 +62,11 @@ impl Machine {
         self.starts += 1;
         let (id, is_dead) = (self.id, watch::Sender::new(false));
         let arrivals = Arc::new(PeerReceiver::default());
+        let (disk, start) = (self.disk.clone(), self.starts * 1_000_000);
         let parts = MemberParts {
-            id,
-            peer: NodeAddress {
-                name: format!("meerkat@meerkat-{}", id.0),
-                address: String::new(),
-            },
-            disk: Disk::Memory(self.disk.clone()),
-            transport: Arc::new(network.transport(id)),
             sender: Arc::new(MortalSender(network.message_sender(id), is_dead.clone())),
-            settings: Settings::default(),
             seed: self.starts * 100 + u64::from(id.0),
-            start: self.starts * 1_000_000,
-            table: Arc::new(SessionTable::seeded(1)),
-            events: on_server_runtime(arrivals.clone()),
+            ..members::parts(network, id, disk, start, READS, &arrivals)
         };
         network.forget_stalls(id);
         let member = network.stalls_of(id).scope(Member::start(parts)).await;

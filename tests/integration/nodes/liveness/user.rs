@@ -21,6 +21,7 @@ const ROOM: &str = "hall@conference.localhost";
 const RECONNECT_DELAY: Duration = Duration::from_millis(100);
 /// The delay before a join or a status change that was refused is repeated.
 const RETRY_DELAY: Duration = Duration::from_secs(2);
+const QUEUED_ACTIONS: usize = 1_024;
 
 /// The running process of each machine.
 pub type Processes = Arc<Mutex<Vec<Option<Process>>>>;
@@ -63,13 +64,13 @@ pub struct Seen {
 pub struct User {
     pub name: String,
     pub seen: Arc<Mutex<Seen>>,
-    actions: mpsc::UnboundedSender<Action>,
+    actions: mpsc::Sender<Action>,
 }
 
 struct App {
     name: String,
     seen: Arc<Mutex<Seen>>,
-    actions: mpsc::UnboundedReceiver<Action>,
+    actions: mpsc::Receiver<Action>,
     processes: Processes,
     random: Random,
     began: Instant,
@@ -96,7 +97,7 @@ impl User {
         seed: u64,
         began: Instant,
     ) -> User {
-        let (actions, receiver) = mpsc::unbounded_channel();
+        let (actions, receiver) = mpsc::channel(QUEUED_ACTIONS);
         let seen = Arc::<Mutex<Seen>>::default();
         let app = App {
             name: name.clone(),
@@ -121,7 +122,11 @@ impl User {
     }
 
     pub fn act(&self, action: Action) {
-        assert!(self.actions.send(action).is_ok(), "{} failed", self.name);
+        assert!(
+            self.actions.try_send(action).is_ok(),
+            "{} failed",
+            self.name
+        );
     }
 }
 

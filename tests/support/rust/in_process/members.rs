@@ -21,7 +21,22 @@ pub async fn start(
     reads: u8,
     receiver: &Arc<PeerReceiver>,
 ) -> Result<Arc<Member>, StartError> {
-    let parts = MemberParts {
+    let parts = parts(network, id, disk, start, reads, receiver);
+    let member = Arc::new(Member::start(parts).await?);
+    network.attach(id, &member.answers());
+    Ok(member)
+}
+
+/// Returns the parts from which [`start`] builds a member.
+pub fn parts(
+    network: &MemoryNetwork,
+    id: NodeId,
+    disk: MemoryDisk,
+    start: u64,
+    reads: u8,
+    receiver: &Arc<PeerReceiver>,
+) -> MemberParts {
+    MemberParts {
         id,
         peer: NodeAddress {
             name: format!("meerkat@meerkat-{}", id.0),
@@ -35,10 +50,7 @@ pub async fn start(
         start,
         table: Arc::new(SessionTable::seeded(1).reading(reads)),
         events: on_server_runtime(receiver.clone()),
-    };
-    let member = Arc::new(Member::start(parts).await?);
-    network.attach(id, &member.answers());
-    Ok(member)
+    }
 }
 
 /// Joins the cluster of `members`, or creates one if there are none. Returns whether the member is
