@@ -3,6 +3,7 @@
 //! twice to one session, and each sender's messages stay in order.
 
 mod concurrent_resumption;
+mod delayed_presence;
 mod disconnects;
 mod equivalence;
 mod fan_out;

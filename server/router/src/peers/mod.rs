@@ -41,6 +41,7 @@ mod table_events;
 #[cfg(test)]
 mod tests;
 mod transfer_presence;
+mod unconfirmed_presence;
 mod undelivered;
 
 use std::sync::Arc;
@@ -102,6 +103,9 @@ impl<'a> Peers<'a> {
         job("early viewers")
             .on(&state.early_viewers.added)
             .spawn(router, early_viewers::forget_listed);
+        job("presence corrections")
+            .on(&state.unconfirmed_presence.added)
+            .spawn(router, unconfirmed_presence::correct_outdated);
         job("invalidation audit").spawn_worker(router, invalidation_audit::Audit::default());
         job("missed pushes")
             .on(&state.missed_pushes.begun)

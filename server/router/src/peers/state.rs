@@ -18,6 +18,7 @@ use super::send_fence::SendFence;
 use super::session_handover::Adoptions;
 use super::session_transfer::IncomingTransfers;
 use super::table_barrier::TableBarrier;
+use super::unconfirmed_presence::UnconfirmedPresence;
 
 /// The router's state for communicating with other nodes.
 #[derive(Default)]
@@ -44,6 +45,8 @@ pub(crate) struct PeerState {
     pub(super) stop_notices: StopNotices,
     /// Sessions on other nodes that local clients see as available.
     pub(super) presence: RemotePresence,
+    /// Presence of other nodes' sessions that may be outdated.
+    pub(super) unconfirmed_presence: UnconfirmedPresence,
     /// Sessions on other nodes that the session table may not list as available yet.
     pub(super) early_viewers: EarlyViewers,
     /// Accounts with a session that has just been transferred to or from this node.

@@ -98,6 +98,10 @@ impl MessageReceiver for PeerReceiver {
                         is_told = true;
                         deliver_presence(&router, &stanza, time, &to);
                     });
+                let sender = stanza.from.as_ref().filter(|jid| is_told && jid.is_full());
+                if let (Some(sender), Type::None) = (sender, stanza.type_) {
+                    router.peers().confirm_presence(sender, from, &to);
+                }
                 // Recipients that also had directed presence must not receive the unavailable
                 // presence again.
                 if is_told && stanza.type_ == Type::Unavailable {
