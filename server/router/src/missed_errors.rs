@@ -105,7 +105,7 @@ impl Router {
             return;
         };
         add_delay(&mut error, account.domain(), time);
-        let (missed, quota) = (&self.missed_errors, self.error_quota());
+        let (missed, quota) = (&self.missed_errors, self.quota_for(&error));
         let mut by_account = missed.by_account.lock();
         let waiting = by_account.get(account).map_or(0, Vec::len);
         if waiting as u64 >= quota || *missed.bytes.borrow() + size(&error) > max_bytes {
@@ -116,8 +116,14 @@ impl Router {
         missed.added.notify_one();
     }
 
-    fn error_quota(&self) -> u64 {
-        self.routes.config().limits.offline_messages.into()
+    /// Returns the number of stored errors at which this one is dropped. Another server can send
+    /// errors unasked, which must not keep out those of this server.
+    fn quota_for(&self, error: &Stanza) -> u64 {
+        let quota = u64::from(self.routes.config().limits.offline_messages);
+        match &error.from {
+            Some(from) if !self.is_ours(from.domain()) => quota.div_ceil(2),
+            _ => quota,
+        }
     }
 
     pub(crate) fn spawn_error_storage(self: &Arc<Self>) {
@@ -177,11 +183,7 @@ impl Router {
             errors.clear();
             return Ok(());
         };
-        let room = self.room_for_errors(account.number, errors.len()).await?;
-        if room < errors.len() {
-            self.metrics.limit_reached(LimitKind::OfflineMessages);
-            errors.truncate(room);
-        }
+        self.drop_beyond_quota(account.number, errors).await?;
         let save = |error| self.save_error(&account, error, self.target_of(&account.jid, error));
         let saves = Vec::from_iter(errors.iter().map(save));
         let mut outcomes = join_all(saves).await.into_iter();
@@ -198,19 +200,29 @@ impl Router {
         addressed.map_or_else(|| account.jid(), |entry| entry.jid.clone())
     }
 
-    async fn room_for_errors(
+    async fn drop_beyond_quota(
         &self,
         owner: AccountNumber,
-        wanted: usize,
-    ) -> Result<usize, StoreError> {
-        let (store, quota) = (self.store(), self.error_quota());
-        // Only a queue that would exceed the quota as a whole is counted by class.
-        if store.estimate_queued(owner).await? + wanted as u64 <= quota {
-            return Ok(wanted);
+        errors: &mut Vec<Stanza>,
+    ) -> Result<(), StoreError> {
+        let store = self.store();
+        // Only a queue that would exceed a quota as a whole is counted by class.
+        let total = store.estimate_queued(owner).await? + errors.len() as u64;
+        if errors.iter().all(|error| total <= self.quota_for(error)) {
+            return Ok(());
         }
         let tallies = &self.missed_errors.tallies;
-        let stored = tallies.count(owner, MessageClass::Error, store).await?;
-        Ok(quota.saturating_sub(stored) as usize)
+        let mut stored = tallies.count(owner, MessageClass::Error, store).await?;
+        errors.retain(|error| {
+            let fits = stored < self.quota_for(error);
+            if fits {
+                stored += 1;
+            } else {
+                self.metrics.limit_reached(LimitKind::OfflineMessages);
+            }
+            fits
+        });
+        Ok(())
     }
 
     /// Saves an error to the account's offline queue, and delivers it to `to`. Returns `false` if that is

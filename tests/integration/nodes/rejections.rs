@@ -216,5 +216,20 @@ async fn errors_have_a_quota_of_their_own() {
     assert_eq!(bodies(got.clone()), ["body 0", "body 1"]);
     // An error has no body.
     got.retain(String::is_empty);
-    assert_eq!(got.len(), 2);
+    assert_eq!(got.len(), 1);
+}
+
+#[tokio::test(start_paused = true)]
+async fn errors_of_other_servers_leave_room_for_those_of_this_one() {
+    let servers = start(|config| config.limits.offline_messages = 4).await;
+    for id in ["e0", "e1", "e2", "e3", "e4"] {
+        receive_remote_error(&servers, id).await;
+    }
+    let (romeo, _) = servers.log_in(0, "romeo", "orchard").await;
+    for _ in 0..3 {
+        romeo.send(&message("nobody@localhost", "chat", "")).await;
+    }
+    pause(100).await;
+    lose_session(&romeo).await;
+    assert_eq!(errors_at_login(&servers).await, ["e0", "e1", "m", "m"]);
 }
