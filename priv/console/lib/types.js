@@ -97,7 +97,8 @@
  * }} Certificate
  *
  * @typedef {{
- *   node: string, role: string, state: string, sessions: number, version: string | null, lastContactMs: number | null,
+ *   node: string, role: string, state: string, running: boolean, sessions: number, version: string | null,
+ *   lastContactMs: number | null,
  *   address: string, own: boolean, trouble?: string,
  * }} ClusterNode
  *

@@ -49,9 +49,9 @@ function nodeTable(nodes) {
   return table(nodes, [
     { name: "Node", cell: ({ node, own, address, trouble }) => twoLines([h("strong", {}, node), own && muted(" (this node)")],
       trouble ? h("span", { class: "failed" }, trouble) : address) },
-    { name: "State", cell: ({ state, lastContactMs }) => twoLines(
+    { name: "State", cell: ({ state, running, lastContactMs }) => twoLines(
       badge(label(state), state === "up" ? "ok" : state === "down" ? "failed" : "warning"),
-      state === "down" && lastContactMs !== null && `for ${duration(lastContactMs / 1000)}`) },
+      state === "down" && (running ? "Starting or out of service" : lastContactMs !== null && `for ${duration(lastContactMs / 1000)}`)) },
     { name: "Role", cell: ({ role }) => (role === "leader" ? badge("Leader", "info") : label(role)) },
     { name: "Version", cell: ({ version }) => version ?? muted("Unknown") },
     { name: "Sessions", kind: "number", cell: ({ sessions }) => number(sessions) },

@@ -23,8 +23,6 @@ const LINK_CHECK: &str = "cluster link";
 const SLOW_ROUND_TRIP_MS: f64 = 200.0;
 /// The lag at which logins begin to fail.
 const HIGH_LAG_MS: u64 = 2_000;
-/// A running node answers a ping at least twice in this time.
-const RECENT_CONTACT_MS: u64 = 1_500;
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 /// The maximum number of addresses of `cluster.dns` that are probed.
 const MAX_DISCOVERED: usize = 64;
@@ -175,17 +173,14 @@ fn check_membership(report: &ClusterReport) -> Vec<Finding> {
         findings.push(Finding::warning(CHECK, seen, advice));
     }
     if let Some(advice) = &report.advice {
-        findings.push(Finding::failed(CHECK, "the cluster has no quorum", advice));
+        findings.push(Finding::failed(CHECK, "this node has no quorum", advice));
     }
     findings
 }
 
 fn down_member(member: &NodeReport) -> Finding {
     let NodeReport { node, address, .. } = member;
-    if member
-        .last_contact_ms
-        .is_some_and(|age| age < RECENT_CONTACT_MS)
-    {
+    if member.running {
         return Finding::warning(
             CHECK,
             format!("{node} is running, but is starting or out of service"),

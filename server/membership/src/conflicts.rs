@@ -219,6 +219,9 @@ impl ClusterNode {
 
     fn describe_lag(&self, other: NodeId) -> String {
         let other = self.name_of_peer(other);
+        if let Some(advice) = self.advice_on_links(&self.member.status()) {
+            return format!("{other} has newer data than this node: {advice}");
+        }
         format!(
             "{other} has newer data than this node: start all members; if they still form no quorum, run \
              `meerkatctl cluster bootstrap` on {other}"

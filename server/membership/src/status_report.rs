@@ -1,6 +1,7 @@
 //! Cluster status reports for operators, from this node's point of view.
 
 use std::fmt;
+use std::time::Duration;
 
 use cluster::links::LinkStatus;
 use cluster::{Cluster, ClusterStatus, NodeId, Presence, Role};
@@ -9,6 +10,9 @@ use meerkat_telemetry::cluster::{ClusterReading, LinkTotals};
 use serde::{Deserialize, Serialize};
 
 use super::{ClusterMode, ClusterNode, JoinProgress, Membership, running_db_nodes};
+
+/// A running node answers a ping at least twice in this time.
+const RECENT_CONTACT: Duration = Duration::from_millis(1_500);
 
 /// The status of one node.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -21,6 +25,10 @@ pub struct NodeReport {
     pub role: String,
     /// `up`, `down`, `joining` or `out`. `cluster list` also reports `draining` and `drained`.
     pub state: String,
+    /// Whether the node's process responds. A node that is `down` and running is starting, or is
+    /// out of service.
+    #[serde(default)]
+    pub running: bool,
     pub sessions: u64,
     /// The software version; `None` if it is unknown.
     pub version: Option<String>,
@@ -227,6 +235,7 @@ impl Membership {
                 node: self.name.to_string(),
                 role: if is_alone { "leader" } else { "none" }.to_owned(),
                 state: if is_alone { "up" } else { "out" }.to_owned(),
+                running: true,
                 sessions: sessions as u64,
                 version: Some(env!("CARGO_PKG_VERSION").to_owned()),
                 boot: self.cluster.this_node().1.0,
@@ -414,22 +423,13 @@ impl ClusterNode {
     /// only one voter, and a three-node cluster needs two.
     fn advice(&self) -> Option<String> {
         let status = self.member.status();
-        let links = self.links.status();
         if self.has_quorum(&status) || status.nodes.is_empty() {
             return None;
         }
-        let is_missed = |node: &&cluster::NodeStatus| {
-            let link = links.iter().find(|link| link.node == node.node);
-            node.node != self.id
-                && node.role != Role::Learner
-                && !link.is_some_and(|link| link.is_raft_connected)
-        };
-        let missed: Vec<&str> = status
-            .nodes
-            .iter()
-            .filter(is_missed)
-            .map(|node| node.peer.name.as_str())
-            .collect();
+        if let Some(advice) = self.advice_on_links(&status) {
+            return Some(advice);
+        }
+        let missed = self.unreachable_voters(&status);
         (!missed.is_empty()).then(|| {
             format!(
                 "restart {}; only if {} permanently lost, run `meerkatctl cluster bootstrap --force` to let this node accept \
@@ -438,6 +438,31 @@ impl ClusterNode {
                 if missed.len() == 1 { "its disk is" } else { "their disks are" }
             )
         })
+    }
+
+    /// Returns the advice for a node that has no leader, although it reaches enough voters. Their
+    /// leader may be beyond a broken link, so `cluster bootstrap` would split a working cluster.
+    pub(crate) fn advice_on_links(&self, status: &ClusterStatus) -> Option<String> {
+        let missed = self.unreachable_voters(status);
+        let voters = status.nodes.iter().filter(|it| it.role != Role::Learner);
+        (!missed.is_empty() && 2 * missed.len() < voters.count()).then(|| {
+            format!(
+                "check the link to {}, or start it; the other nodes may have a quorum",
+                missed.join(", ")
+            )
+        })
+    }
+
+    fn unreachable_voters<'a>(&self, status: &'a ClusterStatus) -> Vec<&'a str> {
+        let links = self.links.status();
+        let is_missed = |node: &&cluster::NodeStatus| {
+            let link = links.iter().find(|link| link.node == node.node);
+            node.node != self.id
+                && node.role != Role::Learner
+                && !link.is_some_and(|link| link.is_raft_connected)
+        };
+        let missed = status.nodes.iter().filter(is_missed);
+        missed.map(|node| node.peer.name.as_str()).collect()
     }
 
     async fn list(&self) -> Vec<NodeReport> {
@@ -467,6 +492,7 @@ impl ClusterNode {
                     }
                     .to_owned(),
                     state: if node.is_up { "up" } else { "down" }.to_owned(),
+                    running: own || link.is_some_and(responds),
                     sessions: node.sessions as u64,
                     version: if own {
                         Some(env!("CARGO_PKG_VERSION").to_owned())
@@ -497,6 +523,8 @@ impl ClusterNode {
                     node: row.name,
                     role: "none".to_owned(),
                     state: "joining".to_owned(),
+                    running: row.id == self.id.0
+                        || (links.iter()).any(|link| link.node.0 == row.id && responds(link)),
                     sessions: 0,
                     version: None,
                     boot: 0,
@@ -515,6 +543,10 @@ impl ClusterNode {
         }
         nodes
     }
+}
+
+fn responds(link: &LinkStatus) -> bool {
+    link.is_raft_connected && link.last_contact.is_some_and(|age| age < RECENT_CONTACT)
 }
 
 pub(super) fn name_of(status: &ClusterStatus, node: NodeId) -> String {

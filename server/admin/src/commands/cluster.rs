@@ -249,6 +249,9 @@ impl fmt::Display for Printed<NodeReport> {
             Some(millis) => write!(f, ", last contact {millis} ms ago")?,
             None => f.write_str(", no contact")?,
         }
+        if report.state == "down" && report.running {
+            f.write_str(", running, but starting or out of service")?;
+        }
         if let Some(trouble) = &report.trouble {
             write!(f, ", {trouble}")?;
         }

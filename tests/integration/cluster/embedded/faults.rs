@@ -111,7 +111,7 @@ fn node_without_a_quorum_reports_the_others_as_down() {
     assert_eq!(running.matches("meerkat@").count(), 1, "{running}");
     until(&servers[2], |server| {
         let report = server.ctl(&["doctor"]).out;
-        report.contains("the cluster has no quorum")
+        report.contains("this node has no quorum")
     });
 }
 
