@@ -28,8 +28,11 @@ struct LogContents {
     vote: Option<Vote>,
     committed: Option<LogId>,
     purged: Option<LogId>,
-    /// Duration of a simulated flush. Flushes run sequentially.
+    /// Duration of a simulated flush. Flushes run sequentially, and those that wait for the same
+    /// one share the next, as on a disk.
     flush_delay: Duration,
+    /// When the last scheduled flush begins and ends.
+    begins_at: Option<Instant>,
     busy_until: Option<Instant>,
     /// The first log index of each flush in progress, by flush number. A crash loses the entries
     /// from that index on.
@@ -59,7 +62,7 @@ impl MemoryLog {
             kept.entries.split_off(&from);
             kept.committed = kept.committed.filter(|committed| committed.index < from);
         }
-        kept.busy_until = None;
+        (kept.begins_at, kept.busy_until) = (None, None);
     }
 
     /// Schedules a flush and returns when it will complete, or `None` if it completes immediately.
@@ -69,7 +72,11 @@ impl MemoryLog {
         if kept.flush_delay.is_zero() && kept.busy_until.is_none_or(|until| until <= now) {
             return None;
         }
-        let until = kept.busy_until.map_or(now, |until| until.max(now)) + kept.flush_delay;
+        let mut until = kept.busy_until.map_or(now, |until| until.max(now));
+        if kept.begins_at.is_none_or(|at| at <= now) {
+            kept.begins_at = Some(until);
+            until += kept.flush_delay;
+        }
         // Timers with the same deadline fire in no defined order, so keep the deadlines distinct.
         let until = until + Duration::from_micros(1);
         kept.busy_until = Some(until);
