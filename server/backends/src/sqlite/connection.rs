@@ -5,7 +5,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use rusqlite::config::DbConfig;
-use rusqlite::{CachedStatement, OpenFlags, Row, ToSql};
+use rusqlite::{CachedStatement, OpenFlags, Row, ToSql, ffi};
 
 use super::failure::SqliteError;
 use super::rows::FromRow;
@@ -151,6 +151,30 @@ impl Connection {
         }
         self.is_durable = Some(is_durable);
         Ok(())
+    }
+
+    /// Syncs the database file. A checkpoint does so only if it has reached the end of the WAL.
+    #[expect(
+        unsafe_code,
+        reason = "closing a second descriptor of the file would release SQLite's POSIX locks"
+    )]
+    pub fn sync_database_file(&self) -> Result<(), SqliteError> {
+        let mut file: *mut ffi::sqlite3_file = std::ptr::null_mut();
+        // SAFETY: the handle and its file live as long as `self`, which no other thread uses. The
+        // control writes one pointer, and an unopened file has no methods.
+        let code = unsafe {
+            let (control, place) = (ffi::SQLITE_FCNTL_FILE_POINTER, (&raw mut file).cast());
+            ffi::sqlite3_file_control(self.inner.handle(), c"main".as_ptr(), control, place);
+            let methods = file.as_ref().and_then(|file| file.pMethods.as_ref());
+            match methods.and_then(|methods| methods.xSync) {
+                Some(sync) => sync(file, ffi::SQLITE_SYNC_NORMAL),
+                None => ffi::SQLITE_MISUSE,
+            }
+        };
+        match code {
+            ffi::SQLITE_OK => Ok(()),
+            _ => Err(rusqlite::Error::SqliteFailure(ffi::Error::new(code), None).into()),
+        }
     }
 
     pub fn page_bytes(&self) -> Result<u64, SqliteError> {

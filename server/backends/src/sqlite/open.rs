@@ -16,7 +16,7 @@ use super::connection::Connection;
 use super::failure::{ErrorContext, SqliteError};
 use super::network_disk::network_file_system;
 use super::schema::{self, APPLICATION_ID};
-use super::wal::CHECKPOINT_BYTES;
+use super::wal::{CHECKPOINT_BYTES, KEPT_FILE_BYTES};
 
 /// Files up to this size are checked completely at startup, which takes a fraction of a second.
 const CHECKED_BYTES: u64 = 64 << 20;
@@ -88,7 +88,7 @@ impl Options {
         let page_bytes = connection.page_bytes()?;
         // The server's writer overrides the cache size, which is in KiB, and the checkpoints.
         connection.script(&format!(
-            "PRAGMA secure_delete = FAST; PRAGMA journal_size_limit = 67108864;
+            "PRAGMA secure_delete = FAST; PRAGMA journal_size_limit = {KEPT_FILE_BYTES};
              PRAGMA cache_size = -16000; PRAGMA wal_autocheckpoint = {}",
             CHECKPOINT_BYTES / page_bytes
         ))?;

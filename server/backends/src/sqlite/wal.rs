@@ -19,7 +19,7 @@ use meerkat_storage::StoreError;
 
 use super::connection::Connection;
 use super::failure::SqliteError;
-use super::open::Options;
+use super::open::{Options, suffixed};
 use super::threads::{Call, Threads};
 
 /// The log size that triggers a checkpoint. A page that was written several times meanwhile is
@@ -37,6 +37,10 @@ const MAX_BYTES: u64 = 4 * CHECKPOINT_BYTES;
 /// A longer backlog was held up by a reader, such as a comparison of the copies. Checkpointing it
 /// between commits would stall them for many seconds.
 const LONG_BACKLOG_BYTES: u64 = 2 * MAX_BYTES;
+/// The size to which the file is truncated when the log restarts.
+pub const KEPT_FILE_BYTES: u64 = 64 << 20;
+/// The most that one restart truncates. A commit waits for that, about a second for each gigabyte.
+const TRUNCATION_BYTES: u64 = 64 << 20;
 /// The approximate growth between checks of the log size. Each check costs a call.
 const CHECK_EVERY_BYTES: u64 = 1 << 20;
 const CHECKPOINT: &str = "PRAGMA wal_checkpoint(PASSIVE)";
@@ -73,13 +77,17 @@ struct Backlog {
 }
 
 impl Backlog {
-    /// Returns whether the backlog is long, and may be checkpointed in the background. That ends
-    /// when a checkpoint has run but not gained on the commits, so the log remains bounded.
+    /// Returns whether this is a long backlog, or the rest of one, that may be checkpointed in the
+    /// background. That ends when a checkpoint has run but not gained on the commits, so the log
+    /// remains bounded.
     fn suits_background(self, before: Option<Backlog>) -> bool {
         let is_losing = |before: Backlog| {
             self.folded > before.folded && self.remaining > before.remaining / 4 * 3
         };
-        self.remaining > LONG_BACKLOG_BYTES && !before.is_some_and(is_losing)
+        match before {
+            Some(before) => self.remaining > MAX_INLINE_BYTES && !is_losing(before),
+            None => self.remaining > LONG_BACKLOG_BYTES,
+        }
     }
 }
 
@@ -172,8 +180,10 @@ impl Wal {
         if bytes < std::mem::replace(&mut self.checked_bytes, bytes) {
             self.commits = 0;
         }
-        // The commits of a replica are not synced.
-        let limit = if self.commits >= MANY_COMMITS && !options.is_replica {
+        let limit = if shrink_at_restart(options, connection)? {
+            CHECK_EVERY_BYTES
+        } else if self.commits >= MANY_COMMITS && !options.is_replica {
+            // The commits of a replica are not synced.
             EARLY_CHECKPOINT_BYTES
         } else {
             CHECKPOINT_BYTES
@@ -188,7 +198,7 @@ impl Wal {
             return connection.script(CHECKPOINT);
         }
         let options = options.clone();
-        let kept = self.connection.take();
+        let (kept, is_long) = (self.connection.take(), self.long_backlog.is_some());
         self.checkpoint = Some(self.thread.call(move || {
             let connection = match kept {
                 Some(connection) => connection,
@@ -196,6 +206,10 @@ impl Wal {
             };
             for _ in 0..2 {
                 connection.script(CHECKPOINT)?;
+                // Otherwise the writer would sync all of it, with the last pages.
+                if is_long {
+                    connection.sync_database_file()?;
+                }
             }
             Ok(connection)
         }));
@@ -223,9 +237,51 @@ impl Wal {
     }
 }
 
+/// Has the log's next restart take one step in shrinking a file that a long backlog has left.
+/// Returns whether it takes more than one, so that the log should restart often.
+fn shrink_at_restart(options: &Options, connection: &Connection) -> Result<bool, SqliteError> {
+    let file = suffixed(&options.path, "-wal").metadata();
+    let file_bytes = file.map_or(0, |file| file.len());
+    let kept = KEPT_FILE_BYTES.max(file_bytes.saturating_sub(TRUNCATION_BYTES));
+    if file_bytes > KEPT_FILE_BYTES {
+        connection.script(&format!("PRAGMA journal_size_limit = {kept}"))?;
+    }
+    Ok(kept > KEPT_FILE_BYTES)
+}
+
 #[cfg(test)]
 mod tests {
-    use super::Backlog;
+    use std::fs::File;
+
+    use super::*;
+
+    #[test]
+    fn large_file_shrinks_in_steps() {
+        let folder = tempfile::tempdir().expect("a directory");
+        let options = Options::new(folder.path().join("a.db"));
+        File::create(&options.path).expect("a file");
+        let connection = options.connect().expect("a connection");
+        let mut wal = Wal::start(connection.page_bytes().expect("a size")).expect("a thread");
+        wal.prepare_connection(&connection).expect("prepared");
+        connection.script("CREATE TABLE t (data)").expect("created");
+        connection.sync_database_file().expect("synced");
+        let mut open = File::options();
+        let file = open.write(true).open(suffixed(&options.path, "-wal"));
+        let file = file.expect("a log");
+        file.set_len(5 * TRUNCATION_BYTES).expect("a sparse file");
+
+        let mut sizes = Vec::new();
+        for _ in 0..30 {
+            let insert = "INSERT INTO t VALUES (zeroblob(1100000))";
+            connection.script(insert).expect("a commit");
+            sizes.push(file.metadata().expect("a size").len() / TRUNCATION_BYTES);
+            wal.checkpoint_if_long(&options, &connection)
+                .expect("a check");
+            wal.checkpoint_ended().expect("a checkpoint");
+        }
+        sizes.dedup();
+        assert_eq!(sizes, [5, 4, 3, 2, 1]);
+    }
 
     #[test]
     fn long_backlog_is_checkpointed_in_the_background_while_that_gains_on_the_commits() {
@@ -238,6 +294,8 @@ mod tests {
         assert!(mebibytes(10, 1_001).suits_background(held), "still held");
         assert!(mebibytes(1_010, 400).suits_background(held));
         assert!(!mebibytes(1_010, 900).suits_background(held));
-        assert!(!mebibytes(1_010, 100).suits_background(held), "short");
+        assert!(mebibytes(1_010, 100).suits_background(held), "the rest");
+        assert!(!mebibytes(1_010, 1).suits_background(held), "short");
+        assert!(!mebibytes(10, 100).suits_background(None));
     }
 }
