@@ -8,6 +8,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ahash::HashSet;
+use cluster::NodeId;
+use meerkat_base::task::Task;
 use meerkat_storage::{AccountNumber, StoreError};
 
 use super::Peers;
@@ -23,6 +25,25 @@ const PAUSE: Duration = Duration::from_millis(10);
 const SESSIONS_PER_TURN: usize = 1024;
 
 impl Peers<'_> {
+    /// Repeats the check once a node that was declared down has closed its streams. If it is only
+    /// partitioned, it saves and acknowledges messages until then (delivery: served-or-closed).
+    pub(super) fn recheck_backlogs_after_its_streams(self, node: NodeId) {
+        let settings = &self.router.routes.config().cluster;
+        // It misses its leader after two elections, and then waits for the longer of these.
+        let elections = 2 * u64::from(settings.election_max_ms);
+        let delay = Duration::from_millis(2 * elections + u64::from(settings.quorum_wait_ms));
+        let router = Arc::downgrade(self.router);
+        Task::isolated("late backlog check").spawn(async move {
+            tokio::time::sleep(delay).await;
+            // A node that has returned requests the check itself.
+            if let Some(router) = router.upgrade()
+                && !router.cluster.nodes().contains(&node)
+            {
+                router.peers().recheck_backlogs_later();
+            }
+        });
+    }
+
     /// Delivers the missed messages of every account whose first eligible session is on this node.
     pub(super) async fn recheck_backlogs(self) {
         let mut sessions = Vec::new();

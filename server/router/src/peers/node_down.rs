@@ -115,6 +115,7 @@ impl Peers<'_> {
         for (_, hook) in &self.router.modules().session {
             hook.on_node_crash(&gone, self.router);
         }
+        self.recheck_backlogs_after_its_streams(node);
         tokio::join!(
             hooks,
             self.recheck_backlogs(),
