@@ -283,7 +283,7 @@ impl Router {
         let info = self.current_info(account).await;
         sessions
             .iter()
-            .for_each(|session| session.set_info(info.clone()));
+            .for_each(|session| self.set_info(session, info.clone()));
     }
 
     /// Loads the current account data into a newly bound session.
@@ -296,7 +296,18 @@ impl Router {
             .lock(std::slice::from_ref(&account))
             .await;
         let info = self.current_info(&account).await;
+        self.set_info(session, info);
+    }
+
+    /// A session without its account neither sends presence to its contacts nor receives any.
+    fn set_info(self: &Arc<Self>, session: &Session, info: Option<Arc<AccountInfo>>) {
+        let (had, has) = (session.info.load().is_some(), info.is_some());
         session.set_info(info);
+        if !has && session.is_available() {
+            session.mark_presence_outdated();
+        } else if has && !had {
+            self.peers().update_outdated_presence(session);
+        }
     }
 
     /// Returns the current account. Returns `None` if it was removed or the store fails, so that no

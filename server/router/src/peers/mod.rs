@@ -17,6 +17,7 @@ mod node_down;
 mod node_return;
 mod orderly_stop;
 mod presence_checks;
+mod presence_exchange;
 mod protocol;
 mod readiness;
 mod receive;

@@ -9,6 +9,7 @@ use futures_util::future::join_all;
 use meerkat_base::task::Task;
 
 use super::Peers;
+use super::presence_exchange::Among;
 use crate::SessionLocation;
 use crate::session::Session;
 
@@ -145,30 +146,9 @@ impl Peers<'_> {
                 && self.router.is_served(to.domain())
                 && !matches!(self.router.locate_jid(to), SessionLocation::Local(_))
         });
-        self.exchange_presence(session).await;
-    }
-
-    /// Sends a session's presence to the other nodes, and asks them for that of its contacts.
-    pub(super) async fn exchange_presence(self, session: &Arc<Session>) {
-        let Some(info) = session.info.load_full() else {
-            return;
-        };
-        {
-            let _turn = session.presence_lock.lock();
-            let Some(presence) = session.presence().filter(|_| session.ended().is_none()) else {
-                return;
-            };
-            self.router
-                .broadcast_to_peers(&presence.stanza, session, &info);
+        if session.info.load().is_some() {
+            session.take_presence_outdated();
+            self.exchange_presence(session, Among::OtherNodes).await;
         }
-        let seen = info
-            .contacts()
-            .iter()
-            .filter(|contact| contact.subscription.to());
-        let seen = seen
-            .map(|contact| &contact.jid)
-            .filter(|contact| **contact != info.jid);
-        let seen: Vec<_> = seen.chain([&info.jid]).cloned().collect();
-        self.router.probe_contacts_on_peers(&seen, session).await;
     }
 }

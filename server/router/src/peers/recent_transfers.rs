@@ -15,6 +15,7 @@ use tokio::time::Instant;
 use xmpp_core::{BareJid, Jid, Kind, Stanza, Type};
 
 use super::Peers;
+use super::presence_exchange::Among;
 use crate::session::Session;
 
 /// Longer than a link can be broken before one of its nodes is declared down.
@@ -81,7 +82,8 @@ impl Peers<'_> {
                 .flat_map(|it| self.router.local_sessions_of(it));
             let sessions = Vec::from_iter(sessions.filter(|it| it.was_transferred_in()));
             self.send_missed_pushes(&sessions);
-            join_all(sessions.iter().map(|it| self.exchange_presence(it))).await;
+            let exchange = |session| self.exchange_presence(session, Among::OtherNodes);
+            join_all(sessions.iter().map(exchange)).await;
         }
     }
 

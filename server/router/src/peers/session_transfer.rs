@@ -347,7 +347,7 @@ impl Peers<'_> {
     }
 
     /// Returns whether the session table lists this session under this JID.
-    pub(super) fn is_at(self, jid: &Jid, session: SessionId) -> bool {
+    pub fn is_at(self, jid: &Jid, session: SessionId) -> bool {
         self.router
             .cluster
             .find(&jid.bare())
@@ -435,6 +435,7 @@ impl Peers<'_> {
         if session.finish_transfer_in(looks) && looks {
             self.router.read_or_release_backlog(session, true);
         }
+        self.update_outdated_presence(session);
     }
 
     /// Like `end_oldest_hibernating`, but tries the other nodes in turn.

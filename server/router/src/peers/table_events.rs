@@ -30,11 +30,14 @@ impl Events for PeerReceiver {
     fn node_down(&self, node: NodeId, gone: &[LostSession]) {
         let Some(router) = self.router() else { return };
         if router.node == node {
-            if router.is_out_of_service() {
-                // Their clients have left, so these sessions must not reappear when the node returns.
-                let sessions = gone.iter().map(|gone| gone.entry.session);
-                let sessions = sessions.filter_map(|session| router.sessions.find(session));
-                sessions.for_each(|session| _ = session.end(End::Shutdown));
+            let sessions = gone.iter().map(|gone| gone.entry.session);
+            for session in sessions.filter_map(|session| router.sessions.find(session)) {
+                if router.is_out_of_service() {
+                    // Its client has left, so it must not reappear when the node returns.
+                    session.end(End::Shutdown);
+                } else {
+                    session.mark_presence_outdated();
+                }
             }
             router.withhold_until_verified(gone);
             router.peers().expect_backlogs(gone);

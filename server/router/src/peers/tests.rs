@@ -75,7 +75,8 @@ fn encoding_of_a_handover_is_stable() {
     assert_eq!(decoded.body_of_version_1(), stored);
 
     let stored = concat!(
-        r#"{"backlogThrough":7,"retrievesOffline":true,"hibernation":{"expiresIn":1,"silentFor":2,"#,
+        r#"{"backlogThrough":7,"retrievesOffline":true,"isPresenceOutdated":true,"#,
+        r#""hibernation":{"expiresIn":1,"silentFor":2,"#,
         r#""address":"[::1]:5222","encrypted":true,"mechanism":"PLAIN","credentials":{"account":9,"#,
         r#""salt":3826002220,"recoveries":1,"device":{"mark":"m","firstSeen":3,"revocations":0,"#,
         r#""hasPassword":true,"needsToken":false},"issued":"i","certificate":null}}}"#,

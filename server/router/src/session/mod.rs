@@ -61,6 +61,8 @@ const TRANSFERRED_IN: u16 = 256;
 const CHANGES_PRESENCE: u16 = 512;
 /// The client retrieves offline messages itself (XEP-0013).
 const RETRIEVES_OFFLINE: u16 = 1024;
+/// The session and its contacts may have missed each other's presence (`peers/presence_exchange.rs`).
+const PRESENCE_OUTDATED: u16 = 1 << 11;
 /// An operator has opened the session, so it does not depend on the account's password.
 const OPERATORS: u16 = 1 << 13;
 /// Output is held back until the session is verified (`access.rs`).
@@ -354,6 +356,16 @@ impl Session {
     /// Returns whether the client retrieves offline messages itself (XEP-0013).
     pub fn retrieves_offline(&self) -> bool {
         self.flags.load(Ordering::Relaxed) & RETRIEVES_OFFLINE != 0
+    }
+
+    /// Records that the session and its contacts may have missed each other's presence.
+    pub(crate) fn mark_presence_outdated(&self) {
+        self.flags.fetch_or(PRESENCE_OUTDATED, Ordering::SeqCst);
+    }
+
+    /// Returns whether they may have, and clears the mark. The caller must repair that.
+    pub fn take_presence_outdated(&self) -> bool {
+        self.flags.fetch_and(!PRESENCE_OUTDATED, Ordering::SeqCst) & PRESENCE_OUTDATED != 0
     }
 
     /// Returns all `Wants` flags as bits.

@@ -80,6 +80,8 @@ pub struct SnapshotAdditions {
     pub backlog_through: MessageId,
     /// Whether the client retrieves offline messages itself (XEP-0013).
     pub retrieves_offline: bool,
+    /// Whether the session and its contacts may have missed each other's presence.
+    pub is_presence_outdated: bool,
     /// Set in a handover.
     pub hibernation: Option<Hibernation>,
 }
@@ -235,6 +237,9 @@ impl Session {
             .store(u16::from(snapshot.wants), Ordering::SeqCst);
         if snapshot.additions.retrieves_offline {
             self.set_retrieves_offline();
+        }
+        if snapshot.additions.is_presence_outdated {
+            self.mark_presence_outdated();
         }
         let bytes: usize = mailbox
             .iter()

@@ -120,6 +120,7 @@ impl SessionTask {
             additions: SnapshotAdditions {
                 backlog_through: contents.backlog_through,
                 retrieves_offline: self.session.retrieves_offline(),
+                is_presence_outdated: self.session.take_presence_outdated(),
                 hibernation: is_handover.then(|| self.hibernation()),
             },
         };
