@@ -110,7 +110,13 @@ impl Replica {
             carried.after_gap.into_iter().map(unpack).collect(),
         );
         let occupant_session = OccupantSession::of(&session);
-        // Always inform the room of the new session, because only that session can leave the room.
+        // A transfer that was applied late can arrive after the client has joined on a new session.
+        let known = self.followers.get(&session.jid).filter(|it| !it.is_out());
+        let known = known.and_then(|it| it.occupant_session.session());
+        if known.is_some_and(|it| self.router.peers().is_at(&session.jid, it)) {
+            return;
+        }
+        // Otherwise inform the room of the new session, because only that can leave the room.
         self.request(occupant_session.clone(), Action::Resume);
         let Some(follower) = self.add_follower(&occupant_session, &carried.own) else {
             return self.request(occupant_session, Action::Drop);

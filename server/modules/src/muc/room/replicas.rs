@@ -18,8 +18,9 @@ use crate::muc::wire::{
 };
 
 /// How long the room waits for the reports of the nodes that it called. The occupants of a node
-/// that reports later appear to leave and rejoin.
-const REPORT_TIMEOUT: Duration = Duration::from_millis(500);
+/// that reports later appear to leave and rejoin. A node reports only once its session table has
+/// the new owner, and may lag this much while it is in service.
+const REPORT_TIMEOUT: Duration = Duration::from_secs(2);
 /// A node whose link is stalled is detached when this many bytes are queued for it in addition to
 /// its snapshot.
 const UNSENT_BYTES: usize = 8 << 20;
