@@ -7,7 +7,9 @@ use cluster::transport::NetworkConditions;
 use super::user::Action;
 use super::world::{World, id};
 
-/// The numbers are the indexes of machines.
+const STALL: Duration = Duration::from_secs(4);
+
+/// The numbers are the indexes of machines, unless noted.
 #[derive(Debug, Clone, Copy)]
 pub enum Fault {
     None,
@@ -18,6 +20,8 @@ pub enum Fault {
     LoseQuorum,
     SlowDisk(usize, Duration),
     AllDisksSlow(Duration),
+    /// No node can commit for four seconds, from just after this user's bind.
+    StallAtLogin(usize),
     /// Suspends Raft and the links of a node.
     Pause(usize),
     Crash(usize),
@@ -43,6 +47,7 @@ impl World {
             Fault::SlowDisk(one, sync(&[30, 300])),
             Fault::SlowDisk(one, sync(&[2_000, 4_000, 9_000])),
             Fault::AllDisksSlow(sync(&[400, 1_200])),
+            Fault::StallAtLogin(one),
             Fault::Pause(one),
             Fault::Crash(one),
             Fault::Vanish(one),
@@ -77,6 +82,13 @@ impl World {
             Fault::AllDisksSlow(sync) => {
                 all.for_each(|one| self.machines[one].disk.set_flush_delay(sync));
             }
+            Fault::StallAtLogin(user) => {
+                let sessions = |world: &World| world.users[user].seen.lock().sessions;
+                let before = sessions(self);
+                self.users[user].act(Action::LogInAgain(None));
+                self.until("a bind", |world| sessions(world) > before).await;
+                all.for_each(|one| self.machines[one].disk.set_flush_delay(STALL));
+            }
             Fault::Pause(one) => self.network.stall(id(one), time),
             Fault::Crash(one) => self.kill(one, false).await,
             Fault::Vanish(one) => self.kill(one, true).await,
@@ -85,7 +97,7 @@ impl World {
             Fault::LoseWholeDatabase => self.without_database.extend(all),
         }
         self.is_excused = match fault {
-            Fault::LoseQuorum | Fault::LoseWholeDatabase => true,
+            Fault::LoseQuorum | Fault::LoseWholeDatabase | Fault::StallAtLogin(_) => true,
             // A bind then takes longer than `cluster.quorum_wait_ms`.
             Fault::AllDisksSlow(sync) => sync >= Duration::from_secs(1),
             _ => false,

@@ -1,6 +1,7 @@
 //! How long users wait under partial failures (delivery: served-or-closed, invisible-restart), on
 //! whole nodes and the simulated clock. `world.rs` checks the promises ten times a second, and that
-//! presence and room occupants converge after each fault.
+//! presence and room occupants converge after each fault. `SCENARIO_LOG=info` adds the nodes' log to
+//! the transcript of a seed.
 
 mod faults;
 mod process;
@@ -8,6 +9,9 @@ mod user;
 mod world;
 
 use std::time::Duration;
+
+use cluster::Cluster;
+use tracing_subscriber::util::SubscriberInitExt;
 
 use super::for_each_seed;
 use faults::Fault;
@@ -23,6 +27,10 @@ const fn seconds(count: u64) -> Duration {
 #[test]
 fn users_are_served_under_random_faults() {
     for_each_seed(async |seed| {
+        let _installed = std::env::var("SCENARIO_LOG").ok().map(|filter| {
+            let log = tracing_subscriber::fmt().with_env_filter(filter);
+            log.without_time().with_test_writer().set_default()
+        });
         let database = [Database::Shared, Database::Replicated][seed as usize % 2];
         let nodes = if seed % 5 == 4 { 5 } else { 3 };
         let mut world = World::new(nodes, database, seed).await;
@@ -43,6 +51,9 @@ fn users_are_served_under_random_faults() {
             let closed = world.total(|seen| seen.closed);
             world.inject(fault, time).await;
             world.chat(time, true).await;
+            if world.random.below(2) == 0 {
+                world.greet_a_newcomer().await;
+            }
             if let Fault::None = fault {
                 assert_eq!(world.total(|seen| seen.closed), closed, "without a fault");
             }
@@ -100,6 +111,32 @@ async fn isolated_node_closes_its_clients() {
         world.send(1, Some(0));
         world.idle(seconds(8)).await;
         assert_eq!(world.out_of_service(), [0], "{database:?}");
+        world.heal().await;
+        world.converge().await;
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn isolated_node_acknowledges_no_message_that_stays_undelivered() {
+    let mut world = World::new(3, Database::Shared, 1).await;
+    world.inject(Fault::Isolate(1), Duration::ZERO).await;
+    while world.out_of_service().is_empty() {
+        world.send(1, Some(0));
+        world.idle(Duration::from_millis(100)).await;
+    }
+    world.idle(seconds(15)).await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn presence_converges_if_a_node_returns_before_its_database() {
+    for moves in [false, true] {
+        let mut world = World::new(3, Database::Shared, 1).await;
+        world.inject(Fault::Isolate(2), Duration::ZERO).await;
+        let is_down = |world: &World| world.process(0).unwrap().member.nodes().len() == 2;
+        world.until("the node to be declared down", is_down).await;
+        world.inject(Fault::LoseDatabase(2), Duration::ZERO).await;
+        world.network.heal();
+        world.idle(seconds(if moves { 8 } else { 1 })).await;
         world.heal().await;
         world.converge().await;
     }

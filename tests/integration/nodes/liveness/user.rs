@@ -19,6 +19,8 @@ use super::process::Process;
 
 const ROOM: &str = "hall@conference.localhost";
 const RECONNECT_DELAY: Duration = Duration::from_millis(100);
+/// A client fetches its roster between the bind and its initial presence.
+const ROSTER_DELAY: Duration = Duration::from_millis(150);
 /// The delay before a join or a status change that was refused is repeated.
 const RETRY_DELAY: Duration = Duration::from_secs(2);
 const QUEUED_ACTIONS: usize = 1_024;
@@ -80,11 +82,12 @@ struct App {
     /// The server's `h`, and the stanzas after it, each with the number of its message.
     handled: u32,
     unacknowledged: VecDeque<(Option<u32>, String)>,
-    /// Stanzas to send later.
-    retries: VecDeque<(Instant, Retry)>,
+    scheduled: VecDeque<(Instant, Scheduled)>,
 }
 
-enum Retry {
+/// A stanza to send later.
+enum Scheduled {
+    InitialPresence,
     Join,
     Status,
 }
@@ -111,7 +114,7 @@ impl User {
             received: 0,
             handled: 0,
             unacknowledged: VecDeque::new(),
-            retries: VecDeque::new(),
+            scheduled: VecDeque::new(),
         };
         tokio::spawn(app.run());
         User {
@@ -171,17 +174,18 @@ impl App {
             (seen.connection, seen.connecting_since) = (Some((index, Instant::now())), None);
         }
         loop {
-            let retry_at = self.retries.front().map(|(at, _)| *at);
+            let due_at = self.scheduled.front().map(|(at, _)| *at);
             tokio::select! {
                 biased;
                 frame = client.next() => self.handle_frame(client, frame?).await?,
                 action = self.actions.recv() => if let Some(pause) = self.act(client, action?).await {
                     return Some(pause);
                 },
-                () = sleep_until(retry_at.unwrap_or_else(Instant::now)), if retry_at.is_some() => {
-                    let xml = match self.retries.pop_front()?.1 {
-                        Retry::Join => self.join(),
-                        Retry::Status => self.presence("update"),
+                () = sleep_until(due_at.unwrap_or_else(Instant::now)), if due_at.is_some() => {
+                    let xml = match self.scheduled.pop_front()?.1 {
+                        Scheduled::InitialPresence => self.presence("initial"),
+                        Scheduled::Join => self.join(),
+                        Scheduled::Status => self.presence("update"),
                     };
                     self.send(client, None, xml).await;
                 }
@@ -214,7 +218,7 @@ impl App {
         self.resumption_id = Some(enabled.attribute("id")?.to_owned());
         (self.received, self.handled) = (0, 0);
         self.unacknowledged.clear();
-        self.retries.clear();
+        self.scheduled.clear();
         {
             let mut seen = self.seen.lock();
             seen.sessions += 1;
@@ -222,8 +226,9 @@ impl App {
             seen.occupants.clear();
             seen.joined_at = None;
         }
-        self.send(client, None, self.presence("initial")).await;
-        self.send(client, None, self.join()).await;
+        let due = Instant::now() + ROSTER_DELAY;
+        self.scheduled
+            .extend([(due, Scheduled::InitialPresence), (due, Scheduled::Join)]);
         Some(())
     }
 
@@ -336,12 +341,12 @@ impl App {
         match (kind, type_) {
             (Kind::Message, Type::Error) => seen.rejected.extend(id.parse::<u32>()),
             (Kind::Message, _) => seen.received.extend(number("body")),
-            (Kind::Presence, Type::Error) if is_room => retry = Some(Retry::Join),
-            (Kind::Presence, Type::Error) => retry = (id == "update").then_some(Retry::Status),
+            (Kind::Presence, Type::Error) if is_room => retry = Some(Scheduled::Join),
+            (Kind::Presence, Type::Error) => retry = (id == "update").then_some(Scheduled::Status),
             (Kind::Presence, Type::Unavailable) if is_room && name == self.name => {
                 (seen.occupants, seen.joined_at) = Default::default();
                 seen.departures += 1;
-                retry = Some(Retry::Join);
+                retry = Some(Scheduled::Join);
             }
             (Kind::Presence, Type::Unavailable) if is_room => {
                 seen.departures += u32::from(seen.occupants.remove(&name));
@@ -361,6 +366,6 @@ impl App {
             _ => {}
         }
         let due = Instant::now() + RETRY_DELAY;
-        self.retries.extend(retry.map(|retry| (due, retry)));
+        self.scheduled.extend(retry.map(|retry| (due, retry)));
     }
 }

@@ -198,6 +198,26 @@ impl World {
         }
     }
 
+    /// Lets a user log in again. Each contact changes its status as soon as that user has seen it, and
+    /// perhaps before the contact's node has learned of the new session.
+    pub async fn greet_a_newcomer(&mut self) {
+        let newcomer = self.random.below(self.users.len() as u64) as usize;
+        let before = self.users[newcomer].seen.lock().sessions;
+        self.users[newcomer].act(Action::LogInAgain(None));
+        let mut unseen = Vec::from_iter((0..self.users.len()).filter(|it| *it != newcomer));
+        let until = Instant::now() + Duration::from_secs(3);
+        while !unseen.is_empty() && Instant::now() < until {
+            self.tick().await;
+            let seen = self.users[newcomer].seen.lock();
+            let is_seen = |contact: &mut usize| {
+                seen.sessions > before && seen.contacts.contains_key(&self.users[*contact].name)
+            };
+            for contact in unseen.extract_if(.., is_seen) {
+                self.users[contact].act(Action::ChangeStatus);
+            }
+        }
+    }
+
     /// Waits for a condition, and returns how long that took.
     pub async fn until(&mut self, what: &str, holds: impl Fn(&World) -> bool) -> Duration {
         let begun = Instant::now();
@@ -223,7 +243,8 @@ impl World {
 
     fn difference(&self) -> Option<String> {
         if let [index, ..] = self.out_of_service()[..] {
-            return Some(format!("node {index} stays out of service"));
+            let report = self.process(index)?.node.health.report();
+            return Some(format!("node {index} stays out of service: {report}"));
         }
         let status = |user: &User| (user.name.clone(), user.seen.lock().own_status);
         let statuses: BTreeMap<String, u32> = self.users.iter().map(status).collect();
