@@ -65,3 +65,20 @@ async fn contact_stays_offline_if_its_successor_has_ended_too() {
         assert_eq!(last_status(&mut romeo).await, None, "on node {node}");
     }
 }
+
+/// Romeo's node checks Juliet's JID two seconds after her logout, against a table that lags.
+#[tokio::test(start_paused = true)]
+async fn check_of_an_ended_session_spares_its_successor() {
+    let servers = Servers::new(3).await;
+    servers.befriend().await;
+    let (mut romeo, _) = servers.log_in(ROMEO, "romeo", "orchard").await;
+    let (old, _) = servers.log_in(1, "juliet", "balcony").await;
+    servers.cluster.network.cut_one_way(NodeId(2), NodeId(3));
+    old.send("</stream:stream>").await;
+    pause(1_500).await;
+    servers.cluster.network.heal();
+    servers.cluster.disks[ROMEO].set_flush_delay(Duration::from_millis(900));
+    let (new, _) = servers.log_in(1, "juliet", "balcony").await;
+    new.send("<presence><status>new</status></presence>").await;
+    assert_eq!(last_status(&mut romeo).await.as_deref(), Some("new"));
+}

@@ -116,7 +116,13 @@ impl Peers<'_> {
             return due.iter().for_each(|jid| presence.check_later(jid));
         }
         let is_bound = |jid: &Jid| self.router.is_bound(jid);
-        self.send_unavailable(presence.check(due, is_bound, |jid| self.router.available_on(jid)))
+        // A new session's presence can precede its log entry. Its confirmation checks it again.
+        let unconfirmed = &self.state().unconfirmed_presence;
+        let shown_at = |jid: &Jid| {
+            let announced = unconfirmed.node_of(jid);
+            self.router.available_on(jid).or(announced)
+        };
+        self.send_unavailable(presence.check(due, is_bound, shown_at))
             .await;
     }
 }

@@ -34,6 +34,8 @@ pub struct UnconfirmedPresence {
 struct Unconfirmed {
     /// When the last presence arrived that the table did not confirm.
     at: Instant,
+    /// The node that sent the last presence.
+    node: NodeId,
     /// Whether the table or other presence has named another node. Otherwise the presence can have
     /// overwritten none, even if its session has moved since.
     is_contested: bool,
@@ -42,6 +44,11 @@ struct Unconfirmed {
 }
 
 impl UnconfirmedPresence {
+    /// Returns the node that has shown the JID as available, if the table may not know that yet.
+    pub(super) fn node_of(&self, jid: &Jid) -> Option<NodeId> {
+        Some(self.by_jid.lock().get(jid)?.node)
+    }
+
     fn take_until(&self, time: Instant) -> Vec<(Jid, Unconfirmed)> {
         let mut all = self.by_jid.lock();
         let due = all.extract_if(|_, it| it.at <= time).collect();
@@ -68,9 +75,11 @@ impl Peers<'_> {
         }
         let unconfirmed = all.entry(jid.clone()).or_insert_with(|| Unconfirmed {
             at: Instant::now(),
+            node: from,
             is_contested: false,
             viewers: BTreeMap::new(),
         });
+        unconfirmed.node = from;
         unconfirmed.viewers.entry(from).or_default().extend(viewers);
         unconfirmed.is_contested |=
             unconfirmed.viewers.len() > 1 || listed.is_some_and(|node| node != from);

@@ -58,6 +58,10 @@ fn users_are_served_under_random_faults() {
                 assert_eq!(world.total(|seen| seen.closed), closed, "without a fault");
             }
             world.heal().await;
+            // The sync in progress and the next one stay slow, and must not meet the next fault.
+            if let Fault::SlowDisk(_, sync) = fault {
+                world.idle(2 * sync).await;
+            }
             world.converge().await;
         }
     });

@@ -96,12 +96,12 @@ impl MessageReceiver for PeerReceiver {
                     .peers()
                     .apply_presence(from, boot, &stanza, is_end, || {
                         is_told = true;
+                        let sender = stanza.from.as_ref().filter(|jid| jid.is_full());
+                        if let (Some(sender), Type::None) = (sender, stanza.type_) {
+                            router.peers().confirm_presence(sender, from, &to);
+                        }
                         deliver_presence(&router, &stanza, time, &to);
                     });
-                let sender = stanza.from.as_ref().filter(|jid| is_told && jid.is_full());
-                if let (Some(sender), Type::None) = (sender, stanza.type_) {
-                    router.peers().confirm_presence(sender, from, &to);
-                }
                 // Recipients that also had directed presence must not receive the unavailable
                 // presence again.
                 if is_told && stanza.type_ == Type::Unavailable {
