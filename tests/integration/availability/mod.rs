@@ -9,8 +9,8 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use meerkat_tests::client::{BlockingClient, requests};
-use meerkat_tests::process::cluster::{ProcessCluster, kill, status, until};
-use meerkat_tests::process::http::get;
+use meerkat_tests::process::cluster::{ProcessCluster, kill, status, until, until_reason};
+use meerkat_tests::process::http::{get, http_request, slot};
 use meerkat_tests::speed;
 
 use network::Network;
@@ -43,7 +43,10 @@ fn suffer_partial_failures(cluster: ProcessCluster) {
     let mut site = Site::start(cluster, Some(network.clone()));
     span_regions(&mut site, &network);
     break_link_between_followers(&mut site, &network);
+    break_link_to_the_leader(&mut site, &network);
     isolate_a_node(&mut site, &network);
+    upload_beside_an_unplugged_node(&mut site, &network);
+    wake_a_phone_after_a_return(&mut site, &network);
     slow_down_a_follower(&mut site);
     stall_a_login(&mut site);
     change_presence_on_a_lagging_node(&mut site);
@@ -61,6 +64,7 @@ fn span_regions(site: &mut Site, network: &Network) {
         users[node].chat(&names[next], &body);
         site.receive(&mut users[next], &body);
     }
+    keep_busy(site, &mut users);
     let status = status(&site.servers[0]);
     assert_eq!(status["term"], term, "{status}");
     for link in status["links"].as_array().expect("a list") {
@@ -72,8 +76,35 @@ fn span_regions(site: &mut Site, network: &Network) {
     network.set_round_trip(Duration::ZERO);
 }
 
+/// Each user sends a burst to the next node's, while further users log in.
+fn keep_busy(site: &Site, users: &mut [User; 3]) {
+    const BURST: usize = 500;
+    let names = users.each_ref().map(|user| user.name.clone());
+    thread::scope(|scope| {
+        for (node, user) in users.iter_mut().enumerate() {
+            let to = &names[(node + 1) % 3];
+            scope.spawn(move || {
+                for batch in 0..BURST / 50 {
+                    let message = |number| {
+                        let body = format!("<body>burst {batch}.{number}</body>");
+                        format!("<message to='{to}@localhost' type='chat'>{body}</message>")
+                    };
+                    user.client.send(&String::from_iter((0..50).map(message)));
+                    user.client.read_until(&format!("burst {batch}.49"));
+                }
+            });
+        }
+        for (node, name) in names.iter().enumerate() {
+            BlockingClient::try_login(site.ports[node], name, "laptop").expect("a login");
+        }
+    });
+    for server in &site.servers {
+        assert!(!server.log().contains("out of service"), "{}", server.log());
+    }
+}
+
 fn break_link_between_followers(site: &mut Site, network: &Network) {
-    let [_, one, other] = site.roles();
+    let [leader, one, other] = site.roles();
     let (mut romeo, mut juliet) = (site.new_user(one), site.new_user(other));
     network.cut(one, other);
     romeo.chat(&juliet.name, "for Juliet");
@@ -99,21 +130,100 @@ fn break_link_between_followers(site: &mut Site, network: &Network) {
     let metrics = get(server, "metrics", "/metrics");
     assert!(metrics.contains("\nmeerkat_cluster_out_of_service 1\n"));
     assert!(site.log_in(out[0], &romeo.name).is_err());
+    until(&site.servers[leader], |server| {
+        let list = server.ctl(&["cluster", "list"]).out;
+        list.contains("running, but starting or out of service")
+    });
+    network.heal();
+    site.until_whole();
+}
+
+/// The follower has no quorum, but re-creating the cluster there would split it.
+fn break_link_to_the_leader(site: &mut Site, network: &Network) {
+    let [leader, cut_off, other] = site.roles();
+    let (mut romeo, mut juliet) = (site.new_user(other), site.new_user(cut_off));
+    network.cut(leader, cut_off);
+    romeo.chat(&juliet.name, "around the leader");
+    let begun = Instant::now();
+    site.receive(&mut juliet, "around the leader");
+    assert_served("a broken link to the leader", begun, PROMISED);
+    let server = &site.servers[cut_off];
+    until_reason(server, "check the link to meerkat@");
+    for report in [
+        get(server, "metrics", "/readyz"),
+        server.ctl(&["doctor"]).out,
+        server.ctl(&["cluster", "status"]).out,
+    ] {
+        assert!(!report.contains("bootstrap"), "{report}");
+    }
     network.heal();
     site.until_whole();
 }
 
 fn isolate_a_node(site: &mut Site, network: &Network) {
-    let [leader, isolated, other] = site.roles();
+    let [leader, isolated, _] = site.roles();
     let (mut romeo, mut juliet) = (site.new_user(leader), site.new_user(isolated));
-    network.cut(isolated, leader);
-    network.cut(isolated, other);
+    network.isolate(isolated);
     romeo.chat(&juliet.name, "beyond the wall");
     let begun = Instant::now();
     site.receive(&mut juliet, "beyond the wall");
     assert_served("an isolated node", begun, PROMISED);
     assert!(!is_ready(&site.servers[isolated]));
     network.heal();
+    site.until_whole();
+}
+
+/// On SQLite, an upload is copied to another node before it is confirmed.
+fn upload_beside_an_unplugged_node(site: &mut Site, network: &Network) {
+    site.servers[0].account("juliet");
+    for role in [1, 2] {
+        let roles = site.roles();
+        let (server, unplugged) = (&site.servers[roles[0]], roles[role]);
+        let (put, get) = slot(server, "a.txt", 5);
+        network.isolate(unplugged);
+        let begun = Instant::now();
+        assert_eq!(http_request(server, "PUT", &put, "hello"), "201");
+        assert_eq!(http_request(server, "GET", &get, ""), "200");
+        println!("the upload beside an unplugged node: {:?}", begun.elapsed());
+        speed::assert_under("the upload", begun.elapsed(), Duration::from_secs(4));
+        network.heal();
+        site.until_whole();
+    }
+}
+
+/// The push service refuses a notification twice, after which the next attempt would take at least
+/// ten seconds. The phone's node loses its quorum meanwhile.
+fn wake_a_phone_after_a_return(site: &mut Site, network: &Network) {
+    let [leader, returning, _] = site.roles();
+    let (mut romeo, mut service) = (site.new_user(leader), site.new_user(leader));
+    let (mut phone, mut witness) = (site.new_user(returning), site.new_user(returning));
+    let jid = format!("{}@localhost/phone", service.name);
+    phone.client.send(&format!(
+        "<iq type='set' id='push'><enable xmlns='urn:xmpp:push:0' jid='{jid}' node='n'/></iq>"
+    ));
+    phone.client.read_until("id='push'");
+    drop(phone.client);
+    romeo.chat(&phone.name, "wake up");
+    for _ in 0..2 {
+        service.client.read_until("<iq ");
+        service.client.read_until("id='");
+        let id = service.client.read_until("'");
+        service.client.read_until("</iq>");
+        service.client.send(&format!(
+            "<iq type='error' id='{id} to='localhost'><error type='wait'>\
+             <resource-constraint xmlns='urn:ietf:params:xml:ns:xmpp-stanzas'/></error></iq>"
+        ));
+    }
+    // This message follows the refusal on the link.
+    service.chat(&witness.name, "refused");
+    site.receive(&mut witness, "refused");
+    network.isolate(returning);
+    until(&site.servers[returning], |it| status(it)["quorum"] == false);
+    network.heal();
+    let begun = Instant::now();
+    service.client.read_until("urn:xmpp:push:summary");
+    println!("the notification after a return: {:?}", begun.elapsed());
+    speed::assert_under("the notification", begun.elapsed(), Duration::from_secs(6));
     site.until_whole();
 }
 
@@ -191,12 +301,19 @@ fn change_presence_on_a_lagging_node(site: &mut Site) {
 
 fn suffer_crashes(cluster: ProcessCluster) {
     let mut site = Site::start(cluster, None);
-    for (role, what, limit) in [(1, "a follower", 1_000), (0, "the leader", 2_000)] {
+    // A suspended process is silent and resets no connection, like a machine that has vanished.
+    let cases = [
+        ("a crash of a follower", 1, "-KILL", 1_000),
+        ("a crash of the leader", 0, "-KILL", 2_000),
+        ("a follower has vanished", 1, "-STOP", 5_100),
+        ("the leader has vanished", 0, "-STOP", 5_100),
+    ];
+    for (case, (what, role, signal, limit)) in cases.into_iter().enumerate() {
         let roles = site.roles();
         let (victim, survivor) = (roles[role], roles[2]);
         let (mut romeo, mut juliet) = (site.new_user(survivor), site.new_user(victim));
         // Some of these rooms are on the victim, except once in 17,000 runs.
-        let rooms = Vec::from_iter((0..24).map(|n| format!("{role}-{n}@conference.localhost")));
+        let rooms = Vec::from_iter((0..24).map(|n| format!("{case}-{n}@conference.localhost")));
         for room in &rooms {
             let x = "<x xmlns='http://jabber.org/protocol/muc'/>";
             let join = format!("<presence to='{room}/romeo'>{x}</presence>");
@@ -207,7 +324,7 @@ fn suffer_crashes(cluster: ProcessCluster) {
         juliet.client.read_until("pending");
 
         let begun = Instant::now();
-        kill(&mut site.servers[victim]);
+        site.servers[victim].signal(signal);
         let limit = Duration::from_millis(limit);
         thread::scope(|scope| {
             let rooms_paused = scope.spawn(|| {
@@ -228,11 +345,12 @@ fn suffer_crashes(cluster: ProcessCluster) {
             let bind = requests::bind("phone");
             client.send(&format!("<iq type='set' id='b'>{bind}</iq><presence/>"));
             client.read_until("pending");
-            assert_served(&format!("a crash of {what}"), begun, limit);
+            assert_served(what, begun, limit);
             let paused = rooms_paused.join().expect("the rooms answer");
-            println!("the rooms after a crash of {what}: {paused:?}");
+            println!("the rooms after {what}: {paused:?}");
             speed::assert_under("the rooms", paused, limit + Duration::from_millis(500));
         });
+        kill(&mut site.servers[victim]);
         site.run(victim);
         site.until_whole();
     }

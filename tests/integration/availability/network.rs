@@ -50,6 +50,10 @@ impl Network {
         self.change(|state| state.cuts.extend([(one, other), (other, one)]));
     }
 
+    pub fn isolate(&self, node: usize) {
+        (1..3).for_each(|offset| self.cut(node, (node + offset) % 3));
+    }
+
     pub fn heal(&self) {
         self.change(|state| state.cuts.clear());
     }

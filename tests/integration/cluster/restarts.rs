@@ -285,3 +285,25 @@ fn node_with_a_failed_raft_log_does_not_wait_for_its_sessions() {
         servers[2].log()
     );
 }
+
+#[test]
+fn node_that_leaves_moves_its_sleeping_phones() {
+    let nodes = ProcessCluster::new(235);
+    let servers = three_nodes(&nodes, &OPEN_ROOMS);
+    servers[0].account("romeo");
+    servers[0].account("user0");
+    let ports = servers.each_ref().map(ProcessServer::client_port);
+    let runtime = runtime();
+    let mut romeo = runtime.block_on(User::log_in(ports[0], "romeo"));
+    runtime.block_on(romeo.join(0));
+    let (name, id, h) = runtime.block_on(fall_asleep([ports[2]; 3], 0));
+    until(&servers[2], |server| {
+        get(server, "metrics", "/metrics").contains("\nmeerkat_sessions{state=\"resumable\"} 1\n")
+    });
+    servers[2].ctl(&["cluster", "leave"]).done();
+    until(&servers[0], |server| up(server).len() == 2);
+    runtime.block_on(async {
+        User::resume(ports[1], name, id, h).await.catch_up().await;
+        romeo.catch_up().await;
+    });
+}

@@ -1,7 +1,10 @@
 //! Machines that are reverted or cloned (delivery: one-history, one-disk, healthy-quorum).
 
 use std::fs;
+use std::time::Duration;
 
+use meerkat_tests::block_until;
+use meerkat_tests::failing_sync::FailingSync;
 use meerkat_tests::process::cluster::{
     ProcessCluster, copy_data, kill, leader, restore_data, status, stop, until, until_reason, up,
 };
@@ -108,6 +111,45 @@ fn node_that_is_reverted_to_when_it_was_alone_yields_to_the_quorum() {
     servers[0].ctl(&LIST_USERS).refused();
     assert!(super::get(&servers[0], "http", &path).starts_with("HTTP/1.1 503"));
     assert!(has_bytes(&servers[0], "bob@"));
+}
+
+#[test]
+fn empty_node_that_enrolled_with_a_reverted_one_joins_the_quorum() {
+    let nodes = ProcessCluster::embedded(237);
+    let mut servers = [(); 3].map(|()| ProcessServer::absent());
+    nodes.run(&mut servers[0], 0, &[]);
+    servers[0].started();
+    let snapshot = copy_data(&servers[0]);
+    run_from(&nodes, &mut servers, 1);
+    until_complete(&servers);
+    let romeo = save_messages(&servers[1]);
+    servers.iter_mut().for_each(kill);
+    restore_data(&servers[0], &snapshot);
+    nodes.run(&mut servers[0], 0, &[]);
+    servers[0].started();
+
+    // Its slow disk keeps the new node from fetching a copy before the reverted one is gone.
+    let (mut new, disk) = (ProcessServer::absent(), FailingSync::new());
+    let (seeds, slow) = (format!(r#"["{}"]"#, nodes.address(1)), disk.environment(""));
+    let mut variables = Vec::from_iter(slow.iter().map(|(name, value)| (*name, value.as_str())));
+    variables.push(("MEERKAT__CLUSTER__SEEDS", &seeds));
+    disk.slow_down(Duration::from_millis(200));
+    nodes.run(&mut new, 3, &variables);
+    let enrollment = new.data().join("cluster/node.json");
+    block_until!(
+        Duration::from_secs(60),
+        enrollment.exists(),
+        "{}",
+        new.log()
+    );
+    kill(&mut servers[0]);
+    disk.slow_down(Duration::ZERO);
+    run_from(&nodes, &mut servers, 1);
+    new.wait_for_log("do not know this node's id");
+    until(&new, |new| {
+        new.ctl(&["started", "--timeout", "1"]).code == 0
+    });
+    romeo.assert_archived_on(&new);
 }
 
 #[test]
