@@ -111,7 +111,15 @@ impl Options {
 
 /// Exclusive use of the database until this is dropped. It is an advisory lock on a separate file,
 /// because SQLite's own locks admit several processes.
-pub struct Lock(#[expect(dead_code, reason = "held only to be dropped")] File);
+pub struct Lock(File);
+
+impl Drop for Lock {
+    /// A child process that another thread has just forked shares the lock until it executes its
+    /// program, so closing the file may not release it.
+    fn drop(&mut self) {
+        let _ = self.0.unlock();
+    }
+}
 
 pub fn lock(path: &Path) -> Result<Lock, StoreError> {
     lock_or_advise(
