@@ -4,6 +4,7 @@
 
 mod concurrent_resumption;
 mod delayed_presence;
+mod delayed_rooms;
 mod disconnects;
 mod equivalence;
 mod fan_out;

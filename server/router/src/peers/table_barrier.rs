@@ -55,11 +55,15 @@ impl Peers<'_> {
 
     /// Like [`Peers::until_table_includes`] for the present, but starts at once and gives up soon.
     /// It costs a request to the leader, so it suits only rare stanzas (delivery: one-server).
-    pub(crate) async fn catch_up_with_table(self) {
+    /// Returns whether it has caught up.
+    pub async fn catch_up_with_table(self) -> bool {
         let cluster = &self.router.cluster;
-        if !self.is_alone() && self.supports_targeting() && cluster.hears_leader() {
-            let _ = timeout(CATCH_UP_TIMEOUT, cluster.catch_up()).await;
-        }
+        let is_able = !self.is_alone() && self.supports_targeting() && cluster.hears_leader();
+        is_able
+            && matches!(
+                timeout(CATCH_UP_TIMEOUT, cluster.catch_up()).await,
+                Ok(Ok(()))
+            )
     }
 
     /// Returns whether a client's IQ or presence may be for a session that the table lacks so far.

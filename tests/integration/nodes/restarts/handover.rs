@@ -201,7 +201,8 @@ async fn message_causes_a_notification_while_the_room_moves() {
     say(&romeo, "hello").await;
     assert_eq!(notified(&mut service).await, [""; 0]);
     servers.nodes[owner.0 as usize - 1].drain_clients().await;
-    pause(1_000).await;
+    // The new owner may wait for a report that the full link holds back.
+    pause(2_500).await;
     assert_eq!(notified(&mut service).await, ["juliet"]);
 }
 

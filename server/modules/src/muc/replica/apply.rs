@@ -340,6 +340,8 @@ impl Replica {
                 let own =
                     delivery(occupant.presence(Type::Unavailable, note, PresenceRecipient::Own));
                 self.catch_up.has_backlogs |= follower.deliver(&[own], &self.view, &self.router);
+            } else if follower.status() == FollowerStatus::Resuming {
+                follower.backlog().removal = Some(Box::new((occupant.clone(), note.clone())));
             } else if follower.status() != FollowerStatus::Transferred {
                 follower.dismiss(occupant, note, &self.view);
                 follower.drain(&self.router);

@@ -56,6 +56,9 @@ pub struct Backlog {
     /// Set until the room has confirmed a handover: the last message for which the previous node
     /// called the *delivered* hooks.
     pub notified: Option<Mark>,
+    /// A removal that arrived while the follower was resuming. It may be from before the session
+    /// joined, so it counts only if the room does not confirm the resumption.
+    pub removal: Option<Box<(Occupant, PresenceDetails)>>,
 }
 
 /// The point from which a follower has missed stanzas.
@@ -92,6 +95,7 @@ impl Follower {
                 status: FollowerStatus::In,
                 last_progress: Instant::now(),
                 notified: None,
+                removal: None,
             })
         })
     }

@@ -149,11 +149,15 @@ impl Replica {
         match (follower, outcome) {
             (Some(follower), Ok(Reply::Resumed(own))) => {
                 (follower.own, follower.backlog().status) = (own.clone(), FollowerStatus::In);
+                follower.backlog().removal = None;
                 if let Some(notified) = follower.backlog().notified.take() {
                     self.notify_since(notified, Some(&occupant_session.jid));
                 }
             }
-            (Some(_), _) => self.evict_follower(occupant_session),
+            (Some(follower), _) => match follower.backlog().removal.take() {
+                Some(removal) => follower.dismiss(&removal.0, &removal.1, &self.view),
+                None => self.evict_follower(occupant_session),
+            },
             (None, _) => {}
         }
         self.schedule_catch_up();

@@ -199,6 +199,9 @@ impl Room {
             Action::Unapproved(unapproved) => {
                 return Ok(Reply::NeedsApproval(unapproved.1.clone()));
             }
+            Action::Resume if self.has_successor(from).await => {
+                return Err(StanzaError::not_acceptable());
+            }
             Action::Resume => return self.resume(from),
             Action::Create => self.create_for_operator(&from.jid.bare()).await?,
             Action::RemoveAccount => self.remove_account(from.jid.bare(), request).await?,

@@ -312,6 +312,21 @@ impl Room {
         Ok(())
     }
 
+    /// Returns whether the client has joined on a new session since it resumed this one, whose
+    /// request a link has delayed.
+    pub(super) async fn has_successor(&self, resumed: &OccupantSession) -> bool {
+        let known = self.occupant_of(&resumed.jid).and_then(|occupant| {
+            let mut sessions = occupant.occupant_sessions();
+            sessions
+                .find(|it| it.jid == resumed.jid && *it != resumed)?
+                .session()
+        });
+        let peers = self.router.peers();
+        let is_current = || known.is_some_and(|known| peers.is_at(&resumed.jid, known));
+        // A table that lags lists the session as it was before its transfer.
+        is_current() && peers.catch_up_with_table().await && is_current()
+    }
+
     /// Replaces an occupant session after it was resumed on another node. No presence is broadcast.
     pub(super) fn resume(&mut self, occupant_session: &OccupantSession) -> Outcome {
         let account = occupant_session.jid.bare();
