@@ -147,9 +147,10 @@ impl Router {
                         .iter()
                         .any(|s| s.id != session.id && s.has_unacknowledged(waiting.id));
                 // XEP-0013 section 2.2. Newer messages may be live ones that found no room in the
-                // mailbox.
-                let is_left_to_client =
-                    session.retrieves_offline() && waiting.time <= session.opened;
+                // mailbox. A client that reads its archive instead would find no errors there.
+                let is_left_to_client = session.retrieves_offline()
+                    && waiting.time <= session.opened
+                    && !is_stored_error(&waiting);
                 let was_delivered = received.binary_search(&waiting.id).is_ok()
                     || session.was_delivered(waiting.id);
                 if held || is_left_to_client || was_delivered {
@@ -275,6 +276,11 @@ impl Router {
             SessionLocation::Gone => {}
         }
     }
+}
+
+/// Returns whether an offline message is the error for one of the account's own messages.
+pub fn is_stored_error(message: &StoredMessage) -> bool {
+    Stanza::read(&message.stanza).is_ok_and(|stanza| stanza.is_error())
 }
 
 /// Adds a `<delay/>` from the domain, unless the stanza already has one from it

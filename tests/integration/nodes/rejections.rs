@@ -233,3 +233,20 @@ async fn errors_of_other_servers_leave_room_for_those_of_this_one() {
     lose_session(&romeo).await;
     assert_eq!(errors_at_login(&servers).await, ["e0", "e1", "m", "m"]);
 }
+
+/// Conversations purges the queue before its initial presence, and reads its archive instead.
+#[tokio::test(start_paused = true)]
+async fn purge_of_the_offline_queue_keeps_the_errors() {
+    let servers = start(|_| {}).await;
+    receive_remote_error(&servers, "e").await;
+    let mut romeo = servers.authenticate(0, "romeo").await;
+    romeo.bind("garden").await.expect("a session");
+    let offline = "http://jabber.org/protocol/offline";
+    let requests = format!(
+        "<iq type='get' id='c'><query xmlns='{}' node='{offline}'/></iq>\
+         <iq type='set' id='p'><offline xmlns='{offline}'><purge/></offline></iq><presence/>",
+        ns::DISCO_INFO
+    );
+    romeo.send(&requests).await;
+    assert_eq!(errors(&mut romeo).await, ["e"]);
+}

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use meerkat_router::account_cache::AccountInfo;
-use meerkat_router::backlog::OfflineCursor;
+use meerkat_router::backlog::{OfflineCursor, is_stored_error};
 use meerkat_router::hooks::registry::{Identity, info};
 use meerkat_router::hooks::{AnswerIq, Iq, IqResult, MaybeReady};
 use meerkat_router::session::{Delivery, PutResult, Session};
@@ -115,11 +115,13 @@ pub async fn answer(iq: &Iq<'_>, router: &Arc<Router>) -> IqResult {
     }
 }
 
-/// Empties the offline queue. The archive keeps the messages.
+/// Empties the offline queue. The archive keeps the messages. It has no errors, so they stay
+/// (delivery: never-looks-delivered).
 async fn purge(account: &AccountInfo, router: &Arc<Router>) -> Result<(), StoreError> {
     let mut cursor = OfflineCursor::open(account.jid.clone(), account.number, router).await?;
     while let Some(page) = cursor.next_page(router).await? {
         page.iter()
+            .filter(|saved| !is_stored_error(saved))
             .for_each(|saved| router.store().acknowledged(account.number, saved.id));
     }
     Ok(())
