@@ -223,8 +223,8 @@ impl ClusterNode {
             return format!("{other} has newer data than this node: {advice}");
         }
         format!(
-            "{other} has newer data than this node: start all members; if they still form no quorum, run \
-             `meerkatctl cluster bootstrap` on {other}"
+            "{other} has newer data than this node: check the links, and start all members; only if no node then has \
+             a quorum, run `meerkatctl cluster bootstrap` on {other}"
         )
     }
 

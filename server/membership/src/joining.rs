@@ -583,7 +583,7 @@ impl ClusterNode {
             return;
         }
         let reason = format!(
-            "{} {cause} and serves no clients: run `meerkatctl cluster join` to add it again",
+            "{} {cause} and serves no clients: run `meerkatctl cluster join NODE` to add it again",
             self.name
         );
         tracing::error!("{reason}");

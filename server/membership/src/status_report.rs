@@ -432,8 +432,8 @@ impl ClusterNode {
         let missed = self.unreachable_voters(&status);
         (!missed.is_empty()).then(|| {
             format!(
-                "restart {}; only if {} permanently lost, run `meerkatctl cluster bootstrap --force` to let this node accept \
-                 logins alone",
+                "check the network, or restart {}; only if no node has a quorum and {} permanently lost, run \
+                 `meerkatctl cluster bootstrap --force` to let this node accept logins alone",
                 missed.join(", "),
                 if missed.len() == 1 { "its disk is" } else { "their disks are" }
             )

@@ -166,10 +166,11 @@ impl Node {
         Ok(NextStep::Regular)
     }
 
-    /// Closes all streams when this node is removed from its cluster, so that its clients move to
-    /// another node.
+    /// Closes all streams when this node is removed from its cluster, and refuses new ones, so that
+    /// its clients move to another node. Removed nodes can still have a quorum among themselves.
     async fn close_sessions_on_removal(self: Arc<Self>) -> StepResult {
         self.membership.until_out().await;
+        self.router.set_out_of_service(true);
         self.router
             .local_sessions()
             .all()

@@ -240,13 +240,13 @@ impl fmt::Display for Outage {
                 f.write_str("a link between this node and another has failed")
             }
             Outage::Excluded(Exclusion::Lag, _) => f.write_str(
-                "this node lags behind the cluster's log, because its disk, processor or network is too slow",
+                "this node lags behind the cluster's log: its disk, processor or network is too slow",
             ),
             Outage::Excluded(Exclusion::Store, _) => {
                 f.write_str("this node cannot use the database, but other nodes can")
             }
             Outage::DeclaredDown => f.write_str(
-                "the other nodes have declared this node down, because a link to their leader has failed",
+                "the other nodes have declared this node down after a link to their leader failed",
             ),
             Outage::Isolated => f.write_str("this node has no quorum, and cannot use the database"),
         }
