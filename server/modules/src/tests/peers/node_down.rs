@@ -222,14 +222,16 @@ async fn partitioned_node_returns_with_its_sessions_and_both_sides_resync() {
     juliet.send("<presence><show>dnd</show></presence>").await;
     nurse.end().await;
     tokio::time::sleep(std::time::Duration::from_secs(2)).await;
-    assert!(!received_text(&mut juliet).await.contains("romeo"));
+    let early = received_text(&mut juliet).await;
+    assert!(!early.contains("<presence from='romeo"), "{early}");
+    assert!(early.contains("from behind"), "{early}");
     cluster.network.heal();
     tokio::time::sleep(std::time::Duration::from_secs(10)).await;
     let received = received_text(&mut juliet).await;
     assert_eq!(received.matches("<presence").count(), 1, "{received}");
     assert!(
         received.contains("away")
-            && received.contains("from behind")
+            && !received.contains("from behind")
             && !received.contains("unavailable"),
         "{received}"
     );
