@@ -51,7 +51,8 @@ function nodeTable(nodes) {
       trouble ? h("span", { class: "failed" }, trouble) : address) },
     { name: "State", cell: ({ state, running, lastContactMs }) => twoLines(
       badge(label(state), state === "up" ? "ok" : state === "down" ? "failed" : "warning"),
-      state === "down" && (running ? "Starting or out of service" : lastContactMs !== null && `for ${duration(lastContactMs / 1000)}`)) },
+      state === "down" && (running ? "Starting or out of service"
+        : lastContactMs !== null && `for ${duration(lastContactMs / 1000)}`)) },
     { name: "Role", cell: ({ role }) => (role === "leader" ? badge("Leader", "info") : label(role)) },
     { name: "Version", cell: ({ version }) => version ?? muted("Unknown") },
     { name: "Sessions", kind: "number", cell: ({ sessions }) => number(sessions) },

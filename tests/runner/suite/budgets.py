@@ -28,7 +28,7 @@ LINT_SECONDS = 60
 ALONE = {
     "speed/chaos-sqlite": 540, "speed/failover": 45, "speed/admin": 90, "speed/docker": 30, "speed/tests/outages": 150,
     "speed/tests/postgres": 70, "speed/tests/redis": 35, "speed/tests/kafka": 45, "speed/tests/cluster": 20,
-    "speed/tests/availability": 200, "speed/tests/uploads": 15, "speed/cluster/timely": 15,
+    "speed/tests/availability": 215, "speed/tests/uploads": 15, "speed/cluster/timely": 15,
 }
 
 

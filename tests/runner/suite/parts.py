@@ -69,12 +69,12 @@ STORM_TESTS = {"cluster/simulation": [""], "tests/access": ["_the_model_on_"],
 # else takes one, for seconds. With more at a time all of it takes as long, and time limits are reached.
 LONGEST = {
     # A job that needs more than one core must be first, or it finds room only at the end, and runs alone.
-    "federation": 1.5, "cluster": 0.5, "nodes": 1, "meerkat_modules": 1, "meerkat_backends": 1,
+    "federation": 1.5, "cluster": 0.5, "nodes": 1, "meerkat_modules": 1, "meerkat_backends": 0.5,
     "interop": 0.5, "admin": 1, "kafka": 0.5, "outages": 0.5, "stores": 1, "postgres": 1, "scenarios": 1,
-    "helm": 1, "guides": 1, "failover": 1, "chaos": 1,
+    "helm": 1, "guides": 1, "failover": 0.5, "chaos": 1,
     "migration": 1, "meerkatctl": 1, "compat": 1, "chart": 1, "cold": 1, "count": 1, "access": 1, "redis": 0.5,
-    "store_faults": 0.5, "stub": 0.5, "phones": 0.5, "postgres-interop": 0.5,
-    "docker": 0.5, "uploads": 0.5, "timely": 0.5, "monitoring": 0.5, "links": 0.5, "diagnostics": 0.5,
+    "store_faults": 0.5, "stub": 0.25, "phones": 0.25, "postgres-interop": 0.5,
+    "docker": 0.25, "uploads": 0.25, "timely": 0.5, "monitoring": 0.5, "links": 0.25, "diagnostics": 0.25,
 }
 # Rust tests that only the long form runs, by suite. Keep the summary in docs/development/testing.md current.
 SLOW_TESTS = {
