@@ -23,6 +23,7 @@ mod retry_order;
 mod room_access;
 mod rooms;
 mod servers;
+mod several_sessions;
 mod shared_data;
 mod slow_database;
 mod snapshot;

@@ -13,6 +13,7 @@ use meerkat_base::task::Task;
 use meerkat_storage::{AccountNumber, StoreError};
 
 use super::Peers;
+use super::archive_check::Failure;
 use crate::session::Session;
 
 /// The number of IDs read per account. An account with this many pending messages always reads its
@@ -25,9 +26,9 @@ const PAUSE: Duration = Duration::from_millis(10);
 const SESSIONS_PER_TURN: usize = 1024;
 
 impl Peers<'_> {
-    /// Repeats the check once a node that was declared down has closed its streams. If it is only
+    /// Repeats the checks once a node that was declared down has closed its streams. If it is only
     /// partitioned, it saves and acknowledges messages until then (delivery: served-or-closed).
-    pub(super) fn recheck_backlogs_after_its_streams(self, node: NodeId) {
+    pub(super) fn recheck_after_its_streams(self, node: NodeId, failure: Arc<Failure>) {
         let settings = &self.router.routes.config().cluster;
         // It misses its leader after two elections, and then waits for the longer of these.
         let elections = 2 * u64::from(settings.election_max_ms);
@@ -40,6 +41,7 @@ impl Peers<'_> {
                 && !router.cluster.nodes().contains(&node)
             {
                 router.peers().recheck_backlogs_later();
+                router.peers().recheck_archives(&failure).await;
             }
         });
     }

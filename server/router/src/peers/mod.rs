@@ -6,6 +6,7 @@
 //! stanzas that a session receives from another node also stay in order.
 
 mod answer;
+mod archive_check;
 mod backlog_check;
 mod codec;
 mod commands;

@@ -16,6 +16,7 @@ use futures_util::future::join_all;
 use parking_lot::Mutex;
 use xmpp_core::{BareJid, Jid};
 
+use super::archive_check::Failure;
 use super::remote_presence::PendingUnavailable;
 use super::{Departure, Peers, SessionNumber};
 use crate::account_cache::AccountInfo;
@@ -75,7 +76,7 @@ impl Peers<'_> {
         gone: Vec<LostSession>,
         ends: PendingUnavailable,
     ) {
-        let begun = tokio::time::Instant::now();
+        let (begun, since) = (tokio::time::Instant::now(), self.earliest_break());
         for (_, hook) in &self.router.modules().session {
             hook.before_node_down();
         }
@@ -115,10 +116,12 @@ impl Peers<'_> {
         for (_, hook) in &self.router.modules().session {
             hook.on_node_crash(&gone, self.router);
         }
-        self.recheck_backlogs_after_its_streams(node);
+        let failure = Arc::new(Failure { since, accounts });
+        self.recheck_after_its_streams(node, failure.clone());
         tokio::join!(
             hooks,
             self.recheck_backlogs(),
+            self.recheck_archives(&failure),
             self.resync_recent_transfers()
         );
     }
