@@ -55,6 +55,28 @@ async fn successor_on_any_node_has_the_last_word() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn successor_has_the_last_word_after_it_has_moved_to_the_same_node() {
+    let servers = Servers::new(3).await;
+    servers.befriend().await;
+    let (mut romeo, _) = servers.log_in(ROMEO, "romeo", "orchard").await;
+    let (old, _) = servers.log_in(1, "juliet", "balcony").await;
+    servers.cluster.network.cut_one_way(NodeId(2), NodeId(3));
+    old.send("<presence><status>old</status></presence></stream:stream>")
+        .await;
+    pause(10).await;
+    let (mut new, id) = servers.log_in(0, "juliet", "balcony").await;
+    new.send("<presence><status>new</status></presence>").await;
+    new.all().await;
+    let _resumed = servers
+        .resume(1, "juliet", &id, new.h)
+        .await
+        .expect("resumed");
+    pause(1_500).await;
+    servers.cluster.network.heal();
+    assert_eq!(last_status(&mut romeo).await.as_deref(), Some("new"));
+}
+
+#[tokio::test(start_paused = true)]
 async fn contact_stays_offline_if_its_successor_has_ended_too() {
     for node in [0, ROMEO] {
         let (servers, mut romeo, juliet) = scene(node).await;

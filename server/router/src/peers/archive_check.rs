@@ -35,6 +35,13 @@ pub(super) struct Failure {
 }
 
 impl Peers<'_> {
+    /// Checks for messages that a node which is down has saved within the last seconds.
+    pub async fn recheck_recent_messages(self) {
+        self.recheck_backlogs_later();
+        let (since, accounts) = (self.earliest_break(), BTreeSet::new());
+        self.recheck_archives(&Failure { since, accounts }).await;
+    }
+
     /// Returns the earliest time at which a link can have broken whose node is declared down now.
     pub(super) fn earliest_break(self) -> Millis {
         // The silence, its confirmation, the handover and an election are each shorter than this.

@@ -35,12 +35,21 @@ struct Accounts {
 impl RecentTransfers {
     /// Call it before the session table can record the transfer.
     pub(super) fn add(&self, session: &Session) {
+        self.add_account(session.jid.bare());
+    }
+
+    pub(super) fn add_account(&self, account: BareJid) {
         let mut accounts = self.0.lock();
         accounts.prune();
         if accounts.last_transfer.len() < MAX_ACCOUNTS {
-            let account = session.jid.bare();
             accounts.last_transfer.insert(account, Instant::now());
         }
+    }
+
+    /// Returns whether the account has had a recent transfer, and forgets it.
+    pub(super) fn take(&self, account: &BareJid) -> bool {
+        let at = self.0.lock().last_transfer.remove(account);
+        at.is_some_and(|at| at.elapsed() <= RECENT)
     }
 
     pub(super) fn has_any_of(&self, wanted: &[BareJid]) -> bool {

@@ -12,16 +12,20 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use ahash::HashMap;
 use cluster::NodeId;
 use meerkat_base::task::{NextStep, StepResult, Task};
+use meerkat_base::time::Millis;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 use tokio::time::Instant;
 use xmpp_core::Jid;
 
+use super::recent_transfers::RecentTransfers;
 use super::{Peers, SessionNumber};
 use crate::Router;
 
 /// Maximum JIDs that await their confirmation.
 const JIDS: usize = 65_536;
+/// Presence of this age was held back by its link, or stamped by a wrong clock.
+const DELAYED: Millis = 500;
 
 #[derive(Default)]
 pub struct UnconfirmedPresence {
@@ -29,6 +33,8 @@ pub struct UnconfirmedPresence {
     /// Lets confirmed presence skip the lock.
     has_any: AtomicBool,
     pub(super) added: Arc<Notify>,
+    /// The transfers between any nodes. A successor may have moved to its predecessor's node.
+    pub(super) moves: RecentTransfers,
 }
 
 struct Unconfirmed {
@@ -39,6 +45,8 @@ struct Unconfirmed {
     /// Whether the table or other presence has named another node. Otherwise the presence can have
     /// overwritten none, even if its session has moved since.
     is_contested: bool,
+    /// Whether delayed presence followed a transfer, so that its node proves nothing.
+    is_delayed: bool,
     /// The local sessions that got presence of this JID since the first, by the node that sent it.
     viewers: BTreeMap<NodeId, BTreeSet<SessionNumber>>,
 }
@@ -59,16 +67,23 @@ impl UnconfirmedPresence {
 
 impl Peers<'_> {
     /// Records that these local sessions get available presence from another node.
-    pub(super) fn confirm_presence(self, jid: &Jid, from: NodeId, viewers: &[SessionNumber]) {
+    pub(super) fn confirm_presence(
+        self,
+        jid: &Jid,
+        from: NodeId,
+        time: Millis,
+        viewers: &[SessionNumber],
+    ) {
         let state = &self.state().unconfirmed_presence;
         // Read before the table, because a JID is removed here once the table is current.
         let has_any = state.has_any.load(Ordering::SeqCst);
-        if !has_any && self.router.available_on(jid) == Some(from) {
+        let is_delayed = time + DELAYED < self.router.now() && state.moves.take(&jid.bare());
+        if !has_any && !is_delayed && self.router.available_on(jid) == Some(from) {
             return;
         }
         let mut all = state.by_jid.lock();
         let listed = self.router.available_on(jid);
-        let is_confirmed = listed == Some(from);
+        let is_confirmed = listed == Some(from) && !is_delayed;
         // A table that has failed to confirm this JID's presence may still list the predecessor.
         if !all.contains_key(jid) && (is_confirmed || all.len() >= JIDS) {
             return;
@@ -77,9 +92,11 @@ impl Peers<'_> {
             at: Instant::now(),
             node: from,
             is_contested: false,
+            is_delayed: false,
             viewers: BTreeMap::new(),
         });
         unconfirmed.node = from;
+        unconfirmed.is_delayed |= is_delayed;
         unconfirmed.viewers.entry(from).or_default().extend(viewers);
         unconfirmed.is_contested |=
             unconfirmed.viewers.len() > 1 || listed.is_some_and(|node| node != from);
@@ -94,9 +111,11 @@ impl Peers<'_> {
         let Some(node) = self.router.available_on(jid) else {
             return self.state().presence.check_later(jid);
         };
-        unconfirmed.viewers.remove(&node);
-        if !unconfirmed.is_contested || unconfirmed.viewers.is_empty() {
-            return;
+        if !unconfirmed.is_delayed {
+            unconfirmed.viewers.remove(&node);
+            if !unconfirmed.is_contested || unconfirmed.viewers.is_empty() {
+                return;
+            }
         }
         if node == self.router.node {
             self.record_available_here(jid);

@@ -1,5 +1,6 @@
-//! A user's client, which behaves as Conversations does: it reconnects to any node, resumes if it
-//! can, and sends its initial presence once, whatever the answer.
+//! A user's client, which resumes if it can, and sends its initial presence once, whatever the
+//! answer, as Conversations does. Unlike that app, it reconnects at once and to any node, and
+//! repeats a refused join.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;

@@ -98,7 +98,7 @@ impl MessageReceiver for PeerReceiver {
                         is_told = true;
                         let sender = stanza.from.as_ref().filter(|jid| jid.is_full());
                         if let (Some(sender), Type::None) = (sender, stanza.type_) {
-                            router.peers().confirm_presence(sender, from, &to);
+                            router.peers().confirm_presence(sender, from, time, &to);
                         }
                         deliver_presence(&router, &stanza, time, &to);
                     });
