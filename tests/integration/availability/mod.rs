@@ -45,6 +45,7 @@ fn suffer_partial_failures(cluster: ProcessCluster) {
     break_link_between_followers(&mut site, &network);
     break_link_to_the_leader(&mut site, &network);
     isolate_a_node(&mut site, &network);
+    suspend_an_isolated_node(&mut site, &network);
     upload_beside_an_unplugged_node(&mut site, &network);
     wake_a_phone_after_a_return(&mut site, &network);
     slow_down_a_follower(&mut site);
@@ -169,6 +170,27 @@ fn isolate_a_node(site: &mut Site, network: &Network) {
     site.receive(&mut juliet, "beyond the wall");
     assert_served("an isolated node", begun, PROMISED);
     assert!(!is_ready(&site.servers[isolated]));
+    network.heal();
+    site.until_whole();
+}
+
+/// The node notices the partition long after the others. With a shared database, it acknowledges a
+/// message until then.
+fn suspend_an_isolated_node(site: &mut Site, network: &Network) {
+    if !site.shares_database() {
+        return;
+    }
+    let [leader, isolated, _] = site.roles();
+    let (mut romeo, mut juliet) = (site.new_user(isolated), site.new_user(leader));
+    network.isolate(isolated);
+    site.servers[isolated].signal("-STOP");
+    // The fault is the suspension itself, which outlasts the other nodes' timers.
+    thread::sleep(Duration::from_secs(11));
+    site.servers[isolated].signal("-CONT");
+    romeo.chat(&juliet.name, "after the suspension");
+    let begun = Instant::now();
+    site.receive(&mut juliet, "after the suspension");
+    assert_served("a suspended node", begun, PROMISED);
     network.heal();
     site.until_whole();
 }

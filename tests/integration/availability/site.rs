@@ -56,6 +56,10 @@ impl Site {
         site
     }
 
+    pub fn shares_database(&self) -> bool {
+        !self.cluster.url.is_empty()
+    }
+
     fn address(&self, number: usize) -> SocketAddr {
         let address = self.cluster.address(number as u8);
         address.parse().expect("an address")

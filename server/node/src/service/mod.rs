@@ -108,6 +108,7 @@ struct ServiceCheck {
     outage: Option<Outage>,
     /// When the streams were last closed, and whether the node was known to be down then.
     swept: Option<(Instant, bool)>,
+    has_confirmed: bool,
 }
 
 impl Worker<Node> for ServiceCheck {
@@ -124,7 +125,7 @@ impl Worker<Node> for ServiceCheck {
             self.outage = outage;
         }
         let Some(outage) = &self.outage else {
-            self.swept = None;
+            (self.swept, self.has_confirmed) = (None, false);
             return Ok(NextStep::Regular);
         };
         let is_down = *outage == Outage::DeclaredDown || !node.is_up();
@@ -133,6 +134,15 @@ impl Worker<Node> for ServiceCheck {
         if !self.swept.is_some_and(is_recent) {
             node.close_streams(is_down);
             let is_first = self.swept.replace((Instant::now(), is_down)).is_none();
+            // The saves that were in progress at the first sweep have ended by the second.
+            if is_down
+                && !is_first
+                && !self.has_confirmed
+                && node.router.store().replica().is_none()
+            {
+                let confirmed = timeout(STORE_PATIENCE, down_nodes::confirm_closed(&node.router));
+                self.has_confirmed = matches!(confirmed.await, Ok(Ok(())));
+            }
             if is_first && !is_down && status.has_quorum {
                 let sessions = node.router.local_sessions().all();
                 let until = Instant::now() + Exclusion::HANDOVER;
