@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use meerkat_tests::client::BlockingClient;
+use meerkat_tests::client::{BlockingClient, ClientError};
 use meerkat_tests::process::cluster::{ProcessCluster, leader, stop, until, up, voters};
 use meerkat_tests::process::server::ProcessServer;
 use meerkat_tests::speed;
@@ -30,6 +30,11 @@ fn a_node_leaves_and_joins_again_as_a_new_one() {
         "{}",
         output.error
     );
+    // A client tries the next address only if its stream does not open.
+    until(&servers[2], |server| {
+        let login = BlockingClient::try_login(server.client_port(), "juliet", "balcony");
+        matches!(login, Err(ClientError::Closed | ClientError::Io(_)))
+    });
 
     servers[2]
         .ctl(&["join_cluster", "-f", &ProcessCluster::name(0)])
