@@ -22,9 +22,9 @@ use crate::session::{Delivery, PutResult, Session};
 const CONCURRENT_SESSIONS: usize = 16;
 /// Sessions examined before the task yields.
 const SESSIONS_PER_TURN: usize = 1024;
-/// Messages per read, and reads per session. A session remembers only as many IDs.
-const PAGE: usize = 64;
-const PAGES: usize = 16;
+/// An account with more recent messages is skipped. Its sessions could forget the IDs while their
+/// backlog is still being read, and get the messages again (delivery: never-twice).
+const MAX_MESSAGES: usize = 256;
 
 /// The extent of a node's failure.
 pub(super) struct Failure {
@@ -77,23 +77,20 @@ impl Peers<'_> {
     }
 
     async fn deliver_missed(self, session: &Arc<Session>, since: Millis) -> Result<(), StoreError> {
-        let mut filter = ArchiveFilter {
+        let filter = ArchiveFilter {
             start: Some(since.max(session.opened + 1)),
             ..ArchiveFilter::default()
         };
         let store = &self.router.store;
-        for _ in 0..PAGES {
-            let page = store.archived(session.account, &filter, PageEnd::Oldest, PAGE);
-            let page = page.await?;
-            for delivery in page.iter().filter_map(|it| self.if_missed(session, it)) {
-                // A full mailbox must not hold up the other sessions' checks.
-                if session.put(Arc::new(delivery)) != PutResult::Accepted {
-                    return Ok(());
-                }
-            }
-            match page.last() {
-                Some(last) if page.len() == PAGE => filter.after = Some(last.id),
-                _ => break,
+        let recent = store.archived(session.account, &filter, PageEnd::Oldest, MAX_MESSAGES + 1);
+        let recent = recent.await?;
+        if recent.len() > MAX_MESSAGES {
+            return Ok(());
+        }
+        for delivery in recent.iter().filter_map(|it| self.if_missed(session, it)) {
+            // A full mailbox must not hold up the other sessions' checks.
+            if session.put(Arc::new(delivery)) != PutResult::Accepted {
+                break;
             }
         }
         Ok(())
