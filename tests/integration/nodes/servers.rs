@@ -63,6 +63,8 @@ impl Servers {
         let store = Arc::new(MemoryStore::new());
         let folder = TempDir::new().expect("a folder");
         let mut nodes = Vec::new();
+        // Separate clocks would differ by the real time between the nodes' starts.
+        let clock = Clock::runtime();
         for id in 1..=count {
             cluster.reads = reads(NodeId(id));
             let among = cluster.next().await.expect("a member");
@@ -73,7 +75,7 @@ impl Servers {
                 config,
                 folder.path(),
                 view(&store),
-                Clock::runtime(),
+                clock,
                 Arc::default(),
                 among,
             );

@@ -70,6 +70,7 @@ impl TestServer {
             save,
             Arc::new(MemoryStore::new()),
             Arc::new(SingleNode::new(Boot(1))),
+            Clock::runtime(),
             |_| {},
         )
         .await
@@ -84,6 +85,7 @@ impl TestServer {
             meerkat_router::Save::Always,
             store,
             cluster,
+            Clock::runtime(),
             add,
         )
         .await
@@ -95,6 +97,7 @@ impl TestServer {
         save: meerkat_router::Save,
         store: Arc<MemoryStore>,
         cluster: Arc<dyn Cluster>,
+        clock: Clock,
         add_hooks: impl FnOnce(&mut ModuleRegistry),
     ) -> TestServer {
         // Without MAM, acknowledged messages are deleted, which these tests observe. Archives have
@@ -115,7 +118,7 @@ impl TestServer {
         let parts = RouterParts {
             store: store.clone(),
             cluster,
-            clock: Clock::runtime(),
+            clock,
             metrics: Arc::new(Metrics::default()),
             tracer: Default::default(),
             domains,
@@ -136,7 +139,7 @@ impl TestServer {
             store.clone(),
             BlobStores::new(Arc::new(Disk::new("/nonexistent")), vec![], &Arc::default()),
             live.clone(),
-            Arc::new(ExpiryClock::new(Clock::runtime())),
+            Arc::new(ExpiryClock::new(clock)),
             &[7; 32],
             directory.removals.clone(),
         );

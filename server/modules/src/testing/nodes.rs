@@ -6,6 +6,7 @@ use std::time::Duration;
 use cluster::transport::{MemoryNetwork, NetworkConditions};
 use cluster::wire::READS;
 use cluster::{Member, MemoryDisk, MessageReceiver, NodeId};
+use meerkat_base::time::Clock;
 use meerkat_config::Config;
 use meerkat_router::peers::PeerReceiver;
 use meerkat_storage::memory::MemoryStore;
@@ -22,6 +23,8 @@ pub struct TestCluster {
     /// The nodes' receivers, kept alive here because the links hold only weak references.
     pub receivers: Vec<Arc<PeerReceiver>>,
     disks: Vec<MemoryDisk>,
+    /// Separate clocks would differ by the real time between the nodes' starts.
+    clock: Clock,
     config: Box<Config>,
     save: meerkat_router::Save,
     starts: u64,
@@ -101,6 +104,7 @@ impl TestCluster {
             store: Arc::new(MemoryStore::new()),
             receivers: Vec::new(),
             disks: (0..count).map(|_| MemoryDisk::default()).collect(),
+            clock: Clock::runtime(),
             config,
             save,
             starts: 0,
@@ -135,6 +139,7 @@ impl TestCluster {
             self.save,
             store,
             member.clone(),
+            self.clock,
             |_| {},
         )
         .await;
