@@ -524,14 +524,12 @@ async fn drain(admin: &Admin, leaves: bool, discard_data: bool) -> Result<Draine
         left,
     } = drained;
     let node = here.node;
-    let message = match left {
-        0 => format!(
-            "{node} was drained of {sessions} sessions; {fetched} moved to other nodes{has_left}"
-        ),
-        _ => format!(
-            "{node} was drained of {sessions} sessions; {left} did not close in time{has_left}"
-        ),
+    let outcome = match left {
+        0 => format!("{fetched} moved to other nodes"),
+        _ => format!("{left} did not close in time"),
     };
+    let all = counted(sessions as u64, "session");
+    let message = format!("{node} was drained of {all}; {outcome}{has_left}");
     Ok(DrainedNode {
         node,
         sessions,

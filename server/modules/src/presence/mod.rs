@@ -17,7 +17,7 @@ use meerkat_router::presence_broadcast::unavailable_from;
 use meerkat_router::session::{OwnPresence, Session, Wants};
 use meerkat_router::{Router, in_doubt, retry_later_error};
 use tokio::time::{Instant, sleep};
-use xmpp_core::{BareJid, Kind, Stanza, StanzaError, Type, ns};
+use xmpp_core::{Kind, Stanza, StanzaError, Type, ns};
 
 /// How long presence waits for the session table beyond `cluster.quorum_wait_ms`.
 const LATE_CHANGE_TIMEOUT: Duration = Duration::from_secs(7);
@@ -242,16 +242,7 @@ async fn send_contact_presence(session: &Session, router: &Arc<Router>) {
     let Some(info) = session.info.load_full() else {
         return;
     };
-    let seen = info
-        .contacts()
-        .iter()
-        .filter(|contact| contact.subscription.to())
-        .map(|contact| &contact.jid);
-    let seen: Vec<BareJid> = seen
-        .filter(|contact| **contact != info.jid)
-        .chain([&info.jid])
-        .cloned()
-        .collect();
+    let seen = info.watched_accounts();
     router.peers().skip_earlier_ends(session, &seen);
     router.probe_contacts(&seen, session, &info).await;
 }

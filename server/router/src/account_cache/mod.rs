@@ -478,6 +478,13 @@ impl AccountInfo {
         &self.contacts
     }
 
+    /// Returns the accounts whose presence this one receives, with itself as the last.
+    pub fn watched_accounts(&self) -> Vec<BareJid> {
+        let watched = self.contacts().iter().filter(|it| it.subscription.to());
+        let others = watched.map(|it| &it.jid).filter(|it| **it != self.jid);
+        others.chain([&self.jid]).cloned().collect()
+    }
+
     /// Returns the contact with this JID, if it is in the roster.
     pub fn contact(&self, jid: &BareJid) -> Option<&Contact> {
         self.contacts().find(jid)

@@ -22,6 +22,7 @@ mod presence_exchange;
 mod protocol;
 mod readiness;
 mod receive;
+mod recent_accounts;
 mod recent_transfers;
 mod remote_iqs;
 mod remote_presence;
@@ -112,6 +113,11 @@ impl<'a> Peers<'a> {
         job("missed pushes")
             .on(&state.missed_pushes.begun)
             .spawn(router, missed_pushes::run_due);
+        job("recent accounts").spawn(router, |router: Arc<Router>| {
+            router.peers.recent_transfers.prune();
+            router.peers.unconfirmed_presence.moves.prune();
+            std::future::ready(Ok(NextStep::Regular))
+        });
     }
 
     fn state(self) -> &'a PeerState {

@@ -47,9 +47,7 @@ impl Peers<'_> {
                 Among::OtherNodes => router.broadcast_to_peers(&presence.stanza, session, &info),
             }
         }
-        let seen = info.contacts().iter().filter(|it| it.subscription.to());
-        let seen = seen.map(|it| &it.jid).filter(|it| **it != info.jid);
-        let seen: Vec<_> = seen.chain([&info.jid]).cloned().collect();
+        let seen = info.watched_accounts();
         match among {
             Among::AllNodes => router.probe_contacts(&seen, session, &info).await,
             Among::OtherNodes => router.probe_contacts_on_peers(&seen, session).await,

@@ -6,81 +6,15 @@
 //! * The session has fled a broken link, whose queued presence is discarded with its node.
 
 use std::sync::Arc;
-use std::time::Duration;
 
-use ahash::HashMap;
 use futures_util::future::join_all;
-use parking_lot::Mutex;
-use tokio::time::Instant;
 use xmpp_core::{BareJid, Jid, Kind, Stanza, Type};
 
 use super::Peers;
 use super::presence_exchange::Among;
 use crate::session::Session;
 
-/// Longer than a link can be broken before one of its nodes is declared down.
-const RECENT: Duration = Duration::from_secs(15);
-const MAX_ACCOUNTS: usize = 256 * 1024;
 const BATCH_SIZE: usize = 64;
-
-#[derive(Default)]
-pub struct RecentTransfers(Mutex<Accounts>);
-
-#[derive(Default)]
-struct Accounts {
-    last_transfer: HashMap<BareJid, Instant>,
-    pruned_at: Option<Instant>,
-}
-
-impl RecentTransfers {
-    /// Call it before the session table can record the transfer.
-    pub(super) fn add(&self, session: &Session) {
-        self.add_account(session.jid.bare());
-    }
-
-    pub(super) fn add_account(&self, account: BareJid) {
-        let mut accounts = self.0.lock();
-        accounts.prune();
-        if accounts.last_transfer.len() < MAX_ACCOUNTS {
-            accounts.last_transfer.insert(account, Instant::now());
-        }
-    }
-
-    /// Returns whether the account has had a recent transfer, and forgets it.
-    pub(super) fn take(&self, account: &BareJid) -> bool {
-        let at = self.0.lock().last_transfer.remove(account);
-        at.is_some_and(|at| at.elapsed() <= RECENT)
-    }
-
-    pub(super) fn has_any_of(&self, wanted: &[BareJid]) -> bool {
-        let mut accounts = self.0.lock();
-        if accounts.last_transfer.is_empty() {
-            return false;
-        }
-        accounts.prune();
-        let mut times = wanted
-            .iter()
-            .filter_map(|it| accounts.last_transfer.get(it));
-        times.any(|at| at.elapsed() <= RECENT)
-    }
-
-    fn list(&self) -> Vec<BareJid> {
-        let accounts = self.0.lock();
-        let all = accounts.last_transfer.iter();
-        let recent = all.filter(|(_, at)| at.elapsed() <= RECENT);
-        recent.map(|(account, _)| account.clone()).collect()
-    }
-}
-
-impl Accounts {
-    fn prune(&mut self) {
-        if self.pruned_at.is_none_or(|at| at.elapsed() > RECENT) {
-            self.pruned_at = Some(Instant::now());
-            self.last_transfer.retain(|_, at| at.elapsed() <= RECENT);
-            self.last_transfer.shrink_to_fit();
-        }
-    }
-}
 
 impl Peers<'_> {
     /// Exchanges the presence of the sessions that have just arrived again, after a node has failed.

@@ -294,7 +294,7 @@ impl Peers<'_> {
         if session.ended().is_some() || session.transfers_to().is_some() {
             return None;
         }
-        self.state().recent_transfers.add(session);
+        self.state().recent_transfers.add(session.jid.bare());
         let (packed, packing) = oneshot::channel();
         session.control.signal(session, |said| {
             // A client's request overrides a handover.

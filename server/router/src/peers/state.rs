@@ -8,7 +8,7 @@ use super::missed_pushes::MissedPushes;
 use super::node_down::ValidBoots;
 use super::orderly_stop::StopNotices;
 use super::readiness::DrainState;
-use super::recent_transfers::RecentTransfers;
+use super::recent_accounts::RecentAccounts;
 use super::remote_iqs::RemoteIqs;
 use super::remote_presence::RemotePresence;
 use super::requests::PendingRequests;
@@ -49,8 +49,9 @@ pub(crate) struct PeerState {
     pub(super) unconfirmed_presence: UnconfirmedPresence,
     /// Sessions on other nodes that the session table may not list as available yet.
     pub(super) early_viewers: EarlyViewers,
-    /// Accounts with a session that has just been transferred to or from this node.
-    pub(super) recent_transfers: RecentTransfers,
+    /// Accounts with a session that has just been transferred to or from this node. They are added
+    /// before the session table can record the transfer.
+    pub(super) recent_transfers: RecentAccounts,
     /// Held from a session lookup until the stanza is on a link.
     pub(super) fence: SendFence,
     /// Shows when the session table is current.

@@ -75,11 +75,7 @@ impl Events for PeerReceiver {
     fn moved(&self, jid: &Jid, to: SessionId) {
         if let Some(router) = self.router() {
             router.peers.iqs.moved(jid, to.node);
-            router
-                .peers
-                .unconfirmed_presence
-                .moves
-                .add_account(jid.bare());
+            router.peers.unconfirmed_presence.moves.add(jid.bare());
             if to.node == router.node {
                 router.peers().presence_moves_in(jid, to)
             } else {

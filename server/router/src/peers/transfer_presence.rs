@@ -14,7 +14,7 @@ impl Peers<'_> {
     /// Records the presence that a transferred session saw on its previous node, so that this node
     /// sends the matching unavailable presence. `carried` is the session's queued stanzas.
     pub fn record_presence_seen_by(self, session: &Session, carried: &[Arc<Delivery>]) {
-        self.state().recent_transfers.add(session);
+        self.state().recent_transfers.add(session.jid.bare());
         let info = session.info.load_full();
         let Some(info) = info.filter(|_| session.is_available()) else {
             return;

@@ -18,7 +18,7 @@ use tokio::sync::Notify;
 use tokio::time::Instant;
 use xmpp_core::Jid;
 
-use super::recent_transfers::RecentTransfers;
+use super::recent_accounts::RecentAccounts;
 use super::{Peers, SessionNumber};
 use crate::Router;
 
@@ -34,7 +34,7 @@ pub struct UnconfirmedPresence {
     has_any: AtomicBool,
     pub(super) added: Arc<Notify>,
     /// The transfers between any nodes. A successor may have moved to its predecessor's node.
-    pub(super) moves: RecentTransfers,
+    pub(super) moves: RecentAccounts,
 }
 
 struct Unconfirmed {
@@ -125,11 +125,11 @@ impl Peers<'_> {
             let Some(viewer) = self.router.session_numbered(viewer) else {
                 continue;
             };
-            let (router, account) = (self.router.clone(), [jid.bare()]);
+            let (router, account) = (self.router.clone(), jid.bare());
             // A probe waits for space in the viewer's mailbox, which must not delay other viewers.
             Task::isolated("presence correction").spawn(async move {
-                if let Some(info) = viewer.info.load_full().filter(|_| viewer.is_available()) {
-                    router.probe_contacts(&account, &viewer, &info).await;
+                if viewer.is_available() {
+                    router.peers().refresh_presence_of(account, viewer).await;
                 }
             });
         }

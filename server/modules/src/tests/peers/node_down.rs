@@ -222,9 +222,13 @@ async fn partitioned_node_returns_with_its_sessions_and_both_sides_resync() {
     juliet.send("<presence><show>dnd</show></presence>").await;
     nurse.end().await;
     tokio::time::sleep(std::time::Duration::from_secs(2)).await;
-    let early = received_text(&mut juliet).await;
-    assert!(!early.contains("<presence from='romeo"), "{early}");
-    assert!(early.contains("from behind"), "{early}");
+    let early = juliet.received().await;
+    let is_from_romeo = |stanza: &&String| stanza.contains("from='romeo@");
+    let from_romeo = Vec::from_iter(early.iter().filter(is_from_romeo));
+    assert!(
+        matches!(from_romeo[..], [message] if message.contains("from behind")),
+        "{early:?}"
+    );
     cluster.network.heal();
     tokio::time::sleep(std::time::Duration::from_secs(10)).await;
     let received = received_text(&mut juliet).await;
