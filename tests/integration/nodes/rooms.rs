@@ -324,6 +324,27 @@ fn rooms_survive_a_network_partition() {
     storms(Fault::Partition);
 }
 
+/// A node without rooms looks at the cluster only once a minute.
+#[tokio::test(start_paused = true)]
+async fn first_join_after_a_long_partition_succeeds() {
+    let servers = Servers::new(3).await;
+    let network = &servers.cluster.network;
+    network.partition(&[NodeId(3)], &[NodeId(1), NodeId(2)]);
+    pause(130_000).await;
+    network.heal();
+    pause(5_000).await;
+    let (mut romeo, _) = servers.log_in(2, "romeo", "orchard").await;
+    let x = format!("<x xmlns='{}'/>", ns::MUC);
+    romeo
+        .send(&format!("<presence to='{}/romeo'>{x}</presence>", room(0)))
+        .await;
+    let seen = romeo.all().await;
+    assert!(
+        seen.contains(&format!("None {}/romeo", room(0))),
+        "{seen:?}"
+    );
+}
+
 #[test]
 fn rooms_survive_a_stalled_node() {
     storms(Fault::Stall);

@@ -56,14 +56,16 @@ pub fn watch_cluster(rooms: &Arc<Rooms>, router: &Arc<Router>) {
             rooms.signal_cluster_change();
         }
         let has_rooms = !rooms.replicas.lock().is_empty() || !rooms.owned.lock().is_empty();
-        let pause = if !has_rooms {
+        // The first join after a partition must not find the node marked as partitioned.
+        let hears_leader = cluster.hears_leader();
+        let pause = if !has_rooms && hears_leader {
             IDLE_TIMEOUT
         } else if !router.store().is_shared() && router.peers().is_alone() {
             STANDALONE_INTERVAL
         } else {
             WATCH_INTERVAL
         };
-        if cluster.hears_leader() {
+        if hears_leader {
             last_leader_contact = Instant::now() + pause;
         }
         let node_timeout =
