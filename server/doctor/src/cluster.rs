@@ -257,7 +257,7 @@ async fn discover(dns: &str, own_address: &str) -> Result<Vec<PeerNode>, Finding
 
 async fn check_peer(other: &PeerNode) -> Finding {
     let name = other.name.as_ref();
-    let name = name.map_or_else(|| "the node".to_owned(), ToString::to_string);
+    let name = name.map_or_else(|| "a peer".to_owned(), ToString::to_string);
     let connecting =
         async { TcpStream::connect(&*meerkat_membership::lookup(&other.address).await?).await };
     let error = match tokio::time::timeout(CONNECT_TIMEOUT, connecting).await {

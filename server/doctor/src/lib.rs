@@ -157,8 +157,8 @@ async fn diagnose(subject: &Subject<'_>) -> Vec<Finding> {
         configured,
         data_dir,
         state,
-        listening,
         node,
+        ..
     } = subject;
     let services = diagnose::all(config, data_dir)
         .into_iter()
@@ -178,7 +178,7 @@ async fn diagnose(subject: &Subject<'_>) -> Vec<Finding> {
         });
     let (names, ports, services, cluster, collector, backends, features, admins, webhooks, filter) = tokio::join!(
         dns::diagnose(config),
-        listeners::diagnose(config, data_dir, *listening, *state),
+        listeners::diagnose(subject),
         join_all(services),
         Box::pin(cluster::diagnose(config, data_dir, *node, *state)),
         tracing::diagnose(&config.tracing),

@@ -15,18 +15,16 @@ use meerkat_node::Listening;
 use meerkat_node::preflight::is_in_cluster;
 use tokio::time::Instant;
 
-use super::{ServerState, probe_client};
+use super::{ServerState, Subject, probe_client};
 
-pub(super) async fn diagnose(
-    config: &Config,
-    data_dir: &Path,
-    listening: Option<&Listening>,
-    state: ServerState,
-) -> Vec<Finding> {
-    match (listening, state) {
+pub(super) async fn diagnose(subject: &Subject<'_>) -> Vec<Finding> {
+    let (config, node) = (subject.config, subject.node);
+    match (subject.listening, subject.state) {
+        // Its ports refuse streams on purpose, and the check of the cluster gives the reason.
+        (Some(_), _) if node.is_some_and(|node| node.router.is_out_of_service()) => Vec::new(),
         (Some(listening), _) => of_server(config, listening).await,
         (None, ServerState::Stopped | ServerState::AwaitingCluster) => {
-            of_configuration(config, data_dir, state)
+            of_configuration(config, subject.data_dir, subject.state)
         }
         // The server may still hold any port, or may be about to bind it.
         (None, _) => Vec::new(),

@@ -297,8 +297,8 @@ pub(super) async fn accepts_connections(address: &str) -> bool {
 
 pub(super) fn describe_removal(name: &meerkat_config::NodeName, id: u32) -> String {
     format!(
-        "{name} was removed from the cluster (it was node {id}), and will not rejoin automatically: run `meerkatctl cluster join` to add it \
-         again"
+        "{name} was removed from the cluster (it was node {id}), and will not rejoin automatically: run \
+         `meerkatctl cluster join NODE` to add it again"
     )
 }
 

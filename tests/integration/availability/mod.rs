@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use meerkat_tests::client::{BlockingClient, requests};
+use meerkat_tests::client::{BlockingClient, ClientError, requests};
 use meerkat_tests::process::cluster::{ProcessCluster, kill, status, until, until_reason};
 use meerkat_tests::process::http::{get, http_request, slot};
 use meerkat_tests::speed;
@@ -45,6 +45,7 @@ fn suffer_partial_failures(cluster: ProcessCluster) {
     break_link_between_followers(&mut site, &network);
     break_link_to_the_leader(&mut site, &network);
     isolate_a_node(&mut site, &network);
+    restart_an_isolated_node(&mut site, &network);
     suspend_an_isolated_node(&mut site, &network);
     upload_beside_an_unplugged_node(&mut site, &network);
     wake_a_phone_after_a_return(&mut site, &network);
@@ -172,6 +173,33 @@ fn isolate_a_node(site: &mut Site, network: &Network) {
     assert!(!is_ready(&site.servers[isolated]));
     network.heal();
     site.until_whole();
+}
+
+/// A client tries the next address only if its stream does not open.
+fn restart_an_isolated_node(site: &mut Site, network: &Network) {
+    let [_, isolated, _] = site.roles();
+    let name = site.new_account();
+    network.isolate(isolated);
+    kill(&mut site.servers[isolated]);
+    site.run(isolated);
+    until(&site.servers[isolated], |server| {
+        let list = server.ctl(&["cluster", "list"]).out;
+        let is_own = |line: &&str| line.contains("this node");
+        list.lines()
+            .find(is_own)
+            .is_some_and(|it| it.contains("down"))
+    });
+    let refusal = site.log_in(isolated, &name).err();
+    let is_closed = matches!(refusal, Some(ClientError::Closed | ClientError::Io(_)));
+    assert!(is_closed, "{refusal:?}");
+    let doctor = site.servers[isolated].ctl(&["doctor"]).out;
+    assert!(
+        doctor.contains("no quorum") && !doctor.contains("c2s"),
+        "{doctor}"
+    );
+    network.heal();
+    site.until_whole();
+    site.new_user(isolated);
 }
 
 /// The node notices the partition long after the others. With a shared database, it acknowledges a

@@ -481,6 +481,8 @@ async fn list(
             reply.map(|standing| standing.drain)
         };
         match drain {
+            // Without a quorum, its own session table cannot record that.
+            _ if node.own && router.is_out_of_service() => node.state = "down".to_owned(),
             Some(Drain::Draining) => node.state = "draining".to_owned(),
             Some(Drain::Drained) => node.state = "drained".to_owned(),
             Some(Drain::No) | None => {}

@@ -7,7 +7,7 @@ use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
-use cluster::{Exclusion, NodeCondition, ServiceStatus};
+use cluster::{Boot, Exclusion, NodeCondition, ServiceStatus};
 use meerkat_base::task::{NextStep, StepResult, Worker};
 use meerkat_router::peers::Drain;
 use meerkat_router::session::End;
@@ -101,6 +101,7 @@ impl Node {
 struct ServiceCheck {
     /// A node that is still joining has no clients, and reports that itself.
     has_been_up: bool,
+    joining: Persistence,
     without_quorum: Persistence,
     without_store: Persistence,
     down: Persistence,
@@ -113,8 +114,15 @@ struct ServiceCheck {
 
 impl Worker<Node> for ServiceCheck {
     async fn step(&mut self, node: &Arc<Node>) -> StepResult {
-        self.has_been_up |= node.is_up();
+        // Until then, the stored session table can list the node's previous process as up.
+        self.has_been_up |= node.router.cluster().this_node().1 != Boot(0);
         if !self.has_been_up {
+            // A bind would fail, and a client would not try the next node after that.
+            let patience = quorum_patience(&node.config().cluster);
+            if self.joining.lasts(true, patience) && !node.router.is_out_of_service() {
+                tracing::warn!("this node refuses streams until it has joined its cluster");
+                node.router.refuse_streams_until_joined();
+            }
             return Ok(NextStep::Regular);
         }
         let status = node.router.cluster().service_status();

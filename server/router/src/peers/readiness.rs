@@ -4,8 +4,8 @@
 use std::sync::atomic::{AtomicU8, Ordering};
 use std::time::Duration;
 
-use cluster::NodeId;
 use cluster::wire::{Malformed, Reader};
+use cluster::{Boot, NodeId};
 use futures_util::future::join_all;
 
 use super::{PeerReply, PeerRequest, Peers};
@@ -43,6 +43,13 @@ impl Router {
     /// (delivery: served-or-closed).
     pub fn is_out_of_service(&self) -> bool {
         self.peers.is_out_of_service.load(Ordering::Relaxed)
+            || (self.peers.is_join_overdue.load(Ordering::Relaxed)
+                && self.cluster.this_node().1 == Boot(0))
+    }
+
+    /// Refuses new streams until the moment at which this process has joined its cluster.
+    pub fn refuse_streams_until_joined(&self) {
+        self.peers.is_join_overdue.store(true, Ordering::Relaxed);
     }
 
     /// Sets whether this node refuses new streams. The caller closes the open ones.

@@ -27,6 +27,8 @@ pub(crate) struct PeerState {
     pub(super) drain: DrainState,
     /// Whether this node cannot serve clients at the moment.
     pub(super) is_out_of_service: AtomicBool,
+    /// Whether this process has waited too long for its first join.
+    pub(super) is_join_overdue: AtomicBool,
     /// Executes the commands sent to this node.
     pub(super) commands: CommandHandlers,
     /// Requests that await replies.
