@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use ahash::HashSet;
 use cluster::SessionId;
+use meerkat_base::time::Millis;
 use meerkat_storage::{AccountNumber, MessageId, StoreError, StoredMessage};
 use xmpp_core::{BareJid, Element, Stanza, date, ns};
 
@@ -109,13 +110,11 @@ impl Router {
                 tracing::warn!(jid = %session.jid, %error, "failed to read offline messages");
                 // Retry, so that an online session is not left with undelivered messages
                 // (delivery: nobody-left-waiting).
+                router.peers().expect_missed_messages(&session);
                 session.suspend_backlog();
                 tokio::time::sleep(RETRY_DELAY).await;
                 session.resume_backlog();
-                let is_willing = session
-                    .presence()
-                    .is_some_and(|presence| presence.priority >= 0);
-                if session.ended().is_some() || !is_willing {
+                if session.ended().is_some() || !session.is_willing() {
                     while !session.end_backlog() {}
                     return;
                 }
@@ -124,6 +123,26 @@ impl Router {
     }
 
     async fn read_backlog(self: &Arc<Self>, session: &Arc<Session>) -> Result<(), StoreError> {
+        if let Some(since) = session.take_missed_since() {
+            let missed = Box::pin(async {
+                // Older pending messages come first (delivery: first-willing-session).
+                if self.first_willing(&session.jid.bare()) == Some(session.id) {
+                    self.read_offline_queue(session, since).await?;
+                }
+                self.peers().deliver_missed(session, since).await
+            });
+            let delivered = missed.await;
+            delivered.inspect_err(|_| session.mark_missed_since(since))?;
+        }
+        self.read_offline_queue(session, Millis::MAX).await
+    }
+
+    /// Delivers the pending messages, up to the first that arrived at `until` or later.
+    async fn read_offline_queue(
+        self: &Arc<Self>,
+        session: &Arc<Session>,
+        until: Millis,
+    ) -> Result<(), StoreError> {
         let account = session.jid.bare();
         let mut after = MessageId(0);
         let held_elsewhere = self.unacknowledged_elsewhere(&account).await;
@@ -138,7 +157,7 @@ impl Router {
             after = last.id;
             let info = self.accounts.find(&account).get().await?;
             for waiting in page {
-                if session.transfers_to().is_some() {
+                if session.transfers_to().is_some() || waiting.time >= until {
                     return Ok(());
                 }
                 let held = held_elsewhere.contains(&waiting.id)

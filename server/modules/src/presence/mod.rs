@@ -229,6 +229,9 @@ fn broadcast_presence(session: &Session, presence: OwnPresence, router: &Arc<Rou
     if session.ended().is_some() {
         return false;
     }
+    if !session.is_willing() {
+        session.set_willing_at(router.now());
+    }
     session.set_presence(Some(presence.clone()));
     session.set_wants(Wants::Presence, true);
     let info = session.info.load_full();

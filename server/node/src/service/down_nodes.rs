@@ -7,7 +7,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use meerkat_base::task::{JobBuilder, NextStep, StepResult, Task, Worker};
+use meerkat_base::task::{JobBuilder, NextStep, StepResult, Worker};
 use meerkat_router::Router;
 use meerkat_router::shared::Table;
 use meerkat_storage::StoreError;
@@ -78,9 +78,7 @@ impl Worker<Router> for Recorder {
                 .iter()
                 .any(|one| is_awaited(one) && closed.contains(one))
             {
-                let router = router.clone();
-                Task::isolated("late message check")
-                    .spawn(async move { router.peers().recheck_recent_messages().await });
+                router.peers().recheck_messages_later();
             }
             self.closed = closed;
         }

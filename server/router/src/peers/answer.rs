@@ -68,7 +68,7 @@ impl Peers<'_> {
                         .collect(),
                 );
             }
-            PeerRequest::RecheckBacklogs => self.recheck_backlogs_later(),
+            PeerRequest::RecheckBacklogs => self.recheck_messages_later(),
             PeerRequest::TransferSession {
                 sm_id,
                 account,

@@ -3,71 +3,45 @@
 //!
 //! The offline queue recovers a message for one session, and only until any session acknowledges it.
 //! The sessions of an account that has several are therefore compared with the end of its archive.
+//! One that lacks a message reads it as part of its backlog, which holds back newer messages, waits
+//! for a slow client, and is retried while the store fails.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
+use std::time::Duration;
 
-use cluster::Presence;
 use futures_util::{StreamExt, stream};
 use meerkat_base::time::Millis;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
-use meerkat_storage::{StoreError, StoredMessage};
-use xmpp_core::BareJid;
+use meerkat_storage::{MessageId, StoreError, StoredMessage};
+use xmpp_core::Stanza;
 
 use super::Peers;
 use crate::message::{Targets, targets};
-use crate::session::{Delivery, PutResult, Session};
+use crate::session::{Delivery, End, PutResult, Session};
 
 /// Sessions that are checked concurrently, which limits the load on the store.
 const CONCURRENT_SESSIONS: usize = 16;
-/// Sessions examined before the task yields.
-const SESSIONS_PER_TURN: usize = 1024;
-/// An account with more recent messages is skipped. Its sessions could forget the IDs while their
-/// backlog is still being read, and get the messages again (delivery: never-twice).
-const MAX_MESSAGES: usize = 256;
-
-/// The extent of a node's failure.
-pub(super) struct Failure {
-    /// The earliest time at which its link can have broken.
-    pub since: Millis,
-    /// The accounts that had sessions on it.
-    pub accounts: BTreeSet<BareJid>,
-}
+/// Messages read from the store per page.
+const PAGE: usize = 64;
 
 impl Peers<'_> {
-    /// Checks for messages that a node which is down has saved within the last seconds.
-    pub async fn recheck_recent_messages(self) {
-        self.recheck_backlogs_later();
-        let (since, accounts) = (self.earliest_break(), BTreeSet::new());
-        self.recheck_archives(&Failure { since, accounts }).await;
-    }
-
-    /// Returns the earliest time at which a link can have broken whose node is declared down now.
-    pub(super) fn earliest_break(self) -> Millis {
+    /// Returns the longest time for which a link can be broken before one of its nodes is down.
+    pub(super) fn longest_break(self) -> Duration {
         // The silence, its confirmation, the handover and an election are each shorter than this.
         let timeout = u64::from(self.router.routes.config().cluster.node_timeout_ms);
-        self.router.now().saturating_sub(4 * timeout.max(3_000))
+        Duration::from_millis(4 * timeout.max(3_000))
     }
 
-    pub(super) async fn recheck_archives(self, failure: &Failure) {
+    /// Checks whether these sessions have missed a message within the last `period`.
+    pub(super) async fn recheck_archives(self, sessions: Vec<Arc<Session>>, period: Duration) {
         if !self.router.modules().has_archives {
             return;
         }
-        let has_siblings = |session: &&Arc<Session>| {
-            let account = session.jid.bare();
-            let entries = self.router.cluster.find(&account);
-            let own = entries.iter().find(|entry| entry.session == session.id);
-            own.is_some_and(|own| own.presence == Presence::Willing)
-                && (entries.len() > 1 || failure.accounts.contains(&account))
-        };
-        let mut sessions = Vec::new();
-        for slice in self.router.sessions.all().chunks(SESSIONS_PER_TURN) {
-            sessions.extend(slice.iter().filter(has_siblings).cloned());
-            tokio::task::yield_now().await;
-        }
+        let since = self.time_before(period);
         let check = |session: Arc<Session>| async move {
-            if let Err(error) = self.deliver_missed(&session, failure.since).await {
-                tracing::debug!(jid = %session.jid, %error, "failed to check for missed messages");
+            if session.is_willing() && self.lacks_any(&session, since).await.unwrap_or(true) {
+                session.mark_missed_since(since);
+                self.router.deliver_backlog(&session);
             }
         };
         let sessions = stream::iter(sessions);
@@ -76,32 +50,100 @@ impl Peers<'_> {
             .await;
     }
 
-    async fn deliver_missed(self, session: &Arc<Session>, since: Millis) -> Result<(), StoreError> {
+    /// Has the session's next backlog read begin with the archive, if another session can have taken
+    /// messages out of the offline queue that were also for this one.
+    pub fn expect_missed_messages(self, session: &Session) {
+        if self.router.modules().has_archives && self.shares_its_messages(session) {
+            session.mark_missed_since(self.time_before(self.longest_break()));
+        }
+    }
+
+    fn time_before(self, period: Duration) -> Millis {
+        self.router.now().saturating_sub(period.as_millis() as u64)
+    }
+
+    /// Returns whether another session can have acknowledged a message that was also for this one.
+    pub(super) fn shares_its_messages(self, session: &Session) -> bool {
+        let account = session.jid.bare();
+        let has_sibling = self.router.cluster.find(&account).len() > 1;
+        session.is_willing() && (has_sibling || self.state().recent_ends.has_any_of(&[account]))
+    }
+
+    /// Returns whether the session is its account's only one, and so new that it has probably
+    /// replaced the one that was lost.
+    fn is_successor(self, session: &Session) -> bool {
+        self.router.cluster.find(&session.jid.bare()).len() == 1
+            && session.opened > self.time_before(self.longest_break())
+    }
+
+    async fn lacks_any(self, session: &Session, since: Millis) -> Result<bool, StoreError> {
+        let mut after = None;
+        loop {
+            let page = self.read_archive(session, since, after).await?;
+            let is_missed = |message| self.if_missed(session, message).is_some();
+            let has_missed = page.iter().any(is_missed);
+            if has_missed || page.len() < PAGE {
+                return Ok(has_missed);
+            }
+            after = page.last().map(|message| message.id);
+        }
+    }
+
+    /// Delivers the archived messages that the session has missed. Only its backlog reader calls this.
+    pub(crate) async fn deliver_missed(
+        self,
+        session: &Session,
+        since: Millis,
+    ) -> Result<(), StoreError> {
+        let mut after = None;
+        loop {
+            let page = self.read_archive(session, since, after).await?;
+            for message in &page {
+                let Some(stanza) = self.if_missed(session, message) else {
+                    continue;
+                };
+                if !session.may_have_forgotten(message.id) {
+                    let delivery = Delivery::saved(stanza, message.time, Some(message.id));
+                    if session.put_waiting(Arc::new(delivery)).await == PutResult::Gone {
+                        return Ok(());
+                    }
+                } else if self.shares_its_messages(session) && !self.is_successor(session) {
+                    // Sending it could repeat it (delivery: never-twice). After a new login, the
+                    // client reads its archive itself.
+                    tracing::info!(jid = %session.jid, "closing a session that may have missed messages");
+                    session.end(End::InDoubt);
+                    return Ok(());
+                }
+            }
+            if page.len() < PAGE {
+                return Ok(());
+            }
+            after = page.last().map(|message| message.id);
+        }
+    }
+
+    async fn read_archive(
+        self,
+        session: &Session,
+        since: Millis,
+        after: Option<MessageId>,
+    ) -> Result<Vec<StoredMessage>, StoreError> {
         let filter = ArchiveFilter {
-            start: Some(since.max(session.opened + 1)),
+            start: Some(since.max(session.willing_at() + 1)),
+            after,
             ..ArchiveFilter::default()
         };
         let store = &self.router.store;
-        let recent = store.archived(session.account, &filter, PageEnd::Oldest, MAX_MESSAGES + 1);
-        let recent = recent.await?;
-        if recent.len() > MAX_MESSAGES {
-            return Ok(());
-        }
-        for delivery in recent.iter().filter_map(|it| self.if_missed(session, it)) {
-            // A full mailbox must not hold up the other sessions' checks.
-            if session.put(Arc::new(delivery)) != PutResult::Accepted {
-                break;
-            }
-        }
-        Ok(())
+        let page = store.archived(session.account, &filter, PageEnd::Oldest, PAGE);
+        page.await
     }
 
-    /// Returns the delivery of a message that was meant for the session, and has not reached it.
-    fn if_missed(self, session: &Session, message: &StoredMessage) -> Option<Delivery> {
-        if session.was_delivered(message.id)
-            || session.may_have_forgotten(message.id)
-            || session.transfers_to().is_some()
-        {
+    /// Returns a message that was meant for the session, unless the session remembers it.
+    fn if_missed(self, session: &Session, message: &StoredMessage) -> Option<Stanza> {
+        // Only messages that overtake it in a failure make a session forget one that it lacks.
+        let is_settled = session.may_have_forgotten(message.id)
+            && message.time < self.time_before(self.longest_break());
+        if is_settled || session.was_delivered(message.id) {
             return None;
         }
         let stanza = self.router.queued_stanza(session, message)?;
@@ -113,7 +155,6 @@ impl Peers<'_> {
             Targets::Sessions(_) => to.is_bare() || *to == session.jid,
             _ => false,
         };
-        (is_target && !session.denies(&stanza))
-            .then(|| Delivery::saved(stanza, message.time, Some(message.id)))
+        (is_target && !session.denies(&stanza)).then_some(stanza)
     }
 }

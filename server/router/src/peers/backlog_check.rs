@@ -13,7 +13,6 @@ use meerkat_base::task::Task;
 use meerkat_storage::{AccountNumber, StoreError};
 
 use super::Peers;
-use super::archive_check::Failure;
 use crate::session::Session;
 
 /// The number of IDs read per account. An account with this many pending messages always reads its
@@ -28,7 +27,7 @@ const SESSIONS_PER_TURN: usize = 1024;
 impl Peers<'_> {
     /// Repeats the checks once a node that was declared down has closed its streams. If it is only
     /// partitioned, it saves and acknowledges messages until then (delivery: served-or-closed).
-    pub(super) fn recheck_after_its_streams(self, node: NodeId, failure: Arc<Failure>) {
+    pub(super) fn recheck_after_its_streams(self, node: NodeId) {
         let settings = &self.router.routes.config().cluster;
         // It misses its leader after two elections, and then waits for the longer of these.
         let elections = 2 * u64::from(settings.election_max_ms);
@@ -40,19 +39,39 @@ impl Peers<'_> {
             if let Some(router) = router.upgrade()
                 && !router.cluster.nodes().contains(&node)
             {
-                router.peers().recheck_backlogs_later();
-                router.peers().recheck_archives(&failure).await;
+                router.peers().recheck_messages_later();
             }
         });
     }
 
-    /// Delivers the missed messages of every account whose first eligible session is on this node.
-    pub(super) async fn recheck_backlogs(self) {
-        let mut sessions = Vec::new();
+    /// Delivers what the local sessions have missed in a failure that was noticed `age` ago.
+    pub(super) async fn recheck_messages(self, age: Duration) {
+        let (mut sharing, mut single) = (Vec::new(), Vec::new());
         for slice in self.router.sessions.all().chunks(SESSIONS_PER_TURN) {
-            let first = slice.iter().filter(|session| self.reads_backlog(session));
-            sessions.extend(first.cloned());
+            for session in slice {
+                if self.shares_its_messages(session) {
+                    sharing.push(session.clone());
+                } else if self.reads_backlog(session) {
+                    single.push(session.clone());
+                }
+            }
             tokio::task::yield_now().await;
+        }
+        // The archive comes first, because its messages can be older than the pending ones.
+        let with_archives = async {
+            let period = age + self.longest_break();
+            self.recheck_archives(sharing.clone(), period).await;
+            sharing.retain(|session| self.reads_backlog(session));
+            self.recheck_backlogs(sharing).await;
+        };
+        tokio::join!(self.recheck_backlogs(single), with_archives);
+    }
+
+    /// Delivers the pending messages that these sessions lack. Each is the first eligible one of its
+    /// account.
+    async fn recheck_backlogs(self, mut sessions: Vec<Arc<Session>>) {
+        if sessions.is_empty() {
+            return;
         }
         match self.accounts_with_missed_messages(&mut sessions).await {
             Ok(missed) => sessions.retain(|session| missed.contains(&session.account)),

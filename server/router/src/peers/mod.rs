@@ -115,6 +115,7 @@ impl<'a> Peers<'a> {
             .spawn(router, missed_pushes::run_due);
         job("recent accounts").spawn(router, |router: Arc<Router>| {
             router.peers.recent_transfers.prune();
+            router.peers.recent_ends.prune();
             router.peers.unconfirmed_presence.moves.prune();
             std::future::ready(Ok(NextStep::Regular))
         });

@@ -16,7 +16,6 @@ use futures_util::future::join_all;
 use parking_lot::Mutex;
 use xmpp_core::{BareJid, Jid};
 
-use super::archive_check::Failure;
 use super::remote_presence::PendingUnavailable;
 use super::{Departure, Peers, SessionNumber};
 use crate::account_cache::AccountInfo;
@@ -76,15 +75,16 @@ impl Peers<'_> {
         gone: Vec<LostSession>,
         ends: PendingUnavailable,
     ) {
-        let (begun, since) = (tokio::time::Instant::now(), self.earliest_break());
+        let begun = tokio::time::Instant::now();
         for (_, hook) in &self.router.modules().session {
             hook.before_node_down();
         }
         self.send_unavailable(ends).await;
         for slice in gone.chunks(BATCH_SIZE) {
-            slice
-                .iter()
-                .for_each(|gone| self.send_backlog_if_local(&gone.entry.jid.bare()));
+            for account in slice.iter().map(|gone| gone.entry.jid.bare()) {
+                self.state().recent_ends.add(account.clone());
+                self.send_backlog_if_local(&account);
+            }
             tokio::task::yield_now().await;
         }
         // The last changes made by clients on that node may not have reached their accounts' other
@@ -116,12 +116,10 @@ impl Peers<'_> {
         for (_, hook) in &self.router.modules().session {
             hook.on_node_crash(&gone, self.router);
         }
-        let failure = Arc::new(Failure { since, accounts });
-        self.recheck_after_its_streams(node, failure.clone());
+        self.recheck_after_its_streams(node);
         tokio::join!(
             hooks,
-            self.recheck_backlogs(),
-            self.recheck_archives(&failure),
+            self.recheck_messages(begun.elapsed()),
             self.resync_recent_transfers()
         );
     }
@@ -222,6 +220,7 @@ impl Peers<'_> {
             .first_willing(account)
             .and_then(|first| self.router.sessions.find(first))
         {
+            self.expect_missed_messages(&session);
             self.router.deliver_backlog(&session);
         }
     }

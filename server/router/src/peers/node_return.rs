@@ -20,6 +20,8 @@ const REPAIR_ATTEMPTS: usize = 10;
 const PAUSE: Duration = Duration::from_millis(200);
 /// Delay between batches of backlog reads, to limit the load on the store.
 const BATCH_DELAY: Duration = Duration::from_millis(10);
+/// A node does not know for how long it was suspended, but no client waits longer than this.
+const LONGEST_ABSENCE: Duration = Duration::from_secs(600);
 
 impl Peers<'_> {
     /// Prepares local sessions that have been removed from the session table. Once they are back in
@@ -40,10 +42,12 @@ impl Peers<'_> {
                 // Declared down again: the next return does this.
                 return;
             }
-            for session in slice
-                .iter()
-                .filter_map(|session| self.router.sessions.find(*session))
-            {
+            let sessions = slice.iter().filter_map(|it| self.router.sessions.find(*it));
+            let sessions = Vec::from_iter(sessions);
+            // Any account may have had another session meanwhile.
+            self.recheck_archives(sessions.clone(), LONGEST_ABSENCE)
+                .await;
+            for session in sessions {
                 if session.begin_backlog() {
                     let is_first =
                         self.router.first_willing(&session.jid.bare()) == Some(session.id);

@@ -203,7 +203,8 @@ pub enum PeerRequest {
         /// The accounts that changed.
         accounts: Vec<BareJid>,
     },
-    /// Reload accounts whose invalidations were lost, and send the missed pushes.
+    /// Reload accounts whose invalidations or messages were lost, and send what their sessions have
+    /// missed.
     ResyncAccounts {
         /// The accounts to reload. Empty means all.
         accounts: Vec<BareJid>,

@@ -25,9 +25,24 @@ impl Peers<'_> {
                 .flat_map(|it| self.router.local_sessions_of(it));
             let sessions = Vec::from_iter(sessions.filter(|it| it.was_transferred_in()));
             self.send_missed_pushes(&sessions);
-            let exchange = |session| self.exchange_presence(session, Among::OtherNodes);
-            join_all(sessions.iter().map(exchange)).await;
+            join_all(sessions.iter().map(|it| self.resync_transferred(it))).await;
         }
+    }
+
+    async fn resync_transferred(self, session: &Arc<Session>) {
+        self.exchange_presence(session, Among::OtherNodes).await;
+        let Some(info) = session.info.load_full().filter(|_| session.is_available()) else {
+            return;
+        };
+        // A contact may have come here from the other end of the broken link.
+        let has_arrived = |contact: &BareJid| {
+            let locals = self.router.local_sessions_of(contact);
+            let mut others = locals.iter().filter(|it| it.id != session.id);
+            others.any(|it| it.was_transferred_in())
+        };
+        let mut contacts = info.watched_accounts();
+        contacts.retain(has_arrived);
+        self.router.probe_contacts(&contacts, session, &info).await;
     }
 
     /// Returns the sender of a user's presence that was forwarded after the transfer had finished.

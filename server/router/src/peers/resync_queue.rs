@@ -1,8 +1,9 @@
 //! Summaries that another node sends in place of messages that it could not deliver: accounts have
-//! changed, or backlogs may be pending. They get no reply and are never repeated, so they are not
-//! rejected under load. They are merged, and processed by one task at a time.
+//! changed or got messages, or backlogs may be pending. They get no reply and are never repeated, so
+//! they are not rejected under load. They are merged, and processed by one task at a time.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use meerkat_base::task::Task;
 use parking_lot::Mutex;
@@ -76,8 +77,8 @@ impl Peers<'_> {
         self.run_resyncs(begins);
     }
 
-    /// Schedules a recheck of all backlogs.
-    pub(super) fn recheck_backlogs_later(self) {
+    /// Schedules a check of all local sessions for messages that they have missed.
+    pub fn recheck_messages_later(self) {
         let begins = self
             .state()
             .resync_queue
@@ -93,10 +94,23 @@ impl Peers<'_> {
         Task::essential("resync queue").spawn(async move {
             while let Some(next) = router.peers.resync_queue.next() {
                 match next {
-                    Next::RecheckBacklogs => router.peers().recheck_backlogs().await,
-                    Next::Resync(accounts) => router.peers().resync_accounts(&accounts).await,
+                    Next::RecheckBacklogs => router.peers().recheck_messages(Duration::ZERO).await,
+                    Next::Resync(accounts) => router.peers().resync_with_messages(&accounts).await,
                 }
             }
         });
+    }
+
+    async fn resync_with_messages(self, accounts: &[BareJid]) {
+        let sessions_of = |account| self.router.local_sessions_of(account);
+        let mut sessions = match accounts {
+            [] => self.router.sessions.all(),
+            _ => accounts.iter().flat_map(sessions_of).collect(),
+        };
+        sessions.retain(|session| self.shares_its_messages(session));
+        tokio::join!(
+            self.resync_accounts(accounts),
+            self.recheck_archives(sessions, self.longest_break())
+        );
     }
 }

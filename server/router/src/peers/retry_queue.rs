@@ -142,6 +142,15 @@ impl RetryQueue {
         self.change(node, |node_queue| node_queue.resync(accounts));
     }
 
+    /// Queues the presence that a local session has when the link accepts it.
+    pub fn resend_presence(&self, node: NodeId, jid: &Jid) {
+        self.change(node, |node_queue| {
+            if node_queue.presence.len() < ADDRESSES {
+                node_queue.presence.insert(jid.clone());
+            }
+        });
+    }
+
     /// Queues a recheck of all backlogs on `node`.
     pub fn recheck_all_backlogs(&self, node: NodeId) {
         self.change(node, |node_queue| node_queue.all_backlogs = true);
@@ -167,11 +176,7 @@ impl RetryQueue {
                 true
             }
             Retry::Presence(from) => {
-                self.change(node, |node_queue| {
-                    if node_queue.presence.len() < ADDRESSES {
-                        node_queue.presence.insert(from.clone());
-                    }
-                });
+                self.resend_presence(node, from);
                 true
             }
             Retry::Resync(accounts) => {

@@ -88,9 +88,14 @@ impl Peers<'_> {
                 || self.router.cluster.send_if_up(*node, message).is_err()
         });
         if let (Some(_), Some(recipient)) = (delivered.saved, delivered.recipient.account) {
-            nodes
-                .iter()
-                .for_each(|node| self.state().retry_queue.recheck_backlog(*node, recipient));
+            let queue = &self.state().retry_queue;
+            for node in &nodes {
+                queue.recheck_backlog(*node, recipient);
+                // Another session's acknowledgement takes the message out of the backlog.
+                if delivered.delivered_to.len() > 1 {
+                    queue.resync_accounts(*node, std::slice::from_ref(recipient));
+                }
+            }
         }
         nodes
     }

@@ -427,11 +427,10 @@ impl Peers<'_> {
     /// store, so it reads the backlog if it is the first eligible session
     /// (delivery: first-willing-session), or if its previous node timed out.
     pub(super) fn finish_transfer_in(self, session: &Arc<Session>, is_late: bool) {
-        let is_willing = session
-            .presence()
-            .is_some_and(|presence| presence.priority >= 0);
-        let looks = is_willing
-            && (is_late || self.router.first_willing(&session.jid.bare()) == Some(session.id));
+        let looks = session.is_willing()
+            && (is_late
+                || session.has_missed_messages()
+                || self.router.first_willing(&session.jid.bare()) == Some(session.id));
         if session.finish_transfer_in(looks) && looks {
             self.router.read_or_release_backlog(session, true);
         }

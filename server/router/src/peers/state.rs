@@ -54,6 +54,8 @@ pub(crate) struct PeerState {
     /// Accounts with a session that has just been transferred to or from this node. They are added
     /// before the session table can record the transfer.
     pub(super) recent_transfers: RecentAccounts,
+    /// Accounts that have just lost a session, which may have acknowledged messages before.
+    pub(super) recent_ends: RecentAccounts,
     /// Held from a session lookup until the stanza is on a link.
     pub(super) fence: SendFence,
     /// Shows when the session table is current.

@@ -1,13 +1,15 @@
 //! Handling of unsolicited session table events. The handlers block the application of the Raft
 //! log, so longer work runs in separate tasks.
 
+use std::sync::Arc;
+
 use cluster::{Boot, Entry, Events, LostSession, NodeId, SessionId, WillingChange};
 use meerkat_base::task::Task;
 use xmpp_core::Jid;
 
 use super::PeerReceiver;
 use crate::SessionLocation;
-use crate::session::End;
+use crate::session::{End, Session};
 
 impl Events for PeerReceiver {
     /// Handles a session whose JID was taken by another session on any node (RFC 6120
@@ -69,6 +71,11 @@ impl Events for PeerReceiver {
     fn unavailable(&self, jid: &Jid) {
         if let Some(router) = self.router() {
             router.peers.presence.check_later(jid);
+            let account = jid.bare();
+            let is_sibling = |session: &Arc<Session>| session.jid != *jid;
+            if router.local_sessions_of(&account).iter().any(is_sibling) {
+                router.peers.recent_ends.add(account);
+            }
         }
     }
 

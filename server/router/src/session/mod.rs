@@ -163,7 +163,7 @@ pub enum End {
     /// The server is shutting down.
     Shutdown,
     /// The outcome of one of the session's stanzas is unknown (delivery: unanswered-commit), or an
-    /// outage has left its login incomplete (delivery: served-or-closed).
+    /// outage has left its login or its messages incomplete (delivery: served-or-closed).
     InDoubt,
     /// The database has lost roster changes that the client has seen
     /// (delivery: unique-identifiers).
@@ -229,6 +229,10 @@ struct State {
     /// The newest message that was delivered from the backlog.
     backlog_through: MessageId,
     backlog: Backlog,
+    /// The time from which the next backlog read compares the session with its archive.
+    missed_since: Option<Millis>,
+    /// When the session last became willing.
+    willing_at: Millis,
     /// Set during a transfer to or from another node.
     transfer: Option<Box<Transfer>>,
     /// The salt of the login's password. Many sessions need no other credentials.
@@ -412,6 +416,22 @@ impl Session {
     /// Returns whether the session is available, with any priority.
     pub fn is_available(&self) -> bool {
         self.state.lock().presence.is_some()
+    }
+
+    /// Returns whether the session is available with a non-negative priority.
+    pub fn is_willing(&self) -> bool {
+        let state = self.state.lock();
+        state.presence.as_ref().is_some_and(|it| it.priority >= 0)
+    }
+
+    /// Returns the time since which messages to the bare JID are also for this session.
+    pub fn willing_at(&self) -> Millis {
+        self.state.lock().willing_at.max(self.opened)
+    }
+
+    /// Records that time.
+    pub fn set_willing_at(&self, time: Millis) {
+        self.state.lock().willing_at = time;
     }
 
     /// Adds `to` to the recipients of directed presence, or removes it if `available` is false.

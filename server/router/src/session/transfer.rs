@@ -63,7 +63,7 @@ pub struct SessionSnapshot {
     pub unacknowledged_ids: Vec<MessageId>,
     /// The account's acknowledgements that the new node cannot read from the store yet.
     pub acknowledged_ids: Vec<MessageId>,
-    /// Whether the backlog was being delivered.
+    /// Whether the backlog was being delivered, or the old node may have missed messages.
     pub flushing: bool,
     /// Each module's state for the session, by module name.
     pub module_state: Vec<(String, String)>,
@@ -82,6 +82,9 @@ pub struct SnapshotAdditions {
     pub retrieves_offline: bool,
     /// Whether the session and its contacts may have missed each other's presence.
     pub is_presence_outdated: bool,
+    /// When the session last became willing.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub willing_at: Option<Millis>,
     /// Set in a handover.
     pub hibernation: Option<Hibernation>,
 }
@@ -173,6 +176,7 @@ impl Session {
             backlog_through,
             // The session's task or a module reads these for the snapshot.
             presence: _,
+            willing_at: _,
             pushed_roster: _,
             pushed_blocks: _,
             directed: _,
@@ -185,6 +189,7 @@ impl Session {
             closing: _,
             before_privacy_change: _,
             backlog: _,
+            missed_since: _,
             transfer: _,
             end: _,
         } = &mut *state;
@@ -249,6 +254,7 @@ impl Session {
         self.count_queued(bytes);
         let mut state = self.state.lock();
         state.pushed_roster = snapshot.pushed_roster;
+        state.willing_at = snapshot.additions.willing_at.unwrap_or_default();
         state.presence = snapshot
             .presence
             .clone()

@@ -124,6 +124,9 @@ impl TransferIn {
         let mailbox = deliveries.split_off(snapshot.queued());
         let held_back = deliveries.split_off(snapshot.unacknowledged as usize);
         session.restore(&snapshot, mailbox, &held_back);
+        if snapshot.flushing {
+            router.peers().expect_missed_messages(&session);
+        }
         // Apply these before the offline queue is read: the store may not have them yet
         // (delivery: never-twice).
         snapshot

@@ -115,12 +115,13 @@ impl SessionTask {
             delivered_ids: contents.delivered_ids,
             unacknowledged_ids: contents.unacknowledged_ids,
             acknowledged_ids: self.router.store().unwritten_acks(self.session.account),
-            flushing: contents.flushing,
+            flushing: contents.flushing || self.router.is_out_of_service(),
             module_state: self.module_states(),
             additions: SnapshotAdditions {
                 backlog_through: contents.backlog_through,
                 retrieves_offline: self.session.retrieves_offline(),
                 is_presence_outdated: self.session.take_presence_outdated(),
+                willing_at: Some(self.session.willing_at()),
                 hibernation: is_handover.then(|| self.hibernation()),
             },
         };

@@ -46,6 +46,11 @@ fn users_are_served_under_random_faults() {
                 world.elapsed(),
                 world.leader(),
             );
+            // Here a node reports its database from a probe, which may have met the previous fault.
+            if let Fault::None | Fault::RollingRestart = fault {
+                world.idle(seconds(10)).await;
+                world.converge().await;
+            }
             world.set_network(round_trip, lost_per_mille);
             world.idle(quiet).await;
             let closed = world.total(|seen| seen.closed);

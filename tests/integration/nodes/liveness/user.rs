@@ -1,6 +1,7 @@
-//! A user's client, which resumes if it can, and sends its initial presence once, whatever the
-//! answer, as Conversations does. Unlike that app, it reconnects at once and to any node, and
-//! repeats a refused join.
+//! A user's client, which behaves like Conversations: it resumes if it can, sends its initial presence
+//! and its join once, whatever the answer, joins again only after status code 333, and repeats the
+//! messages that a lost session has not acknowledged. Unlike that app, it reconnects at once and to
+//! any node.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
@@ -20,9 +21,11 @@ use super::process::Process;
 
 const ROOM: &str = "hall@conference.localhost";
 const RECONNECT_DELAY: Duration = Duration::from_millis(100);
+/// The delay after a failed resumption, whose transfer would otherwise still be in progress.
+const BACKOFF: Duration = Duration::from_secs(1);
 /// A client fetches its roster between the bind and its initial presence.
 const ROSTER_DELAY: Duration = Duration::from_millis(150);
-/// The delay before a join or a status change that was refused is repeated.
+/// The delay before a client joins again, or repeats a status change that was refused.
 const RETRY_DELAY: Duration = Duration::from_secs(2);
 const QUEUED_ACTIONS: usize = 1_024;
 
@@ -30,7 +33,7 @@ const QUEUED_ACTIONS: usize = 1_024;
 pub type Processes = Arc<Mutex<Vec<Option<Process>>>>;
 
 pub enum Action {
-    /// Sends the message with this number to a user.
+    /// Sends the message with this number to an account.
     Chat(String, u32),
     /// Sends the message with this number to the room.
     Post(u32),
@@ -62,16 +65,21 @@ pub struct Seen {
     pub departures: u32,
     pub occupants: BTreeSet<String>,
     pub joined_at: Option<Instant>,
+    /// When the present session got its own presence.
+    pub available_at: Option<Instant>,
 }
 
+/// One device. Its name is also its resource and its nick.
 pub struct User {
     pub name: String,
+    pub account: String,
     pub seen: Arc<Mutex<Seen>>,
     actions: mpsc::Sender<Action>,
 }
 
 struct App {
     name: String,
+    account: String,
     seen: Arc<Mutex<Seen>>,
     actions: mpsc::Receiver<Action>,
     processes: Processes,
@@ -96,6 +104,7 @@ enum Scheduled {
 impl User {
     pub fn start(
         name: String,
+        account: String,
         node: usize,
         processes: Processes,
         seed: u64,
@@ -105,6 +114,7 @@ impl User {
         let seen = Arc::<Mutex<Seen>>::default();
         let app = App {
             name: name.clone(),
+            account: account.clone(),
             seen: seen.clone(),
             actions: receiver,
             processes,
@@ -120,6 +130,7 @@ impl User {
         tokio::spawn(app.run());
         User {
             name,
+            account,
             seen,
             actions,
         }
@@ -164,7 +175,7 @@ impl App {
 
     /// Returns the time until the next connection, or `None` if the server ended this one.
     async fn use_connection(&mut self, client: &mut Client, index: usize) -> Option<Duration> {
-        client.authenticate(&self.name, PASSWORD).await.ok()?;
+        client.authenticate(&self.account, PASSWORD).await.ok()?;
         let is_resumed = self.resume(client).await?;
         if !is_resumed {
             self.bind(client).await?;
@@ -200,8 +211,14 @@ impl App {
         };
         let request = requests::resume(id, self.received.into());
         client.send(&request).await;
-        let answer = client.element("resumed", "failed").await?;
+        let Some(answer) = client.element("resumed", "failed").await else {
+            sleep(BACKOFF).await;
+            return None;
+        };
         if answer.name() == "failed" {
+            if answer.attribute("h").is_some() {
+                self.handle_acknowledgement(&answer);
+            }
             self.resumption_id = None;
             return Some(false);
         }
@@ -213,19 +230,23 @@ impl App {
     }
 
     async fn bind(&mut self, client: &mut Client) -> Option<()> {
-        client.bind("phone").await.ok()?;
+        client.bind(&self.name).await.ok()?;
         client.send(&requests::enable("resume='true'")).await;
         let enabled = client.element("enabled", "failed").await?;
         self.resumption_id = Some(enabled.attribute("id")?.to_owned());
         (self.received, self.handled) = (0, 0);
-        self.unacknowledged.clear();
+        for (number, xml) in std::mem::take(&mut self.unacknowledged) {
+            if number.is_some() && !xml.contains(ROOM) {
+                self.send(client, number, xml).await;
+            }
+        }
         self.scheduled.clear();
         {
             let mut seen = self.seen.lock();
             seen.sessions += 1;
             seen.contacts.clear();
             seen.occupants.clear();
-            seen.joined_at = None;
+            (seen.joined_at, seen.available_at) = (None, None);
         }
         let due = Instant::now() + ROSTER_DELAY;
         self.scheduled
@@ -253,7 +274,8 @@ impl App {
             Action::LogInAgain(node) => {
                 client.send("</stream:stream>").await;
                 (self.resumption_id, self.preferred) = (None, node);
-                self.seen.lock().joined_at = None;
+                let mut seen = self.seen.lock();
+                (seen.joined_at, seen.available_at) = (None, None);
                 return Some(RECONNECT_DELAY);
             }
         };
@@ -320,13 +342,7 @@ impl App {
         let mut seen = self.seen.lock();
         let from = stanza.from.as_ref();
         let is_room = from.is_some_and(|from| from.bare_str() == ROOM);
-        let name = from.and_then(|from| {
-            if is_room {
-                from.resource()
-            } else {
-                from.local()
-            }
-        });
+        let name = from.and_then(|from| from.resource());
         let name = name.unwrap_or_default().to_owned();
         let id = stanza.id.as_deref().unwrap_or_default();
         let (kind, type_, value) = (
@@ -342,12 +358,15 @@ impl App {
         match (kind, type_) {
             (Kind::Message, Type::Error) => seen.rejected.extend(id.parse::<u32>()),
             (Kind::Message, _) => seen.received.extend(number("body")),
-            (Kind::Presence, Type::Error) if is_room => retry = Some(Scheduled::Join),
+            (Kind::Presence, Type::Error) if is_room => {}
             (Kind::Presence, Type::Error) => retry = (id == "update").then_some(Scheduled::Status),
             (Kind::Presence, Type::Unavailable) if is_room && name == self.name => {
                 (seen.occupants, seen.joined_at) = Default::default();
                 seen.departures += 1;
-                retry = Some(Scheduled::Join);
+                let x = stanza.payload.get("x", ns::MUC_USER);
+                let is_technical = |it: &Element| it.attribute("code") == Some("333");
+                let rejoins = x.is_some_and(|x| x.elements().any(is_technical));
+                retry = rejoins.then_some(Scheduled::Join);
             }
             (Kind::Presence, Type::Unavailable) if is_room => {
                 seen.departures += u32::from(seen.occupants.remove(&name));
@@ -362,6 +381,9 @@ impl App {
                 seen.occupants.insert(name);
             }
             (Kind::Presence, Type::None) => {
+                if name == self.name {
+                    seen.available_at.get_or_insert_with(Instant::now);
+                }
                 seen.contacts.extend(number("status").map(|it| (name, it)));
             }
             _ => {}

@@ -20,6 +20,9 @@ use crate::nodes::servers::subscribe;
 
 /// The time within which an acknowledged message arrives (delivery: served-or-closed).
 const PROMISED: Duration = Duration::from_secs(10);
+/// The time after which every node routes to a new session, even with a slow disk
+/// (delivery: one-server).
+const TABLE_LAG: Duration = Duration::from_secs(5);
 /// The time within which some node accepts a client, which picks nodes at random.
 const LOGIN_LIMIT: Duration = Duration::from_secs(30);
 /// The time after a fault within which all nodes serve again, and all clients agree.
@@ -64,7 +67,8 @@ struct Message {
 }
 
 impl World {
-    /// Starts the nodes, and two users on each. All are contacts, and occupants of one room.
+    /// Starts the nodes, and two users on each. All are contacts, and occupants of one room. The
+    /// second users of all nodes are the devices of one account.
     pub async fn new(nodes: usize, database: Database, seed: u64) -> World {
         let mut world = World {
             network: MemoryNetwork::new(seed, NetworkConditions::reliable()),
@@ -87,20 +91,22 @@ impl World {
             world.start(index).await;
         }
         let names = Vec::from_iter((0..2 * nodes).map(|number| format!("user{number}")));
-        for name in &names {
+        let accounts = &names[..=nodes];
+        for name in accounts {
             let created = create_account(&*world.store, &bare(name)).await;
             created.expect("an account");
         }
-        for owner in &names {
-            for contact in names.iter().filter(|contact| *contact != owner) {
+        for owner in accounts {
+            for contact in accounts.iter().filter(|contact| *contact != owner) {
                 subscribe(&world.store, owner, contact).await;
             }
         }
         // The learners become voters.
         sleep(Duration::from_secs(2)).await;
-        for (number, name) in names.into_iter().enumerate() {
+        for (number, name) in names.iter().cloned().enumerate() {
             let (processes, seed) = (world.processes.clone(), seed * 100 + number as u64);
-            let user = User::start(name, number % nodes, processes, seed, world.began);
+            let account = accounts[number.min(nodes)].clone();
+            let user = User::start(name, account, number % nodes, processes, seed, world.began);
             world.users.push(user);
         }
         world.converge().await;
@@ -156,7 +162,7 @@ impl World {
         self.last_number += 1;
         let number = self.last_number;
         self.users[sender].act(match recipient {
-            Some(recipient) => Action::Chat(self.users[recipient].name.clone(), number),
+            Some(recipient) => Action::Chat(self.users[recipient].account.clone(), number),
             None => Action::Post(number),
         });
         let message = Message {
@@ -312,10 +318,22 @@ impl World {
             let at = seen.acknowledged.get(&number).copied();
             at.filter(|_| !seen.rejected.contains(&number))
         };
+        let account = message.recipient.map(|it| &self.users[it].account);
+        let has_it = |user: &User| user.seen.lock().received.contains(&number);
+        let mut devices = self.users.iter().filter(|it| Some(&it.account) == account);
+        let is_pending = !devices.any(has_it);
+        // Missed messages are found in the archive by their time.
+        let do_clocks_agree = self.machines.iter().all(|it| it.clock_error_ms == 0);
         let lacks = |(index, user): (usize, &User)| {
             let (acknowledged, seen) = (acknowledged?, user.seen.lock());
             let (is_recipient, kind) = match message.recipient {
-                Some(recipient) => (recipient == index, "chat"),
+                // A device that logs in later gets only what no other device has got.
+                Some(recipient) => {
+                    let is_known = |at| at + TABLE_LAG < message.sent_at && do_clocks_agree;
+                    let is_target =
+                        Some(&user.account) == account && seen.available_at.is_some_and(is_known);
+                    (is_target || (is_pending && recipient == index), "chat")
+                }
                 None => (
                     seen.joined_at.is_some_and(|at| at < message.sent_at),
                     "room",

@@ -197,11 +197,14 @@ impl MessageReceiver for PeerReceiver {
             "recovering undelivered peer messages for a node that is down"
         );
         let work = async move {
-            let mut changes = Vec::new();
+            let (mut changes, mut senders) = (Vec::new(), Vec::new());
             for peer_message in peer_messages {
                 match PeerMessage::decode(peer_message.0) {
                     Ok((_, peer_message)) => {
                         changes.extend(peer_message.change());
+                        if let PeerMessage::Presence { stanza, .. } = &peer_message {
+                            senders.extend(stanza.from.clone().filter(Jid::is_full));
+                        }
                         router.peers().recover_message(to, peer_message).await;
                     }
                     Err(malformed) => {
@@ -214,9 +217,9 @@ impl MessageReceiver for PeerReceiver {
             // log.
             tokio::time::sleep(LOG_CATCH_UP).await;
             if router.cluster.nodes().contains(&to) {
-                changes
-                    .iter()
-                    .for_each(|accounts| router.peers.retry_queue.resync_accounts(to, accounts));
+                let queue = &router.peers.retry_queue;
+                changes.iter().for_each(|it| queue.resync_accounts(to, it));
+                senders.iter().for_each(|it| queue.resend_presence(to, it));
             }
         };
         // None of these messages may be dropped, so this single task bypasses the task limit.
@@ -333,7 +336,7 @@ impl PeerReceiver {
         let mut changed = Vec::new();
         match ask {
             // These requests are never repeated, so they must not be subject to the task limit.
-            PeerRequest::RecheckBacklogs => return router.peers().recheck_backlogs_later(),
+            PeerRequest::RecheckBacklogs => return router.peers().recheck_messages_later(),
             PeerRequest::ResyncAccounts { accounts } => {
                 return router.peers().resync_accounts_later(accounts);
             }
@@ -390,6 +393,10 @@ fn deliver_presence(router: &Router, stanza: &Stanza, time: Millis, to: &[Sessio
         .filter_map(|number| router.session_numbered(*number))
     {
         if !session.is_available() || session.info.load().is_none() || session.denies(stanza) {
+            continue;
+        }
+        // This is late presence of the session that it has replaced.
+        if stanza.from.as_ref() == Some(&session.jid) {
             continue;
         }
         let bare = session.jid.to_bare();

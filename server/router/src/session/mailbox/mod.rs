@@ -7,6 +7,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
+use meerkat_base::time::Millis;
 use meerkat_storage::{MessageId, Store};
 use xmpp_core::{ErrorType, Kind, StanzaError, Type};
 
@@ -395,6 +396,22 @@ impl Session {
                 again: false,
             };
         }
+    }
+
+    /// Records that the session may lack archived messages from this time on.
+    pub fn mark_missed_since(&self, since: Millis) {
+        let mut state = self.state.lock();
+        state.missed_since = Some(state.missed_since.map_or(since, |it| it.min(since)));
+    }
+
+    /// Returns whether the session has that mark.
+    pub fn has_missed_messages(&self) -> bool {
+        self.state.lock().missed_since.is_some()
+    }
+
+    /// Removes that mark, and returns its time.
+    pub fn take_missed_since(&self) -> Option<Millis> {
+        self.state.lock().missed_since.take()
     }
 
     /// Returns whether the session has already received this message.
