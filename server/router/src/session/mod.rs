@@ -23,6 +23,7 @@ pub mod transfer;
 
 use std::collections::{HashSet, VecDeque};
 use std::net::SocketAddr;
+use std::num::NonZero;
 use std::sync::atomic::{AtomicU16, AtomicU32, AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock};
 
@@ -230,7 +231,7 @@ struct State {
     backlog_through: MessageId,
     backlog: Backlog,
     /// The time from which the next backlog read compares the session with its archive.
-    missed_since: Option<Millis>,
+    missed_since: Option<NonZero<Millis>>,
     /// When the session last became willing.
     willing_at: Millis,
     /// Set during a transfer to or from another node.

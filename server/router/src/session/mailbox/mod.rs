@@ -4,6 +4,7 @@
 pub(super) mod responses;
 
 use std::collections::VecDeque;
+use std::num::NonZero;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
@@ -400,6 +401,7 @@ impl Session {
 
     /// Records that the session may lack archived messages from this time on.
     pub fn mark_missed_since(&self, since: Millis) {
+        let since = NonZero::new(since).unwrap_or(NonZero::<Millis>::MIN);
         let mut state = self.state.lock();
         state.missed_since = Some(state.missed_since.map_or(since, |it| it.min(since)));
     }
@@ -411,7 +413,7 @@ impl Session {
 
     /// Removes that mark, and returns its time.
     pub fn take_missed_since(&self) -> Option<Millis> {
-        self.state.lock().missed_since.take()
+        self.state.lock().missed_since.take().map(NonZero::get)
     }
 
     /// Returns whether the session has already received this message.
