@@ -152,7 +152,8 @@ impl Peers<'_> {
         });
         if session.info.load().is_some() {
             session.take_presence_outdated();
-            self.exchange_presence(session, Among::OtherNodes).await;
+            // A change that was made meanwhile found no local session in the table either.
+            self.exchange_presence(session, Among::AllNodes).await;
         }
     }
 }
