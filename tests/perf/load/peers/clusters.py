@@ -37,6 +37,8 @@ class Node(Server):
         cores = (cluster.cores[(number - 1) % len(cluster.cores)], cluster.tool_core)
         # This enables the archive in the main database, which `fill` selects.
         archive = "sqlite" if cluster.store == "sqlite" or cluster.phones else None
+        if kind == "ejabberd":
+            archive = "mnesia" if cluster.phones else None
         super().__init__(kind, cluster.folder, port, cores, cluster.binaries, save, archive, pep=cluster.phones)
         self.folder = cluster.folder / f"{kind}{number}"
         self.address = f"127.10.0.{number}"
@@ -50,7 +52,7 @@ class Node(Server):
 
     def to_start(self):
         """What `together.py` is told."""
-        (self.folder / "data").mkdir(parents=True)
+        (self.folder / "data").mkdir(parents=True, exist_ok=True)
         command, environment = self.configured()
         return {"command": ["taskset", "-c", str(self.core), *command], "folder": str(self.folder),
                 "environment": environment}
@@ -125,6 +127,9 @@ class Cluster:
         elif self.store == "postgres":
             self.database = Postgres(self.folder / "postgres", self.port + 2, self.tool_core, self.phones)
         self.nodes = [Node(number + 1, self) for number in range(self.count)]
+        self.start_nodes()
+
+    def start_nodes(self):
         wanted = json.dumps([node.to_start() for node in self.nodes])
         with open(self.folder / "output", "wb") as output:
             self.process = subprocess.Popen([sys.executable, HERE / "together.py", wanted], stdin=subprocess.PIPE,
@@ -160,7 +165,12 @@ class Cluster:
             time.sleep(0.5)
         raise RuntimeError(f"the nodes did not find each other: {seen}; see {self.folder}")
 
-    def __exit__(self, *_):
+    def restart(self):
+        """Restarts all nodes with their data, which empties their caches."""
+        self.stop_nodes()
+        self.start_nodes()
+
+    def stop_nodes(self):
         if self.process:
             self.process.terminate()
             try:
@@ -168,6 +178,9 @@ class Cluster:
             except subprocess.TimeoutExpired:
                 self.process.kill()
             self.process.stdin.close()
+
+    def __exit__(self, *_):
+        self.stop_nodes()
         if self.epmd:
             self.epmd.terminate()
             self.epmd.wait()

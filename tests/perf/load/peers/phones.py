@@ -49,7 +49,7 @@ def run(arguments: Sequence[str], nodes: Sequence[Server], callback: Callback | 
     first, *others = nodes
     words = ["taskset", "-c", first.other_core, first.tool, *arguments, "--host", first.address, "--port", first.port,
              "--pid", first.pid, "--json", *(f"--across={node.address}:{node.port}" for node in others)]
-    if first.kind in START_RATES:
+    if first.kind in START_RATES and not any(word.startswith("--users") for word in arguments):
         words += ["--start-rate", START_RATES[first.kind]]
     if first.kind == "ejabberd":
         # Its Mnesia transactions abort when several accounts create PEP nodes at once.
@@ -116,7 +116,7 @@ class Statements:
     def __init__(self, database: Postgres) -> None:
         self.database = database
         self.calls: dict[str, dict[str, int]] = {}
-        database.query("CREATE EXTENSION IF NOT EXISTS pg_stat_statements")
+        database.query("SET client_min_messages = warning; CREATE EXTENSION IF NOT EXISTS pg_stat_statements")
 
     def __call__(self, edge: str, name: str) -> None:
         if edge == "begin":

@@ -120,13 +120,21 @@ class Server:
             raise
         return self
 
-    def __exit__(self, *_):
+    def restart(self):
+        """Restarts the server with its data, which empties its caches."""
+        self.stop()
+        self.start()
+
+    def stop(self):
         self.process.terminate()
         try:
             self.process.wait(STOP_SECONDS)
         except subprocess.TimeoutExpired:
             self.process.kill()
             self.process.wait()
+
+    def __exit__(self, *_):
+        self.stop()
         for beside in (self.database, self.broker):
             if beside:
                 beside.stop()

@@ -25,7 +25,7 @@ pub struct Report {
 }
 
 /// One measured interval.
-#[derive(Serialize)]
+#[derive(Default, Serialize)]
 pub struct Phase {
     pub name: &'static str,
     /// The name of one operation, in the singular.
@@ -42,7 +42,7 @@ pub struct Phase {
     pub others_cpu_percent: Option<f64>,
 }
 
-#[derive(Serialize)]
+#[derive(Default, Serialize)]
 pub struct ServerUse {
     pub cpu_us_per_operation: f64,
     pub user_us_per_operation: f64,

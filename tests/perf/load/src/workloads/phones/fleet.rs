@@ -41,6 +41,7 @@ pub struct Shared {
     /// Whether archives must have full pages.
     pub history: bool,
     pub separate_writes: bool,
+    is_cold: bool,
     pub typing_time: Duration,
     pub delivery_timeout: Duration,
     prefix: String,
@@ -79,6 +80,7 @@ impl Fleet {
             domain: escape(&target.domain),
             history: !options.no_history,
             separate_writes: options.separate_writes,
+            is_cold: options.cold,
             typing_time: seconds(options.typing)?,
             delivery_timeout: seconds(options.period.drain)?,
             prefix: escape(&target.prefix),
@@ -179,6 +181,11 @@ impl Fleet {
 impl Shared {
     pub fn ledger(&self) -> MutexGuard<'_, Ledger> {
         self.ledger.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Returns whether the phone goes online only through a scheduled app start.
+    pub fn is_dormant(&self, phone: usize) -> bool {
+        self.is_cold && phone % 2 == 1
     }
 
     pub fn dialer(&self, phone: usize) -> &Dialer {

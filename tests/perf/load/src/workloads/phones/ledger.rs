@@ -58,6 +58,8 @@ struct Exchange {
     kind: Kind,
     /// The scheduled send time of the message.
     due: Instant,
+    /// When the message last reached a recipient, which responded at once.
+    received: Instant,
     sender: usize,
     to: Recipient,
     participants: Vec<usize>,
@@ -90,9 +92,10 @@ impl Ledger {
         self.exchanges.is_empty() && self.starts_in_flight == 0
     }
 
-    /// Restarts the app of a random phone.
+    /// Starts the app of a random phone: one that is offline, if there is any.
     pub fn begin_start(&mut self) {
-        match self.choose(|state| matches!(state, State::Online | State::Offline)) {
+        let offline = self.choose(|state| state == State::Offline);
+        match offline.or_else(|| self.choose(|state| state == State::Online)) {
             Some(phone) => self.restart(phone),
             None => self.tally.skipped += 1,
         }
@@ -194,7 +197,10 @@ impl Ledger {
         let mut marker = None;
         if id.part == Part::Message && phone != exchange.sender {
             self.tally.time(exchange.kind, exchange.due.elapsed());
+            exchange.received = Instant::now();
             marker = exchange.await_responses(phone);
+        } else if id.part == Part::Receipt {
+            self.tally.time_receipt(exchange.received.elapsed());
         }
         if exchange.awaited.is_empty() {
             self.tally.complete(exchange.kind);
@@ -242,6 +248,7 @@ impl Ledger {
         let mut exchange = Exchange {
             kind,
             due,
+            received: due,
             sender,
             to,
             participants,

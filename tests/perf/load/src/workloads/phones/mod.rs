@@ -15,6 +15,7 @@ mod setup;
 pub mod stanzas;
 mod start;
 mod tally;
+mod user_hour;
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -35,6 +36,7 @@ use crate::options::{Output, Period, Target};
 use fleet::Fleet;
 use phone::Job;
 use schedule::{Kind, Schedule};
+use user_hour::IdleCost;
 
 const RATE_MAX: f64 = 1_000_000.0;
 /// The time for which phones keep reading after an interval, to detect duplicates.
@@ -73,6 +75,14 @@ pub struct Phones {
     /// Group messages per second.
     #[arg(long, default_value_t = 5.0)]
     group_rate: f64,
+    /// Derive the three rates from this many users, each of whom starts the app four times an hour,
+    /// and sends six chat messages and two group messages.
+    #[arg(long, conflicts_with_all = ["start_rate", "chat_rate", "group_rate"])]
+    users: Option<u32>,
+    /// Keep every second phone offline until its app starts, so that a restarted server has not
+    /// cached its account.
+    #[arg(long)]
+    cold: bool,
     /// Time between a typing notice and its message, in seconds.
     #[arg(long, default_value_t = 0.05)]
     typing: f64,
@@ -97,6 +107,8 @@ enum Operation {
     Chat,
     /// Send a message to a room, where four members respond with a marker and a read position.
     Group,
+    /// Stay online without traffic. A later `mixed` subtracts this cost from that of a user-hour.
+    Idle,
     /// Run start, chat and group at once.
     Mixed,
     /// Start all apps at the same instant. Must be the first operation.
@@ -109,8 +121,16 @@ pub async fn run(options: &Phones) -> Result<bool> {
     let process = process(&options.output)?;
     let fleet = Fleet::new(options).await?;
     let mut faultless = true;
+    let mut idle = IdleCost::default();
     for operation in &options.operations {
-        let report = measure(*operation, &fleet, options, process).await?;
+        let mut report = measure(*operation, &fleet, options, process).await?;
+        if *operation == Operation::Idle {
+            idle = IdleCost::of(&report.phases[0]);
+            report.findings.extend(idle.findings());
+        } else if *operation == Operation::Mixed && options.users.is_some() {
+            let costs = idle.per_user_hour(&report.phases[0]);
+            report.findings.extend(costs);
+        }
         report.print(options.output.json)?;
         faultless &= report.faults.none();
     }
@@ -145,6 +165,7 @@ async fn measure(
     }
     let operations = match operation {
         Operation::Setup => options.accounts as u64,
+        Operation::Idle => options.period.duration.ceil() as u64,
         _ => fleet.shared.ledger().tally.operations(),
     };
     let latency = fleet.shared.ledger().tally.latency();
@@ -183,11 +204,15 @@ impl Phones {
     }
 
     fn rates(&self, operation: Operation) -> Vec<(Kind, f64)> {
-        let start = (Kind::Start, self.start_rate);
-        let chat = (Kind::Chat, self.chat_rate);
-        let group = (Kind::Group, self.group_rate);
+        let rate = |kind, given| {
+            let derived = self.users.map(|users| user_hour::rate(kind, users));
+            (kind, derived.unwrap_or(given))
+        };
+        let start = rate(Kind::Start, self.start_rate);
+        let chat = rate(Kind::Chat, self.chat_rate);
+        let group = rate(Kind::Group, self.group_rate);
         match operation {
-            Operation::Setup | Operation::Reconnect => Vec::new(),
+            Operation::Setup | Operation::Idle | Operation::Reconnect => Vec::new(),
             Operation::Start => vec![start],
             Operation::Chat => vec![chat],
             Operation::Group => vec![group],
@@ -199,6 +224,8 @@ impl Phones {
         let mut settings = BTreeMap::from([
             ("accounts", json!(self.accounts)),
             ("across", json!(self.across)),
+            ("cold", json!(self.cold)),
+            ("users", json!(self.users)),
             ("separate writes", json!(self.separate_writes)),
             ("tls", json!(format!("{:?}", self.target.tls))),
         ]);
@@ -238,6 +265,7 @@ impl Operation {
             Operation::Start => ("phones-start", "app start"),
             Operation::Chat => ("phones-chat", "chat"),
             Operation::Group => ("phones-group", "group message"),
+            Operation::Idle => ("phones-idle", "second"),
             Operation::Mixed => ("phones-mixed", "operation"),
             Operation::Reconnect => ("phones-reconnect", "app start"),
         }

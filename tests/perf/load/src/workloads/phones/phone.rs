@@ -118,7 +118,8 @@ impl Phone {
                     .await?;
             }
             Job::GoOnline => {
-                if !self.shared.ledger().is_online(self.number) {
+                let is_online = self.shared.ledger().is_online(self.number);
+                if !is_online && !self.shared.is_dormant(self.number) {
                     self.restart().await?;
                     self.shared.ledger().set_online(self.number);
                 }

@@ -23,6 +23,7 @@ pub struct Tally {
     pub received_bytes: u64,
     completed: BTreeMap<Kind, u64>,
     latencies: BTreeMap<Kind, Histogram>,
+    receipt_latencies: Option<Histogram>,
 }
 
 impl Tally {
@@ -37,6 +38,11 @@ impl Tally {
 
     pub fn time(&mut self, kind: Kind, latency: Duration) {
         let histogram = self.latencies.entry(kind).or_insert_with(Histogram::new);
+        histogram.record(latency.as_nanos() as u64);
+    }
+
+    pub fn time_receipt(&mut self, latency: Duration) {
+        let histogram = self.receipt_latencies.get_or_insert_with(Histogram::new);
         histogram.record(latency.as_nanos() as u64);
     }
 
@@ -79,6 +85,9 @@ impl Tally {
             if self.latencies.len() > 1 {
                 findings.insert(latency, json!(histogram.latency()));
             }
+        }
+        if let Some(histogram) = &self.receipt_latencies {
+            findings.insert("receipt latency us", json!(histogram.latency()));
         }
         findings
     }
