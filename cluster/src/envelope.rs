@@ -5,7 +5,8 @@
 //! request: R + Raft RPC   P + batch   J + node, name, address   L + node (leave)   T + node (lead)
 //!          V + version (raise the cluster version; since version 2)
 //!          S + record   I (read index; both since version 4)
-//!          C + has store, is draining, lag, exclusion, silent nodes, closed nodes (since version 7)
+//!          C + has store, is draining, lag, exclusion, silent nodes, closed nodes
+//!          E (end of the log; both since version 7)
 //! reply:   R + Raft RPC   Y (done)    N + leader, if known   T (retry)   X (sender was removed)
 //!          I + index       C + exclusion, committed index
 //! ```
@@ -33,6 +34,8 @@ pub(crate) enum LeaderRequest {
     ReadIndex,
     /// Take note of the sender's condition, and decide whether it may serve clients.
     Report(Report),
+    /// Like `ReadIndex`, but includes the entries that are not committed yet.
+    EndIndex,
 }
 
 /// A node's condition.
@@ -143,6 +146,7 @@ pub(crate) fn read_request(bytes: Bytes) -> Result<IncomingRequest, Malformed> {
         },
         b'S' => LeaderRequest::Append(reader.bytes()?),
         b'I' => LeaderRequest::ReadIndex,
+        b'E' => LeaderRequest::EndIndex,
         b'C' => LeaderRequest::Report(Report {
             has_store: reader.flag()?,
             is_draining: reader.flag()?,
@@ -164,7 +168,7 @@ impl LeaderRequest {
         let since = match self {
             LeaderRequest::Upgrade { .. } => 2,
             LeaderRequest::Append(_) | LeaderRequest::ReadIndex => 4,
-            LeaderRequest::Report(_) => REPORTS,
+            LeaderRequest::Report(_) | LeaderRequest::EndIndex => REPORTS,
             _ => 1,
         };
         let mut out = vec![version.max(since)];
@@ -193,6 +197,7 @@ impl LeaderRequest {
                 put_bytes(&mut out, record);
             }
             LeaderRequest::ReadIndex => out.push(b'I'),
+            LeaderRequest::EndIndex => out.push(b'E'),
             LeaderRequest::Report(report) => {
                 out.extend([b'C', report.has_store.into(), report.is_draining.into()]);
                 put_listed(&mut out, report.lag, &LAG_LEVELS);

@@ -230,6 +230,21 @@ pub trait Cluster: Send + Sync {
         jid: &'a Jid,
         session: SessionId,
     ) -> Fut<'a, Result<Option<SessionId>, ClusterError>>;
+    /// Like [`Cluster::close`], but may wait up to 50 ms to share a log entry with another change.
+    fn close_deferred<'a>(
+        &'a self,
+        jid: &'a Jid,
+        session: SessionId,
+    ) -> Fut<'a, Result<Option<SessionId>, ClusterError>> {
+        self.close(jid, session)
+    }
+    /// Returns a log index at or after every record that this node knows of, or 0 if the log carries
+    /// no records. A node sends it with its messages, so that their receivers can see what it saw.
+    fn position(&self) -> u64 {
+        0
+    }
+    /// Records the [`Cluster::position`] of another node.
+    fn observe_position(&self, _position: u64) {}
     /// Waits until the local table includes every change that was committed before this call. It adds
     /// nothing to the log, and needs cluster version 4.
     fn catch_up(&self) -> Fut<'_, Result<(), ClusterError>> {

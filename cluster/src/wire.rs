@@ -21,8 +21,9 @@
 //! 6  the running hash of the log, in requests and snapshots; comparisons of the store's copies;
 //!    idempotency keys and report events in the store's records; room requests with a key, an author,
 //!    a management operation or effects that the filter must approve
-//! 7  the request C, by which a node reports its condition to the leader (`member/reporting.rs`); the
-//!    transfer of hibernating sessions
+//! 7  the request C, by which a node reports its condition to the leader (`member/reporting.rs`), and the
+//!    request E; the transfer of hibernating sessions; the sender's log position in peer messages;
+//!    leases for cached data; compact rows in the store's records
 //! ```
 //!
 //! Add any new or changed command, request or peer message to the newest version in this table.

@@ -6,11 +6,14 @@
 //! P peer message  C acknowledged up to this number                  numbered by the sender, rising
 //! I ping          O pong                                            the pong echoes the number
 //! ```
-//! All kinds exist since version 1. Integers are big-endian.
+//! All kinds exist since version 1. Integers are big-endian. A request with the number 0 needs no
+//! response.
 
 use bytes::{Buf, Bytes, BytesMut};
 use tokio::io::{AsyncRead, AsyncReadExt};
 
+/// The number of a request that needs no response. That of an earlier release is discarded.
+pub const NO_RESPONSE: u64 = 0;
 /// Maximum frame size. A larger frame closes the link.
 pub const FRAME_MAX_BYTES: usize = 16 * 1024 * 1024;
 /// Size of the header that precedes a frame's body.

@@ -41,6 +41,7 @@ use tokio::net::TcpListener;
 use tokio::runtime::Handle;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
+use tokio::time::Instant;
 
 use crate::transport::{Answers, Transport, TransportError};
 use crate::wire::READS;
@@ -182,6 +183,10 @@ struct Inner {
     refused_caller: Mutex<Option<(IpAddr, Reason)>>,
     log_limiter: LogLimiter,
     is_stopped: watch::Sender<bool>,
+    /// Whether peer messages are acknowledged without a delay.
+    is_stopping: watch::Sender<bool>,
+    /// The origin of the times at which all connections send their pings.
+    started: Instant,
 }
 
 impl Links {
@@ -233,6 +238,8 @@ impl Links {
             refused_caller: Mutex::default(),
             log_limiter: LogLimiter::default(),
             is_stopped: watch::Sender::new(false),
+            is_stopping: watch::Sender::new(false),
+            started: Instant::now(),
         });
         inner.spawn_essential(accepting::accept(inner.clone(), listener));
         Ok(Arc::new(Links { inner, address }))
@@ -371,6 +378,12 @@ impl Links {
         self.inner.unauthenticated.count()
     }
 
+    /// Acknowledges peer messages without a delay from now on. Call it before [`Links::stop`], or the
+    /// other nodes treat the latest ones as undelivered.
+    pub fn prepare_stop(&self) {
+        self.inner.is_stopping.send_replace(true);
+    }
+
     /// Closes all links and releases the attached handlers. Queued data is discarded.
     pub fn stop(&self) {
         self.inner.is_stopped.send_replace(true);
@@ -399,6 +412,12 @@ impl Transport for Links {
         {
             Some(peer_link) => Box::pin(request_client::send_request(peer_link, request, limit)),
             None => Box::pin(std::future::ready(Err(TransportError::Unreachable))),
+        }
+    }
+
+    fn notify(&self, to: NodeId, request: Bytes) {
+        if let Some(peer_link) = self.inner.find_peer(to) {
+            peer_link.requests.notify(&request);
         }
     }
 

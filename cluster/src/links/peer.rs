@@ -8,7 +8,7 @@ use std::time::Duration;
 use parking_lot::Mutex;
 use tokio::io::AsyncRead;
 use tokio::sync::watch;
-use tokio::time::Instant;
+use tokio::time::{Instant, sleep};
 
 use super::Bounds;
 use super::frame::{Frame, FrameDecoder};
@@ -22,7 +22,7 @@ use crate::{NodeAddress, NodeId};
 /// Number of a peer's earlier incarnations for which the last received message number is kept.
 const INCARNATIONS_MAX: usize = 4;
 /// Pings are frequent, because the time since the last pong counts against the node timeout.
-const PINGS_PER_TIMEOUT: u32 = 10;
+pub const PINGS_PER_TIMEOUT: u32 = 10;
 
 pub struct PeerLink {
     pub node: NodeId,
@@ -313,25 +313,41 @@ impl Liveness<'_> {
         }
     }
 
-    /// Calls `send_ping` periodically to ping the peer, and returns an error once nothing has arrived for
-    /// `limit`.
-    pub async fn keep_alive(&self, limit: Duration, send_ping: impl Fn()) -> io::Error {
-        let mut ticks = tokio::time::interval((limit / 20).max(Duration::from_millis(1)));
-        ticks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
-        let mut pinged: Option<Instant> = None;
-        loop {
-            ticks.tick().await;
-            let last = *self.last.lock();
-            let quiet = last.elapsed();
-            if quiet >= limit {
-                return io::Error::new(io::ErrorKind::TimedOut, "the peer stopped responding");
-            }
-            if pinged.is_none_or(|at| at.elapsed() >= limit / PINGS_PER_TIMEOUT) {
-                pinged = Some(Instant::now());
-                send_ping();
-            }
-        }
+    pub fn silent_for(&self) -> Duration {
+        self.last.lock().elapsed()
     }
+
+    /// Calls `send_ping` periodically, and returns an error once nothing has arrived for `limit`.
+    /// Connections with the same `origin` ping at the same times, and so share a wake-up.
+    pub async fn keep_alive(
+        &self,
+        origin: Instant,
+        limit: Duration,
+        send_ping: impl Fn(),
+    ) -> io::Error {
+        let period = (limit / PINGS_PER_TIMEOUT).max(Duration::from_millis(1));
+        while self.silent_for() < limit {
+            send_ping();
+            let elapsed = origin.elapsed().as_nanos() % period.as_nanos();
+            let remaining = period - Duration::from_nanos(elapsed as u64);
+            sleep(remaining.min(limit.saturating_sub(self.silent_for()))).await;
+        }
+        timed_out()
+    }
+
+    /// Returns an error once nothing has arrived for `limit`.
+    pub async fn until_silent_for(&self, limit: Duration) -> io::Error {
+        while let Some(remaining) = limit.checked_sub(self.silent_for())
+            && !remaining.is_zero()
+        {
+            sleep(remaining).await;
+        }
+        timed_out()
+    }
+}
+
+fn timed_out() -> io::Error {
+    io::Error::new(io::ErrorKind::TimedOut, "the peer stopped responding")
 }
 
 #[cfg(test)]
@@ -366,7 +382,7 @@ mod tests {
         let pinged = AtomicU64::new(0);
         let limit = Duration::from_secs(4);
         liveness
-            .keep_alive(limit, || {
+            .keep_alive(begin, limit, || {
                 pinged.fetch_add(1, Ordering::Relaxed);
             })
             .await;

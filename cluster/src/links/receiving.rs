@@ -1,8 +1,8 @@
 //! Receives peer messages: delivers each once and in order, and sends delayed acknowledgements.
 //!
 //! An acknowledgement costs a write here and a read on the peer, as much as a peer message. Nothing
-//! waits for it; it only lets the sender free its copies. It is therefore sent after 64 KiB, or 10
-//! ms after the first message that it covers.
+//! waits for it; it only lets the sender free its copies. It therefore travels with the next pong,
+//! unless 64 KiB arrive before that.
 
 use std::io;
 use std::pin::{Pin, pin};
@@ -11,6 +11,7 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use tokio::io::AsyncRead;
+use tokio::sync::watch;
 use tokio::time::{Instant, Sleep, sleep};
 
 use super::Inner;
@@ -21,7 +22,8 @@ use super::write_queue::WriteQueue;
 use crate::{EncodedMessage, MessageReceiver};
 
 const ACK_AFTER_BYTES: usize = 64 * 1024;
-const ACK_DELAY: Duration = Duration::from_millis(10);
+/// Longer than the usual interval between pings.
+const ACK_DELAY: Duration = Duration::from_millis(500);
 
 /// Receives peer messages until the connection fails or is replaced.
 pub async fn run_receiver(
@@ -44,9 +46,9 @@ pub async fn run_receiver(
     };
     let limit = inner.bounds.silence * 2;
     tokio::select! {
-        error = receive_loop(intake, &liveness, &mut reader) => error,
+        error = receive_loop(intake, &liveness, &mut reader, inner.is_stopping.subscribe()) => error,
         Err(error) = write_queue.drain_to(&mut writer) => error,
-        error = liveness.keep_alive(limit, || {}) => error,
+        error = liveness.until_silent_for(limit) => error,
     }
 }
 
@@ -62,12 +64,15 @@ struct MessageDispatcher<'a> {
 struct PendingAck {
     bytes: usize,
     last: u64,
+    /// Whether a pong is being sent, which can carry the acknowledgement.
+    has_pong: bool,
 }
 
 async fn receive_loop(
     intake: MessageDispatcher<'_>,
     liveness: &Liveness<'_>,
     reader: &mut (impl AsyncRead + Unpin),
+    mut is_stopping: watch::Receiver<bool>,
 ) -> io::Error {
     let mut frames = FrameDecoder::new();
     let mut due = PendingAck::default();
@@ -76,9 +81,7 @@ async fn receive_loop(
         tokio::select! {
             biased;
             read = frames.fill(reader) => match read {
-                Ok(_) if liveness.record_activity_and_check_pong() => {
-                    intake.write_queue.put(FrameKind::Pong, 0, &[]);
-                }
+                Ok(_) if liveness.record_activity_and_check_pong() => intake.send_pong(0, &mut due),
                 Ok(_) => {}
                 Err(error) => return error,
             },
@@ -86,6 +89,7 @@ async fn receive_loop(
                 intake.send_ack(&mut due);
                 continue;
             }
+            Ok(()) = is_stopping.changed() => {}
         }
         let was_due = due.bytes > 0;
         match intake.deliver_buffered(&mut frames, &mut due) {
@@ -93,7 +97,8 @@ async fn receive_loop(
             Ok(false) => return io::Error::other("replaced by a newer connection"),
             Err(bad) => return bad.into(),
         }
-        if due.bytes >= ACK_AFTER_BYTES {
+        let is_free = std::mem::take(&mut due.has_pong) || *is_stopping.borrow();
+        if due.bytes >= ACK_AFTER_BYTES || (due.bytes > 0 && is_free) {
             intake.send_ack(&mut due);
         } else if due.bytes > 0 && !was_due {
             later.as_mut().reset(Instant::now() + ACK_DELAY);
@@ -125,13 +130,16 @@ impl MessageDispatcher<'_> {
                     }
                     due.last = receive_window.last;
                 }
-                FrameKind::Ping => {
-                    self.write_queue.put(FrameKind::Pong, frame.number, &[]);
-                }
+                FrameKind::Ping => self.send_pong(frame.number, due),
                 _ => {}
             }
         }
         Ok(true)
+    }
+
+    fn send_pong(&self, number: u64, due: &mut PendingAck) {
+        self.write_queue.put(FrameKind::Pong, number, &[]);
+        due.has_pong = true;
     }
 
     fn send_ack(&self, due: &mut PendingAck) {

@@ -11,9 +11,9 @@ use parking_lot::Mutex;
 use tokio::sync::oneshot;
 
 use super::Inner;
-use super::frame::{Frame, FrameKind};
+use super::frame::{Frame, FrameKind, NO_RESPONSE};
 use super::handshake::EstablishedLink;
-use super::peer::{Liveness, PeerLink};
+use super::peer::{Liveness, PINGS_PER_TIMEOUT, PeerLink};
 use super::write_queue::WriteQueue;
 use crate::transport::TransportError;
 
@@ -62,6 +62,13 @@ impl RequestClient {
         replies.into_values().for_each(|reply| {
             let _ = reply.send(Err(error));
         });
+    }
+
+    pub fn notify(&self, request: &[u8]) {
+        if !self.pending.lock().is_unreachable {
+            self.write_queue
+                .put(FrameKind::Request, NO_RESPONSE, request);
+        }
     }
 
     fn enqueue(
@@ -136,12 +143,15 @@ pub async fn run_requests(inner: &Inner, peer_link: &PeerLink, link: Established
     requests.pending.lock().is_unreachable = false;
     let (mut reader, mut writer) = tokio::io::split(link.channel);
     let liveness = Liveness::new(peer_link);
+    // The responses to heartbeats and reports make most pings unnecessary.
     let send_ping = || {
-        requests.write_queue.put(FrameKind::Ping, 0, &[]);
+        if liveness.silent_for() >= inner.bounds.silence / PINGS_PER_TIMEOUT / 2 {
+            requests.write_queue.put(FrameKind::Ping, 0, &[]);
+        }
     };
     tokio::select! {
         error = liveness.read_frames(&mut reader, |frame| requests.handle_frame(frame)) => error,
         Err(error) = requests.write_queue.drain_to(&mut writer) => error,
-        error = liveness.keep_alive(inner.bounds.silence, send_ping) => error,
+        error = liveness.keep_alive(inner.started, inner.bounds.silence, send_ping) => error,
     }
 }

@@ -7,7 +7,7 @@ use tokio::io::AsyncRead;
 use tokio::sync::Semaphore;
 
 use super::Inner;
-use super::frame::{Frame, FrameDecoder, FrameKind};
+use super::frame::{Frame, FrameDecoder, FrameKind, NO_RESPONSE};
 use super::handshake::EstablishedLink;
 use super::peer::{Liveness, PeerLink};
 use super::write_queue::WriteQueue;
@@ -41,7 +41,7 @@ pub async fn serve_requests(
     tokio::select! {
         error = receive_loop(context, &liveness, &mut reader) => error,
         Err(error) = write_queue.drain_to(&mut writer) => error,
-        error = liveness.keep_alive(limit, || {}) => error,
+        error = liveness.until_silent_for(limit) => error,
     }
 }
 
@@ -92,7 +92,9 @@ async fn spawn_request(context: &RequestContext, room: &Arc<Semaphore>, frame: F
     let node = context.node;
     tokio::spawn(async move {
         let answer = answers.answer(node, frame.body).await;
-        if !write_queue.put(FrameKind::Response, frame.number, &answer) {
+        if frame.number != NO_RESPONSE
+            && !write_queue.put(FrameKind::Response, frame.number, &answer)
+        {
             write_queue.put(FrameKind::Failed, frame.number, &[]);
         }
         drop(permit);

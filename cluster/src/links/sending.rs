@@ -41,7 +41,7 @@ pub async fn run_sender(inner: &Inner, peer_link: &PeerLink, link: EstablishedLi
     tokio::select! {
         error = liveness.read_frames(&mut reader, handle_frame) => error,
         Err(error) = send(&peer_link.outbox, &is_ping_due, &mut writer) => error,
-        error = liveness.keep_alive(inner.bounds.silence, send_ping) => error,
+        error = liveness.keep_alive(inner.started, inner.bounds.silence, send_ping) => error,
     }
 }
 

@@ -73,27 +73,37 @@ impl Inner {
                 } else {
                     None
                 };
-                self.propose_locally(batch).await
+                self.propose_locally(from, batch).await
             }
             LeaderRequest::Join { node, peer } => self.add_node(node, peer).await,
             LeaderRequest::Remove { node } => leader_duties::remove(self, node).await,
             LeaderRequest::Lead { node } => self.handle_leadership_transfer(node).await,
             LeaderRequest::Upgrade { version } => upgrade::raise(self, version).await,
-            LeaderRequest::Append(record) => self.append_record(&record).await,
+            LeaderRequest::Append(record) => self.append_record(from, &record).await,
             LeaderRequest::Report(report) => LeaderReply::Decision {
                 exclusion: self.exclusions.lock().record(from, report, Instant::now()),
                 committed: self.log_observer.applied_index(),
             },
-            LeaderRequest::ReadIndex => {
-                if let Some(last) = last_leader
-                    && let Some(index) = self.raft.read_index_for(from, last).await
-                {
-                    return LeaderReply::Index(index);
+            LeaderRequest::ReadIndex | LeaderRequest::EndIndex => {
+                let Some(mut index) = self.read_index_for(from, last_leader).await else {
+                    return LeaderReply::RetryLater;
+                };
+                if request == LeaderRequest::EndIndex {
+                    index = index.max(self.raft.status().last_log);
                 }
-                let index = self.raft.read_index().await;
-                index.map_or(LeaderReply::RetryLater, LeaderReply::Index)
+                self.raft.awaited.add(from, index);
+                LeaderReply::Index(index)
             }
         }
+    }
+
+    async fn read_index_for(&self, from: NodeId, last_leader: Option<Leadership>) -> Option<u64> {
+        if let Some(last) = last_leader
+            && let Some(index) = self.raft.read_index_for(from, last).await
+        {
+            return Some(index);
+        }
+        self.raft.read_index().await
     }
 
     async fn add_node(&self, node: NodeId, peer: NodeAddress) -> LeaderReply {

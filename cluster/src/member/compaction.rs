@@ -14,7 +14,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 
 use super::Inner;
 
@@ -35,7 +35,7 @@ pub async fn run(inner: Arc<Inner>) {
     let mut snapshot = (0, 0);
     let mut purged = 0;
     loop {
-        sleep(TICK).await;
+        inner.raft.beat.sleep(TICK).await;
         let status = inner.raft.status();
         if snapshot.0 != status.snapshot {
             snapshot = (status.snapshot, inner.raft.snapshot_bytes());

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 
 use super::Inner;
 use super::exclusions::{Exclusions, Observation};
@@ -29,7 +29,7 @@ pub async fn run(inner: Arc<Inner>) {
     let mut watch = FailureDetector::default();
     let mut last = Instant::now();
     loop {
-        sleep(TICK).await;
+        inner.raft.beat.sleep(TICK).await;
         let now = Instant::now();
         if now.duration_since(last) > SUSPEND_THRESHOLD {
             watch = FailureDetector::default();
@@ -213,7 +213,10 @@ async fn declare_down(
     if !commands.is_empty() {
         // On a timeout or loss of leadership, the next tick or the next leader proposes it again.
         let _ = inner
-            .propose_locally(leader_batch(inner, commands).encode(inner.table.version()))
+            .propose_locally(
+                inner.id,
+                leader_batch(inner, commands).encode(inner.table.version()),
+            )
             .await;
     }
 }
@@ -279,7 +282,7 @@ pub async fn remove(inner: &Inner, node: NodeId) -> LeaderReply {
     if !inner.table.node(node).is_some_and(|seen| seen.is_removed) {
         let remove = leader_batch(inner, vec![Command::Remove { node }]);
         if inner
-            .propose_locally(remove.encode(inner.table.version()))
+            .propose_locally(inner.id, remove.encode(inner.table.version()))
             .await
             != LeaderReply::Done
         {

@@ -27,6 +27,7 @@ use std::time::Duration;
 use parking_lot::Mutex;
 use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
+use tokio::time::Instant;
 use xmpp_core::{BareJid, Jid};
 
 use crate::envelope::{LeaderReply, LeaderRequest};
@@ -163,6 +164,8 @@ struct Inner {
     join_lock: tokio::sync::RwLock<()>,
     /// `None` if the log carries no records.
     record_reader: Option<RecordReader>,
+    /// See [`RecordLog::current_as_of`].
+    current_as_of: Mutex<Option<Instant>>,
     own_condition: OwnCondition,
     /// Empty unless this node is the leader.
     exclusions: Mutex<Exclusions>,
@@ -244,6 +247,7 @@ impl Member {
             compaction_requested_at: AtomicU64::new(0),
             join_lock: Default::default(),
             record_reader,
+            current_as_of: Mutex::default(),
             own_condition: OwnCondition::default(),
             exclusions: Mutex::default(),
         });
@@ -253,7 +257,11 @@ impl Member {
         let announcing = stall::spawn(upgrade::announce_version(inner.clone()));
         let compaction = stall::spawn(compaction::run(inner.clone()));
         let reporting = stall::spawn(reporting::run(inner.clone()));
-        let tasks = vec![proposer, duties, rejoin, announcing, compaction, reporting];
+        let shared = inner.clone();
+        let timers = stall::spawn(async move { shared.raft.run_timers().await });
+        let tasks = vec![
+            proposer, duties, rejoin, announcing, compaction, reporting, timers,
+        ];
         Ok(Member {
             inner,
             tasks: Mutex::new(tasks),
@@ -390,7 +398,31 @@ impl Member {
         command: Command,
         expect: impl FnOnce(Reply) -> Option<T>,
     ) -> Result<T, ClusterError> {
-        let reply = self.inner.enqueue(command)?;
+        self.submit_with(command, false, expect).await
+    }
+
+    async fn submit_close(
+        &self,
+        jid: &Jid,
+        session: SessionId,
+        is_deferrable: bool,
+    ) -> Result<Option<SessionId>, ClusterError> {
+        let jid = jid.clone();
+        let next_willing = |reply| match reply {
+            Reply::Closed { next_willing } => Some(next_willing),
+            _ => None,
+        };
+        self.submit_with(Command::Close { jid, session }, is_deferrable, next_willing)
+            .await
+    }
+
+    async fn submit_with<T>(
+        &self,
+        command: Command,
+        is_deferrable: bool,
+        expect: impl FnOnce(Reply) -> Option<T>,
+    ) -> Result<T, ClusterError> {
+        let reply = self.inner.enqueue(command, is_deferrable)?;
         match tokio::time::timeout(self.inner.settings.quorum_wait, reply).await {
             Ok(Ok(Some(reply))) => expect(reply).ok_or(ClusterError::Unknown),
             // The request timed out, or this node was declared down meanwhile. The client must
@@ -491,14 +523,28 @@ impl Cluster for Member {
         jid: &'a Jid,
         session: SessionId,
     ) -> Fut<'a, Result<Option<SessionId>, ClusterError>> {
-        let command = Command::Close {
-            jid: jid.clone(),
-            session,
-        };
-        Box::pin(self.submit(command, |reply| match reply {
-            Reply::Closed { next_willing } => Some(next_willing),
-            _ => None,
-        }))
+        Box::pin(self.submit_close(jid, session, false))
+    }
+
+    fn close_deferred<'a>(
+        &'a self,
+        jid: &'a Jid,
+        session: SessionId,
+    ) -> Fut<'a, Result<Option<SessionId>, ClusterError>> {
+        Box::pin(self.submit_close(jid, session, true))
+    }
+
+    fn position(&self) -> u64 {
+        self.inner.record_reader.as_ref().map_or(0, |reader| {
+            let observed = reader.observed.load(Ordering::SeqCst);
+            observed.max(self.inner.log_observer.applied_index())
+        })
+    }
+
+    fn observe_position(&self, position: u64) {
+        if let Some(reader) = &self.inner.record_reader {
+            reader.observed.fetch_max(position, Ordering::SeqCst);
+        }
     }
 
     fn catch_up(&self) -> Fut<'_, Result<(), ClusterError>> {

@@ -8,7 +8,7 @@
 //! session minutes later. Since it may have been applied anyway, it is replaced by a `Close` in a
 //! batch with a higher number. The old batch cannot be applied after that one.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -23,8 +23,8 @@ use super::log_observer::Replies;
 use crate::envelope::{LeaderReply, LeaderRequest};
 use crate::raft::ProposeError;
 use crate::{
-    BATCH_MAX_COMMANDS, Batch, BatchReply, Boot, ClusterError, Command, Entry, Opened, Presence,
-    Reply, SessionId, WillingChange,
+    BATCH_MAX_COMMANDS, Batch, BatchReply, Boot, ClusterError, Command, Entry, NodeId, Opened,
+    Presence, Reply, SessionId, WillingChange,
 };
 
 /// Delay between two attempts. A leader change ends it early.
@@ -34,6 +34,10 @@ const ATTEMPT_TIMEOUT: Duration = Duration::from_secs(1);
 /// If the clock went back, the new start number is set this far beyond the node's previous one.
 /// This exceeds the number of session ids that a process issues.
 const CLOCK_ROLLBACK_OFFSET: u64 = 1 << 32;
+/// How long a deferrable command waits to share an entry (delivery: deferred-writes).
+const MAX_DEFERRAL: Duration = Duration::from_millis(45);
+/// It waits only if another command is likely: after this many batches within this period.
+const BUSY: (usize, Duration) = (8, Duration::from_secs(2));
 
 /// A command in a batch. A batch gets a new number whenever it changes, so it may be in the log
 /// under two numbers:
@@ -48,6 +52,7 @@ const CLOCK_ROLLBACK_OFFSET: u64 = 1 << 32;
 pub struct PendingCommand {
     command: Command,
     caller: Caller,
+    is_deferrable: bool,
 }
 
 enum Caller {
@@ -62,11 +67,16 @@ enum Caller {
 }
 
 impl PendingCommand {
-    fn detached(command: Command) -> PendingCommand {
+    fn new(command: Command, caller: Caller) -> PendingCommand {
         PendingCommand {
             command,
-            caller: Caller::Detached,
+            caller,
+            is_deferrable: false,
         }
+    }
+
+    fn detached(command: Command) -> PendingCommand {
+        PendingCommand::new(command, Caller::Detached)
     }
 }
 
@@ -80,6 +90,7 @@ impl Inner {
     pub(super) fn enqueue(
         &self,
         command: Command,
+        is_deferrable: bool,
     ) -> Result<oneshot::Receiver<Option<Reply>>, ClusterError> {
         let due = match &command {
             Command::Presence {
@@ -102,6 +113,7 @@ impl Inner {
             match self.queue.try_send(PendingCommand {
                 command,
                 caller: Caller::Waiting(reply),
+                is_deferrable,
             }) {
                 Ok(()) => return Ok(receiver),
                 Err(mpsc::error::TrySendError::Closed(_)) => return Err(ClusterError::Stopped),
@@ -130,6 +142,8 @@ pub struct Proposer {
     batch: Vec<PendingCommand>,
     /// Commands for the next batch.
     next_batch: Vec<PendingCommand>,
+    /// When the latest batches were first proposed, oldest first.
+    proposed: VecDeque<Instant>,
 }
 
 impl Proposer {
@@ -142,6 +156,7 @@ impl Proposer {
             number: 0,
             batch: Vec::new(),
             next_batch: Vec::new(),
+            proposed: VecDeque::new(),
         }
     }
 
@@ -278,6 +293,9 @@ impl Proposer {
                     None => return std::future::pending().await,
                 },
             }
+            if self.is_busy() {
+                let _ = timeout(MAX_DEFERRAL, self.gather_deferrable()).await;
+            }
         }
         while self.batch.len() < BATCH_MAX_COMMANDS
             && let Ok(next) = self.queue.try_recv()
@@ -301,8 +319,27 @@ impl Proposer {
         }
     }
 
+    fn is_busy(&self) -> bool {
+        self.proposed.len() == BUSY.0 && self.proposed[0].elapsed() < BUSY.1
+    }
+
+    /// Adds commands to the batch until one of them must not wait.
+    async fn gather_deferrable(&mut self) {
+        while self.batch.len() < BATCH_MAX_COMMANDS
+            && self.batch.last().is_some_and(|last| last.is_deferrable)
+            && let Some(next) = self.queue.recv().await
+        {
+            self.batch.push(next);
+        }
+    }
+
     /// Proposes the batch until it has been applied locally, or this node is declared down.
     async fn commit_batch(&mut self) {
+        let begun = Instant::now();
+        if self.proposed.len() == BUSY.0 {
+            self.proposed.pop_front();
+        }
+        self.proposed.push_back(begun);
         self.number += 1;
         let mut replies = self
             .inner
@@ -320,6 +357,7 @@ impl Proposer {
                 .collect();
             match self.attempt(commands, &mut replies).await {
                 Some((number, BatchReply::Applied(replies))) => {
+                    *self.inner.current_as_of.lock() = Some(begun);
                     self.reply_to_batch(number, replies.into_iter().map(Some).collect());
                 }
                 Some((number, BatchReply::Repeated)) => {
@@ -359,13 +397,7 @@ impl Proposer {
         for (pending, reply) in self.batch.iter_mut().zip(replies) {
             if matches!(pending.caller, Caller::Waiting(_) | Caller::Detached) {
                 let caller = std::mem::replace(&mut pending.caller, Caller::Answered);
-                settled.push((
-                    PendingCommand {
-                        command: pending.command.clone(),
-                        caller,
-                    },
-                    reply,
-                ));
+                settled.push((PendingCommand::new(pending.command.clone(), caller), reply));
             }
         }
         settled
@@ -416,10 +448,7 @@ impl Proposer {
                     jid: jid.clone(),
                     session: *session,
                 };
-                *pending = PendingCommand {
-                    command,
-                    caller: Caller::Abandoned,
-                };
+                *pending = PendingCommand::new(command, Caller::Abandoned);
                 was_abandoned = true;
             }
         }
@@ -537,10 +566,8 @@ impl Proposer {
         for pending in whole.filter(|pending| !matches!(pending.caller, Caller::Answered)) {
             match (&pending.command, pending.caller) {
                 (Command::Presence { .. } | Command::Close { .. }, caller) => {
-                    self.batch.push(PendingCommand {
-                        command: pending.command,
-                        caller,
-                    });
+                    self.batch
+                        .push(PendingCommand::new(pending.command, caller));
                 }
                 (_, Caller::Waiting(caller)) => _ = caller.send(None),
                 _ => {}
@@ -555,7 +582,7 @@ impl Inner {
     pub(super) async fn propose(&self, batch: bytes::Bytes) -> bool {
         match self.raft.leader() {
             Some(leader) if leader == self.id => {
-                matches!(self.propose_locally(batch).await, LeaderReply::Done)
+                self.propose_locally(self.id, batch).await == LeaderReply::Done
             }
             Some(leader) => {
                 let request = LeaderRequest::Propose(batch).encode(self.table.version());
@@ -577,9 +604,12 @@ impl Inner {
         }
     }
 
-    pub(super) async fn propose_locally(&self, batch: bytes::Bytes) -> LeaderReply {
+    pub(super) async fn propose_locally(&self, from: NodeId, batch: bytes::Bytes) -> LeaderReply {
         match timeout(ATTEMPT_TIMEOUT, self.raft.propose(batch)).await {
-            Ok(Ok(())) => LeaderReply::Done,
+            Ok(Ok(index)) => {
+                self.raft.awaited.add(from, index);
+                LeaderReply::Done
+            }
             Ok(Err(ProposeError::NotLeader(leader))) => LeaderReply::NotLeader(leader),
             Ok(Err(ProposeError::Unknown | ProposeError::Stopped)) | Err(_) => {
                 LeaderReply::RetryLater

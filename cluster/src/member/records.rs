@@ -7,13 +7,14 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use tokio::sync::watch;
-use tokio::time::timeout;
+use tokio::time::{Instant, timeout};
 
 use super::Inner;
-use crate::Fut;
 use crate::envelope::{LeaderReply, LeaderRequest};
 use crate::raft::{LogMark, ReadError, RecordPage};
 use crate::transport::TransportError;
+use crate::wire::REPORTS;
+use crate::{Fut, NodeId};
 
 /// The maximum size of a record. An entry must fit into one frame of a link.
 pub const RECORD_MAX_BYTES: usize = 12 << 20;
@@ -42,6 +43,8 @@ pub(super) struct RecordReader {
     /// The entries up to this index are no longer needed on this node.
     pub released: AtomicU64,
     pub is_ready: watch::Sender<bool>,
+    /// The highest index that another node has reported as committed.
+    pub observed: AtomicU64,
 }
 
 impl RecordReader {
@@ -50,6 +53,7 @@ impl RecordReader {
             keep_bytes,
             released: AtomicU64::new(0),
             is_ready: watch::Sender::new(false),
+            observed: AtomicU64::new(0),
         }
     }
 }
@@ -71,12 +75,41 @@ impl RecordLog {
 
     /// Makes one attempt to learn an index at or after every entry committed before this call.
     pub fn read_index(&self) -> Fut<'_, Option<u64>> {
-        Box::pin(async {
-            match self.ask_leader(LeaderRequest::ReadIndex).await {
-                Ok(LeaderReply::Index(index)) => Some(index),
-                _ => None,
-            }
-        })
+        Box::pin(self.ask_for_index(LeaderRequest::ReadIndex))
+    }
+
+    /// Like [`RecordLog::read_index`], but also covers the entries that the leader has accepted and
+    /// not committed yet. The log may never reach the index if the leader changes. Returns `None`
+    /// before cluster version 7.
+    pub fn end_index(&self) -> Fut<'_, Option<u64>> {
+        if self.version() < REPORTS {
+            return Box::pin(std::future::ready(None));
+        }
+        Box::pin(self.ask_for_index(LeaderRequest::EndIndex))
+    }
+
+    /// Returns the latest time at which this node has proposed a change of the session table that it
+    /// has since applied. [`RecordLog::committed`] covers every entry that was committed by then.
+    pub fn current_as_of(&self) -> Option<Instant> {
+        *self.0.current_as_of.lock()
+    }
+
+    /// Returns the highest index that was passed to
+    /// [`Cluster::observe_position`](crate::Cluster::observe_position).
+    pub fn observed(&self) -> u64 {
+        let reader = self.0.record_reader.as_ref();
+        reader.map_or(0, |reader| reader.observed.load(Ordering::SeqCst))
+    }
+
+    /// Returns the cluster version.
+    pub fn version(&self) -> u8 {
+        self.0.table.version()
+    }
+
+    /// Waits until this node knows that an entry after `index` is committed. A follower learns that
+    /// of another node's record with the next entry or heartbeat, unless it asks for an index.
+    pub fn until_committed_after(&self, index: u64) -> Fut<'_, u64> {
+        Box::pin(self.0.log_observer.until_applied_after(index))
     }
 
     /// Waits until an entry after `after` is committed, and returns the next records.
@@ -128,6 +161,13 @@ impl RecordLog {
         Box::pin(self.0.raft.wait_for_leader_change(limit))
     }
 
+    async fn ask_for_index(&self, request: LeaderRequest) -> Option<u64> {
+        match self.ask_leader(request).await {
+            Ok(LeaderReply::Index(index)) => Some(index),
+            _ => None,
+        }
+    }
+
     async fn ask_leader(&self, request: LeaderRequest) -> Result<LeaderReply, AppendError> {
         let inner = &self.0;
         let leader = inner.raft.leader().ok_or(AppendError::NoLeader)?;
@@ -157,14 +197,14 @@ impl RecordLog {
 
 impl Inner {
     /// Appends a record; runs on the leader.
-    pub(super) async fn append_record(&self, record: &[u8]) -> LeaderReply {
+    pub(super) async fn append_record(&self, from: NodeId, record: &[u8]) -> LeaderReply {
         // Without a quorum the entry would be in doubt. Refusing it gives its sender a clear error.
         let is_isolated = !self.raft.status().has_quorum(&self.settings);
         if self.record_reader.is_none() || record.len() > RECORD_MAX_BYTES || is_isolated {
             return LeaderReply::NotLeader(None);
         }
         let entry = crate::raft::records::to_entry(record);
-        match self.propose_locally(entry).await {
+        match self.propose_locally(from, entry).await {
             LeaderReply::Done => LeaderReply::Done,
             // An entry that this node drops after losing its leadership may survive on another.
             _ => LeaderReply::RetryLater,

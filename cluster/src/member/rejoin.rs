@@ -8,8 +8,6 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use tokio::time::sleep;
-
 use super::Inner;
 use crate::NodeId;
 use crate::envelope::LeaderRequest;
@@ -22,7 +20,7 @@ const REQUEST_TIMEOUT: Duration = Duration::from_secs(2);
 pub async fn run(inner: Arc<Inner>) {
     let mut attempts = 0;
     while !inner.log_observer.is_removed() {
-        sleep(CHECK_INTERVAL).await;
+        inner.raft.beat.sleep(CHECK_INTERVAL).await;
         let status = inner.raft.status();
         // A node that has never been a member waits for the server to call `Member::join`.
         let Some(own_node) = status.members.get(&inner.id) else {

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 use tokio::sync::watch;
-use tokio::time::{Instant, sleep_until, timeout};
+use tokio::time::{Instant, timeout};
 
 use super::Inner;
 use super::lag::LagMeter;
@@ -52,7 +52,8 @@ pub async fn run(inner: Arc<Inner>) {
                 own.exclusion.send_replace(exclusion);
             }
         }
-        sleep_until(next).await;
+        let remaining = next.saturating_duration_since(Instant::now());
+        inner.raft.beat.sleep(remaining).await;
     }
 }
 

@@ -139,7 +139,7 @@ pub async fn raise(inner: &Inner, version: u8) -> LeaderReply {
     // Once this entry is applied, so are all entries from earlier leaders.
     let announcement =
         Batch::version_announcement(inner.id, inner.table.reads()).encode(inner.table.version());
-    if inner.propose_locally(announcement).await != LeaderReply::Done {
+    if inner.propose_locally(inner.id, announcement).await != LeaderReply::Done {
         return LeaderReply::RetryLater;
     }
     if !inner
@@ -156,7 +156,9 @@ pub async fn raise(inner: &Inner, version: u8) -> LeaderReply {
         "raising the cluster version: all members support it"
     );
     let raising = leader_batch(inner, vec![Command::Upgrade { version }]);
-    inner.propose_locally(raising.encode(version)).await
+    inner
+        .propose_locally(inner.id, raising.encode(version))
+        .await
 }
 
 impl Inner {

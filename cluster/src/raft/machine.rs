@@ -155,6 +155,7 @@ impl RaftStateMachine<Types> for StateMachine {
     where
         S: Stream<Item = Result<EntryResponder<Types>, io::Error>> + Unpin + OptionalSend,
     {
+        let reported = self.last;
         while let Some(next) = entries.next().await {
             let (entry, responder) = next?;
             let entry = unseal(entry);
@@ -163,7 +164,13 @@ impl RaftStateMachine<Types> for StateMachine {
                 EntryPayload::Normal(Proposal(bytes)) if is_record(&bytes) => {
                     self.observer.record(bytes.len());
                 }
-                EntryPayload::Normal(Proposal(bytes)) => self.apply_batch(bytes).await?,
+                EntryPayload::Normal(Proposal(bytes)) => {
+                    // The batch's proposer takes it as a barrier for the records before it.
+                    if self.last != reported {
+                        self.observer.applied_up_to(self.last_index());
+                    }
+                    self.apply_batch(bytes).await?;
+                }
                 EntryPayload::Membership(membership) => {
                     self.membership = StoredMembership::new(Some(entry.log_id), membership);
                     self.report_members();

@@ -3,6 +3,8 @@
 //! The rest of the crate uses `RaftNode` to propose entries, find the leader and change the
 //! membership.
 
+mod announcements;
+mod beat;
 mod codec;
 mod force_new_cluster;
 mod history;

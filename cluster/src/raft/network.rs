@@ -5,15 +5,20 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
+use futures_util::Stream;
 use openraft::OptionalSend;
 use openraft::alias::VoteOf;
+use openraft::base::{BoxFuture, BoxStream};
 use openraft::errors::{NetworkError, RPCError, ReplicationClosed, StreamingError, Unreachable};
-use openraft::network::{Backoff, RPCOption, RaftNetworkFactory, RaftNetworkV2};
+use openraft::network::{
+    Backoff, RPCOption, RaftNetworkFactory, RaftNetworkV2, stream_append_sequential,
+};
 use openraft::raft::{
-    AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, TransferLeaderRequest,
-    TransferLeaderResponse, VoteRequest, VoteResponse,
+    AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, StreamAppendResult,
+    TransferLeaderRequest, TransferLeaderResponse, VoteRequest, VoteResponse,
 };
 
+use super::announcements::{AwaitedCommits, without_announcements};
 use super::message::{Request, Response, SnapshotChunk};
 use super::snapshots::{SnapshotBody, SnapshotStore};
 use super::{HistoryGuard, NodeAddress, Snapshot, Types};
@@ -34,6 +39,8 @@ const APPEND_TIMEOUT: Duration = Duration::from_secs(1);
 /// one would leave a cluster with slow disks without a leader. A late vote is harmless.
 pub(super) const VOTE_TIMEOUT: Duration = Duration::from_secs(5);
 
+type AppendResult = Result<StreamAppendResult<Types>, RPCError<Types>>;
+
 pub struct RaftNetwork {
     pub transport: Arc<dyn Transport>,
     pub guard: Arc<HistoryGuard>,
@@ -47,6 +54,7 @@ pub struct RaftNetwork {
     /// Half of the leader's lease. Heartbeats are sent one after another, so this is both the
     /// longest round trip that can renew the lease, and the longest gap that a follower sees.
     pub heartbeat_timeout: Duration,
+    pub awaited: Arc<AwaitedCommits>,
 }
 
 pub struct RaftConnection {
@@ -56,6 +64,7 @@ pub struct RaftConnection {
     transfers: Arc<AtomicU64>,
     snapshots: SnapshotStore,
     heartbeat_timeout: Duration,
+    awaited: Arc<AwaitedCommits>,
 }
 
 impl RaftNetworkFactory<Types> for RaftNetwork {
@@ -71,6 +80,7 @@ impl RaftNetworkFactory<Types> for RaftNetwork {
             transfers: self.transfers.clone(),
             snapshots: self.snapshots.clone(),
             heartbeat_timeout: self.heartbeat_timeout,
+            awaited: self.awaited.clone(),
         }
     }
 }
@@ -161,6 +171,24 @@ impl RaftNetworkV2<Types> for RaftConnection {
             Response::Append(answer) => Ok(answer),
             _ => Err(LinkError::Failed.into()),
         }
+    }
+
+    fn stream_append<'s, S>(
+        &'s mut self,
+        requests: S,
+        option: RPCOption,
+    ) -> BoxFuture<'s, Result<BoxStream<'s, AppendResult>, RPCError<Types>>>
+    where
+        S: Stream<Item = AppendEntriesRequest<Types>> + OptionalSend + Unpin + 'static,
+    {
+        let (guard, table, to) = (self.guard.clone(), self.table.clone(), self.to);
+        let announce = move |append| {
+            let request = Request::Append(append);
+            let bytes = envelope::encode_raft(table.version(), |out| request.put(out));
+            guard.notify(to, &request, &bytes);
+        };
+        let requests = without_announcements(requests, self.awaited.subscribe(to), announce);
+        stream_append_sequential(self, requests, option)
     }
 
     async fn vote(

@@ -8,16 +8,19 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use openraft::errors::{ClientWriteError, InitializeError, RaftError};
+use openraft::raft::AppendEntriesResponse;
 use openraft::storage::RaftLogStorage;
 use openraft::{ChangeMembers, Config, ReadPolicy, SnapshotPolicy};
 use parking_lot::Mutex;
 use tokio::time::Instant;
 
+use super::announcements::AwaitedCommits;
+use super::beat::Beat;
 use super::history::guard::{HistoryGuard, Presented};
 use super::log::{Log, Storage};
 use super::log_redb::{FlushProgress, find_damage};
 use super::machine::{ApplyObserver, StateMachine};
-use super::message::Request;
+use super::message::{Request, Response};
 use super::network::RaftNetwork;
 use super::read_index::{Leadership, confirms};
 use super::records::{ReadError, RecordPage};
@@ -73,6 +76,9 @@ pub(crate) struct RaftNode {
     raft: Raft,
     /// Every request to and from other nodes passes through this.
     pub guard: Arc<HistoryGuard>,
+    pub beat: Beat,
+    /// On the leader, the commits that each follower must learn of at once.
+    pub awaited: Arc<AwaitedCommits>,
     incoming: Arc<SnapshotReceiver>,
     snapshots: SnapshotStore,
     /// Provides the version in which responses are encoded.
@@ -167,7 +173,9 @@ impl RaftNode {
             transport.clone(),
             quorum_lifetime,
         ));
+        let awaited = Arc::<AwaitedCommits>::default();
         let links = RaftNetwork {
+            awaited: awaited.clone(),
             transport,
             guard: guard.clone(),
             table: table.clone(),
@@ -185,6 +193,8 @@ impl RaftNode {
         Ok(RaftNode {
             raft,
             guard,
+            beat: Beat::new(settings),
+            awaited,
             incoming,
             snapshots: store,
             table: own_table,
@@ -208,13 +218,19 @@ impl RaftNode {
             })
     }
 
+    /// Sends the leader's heartbeats, and enables a follower's election timer. It never returns.
+    pub async fn run_timers(&self) {
+        self.beat.run(&self.raft).await;
+    }
+
     pub async fn is_initialized(&self) -> bool {
         self.raft.is_initialized().await.unwrap_or(false)
     }
 
-    pub async fn propose(&self, batch: Bytes) -> Result<(), ProposeError> {
+    /// Commits an entry, and returns its index.
+    pub async fn propose(&self, batch: Bytes) -> Result<u64, ProposeError> {
         match self.raft.client_write(Proposal(batch)).await {
-            Ok(_) => Ok(()),
+            Ok(written) => Ok(written.log_id.index),
             Err(error) => Err(propose_error(&error)),
         }
     }
@@ -317,6 +333,9 @@ impl RaftNode {
             *self.last_leader_contact.lock() = Instant::now();
         }
         let answer = serve(&self.raft, &self.incoming, from, request).await;
+        if let Response::Append(AppendEntriesResponse::Success) = answer {
+            self.beat.record();
+        }
         Ok(envelope::encode_raft(self.table.version(), |out| {
             answer.put(out)
         }))
@@ -410,6 +429,8 @@ fn config(settings: &Settings) -> Result<Config, StartError> {
     let config = Config {
         cluster_name: "meerkat".to_owned(),
         heartbeat_interval: millis(settings.heartbeat),
+        // An append replaces a heartbeat. The previous heartbeat must not, so this is shorter.
+        heartbeat_min_interval: Some(millis(settings.heartbeat * 3 / 4)),
         election_timeout_min: millis(settings.election_min),
         election_timeout_max: millis(settings.election_max),
         enable_pre_vote: Some(true),

@@ -39,6 +39,11 @@ pub trait Transport: Send + Sync + 'static {
         limit: Duration,
     ) -> Fut<'static, Result<Bytes, TransportError>>;
 
+    /// Sends a request whose response is not needed. It may be lost.
+    fn notify(&self, to: NodeId, request: Bytes) {
+        crate::stall::spawn(self.request(to, request, Duration::from_secs(1)));
+    }
+
     /// Sets a node's address. Called before the first request to the node, and whenever the address
     /// changes.
     fn know(&self, node: NodeId, peer: &NodeAddress);

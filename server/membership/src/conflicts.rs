@@ -16,7 +16,7 @@ use tokio::time::Instant;
 
 use crate::{ClusterNode, JoinProgress, Membership};
 
-const CHECK_INTERVAL: Duration = Duration::from_millis(250);
+const CHECK_INTERVAL: Duration = Duration::from_millis(200);
 /// The time for which a greeting counts as current.
 const GREETING_LIFETIME: Duration = Duration::from_secs(10);
 

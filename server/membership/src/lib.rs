@@ -268,6 +268,7 @@ impl Membership {
         let ClusterMode::In(inner) = &self.kind else {
             return;
         };
+        inner.links.prepare_stop();
         let was_member = !inner.progress.borrow().is_over();
         if was_member {
             inner.progress.send_replace(JoinProgress::Stopped);

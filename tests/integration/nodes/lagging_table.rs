@@ -3,6 +3,8 @@
 
 use std::time::Duration;
 
+use xmpp_core::Jid;
+
 use super::{Client, SETTLED, Servers, bare, pause};
 
 const LAGGING: usize = 2;
@@ -18,6 +20,11 @@ async fn scene(are_contacts: bool) -> (Servers, Client, Client) {
     juliet.all().await;
     let disk = &servers.cluster.disks[LAGGING];
     disk.set_flush_delay(Duration::from_millis(300));
+    // The node gets no further entry while it syncs this one. It would apply one at the next heartbeat.
+    let leader = servers.nodes[0].router.cluster();
+    let nurse = Jid::parse("nurse@localhost/kitchen").expect("a JID");
+    let opened = leader.open(&nurse, leader.next_session()).await;
+    opened.expect("a quorum");
     let (romeo, _) = servers.log_in(1, "romeo", "orchard").await;
     let table = servers.nodes[LAGGING].router.cluster();
     assert!(table.find(&bare("romeo")).is_empty(), "the table lags");

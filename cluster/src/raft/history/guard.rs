@@ -202,6 +202,26 @@ impl HistoryGuard {
         answer.map_err(|_| TransportError::Unreachable)
     }
 
+    /// Sends a Raft RPC that needs no response. The next one that has a response finds any conflict.
+    pub(in crate::raft) fn notify(&self, to: NodeId, rpc: &Request, encoded: &Bytes) {
+        let request = self.wrap(to, self.outline_for(rpc, u64::MAX), encoded);
+        self.transport.notify(to, request);
+    }
+
+    fn wrap(&self, to: NodeId, outline: LogHistory, request: &Bytes) -> Bytes {
+        // Otherwise the other node may run an earlier release.
+        let is_understood = outline.is_hashed() || self.state.lock().conflicts.contains_key(&to);
+        if !is_understood {
+            return request.clone();
+        }
+        let mut out = Vec::with_capacity(request.len() + 256);
+        out.extend(PREFIX);
+        out.push(u8::from(outline.known_from <= self.own.lock().known_from));
+        outline.put(&mut out);
+        put_bytes(&mut out, request);
+        out.into()
+    }
+
     /// The inner error is a rejection, with the other node's commit index.
     async fn send(
         &self,
@@ -210,18 +230,7 @@ impl HistoryGuard {
         request: &Bytes,
         limit: Duration,
     ) -> Result<Result<Bytes, u64>, TransportError> {
-        // Otherwise the other node may run an earlier release.
-        let is_understood = outline.is_hashed() || self.state.lock().conflicts.contains_key(&to);
-        let request = if is_understood {
-            let mut out = Vec::with_capacity(request.len() + 256);
-            out.extend(PREFIX);
-            out.push(u8::from(outline.known_from <= self.own.lock().known_from));
-            outline.put(&mut out);
-            put_bytes(&mut out, request);
-            out.into()
-        } else {
-            request.clone()
-        };
+        let request = self.wrap(to, outline, request);
         let answer = self.transport.request(to, request, limit).await?;
         if !answer.starts_with(&PREFIX) {
             return Ok(Ok(answer));

@@ -8,14 +8,19 @@ mod tests;
 
 use std::fmt::Display;
 use std::future::{pending, ready};
-use std::sync::{Arc, Weak};
+use std::sync::{Arc, LazyLock, Weak};
 use std::time::Duration;
 
+use tokio::runtime::{Handle, RuntimeFlavor};
 use tokio::sync::{Notify, watch};
 use tokio::task::JoinHandle;
+use tokio::time::Instant;
 
 use super::{Task, job};
 use crate::future::Fut;
+
+/// Jobs whose intervals are multiples of this, or at least a second, share their wake-ups.
+const BEAT: Duration = Duration::from_millis(200);
 
 /// The result of one step of a job.
 pub type StepResult = Result<NextStep, StepError>;
@@ -74,12 +79,24 @@ pub trait Worker<O>: Send + 'static {
 }
 
 /// Runs the jobs of one node or store. They end when it is stopped or dropped.
-#[derive(Debug, Default)]
+#[derive(Debug)]
 pub struct JobRunner {
+    origin: Instant,
     is_stopped: watch::Sender<bool>,
     recoveries: watch::Sender<()>,
     /// Separate from `recoveries`, whose receivers `shut_down` waits for.
     recovered: Notify,
+}
+
+impl Default for JobRunner {
+    fn default() -> JobRunner {
+        JobRunner {
+            origin: common_origin(),
+            is_stopped: watch::Sender::default(),
+            recoveries: watch::Sender::default(),
+            recovered: Notify::new(),
+        }
+    }
 }
 
 impl JobRunner {
@@ -89,6 +106,7 @@ impl JobRunner {
         JobBuilder {
             name,
             schedule: Schedule {
+                origin: self.origin,
                 first: NextStep::Regular,
                 interval: None,
                 retry: None,
@@ -134,6 +152,8 @@ pub struct JobBuilder {
 }
 
 struct Schedule {
+    /// The time from which regular steps are counted.
+    origin: Instant,
     first: NextStep,
     interval: Option<Duration>,
     /// The first and the longest delay after errors.
@@ -273,7 +293,7 @@ impl Schedule {
         triggered: Fut<'a, ()>,
     ) -> Fut<'a, bool> {
         let (delay, notify) = match next {
-            NextStep::Regular => (self.interval, self.notify.as_deref()),
+            NextStep::Regular => (self.until_regular_step(), self.notify.as_deref()),
             NextStep::After(delay) => (Some(delay), self.notify.as_deref()),
             NextStep::Pause(delay) => (Some(delay), None),
             NextStep::Never => return Box::pin(ready(false)),
@@ -296,6 +316,32 @@ impl Schedule {
                 () = sleep_for(delay) => true,
             }
         })
+    }
+
+    /// Jobs keep in step, so that an idle node wakes up less often.
+    fn until_regular_step(&self) -> Option<Duration> {
+        let interval = self.interval?;
+        if interval.is_zero() {
+            return Some(interval);
+        }
+        let unit = if interval < Duration::from_secs(1) {
+            interval
+        } else {
+            BEAT
+        };
+        let latest = interval + unit / 2;
+        let excess = (self.origin.elapsed() + latest).as_nanos() % unit.as_nanos();
+        Some(latest - Duration::from_nanos(excess as u64))
+    }
+}
+
+/// Returns the same time for all runners of a server. A runtime with one thread may have a simulated
+/// clock, whose schedule must not depend on the real time.
+fn common_origin() -> Instant {
+    static ORIGIN: LazyLock<Instant> = LazyLock::new(Instant::now);
+    match Handle::try_current().map(|runtime| runtime.runtime_flavor()) {
+        Ok(RuntimeFlavor::MultiThread) => *ORIGIN,
+        _ => Instant::now(),
     }
 }
 
