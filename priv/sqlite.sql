@@ -343,7 +343,8 @@ CREATE TABLE idempotency_key (
 ) STRICT;
 -- No changes. The cluster version is raised only once this migration is finished, so until then a
 -- node can return to a release that supports schema 21 and cluster version 6.
+-- No changes. PostgreSQL gets functions.
 
-UPDATE meerkat_schema SET prepared = 22, knows = 22;
-PRAGMA application_id = 1298875458; PRAGMA user_version = 22;
+UPDATE meerkat_schema SET prepared = 23, knows = 23;
+PRAGMA application_id = 1298875458; PRAGMA user_version = 23;
 COMMIT;

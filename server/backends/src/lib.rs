@@ -18,6 +18,8 @@ mod auth;
 #[cfg(feature = "s3")]
 mod aws;
 mod backend;
+#[cfg(any(feature = "sqlite", feature = "postgres"))]
+mod batching;
 mod blobs;
 mod cache;
 mod events;

@@ -109,6 +109,16 @@ capabilities! {
 
     /// The request for a hibernating session whose client is not resuming it.
     SessionHandover("the handover of hibernating sessions", cluster = 7),
+    /// The request for a lease. Earlier releases do not invalidate other nodes' last PEP items.
+    CacheLeases("leases for cached data", cluster = 7),
+    /// The version of a room's archive, in the reply that permits a query.
+    ArchiveVersions("versions of room archives", cluster = 7),
+    /// The node of an earlier release would not end the wait for its client's next request.
+    DeferredMarkers("deferred markers in rooms", cluster = 7),
+    /// The sender's log position in each peer message, without which every read needs a barrier.
+    PeerPositions("log positions in peer messages", cluster = 7),
+    /// The flag of a batch that lets every copy store read positions in their own table.
+    CompactReplicas("compact rows on replicas", cluster = 7),
 
     /// JIDs with current Unicode, and all JIDs of other servers. Earlier releases cannot parse them.
     CurrentJids("JIDs with current Unicode", schema = 15),

@@ -43,6 +43,7 @@ pub mod records;
 pub mod refusal;
 pub mod replica;
 pub mod replicated_blobs;
+pub mod request_time;
 pub mod rooms;
 pub mod roster;
 pub mod roster_batch;

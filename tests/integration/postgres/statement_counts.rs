@@ -208,7 +208,7 @@ async fn concurrent_logouts_share_statements_and_each_gets_its_result() {
 async fn frequent_store_calls_take_one_statement() {
     // The pattern leaves out the statements of new connections and of background jobs.
     const CALLS: &str = "SELECT sum(calls)::bigint FROM pg_stat_statements
-        WHERE query ~ '^BEGIN|^COMMIT|meerkat_(note|save)|pubsub_|FROM (waiting|message|archive|part)'
+        WHERE query ~ '^BEGIN|^COMMIT|meerkat_(note|save|try_save)|pubsub_|FROM (waiting|message|archive|part)'
             AND query !~ 'pg_stat_statements'";
     let (_server, url, mut connection) = counting_server().await;
     let store = open(&url).await;

@@ -5,7 +5,9 @@ use meerkat_storage::outbox::{PackedRow, Packer};
 use meerkat_storage::{AccountNumber, Fence, NewMessage, Owner};
 use sqlx::postgres::PgConnection;
 
+use super::pool::Query;
 use super::primary::history::Commit;
+use super::riders::{RiderResults, Riders};
 
 #[derive(Default)]
 pub struct Batch {
@@ -42,6 +44,21 @@ pub struct Guard {
     pub last_id: i64,
 }
 
+/// The statement of [`Batch::try_save`]. Its row has the first id, and the results of the riders.
+pub type Save<'a> = Query<
+    'a,
+    (
+        Option<i64>,
+        Option<bool>,
+        Option<Vec<bool>>,
+        Option<Vec<i64>>,
+    ),
+>;
+
+/// A larger batch spreads the overhead of the general function, and is more likely to meet a lock. The
+/// number of its owners may also exceed PostgreSQL's default `max_locks_per_transaction`.
+const SIMPLE_ENTRIES: usize = 48;
+
 const WAITS: i16 = 1;
 const ARCHIVED: i16 = 2;
 const SENT: i16 = 4;
@@ -66,6 +83,26 @@ const SAVE_WITH_EVENTS: &str = concat!(save_with_events!(), "SELECT first, compl
 const SAVE_WITH_KEYS: &str = concat!(
     save_with_events!(),
     "SELECT meerkat_store_keys(first, $19, $20, $21), complete FROM saved"
+);
+
+macro_rules! try_save {
+    ($events:literal) => { concat!(
+        "WITH saved AS MATERIALIZED (
+            SELECT meerkat_try_save($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13) AS first
+        )", $events, "
+        SELECT first, meerkat_try_take(first, $14, $15), meerkat_try_log_out(first, $16, $17, $18),
+            meerkat_try_publish(first, $19, $20, $21, $22)
+        FROM saved"
+    ) };
+}
+
+const TRY_SAVE: &str = try_save!("");
+const TRY_SAVE_WITH_EVENTS: &str = try_save!(
+    ", told AS (
+        INSERT INTO outbox (first, events, content) SELECT saved.first, e.events, e.content
+        FROM saved, unnest($23::integer[], $24::bytea[]) WITH ORDINALITY AS e (events, content, place)
+        WHERE saved.first IS NOT NULL ORDER BY e.place
+    )"
 );
 
 impl Batch {
@@ -164,6 +201,76 @@ impl Batch {
         accounts
     }
 
+    /// Returns whether the batch suits [`Batch::try_save`].
+    pub fn is_simple(&self) -> bool {
+        let has_two_epochs = |fence: &Fence| {
+            (self.fences.iter()).any(|other| other.room == fence.room && other.epoch != fence.epoch)
+        };
+        self.keys.is_empty()
+            && self.barriers.is_empty()
+            && self.len().max(self.owners.len() + self.fences.len()) <= SIMPLE_ENTRIES
+            && !self.fences.iter().any(has_two_epochs)
+    }
+
+    /// Saves the batch and its riders, unless that would have to wait or fail.
+    pub async fn try_save(
+        &self,
+        connection: &mut PgConnection,
+        commit: Commit,
+        guard: Guard,
+        riders: &Riders,
+    ) -> Result<Option<(SavedBatch, RiderResults)>, sqlx::Error> {
+        let locked = self.accounts_to_lock();
+        let epoch = |account: &i64| {
+            let fence = self.fences.iter().find(|it| it.room.0 as i64 == *account);
+            fence.map(|fence| fence.epoch as i64)
+        };
+        let epochs: Vec<Option<i64>> = locked.iter().map(epoch).collect();
+        let has_events = !self.events.is_empty();
+        let save = sqlx::query_as(if has_events {
+            TRY_SAVE_WITH_EVENTS
+        } else {
+            TRY_SAVE
+        })
+        .bind(commit.boot)
+        .bind(commit.number)
+        .bind(guard.deadline)
+        .bind(guard.last_id)
+        .bind(locked)
+        .bind(epochs);
+        let mut save = riders.bind(self.bind_messages(save));
+        if has_events {
+            save = self.bind_events(save);
+        }
+        let (first, has_taken, logouts, publishes) = save.fetch_one(connection).await?;
+        let (complete, results) = (
+            true,
+            RiderResults {
+                has_taken,
+                logouts,
+                publishes,
+            },
+        );
+        Ok(first.map(|first| (SavedBatch { first, complete }, results)))
+    }
+
+    fn bind_messages<'a, T>(&'a self, query: Query<'a, T>) -> Query<'a, T> {
+        query
+            .bind(&self.times)
+            .bind(&self.stanzas)
+            .bind(&self.shared)
+            .bind(&self.places)
+            .bind(&self.owners)
+            .bind(&self.roles)
+            .bind(&self.peers)
+    }
+
+    fn bind_events<'a, T>(&'a self, query: Query<'a, T>) -> Query<'a, T> {
+        let counts: Vec<i32> = self.events.iter().map(|row| row.events as i32).collect();
+        let contents: Vec<&[u8]> = self.events.iter().map(|row| &row.content[..]).collect();
+        query.bind(counts).bind(contents)
+    }
+
     /// Saves the batch. It is durable when this returns.
     pub async fn save(
         &self,
@@ -185,17 +292,12 @@ impl Batch {
             .iter()
             .map(|fence| (fence.room.0 as i64, fence.epoch as i64))
             .unzip();
-        let mut save = sqlx::query_as(sql)
+        let save = sqlx::query_as(sql)
             .bind(commit.boot)
             .bind(node)
-            .bind(commit.number)
-            .bind(&self.times)
-            .bind(&self.stanzas)
-            .bind(&self.shared)
-            .bind(&self.places)
-            .bind(&self.owners)
-            .bind(&self.roles)
-            .bind(&self.peers)
+            .bind(commit.number);
+        let mut save = self
+            .bind_messages(save)
             .bind(rooms)
             .bind(epochs)
             .bind(guard.deadline)
@@ -203,13 +305,7 @@ impl Batch {
             .bind(self.accounts_to_lock())
             .bind(!self.barriers.is_empty());
         if has_keys || !self.events.is_empty() {
-            let events: Vec<i32> = self.events.iter().map(|row| row.events as i32).collect();
-            let contents: Vec<&[u8]> = self
-                .events
-                .iter()
-                .map(|row| row.content.as_slice())
-                .collect();
-            save = save.bind(events).bind(contents);
+            save = self.bind_events(save);
         }
         if has_keys {
             let (hashes, expiries, values): (Vec<i64>, Vec<i64>, Vec<&[u8]>) = (self.keys.iter())

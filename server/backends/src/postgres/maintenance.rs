@@ -9,7 +9,7 @@ use meerkat_base::task::{JobRunner, NextStep, StepResult, Task, Worker, job};
 use meerkat_storage::StoreError;
 use tokio::sync::{Notify, watch};
 use tokio::task::JoinSet;
-use tokio::time::{sleep, timeout};
+use tokio::time::{sleep, sleep_until, timeout};
 
 use super::pool::Pool;
 use super::text;
@@ -17,7 +17,7 @@ use super::write_state::{Pair, WriteState};
 
 /// The maximum number of acknowledgements per statement.
 const ACK_BATCH_SIZE: usize = 2048;
-/// The delay for batching acknowledgements.
+/// The delay for batching acknowledgements if no save includes them.
 const ACKS_WAIT: Duration = Duration::from_millis(100);
 /// The retry delay after a failure to write acknowledgements.
 const AFTER_ERROR: Duration = Duration::from_millis(500);
@@ -95,8 +95,14 @@ async fn write_acks(
 ) {
     loop {
         let gathered = async {
-            due.notified().await;
-            sleep(ACKS_WAIT).await;
+            // A save may take the acknowledgements with it meanwhile.
+            loop {
+                match write_state.acks_since() {
+                    Some(since) if since.elapsed() >= ACKS_WAIT => return,
+                    Some(since) => sleep_until(since + ACKS_WAIT).await,
+                    None => due.notified().await,
+                }
+            }
         };
         until_closed(closing.clone(), gathered).await;
         let is_last_round = *closing.borrow();

@@ -1,8 +1,8 @@
 //! The PostgreSQL store, for one node or for several that share a database.
 //!
 //! One task saves messages (`writer`). It batches the requests and commits them in one statement,
-//! which locks their owners, so each owner's ids increase in commit order across all nodes. Each
-//! other write is a transaction on a bounded connection pool, which reads also use. Nothing that
+//! which locks their owners, so each owner's ids increase in commit order across all nodes. Some
+//! small writes share that statement (`riders`). Each other write is a transaction on a bounded connection pool, which reads also use. Nothing that
 //! another node may have changed is served from memory: `write_state` holds only this node's
 //! unwritten acknowledgements, and counts that are hints.
 //!
@@ -39,6 +39,7 @@ mod primary;
 mod queue_scans;
 mod read;
 mod replication;
+mod riders;
 mod rooms;
 mod rows;
 mod schema;
@@ -74,6 +75,7 @@ pub use options::Options;
 use options::URL_KEY;
 use pool::Pool;
 use primary::{Primary, State, history};
+use riders::{MAX_RIDERS, Ride, Rider, can_ride};
 #[cfg(test)]
 pub use schema::STEPS;
 pub use schema::pgsql;
@@ -96,6 +98,8 @@ pub struct Postgres {
     pub(crate) sql: SqlReads,
     changes: Changes,
     logouts: Logouts,
+    /// Limits the writes that wait for a save.
+    riders: Arc<Semaphore>,
     /// Identifies this process in the table `committed`.
     writer_id: WriterId,
     /// Shared with the maintenance tasks and the writer.
@@ -185,6 +189,7 @@ impl Postgres {
             queue_bytes: Arc::new(Semaphore::new(waiting_bytes)),
             waiting_bytes,
             logouts: Logouts::start(changes.clone(), pool.clone()),
+            riders: Arc::new(Semaphore::new(MAX_RIDERS)),
             changes,
             writer_id: WriterId(boot as u64),
             sql: SqlReads(Box::new(pool.clone())),
@@ -222,6 +227,47 @@ impl Postgres {
             byte_permits: room,
         }))?;
         answered.await.map_err(|_| StoreError::closed())?
+    }
+
+    /// Offers a write to the next save. Returns `None` if it had no effect.
+    async fn ride(&self, write: &Write) -> Option<Ride> {
+        let (reply, replied) = oneshot::channel();
+        let rider = Rider {
+            _permit: self.riders.clone().try_acquire_owned().ok()?,
+            write: write.clone(),
+            reply,
+        };
+        // A rider must not take the place of a save.
+        if self.jobs.capacity() <= MAX_RIDERS {
+            return None;
+        }
+        self.jobs.try_send(Job::Ride(Box::new(rider))).ok()?;
+        replied.await.ok()
+    }
+
+    async fn write_alone(&self, write: Write) -> Result<WriteResult, StoreError> {
+        if let Write::SetLastLogout {
+            owner,
+            time,
+            status,
+        } = write
+        {
+            let logout = Logout {
+                owner,
+                time,
+                status,
+            };
+            return self.logouts.write(logout, self.pool.context()).await;
+        }
+        let removed = match &write {
+            Write::RemoveAccount { jid } => self.account(jid).await?.map(|account| account.number),
+            _ => None,
+        };
+        let written = self.changes.write(write).await?;
+        if let Some(owner) = removed {
+            self.write_state.remove_owner(owner);
+        }
+        Ok(written)
     }
 
     /// Queues a job for the writer.
@@ -274,30 +320,19 @@ impl Store for Postgres {
 
     fn write<'a>(&'a self, write: Write) -> StoreFut<'a, WriteResult> {
         Box::pin(async move {
-            if let Write::SetLastLogout {
-                owner,
-                time,
-                status,
-            } = write
-            {
-                let logout = Logout {
-                    owner,
-                    time,
-                    status,
-                };
-                return self.logouts.write(logout, self.pool.context()).await;
-            }
-            let removed = match &write {
-                Write::RemoveAccount { jid } => {
-                    self.account(jid).await?.map(|account| account.number)
-                }
-                _ => None,
+            let ride = if can_ride(&write) {
+                self.ride(&write).await
+            } else {
+                None
             };
-            let written = self.changes.write(write).await?;
-            if let Some(owner) = removed {
-                self.write_state.remove_owner(owner);
+            match ride {
+                Some(Ride::Written(written)) => Ok(written),
+                // Any other error would promise that the write had no effect.
+                Some(Ride::Unknown) => (self.write_alone(write).await).map_err(|error| {
+                    StoreError::InDoubt(InDoubtCommit::new(error.reason(), None).0)
+                }),
+                None => self.write_alone(write).await,
             }
-            Ok(written)
         })
     }
 

@@ -30,6 +30,8 @@ pub struct WriteState(Mutex<Inner>);
 struct Inner {
     acks: HashMap<AccountNumber, BTreeSet<MessageId>, ahash::RandomState>,
     acks_len: usize,
+    /// When `acks` was last empty.
+    acks_since: Option<Instant>,
     counts: LruCache<AccountNumber, Count>,
     /// The owners whose queues are currently being read.
     readings: HashMap<AccountNumber, Changes, ahash::RandomState>,
@@ -71,6 +73,7 @@ impl Default for WriteState {
         WriteState(Mutex::new(Inner {
             acks: HashMap::default(),
             acks_len: 0,
+            acks_since: None,
             counts: LruCache::new(COUNTS),
             readings: HashMap::default(),
             changes: 0,
@@ -87,6 +90,9 @@ impl WriteState {
             return false;
         }
         let first = inner.acks_len == 0;
+        if first {
+            inner.acks_since = Some(Instant::now());
+        }
         let new = inner.acks.entry(owner).or_default().insert(id);
         inner.acks_len += usize::from(new);
         // Only the database can determine whether the message was in the queue at all.
@@ -188,6 +194,12 @@ impl WriteState {
 
     pub fn count_acks(&self) -> usize {
         self.0.lock().acks_len
+    }
+
+    /// Returns the time since which acknowledgements have been waiting, if any are.
+    pub fn acks_since(&self) -> Option<Instant> {
+        let inner = self.0.lock();
+        inner.acks_since.filter(|_| inner.acks_len > 0)
     }
 
     pub fn has_acks(&self) -> bool {

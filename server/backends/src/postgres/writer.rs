@@ -2,7 +2,8 @@
 //!
 //! It awaits one save, drains the queue, and commits the batch in one statement while the next
 //! saves accumulate. A commit without a reply is looked up before anything else is committed, and
-//! is never undone (delivery: unanswered-commit).
+//! is never undone (delivery: unanswered-commit). The first attempt uses a cheaper function, which
+//! declines if it would have to wait.
 //!
 //! ```text
 //!             +-> committed: ids                      +-> committed: ids
@@ -35,7 +36,9 @@ use super::in_doubt_commit::{self, Settled};
 use super::maintenance::Maintenance;
 use super::primary::history::Commit;
 use super::primary::{Backend, Monitors, Primary};
+use super::riders::{Rider, Riders};
 use super::write_state::WriteState;
+use crate::batching::let_senders_run;
 
 /// The limits on saves, messages and stanza bytes per commit. The last save may exceed them.
 const COMMIT_JOBS: usize = 512;
@@ -52,9 +55,15 @@ const OVERDUE: Duration = Duration::from_secs(2);
 /// The time for which probes fail after a save found the disk full. A probe is small enough to
 /// succeed where messages do not fit.
 const FULL_FOR: Duration = Duration::from_secs(5);
+/// Succeeds if no save for the owner `$1` is in progress. With a synchronous standby, a barrier must
+/// commit, which makes durable what it reads afterwards.
+const TRY_BARRIER: &str = "SELECT current_setting('synchronous_standby_names') = ''
+    AND pg_try_advisory_xact_lock(19819, 6) AND pg_try_advisory_xact_lock_shared(19819, 1)
+    AND pg_try_advisory_xact_lock($1)";
 
 pub enum Job {
     Save(SaveRequest),
+    Ride(Box<Rider>),
     Close { done: oneshot::Sender<()> },
 }
 
@@ -99,6 +108,8 @@ pub struct Writer {
 /// The result of one attempt.
 enum Attempt {
     Saved(SavedBatch),
+    /// Nothing was written, and the general function must decide.
+    Declined,
     /// Other nodes have claimed these rooms.
     Fenced(Vec<AccountNumber>),
     KeysUsed(Vec<KeyHash>),
@@ -139,15 +150,18 @@ impl Writer {
     pub async fn run(mut self, maintenance: Maintenance, mut monitors: Monitors) {
         let primary = self.primary.clone();
         while let Some(job) = self.next().await {
+            let_senders_run(&self.jobs, matches!(job, Job::Save(_))).await;
+            let (savings, riders) = self.gather(job);
             // A commit that waits at a barrier holds no lock, so another node's barrier would miss
             // its messages (delivery: client-retry).
-            let (barriers, savings): (Vec<_>, Vec<_>) = self
-                .gather(job)
+            let (barriers, savings): (Vec<_>, Vec<_>) = savings
                 .into_iter()
                 .partition(|saving| saving.conditions.barrier.is_some());
             let commits = async {
-                self.commit(savings).await;
-                Box::pin(self.commit(barriers)).await;
+                self.commit(savings, riders).await;
+                if !barriers.is_empty() {
+                    Box::pin(self.pass_barriers(barriers)).await;
+                }
             };
             let flag_overdue = async {
                 sleep(OVERDUE).await;
@@ -186,8 +200,8 @@ impl Writer {
         }
     }
 
-    fn gather(&mut self, first: Job) -> Vec<SaveRequest> {
-        let mut savings = Vec::new();
+    fn gather(&mut self, first: Job) -> (Vec<SaveRequest>, Riders) {
+        let (mut savings, mut riders) = (Vec::new(), Riders::default());
         let mut rows = 0;
         let mut bytes = 0;
         let mut next = Some(first);
@@ -198,6 +212,7 @@ impl Writer {
                     bytes += saving.byte_permits.num_permits();
                     savings.push(saving);
                 }
+                Job::Ride(rider) => riders.push(*rider),
                 Job::Close { done } => self.begin_closing(done),
             }
             let more = savings.len() < COMMIT_JOBS && rows < COMMIT_ROWS && bytes < COMMIT_BYTES;
@@ -207,7 +222,7 @@ impl Writer {
                 None
             };
         }
-        savings
+        (savings, riders)
     }
 
     /// Stops accepting jobs. Saves that are already queued are still committed.
@@ -216,13 +231,41 @@ impl Writer {
         self.closer.get_or_insert(done);
     }
 
-    /// Commits the saves atomically and sends each caller its result.
-    async fn commit(&mut self, mut savings: Vec<SaveRequest>) {
+    /// Answers barriers. A single one usually finds no save in progress, and then needs no commit.
+    async fn pass_barriers(&mut self, mut barriers: Vec<SaveRequest>) {
+        if let [only] = &barriers[..]
+            && let Some(owner) = only.conditions.barrier
+            && self.failed.is_none()
+            && self.connection.is_some()
+            && let Ok((mut connection, backend)) = self.take_connection().await
+        {
+            let trying = sqlx::query_scalar(TRY_BARRIER)
+                .bind(owner.0 as i64)
+                .fetch_one(&mut connection);
+            let limit = self.primary.options.statement_timeout;
+            if let Ok(has_passed) = self.primary.supervise(backend, limit, trying).await {
+                self.connection = Some((connection, backend));
+                if has_passed {
+                    return barriers.remove(0).finish(Ok(Some(Vec::new())));
+                }
+            }
+        }
+        self.commit(barriers, Riders::default()).await;
+    }
+
+    /// Commits the saves atomically and sends each caller its result. The riders take part only in
+    /// the first attempt.
+    async fn commit(&mut self, mut savings: Vec<SaveRequest>, riders: Riders) {
         self.refuse_unadmitted(&mut savings);
         let begun = Instant::now();
         let mut attempts = 0;
+        // A probe alone must take the same locks as a save.
+        let has_writes = !riders.is_empty() || !savings.iter().all(SaveRequest::is_probe);
+        // The first commit creates this process's row in `committed`.
+        let mut riders = (has_writes && self.last_id > 0).then_some(riders);
         let error = loop {
-            if savings.is_empty() {
+            let has_riders = riders.as_ref().is_some_and(|riders| !riders.is_empty());
+            if savings.is_empty() && !has_riders {
                 return;
             }
             let (connection, backend) = match self.take_connection().await {
@@ -237,12 +280,14 @@ impl Writer {
                     .is_some_and(|deadline| deadline < now)
             });
             expired.for_each(|saving| saving.finish(Ok(None)));
-            if savings.is_empty() {
+            let batch = self.batch(&savings);
+            let riders = riders.take().filter(|_| batch.is_simple());
+            if savings.is_empty() && !has_riders {
                 self.connection = Some((connection, backend));
                 return;
             }
-            let batch = self.batch(&savings);
-            match self.attempt(&batch, connection, backend).await {
+            match self.attempt(&batch, riders, connection, backend).await {
+                Attempt::Declined => {}
                 Attempt::Saved(saved) => {
                     let mut ids = self.record(&batch, &saved, begun);
                     for saving in savings {
@@ -339,6 +384,7 @@ impl Writer {
     async fn attempt(
         &mut self,
         batch: &Batch,
+        mut riders: Option<Riders>,
         mut connection: PgConnection,
         backend: Backend,
     ) -> Attempt {
@@ -351,26 +397,51 @@ impl Writer {
             deadline: primary.database_time() + ARRIVAL_MILLIS,
             last_id: self.last_id,
         };
-        let saving = batch.save(&mut connection, commit, &options.node, guard);
+        if let Some(riders) = &mut riders {
+            riders.add_acks(&self.write_state);
+        }
+        let has_riders = riders.as_ref().is_some_and(|riders| !riders.is_empty());
+        let is_probe = batch.is_empty() && !has_riders;
+        let saving = async {
+            match &riders {
+                Some(riders) => batch.try_save(&mut connection, commit, guard, riders).await,
+                None => (batch
+                    .save(&mut connection, commit, &options.node, guard)
+                    .await)
+                    .map(|saved| Some((saved, Default::default()))),
+            }
+        };
         let saved = primary
             .supervise(backend, options.statement_timeout, saving)
             .await;
         // A probe acknowledges nothing, so losing it is not a rollback.
         let record = || {
-            if batch.is_empty() {
+            if is_probe {
                 primary.record_probe(commit);
                 return Ok(());
             }
             primary.record_commit(backend, commit)
         };
-        let error = match saved.and_then(|saved| record().map(|()| saved)) {
+        let recorded = |saved| record().map(|()| saved);
+        let error = match saved.and_then(|saved| saved.map(recorded).transpose()) {
             Ok(saved) => {
                 self.connection = Some((connection, backend));
+                let Some((saved, results)) = saved else {
+                    return Attempt::Declined;
+                };
+                let written = riders.map_or(0, |riders| riders.finish(results, &self.write_state));
+                if written > 0 && batch.is_empty() {
+                    let (watch, took) = (&options.context.watch, sent.elapsed());
+                    watch.committed(written, took);
+                    watch.operation_finished(Operation::PostgresWrite, took, true);
+                }
                 return Attempt::Saved(saved);
             }
             Err(error) => error,
         };
         let meaning = classify(&error);
+        // Otherwise they take their ordinary path at once.
+        let lost = riders.filter(|_| meaning == ErrorClass::ConnectionLost);
         let described = options.context.error(&error);
         self.connection = meaning.keeps_connection().then_some((connection, backend));
         if let Some(rooms) = fenced_rooms(&error) {
@@ -383,18 +454,22 @@ impl Writer {
             primary.report_lost_connection();
         }
         match meaning {
+            // A rider may be the cause.
+            ErrorClass::Permanent if has_riders => Attempt::Declined,
             ErrorClass::Permanent => Attempt::Failed(described),
             ErrorClass::Retry | ErrorClass::Reconnect => Attempt::Retry(described),
             // It does not matter whether a probe was committed.
-            ErrorClass::ConnectionLost if batch.is_empty() => Attempt::Retry(described),
+            ErrorClass::ConnectionLost if is_probe => Attempt::Retry(described),
             ErrorClass::ConnectionLost => {
                 tracing::warn!(%error, "lost the reply to a commit: looking up its outcome");
-                match timeout_at(
-                    in_doubt_commit::deadline(sent),
-                    in_doubt_commit::settle(primary, commit),
-                )
-                .await
+                let lookup = in_doubt_commit::settle(primary, commit);
+                let settled = timeout_at(in_doubt_commit::deadline(sent), lookup).await;
+                if let Some(riders) = lost
+                    && !settled.as_ref().is_ok_and(|it| it.first_id.is_none())
                 {
+                    riders.lose();
+                }
+                match settled {
                     Ok(settled) => self
                         .settled(settled)
                         .map_or(Attempt::Retry(described), Attempt::Saved),
@@ -440,6 +515,7 @@ impl Writer {
                 settled = &mut lookup => break settled,
                 job = self.jobs.recv() => match job {
                     Some(Job::Save(saving)) => saving.finish(Err(primary.options.context.counted(error.clone()))),
+                    Some(Job::Ride(_)) => {}
                     Some(Job::Close { done }) => self.begin_closing(done),
                     None => return,
                 },

@@ -1,4 +1,5 @@
-//! Reads committed entries from the local Raft log, and applies them to the file in order.
+//! Reads committed entries from the local Raft log, and applies them to the file in order. Entries
+//! for which nothing on this node waits accumulate briefly, and share a transaction.
 //!
 //! An error of the machine, such as a full disk, is no result: the node stays at the entry and
 //! tries again. If the file or the log cannot continue, it fetches a copy.
@@ -10,7 +11,7 @@ use cluster::{LogMark, ReadError, RecordLog, RecordPage};
 use meerkat_base::task::job;
 use meerkat_storage::StoreError;
 use meerkat_storage::replica::ReplicaParts;
-use tokio::time::{Instant, sleep};
+use tokio::time::{Instant, sleep, sleep_until};
 
 use super::ReplicatedStore;
 use super::codec::{DecodeError, decode};
@@ -20,6 +21,8 @@ use crate::sqlite::replica::entry::LogEntry;
 
 /// The interval between syncs of the file, each of which lets the log be purged further.
 const SYNC_INTERVAL: Duration = Duration::from_secs(2);
+/// The minimum interval between two transactions, unless a read or a write of this node waits.
+const BATCH_INTERVAL: Duration = Duration::from_millis(100);
 const AFTER_ERROR: Duration = Duration::from_millis(500);
 /// The minimum interval between two checks of the whole file.
 const CHECK_INTERVAL: Duration = Duration::from_secs(60);
@@ -115,6 +118,7 @@ impl ReplicatedStore {
         let mut is_lowered = false;
         let mut sync = std::pin::pin!(sleep(SYNC_INTERVAL));
         let mut next_check = Instant::now();
+        let mut next_batch = None;
         loop {
             tokio::select! {
                 biased;
@@ -136,13 +140,15 @@ impl ReplicatedStore {
                         next_check = Instant::now() + CHECK_INTERVAL;
                     }
                 }
-                page = cluster.log.read(position) => {
+                (page, committed) = self.next_page(&cluster.log, position, next_batch) => {
                     // Any other history would give account numbers to other users, and a copy of it
                     // would replace acknowledged writes (delivery: one-history).
                     assert_eq!(cluster.log.verify(applied), Some(true), "the log does not continue the file");
                     let page = page?;
                     let damage = self.apply_page(&file, &page, &|index| cluster.log.mark(index)).await?;
                     position = page.end;
+                    let is_current = position >= committed && *self.is_ready.borrow();
+                    next_batch = is_current.then(|| Instant::now() + BATCH_INTERVAL);
                     applied = self.mark(position);
                     self.position.send_replace(position);
                     if let Some(reason) = damage {
@@ -152,6 +158,36 @@ impl ReplicatedStore {
             }
             self.status.lock().error = None;
         }
+    }
+
+    /// Reads the entries after `position` once they are awaited or `due`. Also returns the commit index
+    /// from before the read, which the page does not reach if it is full.
+    async fn next_page(
+        &self,
+        log: &RecordLog,
+        position: u64,
+        due: Option<Instant>,
+    ) -> (Result<RecordPage, ReadError>, u64) {
+        if let Some(due) = due {
+            let mut read = self.barriers.awaited.subscribe();
+            let mut sent_after = self.proposals.sent_after.subscribe();
+            let write = async {
+                let sent_after = sent_after
+                    .wait_for(Option::is_some)
+                    .await
+                    .map(|index| *index);
+                log.until_committed_after(sent_after.ok().flatten().unwrap_or(0))
+                    .await;
+            };
+            tokio::select! {
+                biased;
+                _ = read.wait_for(|awaited| *awaited > position) => {}
+                () = write => {}
+                () = sleep_until(due) => {}
+            }
+        }
+        let committed = log.until_committed_after(position).await;
+        (log.read(position).await, committed)
     }
 
     /// Waits until the log is known to continue the file (delivery: one-history).

@@ -1,11 +1,18 @@
 //! The barrier before a read. One request for the leader's read index is in flight at a time, and
 //! the reads that arrive meanwhile share the next.
+//!
+//! A read needs no request if a barrier began after its stanza reached the node. The changes of the
+//! session table that this node proposes are barriers too. Reads stay linearizable without clocks,
+//! because a later write can concern the read only if this node has learned of it: as its own, from
+//! the log, or from a peer message, which has its sender's position.
+
+use std::time::Duration;
 
 use cluster::RecordLog;
-use meerkat_storage::StoreError;
+use meerkat_storage::{Capability, StoreError, request_time};
 use parking_lot::Mutex;
-use tokio::sync::{Notify, oneshot};
-use tokio::time::timeout;
+use tokio::sync::{Notify, oneshot, watch};
+use tokio::time::{Instant, timeout};
 
 use super::codec::may_have_changes;
 use super::{QUORUM_TIMEOUT, RETRY_DELAY, ReplicatedStore};
@@ -14,6 +21,10 @@ use super::{QUORUM_TIMEOUT, RETRY_DELAY, ReplicatedStore};
 const MAX_WAITING: usize = 65_536;
 /// The maximum number of unapplied entries that a read searches for changes.
 const MAX_SCANNED: u64 = 256;
+/// The age at which a barrier is no longer reused, so that a node without a quorum stops reading.
+const MAX_AGE: Duration = Duration::from_secs(1);
+/// The time limit for reaching the end of the leader's log, which a new leader may have dropped.
+const END_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The committed writes that can affect a read.
 #[derive(Clone, Copy)]
@@ -28,23 +39,63 @@ pub enum Awaited {
 pub struct Barriers {
     waiting: Mutex<Vec<oneshot::Sender<u64>>>,
     added: Notify,
+    /// The start of the latest barrier, and its index.
+    latest: Mutex<Option<(Instant, u64)>>,
+    /// The highest index that a read has waited for.
+    pub awaited: watch::Sender<u64>,
 }
 
 impl ReplicatedStore {
     /// Waits until the file reflects the `awaited` writes that were committed before this call.
     pub(super) async fn wait_for_commits(&self, awaited: Awaited) -> Result<(), StoreError> {
         let applied = async {
-            let committed = self.read_index().await?;
+            let committed = match self.known_index() {
+                Some(index) => index,
+                None => self.read_index().await?,
+            };
             let index = match awaited {
                 Awaited::AllWrites => committed,
                 Awaited::Changes => self.last_change(committed).await.unwrap_or(committed),
             };
-            let mut position = self.position.subscribe();
-            let reached = position.wait_for(|position| *position >= index).await;
-            reached.is_ok().then_some(())
+            self.until_applied(index).await
         };
         let applied = timeout(QUORUM_TIMEOUT, applied).await.ok().flatten();
         applied.ok_or_else(|| self.unavailable())
+    }
+
+    /// Waits until the file reflects every write that the leader has accepted. Returns `false` if that
+    /// fails or takes long.
+    pub(super) async fn reach_end_of_log(&self) -> bool {
+        let reached = async {
+            let begun = Instant::now();
+            let index = self.cluster.get()?.log.end_index().await?;
+            self.until_applied(index).await?;
+            self.barriers.record(begun, index);
+            Some(())
+        };
+        *self.is_ready.borrow() && timeout(END_TIMEOUT, reached).await == Ok(Some(()))
+    }
+
+    async fn until_applied(&self, index: u64) -> Option<()> {
+        if *self.position.borrow() >= index {
+            return Some(());
+        }
+        let awaited = &self.barriers.awaited;
+        awaited.send_if_modified(|known| std::mem::replace(known, index.max(*known)) < index);
+        let mut position = self.position.subscribe();
+        let reached = position.wait_for(|position| *position >= index).await;
+        reached.is_ok().then_some(())
+    }
+
+    /// Returns the read index for the current request, if an earlier barrier has determined it.
+    fn known_index(&self) -> Option<u64> {
+        let (received, log) = (request_time::current()?, &self.cluster.get()?.log);
+        let latest = *self.barriers.latest.lock();
+        let begun = log.current_as_of().max(latest.map(|(begun, _)| begun))?;
+        let index = log.committed().max(latest.map_or(0, |(_, index)| index));
+        let has_positions = log.version() >= Capability::PeerPositions.cluster_version();
+        let is_current = received < begun && begun.elapsed() < MAX_AGE;
+        (is_current && has_positions && log.observed() <= index).then_some(index)
     }
 
     /// Returns an index after which no entry up to `committed` has changes.
@@ -85,6 +136,11 @@ impl ReplicatedStore {
 }
 
 impl Barriers {
+    fn record(&self, begun: Instant, index: u64) {
+        let mut latest = self.latest.lock();
+        *latest = (*latest).max(Some((begun, index)));
+    }
+
     pub async fn run(&self, log: &RecordLog) {
         let mut served = Vec::new();
         loop {
@@ -94,8 +150,12 @@ impl Barriers {
                 self.added.notified().await;
                 continue;
             }
+            let begun = Instant::now();
             match log.read_index().await {
-                Some(index) => served.drain(..).for_each(|reply| _ = reply.send(index)),
+                Some(index) => {
+                    self.record(begun, index);
+                    served.drain(..).for_each(|reply| _ = reply.send(index));
+                }
                 None => log.wait_for_leader_change(RETRY_DELAY).await,
             }
         }

@@ -1,7 +1,7 @@
 //! The encoding of a batch as a record of the Raft log. Numbers are LEB128.
 //!
 //! ```text
-//! batch:   format | node | start | number | time | has events | count x change | count x save
+//! batch:   format | node | start | number | time | flags | count x change | count x save
 //!          | count x (owner | id) | CRC-32 of all before (4 bytes)
 //! change:  length | `ReplicatedChange` in postcard's format
 //! save:    flags | [room | epoch] | [count x key] | count x message
@@ -21,6 +21,9 @@ use meerkat_storage::{AccountNumber, Fence, MessageId, NewMessage, Owner, Remote
 use crate::sqlite::replica::entry::{BatchId, FencedSave, ReplicatedChange, WriteBatch};
 
 const FORMAT: u8 = 1;
+/// The flags of a batch. The second needs cluster version 7.
+const HAS_EVENTS: u8 = 1;
+const HAS_COMPACT_ROWS: u8 = 2;
 /// The flags of a save. The second needs cluster version 6.
 const HAS_FENCE: u8 = 1;
 const HAS_KEYS: u8 = 2;
@@ -39,6 +42,7 @@ pub struct EncodedBatch<'a> {
     pub id: BatchId,
     pub time: Millis,
     pub has_events: bool,
+    pub has_compact_rows: bool,
     pub changes: &'a [Vec<u8>],
     pub saves: &'a [Vec<u8>],
     pub acknowledged: &'a [(AccountNumber, MessageId)],
@@ -106,7 +110,10 @@ impl EncodedBatch<'_> {
         ] {
             put_number(&mut out, number);
         }
-        out.push(u8::from(self.has_events));
+        out.push(
+            (HAS_EVENTS * u8::from(self.has_events))
+                | (HAS_COMPACT_ROWS * u8::from(self.has_compact_rows)),
+        );
         for parts in [self.changes, self.saves] {
             put_number(&mut out, parts.len() as u64);
             parts.iter().for_each(|part| out.extend_from_slice(part));
@@ -137,7 +144,7 @@ pub fn may_have_changes(record: &Bytes) -> bool {
     !matches!(changes, Ok(0))
 }
 
-fn read_header(reader: &mut Reader) -> Result<(BatchId, Millis, bool), Malformed> {
+fn read_header(reader: &mut Reader) -> Result<(BatchId, Millis, u8), Malformed> {
     if reader.byte()? != FORMAT {
         return Err(Malformed);
     }
@@ -146,15 +153,19 @@ fn read_header(reader: &mut Reader) -> Result<(BatchId, Millis, bool), Malformed
         start: reader.number()?,
         number: reader.number()?,
     };
-    Ok((id, reader.number()?, reader.flag()?))
+    Ok((id, reader.number()?, reader.byte()?))
 }
 
 fn read_batch(mut reader: Reader) -> Result<WriteBatch, Malformed> {
-    let (id, time, has_events) = read_header(&mut reader)?;
+    let (id, time, flags) = read_header(&mut reader)?;
+    if flags > HAS_EVENTS | HAS_COMPACT_ROWS {
+        return Err(Malformed);
+    }
     let batch = WriteBatch {
         id,
         time,
-        has_events,
+        has_events: flags & HAS_EVENTS != 0,
+        has_compact_rows: flags & HAS_COMPACT_ROWS != 0,
         changes: read_list(&mut reader, |reader| {
             postcard::from_bytes(&reader.bytes()?).map_err(|_| Malformed)
         })?,

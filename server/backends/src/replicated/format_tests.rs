@@ -73,6 +73,7 @@ fn fences_roles_and_the_checksum_keep_their_encoding() {
         },
         time: 4,
         has_events: false,
+        has_compact_rows: false,
         changes: &[],
         saves: &[encode_save(Some(fence), &[draft], &[])],
         acknowledged: &[],

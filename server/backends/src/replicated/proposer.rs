@@ -16,16 +16,16 @@ use cluster::{AppendError, RECORD_MAX_BYTES, RecordLog};
 use meerkat_storage::in_doubt::{Outcome, Resolver};
 use meerkat_storage::outbox::OutboxGate;
 use meerkat_storage::replica::ReplicaParts;
-use meerkat_storage::{InDoubtCommit, MessageId, QueueFull, StoreError, StoreLimit};
+use meerkat_storage::{Capability, InDoubtCommit, MessageId, QueueFull, StoreError, StoreLimit};
 use parking_lot::Mutex;
-use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc, oneshot};
+use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc, oneshot, watch};
 use tokio::time::{Instant, sleep, timeout};
 
 use super::barrier::Awaited;
 use super::codec::EncodedBatch;
 use super::{QUORUM_TIMEOUT, RETRY_DELAY, ReplicatedStore, since_epoch};
+use crate::batching::let_senders_run;
 use crate::sqlite::Options;
-use crate::sqlite::batching::let_senders_run;
 use crate::sqlite::replica::entry::{BatchId, ChangeOutcome, EntryOutcome};
 
 /// The limits of a batch. Its last write may exceed them.
@@ -63,6 +63,8 @@ pub struct Proposals {
     pub start: AtomicU64,
     /// The batches whose outcome the proposer awaits.
     awaited: Mutex<BTreeMap<BatchId, oneshot::Sender<EntryOutcome>>>,
+    /// While a batch is in flight, an index that precedes it.
+    pub sent_after: watch::Sender<Option<u64>>,
 }
 
 impl Proposals {
@@ -77,6 +79,7 @@ impl Proposals {
             is_in_doubt: AtomicBool::new(false),
             start: AtomicU64::new(0),
             awaited: Mutex::default(),
+            sent_after: watch::Sender::new(None),
         }
     }
 
@@ -93,6 +96,11 @@ impl Proposals {
 
     pub fn is_awaiting(&self) -> bool {
         !self.awaited.lock().is_empty()
+    }
+
+    /// Returns whether every write that was submitted so far has its result.
+    pub fn is_idle(&self) -> bool {
+        self.queued() == 0 && !self.is_awaiting() && !self.is_in_doubt.load(Ordering::Relaxed)
     }
 
     /// Reports that a copy has skipped entries, whose outcomes are unknown.
@@ -205,6 +213,11 @@ pub async fn run(store: &ReplicatedStore, cluster: &ReplicaParts) {
     // `comparison/verification.rs` then lets the node come up.
     store.is_ready.send_replace(true);
     loop {
+        store.proposals.sent_after.send_if_modified(|index| {
+            *index = None;
+            // The applier need not wake up for this.
+            false
+        });
         let gathered = proposer.gather().await;
         proposer.commit(gathered).await;
     }
@@ -329,7 +342,11 @@ impl Proposer<'_> {
     fn next_batch(&mut self) -> (BatchId, oneshot::Receiver<EntryOutcome>) {
         self.last.number += 1;
         let (reply, outcome) = oneshot::channel();
-        self.store.proposals.awaited.lock().insert(self.last, reply);
+        let proposals = &self.store.proposals;
+        proposals.awaited.lock().insert(self.last, reply);
+        proposals
+            .sent_after
+            .send_replace(Some(self.log.committed()));
         (self.last, outcome)
     }
 
@@ -338,6 +355,7 @@ impl Proposer<'_> {
             id,
             time: since_epoch().as_millis() as u64,
             has_events: self.store.options.outbox.is_some(),
+            has_compact_rows: self.log.version() >= Capability::CompactReplicas.cluster_version(),
             changes: &[],
             saves: &[],
             acknowledged: &[],

@@ -522,6 +522,7 @@ fn sample_record() -> Bytes {
         },
         time: 4,
         has_events: true,
+        has_compact_rows: false,
         changes: &changes.map(|change| encode_change(&change).expect("encodes")),
         saves: &[encode_save(None, &[draft], &[])],
         acknowledged: &[(AccountNumber(10), MessageId(11))],
@@ -550,11 +551,16 @@ fn header_shows_whether_a_record_has_changes() {
         id: batch.id,
         time: batch.time,
         has_events: true,
+        has_compact_rows: true,
         changes: &[],
         saves: &[encode_save(None, &batch.saves[0].drafts, &[])],
         acknowledged: &batch.acknowledged,
     };
     assert!(!may_have_changes(&only_messages.to_record()));
+    assert_eq!(only_messages.to_record()[5], 3, "the flags");
+    assert!(
+        decode(&only_messages.to_record()).is_ok_and(|it| it.has_compact_rows && it.has_events)
+    );
     assert!(may_have_changes(&sample_record()));
     assert!(may_have_changes(&sample_record().slice(..3)));
 }

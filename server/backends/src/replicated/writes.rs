@@ -87,9 +87,15 @@ impl Store for ReplicatedStore {
         Box::pin(self.share_secret(name, proposed))
     }
 
-    /// A new batch follows every save that the leader has accepted, committed or not.
+    /// A new batch follows every save that the leader has accepted, committed or not. So does the
+    /// end of the leader's log, which needs no sync.
     fn barrier<'a>(&'a self, _: AccountNumber) -> StoreFut<'a, ()> {
-        self.flush()
+        Box::pin(async {
+            if self.proposals.is_idle() && self.reach_end_of_log().await {
+                return Ok(());
+            }
+            self.flush().await
+        })
     }
 
     fn health<'a>(&'a self) -> StoreFut<'a, ()> {

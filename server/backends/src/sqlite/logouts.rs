@@ -6,7 +6,7 @@
 use std::collections::HashSet;
 use std::time::Duration;
 
-use meerkat_storage::{AccountNumber, WriteResult};
+use meerkat_storage::{AccountNumber, StoreError, WriteResult};
 use rusqlite::params;
 use tokio::time::Instant;
 use xmpp_core::date::format_utc;
@@ -18,7 +18,7 @@ use super::writer::Reply;
 pub use crate::sql::logouts::Logout;
 use crate::sql::logouts::{BATCH_SIZE, latest};
 
-/// The minimum interval between two batches.
+/// The minimum interval between two batches that share no other commit.
 const INTERVAL: Duration = Duration::from_millis(20);
 
 /// Updates accounts from a JSON array of `[account, time, status]`.
@@ -56,6 +56,15 @@ impl Logouts {
     pub fn take(&mut self) -> (Vec<Logout>, Vec<Reply<WriteResult>>) {
         self.written = Some(Instant::now());
         self.pending.drain(..).unzip()
+    }
+}
+
+/// Sends the results of committed logouts. `gone` has the accounts that no longer exist.
+pub fn answer(logouts: &[Logout], answers: Vec<Reply<WriteResult>>, gone: &HashSet<AccountNumber>) {
+    for (Logout { owner, .. }, answer) in logouts.iter().zip(answers) {
+        let result = (!gone.contains(owner)).then_some(WriteResult::Done);
+        // The caller may have been cancelled.
+        let _ = answer.send(result.ok_or_else(|| StoreError::no_owner(*owner)));
     }
 }
 

@@ -14,7 +14,6 @@ mod apply;
 mod archive;
 mod archive_ends;
 pub(crate) mod backup;
-pub(crate) mod batching;
 mod cold;
 mod connection;
 mod credentials;

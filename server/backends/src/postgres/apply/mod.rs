@@ -37,6 +37,7 @@ use crate::sql::logouts::Logout;
 use autocommit::Autocommit;
 pub use autocommit::Ticket;
 use engine::PostgresEngine;
+pub use publish::Publish;
 
 /// The maximum number of attempts for a write. Writes are retried after a deadlock or a lost
 /// connection.

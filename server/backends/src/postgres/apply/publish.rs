@@ -1,5 +1,4 @@
-//! The publish of one item to an existing PubSub node, in one statement. Clients publish a read
-//! position (XEP-0490) for each message that they read.
+//! The publish of one item to an existing PubSub node, in one statement.
 //!
 //! The statement has the effect of `sql/pubsub/write.rs`, or none. It leaves evictions and all
 //! rejections to that code.
@@ -59,9 +58,9 @@ type CountersRow = (i64, i64, i64, i64, i64);
 
 /// A write that only publishes one item.
 pub struct Publish<'a> {
-    at: &'a NodeRef,
+    pub at: &'a NodeRef,
     account: AccountNumber,
-    item: &'a PubsubItem,
+    pub item: &'a PubsubItem,
     max_items: u64,
     quota_bytes: u64,
 }
@@ -80,6 +79,21 @@ impl<'a> Publish<'a> {
         })
     }
 
+    /// Returns the numeric arguments, in the order of `meerkat_try_publish`.
+    pub fn numbers(&self) -> [i64; 7] {
+        let (at, item) = (self.at, self.item);
+        [
+            self.account.0,
+            at.number,
+            at.version,
+            self.max_items,
+            self.quota_bytes,
+            item.published,
+            item.bytes,
+        ]
+        .map(|number| i64::try_from(number).unwrap_or(i64::MAX))
+    }
+
     /// Commits the item, and records its sequence with the commit. Returns `None` if the write needs
     /// a transaction.
     pub async fn run(
@@ -87,18 +101,26 @@ impl<'a> Publish<'a> {
         connection: &mut PgConnection,
         ticket: Ticket<'_>,
     ) -> Result<Option<WriteResult>, sqlx::Error> {
-        let signed = |number: u64| i64::try_from(number).unwrap_or(i64::MAX);
+        let [
+            account,
+            node,
+            version,
+            max_items,
+            quota_bytes,
+            published,
+            bytes,
+        ] = self.numbers();
         let mut rows: Vec<CountersRow> = ticket
             .query(PUBLISH)
-            .bind(signed(self.account.0))
-            .bind(signed(self.at.number))
-            .bind(signed(self.at.version))
-            .bind(signed(self.max_items))
-            .bind(signed(self.quota_bytes))
+            .bind(account)
+            .bind(node)
+            .bind(version)
+            .bind(max_items)
+            .bind(quota_bytes)
             .bind(&self.item.id)
-            .bind(signed(self.item.published))
+            .bind(published)
             .bind(&self.item.publisher)
-            .bind(signed(self.item.bytes))
+            .bind(bytes)
             .bind(&self.item.payload[..])
             .fetch_all(connection)
             .await?;
@@ -120,7 +142,10 @@ impl<'a> Publish<'a> {
         Ok(self.result(row.unwrap_or((sequence, 0, 0, 0, 0))))
     }
 
-    fn result(&self, (sequence, audience, items, subscribers, bytes): CountersRow) -> WriteResult {
+    pub fn result(
+        &self,
+        (sequence, audience, items, subscribers, bytes): CountersRow,
+    ) -> WriteResult {
         WriteResult::Nodes(vec![ChangedNode {
             at: self.at.clone(),
             counters: NodeCounters {

@@ -24,6 +24,8 @@ pub struct WriteBatch {
     pub time: Millis,
     /// Whether the writes add events to the outbox: the only setting that applying reads.
     pub has_events: bool,
+    /// Whether read positions go to their own table. All copies thus switch at the same entry.
+    pub has_compact_rows: bool,
     pub changes: Vec<ReplicatedChange>,
     pub saves: Vec<FencedSave>,
     pub acknowledged: Vec<(AccountNumber, MessageId)>,

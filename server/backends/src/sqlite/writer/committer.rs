@@ -72,6 +72,8 @@ pub(super) struct Committed {
     /// The id of the first message. The others follow without gaps.
     pub first: MessageId,
     pub outcomes: Vec<Result<WriteResult, StoreError>>,
+    /// The accounts of the logouts that no longer exist.
+    pub gone: HashSet<AccountNumber>,
 }
 
 impl Committer {
@@ -124,13 +126,14 @@ impl Committer {
             .is_some_and(|connection| connection.writes_compact_rows)
     }
 
-    /// Commits messages, changes and a note of acknowledgements atomically.
+    /// Commits messages, changes, logouts and a note of acknowledgements atomically.
     pub(super) fn commit(
         &mut self,
         connection: &mut Connection,
         savings: &mut [SaveRequest],
         changes: Vec<Change>,
         mut notes: &[Pair],
+        logouts: &[Logout],
     ) -> Result<Committed, SqliteError> {
         self.update_indexes(connection, &changes)?;
         let purges = changes
@@ -177,6 +180,10 @@ impl Committer {
             rows.push(appender.note(now, notes)?);
         }
         drop(appender);
+        let gone = match logouts {
+            [] => HashSet::new(),
+            _ => self.write_logouts(&transaction, logouts)?,
+        };
         if finishes_schema {
             select_row_format(&mut transaction, &self.options)?;
         }
@@ -189,7 +196,11 @@ impl Committer {
         }
         events.committed(&outcomes);
         self.record_committed(rows, &removed);
-        Ok(Committed { first, outcomes })
+        Ok(Committed {
+            first,
+            outcomes,
+            gone,
+        })
     }
 
     /// Updates the in-memory state with the committed rows and the removed accounts.
@@ -293,7 +304,8 @@ fn prepared(
     Ok(connection)
 }
 
-/// The nodes of a cluster finish a migration at different times, but must write the same rows.
+/// The nodes of a cluster finish a migration at different times, but must write the same rows, so a
+/// replica follows the flag of each batch.
 fn select_row_format(connection: &mut Connection, options: &Options) -> Result<(), SqliteError> {
     connection.writes_compact_rows =
         !options.is_replica && schema::read_status(connection)?.version >= COMPACT_ROWS_SCHEMA;

@@ -22,15 +22,15 @@ use tokio::sync::{Notify, OwnedSemaphorePermit, mpsc, oneshot};
 use tokio::time::{Instant, sleep_until};
 
 use super::apply::Change;
-use super::batching::let_senders_run;
 use super::failure::ErrorContext;
-use super::logouts::{Logout, Logouts};
+use super::logouts::{self, Logout, Logouts};
 use super::open::{Lock, Options};
 use super::packed::Pair;
 use super::readers::Readers;
 use super::replica::{ReplicaJob, priority};
 use super::threads::{Call, ConnectionThread};
 use super::write_state::WriteState;
+use crate::batching::let_senders_run;
 use crate::sqlite::connection::Connection;
 use crate::sqlite::failure::SqliteError;
 use committer::Committed;
@@ -131,7 +131,7 @@ impl Writer {
         while close.is_none() {
             match self.next().await {
                 Next::Job(job) => {
-                    if matches!(job, Job::Save(_) | Job::Change { .. }) {
+                    if matches!(job, Job::Save(_) | Job::Change { .. } | Job::Logout { .. }) {
                         let_senders_run(&self.jobs, matches!(job, Job::Save(_))).await;
                     }
                     let mut gathered = self.gather(job);
@@ -254,16 +254,25 @@ impl Writer {
             .filter(|change| change.is_pre_commit_only())
             .count();
         let writes = rows + changes.len() - asked;
-        let begun = Instant::now();
+        // A deferred commit would answer the logouts before their sync.
+        let (logouts, logout_answers) = match durability {
+            Durability::Immediate if self.logouts.due().is_some() => self.logouts.take(),
+            _ => Default::default(),
+        };
+        let (writes, begun) = (writes + logouts.len(), Instant::now());
         // The requests come back, so that all replies together cost one wake-up of the runtime.
         let call = self.committer.call(move |committer| {
             let committed = committer.with_connection(durability, |committer, connection| {
-                committer.commit(connection, &mut savings, changes, &notes)
+                committer.commit(connection, &mut savings, changes, &notes, &logouts)
             });
-            (committed, savings, notes)
+            (committed, savings, notes, logouts)
         });
-        let (committed, savings, notes) = call.await;
-        let Committed { first, outcomes } = match committed {
+        let (committed, savings, notes, logouts) = call.await;
+        let Committed {
+            first,
+            outcomes,
+            gone,
+        } = match committed {
             Ok(committed) => committed,
             Err(error) => {
                 self.options.watch.operation_finished(
@@ -278,6 +287,7 @@ impl Writer {
                     .for_each(|saving| send_reply(saving.answer, Err(error.clone())));
                 answers
                     .into_iter()
+                    .chain(logout_answers)
                     .for_each(|answer| send_reply(answer, Err(error.clone())));
                 return;
             }
@@ -303,6 +313,7 @@ impl Writer {
             .into_iter()
             .zip(outcomes)
             .for_each(|(answer, outcome)| send_reply(answer, outcome));
+        logouts::answer(&logouts, logout_answers, &gone);
     }
 
     /// Returns the saves, or rejects them all if the outbox is full.

@@ -299,9 +299,12 @@ impl EntryTransaction<'_> {
             events: &mut entry.events,
             removed: &mut entry.removed,
         };
-        match &mut self.isolation {
+        connection.writes_compact_rows = entry.batch.has_compact_rows;
+        let outcomes = match &mut self.isolation {
             Some(damaged) => applier.apply_isolated(connection, entry.batch, damaged),
             None => applier.apply_all(connection, changes),
-        }
+        };
+        connection.writes_compact_rows = false;
+        outcomes
     }
 }

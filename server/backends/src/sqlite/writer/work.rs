@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use meerkat_base::task::job;
-use meerkat_storage::{BackendKind, Operation, StoreError, WriteResult};
+use meerkat_storage::{BackendKind, Operation, StoreError};
 use tokio::time::Instant;
 
 use super::Durability::{self, Deferred, Immediate};
@@ -113,16 +113,6 @@ impl Writer {
             .watch
             .batched(BackendKind::Sqlite, logouts.len());
         self.record_success();
-        for (logout, answer) in logouts.iter().zip(answers) {
-            let is_gone = gone.contains(&logout.owner);
-            send_reply(
-                answer,
-                if is_gone {
-                    Err(StoreError::no_owner(logout.owner))
-                } else {
-                    Ok(WriteResult::Done)
-                },
-            );
-        }
+        crate::sqlite::logouts::answer(&logouts, answers, &gone);
     }
 }
